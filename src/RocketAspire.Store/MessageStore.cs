@@ -258,6 +258,12 @@ public sealed class MessageStore : IAsyncDisposable
     public uint ChecksumBefore(long endOffset, int records) => _boundaries.Checksum(endOffset, records);
 
     /// <summary>
+    /// Enters the newest confirmed messages into queues and index now, so that the caller reads every message that was acknowledged before.
+    /// Without it they appear a moment later. The caller holds no lock.
+    /// </summary>
+    public void CatchUp() => _dispatcher.CatchUp();
+
+    /// <summary>
     /// Reads messages of a queue from one on: the first that the filter wants is given in any size, others while both limits hold.
     /// </summary>
     public QueueReadResult ReadQueue(string topic, int queueId, long queueOffset, int maxMessages, int maxBytes, IQueueFilter? filter) =>

@@ -49,6 +49,8 @@ public sealed class PullMessageProcessor(
             return ValueTask.FromResult<RemotingCommand?>(request.CreateResponse(ResponseCode.SystemError, problem));
         }
 
+        // A pull that may wait at the end of its queue gets a message when it arrives there.
+        if (!header.Has(PullSysFlag.Suspend) || header.QueueOffset > store.QueueBounds(header.Topic, header.QueueId).Max) store.CatchUp();
         var response = Pull(connection, request, header, null);
         return response is { Code: ResponseCode.SubscriptionNotExist or ResponseCode.SubscriptionNotLatest }
             ? AskAndPullAsync(connection, request, header, response)

@@ -78,6 +78,8 @@ internal sealed class RequestTable(
                 )
         );
 
+    private CurrentQueues Current(IRequestProcessor reader) => new(reader, _store);
+
     private IEnumerable<IRequestProcessor> Messages(SendAdmission admission, SendCheck check, LiteService lite)
     {
         var timers = new TimerAdmission(_configuration, _time);
@@ -123,8 +125,8 @@ internal sealed class RequestTable(
         yield return Pull(RequestCode.PullMessage);
         yield return Pull(RequestCode.LitePullMessage);
         yield return new ViewMessageByIdProcessor(_store);
-        yield return new QueryMessageProcessor(_store, _configuration);
-        yield return new QueryConsumeQueueProcessor(_store, clients.Consumers);
+        yield return Current(new QueryMessageProcessor(_store, _configuration));
+        yield return Current(new QueryConsumeQueueProcessor(_store, clients.Consumers));
     }
 
     private IEnumerable<IRequestProcessor> Transactions()
@@ -138,29 +140,30 @@ internal sealed class RequestTable(
 
     private IEnumerable<IRequestProcessor> Lite(PopService pop, LiteService lite)
     {
-        yield return new PopLiteMessageProcessor(pop.Check, lite, _configuration, measurements.Counters, measurements.Events, _time);
+        yield return Current(new PopLiteMessageProcessor(
+            pop.Check, lite, _configuration, measurements.Counters, measurements.Events, _time));
         yield return new LiteSubscriptionCtlProcessor(lite);
         yield return new TriggerLiteDispatchProcessor(lite);
         var reports = new LiteReports(lite, tables);
-        yield return new GetBrokerLiteInfoProcessor(reports);
-        yield return new GetParentTopicInfoProcessor(reports);
-        yield return new GetLiteTopicInfoProcessor(reports);
+        yield return Current(new GetBrokerLiteInfoProcessor(reports));
+        yield return Current(new GetParentTopicInfoProcessor(reports));
+        yield return Current(new GetLiteTopicInfoProcessor(reports));
         yield return new GetLiteClientInfoProcessor(reports);
-        yield return new GetLiteGroupInfoProcessor(reports);
+        yield return Current(new GetLiteGroupInfoProcessor(reports));
     }
 
     private IEnumerable<IRequestProcessor> Pops(PopService pop, LiteService lite)
     {
         // Its own: an expression that a pop brings with it doesn't push out those of pulls.
         var filters = new FilterFactory(clients.Consumers, _configuration);
-        yield return new PopMessageProcessor(
-            pop.Check, filters, pop.Reader, pop.Commit, pop.HeldPops, _configuration, measurements.Counters, measurements.Events, _time);
+        yield return Current(new PopMessageProcessor(
+            pop.Check, filters, pop.Reader, pop.Commit, pop.HeldPops, _configuration, measurements.Counters, measurements.Events, _time));
         yield return new AckMessageProcessor(pop.Check, pop.Acks, pop.Commit, lite);
         yield return new BatchAckMessageProcessor(pop.Check, pop.Acks, pop.Commit);
         yield return new ChangeMessageInvisibletimeProcessor(pop.Check, pop.Acks, pop.Commit, lite);
-        yield return new PeekMessageProcessor(pop.Check, pop.Positions, _store, tables.Topics, _configuration);
-        yield return new NotificationProcessor(
-            pop.Check, filters, pop.Positions, pop.Orders, pop.HeldNotifications, _store, tables.Topics, _configuration, _time);
+        yield return Current(new PeekMessageProcessor(pop.Check, pop.Positions, _store, tables.Topics, _configuration));
+        yield return Current(new NotificationProcessor(
+            pop.Check, filters, pop.Positions, pop.Orders, pop.HeldNotifications, _store, tables.Topics, _configuration, _time));
         yield return new PollingInfoProcessor(pop.Check, pop.HeldPops);
         yield return new QueryAssignmentProcessor(pop.Modes, pop.Queues, clients.Consumers, _configuration);
         yield return new SetMessageRequestModeProcessor(pop.Modes, pop.ModeFile, _configuration);
@@ -180,12 +183,12 @@ internal sealed class RequestTable(
 
     private IEnumerable<IRequestProcessor> Offsets()
     {
-        yield return new QueryConsumerOffsetProcessor(tables.ConsumerOffsets, _store, new RecentMessages(_store, _configuration));
+        yield return Current(new QueryConsumerOffsetProcessor(tables.ConsumerOffsets, _store, new RecentMessages(_store, _configuration)));
         yield return new UpdateConsumerOffsetProcessor(tables.Topics, tables.Groups, tables.ConsumerOffsets);
-        yield return new SearchOffsetByTimestampProcessor(_store);
-        yield return new GetMaxOffsetProcessor(_store);
+        yield return Current(new SearchOffsetByTimestampProcessor(_store));
+        yield return Current(new GetMaxOffsetProcessor(_store));
         yield return new GetMinOffsetProcessor(_store);
-        yield return new GetEarliestMsgStoretimeProcessor(_store);
+        yield return Current(new GetEarliestMsgStoretimeProcessor(_store));
     }
 
     /// <summary>What admin tools ask about consumers, or ask of them.</summary>
@@ -196,13 +199,13 @@ internal sealed class RequestTable(
         var calls = new ClientCalls(clients.Consumers);
         yield return new GetConsumerRunningInfoProcessor(calls);
         yield return new ConsumeMessageDirectlyProcessor(calls, _store, _address);
-        yield return new InvokeBrokerToResetOffsetProcessor(
-            topics, tables.Groups, offsets, clients.Consumers, _store, _address, _logger);
+        yield return Current(new InvokeBrokerToResetOffsetProcessor(
+            topics, tables.Groups, offsets, clients.Consumers, _store, _address, _logger));
         yield return new InvokeBrokerToGetConsumerStatusProcessor(clients.Consumers);
         yield return new QueryTopicConsumeByWhoProcessor(clients.Consumers, offsets);
         yield return new QueryTopicsByConsumerProcessor(offsets, _address);
         yield return new QuerySubscriptionByConsumerProcessor(clients.Consumers);
-        yield return new QueryConsumeTimeSpanProcessor(topics, offsets, _store, _address, _time);
+        yield return Current(new QueryConsumeTimeSpanProcessor(topics, offsets, _store, _address, _time));
         yield return new QueryCorrectionOffsetProcessor(offsets, _store);
         yield return new CloneGroupOffsetProcessor(topics, offsets, clients.Consumers, commits.ConsumerOffsets, _configuration);
     }
@@ -218,7 +221,7 @@ internal sealed class RequestTable(
         yield return new DeleteTopicInBrokerListProcessor(admin, _logger);
         yield return new GetTopicConfigProcessor(topics);
         yield return new GetAllTopicConfigProcessor(topics);
-        yield return new GetTopicStatsInfoProcessor(topics, _store, _address);
+        yield return Current(new GetTopicStatsInfoProcessor(topics, _store, _address));
         yield return new GetSystemTopicListFromBrokerProcessor(topics);
         yield return new CleanUnusedTopicProcessor(services.Cleaner);
     }
@@ -236,8 +239,8 @@ internal sealed class RequestTable(
         yield return new GetSubscriptiongroupConfigProcessor(groups);
         yield return new GetAllSubscriptiongroupConfigProcessor(groups);
         var stats = new ConsumeStatsReader(tables.Topics, offsets, clients.Consumers, measurements.Stats, _store, _address);
-        yield return new GetConsumeStatsProcessor(stats, offsets);
-        yield return new GetBrokerConsumeStatsProcessor(stats, groups, offsets, _address);
+        yield return Current(new GetConsumeStatsProcessor(stats, offsets));
+        yield return Current(new GetBrokerConsumeStatsProcessor(stats, groups, offsets, _address));
     }
 
     private IEnumerable<IRequestProcessor> Admin(SendAdmission admission, PullHoldTable holds, IReplication replication)

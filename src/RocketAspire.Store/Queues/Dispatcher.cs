@@ -7,7 +7,7 @@ using RocketAspire.Store.Log;
 namespace RocketAspire.Store.Queues;
 
 /// <summary>Follows the log up to the confirm offset: queue entries, index, then the news that a message can be read.</summary>
-/// <remarks>One thread. It takes what is there in batches.</remarks>
+/// <remarks>One thread takes what is there in batches and announces it. A reader that can't wait for it takes a batch itself.</remarks>
 internal sealed class Dispatcher : IDisposable
 {
     private const int BatchRecords = 4096;
@@ -20,6 +20,9 @@ internal sealed class Dispatcher : IDisposable
     private const int ManyRecords = 8;
 
     private const int PauseMs = 1;
+
+    /// <summary>The gate is held this long only while the disk hangs. A reader then gets what the queues have.</summary>
+    private const int ReaderPatienceMs = 1000;
 
     private readonly CommitLog _log;
     private readonly QueueTable _queues;
@@ -108,23 +111,38 @@ internal sealed class Dispatcher : IDisposable
             bool moved;
             lock (Gate)
             {
-                var before = _position;
-                Step();
-                moved = _position != before;
+                moved = Step();
                 (_arrivals, _announcing) = (_announcing, _arrivals);
                 count = _arrivalCount;
                 _arrivalCount = 0;
-                if (moved)
-                {
-                    _moved?.SetResult();
-                    _moved = null;
-                }
             }
 
             // Outside the gate: an observer may read.
             for (var i = 0; i < count; i++) Announce(_announcing[i]);
             if (!moved) return;
         }
+    }
+
+    /// <inheritdoc cref="MessageStore.CatchUp"/>
+    public void CatchUp()
+    {
+        var confirmed = _confirm();
+        if (Position >= confirmed || !Gate.TryEnter(ReaderPatienceMs)) return;
+        try
+        {
+            // One batch, and no second one before it is announced: readers don't work off a backlog.
+            if (!_stopping && _position < confirmed && _arrivalCount < BatchRecords) Step();
+        }
+        catch (IOException)
+        {
+            // The dispatcher's thread meets the same error, reports it and tries again.
+        }
+        finally
+        {
+            Gate.Exit();
+        }
+
+        _signal.Set();
     }
 
     /// <summary>What a queue holds of the record.</summary>
@@ -177,14 +195,19 @@ internal sealed class Dispatcher : IDisposable
     }
 
     /// <summary>One batch. After an error the next call goes on where this one stopped: entries stay pending in their queues.</summary>
-    private void Step()
+    /// <returns>Whether the position moved.</returns>
+    private bool Step()
     {
         if (_touched.Count == 0) Scan();
         // Without a restart point the queues' files say how far dispatching came: then none may lag behind.
         foreach (var queue in _touched) queue.Publish(write: !_isStarted);
 
         _touched.Clear();
+        if (_position == _scanned) return false;
         Volatile.Write(ref _position, _scanned);
+        _moved?.SetResult();
+        _moved = null;
+        return true;
     }
 
     private void Scan()
