@@ -37,6 +37,10 @@ public sealed class ClusterTests
             Assert.NotEmpty(Signals.ProcessesWith(cluster.DataPath));
             // It takes the monitors from each application of this process, also from those whose resources end by nothing else.
             Assert.Null(Environment.GetEnvironmentVariable("DCP_DISABLE_MONITOR_PROCESS"));
+            // Without a certificate the control plane spends seconds on making one. This fails when Aspire renames what Hosting sets.
+            Assert.Contains(
+                Signals.ProcessesWith("--tls-key-file"),
+                Signals.ProcessesWith($"--monitor\0{Environment.ProcessId}\0").Contains);
         }
 
         // On Aspire's control plane its processes and its data end a moment after it.

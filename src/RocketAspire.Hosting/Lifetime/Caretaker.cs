@@ -57,6 +57,7 @@ internal sealed class Caretaker : IHostedLifecycleService, IDisposable
             return Task.CompletedTask;
         });
         ControlPlaneWatch.Attach(app, caretaker);
+        ControlPlaneCertificate.Attach(app);
         return caretaker;
     }
 
