@@ -87,8 +87,6 @@ internal sealed class EmbeddedEngine : NodeEngine
             // Each call leaves kilobytes behind: collected in larger portions (16 MiB, in hexadecimal) than the nodes' they cost it a third
             // less time.
             .WithEnvironment("DOTNET_GCgen0size", "1000000")
-            // A sixteenth more messages a second, measured.
-            .WithEnvironment("DOTNET_TieredPGO", "1")
             .WithEndpoint("grpc", e =>
             {
                 // Clients are told the address by which they came, so that nothing is put between.
