@@ -19,10 +19,11 @@ public sealed class RocketMQReceivedMessage
     /// <param name="record">The record as the broker sent it.</param>
     /// <param name="brokerName">The broker group of the queue.</param>
     /// <param name="ns">The namespace to remove from the topic's name; null: none.</param>
-    internal RocketMQReceivedMessage(MessageRecord record, string brokerName, string? ns = null)
+    /// <param name="asked">The queue of the pull, which its messages share.</param>
+    internal RocketMQReceivedMessage(MessageRecord record, string brokerName, string? ns = null, MessageQueue? asked = null)
     {
         Record = record;
-        Queue = new MessageQueue(record.Topic, brokerName, record.QueueId);
+        Queue = asked?.QueueId == record.QueueId && asked.Topic == record.Topic ? asked : new(record.Topic, brokerName, record.QueueId);
         // A retry is stored in the group's retry topic; applications expect the original topic.
         var origin = record.Topic.StartsWith(TopicNames.RetryPrefix, StringComparison.Ordinal)
             ? Property(MessageProperties.RetryTopic)

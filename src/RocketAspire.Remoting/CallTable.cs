@@ -150,7 +150,7 @@ internal sealed class CallTable : IDisposable
     }
 
     internal sealed class Call(int code, TimeSpan timeout, long deadline, long started, CallPatience patience)
-        : TaskCompletionSource<RemotingCommand>(TaskCreationOptions.RunContinuationsAsynchronously)
+        : QueuedCompletion<RemotingCommand>
     {
         public int Code { get; } = code;
 

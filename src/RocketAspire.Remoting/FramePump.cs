@@ -142,7 +142,7 @@ internal sealed class FramePump(
         try
         {
             if (!RemotingFrame.TryReadInPlace(ref rest, out command)) return false;
-            if (!command.Body.IsEmpty && (command.IsResponse || dispatcher.KeepsBody(command.Code))) command.Body = command.Body.ToArray();
+            if (!command.Body.IsEmpty && (command.IsResponse || dispatcher.KeepsBody(command.Code))) command.Body = Copy(command.Body);
             return true;
         }
         catch (RemotingHeaderException e)
@@ -156,6 +156,13 @@ internal sealed class FramePump(
         {
             _input.Consume(before - rest.Length);
         }
+    }
+
+    private static byte[] Copy(ReadOnlyMemory<byte> body)
+    {
+        var own = GC.AllocateUninitializedArray<byte>(body.Length);
+        body.CopyTo(own);
+        return own;
     }
 
     private void Dispatch(RemotingCommand request)

@@ -150,19 +150,17 @@ public sealed class RemotingConnection
         cancellationToken.ThrowIfCancellationRequested();
         Sign(request);
         var call = _calls.Add(request, timeout, patience);
-        await using var registration = cancellationToken
-            .UnsafeRegister(static (state, token) => ((CallTable.Call)state!).TrySetCanceled(token), call)
-            .ConfigureAwait(false);
+        using var registration = call.CancelBy(cancellationToken);
         try
         {
-            // A peer that doesn't read: the call's own clock ends the wait.
-            if (_output.IsPaused) await Task.WhenAny(_output.WaitUntilResumedAsync(), call.Task).ConfigureAwait(false);
-            if (!call.Task.IsCompleted) Write(request);
-            return await call.Task.ConfigureAwait(false);
+            if (_output.IsPaused) return await WriteWhenResumedAsync(request, call).ConfigureAwait(false);
+            if (!call.IsDecided) Write(request);
+            return await call.Outcome.ConfigureAwait(false);
         }
-        finally
+        catch
         {
-            if (!call.Task.IsCompletedSuccessfully) _calls.Remove(call);
+            _calls.Remove(call);
+            throw;
         }
     }
 
@@ -232,6 +230,15 @@ public sealed class RemotingConnection
         {
             await EndAsync(reason).ConfigureAwait(false);
         }
+    }
+
+    /// <summary>For a peer that doesn't read: the call's own clock ends the wait.</summary>
+    private async ValueTask<RemotingCommand> WriteWhenResumedAsync(RemotingCommand request, CallTable.Call call)
+    {
+        var outcome = call.Outcome.AsTask();
+        await Task.WhenAny(_output.WaitUntilResumedAsync(), outcome).ConfigureAwait(false);
+        if (!call.IsDecided) Write(request);
+        return await outcome.ConfigureAwait(false);
     }
 
     private void Sign(RemotingCommand request) =>

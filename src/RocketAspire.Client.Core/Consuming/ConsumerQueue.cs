@@ -6,7 +6,7 @@ namespace RocketAspire.Client.Consuming;
 /// </summary>
 /// <param name="queue">The queue's name.</param>
 /// <param name="pauses">The pauses of the consumer; null: it has none.</param>
-/// <param name="buffered">Counts the messages of all queues; null: nobody needs the sum.</param>
+/// <param name="buffered">Counts the messages of all queues; null: the sum has no limit.</param>
 internal sealed class ConsumerQueue(MessageQueue queue, Pauses? pauses = null, BufferedBytes? buffered = null)
 {
     private readonly Lock _gate = new();
@@ -20,6 +20,7 @@ internal sealed class ConsumerQueue(MessageQueue queue, Pauses? pauses = null, B
     private readonly TaskCompletionSource _started = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private TaskCompletionSource? _room;
     private TaskCompletionSource? _idle;
+    private (int Count, long Bytes, int Span) _limits;
     private int _count;
     private long _bytes;
     private long _next = -1;
@@ -149,15 +150,13 @@ internal sealed class ConsumerQueue(MessageQueue queue, Pauses? pauses = null, B
         lock (_gate) return _count == 0;
     }
 
-    /// <summary>
-    /// Completes when the queue has room for more messages, or is dropped. It also completes when a message has ended and there is still no
-    /// room.
-    /// </summary>
+    /// <summary>Completes when the queue has room for more messages, or is dropped.</summary>
     public Task WaitForRoomAsync(int maxCount, long maxBytes, int maxSpan)
     {
         lock (_gate)
         {
-            if (_dropped || HasRoom(maxCount, maxBytes, maxSpan)) return Task.CompletedTask;
+            _limits = (maxCount, maxBytes, maxSpan);
+            if (_dropped || HasRoom()) return Task.CompletedTask;
             _room ??= new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
             return _room.Task;
         }
@@ -235,7 +234,7 @@ internal sealed class ConsumerQueue(MessageQueue queue, Pauses? pauses = null, B
             while (_unfinished.TryPeek(out var first) && first.Finished) _unfinished.Dequeue();
             // Inside the lock, so that of two concurrent calls the later progress is kept.
             offsets?.Note(Queue, _unfinished.TryPeek(out var unfinished) ? unfinished.QueueOffset : _next);
-            WakeFetcher();
+            if (_room is not null && HasRoom()) WakeFetcher();
         }
     }
 
@@ -277,8 +276,9 @@ internal sealed class ConsumerQueue(MessageQueue queue, Pauses? pauses = null, B
         }
     }
 
-    private bool HasRoom(int maxCount, long maxBytes, int maxSpan) =>
-        _count < maxCount && _bytes < maxBytes && (!_unfinished.TryPeek(out var first) || _next - first.QueueOffset <= maxSpan);
+    private bool HasRoom() =>
+        _count < _limits.Count && _bytes < _limits.Bytes
+        && (!_unfinished.TryPeek(out var first) || _next - first.QueueOffset <= _limits.Span);
 
     private void WakeFetcher()
     {

@@ -1,5 +1,3 @@
-using System.Collections.Concurrent;
-using System.Threading.Channels;
 using Microsoft.Extensions.Logging;
 using RocketAspire.Client.Common;
 
@@ -18,8 +16,7 @@ internal sealed class DeliveryPool
 
     private static readonly TimeSpan FaultDelay = TimeSpan.FromSeconds(1);
 
-    private readonly Channel<ConsumerQueue> _readyQueues = Channel.CreateUnbounded<ConsumerQueue>();
-    private readonly ConcurrentDictionary<Delivery, bool> _running = new();
+    private readonly ReadyQueues _readyQueues = new();
     private readonly RocketMQConsumerOptions _options;
     private readonly MessageHandler _handler;
     private readonly IResultPolicy _policy;
@@ -27,8 +24,9 @@ internal sealed class DeliveryPool
     private readonly ILogger _logger;
     private readonly TimeProvider _time;
     private readonly WakeableLoop _timeouts;
-    private readonly List<Task> _workers = [];
-    private volatile bool _stopping;
+
+    // Replaced whole, by the start and then only by the timeout check.
+    private volatile Worker[] _workers = [];
     private bool _isOverloaded;
 
     /// <param name="options">How the consumer works.</param>
@@ -57,20 +55,22 @@ internal sealed class DeliveryPool
 
     public void Start()
     {
-        for (var i = 0; i < _options.Concurrency; i++) _workers.Add(Task.Run(WorkAsync));
+        _workers = [.. Enumerable.Range(0, _options.Concurrency).Select(_ => new Worker(WorkAsync))];
         _timeouts.Start(SweepInterval);
     }
 
     /// <summary>Messages whose handlers exceeded the timeout and still run.</summary>
     public IReadOnlyList<RocketMQReceivedMessage> Hung =>
-        [.. _running.Keys.Where(static delivery => delivery.IsOverdue).Select(static delivery => delivery.Messages[0])];
+        [.. Running.Where(static delivery => delivery.IsOverdue).Select(static delivery => delivery.Messages[0])];
+
+    private IEnumerable<Delivery> Running => _workers.Select(static worker => worker.Delivery).OfType<Delivery>();
 
     private TimeSpan SweepInterval => TimeSpan.FromMilliseconds(Math.Clamp(_options.ConsumeTimeout.TotalMilliseconds / 10, 20, 60_000));
 
     /// <summary>Schedules a delivery of the queue's messages.</summary>
     public void Offer(ConsumerQueue queue)
     {
-        if (!_stopping && queue.TryBecomeReady()) _readyQueues.Writer.TryWrite(queue);
+        if (queue.TryBecomeReady()) _readyQueues.Add(queue);
     }
 
     /// <summary>
@@ -79,10 +79,9 @@ internal sealed class DeliveryPool
     /// <returns>The messages whose handlers never ended.</returns>
     public async ValueTask<IReadOnlyList<RocketMQReceivedMessage>> StopAsync(TimeSpan grace)
     {
-        _stopping = true;
-        _readyQueues.Writer.TryComplete();
+        _readyQueues.Close();
         await _timeouts.DisposeAsync().ConfigureAwait(false);
-        var ended = Task.WhenAll(_workers);
+        var ended = Task.WhenAll(_workers.Select(static worker => worker.Ended));
         try
         {
             await ended.WaitAsync(grace, _time).ConfigureAwait(false);
@@ -90,7 +89,7 @@ internal sealed class DeliveryPool
         }
         catch (TimeoutException)
         {
-            foreach (var delivery in _running.Keys) delivery.Cancel();
+            foreach (var delivery in Running) delivery.Cancel();
         }
 
         try
@@ -100,15 +99,14 @@ internal sealed class DeliveryPool
         }
         catch (TimeoutException)
         {
-            return [.. _running.Keys.Where(static delivery => delivery.TryClaim()).SelectMany(static delivery => delivery.Messages)];
+            return [.. Running.Where(static delivery => delivery.TryClaim()).SelectMany(static delivery => delivery.Messages)];
         }
     }
 
-    private async Task WorkAsync()
+    private async Task WorkAsync(Worker worker)
     {
-        await foreach (var queue in _readyQueues.Reader.ReadAllAsync().ConfigureAwait(false))
+        while (await _readyQueues.TakeAsync().ConfigureAwait(false) is { } queue)
         {
-            if (_stopping) return;
             if (!MayDeliver(queue))
             {
                 // The queue is paused, or its lock must be renewed first. The end of the pause and the renewal schedule the queue again,
@@ -124,7 +122,7 @@ internal sealed class DeliveryPool
             bool isReplaced;
             try
             {
-                isReplaced = await DeliverAsync(queue, messages).ConfigureAwait(false);
+                isReplaced = await DeliverAsync(worker, queue, messages).ConfigureAwait(false);
             }
             finally
             {
@@ -140,10 +138,10 @@ internal sealed class DeliveryPool
     private bool MayDeliver(ConsumerQueue queue) => !queue.IsPausedByConsumer && (!_options.Orderly || _policy.MayDeliver(queue));
 
     /// <summary>True: the handler exceeded its timeout, and another worker has replaced this one.</summary>
-    private async ValueTask<bool> DeliverAsync(ConsumerQueue queue, List<RocketMQReceivedMessage> messages)
+    private async ValueTask<bool> DeliverAsync(Worker worker, ConsumerQueue queue, List<RocketMQReceivedMessage> messages)
     {
         using var delivery = new Delivery(queue, messages, _time.GetTimestamp());
-        _running[delivery] = true;
+        worker.Delivery = delivery;
         try
         {
             queue.LastConsumeMs = _time.GetUtcNow().ToUnixTimeMilliseconds();
@@ -152,7 +150,7 @@ internal sealed class DeliveryPool
         }
         finally
         {
-            _running.TryRemove(delivery, out _);
+            worker.Delivery = null;
         }
 
         return delivery.IsReplaced;
@@ -179,12 +177,12 @@ internal sealed class DeliveryPool
 
     private async Task<TimeSpan> SweepAsync(CancellationToken cancellationToken)
     {
-        var late = _running.Keys.Where(delivery => !delivery.IsOverdue && _time.GetElapsedTime(delivery.Started) > _options.ConsumeTimeout)
+        var late = Running.Where(delivery => !delivery.IsOverdue && _time.GetElapsedTime(delivery.Started) > _options.ConsumeTimeout)
             .ToList();
         foreach (var delivery in late)
         {
             delivery.IsOverdue = true;
-            if (_running.Keys.Count(static running => running.IsReplaced) < _options.Concurrency * MaxHungPerWorker) Replace(delivery);
+            if (Running.Count(static running => running.IsReplaced) < _options.Concurrency * MaxHungPerWorker) Replace(delivery);
             var (message, limitMs) = (delivery.Messages[0].MessageId, (long)_options.ConsumeTimeout.TotalMilliseconds);
             if (_options.Orderly)
             {
@@ -207,17 +205,26 @@ internal sealed class DeliveryPool
     private void Replace(Delivery delivery)
     {
         delivery.IsReplaced = true;
-        _workers.RemoveAll(static worker => worker.IsCompleted);
-        _workers.Add(Task.Run(WorkAsync));
+        _workers = [.. _workers.Where(static worker => !worker.Ended.IsCompleted), new Worker(WorkAsync)];
     }
 
     private async Task CheckOverloadAsync()
     {
-        var hung = _running.Keys.Count(static delivery => delivery is { IsOverdue: true, IsReplaced: false });
+        var hung = Running.Count(static delivery => delivery is { IsOverdue: true, IsReplaced: false });
         var isOverloaded = hung >= _options.Concurrency;
         if (isOverloaded == _isOverloaded || _overloadChanged is null) return;
         _isOverloaded = isOverloaded;
         await _overloadChanged(isOverloaded).ConfigureAwait(false);
+    }
+
+    private sealed class Worker
+    {
+        /// <summary>The call that it makes now.</summary>
+        public volatile Delivery? Delivery;
+
+        public Worker(Func<Worker, Task> work) => Ended = Task.Run(() => work(this));
+
+        public Task Ended { get; }
     }
 
     /// <summary>

@@ -20,7 +20,9 @@ internal sealed class Pauses
     }
 
     public bool Covers(MessageQueue queue) =>
-        _all || Volatile.Read(ref _topics).Contains(queue.Topic) || Volatile.Read(ref _queues).Contains(queue);
+        _all
+        || (Volatile.Read(ref _topics) is { IsEmpty: false } topics && topics.Contains(queue.Topic))
+        || (Volatile.Read(ref _queues) is { IsEmpty: false } queues && queues.Contains(queue));
 
     /// <summary>Whether a message waits although its queue doesn't: retries of all topics share the queues of the retry topic.</summary>
     public bool Covers(RocketMQReceivedMessage message) =>

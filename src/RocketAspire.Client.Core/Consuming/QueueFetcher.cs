@@ -212,7 +212,7 @@ internal sealed class QueueFetcher(
         var messages = new List<RocketMQReceivedMessage>(result.Messages.Count);
         foreach (var record in result.Messages)
         {
-            var message = new RocketMQReceivedMessage(record, _queue.BrokerName, settings.Namespace);
+            var message = new RocketMQReceivedMessage(record, _queue.BrokerName, settings.Namespace, _queue);
             // The broker compares only the tags' hash codes.
             if (_tags is null || (message.Tag is { } tag && _tags.Contains(tag))) messages.Add(message);
         }

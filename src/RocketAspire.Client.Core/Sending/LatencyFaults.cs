@@ -25,15 +25,14 @@ internal sealed class LatencyFaults(TimeProvider time, bool enabled)
 
     private readonly ConcurrentDictionary<string, Fault> _faults = new(StringComparer.Ordinal);
 
-    public bool IsAvailable(string brokerName) =>
-        _faults.IsEmpty || !_faults.TryGetValue(brokerName, out var fault) || time.GetTimestamp() >= fault.Until;
+    public bool IsAvailable(string brokerName) => !_faults.TryGetValue(brokerName, out var fault) || time.GetTimestamp() >= fault.Until;
 
     public void Succeeded(string brokerName, TimeSpan latency)
     {
         if (!enabled) return;
         var rest = RestAfter(latency);
         if (rest > TimeSpan.Zero) _faults[brokerName] = new(After(rest), Failed: false);
-        else if (!_faults.IsEmpty && _faults.TryGetValue(brokerName, out var fault) && fault.Failed) _faults.TryRemove(brokerName, out _);
+        else if (_faults.TryGetValue(brokerName, out var fault) && fault.Failed) _faults.TryRemove(brokerName, out _);
     }
 
     public void Failed(string brokerName)

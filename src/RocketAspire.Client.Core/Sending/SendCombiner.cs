@@ -1,5 +1,6 @@
 using System.Buffers;
 using System.Collections.Concurrent;
+using System.Runtime.CompilerServices;
 using RocketAspire.Client.Common;
 using RocketAspire.Client.Messages;
 using RocketAspire.Client.Telemetry;
@@ -51,15 +52,14 @@ internal sealed class SendCombiner(RocketMQClient client, RocketMQProducerOption
             (address, message.Topic), static (key, time) => new SendLane(key.Address, time), client.Time);
         if (lane.Enter(message, queue, patience, limit) is not { } waiting)
             return AloneAsync(lane, message, queue, limit, patience, cancellationToken);
-        return cancellationToken.CanBeCanceled ? WaitAsync(waiting, cancellationToken) : new(waiting.Task);
+        return cancellationToken.CanBeCanceled ? WaitAsync(waiting, cancellationToken) : waiting.Outcome;
     }
 
+    [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
     private static async ValueTask<SendAnswer> WaitAsync(SendLane.Waiting waiting, CancellationToken cancellationToken)
     {
-        await using var registration = cancellationToken
-            .UnsafeRegister(static (state, token) => ((SendLane.Waiting)state!).TrySetCanceled(token), waiting)
-            .ConfigureAwait(false);
-        return await waiting.Task.ConfigureAwait(false);
+        using var registration = waiting.CancelBy(cancellationToken);
+        return await waiting.Outcome.ConfigureAwait(false);
     }
 
     private async ValueTask<SendAnswer> AloneAsync(
@@ -161,7 +161,7 @@ internal sealed class SendCombiner(RocketMQClient client, RocketMQProducerOption
 
         // One message may be the reason, or the broker takes no batches: each message gets an answer of its own.
         lane.Refused();
-        foreach (var member in members.Where(static member => !member.Task.IsCompleted))
+        foreach (var member in members.Where(static member => !member.IsDecided))
         {
             try
             {

@@ -62,7 +62,7 @@ internal sealed class SendLane(string address, TimeProvider time)
             while (next.Count < MostMessages && _waiting.TryPeek(out var first))
             {
                 // Its caller doesn't wait any more.
-                if (first.Task.IsCompleted)
+                if (first.IsDecided)
                 {
                     _waiting.Dequeue();
                     continue;
@@ -113,7 +113,7 @@ internal sealed class SendLane(string address, TimeProvider time)
             var next = long.MaxValue;
             foreach (var waiting in _underWay.SelectMany(static members => members).Concat(_waiting))
             {
-                if (waiting.Task.IsCompleted) continue;
+                if (waiting.IsDecided) continue;
                 if (waiting.Deadline <= now) late.Add(waiting);
                 else next = Math.Min(next, waiting.Deadline);
             }
@@ -128,7 +128,7 @@ internal sealed class SendLane(string address, TimeProvider time)
 
     /// <summary>A message whose sender waits for its answer.</summary>
     internal sealed class Waiting(OutgoingMessage message, MessageQueue queue, CallPatience patience, TimeSpan limit, long deadline)
-        : TaskCompletionSource<SendAnswer>(TaskCreationOptions.RunContinuationsAsynchronously)
+        : QueuedCompletion<SendAnswer>
     {
         public OutgoingMessage Message => message;
 
