@@ -205,7 +205,7 @@ internal sealed class QueueReader(
     {
         count = 0;
         if (picked.Count == 0) return default;
-        var body = new byte[bytes];
+        var body = GC.AllocateUninitializedArray<byte>(bytes);
         var used = 0;
         for (var i = 0; i < picked.Count;)
         {

@@ -118,7 +118,7 @@ internal sealed class SendMessageProcessor(
         TopicConfig topic, ref int queueId, bool isDeadLetter, List<MessageRecord> records, out bool wait)
     {
         var properties = header.Properties is { Length: > 0 } text ? Encoding.UTF8.GetBytes(text) : [];
-        wait = TakeWait(ref properties);
+        wait = Waits(properties);
         if (isDeadLetter)
             properties = MessageProperties.Without(properties, MessageProperties.Delay);
         if (MessageWriter.DelayLevelOf(properties) < 0)
@@ -156,17 +156,16 @@ internal sealed class SendMessageProcessor(
         }
 
         var outer = header.Properties is { Length: > 0 } text ? Encoding.UTF8.GetBytes(text) : [];
-        wait = TakeWait(ref outer);
+        wait = Waits(outer);
         foreach (var message in messages)
         {
-            var properties = message.Properties.ToArray();
-            wait &= TakeWait(ref properties);
+            var properties = message.Properties.Span;
+            wait &= Waits(properties);
             if (MessageWriter.DelayLevelOf(properties) != 0)
                 return new(ResponseCode.MessageIllegal, "the message is illegal: a batch can't be delayed");
             // Stored as plain ones they would be seen before their commit.
             if (IsTransaction(properties)) return RefuseTransaction();
-            properties = marks.AddTo(properties);
-            records.Add(CreateRecord(connection, header, topic, queueId, message.Flag, message.Body, properties));
+            records.Add(CreateRecord(connection, header, topic, queueId, message.Flag, message.Body, marks.AddTo(properties)));
         }
 
         return null;
@@ -195,17 +194,11 @@ internal sealed class SendMessageProcessor(
             Properties = properties,
         };
 
-    /// <summary>Whether the producer waits for safety; WAIT is an instruction to the broker and isn't stored.</summary>
-    private static bool TakeWait(ref byte[] properties)
-    {
-        var value = MessageProperties.Find(properties, "WAIT"u8);
-        if (value.IsEmpty) return true;
-        var waits = !Ascii.EqualsIgnoreCase(value, "false"u8);
-        properties = MessageProperties.Without(properties, MessageProperties.Wait);
-        return waits;
-    }
+    /// <summary>Whether the producer waits for safety.</summary>
+    private static bool Waits(ReadOnlySpan<byte> properties) =>
+        !Ascii.EqualsIgnoreCase(MessageProperties.Find(properties, "WAIT"u8), "false"u8);
 
-    private static bool IsTransaction(byte[] properties) =>
+    private static bool IsTransaction(ReadOnlySpan<byte> properties) =>
         Ascii.EqualsIgnoreCase(MessageProperties.Find(properties, "TRAN_MSG"u8), "true"u8);
 
     /// <summary>A consumer's retry of a message that came of a transaction is none itself; old clients leave the property in.</summary>

@@ -26,7 +26,11 @@ internal sealed class PeerLink(RaftPeer peer, RemotingClient client, Action<Raft
     public void Start() => _loop = Task.Run(RunAsync);
 
     /// <summary>Lost when there is no connection: the core sends again what matters.</summary>
-    public void Send(RemotingCommand message) => _connection?.SendOneway(message);
+    /// <remarks>The caller's thread hands the message to the system, which never waits: waking another thread would take longer.</remarks>
+    public void Send(RemotingCommand message)
+    {
+        if (_connection is { } connection) connection.AnswerTogether(() => connection.SendOneway(message));
+    }
 
     /// <summary>The peer was heard: if there is no connection to it, now is the time to make one.</summary>
     public void Nudge()

@@ -20,6 +20,9 @@ internal sealed class RaftMessageProcessor(Func<string, bool> isPeer, Action<str
 
     public int Code => RequestCode.RaftMessage;
 
+    /// <summary>Decoding copies the records.</summary>
+    public bool KeepsBody => false;
+
     public async ValueTask<RemotingCommand?> ProcessAsync(
         RemotingConnection connection,
         RemotingCommand request,
@@ -31,6 +34,7 @@ internal sealed class RaftMessageProcessor(Func<string, bool> isPeer, Action<str
         {
             if (!isPeer(sender)) return request.CreateResponse(ResponseCode.SystemError, $"'{sender}' is no peer of this node");
             connection.SetTag(known = new Sender(sender));
+            request.Body = request.Body.ToArray();
             await connection.IdentifyPeerAsync(sender, cancellationToken).ConfigureAwait(false);
         }
 

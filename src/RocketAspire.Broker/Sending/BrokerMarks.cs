@@ -15,9 +15,6 @@ internal sealed class BrokerMarks(BrokerAddress address, BrokerConfiguration con
 {
     private readonly UniqueIds _ids = new(address.Host.Address, time);
 
-    private static readonly string[] Foreign =
-        [MessageProperties.Cluster, MessageProperties.MsgRegion, MessageProperties.TraceSwitch, MessageProperties.PopCheckPoint];
-
     // Both change at run time, and seldom.
     private Marks _marks = new("", false, []);
 
@@ -27,20 +24,30 @@ internal sealed class BrokerMarks(BrokerAddress address, BrokerConfiguration con
     /// The same properties with the marks. A message that a consumer sends on has those of another broker, which are replaced, and perhaps
     /// the receipt by which it was popped: kept, that one would be taken for the copy's own.
     /// </summary>
+    /// <remarks>WAIT is an instruction to the broker and isn't stored either.</remarks>
     public byte[] AddTo(ReadOnlySpan<byte> properties)
     {
-        var marks = Current().Encoded;
-        var (isSentOn, hasId) = (false, false);
+        var kept = properties.Length < 1024 ? stackalloc byte[properties.Length + 1] : new byte[properties.Length + 1];
+        var (length, isChanged, hasId) = (0, false, false);
         var rest = properties;
         while (MessageProperties.Next(ref rest, out var name, out var value))
         {
-            isSentOn |= name.SequenceEqual("CLUSTER"u8) || name.SequenceEqual("MSG_REGION"u8) || name.SequenceEqual("TRACE_ON"u8)
-                || name.SequenceEqual("POP_CK"u8);
-            hasId |= name.SequenceEqual("UNIQ_KEY"u8) && !value.IsEmpty;
+            if (IsLeftOut(name))
+            {
+                isChanged = true;
+                continue;
+            }
+
+            hasId |= name.SequenceEqual("UNIQ_KEY"u8);
+            properties.Overlaps(name, out var at);
+            var pair = properties.Slice(at, name.Length + 1 + value.Length);
+            pair.CopyTo(kept[length..]);
+            length += pair.Length;
+            kept[length++] = MessageProperties.PropertyEnd;
         }
 
-        var own = isSentOn ? WithoutMarks(properties) : properties;
-        return Join(hasId ? own : MessageProperties.With(own, MessageProperties.UniqKey, _ids.Next()), marks);
+        var own = isChanged ? kept[..length] : properties;
+        return Join(hasId ? own : MessageProperties.With(own, MessageProperties.UniqKey, _ids.Next()), Current().Encoded);
     }
 
     private static byte[] Join(ReadOnlySpan<byte> properties, byte[] marks)
@@ -49,8 +56,9 @@ internal sealed class BrokerMarks(BrokerAddress address, BrokerConfiguration con
         return properties.IsEmpty ? [.. marks] : [.. properties, MessageProperties.PropertyEnd, .. marks];
     }
 
-    private static byte[] WithoutMarks(ReadOnlySpan<byte> properties) =>
-        Foreign.Aggregate(properties.ToArray(), static (rest, name) => MessageProperties.Without(rest, name));
+    private static bool IsLeftOut(ReadOnlySpan<byte> name) =>
+        name.SequenceEqual("WAIT"u8) || name.SequenceEqual("CLUSTER"u8) || name.SequenceEqual("MSG_REGION"u8)
+        || name.SequenceEqual("TRACE_ON"u8) || name.SequenceEqual("POP_CK"u8);
 
     private Marks Current()
     {

@@ -1,4 +1,5 @@
 using System.Globalization;
+using System.Text;
 using RocketAspire.Protocol.Bodies;
 using RocketAspire.Protocol.Messages;
 
@@ -14,6 +15,8 @@ namespace RocketAspire.Broker.Sending;
 /// </remarks>
 internal static class PriorityQueues
 {
+    private static readonly byte[] Name = Encoding.UTF8.GetBytes(MessageProperties.Priority);
+
     // Such a message is of another kind, and its priority counts for nothing.
     private static readonly string[] OtherKinds =
     [
@@ -26,7 +29,7 @@ internal static class PriorityQueues
     /// <param name="queueId">The queue that the producer chose.</param>
     public static int Pick(ref byte[] properties, TopicConfig topic, int queueId)
     {
-        if (MessageProperties.Get(properties, MessageProperties.Priority) is not { } text) return queueId;
+        if (MessageProperties.Find(properties, Name) is not { IsEmpty: false } text) return queueId;
         if (
             int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var priority)
             && !IsOtherKind(properties)

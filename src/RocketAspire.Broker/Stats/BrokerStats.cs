@@ -45,7 +45,7 @@ public sealed class BrokerStats : IAsyncDisposable
 
     public void Put(string topic, int messages, long bytes)
     {
-        _topics.GetOrAdd(topic, static (_, now) => new Pair(now), Now).Add(messages, bytes);
+        _topics.GetOrAdd(topic, static (_, stats) => new Pair(stats.Now), this).Add(messages, bytes);
         _broker.First.Add(messages);
     }
 

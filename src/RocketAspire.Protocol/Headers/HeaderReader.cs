@@ -62,6 +62,7 @@ public ref struct HeaderReader(ExtFields fields)
     public int? Int32OrNull(string name)
     {
         if (!_fields.TryGet(name, out var text)) return null;
+        if (text is [>= '0' and <= '9' and var digit]) return digit - '0';
         if (int.TryParse(text, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out var value)) return value;
         Malformed(name, text);
         return 0;

@@ -77,9 +77,11 @@ public static class MessageProperties
     public static ReadOnlySpan<byte> Find(ReadOnlySpan<byte> encoded, scoped ReadOnlySpan<byte> name)
     {
         var found = ReadOnlySpan<byte>.Empty;
-        while (Next(ref encoded, out var n, out var value))
+        // Most names that are asked for aren't there, which one search tells.
+        while (!encoded.IsEmpty && encoded.IndexOf(name) is >= 0 and var at)
         {
-            if (n.SequenceEqual(name)) found = value;
+            encoded = encoded[(encoded[..at].LastIndexOf(PropertyEnd) + 1)..];
+            if (Next(ref encoded, out var n, out var value) && n.SequenceEqual(name)) found = value;
         }
 
         return found;

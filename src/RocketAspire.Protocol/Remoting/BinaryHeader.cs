@@ -47,20 +47,20 @@ internal static class BinaryHeader
         var rest = header[13..];
         var remark = TakeInt32Prefixed(ref rest, "remark", opaque, flag);
         var extLength = rest.Length < sizeof(int) ? -1 : BinaryPrimitives.ReadInt32BigEndian(rest);
-        if (extLength < 0 || extLength > rest.Length - sizeof(int)) throw Bad($"extFields of {extLength} bytes", opaque, flag);
+        if (extLength < 0 || extLength > rest.Length - sizeof(int)) throw BadLength("extFields", extLength, opaque, flag);
 
         rest = rest.Slice(sizeof(int), extLength);
         var fields = new ExtFields(CountFields(rest));
         while (!rest.IsEmpty)
         {
             var keyLength = rest.Length < sizeof(short) ? -1 : BinaryPrimitives.ReadInt16BigEndian(rest);
-            if (keyLength < 0 || keyLength > rest.Length - sizeof(short)) throw Bad($"a key of {keyLength} bytes", opaque, flag);
+            if (keyLength < 0 || keyLength > rest.Length - sizeof(short)) throw BadLength("a key", keyLength, opaque, flag);
             var key = KnownExtKeys.Intern(rest.Slice(sizeof(short), keyLength));
             rest = rest[(sizeof(short) + keyLength)..];
             var value = TakeInt32Prefixed(ref rest, "a value", opaque, flag);
             // A hostile header with very many fields would make the linear look-up quadratic.
             if (fields.Count >= JsonHeader.MaxExtFields) throw Bad($"more than {JsonHeader.MaxExtFields} extFields", opaque, flag);
-            if (key.Length > 0) fields.Add(key, key.Length == 1 ? RepeatedValues.Get(value) : Encoding.UTF8.GetString(value));
+            if (key.Length > 0) fields.Add(key, RepeatedValues.Of(key, value));
         }
 
         return new RemotingCommand
@@ -78,36 +78,33 @@ internal static class BinaryHeader
 
     public static void Write(IBufferWriter<byte> output, RemotingCommand command)
     {
-        var remarkLength = command.Remark is { } remark ? Encoding.UTF8.GetByteCount(remark) : 0;
-        var extLength = 0;
+        var remark = command.Remark ?? "";
+        var most = checked(FixedLength + HeaderText.MostBytes(remark));
         foreach (var (key, value) in command.ExtFields.AsSpan())
-            extLength = checked(
-                extLength + sizeof(short) + Encoding.UTF8.GetByteCount(key) + sizeof(int) + Encoding.UTF8.GetByteCount(value)
-            );
+            most = checked(most + sizeof(short) + HeaderText.MostBytes(key) + sizeof(int) + HeaderText.MostBytes(value));
 
-        var length = checked(FixedLength + remarkLength + extLength);
-        var span = output.GetSpan(length);
+        var span = output.GetSpan(most);
         BinaryPrimitives.WriteInt16BigEndian(span, (short)command.Code);
         span[2] = (byte)command.Language;
         BinaryPrimitives.WriteInt16BigEndian(span[3..], (short)command.Version);
         BinaryPrimitives.WriteInt32BigEndian(span[5..], command.Opaque);
         BinaryPrimitives.WriteInt32BigEndian(span[9..], command.Flag);
+        var remarkLength = HeaderText.Write(remark, span[17..]);
         BinaryPrimitives.WriteInt32BigEndian(span[13..], remarkLength);
-        if (remarkLength > 0) Encoding.UTF8.GetBytes(command.Remark, span[17..]);
-        var at = 17 + remarkLength;
-        BinaryPrimitives.WriteInt32BigEndian(span[at..], extLength);
-        at += sizeof(int);
+        var fieldsAt = FixedLength + remarkLength;
+        var at = fieldsAt;
         foreach (var (key, value) in command.ExtFields.AsSpan())
         {
-            var keyLength = Encoding.UTF8.GetBytes(key, span[(at + sizeof(short))..]);
+            var keyLength = HeaderText.Write(key, span[(at + sizeof(short))..]);
             BinaryPrimitives.WriteInt16BigEndian(span[at..], (short)keyLength);
             at += sizeof(short) + keyLength;
-            var valueLength = Encoding.UTF8.GetBytes(value, span[(at + sizeof(int))..]);
+            var valueLength = HeaderText.Write(value, span[(at + sizeof(int))..]);
             BinaryPrimitives.WriteInt32BigEndian(span[at..], valueLength);
             at += sizeof(int) + valueLength;
         }
 
-        output.Advance(length);
+        BinaryPrimitives.WriteInt32BigEndian(span[(fieldsAt - sizeof(int))..], at - fieldsAt);
+        output.Advance(at);
     }
 
     /// <summary>How many fields seem to follow: for the room that they take, not for what they hold.</summary>
@@ -130,11 +127,14 @@ internal static class BinaryHeader
     private static ReadOnlySpan<byte> TakeInt32Prefixed(ref ReadOnlySpan<byte> rest, string what, int opaque, int flag)
     {
         var length = rest.Length < sizeof(int) ? -1 : BinaryPrimitives.ReadInt32BigEndian(rest);
-        if (length < 0 || length > rest.Length - sizeof(int)) throw Bad($"{what} of {length} bytes", opaque, flag);
+        if (length < 0 || length > rest.Length - sizeof(int)) throw BadLength(what, length, opaque, flag);
         var taken = rest.Slice(sizeof(int), length);
         rest = rest[(sizeof(int) + length)..];
         return taken;
     }
+
+    private static RemotingHeaderException BadLength(string what, int length, int opaque, int flag) =>
+        Bad($"{what} of {length} bytes", opaque, flag);
 
     private static RemotingHeaderException Bad(string what, int? opaque, int flag) =>
         new($"{what} in a binary header", opaque, flag, SerializeType.RocketMQ);

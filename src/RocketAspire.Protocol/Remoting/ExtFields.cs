@@ -12,6 +12,12 @@ public sealed class ExtFields : IEnumerable<KeyValuePair<string, string>>
     private KeyValuePair<string, string>[] _pairs;
     private int _count;
 
+    // The bits of its keys, see BitOf: a key whose bit is missing needs no search.
+    private ulong _keyBits;
+
+    // Where a search begins: fields are mostly read in their order. Any value is right, so concurrent readers may overwrite it.
+    private int _afterFound;
+
     public ExtFields() => _pairs = [];
 
     /// <param name="capacity">How many are to come: more have room too.</param>
@@ -37,17 +43,9 @@ public sealed class ExtFields : IEnumerable<KeyValuePair<string, string>>
 
     public bool TryGet(string key, [NotNullWhen(true)] out string? value)
     {
-        for (var i = 0; i < _count; i++)
-        {
-            if (IsSame(_pairs[i].Key, key))
-            {
-                value = _pairs[i].Value;
-                return true;
-            }
-        }
-
-        value = null;
-        return false;
+        var at = IndexOf(key);
+        value = at < 0 ? null : _pairs[at].Value;
+        return value is not null;
     }
 
     /// <summary>The field as an integer, or <paramref name="fallback"/> when absent or not a number.</summary>
@@ -82,18 +80,34 @@ public sealed class ExtFields : IEnumerable<KeyValuePair<string, string>>
     private static bool IsSame(string one, string other) =>
         ReferenceEquals(one, other) || (one.Length == other.Length && (one.Length == 0 || one[0] == other[0]) && one == other);
 
-    private void Set(string key, string value)
+    /// <summary>The keys of a send, which are single letters, have a bit each.</summary>
+    private static ulong BitOf(string key) => key.Length == 0 ? 1 : 1UL << (key[0] + (key.Length * 7));
+
+    private int IndexOf(string key)
     {
-        for (var i = 0; i < _count; i++)
+        if ((_keyBits & BitOf(key)) == 0) return -1;
+        var at = _afterFound;
+        for (var left = _count; left > 0; left--, at++)
         {
-            if (IsSame(_pairs[i].Key, key))
-            {
-                _pairs[i] = new(key, value);
-                return;
-            }
+            if (at >= _count) at = 0;
+            if (!IsSame(_pairs[at].Key, key)) continue;
+            _afterFound = at + 1;
+            return at;
         }
 
-        if (_count == _pairs.Length) Array.Resize(ref _pairs, Math.Max(8, _count * 2));
-        _pairs[_count++] = new(key, value);
+        return -1;
+    }
+
+    private void Set(string key, string value)
+    {
+        var at = IndexOf(key);
+        if (at < 0)
+        {
+            if (_count == _pairs.Length) Array.Resize(ref _pairs, Math.Max(8, _count * 2));
+            _keyBits |= BitOf(key);
+            at = _count++;
+        }
+
+        _pairs[at] = new(key, value);
     }
 }

@@ -135,6 +135,7 @@ internal static class KnownExtKeys
     public static string Intern(ReadOnlySpan<byte> utf8)
     {
         if (utf8.IsEmpty) return "";
+        if (HeaderText.Character(utf8) is { } letter) return letter;
         for (var slot = Hash(utf8); Table[slot] is { } known; slot = (slot + 1) & (Table.Length - 1))
         {
             if (known.Length == utf8.Length && Ascii.Equals(utf8, known)) return known;

@@ -1,4 +1,5 @@
 using System.Text;
+using RocketAspire.Protocol.Messages;
 
 namespace RocketAspire.Protocol.Remoting;
 
@@ -13,9 +14,19 @@ internal static class RepeatedValues
     // Times and ids: they seldom come twice, and would displace those that do.
     private const int LongestNumber = 4;
 
+    // They contain the message's id.
+    private const string SendProperties = "i";
+
     private static readonly string?[] Table = new string?[256];
 
-    public static string Get(ReadOnlySpan<byte> utf8)
+    /// <summary>The value of a field. Those of sends and of their answers come from the table.</summary>
+    public static string Of(string key, ReadOnlySpan<byte> utf8) =>
+        HeaderText.Character(utf8)
+        ?? (key is ({ Length: 1 } and not SendProperties) or MessageProperties.MsgRegion or MessageProperties.TraceSwitch
+            ? Get(utf8)
+            : Encoding.UTF8.GetString(utf8));
+
+    private static string Get(ReadOnlySpan<byte> utf8)
     {
         if (utf8.IsEmpty) return "";
         if (utf8.Length > LongestValue || (utf8.Length > LongestNumber && char.IsAsciiDigit((char)utf8[0])))

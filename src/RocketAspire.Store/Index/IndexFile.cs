@@ -29,6 +29,10 @@ internal sealed class IndexFile : IDisposable
     private readonly Dictionary<int, byte[]> _pages = [];
     private readonly HashSet<int> _dirty = [];
     private readonly byte[] _run = new byte[EntrySize * 512];
+
+    // The first page, which each entry reads and changes several times. The others are in _pages and _dirty.
+    private byte[]? _head;
+    private bool _isHeadDirty;
     private int _runFirst;
     private int _runCount;
 
@@ -57,7 +61,7 @@ internal sealed class IndexFile : IDisposable
 
     public bool IsFull => Count >= _capacity;
 
-    public bool HasPending => _runCount > 0 || _dirty.Count > 0;
+    public bool HasPending => _runCount > 0 || _isHeadDirty || _dirty.Count > 0;
 
     public void Put(int hash, long physicalOffset, long storeTimestamp)
     {
@@ -167,10 +171,10 @@ internal sealed class IndexFile : IDisposable
 
     private void WritePages(bool headFirst)
     {
-        var head = _dirty.Remove(0);
-        if (head && headFirst) _file.Write(0, PageBytes(0));
+        if (_isHeadDirty && headFirst) _file.Write(0, PageBytes(0));
         foreach (var page in _dirty) _file.Write((long)page * PageSize, PageBytes(page));
-        if (head && !headFirst) _file.Write(0, PageBytes(0));
+        if (_isHeadDirty && !headFirst) _file.Write(0, PageBytes(0));
+        _isHeadDirty = false;
         _dirty.Clear();
         if (_pages.Count > MaxPages) _pages.Clear();
     }
@@ -206,17 +210,21 @@ internal sealed class IndexFile : IDisposable
     }
 
     // Head fields and slots are 4-byte aligned and 8-byte fields stand in the first page, so none straddles pages.
-    private byte[] Page(int number)
+    private byte[] Page(int number) =>
+        number == 0 ? _head ??= ReadPage(0)
+        : _pages.TryGetValue(number, out var page) ? page
+        : _pages[number] = ReadPage(number);
+
+    private byte[] ReadPage(int number)
     {
-        if (_pages.TryGetValue(number, out var page)) return page;
-        page = new byte[PageSize];
+        var page = new byte[PageSize];
         _file.Read((long)number * PageSize, PageBytes(number, page));
-        return _pages[number] = page;
+        return page;
     }
 
     // The last page of slots shares its bytes with the first entries, which are written elsewhere.
     private Span<byte> PageBytes(int number, byte[]? page = null) =>
-        (page ?? _pages[number]).AsSpan(0, (int)Math.Min(PageSize, EntryAt(0) - ((long)number * PageSize)));
+        (page ?? Page(number)).AsSpan(0, (int)Math.Min(PageSize, EntryAt(0) - ((long)number * PageSize)));
 
     private long Head(int at) => BinaryPrimitives.ReadInt64BigEndian(Page(0).AsSpan(at));
 
@@ -225,12 +233,13 @@ internal sealed class IndexFile : IDisposable
     private void WriteInt32(int at, int value)
     {
         BinaryPrimitives.WriteInt32BigEndian(Page(at / PageSize).AsSpan(at % PageSize), value);
-        _dirty.Add(at / PageSize);
+        if (at < PageSize) _isHeadDirty = true;
+        else _dirty.Add(at / PageSize);
     }
 
     private void WriteInt64(int at, long value)
     {
         BinaryPrimitives.WriteInt64BigEndian(Page(0).AsSpan(at), value);
-        _dirty.Add(0);
+        _isHeadDirty = true;
     }
 }

@@ -110,15 +110,8 @@ internal sealed class MessageIndex(IStorageDevice device, string directory, Stor
     public void Put(int keyHash, MessageRecordView record)
     {
         if (MessageSysFlag.TransactionOf(record.SysFlag) == MessageSysFlag.TransactionRollback) return;
-        var properties = record.Properties;
-        var keys = default(ReadOnlySpan<byte>);
-        var uniqKey = default(ReadOnlySpan<byte>);
-        while (MessageProperties.Next(ref properties, out var name, out var value))
-        {
-            if (name.SequenceEqual("KEYS"u8)) keys = value;
-            else if (name.SequenceEqual("UNIQ_KEY"u8)) uniqKey = value;
-        }
-
+        var keys = MessageProperties.Find(record.Properties, "KEYS"u8);
+        var uniqKey = MessageProperties.Find(record.Properties, "UNIQ_KEY"u8);
         if (uniqKey.IsEmpty && keys.IsEmpty) return;
         lock (_gate)
         {

@@ -13,21 +13,14 @@ internal static class TagsCodes
     public static long Of(string topic, MessageRecordView record, StoreOptions options)
     {
         if (topic == TopicNames.Timer) return TimerProperties.DueCode(record.Properties);
-        var properties = record.Properties;
-        var tags = default(ReadOnlySpan<byte>);
-        var delay = default(ReadOnlySpan<byte>);
-        while (MessageProperties.Next(ref properties, out var name, out var value))
-        {
-            if (name.SequenceEqual("TAGS"u8)) tags = value;
-            else if (name.SequenceEqual("DELAY"u8)) delay = value;
-        }
-
-        if (topic == TopicNames.Schedule && Utf8Parser.TryParse(delay, out int level, out var used) && used == delay.Length && level > 0)
+        if (topic == TopicNames.Schedule && MessageProperties.Find(record.Properties, "DELAY"u8) is var delay
+            && Utf8Parser.TryParse(delay, out int level, out var used) && used == delay.Length && level > 0)
         {
             var levels = options.DelayLevelsMs;
             return record.StoreTimestamp + (levels.Count > 0 ? levels[Math.Min(level, levels.Count) - 1] : 1000);
         }
 
+        var tags = MessageProperties.Find(record.Properties, "TAGS"u8);
         if (tags.IsEmpty) return 0;
         Span<char> chars = tags.Length <= 256 ? stackalloc char[tags.Length] : new char[tags.Length];
         return JavaString.HashCode(chars[..Encoding.UTF8.GetChars(tags, chars)]);
