@@ -13,10 +13,10 @@ internal abstract class QueuedCompletion<T> : IValueTaskSource<T>, IThreadPoolWo
     private ManualResetValueTaskSourceCore<bool> _continuation;
     private T? _result;
     private Exception? _failure;
-    private bool _isDecided;
+    private int _isDecided;
 
     /// <summary>It has its outcome, though the caller may not have continued yet.</summary>
-    public bool IsDecided => Volatile.Read(ref _isDecided);
+    public bool IsDecided => Volatile.Read(ref _isDecided) != 0;
 
     public ValueTask<T> Outcome => new(this, _continuation.Version);
 
@@ -47,7 +47,7 @@ internal abstract class QueuedCompletion<T> : IValueTaskSource<T>, IThreadPoolWo
 
     private void Decide(T? result, Exception? failure)
     {
-        if (Interlocked.Exchange(ref _isDecided, true)) return;
+        if (Interlocked.Exchange(ref _isDecided, 1) != 0) return;
         (_result, _failure) = (result, failure);
         ThreadPool.UnsafeQueueUserWorkItem(this, preferLocal: false);
     }
