@@ -77,8 +77,12 @@ internal sealed class Cluster : IAsyncDisposable
     public async ValueTask DisposeAsync()
     {
         // The AppHost stops its nodes in order when it is told to end.
-        using (var kill = Process.Start("kill", ["-TERM", _process.Id.ToString(CultureInfo.InvariantCulture)]))
+        if (!_process.HasExited)
+        {
+            using var kill = Process.Start("kill", ["-TERM", _process.Id.ToString(CultureInfo.InvariantCulture)]);
             await kill.WaitForExitAsync().ConfigureAwait(false);
+        }
+
         await _process.WaitForExitAsync().WaitAsync(Patience).ConfigureAwait(false);
         _process.Dispose();
         Directory.Delete(_folder, recursive: true);
@@ -103,6 +107,7 @@ internal sealed class Cluster : IAsyncDisposable
             return;
         }
 
+        lines.Add((await _process.StandardError.ReadToEndAsync(limit.Token).ConfigureAwait(false)).TrimEnd());
         throw new InvalidOperationException("the AppHost ended before its cluster was ready:\n" + string.Join('\n', lines.TakeLast(10)));
     }
 }

@@ -8,14 +8,16 @@ namespace RocketAspire.Compare;
 internal sealed record Measured(double Sends, double P99, double Processor, double Reads)
 {
     /// <summary>Of each figure the median.</summary>
-    public static Measured Median(IReadOnlyList<Measured> runs)
-    {
-        return new(Of(static run => run.Sends), Of(static run => run.P99), Of(static run => run.Processor), Of(static run => run.Reads));
+    public static Measured Median(IReadOnlyList<Measured> runs) => new(
+        runs.Median(static run => run.Sends), runs.Median(static run => run.P99), runs.Median(static run => run.Processor),
+        runs.Median(static run => run.Reads));
+}
 
-        double Of(Func<Measured, double> figure)
-        {
-            var sorted = runs.Select(figure).Order().ToList();
-            return (sorted[(sorted.Count - 1) / 2] + sorted[sorted.Count / 2]) / 2;
-        }
+internal static class Medians
+{
+    public static double Median<T>(this IEnumerable<T> runs, Func<T, double> figure)
+    {
+        var sorted = runs.Select(figure).Order().ToList();
+        return (sorted[(sorted.Count - 1) / 2] + sorted[sorted.Count / 2]) / 2;
     }
 }

@@ -1,4 +1,5 @@
 using System.CommandLine;
+using System.ComponentModel;
 using RocketAspire.Compare;
 
 var rocketmq = new Option<DirectoryInfo>("--rocketmq")
@@ -13,8 +14,10 @@ var topologies = new Option<string[]>("--topology")
     DefaultValueFactory = static _ => ["single", "2m-2s-sync", "dledger"],
     AllowMultipleArgumentsPerToken = true,
 };
-var rounds = new Option<int>("--rounds") { HelpName = "N", Description = "runs of each server, by turns", DefaultValueFactory = static _ => 3 };
-var seconds = new Option<int>("--seconds") { HelpName = "N", Description = "measured time of a run", DefaultValueFactory = static _ => 15 };
+var rounds = Count("--rounds", 3, "runs of each server or client, by turns");
+var warmup = Count("--warmup", 60, "seconds of load before the measured time; Java needs many to reach its speed");
+var seconds = Count("--seconds", 15, "measured time of a run");
+var clients = new Option<bool>("--clients") { Description = "compare our client with Apache's Java client, on one embedded broker" };
 var combine = new Option<bool>("--combine")
 {
     Description = "messages of concurrent senders share a request, as with the client's producer",
@@ -22,7 +25,7 @@ var combine = new Option<bool>("--combine")
 var update = new Option<bool>("--update") { Description = "write the results into docs/measuring.md and its translation" };
 var command = new RootCommand("Measures the embedded engine and Apache RocketMQ by turns, with the same clusters and the same load.")
 {
-    rocketmq, topologies, rounds, seconds, combine, update,
+    rocketmq, topologies, rounds, warmup, seconds, clients, combine, update,
 };
 command.SetAction(async (line, stop) =>
 {
@@ -33,15 +36,43 @@ command.SetAction(async (line, stop) =>
         return 2;
     }
 
-    await repository.BuildAsync(stop).ConfigureAwait(false);
-    var comparison = new Comparison(
-        repository, line.GetValue(rocketmq)?.FullName, line.GetValue(rounds), TimeSpan.FromSeconds(line.GetValue(seconds)),
-        line.GetValue(combine));
+    var apache = line.GetValue(rocketmq)?.FullName;
+    var timing = new Timing(line.GetValue(rounds), line.GetValue(warmup), line.GetValue(seconds));
     var rows = new List<string>();
-    foreach (var topology in line.GetRequiredValue(topologies))
-        rows.AddRange(await comparison.RunAsync(topology, stop).ConfigureAwait(false));
-    Console.WriteLine(string.Join('\n', rows));
-    if (line.GetValue(update)) repository.UpdateDocs(rows);
+    try
+    {
+        await repository.BuildAsync(stop).ConfigureAwait(false);
+        if (line.GetValue(clients))
+        {
+            rows.AddRange(await new ClientComparison(repository, apache, timing).RunAsync(stop).ConfigureAwait(false));
+        }
+        else
+        {
+            var comparison = new Comparison(repository, apache, timing, line.GetValue(combine));
+            foreach (var topology in line.GetRequiredValue(topologies))
+                rows.AddRange(await comparison.RunAsync(topology, stop).ConfigureAwait(false));
+        }
+    }
+    catch (Exception e) when (e is InvalidOperationException or Win32Exception)
+    {
+        await Console.Error.WriteLineAsync(e.Message).ConfigureAwait(false);
+        return 1;
+    }
+
+    Console.WriteLine(string.Join('\n', rows.Prepend("Medians:")));
+    if (line.GetValue(update)) repository.UpdateDocs(line.GetValue(clients) ? "clients" : "comparison", rows);
     return 0;
 });
 return await command.Parse(args).InvokeAsync().ConfigureAwait(false);
+
+static Option<int> Count(string name, int usual, string description) => new(name)
+{
+    HelpName = "N",
+    Description = description,
+    DefaultValueFactory = _ => usual,
+    CustomParser = given =>
+    {
+        if (!int.TryParse(given.Tokens[0].Value, out var count) || count < 1) given.AddError($"{name} takes a number from 1 on");
+        return count;
+    },
+};
