@@ -84,6 +84,9 @@ public sealed class LoadTests
             "--rate",
             "200",
             "--consume",
+            // The proxy compiles its code during the first calls, which takes seconds on a busy machine.
+            "--timeout",
+            "20000",
         ];
 
         Assert.Equal((0, ""), (await BenchCommand.RunAsync(args, output, errors), errors.ToString()));

@@ -1,41 +1,14 @@
 using System.Diagnostics;
-using System.Runtime.CompilerServices;
 using System.Text.Json;
 
 namespace RocketAspire.Proxy.Tests;
 
-/// <summary>A script with Apache's client for Node.js in a folder of its own.</summary>
-internal sealed class NodeClient : IDisposable
+/// <summary>A script with Apache's client for Node.js, in the folder of <see cref="NodePackage"/>.</summary>
+internal sealed class NodeClient(string folder) : IDisposable
 {
-    private readonly DirectoryInfo _folder = Directory.CreateTempSubdirectory("rocketmq-client-nodejs-");
     private Process? _process;
 
     private static CancellationToken Ct => TestContext.Current.CancellationToken;
-
-    /// <summary>Skips the test where npm can't install the client.</summary>
-    public static async Task<NodeClient> InstallAsync()
-    {
-        var client = new NodeClient();
-        foreach (var file in Directory.GetFiles(Sources())) File.Copy(file, Path.Combine(client._folder.FullName, Path.GetFileName(file)));
-        var reason = "npm is not installed";
-        try
-        {
-            using var npm = client.Run("npm", ["ci", "--no-audit", "--no-fund", "--ignore-scripts"]);
-            var (output, errors) = (npm.StandardOutput.ReadToEndAsync(Ct), npm.StandardError.ReadToEndAsync(Ct));
-            await npm.WaitForExitAsync(Ct);
-            await output;
-            if (npm.ExitCode == 0) return client;
-            reason = $"npm could not install rocketmq-client-nodejs: {(await errors).Trim().Split('\n')[0]}";
-        }
-        catch (System.ComponentModel.Win32Exception)
-        {
-            // It is told below.
-        }
-
-        client.Dispose();
-        Assert.Skip(reason);
-        return client;
-    }
 
     public void Start(string script, object options) => _process = Run("node", [script, JsonSerializer.Serialize(options)]);
 
@@ -64,20 +37,16 @@ internal sealed class NodeClient : IDisposable
     {
         if (_process is { HasExited: false }) _process.Kill(entireProcessTree: true);
         _process?.Dispose();
-        _folder.Delete(recursive: true);
     }
 
     private Process Run(string file, string[] arguments) =>
         Process.Start(
             new ProcessStartInfo(file, arguments)
             {
-                WorkingDirectory = _folder.FullName,
+                WorkingDirectory = folder,
                 RedirectStandardInput = true,
                 RedirectStandardOutput = true,
                 RedirectStandardError = true,
             }
         )!;
-
-    private static string Sources([CallerFilePath] string path = "") =>
-        Path.GetFullPath(Path.Combine(Path.GetDirectoryName(path)!, "..", "clients", "rocketmq-client-nodejs"));
 }

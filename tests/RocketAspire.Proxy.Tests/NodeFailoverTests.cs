@@ -5,13 +5,13 @@ namespace RocketAspire.Proxy.Tests;
 
 /// <summary>Apache's own client for Node.js, through a proxy, while the broker behind it is killed.</summary>
 [Collection(nameof(KilledBrokerTests))]
-public sealed class NodeFailoverTests(ITestOutputHelper output)
+public sealed class NodeFailoverTests(NodePackage package, ITestOutputHelper output)
 {
     [Fact]
     public async Task A_killed_master_loses_the_client_nothing()
     {
         await using var cluster = await KillableCluster.TwoMastersTwoSlavesAsync();
-        using var node = await NodeClient.InstallAsync();
+        using var node = new NodeClient(await package.FolderAsync());
         node.Start(
             "failover.js",
             new
@@ -36,7 +36,7 @@ public sealed class NodeFailoverTests(ITestOutputHelper output)
     public async Task A_killed_leader_loses_the_client_neither_messages_nor_their_order()
     {
         await using var cluster = await KillableCluster.DLedgerAsync();
-        using var node = await NodeClient.InstallAsync();
+        using var node = new NodeClient(await package.FolderAsync());
         string[] groups = ["x", "y", "z"];
         node.Start(
             "failover.js",
@@ -57,7 +57,7 @@ public sealed class NodeFailoverTests(ITestOutputHelper output)
     public async Task A_killed_leader_loses_no_message_of_lite_topics()
     {
         await using var cluster = await KillableCluster.DLedgerAsync();
-        using var node = await NodeClient.InstallAsync();
+        using var node = new NodeClient(await package.FolderAsync());
         string[] liteTopics = ["anna", "ben", "carl"];
         // The consumer makes its group, as in the client's examples.
         var (topic, group) = (await cluster.TopicAsync("LITE"), $"Kill-{Guid.NewGuid():N}");

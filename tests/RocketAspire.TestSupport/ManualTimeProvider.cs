@@ -51,6 +51,18 @@ public sealed class ManualTimeProvider(DateTimeOffset? start = null) : TimeProvi
         lock (_gate) _elapsed = end;
     }
 
+    /// <summary>Moves the clock in steps. A periodic timer fires once per step, not millions of times while days pass.</summary>
+    public void AdvanceInSteps(TimeSpan by, TimeSpan step)
+    {
+        for (; by > step; by -= step)
+        {
+            lock (_gate) _elapsed += step;
+            Advance(TimeSpan.Zero);
+        }
+
+        Advance(by);
+    }
+
     private ManualTimer? TakeNext(TimeSpan end)
     {
         lock (_gate)

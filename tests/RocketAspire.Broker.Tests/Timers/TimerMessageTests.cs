@@ -143,7 +143,7 @@ public sealed class TimerMessageTests
         var expected = new List<string>();
         foreach (var hours in new[] { 1, 2, 25, 70 })
         {
-            clock.Advance(start + TimeSpan.FromHours(hours) - TimeSpan.FromSeconds(1) - clock.GetUtcNow());
+            clock.AdvanceInSteps(start + TimeSpan.FromHours(hours) - TimeSpan.FromSeconds(1) - clock.GetUtcNow(), TimeSpan.FromMinutes(1));
             Assert.Equal(expected.Count, broker.Node.Store.QueueBounds("orders", 0).Max);
             clock.Advance(TimeSpan.FromSeconds(3));
             expected.Add($"{hours}h");
