@@ -135,7 +135,8 @@ internal sealed class Dispatcher : IDisposable
         }
         catch (IOException)
         {
-            // The dispatcher's thread meets the same error, reports it and tries again.
+            // The dispatcher's thread meets the same error, reports it and tries again at its own pace.
+            return;
         }
         finally
         {
