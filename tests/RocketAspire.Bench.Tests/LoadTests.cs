@@ -47,7 +47,7 @@ public sealed class LoadTests
         var table = output.ToString();
         Assert.Contains($"topic New, 128 bytes, 4 senders, {mode}", table, StringComparison.Ordinal);
         Assert.Contains("p99.9 ms", table, StringComparison.Ordinal);
-        Assert.Contains("errors: none", table, StringComparison.Ordinal);
+        Assert.True(table.Contains("errors: none", StringComparison.Ordinal), table);
         Assert.Contains("but not received: 0; received more than once: 0", table, StringComparison.Ordinal);
         using var json = JsonDocument.Parse(await File.ReadAllTextAsync(folder["r.json"], Ct));
         Assert.InRange(json.RootElement.GetProperty("sent").GetProperty("messages").GetInt64(), 1, 1000);

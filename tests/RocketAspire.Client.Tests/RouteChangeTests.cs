@@ -1,3 +1,5 @@
+using Microsoft.Extensions.Logging.Abstractions;
+using RocketAspire.Client.Routing;
 using RocketAspire.Protocol.Bodies;
 using RocketAspire.Protocol.Remoting;
 
@@ -58,6 +60,24 @@ public sealed class RouteChangeTests
             );
         }
     );
+
+    [Fact]
+    public async Task The_masters_of_a_route_are_known_as_soon_as_its_queues_are()
+    {
+        await using var cluster = new StubCluster();
+        // Many brokers take long to merge.
+        var brokers = Enumerable.Range(0, 2000).ToDictionary(static i => $"b{i}", static _ => new Dictionary<long, string> { [0] = "a:1" });
+        await using var connection = RocketMQConnection.Create(await cluster.ServeAsync(Routes(() => brokers)));
+        for (var i = 0; i < 10; i++)
+        {
+            await using var routes = new TopicRoutes(connection, NullLogger.Instance);
+            var asking = routes.GetAsync("T", Ct).AsTask();
+            while (!routes.IsKnown("T") && !asking.IsCompleted) Thread.Yield();
+
+            Assert.Equal("a:1", routes.MasterOf("b0"));
+            await asking;
+        }
+    }
 
     [Fact]
     public async Task A_route_without_a_master_is_asked_for_again_by_the_send_itself()

@@ -94,7 +94,7 @@ internal sealed class TopicRoutes : IAsyncDisposable
     {
         lock (_gate)
         {
-            if (_topics.TryRemove(topic, out _)) RebuildBrokers();
+            if (_topics.TryRemove(topic, out _)) MergeBrokers(_topics.Values);
         }
     }
 
@@ -174,8 +174,10 @@ internal sealed class TopicRoutes : IAsyncDisposable
                 isIncomplete = !absent.HasSameNames(old?.Absent ?? AbsentBrokerGroups.None);
                 changed = old is null || isIncomplete || !IsSame(old.Queues.Route, route);
                 var queues = changed ? RoutedQueues.Of(topic, route, absent: absent) : old!.Queues;
-                _topics[topic] = new(queues, absent, _time.GetTimestamp(), ++_sequence);
-                if (changed) RebuildBrokers();
+                var known = new Known(queues, absent, _time.GetTimestamp(), ++_sequence);
+                // Addresses first: a send that sees the queues looks for their masters at once.
+                if (changed) MergeBrokers(_topics.Values.Where(other => !ReferenceEquals(other, old)).Append(known));
+                _topics[topic] = known;
             }
         }
 
@@ -185,10 +187,10 @@ internal sealed class TopicRoutes : IAsyncDisposable
     }
 
     /// <summary>Merges the brokers of all routes. The newest route overrides older ones.</summary>
-    private void RebuildBrokers()
+    private void MergeBrokers(IEnumerable<Known> routes)
     {
         var brokers = new Dictionary<string, BrokerData>(StringComparer.Ordinal);
-        foreach (var known in _topics.Values.OrderBy(static known => known.Sequence))
+        foreach (var known in routes.OrderBy(static known => known.Sequence))
         {
             foreach (var broker in known.Queues.Route.BrokerDatas) brokers[broker.BrokerName] = broker;
         }
