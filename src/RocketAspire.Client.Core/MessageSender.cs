@@ -29,7 +29,7 @@ public sealed class MessageSender(RocketMQConnection connection, string producer
         var id = _ids.Next();
         var request = CreateRequest(queue, message, id);
         var answer = await connection.AskAsync(brokerAddress, request, cancellationToken).ConfigureAwait(false);
-        return SendAnswer.Of(answer).ToResult(brokerAddress, request.Code, queue, id)
+        return SendAnswer.Of(answer, queue).ToResult(brokerAddress, request.Code, id)
             ?? throw new RocketMQResponseException(brokerAddress, request.Code, answer.Code, answer.Remark);
     }
 

@@ -35,6 +35,30 @@ public sealed class CombinedSendTests
         }
     }
 
+    [Theory]
+    [InlineData("AA,BB,CC", "CC")]
+    [InlineData("AA,BB", "AA,BB")]
+    [InlineData("AABBCCDD", "AABBCCDD")]
+    public void A_message_gets_its_own_id_only_from_an_answer_that_names_all(string ids, string third)
+    {
+        var response = new RemotingCommand { Code = 0, ExtFields = { { "msgId", ids }, { "queueId", "1" }, { "queueOffset", "10" } } };
+
+        var result = Sending.SendAnswer.Of(response, new("T", "broker-a", 0)).For(2, 3).ToResult("a:1", RequestCode.SendMessageV2, "id")!;
+
+        Assert.Equal((third, 1, 12), (result.OffsetMessageId, result.Queue.QueueId, result.QueueOffset));
+    }
+
+    [Fact]
+    public async Task A_send_can_be_awaited_twice()
+    {
+        await using var cluster = await EmbeddedCluster.StartAsync("broker-a");
+        await using var producer = await RocketMQProducer.StartAsync(cluster.Producer(), Ct);
+
+        var send = producer.SendAsync(new RocketMQMessage(await cluster.TopicAsync(), "x"u8.ToArray()), Ct);
+
+        Assert.Same(await send, await send);
+    }
+
     [Fact]
     public async Task A_message_with_too_many_properties_fails_alone()
     {

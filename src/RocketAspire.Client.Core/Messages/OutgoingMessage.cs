@@ -7,7 +7,7 @@ namespace RocketAspire.Client.Messages;
 /// <summary>A message or batch that is ready to send, except for its queue.</summary>
 internal sealed class OutgoingMessage
 {
-    private string? _text;
+    private int _batchBytes;
 
     /// <summary>The topic, including its namespace.</summary>
     public required string Topic { get; init; }
@@ -16,7 +16,10 @@ internal sealed class OutgoingMessage
     public required string Id { get; init; }
 
     /// <summary>The application's messages: one, or those of a batch.</summary>
-    public IReadOnlyList<RocketMQMessage> Messages { get; init; } = [];
+    public IReadOnlyList<RocketMQMessage> Messages { get => field ??= Original is null ? [] : [Original]; init; }
+
+    /// <summary>The application's message, unless this is a batch.</summary>
+    public RocketMQMessage? Original { get; init; }
 
     public required ReadOnlyMemory<byte> Body { get; init; }
 
@@ -41,13 +44,12 @@ internal sealed class OutgoingMessage
     /// <summary>The request's code.</summary>
     public int Code => IsReply ? RequestCode.SendReplyMessageV2 : IsBatch ? RequestCode.SendBatchMessage : RequestCode.SendMessageV2;
 
-    /// <summary>The properties as a header holds them; they don't change any more.</summary>
+    /// <summary>The message's size in a batch. Its properties don't change after the first call.</summary>
     /// <exception cref="ArgumentException">The properties are too large.</exception>
-    public string PropertiesText => _text ??= MessageRules.Text(Properties);
+    public int BatchBytes => _batchBytes > 0 ? _batchBytes : _batchBytes = BatchMessageCodec.Measure(Body.Length, Properties);
 
-    /// <summary>The message's size in a batch.</summary>
-    /// <exception cref="ArgumentException">The properties are too large.</exception>
-    public int BatchBytes => BatchMessageCodec.Measure(Body.Length, PropertiesText);
+    /// <returns><see cref="BatchBytes"/>.</returns>
+    public int WriteToBatch(Span<byte> destination) => BatchMessageCodec.Write(destination, Flag, Body.Span, Properties);
 
     /// <summary>Creates the request for one attempt.</summary>
     /// <exception cref="ArgumentException">The properties are too large.</exception>
@@ -62,7 +64,7 @@ internal sealed class OutgoingMessage
             SysFlag = SysFlag,
             BornTimestamp = options.Time.GetUtcNow().ToUnixTimeMilliseconds(),
             Flag = Flag,
-            Properties = PropertiesText,
+            Properties = MessageRules.Text(Properties),
             ReconsumeTimes = ReconsumeTimes,
             MaxReconsumeTimes = MaxReconsumeTimes,
             Batch = IsBatch,

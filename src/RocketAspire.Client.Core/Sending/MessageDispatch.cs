@@ -84,7 +84,8 @@ internal sealed class MessageDispatch(RocketMQClient client, RocketMQProducerOpt
     ) =>
         options.SendPipeline is { } pipeline && kind != SendKind.Oneway
             ? SendThroughAsync(pipeline, message, choice, kind, cancellationToken)
-            : SendOnceAsync(message, choice, kind, cancellationToken);
+            // Applications may await a result twice or block on it, which only a task allows.
+            : new(SendOnceAsync(message, choice, kind, cancellationToken).AsTask());
 
     /// <summary>Passes failures that every attempt would repeat around the pipeline.</summary>
     private async ValueTask<SendResult> SendThroughAsync(
@@ -118,6 +119,7 @@ internal sealed class MessageDispatch(RocketMQClient client, RocketMQProducerOpt
         return result!;
     }
 
+    [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
     private async ValueTask<SendResult> SendOnceAsync(
         OutgoingMessage message,
         QueueChoice choice,
@@ -283,7 +285,7 @@ internal sealed class MessageDispatch(RocketMQClient client, RocketMQProducerOpt
                     cancellationToken
                 )
                 .ConfigureAwait(false);
-            if (answer.ToResult(address, message.Code, queue, message.Id) is { } result)
+            if (answer.ToResult(address, message.Code, message.Id) is { } result)
             {
                 if (result.IsAcknowledged) Faults.Succeeded(queue.BrokerName, _time.GetElapsedTime(started));
                 else AvoidBroker(message, queue);

@@ -46,7 +46,7 @@ internal sealed class MessagePacker(RocketMQProducerOptions options, UniqueKeyGe
         {
             Topic = Namespaces.Wrap(options.Namespace, message.Topic),
             Id = id,
-            Messages = [message],
+            Original = message,
             Body = body,
             Properties = WithInstance(MessageRules.PropertiesOf(message, id)),
             Flag = message.Flag,

@@ -71,7 +71,7 @@ internal sealed class RequestReply(RocketMQClient client, RocketMQProducerOption
             // The reply topic belongs to the broker and has no namespace.
             Topic = $"{cluster}_{TopicNames.ReplyPostfix}",
             Id = packed.Id,
-            Messages = packed.Messages,
+            Original = packed.Original,
             Body = packed.Body,
             SysFlag = packed.SysFlag,
             Properties = packed.Properties,

@@ -4,42 +4,59 @@ using RocketAspire.Protocol.Remoting;
 namespace RocketAspire.Client.Sending;
 
 /// <summary>A broker's answer to one message, which may have travelled with others.</summary>
-/// <param name="Code">The response code.</param>
-/// <param name="Remark">The broker's reason.</param>
-/// <param name="Stored">Where the message is stored, or the first of those that travelled together; null: the answer doesn't say.</param>
-internal readonly record struct SendAnswer(int Code, string? Remark, SendMessageResponseHeader? Stored)
+internal readonly struct SendAnswer
 {
-    /// <summary>Why a broker's answer doesn't say where the message is stored.</summary>
-    public string? Problem { get; init; }
+    private readonly Whole _whole;
 
-    /// <summary>The message's own offsetMsgId; null: that of <see cref="Stored"/>.</summary>
-    public string? OwnId { get; init; }
+    // How many messages stand between the first one of the request and this one.
+    private readonly int _place;
+    private readonly int _count;
 
-    /// <summary>How many messages stand between the first one that travelled with it and this one.</summary>
-    public int Place { get; init; }
+    private SendAnswer(Whole whole, int place, int count) => (_whole, _place, _count) = (whole, place, count);
 
-    public static SendAnswer Of(RemotingCommand answer)
+    /// <summary>The response code.</summary>
+    public int Code => _whole.Code;
+
+    /// <summary>The broker's reason.</summary>
+    public string? Remark => _whole.Remark;
+
+    /// <summary>The broker has stored the message, safely or not.</summary>
+    public bool IsStored => StatusOf(Code) is not null;
+
+    /// <param name="answer">The broker's response.</param>
+    /// <param name="queue">The queue that the request named.</param>
+    public static SendAnswer Of(RemotingCommand answer, MessageQueue queue)
     {
         string? problem = null;
         var header = StatusOf(answer.Code) is not null
             && RequestHeader.TryRead<SendMessageResponseHeader>(answer.ExtFields, out var stored, out problem)
                 ? stored
                 : null;
-        return new(answer.Code, answer.Remark, header) { Problem = problem };
+        if (header is not null && header.QueueId != queue.QueueId) queue = queue with { QueueId = header.QueueId };
+        return new(new(answer.Code, answer.Remark, queue, header, problem), 0, 1);
     }
+
+    /// <summary>The answer to one of <paramref name="count"/> messages that travelled together.</summary>
+    public SendAnswer For(int place, int count) => new(_whole, place, count);
 
     /// <summary>Returns null when the broker didn't store the message.</summary>
     /// <exception cref="RocketMQResponseException">The broker stored the message, but its response is damaged.</exception>
-    public SendResult? ToResult(string address, int requestCode, MessageQueue queue, string id)
+    public SendResult? ToResult(string address, int requestCode, string id)
     {
         if (StatusOf(Code) is not { } status) return null;
-        if (Stored is null) throw new RocketMQResponseException(address, requestCode, Code, Problem);
-        var at = queue.QueueId == Stored.QueueId ? queue : queue with { QueueId = Stored.QueueId };
-        return new SendResult(status, id, OwnId ?? Stored.MsgId, at, Stored.QueueOffset + Place, Remark)
+        if (_whole.Header is not { } header) throw new RocketMQResponseException(address, requestCode, Code, _whole.Problem);
+        return new SendResult(status, id, OwnId(header.MsgId), _whole.Queue, header.QueueOffset + _place, Remark)
         {
-            TransactionId = Stored.TransactionId,
-            RecallHandle = Stored.RecallHandle,
+            TransactionId = header.TransactionId,
+            RecallHandle = header.RecallHandle,
         };
+    }
+
+    /// <summary>A broker's ids have one length and commas between them. An answer that names fewer holds for all messages.</summary>
+    private string OwnId(string ids)
+    {
+        var step = ids.IndexOf(',', StringComparison.Ordinal) + 1;
+        return step * _count == ids.Length + 1 ? ids.Substring(_place * step, step - 1) : ids;
     }
 
     private static SendStatus? StatusOf(int code) => code switch
@@ -50,4 +67,7 @@ internal readonly record struct SendAnswer(int Code, string? Remark, SendMessage
         ResponseCode.FlushSlaveTimeout => SendStatus.FlushSlaveTimeout,
         _ => null,
     };
+
+    /// <summary>What the messages of a request share. <c>Problem</c> tells why the answer to a stored message has no header.</summary>
+    private sealed record Whole(int Code, string? Remark, MessageQueue Queue, SendMessageResponseHeader? Header, string? Problem);
 }

@@ -31,7 +31,7 @@ internal sealed class SendCombiner(RocketMQClient client, RocketMQProducerOption
         && choice.IsFree
         && message is
         {
-            Messages: [{ WaitUntilStored: true, DelayLevel: null, DeliverAt: null, DeliverAfter: null, Priority: null }],
+            Original: { WaitUntilStored: true, DelayLevel: null, DeliverAt: null, DeliverAfter: null, Priority: null },
             SysFlag: 0,
         }
         && message.Body.Length <= LargestBody
@@ -47,7 +47,7 @@ internal sealed class SendCombiner(RocketMQClient client, RocketMQProducerOption
     {
         if (!isCombined) return SendAsync(address, message, queue, limit, patience, cancellationToken);
         // Later, properties that are too large would fail the messages that travel with them.
-        _ = message.PropertiesText;
+        _ = message.BatchBytes;
         var lane = _lanes.GetOrAdd(
             (address, message.Topic), static (key, time) => new SendLane(key.Address, time), client.Time);
         if (lane.Enter(message, queue, patience, limit) is not { } waiting)
@@ -62,6 +62,7 @@ internal sealed class SendCombiner(RocketMQClient client, RocketMQProducerOption
         return await waiting.Outcome.ConfigureAwait(false);
     }
 
+    [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
     private async ValueTask<SendAnswer> AloneAsync(
         SendLane lane, OutgoingMessage message, MessageQueue queue, TimeSpan limit, CallPatience patience,
         CancellationToken cancellationToken)
@@ -82,12 +83,14 @@ internal sealed class SendCombiner(RocketMQClient client, RocketMQProducerOption
         }
     }
 
+    [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
     private async ValueTask<SendAnswer> SendAsync(
         string address, OutgoingMessage message, MessageQueue queue, TimeSpan limit, CallPatience patience,
         CancellationToken cancellationToken)
     {
         var request = message.ToRequest(group, queue, options.NewTopicQueues, client.Connection.Options);
-        return SendAnswer.Of(await client.Connection.AskAsync(address, request, limit, patience, cancellationToken).ConfigureAwait(false));
+        var answer = await client.Connection.AskAsync(address, request, limit, patience, cancellationToken).ConfigureAwait(false);
+        return SendAnswer.Of(answer, queue);
     }
 
     /// <summary>A request has ended: the messages that wait go next, or fail at once when the broker can't be reached.</summary>
@@ -105,7 +108,9 @@ internal sealed class SendCombiner(RocketMQClient client, RocketMQProducerOption
 
     private async Task TogetherAsync(SendLane lane, List<SendLane.Waiting> members)
     {
-        var body = members.Count == 1 ? null : ArrayPool<byte>.Shared.Rent(members.Sum(static member => member.Message.BatchBytes));
+        var size = 0;
+        foreach (var member in members) size += member.Message.BatchBytes;
+        var body = members.Count == 1 ? null : ArrayPool<byte>.Shared.Rent(size);
         Exception? failure = null;
         try
         {
@@ -131,31 +136,23 @@ internal sealed class SendCombiner(RocketMQClient client, RocketMQProducerOption
     private OutgoingMessage Join(List<SendLane.Waiting> members, byte[] body)
     {
         var size = 0;
-        foreach (var message in members.Select(static member => member.Message))
-            size += BatchMessageCodec.Write(body.AsSpan(size), message.Flag, message.Body.Span, message.PropertiesText);
+        foreach (var member in members) size += member.Message.WriteToBatch(body.AsSpan(size));
+        var id = client.Ids.Next();
         return new OutgoingMessage
         {
             Topic = members[0].Message.Topic,
-            Id = client.Ids.Next(),
+            Id = id,
             Body = body.AsMemory(0, size),
-            Properties = [new(MessageProperties.UniqKey, client.Ids.Next()), new(MessageProperties.Wait, "true")],
+            Properties = [new(MessageProperties.UniqKey, id), new(MessageProperties.Wait, "true")],
             IsBatch = true,
         };
     }
 
     private async Task DivideAsync(SendLane lane, List<SendLane.Waiting> members, SendAnswer answer)
     {
-        if (answer.Stored is { } stored)
+        if (answer.IsStored || SendCodes.Retried.Contains(answer.Code))
         {
-            var ids = stored.MsgId.Split(',');
-            for (var i = 0; i < members.Count; i++)
-                members[i].TrySetResult(answer with { OwnId = ids.Length == members.Count ? ids[i] : null, Place = i });
-            return;
-        }
-
-        if (SendCodes.Retried.Contains(answer.Code) || answer.Problem is not null)
-        {
-            foreach (var member in members) member.TrySetResult(answer);
+            for (var i = 0; i < members.Count; i++) members[i].TrySetResult(answer.For(i, members.Count));
             return;
         }
 

@@ -5,12 +5,12 @@ namespace RocketAspire.Client.Sending;
 /// <summary>The state of one send: its attempts and the remaining time.</summary>
 internal sealed class SendState(TimeProvider time, TimeSpan limit, SendKind kind, SendObservation? observation)
 {
-    private static readonly TimeSpan FirstPause = TimeSpan.FromMilliseconds(50);
-    private static readonly TimeSpan LongestPause = TimeSpan.FromMilliseconds(500);
+    private const short FirstPauseMs = 50;
+    private const short LongestPauseMs = 500;
 
     private readonly long _started = time.GetTimestamp();
     private List<SendAttempt>? _tried;
-    private TimeSpan _pause = FirstPause;
+    private short _pauseMs = FirstPauseMs;
 
     public SendKind Kind => kind;
 
@@ -67,8 +67,8 @@ internal sealed class SendState(TimeProvider time, TimeSpan limit, SendKind kind
     /// <param name="cancellationToken">Cancels the operation.</param>
     public async ValueTask<bool> PauseAsync(TimeSpan atLeast, CancellationToken cancellationToken)
     {
-        var pause = _pause > atLeast ? _pause : atLeast;
-        _pause = _pause * 2 < LongestPause ? _pause * 2 : LongestPause;
+        var pause = TimeSpan.FromMilliseconds(Math.Max(_pauseMs, atLeast.TotalMilliseconds));
+        _pauseMs = (short)Math.Min(_pauseMs * 2, LongestPauseMs);
         if (pause >= Left) return false;
         await Task.Delay(pause, time, cancellationToken).ConfigureAwait(false);
         return true;

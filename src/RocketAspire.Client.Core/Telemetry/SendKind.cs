@@ -1,6 +1,6 @@
 namespace RocketAspire.Client.Telemetry;
 
-internal enum SendKind
+internal enum SendKind : byte
 {
     Normal,
     Batch,

@@ -71,20 +71,37 @@ public static class BatchMessageCodec
     }
 
     /// <summary>The bytes of one message in a batch.</summary>
-    public static int Measure(int bodyLength, string properties) =>
-        checked(HeadSize + bodyLength + 2 + Encoding.UTF8.GetByteCount(properties));
+    /// <exception cref="ArgumentException">Properties over 32,767 bytes.</exception>
+    public static int Measure(int bodyLength, List<KeyValuePair<string, string>> properties)
+    {
+        // No separator follows the last one.
+        var bytes = Math.Max(0L, (2L * properties.Count) - 1);
+        foreach (var (name, value) in properties) bytes += Encoding.UTF8.GetByteCount(name) + Encoding.UTF8.GetByteCount(value);
+        if (bytes > MessageRecordCodec.MaxPropertiesBytes)
+            throw new ArgumentException($"the message's properties take {bytes} bytes, more than {MessageRecordCodec.MaxPropertiesBytes}");
+        return checked(HeadSize + bodyLength + 2 + (int)bytes);
+    }
 
     /// <summary>Writes one message of a batch.</summary>
     /// <param name="destination">Has room for <see cref="Measure"/> bytes.</param>
     /// <param name="flag">The producer's flag.</param>
     /// <param name="body">The message's body.</param>
-    /// <param name="properties">As <see cref="MessageProperties.Join"/> writes them, up to 32,767 bytes.</param>
+    /// <param name="properties">Names and values without separators.</param>
     /// <returns>How many bytes it took.</returns>
-    public static int Write(Span<byte> destination, int flag, ReadOnlySpan<byte> body, string properties)
+    public static int Write(Span<byte> destination, int flag, ReadOnlySpan<byte> body, List<KeyValuePair<string, string>> properties)
     {
         body.CopyTo(destination[HeadSize..]);
-        var propertiesLength = Encoding.UTF8.GetBytes(properties, destination[(HeadSize + body.Length + 2)..]);
-        return WriteLengths(destination, flag, body.Length, propertiesLength);
+        var text = destination[(HeadSize + body.Length + 2)..];
+        var length = 0;
+        foreach (var (name, value) in properties)
+        {
+            if (length > 0) text[length++] = (byte)'\u0002';
+            length += Encoding.UTF8.GetBytes(name, text[length..]);
+            text[length++] = (byte)'\u0001';
+            length += Encoding.UTF8.GetBytes(value, text[length..]);
+        }
+
+        return WriteLengths(destination, flag, body.Length, length);
     }
 
     private static int WriteLengths(Span<byte> message, int flag, int bodyLength, int propertiesLength)

@@ -99,15 +99,27 @@ public sealed class MessagePartsTests
             Convert.ToHexString(batch));
         // Memory from a pool holds older bytes.
         var written = Enumerable.Repeat((byte)0xFF, batch.Length).ToArray();
-        var size = BatchMessageCodec.Write(written, 5, "hi"u8, "A\u00011");
-        Assert.Equal(BatchMessageCodec.Measure(2, "A\u00011"), size);
-        Assert.Equal(batch.Length, size + BatchMessageCodec.Write(written.AsSpan(size), 0, "x"u8, ""));
+        var size = BatchMessageCodec.Write(written, 5, "hi"u8, [new("A", "1")]);
+        Assert.Equal(BatchMessageCodec.Measure(2, [new("A", "1")]), size);
+        Assert.Equal(batch.Length, size + BatchMessageCodec.Write(written.AsSpan(size), 0, "x"u8, []));
         Assert.Equal(batch, written);
         Assert.True(BatchMessageCodec.TryDecode(batch, 10, out var messages));
         Assert.Equal([5, 0], messages.Select(m => m.Flag));
         Assert.Equal(["hi", "x"], messages.Select(m => Encoding.UTF8.GetString(m.Body.Span)));
         Assert.Equal("1", MessageProperties.Get(messages[0].Properties.Span, "A"));
         Assert.False(BatchMessageCodec.TryDecode(batch, 1, out _));
+    }
+
+    [Fact]
+    public void Properties_in_a_batch_are_measured_in_bytes()
+    {
+        List<KeyValuePair<string, string>> properties = [new("城市", "杭州"), new("B", "ü")];
+        var written = new byte[BatchMessageCodec.Measure(1, properties)];
+
+        Assert.Equal(written.Length, BatchMessageCodec.Write(written, 0, "x"u8, properties));
+        Assert.Equal(BatchMessageCodec.Encode([new(0, "x"u8.ToArray(), "城市\u0001杭州\u0002B\u0001ü"u8.ToArray())]), written);
+        Assert.Equal(22 + 32_767, BatchMessageCodec.Measure(0, [new("AB", new string('ü', 16_382))]));
+        Assert.Throws<ArgumentException>(static () => BatchMessageCodec.Measure(0, [new("A", new string('ü', 16_383))]));
     }
 
     [Fact]
