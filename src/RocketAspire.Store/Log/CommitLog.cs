@@ -48,6 +48,9 @@ internal sealed class CommitLog(FileSeries files, StoreOptions options, TimeProv
     /// <summary>One past the last byte received from a master; beyond <see cref="Max"/> stands part of a record.</summary>
     public long RawEnd => Max + _replica.PartialLength;
 
+    /// <summary>The last write came from a master, not from a producer.</summary>
+    public bool IsCopying { get; private set; }
+
     /// <summary>Largest record that is read from this log.</summary>
     public int MaxRecordSize { get; } = MaxRecordSizeOf(options);
 
@@ -218,6 +221,7 @@ internal sealed class CommitLog(FileSeries files, StoreOptions options, TimeProv
         }
 
         _run.Complete(terms);
+        IsCopying = false;
         Volatile.Write(ref _max, end);
     }
 
@@ -314,6 +318,7 @@ internal sealed class CommitLog(FileSeries files, StoreOptions options, TimeProv
         }
 
         _replica.Commit(plan, bytes);
+        IsCopying = true;
         Volatile.Write(ref _max, plan.End);
     }
 

@@ -21,6 +21,9 @@ internal sealed class Dispatcher : IDisposable
 
     private const int PauseMs = 1;
 
+    /// <summary>Consumers that wait for the next message do so at the master, so a busy slave or follower takes larger batches.</summary>
+    private const int ReplicaPauseMs = 10;
+
     /// <summary>The gate is held this long only while the disk hangs. A reader then gets what the queues have.</summary>
     private const int ReaderPatienceMs = 1000;
 
@@ -184,7 +187,7 @@ internal sealed class Dispatcher : IDisposable
             {
                 _found = 0;
                 Drain();
-                if (_found >= ManyRecords) Thread.Sleep(PauseMs);
+                if (_found >= ManyRecords) Thread.Sleep(_log.IsCopying ? ReplicaPauseMs : PauseMs);
             }
             catch (Exception e) when (e is IOException or ObjectDisposedException)
             {
