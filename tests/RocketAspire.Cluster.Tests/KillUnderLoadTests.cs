@@ -3,7 +3,6 @@ using System.Globalization;
 using System.Text;
 using RocketAspire.Client;
 using RocketAspire.ClusterSupport.Load;
-using RocketAspire.TestSupport;
 using MessageQueue = RocketAspire.Client.MessageQueue;
 
 namespace RocketAspire.Cluster.Tests;
@@ -15,10 +14,7 @@ public sealed class KillUnderLoadTests(ClusterPool pool) : ClusterTests(pool, Ti
     private const int Queues = 4;
     private const int BetweenKills = 500;
 
-    private static readonly TimeSpan RetryPause = TimeSpan.FromMilliseconds(20);
-
-    /// <summary>Senders without a pause take all the processor time that the nodes need to come back.</summary>
-    private static readonly TimeSpan SendPause = TimeSpan.FromMilliseconds(5);
+    private readonly Pace _pace = new();
 
     // What was acknowledged, and where its answer said it stands.
     private readonly ConcurrentDictionary<(string Address, int QueueId, long Offset), string> _acknowledged = new();
@@ -38,7 +34,7 @@ public sealed class KillUnderLoadTests(ClusterPool pool) : ClusterTests(pool, Ti
         foreach (var node in cluster.Nodes)
         {
             var before = _acknowledged.Count;
-            await Eventually.TrueAsync("messages to be acknowledged before the kill", () => _acknowledged.Count > before + BetweenKills);
+            await _pace.HurryUntilAsync("acknowledged messages before the kill", () => _acknowledged.Count > before + BetweenKills);
             await cluster.KillAsync(node);
             cluster.Start(node);
             await cluster.ReadyAsync(Ct);
@@ -66,10 +62,9 @@ public sealed class KillUnderLoadTests(ClusterPool pool) : ClusterTests(pool, Ti
                 var message = new RocketMQMessage { Topic = Topic, Body = Encoding.UTF8.GetBytes(text) };
                 var sent = await sender.SendAsync(address, queue, message, ct);
                 // Codes 10, 11 and 12 mean stored, but not safe: not acknowledged.
-                if (!sent.IsAcknowledged) continue;
                 var place = (address, sent.Queue.QueueId, sent.QueueOffset);
-                Assert.True(_acknowledged.TryAdd(place, text), $"the place of {text} was given twice");
-                await Task.Delay(SendPause, ct);
+                Assert.True(!sent.IsAcknowledged || _acknowledged.TryAdd(place, text), $"the place of {text} was given twice");
+                await _pace.PauseAsync(sent.IsAcknowledged);
             }
             catch (OperationCanceledException)
             {
@@ -78,7 +73,7 @@ public sealed class KillUnderLoadTests(ClusterPool pool) : ClusterTests(pool, Ti
             catch (Exception e) when (NodeTrouble.Is(e))
             {
                 // The node is dead or not ready: what a producer would try elsewhere is tried here again, as another message.
-                await Task.Delay(RetryPause, TimeProvider.System, CancellationToken.None);
+                await _pace.PauseAsync(wasAcknowledged: false);
             }
         }
     }

@@ -14,7 +14,7 @@ namespace RocketAspire.Cluster.Tests;
 /// </summary>
 internal sealed class Readiness(ClusterTopology topology, RocketMQConnection connection)
 {
-    private static readonly TimeSpan Between = TimeSpan.FromMilliseconds(20);
+    private static readonly TimeSpan Between = TimeSpan.FromMilliseconds(100);
     private static readonly TopicConfig Probe =
         new() { TopicName = TopicNames.Probe, ReadQueueNums = 1, WriteQueueNums = 1, Perm = PermName.ReadWrite };
 

@@ -9,7 +9,7 @@ public static class Eventually
     public static readonly TimeSpan Limit = TimeSpan.FromSeconds(20);
 
     /// <param name="what">What is waited for, in words for the failure.</param>
-    /// <param name="condition">Asked every few milliseconds.</param>
+    /// <param name="condition">Asked every few milliseconds; less often in a long wait, since questions take processor time.</param>
     /// <param name="limit">Longest wait; <see cref="Limit"/> when not given.</param>
     /// <exception cref="TimeoutException">It didn't happen; the message says what.</exception>
     public static Task TrueAsync(string what, Func<bool> condition, TimeSpan? limit = null) =>
@@ -23,7 +23,7 @@ public static class Eventually
         {
             if (watch.Elapsed > (limit ?? Limit))
                 throw new TimeoutException($"waited {watch.Elapsed.TotalSeconds:0.0} s in vain for: {what}");
-            await Task.Delay(5);
+            await Task.Delay((int)Math.Clamp(watch.ElapsedMilliseconds / 20, 5, 50));
         }
     }
 }

@@ -3,6 +3,7 @@ using System.Diagnostics;
 using System.Globalization;
 using System.Text;
 using RocketAspire.Client;
+using RocketAspire.ClusterSupport.Load;
 using RocketAspire.TestSupport;
 
 namespace RocketAspire.Cluster.Tests.Failover;
@@ -91,6 +92,7 @@ public sealed class ClientFailoverTests(ClusterPool pool) : FailoverTests(pool, 
         private readonly CancellationTokenSource _stop = new();
         private readonly RocketMQProducer _producer;
         private readonly CancellationToken _ct;
+        private readonly Pace _pace = new();
         private readonly Task _senders;
         private long _longestTicks;
         private int _failures;
@@ -117,11 +119,8 @@ public sealed class ClientFailoverTests(ClusterPool pool) : FailoverTests(pool, 
             var before = _acknowledged.Count;
             try
             {
-                await Eventually.TrueAsync($"{count} more messages", async () =>
-                {
-                    if (_senders.IsFaulted) await _senders;
-                    return _acknowledged.Count >= before + count;
-                });
+                await _pace.HurryUntilAsync($"{count} more messages", () => _senders.IsFaulted || _acknowledged.Count >= before + count);
+                if (_senders.IsFaulted) await _senders;
             }
             catch (TimeoutException e)
             {
@@ -167,13 +166,12 @@ public sealed class ClientFailoverTests(ClusterPool pool) : FailoverTests(pool, 
                 catch (RocketMQException e)
                 {
                     NoteFailure(e.Message);
-                    await Task.Delay(20, _ct);
                 }
 
                 var took = Stopwatch.GetElapsedTime(watch).Ticks;
                 for (var seen = Volatile.Read(ref _longestTicks); took > seen; seen = Volatile.Read(ref _longestTicks))
                     Interlocked.CompareExchange(ref _longestTicks, took, seen);
-                await Task.Delay(2, _ct);
+                await _pace.PauseAsync(_acknowledged.ContainsKey(text));
             }
         }
     }

@@ -13,7 +13,7 @@ namespace RocketAspire.ClusterSupport.Load;
 public sealed class Consumers : IAsyncDisposable
 {
     private static readonly TimeSpan Suspend = TimeSpan.FromMilliseconds(500);
-    private static readonly TimeSpan AfterFailure = TimeSpan.FromMilliseconds(50);
+    private static readonly TimeSpan AfterFailure = TimeSpan.FromMilliseconds(150);
 
     private readonly RocketMQConnection _connection;
     private readonly string _topic;

@@ -6,7 +6,6 @@ using RocketAspire.Client;
 using RocketAspire.Hosting.Topology;
 using RocketAspire.Protocol.Bodies;
 using RocketAspire.Remoting;
-using RocketAspire.TestSupport;
 using MessageQueue = RocketAspire.Client.MessageQueue;
 
 namespace RocketAspire.ClusterSupport.Load;
@@ -26,11 +25,8 @@ public sealed class Producers : IAsyncDisposable
     private const int Retries = 2;
 
     private static readonly TimeSpan RouteInterval = TimeSpan.FromSeconds(2);
-    private static readonly TimeSpan AfterFailure = TimeSpan.FromMilliseconds(10);
 
-    /// <summary>Senders without a pause take all the processor time that the nodes need to come back.</summary>
-    private static readonly TimeSpan AfterSuccess = TimeSpan.FromMilliseconds(5);
-
+    private readonly Pace _pace = new();
     private readonly RocketMQConnection _connection;
     private readonly string _topic;
     private readonly CancellationTokenSource _enough = new();
@@ -94,7 +90,7 @@ public sealed class Producers : IAsyncDisposable
         try
         {
             var what = $"{count} more messages acknowledged{(broker is null ? "" : " by " + broker)}";
-            await Eventually.TrueAsync(what, () => CountOf(broker) >= before + count);
+            await _pace.HurryUntilAsync(what, () => CountOf(broker) >= before + count);
         }
         catch (TimeoutException e)
         {
@@ -171,7 +167,7 @@ public sealed class Producers : IAsyncDisposable
                 failed = queue.BrokerName;
             }
 
-            await Task.Delay(stored ? AfterSuccess : AfterFailure, CancellationToken.None);
+            await producers._pace.PauseAsync(stored);
         }
     }
 
