@@ -188,7 +188,7 @@ public sealed partial class ConsoleTests
         using var folder = new TemporaryFolder();
         for (var run = 1; run <= 2; run++)
         {
-            await using var host = AppHostProcess.Start("--port-offset", "auto", "--data-path", folder.Path);
+            await using var host = AppHostProcess.StartNodes("--data-path", folder.Path);
             await host.ReadyAsync();
             Assert.Contains($"store: {folder.Path} (kept)", host.Output, StringComparison.Ordinal);
             if (run == 1) await RoundTrip.SendToEachMasterAsync(host.NameServers, "kept", TestContext.Current.CancellationToken);

@@ -64,7 +64,7 @@ public sealed class DoctorTests
     [Fact]
     public async Task A_cluster_that_runs_already_is_examined_by_its_name_servers_alone()
     {
-        await using var host = AppHostProcess.Start("--port-offset", "auto");
+        await using var host = AppHostProcess.StartNodes();
         await host.ReadyAsync();
         var (code, output, errors) = await AppHostProcess.RunAsync("--doctor", "--namesrv", host.NameServers);
         Assert.True(code == 0, output + errors);

@@ -36,6 +36,10 @@ internal sealed class AppHostProcess : IAsyncDisposable
 
     public static AppHostProcess Start(params string[] args) => StartProgram(Executable(), args);
 
+    /// <summary>Name servers and brokers alone, at free ports.</summary>
+    public static AppHostProcess StartNodes(params string[] args) =>
+        Start(["--console", "false", "--dashboard", "false", "--proxy", "false", "--port-offset", "auto", .. args]);
+
     public static AppHostProcess StartProgram(string executable, params string[] args)
     {
         var start = new ProcessStartInfo(executable, args)
@@ -46,6 +50,8 @@ internal sealed class AppHostProcess : IAsyncDisposable
         };
         // As the launch profile of an AppHost does that has no developer certificate.
         start.Environment["ASPIRE_ALLOW_UNSECURED_TRANSPORT"] = "true";
+        // The AppHost would read all authorities of the machine at each start, and talks to no server that they vouch for.
+        start.Environment["SSL_CERT_FILE"] = start.Environment["SSL_CERT_DIR"] = "/dev/null";
         return new AppHostProcess(Process.Start(start)!);
     }
 

@@ -9,13 +9,14 @@ namespace RocketAspire.Console.Tests;
 /// </summary>
 public sealed class SharedBrowser : IAsyncDisposable
 {
-    public const string Chromium = "/usr/bin/chromium";
+    /// <summary>The headless shell shows pages as the whole browser does, but builds no toolbars and menus for each window.</summary>
+    private static readonly string? Chromium = Find("chromium-headless-shell") ?? Find("chromium");
 
     private IPlaywright? _playwright;
     private IBrowser? _browser;
 
     public static void SkipWithoutChromium() =>
-        Assert.SkipUnless(File.Exists(Chromium), $"there is no {Chromium}: apt-get install chromium");
+        Assert.SkipUnless(Chromium is not null, "Chromium isn't on the PATH: apt-get install chromium-headless-shell");
 
     public static async Task<IBrowser> GetAsync()
     {
@@ -40,4 +41,7 @@ public sealed class SharedBrowser : IAsyncDisposable
         if (_browser is not null) await _browser.DisposeAsync();
         _playwright?.Dispose();
     }
+
+    private static string? Find(string program) => (Environment.GetEnvironmentVariable("PATH") ?? "").Split(Path.PathSeparator)
+        .Select(folder => Path.Combine(folder, program)).FirstOrDefault(File.Exists);
 }

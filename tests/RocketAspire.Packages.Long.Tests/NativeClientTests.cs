@@ -1,7 +1,6 @@
 using System.Text;
 using RocketAspire.Client;
 using RocketAspire.Publishing.Tests;
-using RocketAspire.Publishing.Tests.Packages;
 using RocketAspire.Testing;
 using RocketAspire.TestSupport;
 
@@ -78,13 +77,7 @@ public sealed class NativeClientTests : IDisposable
             File.Copy(Path.Combine(Feed.Root, file), _folder["source/" + file]);
         }
 
-        foreach (var project in Feed.Client)
-        {
-            var (code, output) = await Programs.RunAsync(
-                _folder["source"], null, "dotnet", "pack", "src/" + project, "-o", _folder["feed"], "-v", "q", "--nologo");
-            Assert.True(code == 0, output);
-        }
-
+        await Feed.PackAsync(_folder["source"], Feed.Client, _folder["feed"]);
         Directory.Delete(_folder["source"], recursive: true);
         // .NET 8 may not be here; a later release runs the program with the assemblies of .NET 8.
         await PublishAsync("RollForward", "Major", "net8.0");
@@ -113,6 +106,10 @@ public sealed class NativeClientTests : IDisposable
                 <TargetFramework>{framework}</TargetFramework>
                 <ImplicitUsings>enable</ImplicitUsings>
                 <{how}>{value}</{how}>
+                <!-- Fast code and symbols take most of the native compiler's time. -->
+                <Optimize>false</Optimize>
+                <DebugType>none</DebugType>
+                <NativeDebugSymbols>false</NativeDebugSymbols>
                 <TrimmerSingleWarn>false</TrimmerSingleWarn>
                 <TreatWarningsAsErrors>true</TreatWarningsAsErrors>
                 <InvariantGlobalization>true</InvariantGlobalization>

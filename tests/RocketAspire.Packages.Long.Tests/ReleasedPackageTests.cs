@@ -1,6 +1,5 @@
 using System.Formats.Tar;
 using RocketAspire.Publishing.Tests;
-using RocketAspire.Publishing.Tests.Packages;
 using RocketAspire.TestSupport;
 
 namespace RocketAspire.Packages.Long.Tests;
@@ -56,12 +55,10 @@ public sealed class ReleasedPackageTests(ReleasedPackageTests.Release release) :
 
             Directory.CreateDirectory(_folder["source"]);
             await TarFile.ExtractToDirectoryAsync(_folder["source.tar"], _folder["source"], false, TestContext.Current.CancellationToken);
-            foreach (var package in Packages)
-            {
-                // Newer compilers may warn of more.
-                var (code, output) = await PackAsync(_folder["source"], package, "released", "-p:TreatWarningsAsErrors=false");
-                Assert.True(code == 0, output);
-            }
+            // Newer compilers may warn of more.
+            await Feed.PackAsync(
+                _folder["source"], Packages, _folder["released"], "-c", Feed.Configuration, LibraryOnly, "-p:TreatWarningsAsErrors=false",
+                "-p:RunAnalyzers=false");
         }
 
         public ValueTask DisposeAsync()
@@ -76,16 +73,12 @@ public sealed class ReleasedPackageTests(ReleasedPackageTests.Release release) :
             if (_missing is not null) Assert.Skip(_missing);
             // The SDK compares only when this file is older than what is packed.
             var compared = _folder[$"{package}.compared"];
-            var result = await PackAsync(
-                Feed.Root, package, "new", "--no-build", "--no-restore", $"-p:_ApiCompatValidatePackageSemaphoreFile={compared}",
+            var result = await Programs.RunAsync(
+                Feed.Root, null, "dotnet", "pack", $"src/{package}", "-c", Feed.Configuration, "-o", _folder["new"], "-v", "q", "--nologo",
+                LibraryOnly, "--no-build", $"-p:_ApiCompatValidatePackageSemaphoreFile={compared}",
                 $"-p:PackageValidationBaselinePath={_folder[$"released/{released}.0.1.0.nupkg"]}");
             Assert.True(result.Code != 0 || File.Exists(compared), $"{package} was packed without a comparison: {result.Output}");
             return result;
         }
-
-        private Task<(int Code, string Output)> PackAsync(string root, string package, string to, params string[] options) =>
-            Programs.RunAsync(
-                root, null, "dotnet",
-                ["pack", $"src/{package}", "-c", Feed.Configuration, "-o", _folder[to], "-v", "q", "--nologo", LibraryOnly, .. options]);
     }
 }

@@ -1,5 +1,4 @@
 using RocketAspire.Publishing.Tests;
-using RocketAspire.Publishing.Tests.Packages;
 using RocketAspire.Testing;
 using RocketAspire.TestSupport;
 

@@ -1,7 +1,7 @@
 using System.Collections.Concurrent;
 using System.Diagnostics;
+using System.Reflection;
 using RocketAspire.Publishing.Tests;
-using RocketAspire.Publishing.Tests.Packages;
 
 namespace RocketAspire.Testing.Tests;
 
@@ -32,11 +32,9 @@ public sealed class LeftoverTests
     [Fact]
     public async Task Four_processes_start_servers_side_by_side_and_leave_nothing_either()
     {
-        var configuration = new DirectoryInfo(AppContext.BaseDirectory).Parent!.Name;
-        var program = Path.Combine(
-            Feed.Root, "bench", "RocketAspire.Testing.Bench", "bin", configuration, "net10.0", "RocketAspire.Testing.Bench.dll");
+        var program = GetType().Assembly.GetCustomAttributes<AssemblyMetadataAttribute>().Single(static a => a.Key == "bench").Value!;
 
-        var runs = await Task.WhenAll(Enumerable.Range(0, 4).Select(_ => Programs.RunAsync(Feed.Root, null, "dotnet", program, "25")));
+        var runs = await Task.WhenAll(Enumerable.Range(0, 4).Select(_ => Programs.RunAsync(".", null, "dotnet", program, "25")));
 
         Assert.All(runs, static run =>
         {

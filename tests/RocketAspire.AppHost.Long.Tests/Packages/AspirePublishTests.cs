@@ -1,5 +1,5 @@
+using RocketAspire.Packages.Long.Tests;
 using RocketAspire.Publishing.Tests;
-using RocketAspire.Publishing.Tests.Packages;
 using RocketAspire.TestSupport;
 
 namespace RocketAspire.AppHost.Long.Tests.Packages;

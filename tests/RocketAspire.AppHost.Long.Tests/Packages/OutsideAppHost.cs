@@ -1,6 +1,6 @@
 using System.Reflection;
+using RocketAspire.Packages.Long.Tests;
 using RocketAspire.Publishing.Tests;
-using RocketAspire.Publishing.Tests.Packages;
 using RocketAspire.TestSupport;
 
 namespace RocketAspire.AppHost.Long.Tests.Packages;

@@ -2,13 +2,13 @@ using System.IO.Compression;
 using System.Reflection;
 using System.Xml.Linq;
 using RocketAspire.Publishing.Tests;
-using RocketAspire.Publishing.Tests.Packages;
+using RocketAspire.Testing;
 using RocketAspire.TestSupport;
 
-namespace RocketAspire.Testing.Tests;
+namespace RocketAspire.Packages.Long.Tests;
 
 /// <summary>What a project gets that takes the package instead of this repository.</summary>
-public sealed class PackageTests(PackageTests.PackedFeed packed) : IClassFixture<PackageTests.PackedFeed>, IDisposable
+public sealed class TestingPackageTests(TestingPackageTests.PackedFeed packed) : IClassFixture<TestingPackageTests.PackedFeed>, IDisposable
 {
     private readonly TemporaryFolder _folder = new();
 

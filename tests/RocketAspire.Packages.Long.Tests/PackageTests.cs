@@ -1,11 +1,10 @@
-using System.Diagnostics;
-using System.Globalization;
 using System.IO.Compression;
-using System.Net.Sockets;
 using System.Xml.Linq;
+using RocketAspire.Publishing.Tests;
+using RocketAspire.Testing;
 using RocketAspire.TestSupport;
 
-namespace RocketAspire.Publishing.Tests.Packages;
+namespace RocketAspire.Packages.Long.Tests;
 
 /// <summary>The packages work in a project outside this repository.</summary>
 public sealed class PackageTests : IDisposable
@@ -21,28 +20,9 @@ public sealed class PackageTests : IDisposable
         WriteConsumer();
         var built = await Programs.RunAsync(_folder["consumer"], null, "dotnet", "build", "-v", "q", "--nologo");
         Assert.True(built.Code == 0, built.Output);
-        var port = FreePorts.Next();
-        File.WriteAllText(_folder["namesrv.conf"], $"listenPort={port}\nbindAddress=127.0.0.1\nkvConfigPath={_folder["kv.json"]}\n");
-        using var server = Process.Start(new ProcessStartInfo(OwnNodes.Server, ["namesrv", "-c", _folder["namesrv.conf"]]))!;
-        try
-        {
-            await Eventually.TrueAsync("the name server listens", () => Listens(port));
-            Assert.Equal(
-                (0, "0 brokers\n"),
-                await Programs.RunAsync(
-                    _folder["consumer"],
-                    null,
-                    "dotnet",
-                    "bin/Debug/net10.0/Consumer.dll",
-                    string.Create(CultureInfo.InvariantCulture, $"127.0.0.1:{port}")
-                )
-            );
-        }
-        finally
-        {
-            server.Kill();
-            await server.WaitForExitAsync(CancellationToken.None);
-        }
+        await using var server = await RocketMQTestServer.StartAsync(cancellationToken: TestContext.Current.CancellationToken);
+        var ended = await Programs.RunAsync(_folder["consumer"], null, "dotnet", "bin/Debug/net10.0/Consumer.dll", server.ConnectionString);
+        Assert.Equal((0, "brokers: 1\n"), ended);
     }
 
     [Fact]
@@ -117,20 +97,7 @@ public sealed class PackageTests : IDisposable
 
             await using var connection = RocketMQConnection.Create(args[0]);
             var cluster = await new RocketMQAdmin(connection).GetClusterInfoAsync();
-            Console.WriteLine($"{cluster.BrokerAddrTable.Count} brokers");
+            Console.WriteLine($"brokers: {cluster.BrokerAddrTable.Count}");
             """);
-    }
-
-    private static bool Listens(int port)
-    {
-        try
-        {
-            using var client = new TcpClient("127.0.0.1", port);
-            return true;
-        }
-        catch (SocketException)
-        {
-            return false;
-        }
     }
 }
