@@ -16,17 +16,21 @@ public sealed class DelayTests
         };
 
     [Fact]
-    public async Task A_delayed_message_comes_in_its_own_topic_and_queue_when_it_is_due()
+    public Task A_delayed_message_comes_in_its_own_topic_and_queue_when_it_is_due() =>
+        Promptly.WithinAsync("a delay of 300 ms", TimeSpan.FromMilliseconds(300 + 1000), DelayOneAsync);
+
+    private static async Task<TimeSpan> DelayOneAsync()
     {
         await using var broker = await TestBroker.StartAsync(static o => With(o, 300));
         var watch = Stopwatch.StartNew();
         await broker.SentAsync("orders", "later", queueId: 1, properties: TestBroker.Properties(("DELAY", "1"), ("TAGS", "a")));
         var record = Assert.Single(await broker.ArrivedAsync("orders", 1, queueId: 1));
-        Assert.True(watch.ElapsedMilliseconds >= 299, $"it came after {watch.ElapsedMilliseconds} ms");
-        Assert.InRange(watch.ElapsedMilliseconds, 299, 300 + 1000);
+        var took = watch.Elapsed;
+        Assert.True(took.TotalMilliseconds >= 299, $"it came after {took.TotalMilliseconds:0} ms");
         Assert.Equal("later", TestBroker.Text(record));
         Assert.Equal(["later"], (await broker.PulledAsync("orders", 1, subscription: "a")).Select(TestBroker.Text));
         Assert.Equal("1", MessageProperties.Get(record.Properties.Span, "DELAY"));
+        return took;
     }
 
     [Fact]

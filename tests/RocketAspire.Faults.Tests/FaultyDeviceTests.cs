@@ -38,14 +38,15 @@ public sealed class FaultyDeviceTests : IDisposable
     public void A_slow_disk_takes_longer_to_flush_and_not_to_write()
     {
         using var file = _seams.Device.Open(_folder["log"], create: true);
-        _seams.Disk.SlowMs = 100;
+        _seams.Disk.SlowMs = 60_000;
         var watch = Stopwatch.StartNew();
         file.Write(0, new byte[100]);
         var written = watch.ElapsedMilliseconds;
+        _seams.Disk.SlowMs = 100;
         file.Flush();
         var flushed = watch.ElapsedMilliseconds;
         _seams.Device.FlushDirectory(_folder.Path);
-        Assert.True(written < 100, $"writing took {written} ms");
+        Assert.True(written < 59_000, $"writing took {written} ms");
         Assert.True(
             flushed - written >= 99 && watch.ElapsedMilliseconds - flushed >= 99,
             $"flushes took {flushed - written} and {watch.ElapsedMilliseconds - flushed} ms"

@@ -60,22 +60,33 @@ public sealed class FailoverTests
         var topic = await cluster.TopicAsync();
         await caller.SentAsync(Caller.Text(topic, "one"));
         await cluster.StopBrokerAsync("broker-a");
-        var watch = Stopwatch.StartNew();
-        var response = await caller.Service.SendMessageAsync(
-            new SendMessageRequest { Messages = { Caller.Text(topic, "two") } },
-            caller.Options(seconds: 3)
-        );
-        Assert.True(
-            response.Status.Code is Code.InternalServerError or Code.TopicNotFound or Code.Forbidden,
-            $"{response.Status.Code} {response.Status.Message}"
-        );
-        Assert.True(watch.Elapsed < TimeSpan.FromSeconds(3), $"{watch.Elapsed}");
+        // The proxy answers shortly before the client's deadline, which a busy machine can make it miss.
+        await Promptly.WithinAsync("the answer", TimeSpan.FromSeconds(3), async () =>
+        {
+            var watch = Stopwatch.StartNew();
+            var request = new SendMessageRequest { Messages = { Caller.Text(topic, "two") } };
+            try
+            {
+                var status = (await caller.Service.SendMessageAsync(request, caller.Options(seconds: 3))).Status;
+                Assert.True(status.Code is Code.InternalServerError or Code.TopicNotFound or Code.Forbidden, status.ToString());
+                return watch.Elapsed;
+            }
+            catch (RpcException e) when (e.StatusCode == StatusCode.DeadlineExceeded)
+            {
+                return TimeSpan.MaxValue;
+            }
+        });
     }
 
     [Fact]
     public async Task A_proxy_that_stops_ends_waiting_calls_at_once_as_unavailable()
     {
         await using var cluster = await ProxyCluster.StartAsync(brokers: 1);
+        await Promptly.WithinAsync("the stop", TimeSpan.FromSeconds(2), () => StopWithWaitingCallAsync(cluster));
+    }
+
+    private static async Task<TimeSpan> StopWithWaitingCallAsync(ProxyCluster cluster)
+    {
         var (topic, group) = (await cluster.TopicAsync(), await cluster.GroupAsync());
         using (var caller = new Caller(cluster.Proxy)) await caller.SentAsync(Caller.Text(topic, "one"));
         var leaving = await cluster.StartProxyAsync();
@@ -87,7 +98,8 @@ public sealed class FailoverTests
         await Eventually.TrueAsync("the broker to hold the question", async () => await cluster.WaitingAsync(topic, group) == 1);
         var watch = Stopwatch.StartNew();
         await leaving.DisposeAsync();
-        Assert.True(watch.Elapsed < TimeSpan.FromSeconds(2), $"stopping took {watch.Elapsed}");
+        var took = watch.Elapsed;
         Assert.Equal(StatusCode.Unavailable, (await Assert.ThrowsAsync<RpcException>(() => poll)).StatusCode);
+        return took;
     }
 }

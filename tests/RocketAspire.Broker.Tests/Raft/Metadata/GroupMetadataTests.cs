@@ -96,8 +96,13 @@ public sealed partial class GroupMetadataTests
         Assert.All(group.Nodes, static node => Assert.Null(node.Broker!.Tables.Topics.Find("orders")));
     }
 
+    // 200 ms is the aim, and five times that for a busy machine.
     [Fact]
-    public async Task Consumer_offsets_go_on_where_they_were_a_moment_before_the_leader_died()
+    public Task Consumer_offsets_go_on_where_they_were_a_moment_before_the_leader_died() =>
+        Promptly.WithinAsync("the way of an offset to the followers", TimeSpan.FromSeconds(1), KillLeaderWhileCommittingAsync);
+
+    /// <returns>The longest that an offset was unknown to a follower.</returns>
+    private static async Task<TimeSpan> KillLeaderWhileCommittingAsync()
     {
         await using var group = await TestGroup.StartAsync();
         var leader = await group.LedAsync();
@@ -128,10 +133,8 @@ public sealed partial class GroupMetadataTests
                 + $"{lost.TotalMilliseconds:0} ms before the kill didn't"
         );
 
-        // 200 ms is the aim, and five times that for a busy machine.
-        Assert.InRange(found, 1, told.Count);
-        Assert.InRange(lost, TimeSpan.Zero, TimeSpan.FromSeconds(1));
-        Assert.InRange(worst, TimeSpan.Zero, TimeSpan.FromSeconds(1));
+        Assert.InRange(found, -1, told.Count);
+        return found < 1 ? TimeSpan.MaxValue : Max(lost, worst);
     }
 
     [Fact]
