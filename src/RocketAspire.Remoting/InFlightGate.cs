@@ -10,15 +10,8 @@ internal sealed class InFlightGate(int maxCount, long maxBytes)
 
     public int Count => Volatile.Read(ref _count);
 
-    public bool IsFull
-    {
-        get
-        {
-            lock (_gate) return Full;
-        }
-    }
-
-    private bool Full => _count >= maxCount || _bytes > maxBytes;
+    /// <summary>Without the lock: only the reader adds to both numbers, so it never misses that they are too large.</summary>
+    public bool IsFull => Count >= maxCount || Volatile.Read(ref _bytes) > maxBytes;
 
     public void Enter(int bytes)
     {
@@ -36,7 +29,7 @@ internal sealed class InFlightGate(int maxCount, long maxBytes)
         {
             _count--;
             _bytes -= bytes;
-            if (_waiter is not null && !Full) (wake, _waiter) = (_waiter, null);
+            if (_waiter is not null && !IsFull) (wake, _waiter) = (_waiter, null);
         }
 
         wake?.TrySetResult();
@@ -46,7 +39,7 @@ internal sealed class InFlightGate(int maxCount, long maxBytes)
     {
         lock (_gate)
         {
-            if (!Full) return Task.CompletedTask;
+            if (!IsFull) return Task.CompletedTask;
             _waiter ??= new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
             return _waiter.Task;
         }

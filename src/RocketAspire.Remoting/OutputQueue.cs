@@ -48,6 +48,8 @@ internal sealed class OutputQueue : IThreadPoolWorkItem
     {
         get
         {
+            // Each call asks, and mostly nothing is being sent.
+            if (!Volatile.Read(ref _flushing)) return false;
             lock (_gate) return Paused;
         }
     }
@@ -73,6 +75,7 @@ internal sealed class OutputQueue : IThreadPoolWorkItem
                 _budget.Add(_gathering.Length - before);
             }
 
+            if (_batches == 0 && WriteScope.TryHold(this)) _batches++;
             if (_batches > 0 || _flushing) return true;
             _flushing = true;
         }

@@ -105,15 +105,8 @@ public sealed class RemotingConnection
     /// <summary>What is answered while the action runs leaves in one piece.</summary>
     public void AnswerTogether(Action answer)
     {
-        _output.BeginBatch();
-        try
-        {
-            answer();
-        }
-        finally
-        {
-            _output.EndBatch();
-        }
+        using var scope = WriteScope.Begin();
+        answer();
     }
 
     /// <summary>Answers a request whose processor returned null. Never waits; on a closed connection it does nothing.</summary>

@@ -228,6 +228,7 @@ public sealed class MessageStore : IAsyncDisposable
     }
 
     /// <summary>Completes when <see cref="MaxPhysicalOffset"/> lies beyond the offset.</summary>
+    /// <remarks>The caller continues on the thread that wrote, because waking another one takes longer. It must not block there.</remarks>
     public ValueTask WaitForAppendAsync(long physicalOffset, CancellationToken ct) => _log.WaitForAppendAsync(physicalOffset, ct);
 
     /// <summary>

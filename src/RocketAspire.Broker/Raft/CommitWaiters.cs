@@ -8,22 +8,14 @@ namespace RocketAspire.Broker.Raft;
 /// </summary>
 internal sealed class CommitWaiters : IDisposable
 {
-    private readonly TimeSpan _timeout;
-    private readonly TimeProvider _time;
-    private readonly ITimer _sweep;
     private readonly Lock _lock = new();
-    private readonly PriorityQueue<Waiter, long> _waiters = new();
+    private readonly WaitingWrites<ReplicationAck> _writes;
     private long _committed;
 
     // The term that this node leads; 0 when it leads none.
     private int _term;
 
-    public CommitWaiters(TimeSpan timeout, TimeProvider time)
-    {
-        _timeout = timeout;
-        _time = time;
-        _sweep = time.CreateTimer(static self => ((CommitWaiters)self!).Sweep(), this, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
-    }
+    public CommitWaiters(TimeSpan timeout, TimeProvider time) => _writes = new(_lock, () => timeout, ReplicationAck.NoMajority, time);
 
     /// <summary>This node leads the term from now on.</summary>
     public void Open(int term)
@@ -34,76 +26,33 @@ internal sealed class CommitWaiters : IDisposable
     /// <summary>Fails all that wait; answers how many those were.</summary>
     public int Close()
     {
-        lock (_lock)
-        {
-            _term = 0;
-            var count = _waiters.Count;
-            while (_waiters.TryDequeue(out var waiter, out _)) waiter.TrySetResult(ReplicationAck.LeadershipLost);
-            return count;
-        }
+        List<WaitingWrites<ReplicationAck>.Waiter>? failed;
+        lock (_lock) (_term, failed) = (0, _writes.Take());
+        _writes.Complete(failed, ReplicationAck.LeadershipLost);
+        return failed?.Count ?? 0;
     }
 
     public void Committed(long offset)
     {
-        lock (_lock)
-        {
-            _committed = offset;
-            while (_waiters.TryPeek(out var waiter, out var end) && end <= offset)
-            {
-                _waiters.Dequeue();
-                waiter.TrySetResult(ReplicationAck.Ok);
-            }
-        }
+        List<WaitingWrites<ReplicationAck>.Waiter>? committed;
+        lock (_lock) (_committed, committed) = (offset, _writes.Take(offset));
+        _writes.Complete(committed, ReplicationAck.Ok);
     }
 
     /// <summary>Only what was appended in the term that this node leads now can be told by its place alone.</summary>
-    public ValueTask<ReplicationAck> WaitAsync(AppendResult appended, CancellationToken cancellationToken)
+    public ValueTask<ReplicationAck> WaitAsync(AppendResult appended, CancellationToken cancellationToken, bool onlyAnswers = false)
     {
-        Waiter waiter;
         lock (_lock)
         {
             if (_term == 0 || appended.Term != _term) return new(ReplicationAck.LeadershipLost);
             if (_committed >= appended.EndOffset) return new(ReplicationAck.Ok);
-            waiter = new Waiter(_time.GetTimestamp());
-            if (_waiters.Count == 0) _sweep.Change(SweepEvery, SweepEvery);
-            _waiters.Enqueue(waiter, appended.EndOffset);
+            return _writes.Add(appended.EndOffset, onlyAnswers, cancellationToken);
         }
-
-        return new(cancellationToken.CanBeCanceled ? waiter.Task.WaitAsync(cancellationToken) : waiter.Task);
     }
 
     public void Dispose()
     {
         Close();
-        _sweep.Dispose();
-    }
-
-    // A waiter may wait this much longer than the timeout; it saves a timer for each send.
-    private TimeSpan SweepEvery => TimeSpan.FromMilliseconds(Math.Max(10, _timeout.TotalMilliseconds / 20));
-
-    private void Sweep()
-    {
-        lock (_lock)
-        {
-            if (_waiters.Count == 0)
-            {
-                _sweep.Change(Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
-                return;
-            }
-
-            var all = _waiters.UnorderedItems.ToArray();
-            _waiters.Clear();
-            foreach (var (waiter, end) in all)
-            {
-                if (_time.GetElapsedTime(waiter.Since) >= _timeout) waiter.TrySetResult(ReplicationAck.NoMajority);
-                else _waiters.Enqueue(waiter, end);
-            }
-        }
-    }
-
-    /// <summary>Continuations run elsewhere, never under the lock.</summary>
-    private sealed class Waiter(long since) : TaskCompletionSource<ReplicationAck>(TaskCreationOptions.RunContinuationsAsynchronously)
-    {
-        public long Since { get; } = since;
+        _writes.Dispose();
     }
 }

@@ -29,7 +29,8 @@ internal sealed class PeerLink(RaftPeer peer, RemotingClient client, Action<Raft
     /// <remarks>The caller's thread hands the message to the system, which never waits: waking another thread would take longer.</remarks>
     public void Send(RemotingCommand message)
     {
-        if (_connection is { } connection) connection.AnswerTogether(() => connection.SendOneway(message));
+        using var scope = WriteScope.Begin();
+        _connection?.SendOneway(message);
     }
 
     /// <summary>The peer was heard: if there is no connection to it, now is the time to make one.</summary>

@@ -115,8 +115,8 @@ internal sealed class RaftReplication : IReplication, IReplicatedWrites, IRaftOw
         return false;
     }
 
-    public ValueTask<ReplicationAck> WaitReplicatedAsync(AppendResult appended, CancellationToken cancellationToken) =>
-        _waiters.WaitAsync(appended, cancellationToken);
+    public ValueTask<ReplicationAck> WaitReplicatedAsync(AppendResult appended, CancellationToken cancellationToken, bool onlyAnswers) =>
+        _waiters.WaitAsync(appended, cancellationToken, onlyAnswers);
 
     public void OnAppendFailed(AppendStatus status)
     {

@@ -19,6 +19,9 @@ internal sealed class StoreRaftLog(MessageStore store, bool syncFlush, Action<lo
 
     private readonly List<byte[]> _lent = [];
 
+    // A leader sends the same records to each follower, and reads and checks them once.
+    private (long From, int MaxBytes, ReadOnlyMemory<byte> Records) _last;
+
     // The store replaces its list of terms when one begins or is cut off, and never changes it: the same list needs no new copy.
     private IReadOnlyList<TermEntry> _entries = [];
     private TermStart[] _terms = [];
@@ -42,6 +45,20 @@ internal sealed class StoreRaftLog(MessageStore store, bool syncFlush, Action<lo
 
     public ReadOnlyMemory<byte> Read(long from, int maxBytes)
     {
+        if (_last.Records.IsEmpty || (_last.From, _last.MaxBytes) != (from, maxBytes)) _last = (from, maxBytes, ReadAnew(from, maxBytes));
+        return _last.Records;
+    }
+
+    /// <summary>Takes back the memory of all reads so far.</summary>
+    public void Release()
+    {
+        _last = default;
+        foreach (var buffer in _lent) ArrayPool<byte>.Shared.Return(buffer);
+        _lent.Clear();
+    }
+
+    private ReadOnlyMemory<byte> ReadAnew(long from, int maxBytes)
+    {
         var limit = Math.Min(EndOfTerm(from), End);
         // At least the head that tells the first record's size.
         var available = (int)Math.Min(limit - from, Math.Max(maxBytes, sizeof(int)));
@@ -55,13 +72,6 @@ internal sealed class StoreRaftLog(MessageStore store, bool syncFlush, Action<lo
         buffer = Lend(nextSize);
         read = store.ReadRaw(from, buffer.AsSpan(0, nextSize));
         return read == nextSize ? buffer.AsMemory(0, SoundRecords(from, buffer.AsSpan(0, read), limit, out _)) : default;
-    }
-
-    /// <summary>Takes back the memory of all reads so far.</summary>
-    public void Release()
-    {
-        foreach (var buffer in _lent) ArrayPool<byte>.Shared.Return(buffer);
-        _lent.Clear();
     }
 
     private byte[] Lend(int bytes)

@@ -119,6 +119,11 @@ internal sealed class HaConnection(Stream stream, IPEndPoint? remote, MessageSto
             if (size > 0)
             {
                 await SendAsync(buffer, size, cancellationToken).ConfigureAwait(false);
+                if (store.MaxPhysicalOffset > _next)
+                {
+                    // The thread that appended has sent this transfer. Further ones must not keep it from its producer.
+                    await Task.Yield();
+                }
                 continue;
             }
             if (_next < store.MinPhysicalOffset)

@@ -80,8 +80,8 @@ internal sealed class MasterReplication : IReplication, IReplicatedWrites, IHaSe
         return _catchUp.IsOpen;
     }
 
-    public ValueTask<ReplicationAck> WaitReplicatedAsync(AppendResult appended, CancellationToken cancellationToken) =>
-        _acks.WaitAsync(appended.EndOffset, cancellationToken);
+    public ValueTask<ReplicationAck> WaitReplicatedAsync(AppendResult appended, CancellationToken cancellationToken, bool onlyAnswers) =>
+        _acks.WaitAsync(appended.EndOffset, cancellationToken, onlyAnswers);
 
     public HaRuntimeInfo HaStatus() => new() { MasterCommitLogMaxOffset = _store.MaxPhysicalOffset, Connections = _server.Status() };
 

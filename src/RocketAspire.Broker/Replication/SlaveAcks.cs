@@ -8,14 +8,12 @@ public sealed class SlaveAcks : IDisposable
 {
     private readonly int _acksNeeded;
     private readonly long _fallbehindMaxBytes;
-    private readonly TimeSpan _timeout;
     private readonly TimeProvider _time;
-    private readonly ITimer _sweep;
+    private readonly WaitingWrites<ReplicationAck> _writes;
     private readonly Lock _lock = new();
 
     // Acknowledged offset of each slave whose HA connection is up.
     private readonly Dictionary<long, long> _acked = [];
-    private readonly PriorityQueue<Waiter, long> _waiters = new();
 
     // Slaves that were just told to connect: offset they hold, and since when. For a moment they count as connected.
     private readonly Dictionary<long, (long Offset, long Since)> _expected = [];
@@ -28,9 +26,8 @@ public sealed class SlaveAcks : IDisposable
     {
         _acksNeeded = acksNeeded;
         _fallbehindMaxBytes = fallbehindMaxBytes;
-        _timeout = timeout;
         _time = time;
-        _sweep = time.CreateTimer(static acks => ((SlaveAcks)acks!).Sweep(), this, Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
+        _writes = new(_lock, () => timeout, ReplicationAck.SlaveTimeout, time);
     }
 
     public int ConnectedSlaves
@@ -88,40 +85,36 @@ public sealed class SlaveAcks : IDisposable
     /// <summary>A slave is connected and holds the log up to <paramref name="offset"/>.</summary>
     public void OnAck(long slaveId, long offset)
     {
+        List<WaitingWrites<ReplicationAck>.Waiter>? replicated;
         lock (_lock)
         {
             _acked[slaveId] = offset;
             _expected.Remove(slaveId);
             Recompute();
-            while (_waiters.TryPeek(out var waiter, out var endOffset) && endOffset <= _replicated)
-            {
-                _waiters.Dequeue();
-                waiter.TrySetResult(ReplicationAck.Ok);
-            }
+            replicated = _writes.Take(_replicated);
         }
+        _writes.Complete(replicated, ReplicationAck.Ok);
     }
 
     /// <summary>A slave's connection is gone. Writers that waited for it learn it at once if no other slave can answer.</summary>
     public void OnSlaveGone(long slaveId)
     {
+        List<WaitingWrites<ReplicationAck>.Waiter>? failed;
         lock (_lock)
         {
             _acked.Remove(slaveId);
             Recompute();
-            if (_acked.Count + _expected.Count < _acksNeeded)
-            {
-                CompleteAll(ReplicationAck.SlaveNotAvailable);
-            }
+            failed = _acked.Count + _expected.Count < _acksNeeded ? _writes.Take() : null;
         }
+        _writes.Complete(failed, ReplicationAck.SlaveNotAvailable);
     }
 
-    public ValueTask<ReplicationAck> WaitAsync(long endOffset, CancellationToken cancellationToken)
+    public ValueTask<ReplicationAck> WaitAsync(long endOffset, CancellationToken cancellationToken, bool onlyAnswers = false)
     {
         if (_acksNeeded == 0)
         {
             return new(ReplicationAck.Ok);
         }
-        Waiter waiter;
         lock (_lock)
         {
             if (_replicated >= endOffset)
@@ -132,28 +125,21 @@ public sealed class SlaveAcks : IDisposable
             {
                 return new(ReplicationAck.SlaveNotAvailable);
             }
-            waiter = new Waiter(_time.GetTimestamp());
-            if (_waiters.Count == 0)
-            {
-                _sweep.Change(SweepEvery, SweepEvery);
-            }
-            _waiters.Enqueue(waiter, endOffset);
+            return _writes.Add(endOffset, onlyAnswers, cancellationToken);
         }
-        return new(cancellationToken.CanBeCanceled ? waiter.Task.WaitAsync(cancellationToken) : waiter.Task);
     }
 
     public void Dispose()
     {
+        List<WaitingWrites<ReplicationAck>.Waiter>? failed;
         lock (_lock)
         {
             _closed = true;
-            CompleteAll(ReplicationAck.SlaveNotAvailable);
+            failed = _writes.Take();
         }
-        _sweep.Dispose();
+        _writes.Complete(failed, ReplicationAck.SlaveNotAvailable);
+        _writes.Dispose();
     }
-
-    // A waiter may wait this much longer than the timeout; it saves a timer for each write.
-    private TimeSpan SweepEvery => TimeSpan.FromMilliseconds(Math.Max(10, _timeout.TotalMilliseconds / 20));
 
     private int NearSlaves(long endOffset)
     {
@@ -197,44 +183,5 @@ public sealed class SlaveAcks : IDisposable
         {
             _replicated = _acked.Values.OrderDescending().ElementAt(_acksNeeded - 1);
         }
-    }
-
-    private void CompleteAll(ReplicationAck ack)
-    {
-        while (_waiters.TryDequeue(out var waiter, out _))
-        {
-            waiter.TrySetResult(ack);
-        }
-    }
-
-    private void Sweep()
-    {
-        lock (_lock)
-        {
-            if (_waiters.Count == 0)
-            {
-                _sweep.Change(Timeout.InfiniteTimeSpan, Timeout.InfiniteTimeSpan);
-                return;
-            }
-            var all = _waiters.UnorderedItems.ToArray();
-            _waiters.Clear();
-            foreach (var (waiter, endOffset) in all)
-            {
-                if (_time.GetElapsedTime(waiter.Since) >= _timeout)
-                {
-                    waiter.TrySetResult(ReplicationAck.SlaveTimeout);
-                }
-                else
-                {
-                    _waiters.Enqueue(waiter, endOffset);
-                }
-            }
-        }
-    }
-
-    /// <summary>A writer that waits since a timestamp. Continuations run elsewhere, never under the lock.</summary>
-    private sealed class Waiter(long since) : TaskCompletionSource<ReplicationAck>(TaskCreationOptions.RunContinuationsAsynchronously)
-    {
-        public long Since { get; } = since;
     }
 }

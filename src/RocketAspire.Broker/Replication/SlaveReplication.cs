@@ -70,7 +70,7 @@ internal sealed class SlaveReplication : IReplication, IReplicatedWrites
         return false;
     }
 
-    public ValueTask<ReplicationAck> WaitReplicatedAsync(AppendResult appended, CancellationToken cancellationToken) =>
+    public ValueTask<ReplicationAck> WaitReplicatedAsync(AppendResult appended, CancellationToken cancellationToken, bool onlyAnswers) =>
         new(ReplicationAck.Ok);
 
     public HaRuntimeInfo HaStatus() => new() { Client = _session.Status(MasterHaAddress) };

@@ -22,7 +22,8 @@ public sealed class MessageWriter(
     private volatile AppendStatus _failure;
 
     private readonly DelayLevels _levels = new(configuration.Current.Store.DelayLevelsMs);
-    private readonly StoredAnswer _answer = new(store, replication, configuration, counters, time, logger);
+    private readonly StoredAnswer _answer =
+        new(new FlushWaiters(store, configuration, time), replication, configuration, counters, time, logger);
 
     /// <summary>Whether a message may enter at all, else why not.</summary>
     public bool AcceptsWrites(out string reason)
@@ -67,15 +68,16 @@ public sealed class MessageWriter(
     }
 
     /// <summary>Waits until the last one of so many messages that were appended together is as safe as their senders asked.</summary>
+    /// <remarks>The caller may continue on a thread of replication, where it only answers the senders.</remarks>
     internal ValueTask<int> WaitAsync(
         AppendResult result, string topic, SendSafety safety, int messages, CancellationToken cancellationToken) =>
         safety == SendSafety.Appended || (safety == SendSafety.Committed && !replication.CoversDisk)
             ? ValueTask.FromResult(ResponseCode.Success)
-            : _answer.WaitAsync(result, topic, cancellationToken, messages);
+            : _answer.WaitAsync(result, topic, messages, onlyAnswers: true, cancellationToken);
 
     /// <inheritdoc cref="StoredAnswer.WaitAsync"/>
     public ValueTask<int> WaitStoredAsync(AppendResult result, string topic, CancellationToken cancellationToken) =>
-        _answer.WaitAsync(result, topic, cancellationToken);
+        _answer.WaitAsync(result, topic, 1, onlyAnswers: false, cancellationToken);
 
     /// <summary>
     /// For what is answered as stored without <see cref="WaitStoredAsync"/>: in a Raft group only a majority makes it stored.

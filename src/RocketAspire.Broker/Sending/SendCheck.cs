@@ -30,7 +30,8 @@ public sealed class SendCheck(
         topic = null!;
         queueId = 0;
         var options = configuration.Current;
-        if (time.GetUtcNow().ToUnixTimeMilliseconds() < options.StartAcceptSendRequestTimeStamp)
+        if (options.StartAcceptSendRequestTimeStamp > 0
+            && time.GetUtcNow().ToUnixTimeMilliseconds() < options.StartAcceptSendRequestTimeStamp)
         {
             var until = DateTimeOffset.FromUnixTimeMilliseconds(options.StartAcceptSendRequestTimeStamp);
             return new(ResponseCode.SystemError, $"broker unable to service, until {until.ToString("u", CultureInfo.InvariantCulture)}");

@@ -10,7 +10,7 @@ namespace RocketAspire.Broker.Sending;
 
 /// <summary>What a producer is answered once its message is in the log: whether disk and slaves have it, too.</summary>
 internal sealed class StoredAnswer(
-    MessageStore store, IReplicatedWrites replication, BrokerConfiguration configuration, BrokerCounters counters, TimeProvider time,
+    FlushWaiters flushes, IReplicatedWrites replication, BrokerConfiguration configuration, BrokerCounters counters, TimeProvider time,
     ILogger logger)
 {
     /// <summary>What is answered with code 1 when it isn't known what becomes of a message that is in the log.</summary>
@@ -24,46 +24,27 @@ internal sealed class StoredAnswer(
     /// 1 (the disk failed, a Raft group's leader was replaced or saw no majority: the message may stay or go). Never 14, which
     /// says that nothing was stored.
     /// </summary>
-    public ValueTask<int> WaitAsync(AppendResult result, string topic, CancellationToken cancellationToken, int messages = 1)
+    public ValueTask<int> WaitAsync(AppendResult result, string topic, int messages, bool onlyAnswers, CancellationToken cancellationToken)
     {
         var began = time.GetTimestamp();
-        var replicated = replication.WaitReplicatedAsync(result, cancellationToken);
-        if (
-            (replication.CoversDisk || configuration.Current.Store.Flush == FlushMode.Async)
-            && replicated.IsCompletedSuccessfully
-            && replicated.Result == ReplicationAck.Ok
-        )
+        var replicated = replication.WaitReplicatedAsync(result, cancellationToken, onlyAnswers);
+        var flushed = replication.CoversDisk || configuration.Current.Store.Flush == FlushMode.Async
+            ? new(ResponseCode.Success)
+            : flushes.WaitAsync(result.EndOffset, onlyAnswers, cancellationToken);
+        if (flushed is { IsCompletedSuccessfully: true, Result: ResponseCode.Success }
+            && replicated is { IsCompletedSuccessfully: true, Result: ReplicationAck.Ok })
         {
             counters.PutTimes.Add(TimeSpan.Zero, messages);
             return ValueTask.FromResult(ResponseCode.Success);
         }
 
-        return WaitBothAsync(result, replicated, topic, messages, began, cancellationToken);
+        return WaitBothAsync(result, flushed, replicated, topic, messages, began);
     }
 
     private async ValueTask<int> WaitBothAsync(
-        AppendResult result,
-        ValueTask<ReplicationAck> replicated,
-        string topic,
-        int messages,
-        long began,
-        CancellationToken cancellationToken
-    )
+        AppendResult result, ValueTask<int> flushed, ValueTask<ReplicationAck> replicated, string topic, int messages, long began)
     {
-        var options = configuration.Current;
-        var code = ResponseCode.Success;
-        try
-        {
-            if (!replication.CoversDisk && options.Store.Flush == FlushMode.Sync
-                && !await store.WaitFlushedAsync(result.EndOffset, options.SyncFlushTimeout, cancellationToken).ConfigureAwait(false))
-            {
-                code = ResponseCode.FlushDiskTimeout;
-            }
-        }
-        catch (StorePoisonedException)
-        {
-            code = ResponseCode.SystemError;
-        }
+        var code = await flushed.ConfigureAwait(false);
 
         // A replica's trouble is told even when the disk had one too, as Apache does; a log that can't be synced outweighs all.
         var ack = await replicated.ConfigureAwait(false);

@@ -153,7 +153,7 @@ internal sealed class CommitLog(FileSeries files, StoreOptions options, TimeProv
     /// <summary>The table of next queue offsets; only under the lock.</summary>
     public QueueOffsets NextOffsets => next;
 
-    /// <summary>Completes when the log ends beyond the offset.</summary>
+    /// <inheritdoc cref="MessageStore.WaitForAppendAsync"/>
     public async ValueTask WaitForAppendAsync(long physicalOffset, CancellationToken ct)
     {
         while (Max <= physicalOffset)
@@ -162,7 +162,7 @@ internal sealed class CommitLog(FileSeries files, StoreOptions options, TimeProv
             lock (Gate)
             {
                 if (Max > physicalOffset) return;
-                waiter = _appended ??= new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+                waiter = _appended ??= new TaskCompletionSource();
             }
 
             await waiter.Task.WaitAsync(ct);
@@ -334,8 +334,9 @@ internal sealed class CommitLog(FileSeries files, StoreOptions options, TimeProv
             }
         }
 
-        waiter?.SetResult();
+        // The signals first: the disk works while a waiter sends.
         Appended?.Invoke();
+        waiter?.SetResult();
     }
 
     // Not the setting alone: it may have been larger when the record was written. No frame carries more than 16 MiB.

@@ -24,6 +24,22 @@ public sealed class CommitWaitersTests
         Assert.Equal(ReplicationAck.Ok, await second);
     }
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task Only_a_writer_that_answers_continues_on_the_thread_of_the_commit(bool onlyAnswers)
+    {
+        using var waiters = New();
+        waiters.Open(1);
+        var continuedOn = waiters.WaitAsync(At(100, 1), CancellationToken.None, onlyAnswers).AsTask().ContinueWith(
+            static _ => Thread.CurrentThread, CancellationToken.None, TaskContinuationOptions.ExecuteSynchronously, TaskScheduler.Default);
+        var committing = new Thread(() => waiters.Committed(100));
+
+        committing.Start();
+
+        Assert.Equal(onlyAnswers, await continuedOn == committing);
+    }
+
     [Fact]
     public async Task Losing_the_lead_fails_all_at_once_and_so_does_another_term()
     {
