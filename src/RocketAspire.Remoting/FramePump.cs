@@ -19,8 +19,8 @@ internal sealed class FramePump(
     /// <summary>Answers of one batch are sent when they reach this size, or at the batch's end.</summary>
     private const int FlushBytes = 64 * 1024;
 
-    /// <summary>So many small requests are served together at most: the first one's answer waits for the last one.</summary>
-    private const int MostGathered = 128;
+    /// <summary>So many requests are served together at most. The peer takes their answers while this side serves the next.</summary>
+    private const int MostGathered = 32;
 
     private readonly InFlightGate _inFlight = new(options.MaxInFlightRequests, options.MaxInFlightBytes);
 
@@ -48,7 +48,7 @@ internal sealed class FramePump(
             return open;
         }
 
-        FinishGathered();
+        if (FinishGathered()) output.FlushBatch();
         // Nothing that could join has arrived: the request is served at once.
         if (_input.Unread.IsEmpty) return null;
         var work = begin(connection);
@@ -127,11 +127,12 @@ internal sealed class FramePump(
         }
     }
 
-    private void FinishGathered()
+    private bool FinishGathered()
     {
-        if (_gathered is not { } work) return;
+        if (_gathered is not { } work) return false;
         _gathered = null;
         work.Finish();
+        return true;
     }
 
     /// <summary>False when no whole frame is there. A frame with a bad header is answered here and gives no command.</summary>

@@ -2,6 +2,7 @@ using System.Buffers;
 using System.Net.Sockets;
 using System.Text;
 using RocketAspire.Protocol.Headers;
+using RocketAspire.Protocol.Messages;
 using RocketAspire.Protocol.Remoting;
 using RocketAspire.Store;
 using RocketAspire.TestSupport;
@@ -40,6 +41,24 @@ public sealed class GatheredSendTests
         Assert.Equal(
             Enumerable.Range(0, Sends / 2).Select(static i => $"m{i * 2}"),
             (await broker.ArrivedAsync("orders", Sends / 2)).Select(TestBroker.Text));
+    }
+
+    [Theory]
+    [InlineData(null, true)]
+    [InlineData("session-1", false)]
+    public async Task Messages_of_a_queue_stand_side_by_side_in_the_log_unless_a_lite_topic_needs_their_order(string? lite, bool byQueue)
+    {
+        await using var broker = await TestBroker.StartAsync();
+        await broker.CreateTopicAsync("orders", queues: 2);
+        using var producer = await ConnectAsync(broker);
+
+        await producer.GetStream().WriteAsync(Frames(lite is null ? null : TestBroker.Properties((MessageProperties.LiteTopic, lite))), Ct);
+        await AnswersAsync(producer.GetStream());
+
+        var records = (await broker.ArrivedAsync("orders", Sends / 2)).Concat(await broker.ArrivedAsync("orders", Sends / 2, queueId: 1));
+        Assert.Equal(
+            Enumerable.Range(0, Sends).OrderBy(i => byQueue ? i % 2 : 0).Select(static i => $"m{i}"),
+            records.OrderBy(static record => record.PhysicalOffset).Select(TestBroker.Text));
     }
 
     [Fact]
@@ -110,15 +129,16 @@ public sealed class GatheredSendTests
         return client;
     }
 
-    private static ReadOnlyMemory<byte> Frames()
+    private static ReadOnlyMemory<byte> Frames(string? properties = null)
     {
         var frames = new ArrayBufferWriter<byte>();
-        for (var i = 0; i < Sends; i++) Write(frames, Send(i), i);
+        for (var i = 0; i < Sends; i++) Write(frames, Send(i, properties), i);
         return frames.WrittenMemory;
     }
 
-    private static RemotingCommand Send(int number) => RemotingCommand.CreateRequest(
-        RequestCode.SendMessageV2, TestBroker.Header("orders", number % 2).ToExtFieldsV2(), Encoding.UTF8.GetBytes($"m{number}"));
+    private static RemotingCommand Send(int number, string? properties = null) => RemotingCommand.CreateRequest(
+        RequestCode.SendMessageV2, (TestBroker.Header("orders", number % 2) with { Properties = properties }).ToExtFieldsV2(),
+        Encoding.UTF8.GetBytes($"m{number}"));
 
     private static void Write(ArrayBufferWriter<byte> frames, RemotingCommand request, int opaque)
     {

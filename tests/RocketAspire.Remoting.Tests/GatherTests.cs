@@ -32,7 +32,29 @@ public sealed class GatherTests
         var answers = await AskAsync(peer, [.. Enumerable.Repeat("x", 300)]);
 
         Assert.Equal(300, answers.Count);
-        Assert.All(answers, static answer => Assert.True(answer == "alone" || int.Parse(answer.Split(':')[0], null) <= 128, answer));
+        Assert.All(answers, static answer => Assert.True(answer == "alone" || int.Parse(answer.Split(':')[0], null) <= 32, answer));
+    }
+
+    [Fact]
+    public async Task What_a_thread_writes_in_nested_scopes_has_left_when_the_outer_one_ends_and_not_before()
+    {
+        using var wire = new MemoryStream();
+        var output = new OutputQueue(wire, new RemotingOptions());
+
+        using (WriteScope.Begin())
+        {
+            using (WriteScope.Begin()) output.Write(new RemotingCommand { Opaque = 1 });
+            output.Write(new RemotingCommand { Opaque = 2 });
+            Assert.Equal(0, wire.Length);
+        }
+
+        var sent = new ReadOnlySequence<byte>(wire.ToArray());
+        var opaques = new List<int>();
+        while (RemotingFrame.TryRead(ref sent, out var command)) opaques.Add(command.Opaque);
+        Assert.Equal([1, 2], opaques);
+
+        output.Write(new RemotingCommand { Opaque = 3 });
+        await output.DrainAsync().WaitAsync(Loopback.Long, Ct);
     }
 
     [Fact]

@@ -32,6 +32,9 @@ internal sealed class GatheredSend : PendingAppend, IValueTaskSource<int>
 
     public SendSafety Safety { get; }
 
+    /// <summary>A lite topic has the order of the log, whichever queues hold its messages. Each one of a batch may belong to one.</summary>
+    public bool KeepsPlace => Count > 1 || !MessageProperties.Find(First.Properties.Span, "__LITE_TOPIC"u8).IsEmpty;
+
     public bool IsCompleted => _stored.GetStatus(_stored.Version) != ValueTaskSourceStatus.Pending;
 
     public ValueTask<int> Stored => new(this, _stored.Version);
@@ -66,8 +69,8 @@ internal sealed class GatheredSends(RemotingConnection connection, MessageWriter
     {
         try
         {
-            writer.AppendTogether(_sends);
-            // Of those that wait for the same, all are safe when the last one is.
+            writer.AppendTogether(_sends.Exists(static send => send.KeepsPlace) ? _sends : ByQueue());
+            // Of those that wait for the same, all are safe when the last one in the log is.
             var first = WaitsFor(_sends[0]);
             if (_sends.TrueForAll(send => WaitsFor(send) == first)) Answer(_sends);
             else foreach (var alike in _sends.GroupBy(WaitsFor)) Answer([.. alike]);
@@ -78,13 +81,31 @@ internal sealed class GatheredSends(RemotingConnection connection, MessageWriter
         }
     }
 
+    /// <summary>
+    /// Puts the messages of a queue side by side, in their order, so that a consumer reads them with one call. Producers spread consecutive
+    /// messages over all queues.
+    /// </summary>
+    private GatheredSend[] ByQueue()
+    {
+        // Sorted by insertion, which keeps the order of equal ones and is quick for so few.
+        var sorted = new GatheredSend[_sends.Count];
+        for (var i = 0; i < sorted.Length; i++)
+        {
+            var at = i;
+            for (; at > 0 && sorted[at - 1].First.QueueId > _sends[i].First.QueueId; at--) sorted[at] = sorted[at - 1];
+            sorted[at] = _sends[i];
+        }
+
+        return sorted;
+    }
+
     /// <summary>A failed one waits for nothing.</summary>
     private static SendSafety WaitsFor(GatheredSend send) => send.Result.IsOk ? send.Safety : SendSafety.Appended;
 
     private void Answer(List<GatheredSend> sends)
     {
-        var last = sends[^1];
-        var stored = writer.WaitAsync(last.Result, last.First.Topic, last.Safety, sends.Count, connection.ConnectionClosed);
+        var last = sends.MaxBy(static send => send.Result.EndOffset)!;
+        var stored = writer.WaitAsync(last.Result, last.First.Topic, WaitsFor(last), sends.Count, connection.ConnectionClosed);
         if (stored.IsCompletedSuccessfully) Complete(sends, stored.Result);
         else _ = AnswerLaterAsync(sends, stored);
     }
