@@ -15,6 +15,7 @@ internal sealed class GroupCommit : IDisposable
     private readonly TimeProvider _time;
     private readonly ILogger _logger;
     private readonly int _intervalMs;
+    private readonly ZeroedRoom? _room;
     private readonly Signal _signal = new();
     private readonly Lock _waiting = new();
     private readonly Thread _thread;
@@ -35,6 +36,7 @@ internal sealed class GroupCommit : IDisposable
         _logger = logger;
         _flushed = flushed;
         _intervalMs = options.Flush == FlushMode.Sync ? Timeout.Infinite : options.FlushIntervalMs;
+        _room = options.Flush == FlushMode.Sync ? new ZeroedRoom(log) : null;
         _thread = new Thread(Run, 256 * 1024) { IsBackground = true, Name = "store-flush" };
     }
 
@@ -151,8 +153,10 @@ internal sealed class GroupCommit : IDisposable
         while (!_stopping)
         {
             _signal.Wait(_intervalMs);
+            var before = Flushed;
+            if (Flush()) _room?.Synced(Flushed - before);
             // Poisoned: stay only to tell those who still come.
-            if (!Flush()) WakeAll();
+            else WakeAll();
         }
 
         lock (_waiting)
