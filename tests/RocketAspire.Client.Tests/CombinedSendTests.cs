@@ -80,6 +80,22 @@ public sealed class CombinedSendTests
     }
 
     [Fact]
+    public void Many_waiting_messages_leave_without_an_answer_until_the_broker_is_the_slower_side()
+    {
+        var lane = new Sending.SendLane("a:1", new ManualTimeProvider());
+        var requests = new List<int>();
+        for (var i = 0; i < 200; i++)
+        {
+            var message = new Messages.OutgoingMessage { Topic = "T", Id = $"{i}", Body = "x"u8.ToArray(), Properties = [] };
+            if (lane.Enter(message, new("T", "broker-a", 0), default, TimeSpan.FromSeconds(3), out var isFull) is null) requests.Add(1);
+            else if (isFull) requests.Add(lane.TakeNext(null).Count);
+        }
+
+        Assert.Equal([1, 1, 1, 1, 32, 32, 32, 32], requests);
+        Assert.Equal(200 - requests.Sum(), lane.TakeNext(null).Count);
+    }
+
+    [Fact]
     public async Task Messages_that_wait_for_a_silent_broker_fail_in_time()
     {
         await using var cluster = new StubCluster();

@@ -222,8 +222,10 @@ internal sealed class ConsumerQueue(MessageQueue queue, Pauses? pauses = null, B
         lock (_gate)
         {
             if (_dropped && !evenIfDropped) return;
-            foreach (var message in messages)
+            // An enumerator would be allocated for each delivery.
+            for (var i = 0; i < messages.Count; i++)
             {
+                var message = messages[i];
                 if (message.Finished) continue;
                 message.Finished = true;
                 _count--;

@@ -27,7 +27,7 @@ internal sealed class MessageHandler(
                 Namespace = options.Namespace ?? "",
                 Model = options.MessageModel,
             };
-        var started = client.Time.GetTimestamp();
+        var started = seen is null ? 0 : client.Time.GetTimestamp();
         foreach (var observer in observers) observer.BeforeDelivery(seen!);
         var interception = DeliveryInterception.Begin(options, messages, logger);
         ConsumeResult result;

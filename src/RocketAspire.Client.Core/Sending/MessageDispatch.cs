@@ -128,7 +128,7 @@ internal sealed class MessageDispatch(RocketMQClient client, RocketMQProducerOpt
     )
     {
         var observers = _observers.Now;
-        var state = new SendState(
+        var state = SendState.Begin(
             _time,
             options.SendTimeout,
             kind,
@@ -167,6 +167,7 @@ internal sealed class MessageDispatch(RocketMQClient client, RocketMQProducerOpt
         {
             if (state.Observation is { } seen) seen.Took = state.Took;
             foreach (var observer in observers) observer.AfterSend(state.Observation!);
+            state.End();
         }
     }
 

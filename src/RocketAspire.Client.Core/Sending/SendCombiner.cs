@@ -12,7 +12,8 @@ namespace RocketAspire.Client.Sending;
 
 /// <summary>
 /// Sends the messages of concurrent callers in one request. A message leaves at once while few requests of its topic are under way to its
-/// broker. The messages that arrive in the meantime leave together when one of these requests ends, so no message waits for others.
+/// broker. The messages that arrive in the meantime leave together when one of these requests ends, or earlier when they are many. No
+/// message waits for others.
 /// </summary>
 internal sealed class SendCombiner(RocketMQClient client, RocketMQProducerOptions options, string group)
 {
@@ -50,8 +51,9 @@ internal sealed class SendCombiner(RocketMQClient client, RocketMQProducerOption
         _ = message.BatchBytes;
         var lane = _lanes.GetOrAdd(
             (address, message.Topic), static (key, time) => new SendLane(key.Address, time), client.Time);
-        if (lane.Enter(message, queue, patience, limit) is not { } waiting)
+        if (lane.Enter(message, queue, patience, limit, out var isFull) is not { } waiting)
             return AloneAsync(lane, message, queue, limit, patience, cancellationToken);
+        if (isFull) SendNext(lane, null);
         return cancellationToken.CanBeCanceled ? WaitAsync(waiting, cancellationToken) : waiting.Outcome;
     }
 
@@ -103,6 +105,11 @@ internal sealed class SendCombiner(RocketMQClient client, RocketMQProducerOption
                 waiting.TrySetException(new RemotingConnectException(lane.Address, failure.Message, failure));
         }
 
+        SendNext(lane, ended);
+    }
+
+    private void SendNext(SendLane lane, List<SendLane.Waiting>? ended)
+    {
         if (lane.TakeNext(ended) is { Count: > 0 } next) _ = TogetherAsync(lane, next);
     }
 

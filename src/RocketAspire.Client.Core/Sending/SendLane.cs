@@ -9,6 +9,12 @@ internal sealed class SendLane(string address, TimeProvider time)
     /// <summary>With fewer, a sender would wait for a whole answer before its own message leaves.</summary>
     private const int MostRequests = 4;
 
+    /// <summary>So many messages don't wait for an answer: the broker stores them while the senders prepare further ones.</summary>
+    private const int EnoughMessages = 32;
+
+    /// <summary>Beyond these the broker is the slower side, and larger requests cost it less.</summary>
+    private const int MostFullRequests = 8;
+
     private const int MostMessages = 256;
     private const int MostBytes = 256 * 1024;
 
@@ -32,8 +38,10 @@ internal sealed class SendLane(string address, TimeProvider time)
     /// <param name="queue">The queue that was chosen for it.</param>
     /// <param name="patience">See <see cref="CallPatience"/>.</param>
     /// <param name="limit">The time until the answer.</param>
-    public Waiting? Enter(OutgoingMessage message, MessageQueue queue, CallPatience patience, TimeSpan limit)
+    /// <param name="isFull">True: enough messages wait for a further request, which the caller starts by <see cref="TakeNext"/>.</param>
+    public Waiting? Enter(OutgoingMessage message, MessageQueue queue, CallPatience patience, TimeSpan limit, out bool isFull)
     {
+        isFull = false;
         lock (_lock)
         {
             if (_running < MostRequests || _refusals >= MostRefusals)
@@ -46,6 +54,8 @@ internal sealed class SendLane(string address, TimeProvider time)
             var waiting = new Waiting(message, queue, patience, limit, deadline);
             _waiting.Enqueue(waiting);
             if (waiting.Deadline < _armedFor) Arm(waiting.Deadline);
+            isFull = _waiting.Count == EnoughMessages && _running < MostFullRequests;
+            if (isFull) _running++;
             return waiting;
         }
     }

@@ -3,18 +3,28 @@ using RocketAspire.Client.Telemetry;
 namespace RocketAspire.Client.Sending;
 
 /// <summary>The state of one send: its attempts and the remaining time.</summary>
-internal sealed class SendState(TimeProvider time, TimeSpan limit, SendKind kind, SendObservation? observation)
+internal sealed class SendState
 {
     private const short FirstPauseMs = 50;
     private const short LongestPauseMs = 500;
 
-    private readonly long _started = time.GetTimestamp();
+    // A busy sender begins its next send on the thread on which the last one ended.
+    [ThreadStatic]
+    private static SendState? _spare;
+
+    private TimeProvider _time = TimeProvider.System;
+    private TimeSpan _limit;
+    private long _started;
     private List<SendAttempt>? _tried;
-    private short _pauseMs = FirstPauseMs;
+    private short _pauseMs;
 
-    public SendKind Kind => kind;
+    private SendState()
+    {
+    }
 
-    public SendObservation? Observation => observation;
+    public SendKind Kind { get; private set; }
+
+    public SendObservation? Observation { get; private set; }
 
     /// <summary>The failed attempts in order. Consecutive equal failures are one entry with a count.</summary>
     public IReadOnlyList<SendAttempt> Tried => _tried ?? (IReadOnlyList<SendAttempt>)[];
@@ -30,9 +40,25 @@ internal sealed class SendState(TimeProvider time, TimeSpan limit, SendKind kind
     /// <summary>One-way sends only: the request has been sent.</summary>
     public bool Sent { get; set; }
 
-    public TimeSpan Took => time.GetElapsedTime(_started);
+    public TimeSpan Took => _time.GetElapsedTime(_started);
 
-    public TimeSpan Left => limit - Took;
+    public TimeSpan Left => _limit - Took;
+
+    public static SendState Begin(TimeProvider time, TimeSpan limit, SendKind kind, SendObservation? observation)
+    {
+        var state = _spare ?? new SendState();
+        _spare = null;
+        (state._time, state._limit, state.Kind, state.Observation) = (time, limit, kind, observation);
+        (state._started, state._pauseMs, state.Counted, state.Sent) = (time.GetTimestamp(), FirstPauseMs, 0, false);
+        return state;
+    }
+
+    /// <summary>The send has ended, and another one may use this object.</summary>
+    public void End()
+    {
+        (_time, _tried, LastError, Observation) = (TimeProvider.System, null, null, null);
+        _spare = this;
+    }
 
     /// <summary>Limits a timeout to the remaining time, but returns at least 1 ms.</summary>
     public TimeSpan Within(TimeSpan most) =>
@@ -70,7 +96,7 @@ internal sealed class SendState(TimeProvider time, TimeSpan limit, SendKind kind
         var pause = TimeSpan.FromMilliseconds(Math.Max(_pauseMs, atLeast.TotalMilliseconds));
         _pauseMs = (short)Math.Min(_pauseMs * 2, LongestPauseMs);
         if (pause >= Left) return false;
-        await Task.Delay(pause, time, cancellationToken).ConfigureAwait(false);
+        await Task.Delay(pause, _time, cancellationToken).ConfigureAwait(false);
         return true;
     }
 }
