@@ -3,22 +3,14 @@ using RocketAspire.Client;
 
 namespace RocketAspire.Compare;
 
-/// <summary>Reads a topic from its start with a push consumer in its default settings, again and again as a new group.</summary>
-internal sealed class BacklogReader(Cluster cluster, string topic, long messages)
+/// <summary>Reads a backlog with a push consumer in its default settings, again and again as a new group.</summary>
+internal sealed class BacklogReader(Cluster cluster, Backlog backlog)
 {
     private static readonly TimeSpan Patience = TimeSpan.FromMinutes(3);
 
-    /// <returns>Messages per second, and what each one cost.</returns>
-    public async Task<(double Rate, Cost Cost)> MeasureAsync(Timing timing, CancellationToken stop)
+    public async Task<Measured> MeasureAsync(int seconds, CancellationToken stop)
     {
-        await ReadForAsync(TimeSpan.FromSeconds(timing.ReadWarmupSeconds), stop).ConfigureAwait(false);
-        var before = Cost.SoFar(cluster);
-        var (read, took) = await ReadForAsync(TimeSpan.FromSeconds(timing.Seconds), stop).ConfigureAwait(false);
-        return (read / took.TotalSeconds, Cost.SoFar(cluster).PerMessage(before, read));
-    }
-
-    private async Task<(long Read, TimeSpan Took)> ReadForAsync(TimeSpan time, CancellationToken stop)
-    {
+        var (time, before) = (TimeSpan.FromSeconds(seconds), Cost.SoFar(cluster));
         var (read, took) = (0L, TimeSpan.Zero);
         while (time - took > time / 20)
         {
@@ -26,13 +18,13 @@ internal sealed class BacklogReader(Cluster cluster, string topic, long messages
             (read, took) = (read + pass.Read, took + pass.Took);
         }
 
-        return (read, took);
+        return new(read / took.TotalSeconds, Cost.SoFar(cluster).PerMessage(before, read));
     }
 
     /// <summary>The time runs from the first message to the last one, or to the limit.</summary>
     private async Task<(long Read, TimeSpan Took)> ReadOnceAsync(TimeSpan limit, CancellationToken stop)
     {
-        var received = 0L;
+        var (received, messages) = (0L, backlog.Messages);
         var first = new TaskCompletionSource<long>(TaskCreationOptions.RunContinuationsAsynchronously);
         var last = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
         var consumer = await RocketMQConsumer.StartAsync(
@@ -40,7 +32,7 @@ internal sealed class BacklogReader(Cluster cluster, string topic, long messages
             {
                 NameServers = cluster.NameServers,
                 Group = $"comparison-{Guid.NewGuid():N}",
-                Subscriptions = [topic],
+                Subscriptions = [Backlog.Topic],
                 ConsumeFromWhere = ConsumeFromWhere.FirstOffset,
             },
             (_, _) =>

@@ -1,39 +1,29 @@
-using System.Globalization;
 using RocketAspire.Bench;
 
 namespace RocketAspire.Compare;
 
-/// <summary>Runs one server after the other, so that a busy machine is busy for both.</summary>
+/// <summary>Runs the embedded engine and Apache RocketMQ by turns, under the same load.</summary>
 internal sealed class Comparison(Repository repository, string? rocketmq, Timing timing, bool combine)
 {
-    private const string Topic = "Comparison";
-
     /// <summary>The table's rows of that topology: embedded, Apache, and how many times better the first is.</summary>
     public async Task<IReadOnlyList<string>> RunAsync(string topology, CancellationToken stop)
     {
-        var (embedded, apache) = (new List<Measured>(), new List<Measured>());
-        for (var round = 0; round < timing.Rounds; round++)
-        {
-            embedded.Add(await MeasureAsync(topology, null, stop).ConfigureAwait(false));
-            if (rocketmq is not null) apache.Add(await MeasureAsync(topology, rocketmq, stop).ConfigureAwait(false));
-        }
-
-        var ours = Measured.Median(embedded);
-        var rows = new List<string> { Row(topology, "embedded", ours) };
-        if (rocketmq is null) return rows;
-        var theirs = Measured.Median(apache);
-        rows.Add(Row(topology, NameOf(rocketmq), theirs));
-        rows.Add(string.Create(
-            CultureInfo.InvariantCulture,
-            $"| {topology} | × | {ours.Sends / theirs.Sends:0.0} | {theirs.P99 / ours.P99:0.0} | {theirs.Processor / ours.Processor:0.0} | {ours.Reads / theirs.Reads:0.0} |"
-        ));
-        return rows;
+        Console.WriteLine($"starting {topology}");
+        await using var embedded = await Cluster.StartAsync(repository.AppHost, null, topology, stop).ConfigureAwait(false);
+        await using var apache =
+            rocketmq is null ? null : await Cluster.StartAsync(repository.AppHost, rocketmq, topology, stop).ConfigureAwait(false);
+        List<IContestant> all = [new Servers("embedded", embedded, combine)];
+        if (apache is not null) all.Add(new Servers(NameOf(rocketmq!), apache, combine));
+        var results = await timing.RunAsync(all, stop).ConfigureAwait(false);
+        var rows = all.Zip(results, (one, result) => Row(topology, one.Name, result.Sent, result.Read)).ToList();
+        if (results is not [var (weSent, weRead), var (theySent, theyRead)]) return rows;
+        double[] times =
+        [
+            weSent.Rate / theySent.Rate, theySent.P99Ms / weSent.P99Ms, theySent.Cost.BrokersMicroseconds / weSent.Cost.BrokersMicroseconds,
+            weRead.Rate / theyRead.Rate, theyRead.Cost.BrokersMicroseconds / weRead.Cost.BrokersMicroseconds,
+        ];
+        return [.. rows, $"| {topology} | × |{string.Concat(times.Select(static ratio => FormattableString.Invariant($" {ratio:0.0} |")))}"];
     }
-
-    private static string Row(string topology, string server, Measured figures) => string.Create(
-        CultureInfo.InvariantCulture,
-        $"| {topology} | {server} | {figures.Sends:#,0} | {figures.P99:0.0} ms | {figures.Processor:0.0} µs | {figures.Reads:#,0} |"
-    );
 
     /// <summary>With the version in the name of its main library.</summary>
     public static string NameOf(string home)
@@ -43,30 +33,33 @@ internal sealed class Comparison(Repository repository, string? rocketmq, Timing
         return "RocketMQ " + library[(library.LastIndexOf('-') + 1)..];
     }
 
-    private async Task<Measured> MeasureAsync(string topology, string? home, CancellationToken stop)
+    private static string Row(string topology, string name, Measured sent, Measured read) => FormattableString.Invariant(
+        $"| {topology} | {name} | {sent.Rate:#,0} | {sent.P99Ms:0.0} ms | {sent.Cost} | {read.Rate:#,0} | {read.Cost} |");
+
+    /// <summary>A cluster under the load tool.</summary>
+    private sealed class Servers(string name, Cluster cluster, bool combine) : IContestant
     {
-        var cluster = await Cluster.StartAsync(repository.AppHost, home, topology, stop).ConfigureAwait(false);
-        await using (cluster.ConfigureAwait(false))
+        private readonly Backlog _backlog = new();
+
+        public string Name => name;
+
+        public async Task<Measured> SendAsync(int seconds, CancellationToken stop)
         {
             var options = new BenchOptions
             {
                 NameServers = cluster.NameServers.Split(';'),
-                Topic = Topic,
-                Seconds = timing.WarmupSeconds,
+                Topic = Backlog.Topic,
+                Seconds = seconds,
                 Combine = combine,
             };
-            var warmup = await new BenchRun(options, progress: null).RunAsync(stop).ConfigureAwait(false);
-            var before = Cost.SoFar(cluster);
-            var run = new BenchRun(options with { Seconds = timing.Seconds }, progress: null);
+            var (run, before) = (new BenchRun(options, progress: null), Cost.SoFar(cluster));
             var result = await run.RunAsync(stop).ConfigureAwait(false);
-            var send = Cost.SoFar(cluster).PerMessage(before, run.Sent);
             foreach (var error in result.Errors) Console.WriteLine($"{error.Count} sends failed, and don't count: {error.FirstMessage}");
-            var backlog = new BacklogReader(cluster, Topic, warmup.Sent.Messages + run.Sent);
-            var (reads, read) = await backlog.MeasureAsync(timing, stop).ConfigureAwait(false);
-            var measured = new Measured(result.Sent.MessagesPerSecond, result.Sent.LatencyMs?.P99 ?? 0, send.BrokersMicroseconds, reads);
-            Console.WriteLine(Row(topology, home is null ? "embedded" : NameOf(home), measured));
-            Console.WriteLine($"  a sent message: {send}; a read one: {read}");
-            return measured;
+            _backlog.Add(run.Sent);
+            return new(result.Sent.MessagesPerSecond, Cost.SoFar(cluster).PerMessage(before, run.Sent), result.Sent.LatencyMs?.P99 ?? 0);
         }
+
+        public Task<Measured> ReadAsync(int seconds, CancellationToken stop) =>
+            new BacklogReader(cluster, _backlog).MeasureAsync(seconds, stop);
     }
 }

@@ -13,6 +13,5 @@ internal sealed record Cost(double BrokersMicroseconds, double ClientMicrosecond
         (BrokersMicroseconds - before.BrokersMicroseconds) / messages, (ClientMicroseconds - before.ClientMicroseconds) / messages,
         (ClientBytes - before.ClientBytes) / messages);
 
-    public override string ToString() =>
-        FormattableString.Invariant($"brokers {BrokersMicroseconds:0.0} µs, client {ClientMicroseconds:0.0} µs");
+    public override string ToString() => FormattableString.Invariant($"{BrokersMicroseconds:0.0} µs ({ClientMicroseconds:0.0})");
 }

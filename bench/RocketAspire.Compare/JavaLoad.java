@@ -1,3 +1,4 @@
+import java.util.Scanner;
 import java.util.UUID;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CountDownLatch;
@@ -12,26 +13,28 @@ import org.apache.rocketmq.client.producer.SendStatus;
 import org.apache.rocketmq.common.consumer.ConsumeFromWhere;
 import org.apache.rocketmq.common.message.Message;
 
-/** The load of ClientComparison.cs with Apache's client. The last line of its output tells the messages sent and read per second. */
+/**
+ * The load of ClientComparison.cs with Apache's client. Each line of its input asks for a run, "send SECONDS" or
+ * "read SECONDS MESSAGES", and a line "rate N" tells the messages per second.
+ */
 public class JavaLoad {
     private static String nameServers, topic;
 
     public static void main(String[] args) throws Exception {
         nameServers = args[0];
         topic = args[1];
-        int senders = Integer.parseInt(args[2]), warmup = Integer.parseInt(args[4]);
-        int readWarmup = Integer.parseInt(args[5]), seconds = Integer.parseInt(args[6]);
+        int senders = Integer.parseInt(args[2]);
         var body = new byte[Integer.parseInt(args[3])];
-        long backlog = Long.parseLong(args[7]);
-        try {
+        try (var input = new Scanner(System.in)) {
             var producer = new DefaultMQProducer("java");
             producer.setNamesrvAddr(nameServers);
             producer.start();
-            send(producer, senders, body, warmup);
-            double sends = send(producer, senders, body, seconds);
-            producer.shutdown();
-            read(backlog, readWarmup);
-            System.out.println("rates " + sends + " " + read(backlog, seconds));
+            while (input.hasNext()) {
+                boolean sends = input.next().equals("send");
+                int seconds = input.nextInt();
+                double rate = sends ? send(producer, senders, body, seconds) : read(input.nextLong(), seconds);
+                System.out.println("rate " + rate);
+            }
         } catch (Exception e) {
             e.printStackTrace();
         }

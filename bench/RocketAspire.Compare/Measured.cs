@@ -1,23 +1,24 @@
 namespace RocketAspire.Compare;
 
-/// <summary>What one run of a cluster gave.</summary>
-/// <param name="Sends">Messages a second.</param>
-/// <param name="P99">Milliseconds from a send to its answer.</param>
-/// <param name="Processor">Microseconds that all brokers together used for a message.</param>
-/// <param name="Reads">Messages a second of a backlog that one consumer read.</param>
-internal sealed record Measured(double Sends, double P99, double Processor, double Reads)
+/// <summary>What one run gave.</summary>
+/// <param name="Rate">Messages per second.</param>
+/// <param name="Cost">Of one message.</param>
+/// <param name="P99Ms">From a send to its answer; 0 where it isn't measured.</param>
+internal sealed record Measured(double Rate, Cost Cost, double P99Ms = 0)
 {
     /// <summary>Of each figure the median.</summary>
-    public static Measured Median(IReadOnlyList<Measured> runs) => new(
-        runs.Median(static run => run.Sends), runs.Median(static run => run.P99), runs.Median(static run => run.Processor),
-        runs.Median(static run => run.Reads));
-}
-
-internal static class Medians
-{
-    public static double Median<T>(this IEnumerable<T> runs, Func<T, double> figure)
+    public static Measured Median(IReadOnlyList<Measured> runs)
     {
-        var sorted = runs.Select(figure).Order().ToList();
-        return (sorted[(sorted.Count - 1) / 2] + sorted[sorted.Count / 2]) / 2;
+        return new(
+            Of(static run => run.Rate),
+            new(Of(static run => run.Cost.BrokersMicroseconds), Of(static run => run.Cost.ClientMicroseconds),
+                Of(static run => run.Cost.ClientBytes)),
+            Of(static run => run.P99Ms));
+
+        double Of(Func<Measured, double> figure)
+        {
+            var sorted = runs.Select(figure).Order().ToList();
+            return (sorted[(sorted.Count - 1) / 2] + sorted[sorted.Count / 2]) / 2;
+        }
     }
 }

@@ -14,9 +14,9 @@ var topologies = new Option<string[]>("--topology")
     DefaultValueFactory = static _ => ["single", "2m-2s-sync", "dledger"],
     AllowMultipleArgumentsPerToken = true,
 };
-var rounds = Count("--rounds", 3, "runs of each server or client, by turns");
+var rounds = Count("--rounds", 9, "runs of each server or client, by turns");
 var warmup = Count("--warmup", 60, "seconds of load before the measured time; Java needs many to reach its speed");
-var seconds = Count("--seconds", 15, "measured time of a run");
+var seconds = Count("--seconds", 3, "measured time of a run");
 var clients = new Option<bool>("--clients") { Description = "compare our client with Apache's Java client, on one embedded broker" };
 var combine = new Option<bool>("--combine")
 {
