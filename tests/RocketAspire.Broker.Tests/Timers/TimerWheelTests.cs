@@ -2,6 +2,7 @@ using RocketAspire.Broker.Timers;
 
 namespace RocketAspire.Broker.Tests.Timers;
 
+[Collection(nameof(AloneInTheProcess))]
 public sealed class TimerWheelTests
 {
     private const long Hour = TimerWheel.WindowMs;
