@@ -5,7 +5,7 @@ namespace RocketAspire.Remoting;
 
 /// <summary>
 /// The reading side of a connection: takes frames, hands answers to the calls that wait for them and starts processors. What a read
-/// brought is answered with one flush. Reading pauses while the peer doesn't take its answers or too much is in work.
+/// brought is answered with few flushes. Reading pauses while the peer doesn't take its answers or too much is in work.
 /// </summary>
 internal sealed class FramePump(
     RemotingConnection connection,
