@@ -145,6 +145,8 @@ public sealed class PersistenceTests
             device: device
         );
         await broker.CreateTopicAsync("orders");
+        // Otherwise the sync of the term's marker may be the one that fails.
+        await Eventually.TrueAsync("the log to be synced", () => broker.Node.Store.FlushedOffset == broker.Node.Store.MaxPhysicalOffset);
         device.FailFlushes = true;
         // In the log, and maybe on disk: not refused, but not known to be stored either.
         Assert.Equal(ResponseCode.SystemError, (await broker.SendAsync("orders", "x")).Code);

@@ -109,7 +109,7 @@ public sealed class BrowserTests
         // As Blazor does when it has rendered a new page.
         await page.EvaluateAsync("() => { const heading = document.querySelector('h1'); heading.tabIndex = -1; heading.focus(); }");
         await Assertions.Expect(page.Locator("#topic-name")).ToBeFocusedAsync();
-        await page.Keyboard.PressAsync("Escape");
+        await BrowserSession.EscapeDialogAsync(page);
         await Assertions.Expect(create).ToBeFocusedAsync();
         await page.Keyboard.PressAsync("Enter");
         await Assertions.Expect(page.Locator("#topic-name")).ToBeFocusedAsync();

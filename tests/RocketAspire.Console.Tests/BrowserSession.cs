@@ -1,4 +1,5 @@
 using Microsoft.Playwright;
+using RocketAspire.TestSupport;
 
 namespace RocketAspire.Console.Tests;
 
@@ -64,6 +65,13 @@ internal sealed class BrowserSession : IAsyncDisposable
         await Assertions.Expect(page.Locator("[data-live='true']")).ToHaveCountAsync(1, new() { Timeout = 60_000 });
         await page.Locator("h1").First.WaitForAsync();
     }
+
+    /// <summary>MudBlazor listens for Escape only after a further exchange with the console, so an early key is pressed again.</summary>
+    public static Task EscapeDialogAsync(IPage page) => Eventually.TrueAsync("Escape to close the dialog", async () =>
+    {
+        await page.Keyboard.PressAsync("Escape");
+        return await page.Locator(".mud-dialog").CountAsync() == 0;
+    });
 
     public static async Task SignInAsync(IPage page, string name, string password)
     {

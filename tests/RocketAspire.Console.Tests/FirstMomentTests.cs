@@ -32,7 +32,7 @@ public sealed class FirstMomentTests
         await Assertions.Expect(page.Locator("#topic-name")).ToHaveCountAsync(1);
         await Assertions.Expect(find).ToHaveValueAsync("ord");
         await Assertions.Expect(page.Locator("main tbody tr")).ToHaveCountAsync(1);
-        await page.Keyboard.PressAsync("Escape");
+        await BrowserSession.EscapeDialogAsync(page);
         await Assertions.Expect(page.GetByRole(AriaRole.Button, new() { Name = "Create topic" })).ToBeFocusedAsync();
         Assert.Empty(browser.Errors);
     }
