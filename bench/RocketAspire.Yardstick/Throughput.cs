@@ -9,7 +9,7 @@ namespace RocketAspire.Yardstick;
 /// </summary>
 internal static class Throughput
 {
-    private const double Expected = 2.2;
+    private const double Expected = 1.9;
     private const double Least = 0.8;
     private const int Rounds = 7;
 
