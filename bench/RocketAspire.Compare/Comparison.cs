@@ -22,7 +22,8 @@ internal sealed class Comparison(Repository repository, string? rocketmq, Timing
             weSent.Rate / theySent.Rate, theySent.P99Ms / weSent.P99Ms, theySent.Cost.BrokersMicroseconds / weSent.Cost.BrokersMicroseconds,
             weRead.Rate / theyRead.Rate, theyRead.Cost.BrokersMicroseconds / weRead.Cost.BrokersMicroseconds,
         ];
-        return [.. rows, $"| {topology} | × |{string.Concat(times.Select(static ratio => FormattableString.Invariant($" {ratio:0.0} |")))}"];
+        var cells = string.Concat(times.Select(static ratio => FormattableString.Invariant($" {ratio:0.0} |")));
+        return [.. rows, $"| {topology} | × |{cells}"];
     }
 
     /// <summary>With the version in the name of its main library.</summary>
