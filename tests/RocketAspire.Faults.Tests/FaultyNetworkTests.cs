@@ -101,11 +101,15 @@ public sealed class FaultyNetworkTests : IAsyncDisposable
     {
         var (here, there) = await ConnectedAsync("n1");
         _network.Change("n1", faults => faults with { DelayMs = 200 });
-        var watch = Stopwatch.StartNew();
-        // One after the other they would take 50 s, which is longer than the reader waits.
-        for (byte i = 0; i < 250; i++) Assert.True(here.WriteAsync(new[] { i }, Ct).AsTask().IsCompletedSuccessfully);
-        Assert.Equal(Enumerable.Range(0, 250).Select(i => (byte)i), await ReadAsync(there, 250));
-        Assert.True(watch.ElapsedMilliseconds >= 195, $"they came after {watch.ElapsedMilliseconds} ms");
+        // One after the other they would take 4 s.
+        await Promptly.WithinAsync("20 pieces", TimeSpan.FromSeconds(2), async () =>
+        {
+            var watch = Stopwatch.StartNew();
+            for (byte i = 0; i < 20; i++) Assert.True(here.WriteAsync(new[] { i }, Ct).AsTask().IsCompletedSuccessfully);
+            Assert.Equal(Enumerable.Range(0, 20).Select(i => (byte)i), await ReadAsync(there, 20));
+            Assert.True(watch.ElapsedMilliseconds >= 195, $"they came after {watch.ElapsedMilliseconds} ms");
+            return watch.Elapsed;
+        });
     }
 
     [Fact]

@@ -53,8 +53,10 @@ public sealed class GatherTests
         while (RemotingFrame.TryRead(ref sent, out var command)) opaques.Add(command.Opaque);
         Assert.Equal([1, 2], opaques);
 
+        var inScopes = wire.Length;
         output.Write(new RemotingCommand { Opaque = 3 });
         await output.DrainAsync().WaitAsync(Loopback.Long, Ct);
+        Assert.True(wire.Length > inScopes, "a write after the scopes was held back");
     }
 
     [Fact]

@@ -133,8 +133,8 @@ public sealed partial class GroupMetadataTests
                 + $"{lost.TotalMilliseconds:0} ms before the kill didn't"
         );
 
-        Assert.InRange(found, -1, told.Count);
-        return found < 1 ? TimeSpan.MaxValue : Max(lost, worst);
+        Assert.InRange(found, 1, told.Count);
+        return Max(lost, worst);
     }
 
     [Fact]
