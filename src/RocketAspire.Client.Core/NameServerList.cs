@@ -1,6 +1,7 @@
 using System.Diagnostics.CodeAnalysis;
 using System.Globalization;
 using RocketAspire.Protocol.Input;
+using RocketAspire.Protocol.Remoting;
 
 namespace RocketAspire.Client;
 
@@ -68,6 +69,20 @@ public static class NameServerList
 
         addresses = found;
         return true;
+    }
+
+    /// <summary>Separates the account of a connection string with keys from its name servers. Another text stays as it is.</summary>
+    /// <exception cref="FormatException">The string has only one of the account's two keys.</exception>
+    internal static (string NameServers, AclCredentials? Account) SplitAccount(string connectionString)
+    {
+        if (!ConnectionKeys.AreIn(connectionString) || !ConnectionKeys.TryParse(connectionString, out var values, out _))
+            return (connectionString, null);
+        return (values.GetValueOrDefault(ConnectionKeys.AccessKey), values.GetValueOrDefault(ConnectionKeys.SecretKey)) switch
+        {
+            (null, null) => (connectionString, null),
+            ({ Length: > 0 } name, { Length: > 0 } secret) => (values[ConnectionKeys.NameServers], new(name, secret)),
+            _ => throw new FormatException("the connection string needs both AccessKey and SecretKey, and one is missing"),
+        };
     }
 
     private static string? Check(string address)

@@ -69,8 +69,11 @@ public sealed class RocketMQConnection : IAsyncDisposable
 
     /// <summary>Creates a connection for a connection string such as <c>127.0.0.1:9876;127.0.0.1:9877</c>.</summary>
     /// <exception cref="FormatException">The string is invalid; the one-line message describes the problem.</exception>
-    public static RocketMQConnection Create(string connectionString, ILoggerFactory? loggerFactory = null) =>
-        new(new RocketMQClientOptions { NameServers = NameServerList.Parse(connectionString) }, loggerFactory);
+    public static RocketMQConnection Create(string connectionString, ILoggerFactory? loggerFactory = null)
+    {
+        var (nameServers, account) = NameServerList.SplitAccount(connectionString);
+        return new(new RocketMQClientOptions { NameServers = NameServerList.Parse(nameServers), Credentials = account }, loggerFactory);
+    }
 
     /// <summary>Sends a request to one node and returns its response, including error codes.</summary>
     /// <exception cref="RemotingConnectException">The connection failed, and nothing was sent.</exception>

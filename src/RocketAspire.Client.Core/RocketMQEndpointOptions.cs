@@ -11,10 +11,11 @@ namespace RocketAspire.Client;
 public abstract record RocketMQEndpointOptions
 {
     private readonly string? _namespaceOfAddress;
+    private readonly AclCredentials? _accountOfAddress;
 
     /// <summary>
     /// The name servers as <c>127.0.0.1:9876;127.0.0.1:9877</c>, the remoting port of a proxy, or the address of a managed service; not
-    /// needed with <see cref="Client"/>.
+    /// needed with <see cref="Client"/>. The account of a connection string with keys becomes the default of <see cref="Credentials"/>.
     /// </summary>
     /// <exception cref="FormatException">The address list is invalid; the one-line message describes the problem.</exception>
     public string NameServers
@@ -22,8 +23,8 @@ public abstract record RocketMQEndpointOptions
         get;
         init
         {
-            _namespaceOfAddress = Namespaces.OfInstance(NameServerList.Parse(value)[0]);
-            field = value;
+            (field, _accountOfAddress) = NameServerList.SplitAccount(value);
+            _namespaceOfAddress = Namespaces.OfInstance(NameServerList.Parse(field)[0]);
         }
     } = "";
 
@@ -73,7 +74,7 @@ public abstract record RocketMQEndpointOptions
     public TimeSpan StopGrace { get; init; } = TimeSpan.FromSeconds(10);
 
     /// <summary>The account that signs requests; null: requests are unsigned.</summary>
-    public AclCredentials? Credentials { get; init; }
+    public AclCredentials? Credentials { get => field ?? _accountOfAddress; init; }
 
     /// <inheritdoc cref="RocketMQClientOptions.CredentialsProvider"/>
     public Func<CancellationToken, ValueTask<AclCredentials>>? CredentialsProvider { get; init; }

@@ -13,7 +13,16 @@ public class RocketMQClientSettings
 {
     /// <summary>Name servers (<c>127.0.0.1:9876;127.0.0.1:9877</c>), the remoting port of a proxy, or a managed service.</summary>
     /// <remarks>The connection string of a topic or group of an AppHost has keys, which set further settings.</remarks>
-    public string? ConnectionString { get; set; }
+    /// <remarks>Of a string with keys only the name servers stay here; the other keys move to their settings.</remarks>
+    public string? ConnectionString
+    {
+        get;
+        set
+        {
+            (field, WrongKey) = (value, null);
+            KeyedConnection.Apply(this);
+        }
+    }
 
     /// <summary>The account's name for brokers with ACL; requires <see cref="SecretKey"/>.</summary>
     public string? AccessKey { get; set; }

@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using Aspire.Hosting;
 using Aspire.Hosting.ApplicationModel;
+using RocketAspire.Hosting.Access;
 using RocketAspire.Hosting.Connections;
 using RocketAspire.Hosting.Declarations;
 using RocketAspire.Hosting.Doctor;
@@ -13,6 +14,7 @@ using RocketAspire.Hosting.Reporting;
 using RocketAspire.Hosting.Settings;
 using RocketAspire.Hosting.Standalone;
 using RocketAspire.Hosting.Topology;
+using RocketAspire.Protocol.Config;
 
 namespace RocketAspire.Hosting;
 
@@ -36,6 +38,9 @@ internal sealed class ClusterBuilder : IResourceAnnotation
     private readonly List<GivenSetting> _chosen = [];
     private readonly bool _sharesDataPath;
 
+    // Each with its place among the plan's settings, because a later setting wins.
+    private readonly List<(int Place, string Key, ParameterResource Value, string? Broker)> _parameterSettings = [];
+
     // Nothing of a cluster that is written down starts here: its nodes are placed when that is done.
     private readonly bool _runs;
     private RocketMQSettings _settings;
@@ -44,6 +49,7 @@ internal sealed class ClusterBuilder : IResourceAnnotation
     private RocketMQSettingException? _engineProblem;
     private ClusterPlan _plan;
     private bool _hasOwnGroups;
+    private bool _isComplete;
     private bool _wantsProxyRemoting;
     private int? _proxyRemotingPort;
     private string? _distributionHome;
@@ -53,7 +59,7 @@ internal sealed class ClusterBuilder : IResourceAnnotation
     {
         (_app, _cluster) = (app, cluster);
         var request = new ClusterRequest(new());
-        Try(() => request = ClusterRequest.Read(app, Name, []));
+        Try(() => request = ClusterRequest.Read(app, cluster.Resource, []));
         (_settings, _sharesDataPath) = (request.Settings, request.SharesDataPath);
         _publish = request.MayPublish ? ReadPublishRequest() : null;
         _runs = _publish is null && !app.ExecutionContext.IsPublishMode;
@@ -103,10 +109,18 @@ internal sealed class ClusterBuilder : IResourceAnnotation
     /// <exception cref="RocketMQSettingException">A setting is wrong, and the AppHost is there for its clusters.</exception>
     public static IResourceBuilder<RocketMQClusterResource> Add(IDistributedApplicationBuilder app, string name)
     {
-        var cluster = app.AddResource(new RocketMQClusterResource(name)).WithIconName("MailMultiple")
+        var cluster = app.AddResource(new RocketMQClusterResource(name)).WithIconName("MailMultiple").WithTypeLabel("RocketMQ")
             .WithInitialState(new() { ResourceType = "RocketMQ", Properties = [] });
         var builder = new ClusterBuilder(app, cluster);
         cluster.WithAnnotation(builder);
+        HostTask.AddTo(app.Services);
+        app.Eventing.Subscribe<BeforeStartEvent>((e, _) =>
+        {
+            cluster.Resource.Notices.Start(cluster.Resource, e.Services);
+            if (builder._runs) builder.Complete();
+            ServiceConnections.Adapt(app, cluster.Resource);
+            return Task.CompletedTask;
+        });
         if (app.ExecutionContext.IsPublishMode) return PublishStep.Attach(cluster, builder, PublishedConnection.Attach(cluster, builder));
         if (builder._publish is not null) return PublishCommand.Attach(cluster);
         // Also for a folder that is kept: the nodes end before the AppHost does.
@@ -117,8 +131,9 @@ internal sealed class ClusterBuilder : IResourceAnnotation
         {
             // The finished plan can't work, so its nodes leave the model.
             if (builder.Planned is null) builder.Engine.Follow(cluster);
-            foreach (var line in builder.CallsWithoutEffect()) Console.Out.WriteLine($"{name}: {line}");
-            builder.Try(() => HostKinds.ReaderOf(app).CheckSections(app.Configuration, HostKinds.Of(app) != HostKind.Application));
+            foreach (var line in builder.CallsWithoutEffect()) cluster.Resource.Notices.Warn($"{name}: {line}");
+            var refuses = HostKinds.Of(app) != HostKind.Application;
+            builder.Try(() => HostKinds.ReaderOf(app).CheckSections(app.Configuration, refuses, cluster.Resource.Notices.Warn));
             return Task.CompletedTask;
         });
         // The first notes that a node starts, the second may refuse it.
@@ -144,13 +159,16 @@ internal sealed class ClusterBuilder : IResourceAnnotation
         Plan();
     }
 
+    public void SetFromParameter(string key, ParameterResource value, string? broker) =>
+        _parameterSettings.Add((_plan.Settings.Length + _parameterSettings.Count, key, value, broker));
+
     /// <summary>Sets options for runs, as their switches do. A switch or setting of the user wins.</summary>
     /// <param name="call">The method that messages name.</param>
     public void Choose(string call, params IEnumerable<(ClusterOption Option, string? Value)> options)
     {
         if (!_runs || _settingsProblem is not null) return;
         _chosen.AddRange(from one in options where one.Value is not null select new GivenSetting(one.Option.Name, call, one.Value!));
-        Try(() => _settings = ClusterRequest.Read(_app, Name, _chosen).Settings);
+        Try(() => _settings = ClusterRequest.Read(_app, _cluster.Resource, _chosen).Settings);
         ChooseEngine();
         Plan();
     }
@@ -185,7 +203,7 @@ internal sealed class ClusterBuilder : IResourceAnnotation
         else if (HostKinds.Of(_app) != HostKind.Application)
             Try(() => throw new RocketMQSettingException($"--topology {named}: {HasOwnGroups}"));
         else if (isFirst)
-            Console.Out.WriteLine($"{Name}: the topology {named} of the settings replaces the broker groups of the AppHost");
+            _cluster.Resource.Notices.Say($"{Name}: the topology {named} of the settings replaces the broker groups of the AppHost");
     }
 
     /// <param name="path">The folder with a folder a node.</param>
@@ -207,7 +225,7 @@ internal sealed class ClusterBuilder : IResourceAnnotation
     {
         (_wantsProxyRemoting, _proxyRemotingPort) = (true, port);
         if (_runs && _settings.ProxyRemoting is null && !ClusterRequest.HasOwnProxy(_settings))
-            Console.Out.WriteLine($"{_cluster.Resource.Name}: WithProxyRemoting has no effect without the proxy of the embedded engine");
+            _cluster.Resource.Notices.Warn($"{Name}: WithProxyRemoting has no effect without the proxy of the embedded engine");
         Plan();
     }
 
@@ -221,7 +239,7 @@ internal sealed class ClusterBuilder : IResourceAnnotation
     public (PublishRequest Request, PublishedCluster Content)? ToPublish() =>
         _publish is null ? null
         : _settingsProblem is not null ? throw _settingsProblem
-        : PublishStep.Publishes(_cluster.Resource) ? (_publish, PublishedCluster.Make(_publish, Finished))
+        : PublishStep.Publishes(_cluster.Resource) ? (_publish, PublishedCluster.Make(_publish, Completed()))
         : throw new RocketMQSettingException($"--publish: the AppHost excludes {Name}, or names an existing cluster for it");
 
     /// <summary>For what Aspire publishes it, unless the settings say it; it has no meaning for a run.</summary>
@@ -243,7 +261,40 @@ internal sealed class ClusterBuilder : IResourceAnnotation
             ? _settings with { Publish = _publishedAs.Publish, Hosts = _publishedAs.Hosts }
             : _settings;
         var usual = environment ?? PublishTarget.Compose;
-        return PublishedCluster.Make(PublishRequest.BesideApplication(settings, usual, Name, number * PortBlock.Step), Finished);
+        return PublishedCluster.Make(PublishRequest.BesideApplication(settings, usual, Name, number * PortBlock.Step), Completed());
+    }
+
+    /// <summary>Adds what only the finished model and the parameters' values tell.</summary>
+    /// <exception cref="RocketMQSettingException">A parameter has no value, or a wrong one.</exception>
+    private ClusterPlan Completed()
+    {
+        if (_isComplete) return Finished;
+        var settings = _plan.Settings;
+        foreach (var (place, key, parameter, broker) in _parameterSettings)
+        {
+            var value = ParameterValues.Read(ReferenceExpression.Create($"{parameter}"));
+            var (name, clean) = SettingsFile.Clean(key, value, SettingsCatalogue.Broker);
+            settings = settings.Insert(place, new(broker, name, clean) { IsSecret = parameter.Secret });
+        }
+
+        (_plan, _isComplete) = (_plan with { Settings = settings, Access = _cluster.Resource.Accounts?.Resolve() }, true);
+        return Finished;
+    }
+
+    /// <summary>The last change of a cluster that runs.</summary>
+    public void Complete()
+    {
+        var cluster = _cluster.Resource;
+        var needsProxy = !_wantsProxyRemoting && _settings.ProxyRemoting is null && ClusterRequest.HasOwnProxy(_settings)
+            && ServiceConnections.ServicesOf(_app, cluster).Exists(service => ContainerClients.MissesBrokers(service, cluster));
+        if (needsProxy) (_wantsProxyRemoting, _proxyRemotingPort) = (true, ProxyRemotingPort.Free(BindAddress));
+        if (cluster.Existing is null && (needsProxy || cluster.Accounts is not null || _parameterSettings.Count > 0))
+        {
+            Try(() => Completed());
+            Plan();
+        }
+
+        cluster.ToolAccount = ToolAccount.Create(_app, cluster);
     }
 
     private IEnumerable<string> CallsWithoutEffect() =>

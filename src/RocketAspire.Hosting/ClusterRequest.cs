@@ -19,12 +19,12 @@ internal sealed record ClusterRequest(RocketMQSettings Settings, bool MayPublish
 
     /// <param name="chosen">What the AppHost's calls have chosen. A setting wins over it.</param>
     /// <exception cref="RocketMQSettingException">A setting is wrong.</exception>
-    public static ClusterRequest Read(IDistributedApplicationBuilder app, string cluster, IReadOnlyList<GivenSetting> chosen)
+    public static ClusterRequest Read(IDistributedApplicationBuilder app, RocketMQClusterResource cluster, IReadOnlyList<GivenSetting> chosen)
     {
         var kind = HostKinds.Of(app);
         // An AppHost for the cluster's sake has had its command line checked whole.
-        Action<string> remark = kind == HostKind.Application ? Console.Out.WriteLine : static _ => { };
-        var given = SettingsReader.Latest([.. chosen, .. HostKinds.ReaderOf(app).ReadOwn(app.Configuration, cluster, remark)]);
+        Action<string> remark = kind == HostKind.Application ? cluster.Notices.Warn : static _ => { };
+        var given = SettingsReader.Latest([.. chosen, .. HostKinds.ReaderOf(app).ReadOwn(app.Configuration, cluster.Name, remark)]);
         // A user who switches to Apache's nodes no longer wants the imitation that the AppHost's code asks for.
         if (given.Exists(s => s.Name == ClusterOptions.Engine.Name && s.Value != "embedded" && !chosen.Contains(s)))
             given.RemoveAll(s => s.Name == ClusterOptions.BehaveLike.Name && chosen.Contains(s));

@@ -1,4 +1,5 @@
 using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.DependencyInjection.Extensions;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 
@@ -7,11 +8,13 @@ namespace RocketAspire.Hosting;
 /// <summary>Runs work beside the application. No caller awaits such work, so this class logs its exception.</summary>
 internal static class HostTask
 {
+    public static void AddTo(IServiceCollection services) => services.TryAddSingleton<HostEnd>();
+
     /// <param name="name">The subject of the log line, such as "the doctor".</param>
     /// <param name="work">Its token is cancelled when the application stops.</param>
     public static void Start(IServiceProvider services, string name, Func<CancellationToken, Task> work)
     {
-        var stopping = services.GetRequiredService<IHostApplicationLifetime>().ApplicationStopping;
+        var stopping = services.GetRequiredService<HostEnd>().Token;
         var logger = services.GetRequiredService<ILoggerFactory>().CreateLogger(typeof(HostTask).Namespace!);
         _ = Task.Run(RunAsync, CancellationToken.None);
 
@@ -23,8 +26,28 @@ internal static class HostTask
             }
             catch (Exception e)
             {
-                if (!stopping.IsCancellationRequested) Log.WorkFailed(logger, e, name);
+                if (!stopping.IsCancellationRequested && e is not ObjectDisposedException) Log.WorkFailed(logger, e, name);
             }
+        }
+    }
+
+    /// <summary>A test disposes its application without stopping it. Probes that went on would reach the cluster of the next test.</summary>
+    private sealed class HostEnd : IDisposable
+    {
+        private readonly CancellationTokenSource _source;
+
+        public HostEnd(IHostApplicationLifetime lifetime)
+        {
+            _source = CancellationTokenSource.CreateLinkedTokenSource(lifetime.ApplicationStopping);
+            Token = _source.Token;
+        }
+
+        public CancellationToken Token { get; }
+
+        public void Dispose()
+        {
+            _source.Cancel();
+            _source.Dispose();
         }
     }
 }

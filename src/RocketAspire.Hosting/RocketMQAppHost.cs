@@ -76,7 +76,7 @@ public static class RocketMQAppHost
             // The host would log what is told here in one line, with its stack.
             builder.Services.AddLogging(logging => logging.AddFilter("Microsoft.Extensions.Hosting", LogLevel.None));
             compose(builder);
-            if (PublishCommand.Run(builder, path => DataFolder.Resolve(path, builder.AppHostAssembly), Console.Out)) return 0;
+            if (PublishCommand.Run(builder, path => DataFolder.Resolve(path, builder.AppHostAssembly), Terminal.Out)) return 0;
             var app = builder.Build();
             await using (app.ConfigureAwait(false))
             {
@@ -105,11 +105,11 @@ public static class RocketMQAppHost
     {
         if (args is ["--help"] or ["-h"])
         {
-            await Console.Out.WriteLineAsync(Usage).ConfigureAwait(false);
+            await Terminal.Out.WriteLineAsync(Usage).ConfigureAwait(false);
             return 0;
         }
 
-        return LintCommand.Run(args, path => DataFolder.Resolve(path, Assembly.GetEntryAssembly()), Console.Out, Console.Error)
-            ?? await DoctorCommand.RunAsync(args, Console.Out, Console.Error).ConfigureAwait(false);
+        return LintCommand.Run(args, path => DataFolder.Resolve(path, Assembly.GetEntryAssembly()), Terminal.Out, Console.Error)
+            ?? await DoctorCommand.RunAsync(args, Terminal.Out, Console.Error).ConfigureAwait(false);
     }
 }

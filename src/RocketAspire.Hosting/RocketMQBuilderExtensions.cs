@@ -1,5 +1,6 @@
 using Aspire.Hosting;
 using Aspire.Hosting.ApplicationModel;
+using RocketAspire.Hosting.Access;
 using RocketAspire.Hosting.Settings;
 using RocketAspire.Hosting.Topology;
 using RocketAspire.Protocol.Config;
@@ -115,6 +116,28 @@ public static class RocketMQBuilderExtensions
     {
         var (name, clean) = SettingsFile.Clean(key, value, SettingsCatalogue.Broker);
         ClusterBuilder.Of(builder).Change(plan => plan with { Settings = plan.Settings.Add(new BrokerSetting(broker, name, clean)) });
+        return builder;
+    }
+
+    /// <summary>A line of <c>broker.conf</c> whose value is a parameter. It needs its value before the AppHost starts.</summary>
+    /// <inheritdoc cref="WithBrokerSetting(IResourceBuilder{RocketMQClusterResource}, string, string, string)"/>
+    [AspireExport("withBrokerSettingParameter")]
+    public static IResourceBuilder<RocketMQClusterResource> WithBrokerSetting(
+        this IResourceBuilder<RocketMQClusterResource> builder, string key, IResourceBuilder<ParameterResource> value, string? broker = null)
+    {
+        ArgumentNullException.ThrowIfNull(value);
+        ClusterBuilder.Of(builder).SetFromParameter(key, value.Resource, broker);
+        return builder;
+    }
+
+    /// <summary>
+    /// Brokers and proxy serve only accounts. Each service gets its own with <c>WithReference</c>: it may send to the topics and consume as
+    /// the groups that it refers to, and use all of them when it refers to the cluster. The secrets are generated parameters.
+    /// </summary>
+    [AspireExport]
+    public static IResourceBuilder<RocketMQClusterResource> WithAuthentication(this IResourceBuilder<RocketMQClusterResource> builder)
+    {
+        builder.Resource.Accounts ??= new ClusterAccounts(builder);
         return builder;
     }
 

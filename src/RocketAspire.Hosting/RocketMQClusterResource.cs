@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using Aspire.Hosting;
 using Aspire.Hosting.ApplicationModel;
+using RocketAspire.Hosting.Access;
 using RocketAspire.Hosting.Connections;
 using RocketAspire.Hosting.Topology;
 
@@ -44,6 +45,17 @@ public sealed class RocketMQClusterResource(string name) : Resource(name), IReso
 
     /// <summary>The cluster that stands in for this one; null when the AppHost runs or publishes its own nodes.</summary>
     internal ExistingCluster? Existing { get; set; }
+
+    /// <summary>Null without authentication.</summary>
+    internal ClusterAccounts? Accounts { get; set; }
+
+    /// <summary>The account in its connection string; null when brokers ask for none.</summary>
+    internal ConnectionAccount? Account => Existing is { } existing ? existing.Account : Accounts?.Shared;
+
+    /// <inheritdoc cref="Access.ToolAccount"/>
+    internal ConnectionAccount? ToolAccount { get; set; }
+
+    internal Notices Notices { get; } = new();
 
     /// <summary>The address of the web console; null without one.</summary>
     internal string? ConsoleUrl { get; set; }

@@ -9,7 +9,8 @@ namespace RocketAspire.Hosting;
 
 /// <summary>A consumer group of a cluster. Its connection string has all that a consumer needs.</summary>
 [AspireExport]
-public sealed class RocketMQConsumerGroupResource : Resource, IResourceWithParent<RocketMQClusterResource>, IResourceWithConnectionString
+public sealed class RocketMQConsumerGroupResource
+    : Resource, IResourceWithParent<RocketMQClusterResource>, IResourceWithConnectionString, IDeclaredResource
 {
     internal RocketMQConsumerGroupResource(string name, string groupName, RocketMQClusterResource parent)
         : base(name) => (Declaration, Parent) = (new(groupName), parent);
@@ -22,6 +23,8 @@ public sealed class RocketMQConsumerGroupResource : Resource, IResourceWithParen
     public ReferenceExpression ConnectionStringExpression => ConnectionExpressions.WithKeys(Parent, Keys());
 
     internal DeclaredGroup Declaration { get; set; }
+
+    IEnumerable<(string Key, string Value)> IDeclaredResource.Keys => Keys();
 
     IEnumerable<KeyValuePair<string, ReferenceExpression>> IResourceWithConnectionString.GetConnectionProperties() =>
         ConnectionExpressions.Properties(

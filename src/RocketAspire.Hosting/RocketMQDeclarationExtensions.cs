@@ -73,7 +73,7 @@ public static class RocketMQDeclarationExtensions
     private static IResourceBuilder<T> Add<T>(IResourceBuilder<RocketMQClusterResource> cluster, T resource, string type, string icon)
         where T : IResource
     {
-        var child = cluster.ApplicationBuilder.AddResource(resource).WithIconName(icon)
+        var child = cluster.ApplicationBuilder.AddResource(resource).WithIconName(icon).WithTypeLabel(type)
             .WithInitialState(new() { ResourceType = type, Properties = [] });
         cluster.Resource.Declared.Add(resource);
         ClusterBuilder.Of(cluster).Plan();

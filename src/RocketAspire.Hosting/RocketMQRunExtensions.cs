@@ -1,5 +1,6 @@
 using Aspire.Hosting;
 using Aspire.Hosting.ApplicationModel;
+using RocketAspire.Hosting.Connections;
 using RocketAspire.Hosting.Settings;
 
 namespace RocketAspire.Hosting;
@@ -95,8 +96,9 @@ public static class RocketMQRunExtensions
     {
         ArgumentNullException.ThrowIfNull(nameServers);
         if (accessKey is null != secretKey is null) throw new ArgumentException("give both accessKey and secretKey", nameof(secretKey));
-        ClusterBuilder.Of(builder)
-            .UseExisting(new(nameServers.Resource, accessKey is null ? null : (accessKey.Resource, secretKey!.Resource)));
+        ConnectionAccount? account =
+            accessKey is null ? null : new(ReferenceExpression.Create($"{accessKey}"), ReferenceExpression.Create($"{secretKey!}"));
+        ClusterBuilder.Of(builder).UseExisting(new(nameServers.Resource, account));
         return builder;
     }
 

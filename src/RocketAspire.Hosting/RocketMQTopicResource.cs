@@ -8,7 +8,8 @@ namespace RocketAspire.Hosting;
 
 /// <summary>A topic of a cluster. Its connection string is the cluster's with the key <c>Topic</c>.</summary>
 [AspireExport]
-public sealed class RocketMQTopicResource : Resource, IResourceWithParent<RocketMQClusterResource>, IResourceWithConnectionString
+public sealed class RocketMQTopicResource
+    : Resource, IResourceWithParent<RocketMQClusterResource>, IResourceWithConnectionString, IDeclaredResource
 {
     internal RocketMQTopicResource(string name, string topicName, RocketMQClusterResource parent)
         : base(name) => (Declaration, Parent) = (new(topicName), parent);
@@ -21,6 +22,8 @@ public sealed class RocketMQTopicResource : Resource, IResourceWithParent<Rocket
     public ReferenceExpression ConnectionStringExpression => ConnectionExpressions.WithKeys(Parent, Keys);
 
     internal DeclaredTopic Declaration { get; set; }
+
+    IEnumerable<(string Key, string Value)> IDeclaredResource.Keys => Keys;
 
     private (string, string)[] Keys => [(ConnectionKeys.Topic, TopicName)];
 

@@ -83,6 +83,14 @@ internal abstract class SystemFiles
     /// <param name="modeOf">A file whose mode the new one takes instead, if it exists.</param>
     public abstract FileStream CreatePrivateFile(string path, string? modeOf = null);
 
+    /// <summary>Replaces the file by one that only this user can read.</summary>
+    public void WritePrivateText(string path, string text)
+    {
+        DeleteFile(path);
+        using var file = CreatePrivateFile(path);
+        file.Write(System.Text.Encoding.UTF8.GetBytes(text));
+    }
+
     /// <summary>Renames a file, and replaces one that has the new name.</summary>
     public void Replace(string from, string to) => Change(() => File.Move(from, to, overwrite: true));
 

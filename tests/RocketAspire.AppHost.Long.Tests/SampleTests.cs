@@ -3,6 +3,7 @@ using System.Net.Sockets;
 using System.Text.Json;
 using RocketAspire.Client;
 using RocketAspire.Protocol.Messages;
+using RocketAspire.Hosting;
 using RocketAspire.TestSupport;
 using RocketAspire.TestSupport.AppHosts;
 
@@ -34,9 +35,10 @@ public sealed class SampleTests
         using var notifier = app.CreateHttpClient("order-notifier");
 
         await AcceptedAsync(api, 100, ct);
-        await CommandAsync(app, "kill", ct);
+        var master = await app.GetRocketMQ("rocketmq").GetLeaderAsync("broker-a", ct);
+        await master.KillAsync(ct);
         await AcceptedAsync(api, 100, ct);
-        await CommandAsync(app, KnownResourceCommands.StartCommand, ct);
+        await master.StartAsync(ct);
         await app.ResourceNotifications.WaitForResourceHealthyAsync("rocketmq", ct);
         await AcceptedAsync(api, 100, ct);
         (await api.PutAsync(new Uri("/load/0", UriKind.Relative), null, ct)).EnsureSuccessStatusCode();
@@ -93,12 +95,6 @@ public sealed class SampleTests
         await Assert.ThrowsAsync<SocketException>(() =>
             socket.ConnectAsync(address.Host, address.Port, TestContext.Current.CancellationToken).AsTask()
         );
-    }
-
-    private static async Task CommandAsync(DistributedApplication app, string command, CancellationToken ct)
-    {
-        var result = await app.ResourceCommands.ExecuteCommandAsync("broker-a", command, ct);
-        Assert.True(result.Success, $"{command}: {result.Message}");
     }
 
     private static async Task AcceptedAsync(HttpClient api, int more, CancellationToken ct)

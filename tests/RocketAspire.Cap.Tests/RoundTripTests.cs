@@ -33,6 +33,20 @@ public sealed class RoundTripTests
     }
 
     [Fact]
+    public async Task The_account_of_a_connection_string_with_keys_signs_and_stays_out_of_traces()
+    {
+        await using var rocketmq = await RocketMQTestServer.StartAsync(new() { Accounts = [new("the-shop", "shop-secret")] }, Ct);
+        var orders = new CreatedOrders();
+        await using var shop = await Application.StartAsync(
+            $"NameServers=\"{rocketmq.ConnectionString}\";AccessKey=the-shop;SecretKey=shop-secret", null, orders);
+
+        await shop.Publisher.PublishAsync("order.created", new Order(1, "lamp"), cancellationToken: Ct);
+
+        await Eventually.TrueAsync("the event", () => orders.Seen.Count == 1);
+        Assert.Equal(rocketmq.ConnectionString, shop.Transport.BrokerAddress.Endpoint);
+    }
+
+    [Fact]
     public async Task A_service_without_CAP_publishes_to_a_subscriber_and_reads_properties_and_JSON()
     {
         await using var rocketmq = await RocketMQTestServer.StartAsync(cancellationToken: Ct);

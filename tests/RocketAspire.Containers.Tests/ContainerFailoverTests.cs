@@ -1,4 +1,4 @@
-using RocketAspire.Hosting.Topology;
+using RocketAspire.Hosting;
 using RocketAspire.TestSupport;
 using RocketAspire.TestSupport.AppHosts;
 using RocketAspire.TestSupport.Load;
@@ -78,38 +78,38 @@ public sealed class ContainerFailoverTests : IDisposable
     {
         OurImage.Need();
         await using var cluster = await StartAsync("dledger", "--engine", "container", "--image", OurImage.Name, "--volumes", "false");
+        var (rocketmq, ct) = (cluster.App.GetRocketMQ(FailoverCluster.Name), cluster.Ct);
         await using var consumers = Consumers.Start(cluster.Topology, Topic, Queues);
         await using (var producers = await LoadAsync(cluster))
         {
-            var killed = await LeaderAsync(cluster);
-            await cluster.KillAsync(killed.Name);
+            var killed = await rocketmq.GetLeaderAsync(Group, ct);
+            await killed.KillAsync(ct);
             await TakenOverAsync(killed, "killed leader");
-            await cluster.StartAsync(killed.Name);
-            await cluster.HealthyAsync();
+            await killed.StartAsync(ct);
+            await rocketmq.WaitUntilHealthyAsync(ct);
 
-            var paused = await LeaderAsync(cluster);
-            await cluster.CommandAsync(paused.Name, "pause");
+            var paused = await rocketmq.GetLeaderAsync(Group, ct);
+            await paused.PauseAsync(ct);
             await TakenOverAsync(paused, "paused leader");
-            await cluster.CommandAsync(paused.Name, "resume");
-            await cluster.HealthyAsync();
+            await paused.ResumeAsync(ct);
+            await rocketmq.WaitUntilHealthyAsync(ct);
 
-            var apart = await LeaderAsync(cluster);
-            await cluster.CommandAsync(apart.Name, "isolate");
+            var apart = await rocketmq.GetLeaderAsync(Group, ct);
+            await apart.IsolateAsync(ct);
             await TakenOverAsync(apart, "disconnected leader");
-            await cluster.CommandAsync(apart.Name, "heal");
-            await cluster.HealthyAsync();
+            await apart.HealAsync(ct);
+            await rocketmq.WaitUntilHealthyAsync(ct);
 
-            var restarted = await LeaderAsync(cluster);
-            await cluster.CommandAsync(restarted.Name, KnownResourceCommands.RestartCommand);
+            await cluster.CommandAsync((await rocketmq.GetLeaderAsync(Group, ct)).Name, KnownResourceCommands.RestartCommand);
             await producers.MoreAsync(Some);
             await ReadyAsync(cluster);
             AssertGap(producers, "restarted leader");
             await FinishAsync(cluster, producers, consumers);
 
-            async Task TakenOverAsync(BrokerNode before, string what)
+            async Task TakenOverAsync(RocketMQNodeHandle before, string what)
             {
                 await producers.MoreAsync(Some);
-                Assert.NotEqual(before, await LeaderAsync(cluster, not: before));
+                Assert.NotEqual(before.Name, (await rocketmq.WaitForLeaderAsync(Group, otherThan: before, ct)).Name);
                 AssertGap(producers, what);
                 producers.ResetGaps();
             }
@@ -173,20 +173,5 @@ public sealed class ContainerFailoverTests : IDisposable
         await producers.DisposeAsync();
         await Verdict.NothingLostAsync(producers, consumers);
         await ReadyAsync(cluster);
-    }
-
-    /// <summary>As the name servers see it; without an address that only the leader has, it goes by its own.</summary>
-    private static async Task<BrokerNode> LeaderAsync(FailoverCluster cluster, BrokerNode? not = null)
-    {
-        BrokerNode? leader = null;
-        await Eventually.TrueAsync($"a leader{(not is null ? "" : " other than " + not.Name)} to be registered", async () =>
-        {
-            var seen = (await cluster.Admin.GetClusterInfoAsync(cluster.Ct)).BrokerAddrTable[Group].BrokerAddrs;
-            leader = seen.TryGetValue(0, out var address)
-                ? cluster.Topology.Brokers.SingleOrDefault(b => b != not && b.Address == address)
-                : null;
-            return leader is not null;
-        });
-        return leader!;
     }
 }

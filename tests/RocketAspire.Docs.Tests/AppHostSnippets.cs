@@ -26,6 +26,11 @@ namespace RocketAspire.Docs.Tests
             builder.AddProject<Projects.Shop>("shop").WithReference(orders).WaitFor(orders).WithReference(parcels).WaitFor(parcels);
         }
 
+        public static void Protect(IDistributedApplicationBuilder builder)
+        {
+            var rocketmq = builder.AddRocketMQ("rocketmq").WithAuthentication();
+        }
+
         public static void Choose(IDistributedApplicationBuilder builder)
         {
             builder.AddRocketMQ("rocketmq").RunAsContainer(tag: "5.3.3").WithProxy().WithApacheDashboard();

@@ -73,6 +73,23 @@ public sealed class ConnectionTests
     });
 
     [Fact]
+    public void A_container_gets_the_remoting_port_of_the_proxy_and_no_binding_widens() => Model(["--port-offset=0"], cluster =>
+    {
+        var app = cluster.ApplicationBuilder;
+        var shop = app.AddContainer("shop", "shop").WithReference(cluster.AddTopic("orders"));
+        ClusterBuilder.Of(cluster).Complete();
+        ServiceConnections.Adapt(app, cluster.Resource);
+        Allocate(cluster);
+
+        var remoting = ProxyRemotingPort.Find(cluster.Resource.Proxy!.Resource)!;
+        var variables = VariablesOf(shop, Containers);
+        Assert.Contains($"ConnectionStrings__orders=NameServers=\"tunnel.test:{InTunnel(remoting)}\";Topic=orders", variables);
+        Assert.Contains($"ORDERS_NAMESERVERS=tunnel.test:{InTunnel(remoting)}", variables);
+        Assert.Equal(("127.0.0.1", "127.0.0.1"), (remoting.TargetHost, ClusterBuilder.Of(cluster).BindAddress));
+        Assert.Null(ContainerClients.Obstacle(shop.Resource, cluster.Resource));
+    });
+
+    [Fact]
     public void An_address_of_a_network_is_the_same_for_all_and_needs_no_way() =>
         Model(["--port-offset=0", "--host", "192.0.2.7", "--name-servers=1"], cluster =>
         {
@@ -142,7 +159,8 @@ public sealed class ConnectionTests
     [Fact]
     public void What_clients_in_a_container_can_not_do_is_said_with_the_way_out()
     {
-        const string Brokers = "shop is a container, and the brokers of rocketmq tell clients 127.0.0.1, which is the container itself there: ";
+        const string Brokers = "shop is a container, and the brokers of rocketmq tell clients a loopback address, which is the container "
+            + "itself there: ";
         const string WayOut = "; to let all clients connect, start the AppHost with --host and an address of this machine that containers reach";
         Model([], cluster => Assert.Equal(
             Brokers + "only clients of RocketMQ 5 work in it, at the proxy (connection property ProxyEndpoint)" + WayOut,
@@ -157,6 +175,8 @@ public sealed class ConnectionTests
     private static IEnumerable<string> Names(IResourceBuilder<RocketMQClusterResource> cluster) =>
         ((IResourceWithConnectionString)cluster.Resource).GetConnectionProperties().Select(static p => p.Key);
 
+    private static int InTunnel(EndpointAnnotation endpoint) => (endpoint.Port!.Value + 10_000) % 60_000;
+
     /// <summary>What the control plane does before anything that refers to an endpoint starts.</summary>
     private static void Allocate(IResourceBuilder<RocketMQClusterResource> cluster)
     {
@@ -166,7 +186,7 @@ public sealed class ConnectionTests
             var inside = new AllocatedEndpoint(
                 endpoint,
                 "tunnel.test",
-                endpoint.Port.Value + 10_000,
+                InTunnel(endpoint),
                 EndpointBindingMode.SingleAddress,
                 targetPortExpression: null,
                 Containers
@@ -176,21 +196,7 @@ public sealed class ConnectionTests
     }
 
     /// <summary>The variables of a resource with a reference to the cluster, as the network that it is in sees them.</summary>
-    private static List<string> Environment(IResourceBuilder<IResourceWithConnectionString> cluster, NetworkIdentifier network)
-    {
-        var client = cluster.ApplicationBuilder.CreateResourceBuilder(new ExecutableResource("client", "client", "/")).WithReference(cluster);
-        var variables = new Dictionary<string, object>();
-        var context = new EnvironmentCallbackContext(cluster.ApplicationBuilder.ExecutionContext, client.Resource, variables);
-        foreach (var callback in client.Resource.Annotations.OfType<EnvironmentCallbackAnnotation>())
-            Assert.True(callback.Callback(context).IsCompletedSuccessfully);
-        var texts = new List<string>();
-        foreach (var (name, value) in variables)
-        {
-            var text = ((IValueProvider)value).GetValueAsync(new ValueProviderContext { Network = network }, CancellationToken.None);
-            Assert.True(text.IsCompletedSuccessfully, $"{name} waits for something");
-            texts.Add($"{name}={text.Result}");
-        }
-
-        return [.. texts.Order(StringComparer.Ordinal)];
-    }
+    private static List<string> Environment(IResourceBuilder<IResourceWithConnectionString> cluster, NetworkIdentifier network) =>
+        VariablesOf(cluster.ApplicationBuilder.CreateResourceBuilder(new ExecutableResource("client", "client", "/")).WithReference(cluster),
+            network);
 }

@@ -38,4 +38,22 @@ internal static class TestModel
         }
         Assert.False(Directory.Exists(folder), "the temporary folder is left");
     }
+
+    /// <summary>The variables of a resource, as the network that it is in sees them.</summary>
+    public static List<string> VariablesOf(IResourceBuilder<IResource> client, NetworkIdentifier? network = null)
+    {
+        var variables = new Dictionary<string, object>();
+        var context = new EnvironmentCallbackContext(client.ApplicationBuilder.ExecutionContext, client.Resource, variables);
+        foreach (var callback in client.Resource.Annotations.OfType<EnvironmentCallbackAnnotation>())
+            Assert.True(callback.Callback(context).IsCompletedSuccessfully);
+        var texts = new List<string>();
+        foreach (var (name, value) in variables)
+        {
+            var text = ((IValueProvider)value).GetValueAsync(new ValueProviderContext { Network = network }, CancellationToken.None);
+            Assert.True(text.IsCompletedSuccessfully, $"{name} waits for something");
+            texts.Add($"{name}={text.Result}");
+        }
+
+        return [.. texts.Order(StringComparer.Ordinal)];
+    }
 }

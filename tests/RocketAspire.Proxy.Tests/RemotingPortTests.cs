@@ -38,6 +38,39 @@ public sealed class RemotingPortTests(SharedCluster shared)
         Assert.Equal(Code.Ok, (await caller.Service.QueryRouteAsync(request, caller.Options())).Status.Code);
     }
 
+    /// <summary>As a container does through Aspire's tunnel, where the proxy's own address means the container.</summary>
+    [Fact]
+    public async Task Our_client_sends_to_the_address_at_which_it_reached_the_proxy()
+    {
+        var (topic, ct) = (await _cluster.TopicAsync("NORMAL"), ProxyCluster.Ct);
+        using var tunnel = new TcpListener(IPAddress.Loopback, 0);
+        tunnel.Start();
+        var passed = PassAsync();
+        await using (var producer =
+            await Client.RocketMQProducer.StartAsync(new() { NameServers = tunnel.LocalEndpoint.ToString()!, Group = "shop" }, ct))
+        {
+            Assert.True((await producer.SendAsync(new Client.RocketMQMessage(topic, "the lamp"u8.ToArray()), ct)).IsAcknowledged);
+        }
+
+        Assert.Contains("the lamp", await passed, StringComparison.Ordinal);
+
+        async Task<string> PassAsync()
+        {
+            using var client = await tunnel.AcceptTcpClientAsync(ct);
+            using var proxy = new TcpClient();
+            await proxy.ConnectAsync(_cluster.Proxy.RemotingEndpoint!, ct);
+            _ = proxy.GetStream().CopyToAsync(client.GetStream(), ct);
+            var (buffer, text) = (new byte[4096], "");
+            for (int count; (count = await client.GetStream().ReadAsync(buffer, ct)) > 0;)
+            {
+                await proxy.GetStream().WriteAsync(buffer.AsMemory(0, count), ct);
+                text += System.Text.Encoding.Latin1.GetString(buffer, 0, count);
+            }
+
+            return text;
+        }
+    }
+
     [Theory]
     [InlineData(RequestCode.GetBrokerClusterInfo)]
     [InlineData(RequestCode.UpdateAndCreateTopic)]

@@ -20,6 +20,9 @@ internal sealed class ProxyDetector(
     public const string Refusal =
         "this node is a proxy, which serves only sending and consuming; this call needs the addresses of the name servers and brokers";
 
+    /// <summary>A field of a route from our own proxy: each node is at the address to which the client has sent its query.</summary>
+    public const string SameAddressField = "rocketAspireSameAddress";
+
     private readonly ConcurrentDictionary<string, bool> _known = new(StringComparer.Ordinal);
 
     /// <summary>Asks each address once. False also while the node doesn't answer.</summary>

@@ -1,5 +1,6 @@
 using RocketAspire.Client.Common;
 using RocketAspire.Protocol.Bodies;
+using RocketAspire.Protocol.Remoting;
 
 namespace RocketAspire.Client.Routing;
 
@@ -20,7 +21,7 @@ internal sealed class RouteQuery(RocketMQConnection connection)
     {
         var (address, answer) = await connection.AskAnyNameServerAsync(() => RouteCache.RouteRequest(topic), CancellationToken.None)
             .ConfigureAwait(false);
-        var route = RouteCache.ReadRoute(answer, address);
+        var route = Read(answer, address);
         if (connection.NameServers.Count == 1 || (known is not null && route is not null && !HasLess(route, known))) return route;
         var others = connection.NameServers.Where(other => other != address).Select(other => AskOneAsync(other, topic)).ToList();
         var all = Task.WhenAll(others);
@@ -57,12 +58,27 @@ internal sealed class RouteQuery(RocketMQConnection connection)
         try
         {
             var answer = await connection.AskAsync(address, RouteCache.RouteRequest(topic), CancellationToken.None).ConfigureAwait(false);
-            return RouteCache.ReadRoute(answer, address);
+            return Read(answer, address);
         }
         catch (Exception e) when (Failures.IsCluster(e) || e is ObjectDisposedException)
         {
             // The other name servers decide.
             return null;
         }
+    }
+
+    /// <summary>A proxy behind a tunnel or a mapped port doesn't know the address at which this client has reached it.</summary>
+    private static TopicRouteData? Read(RemotingCommand answer, string address)
+    {
+        var route = RouteCache.ReadRoute(answer, address);
+        if (route is null || !answer.ExtFields.GetBoolean(ProxyDetector.SameAddressField, false)) return route;
+        return route with
+        {
+            BrokerDatas =
+            [
+                .. route.BrokerDatas.Select(broker =>
+                    broker with { BrokerAddrs = new(broker.BrokerAddrs.ToDictionary(static node => node.Key, _ => address)) }),
+            ],
+        };
     }
 }

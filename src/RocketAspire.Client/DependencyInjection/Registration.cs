@@ -163,7 +163,6 @@ internal static class Registration
             Fill(settings, configuration, name, bind);
             configure?.Invoke(settings);
             // The code may have set a connection string with keys.
-            KeyedConnection.Apply(settings);
             return settings;
         });
 
@@ -188,7 +187,6 @@ internal static class Registration
             producer.TransactionTopics.Clear();
         bind(named, settings);
         if (configuration.GetConnectionString(name) is { Length: > 0 } connectionString) settings.ConnectionString = connectionString;
-        KeyedConnection.Apply(settings);
         settings.OtherNames = [.. configuration.GetSection("ConnectionStrings").GetChildren().Select(static other => other.Key)];
     }
 

@@ -10,6 +10,9 @@ internal readonly record struct ApacheRelease(int Major, int Minor, int Patch) :
     /// <summary>The first one whose brokers and tools our nodes and probes were tried with.</summary>
     public static ApacheRelease Oldest { get; } = new(4, 9, 0);
 
+    /// <summary>The first one with ACL 2.0.</summary>
+    public static ApacheRelease FirstWithUsers { get; } = new(5, 3, 0);
+
     public bool IsSupported => CompareTo(Oldest) >= 0 && Major <= 5;
 
     /// <summary>Reads the first <c>a.b.c</c> of a name such as <c>rocketmq-common-4.9.8.jar</c>; null when there is none.</summary>

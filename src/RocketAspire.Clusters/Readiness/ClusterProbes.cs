@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using RocketAspire.Client;
+using RocketAspire.Hosting.Access;
 using RocketAspire.Hosting.Topology;
 
 namespace RocketAspire.Hosting.Readiness;
@@ -23,7 +24,10 @@ internal sealed class ClusterProbes(ClusterTopology topology, RocketMQConnection
 
     /// <summary>Without a <paramref name="check"/> the probe sends a message through the broker.</summary>
     public NodeProbe Of(BrokerNode node, Func<bool>? hasNetwork = null, IBrokerCheck? check = null) =>
-        new BrokerProbe(this, node, check ?? new MessageCheck(connection, node.BrokerName), hasNetwork);
+        new BrokerProbe(this, node, check ?? new MessageCheck(connection, node.BrokerName), hasNetwork)
+        {
+            Users = topology.Access is { } access && node.HasUsers ? new UserSync(access, connection, node.Address) : null,
+        };
 
     /// <summary>Waits until all nodes are ready in one round of checks.</summary>
     /// <returns>Null, or the node and the problem that remained after the timeout.</returns>

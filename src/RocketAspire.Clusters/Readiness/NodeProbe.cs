@@ -1,4 +1,5 @@
 using RocketAspire.Client;
+using RocketAspire.Hosting.Access;
 using RocketAspire.Hosting.Topology;
 using RocketAspire.Protocol.Config;
 using RocketAspire.Protocol.Messages;
@@ -85,10 +86,21 @@ internal sealed class NameServerProbe(ClusterProbes cluster, NameServerNode node
 internal sealed class BrokerProbe(ClusterProbes cluster, BrokerNode node, IBrokerCheck check, Func<bool>? hasNetwork)
     : NodeProbe(cluster.Account, hasNetwork)
 {
-    public override void Forget() => check.Forget();
+    private bool _hasUsers;
+
+    /// <summary>Gives the broker the plan's users before it counts as ready; null when the plan has none.</summary>
+    public UserSync? Users { get; init; }
+
+    public override void Forget()
+    {
+        _hasUsers = false;
+        check.Forget();
+    }
 
     protected override async Task<ProbeResult> AskAsync(CancellationToken cancellationToken)
     {
+        if (Users is not null && !_hasUsers) await Users.ApplyAsync(cancellationToken).ConfigureAwait(false);
+        _hasUsers = true;
         if (node.IsMaster) return new(await check.WriteProblemAsync(node.Address, cancellationToken).ConfigureAwait(false));
         var trouble = await check.StoreProblemAsync(node.Address, cancellationToken).ConfigureAwait(false);
         if (trouble is not null || !node.HasElectedMaster) return new(trouble);

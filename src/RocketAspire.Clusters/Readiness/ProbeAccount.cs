@@ -24,10 +24,11 @@ internal sealed record ProbeAccount(AclCredentials? Credentials, string Path)
     /// <param name="dataPath">Its data folder.</param>
     public static ProbeAccount? Of(ClusterTopology topology, string dataPath)
     {
+        if (topology.Access is { } access) return new(access.Nodes, DataFolder.ConfigFile(dataPath, topology.Brokers[0]));
         ProbeAccount? first = null;
         foreach (var broker in topology.Brokers)
         {
-            if (!broker.Settings.Get(BrokerConf.AclEnable) && !HasUsers(broker)) continue;
+            if (!broker.Settings.Get(BrokerConf.AclEnable) && !broker.HasUsers) continue;
             var path = System.IO.Path.Combine(Folder(broker, dataPath), ToolsFile.Name);
             var account = OfSettings(broker, dataPath) ?? new ProbeAccount(Read(path), path);
             if (account.Credentials is not null) return account;
@@ -47,10 +48,7 @@ internal sealed record ProbeAccount(AclCredentials? Credentials, string Path)
         .FirstOrDefault(File.Exists);
 
     /// <summary>Whether brokers keep users and policies, so that a proxy before them asks for the same.</summary>
-    public static bool HasUsers(ClusterTopology topology) => topology.Brokers.Any(HasUsers);
-
-    private static bool HasUsers(BrokerNode broker) =>
-        broker.Settings.Get(AuthConf.AuthenticationEnabled) || broker.Settings.Get(AuthConf.AuthorizationEnabled);
+    public static bool HasUsers(ClusterTopology topology) => topology.Brokers.Any(static broker => broker.HasUsers);
 
     private static ProbeAccount? OfSettings(BrokerNode broker, string dataPath)
     {
@@ -74,14 +72,6 @@ internal sealed record ProbeAccount(AclCredentials? Credentials, string Path)
         return string.IsNullOrEmpty(home)
             ? System.IO.Path.GetDirectoryName(DataFolder.ConfigFile(dataPath, broker))!
             : System.IO.Path.GetFullPath(System.IO.Path.Combine(home, "conf"), dataPath);
-    }
-
-    /// <summary>Gives it to a console or a proxy, by its environment: a list of processes has the arguments.</summary>
-    public void Tell(IDictionary<string, object> environment)
-    {
-        if (Credentials is null) return;
-        environment["ROCKETMQ_ACCESS_KEY"] = Credentials.AccessKey;
-        environment["ROCKETMQ_SECRET_KEY"] = Credentials.SecretKey;
     }
 
     /// <summary>What a broker answered, and for a refusal which file is to be mended.</summary>

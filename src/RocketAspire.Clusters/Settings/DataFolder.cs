@@ -1,4 +1,5 @@
 using System.Reflection;
+using RocketAspire.Hosting.Access;
 using RocketAspire.Hosting.Topology;
 using RocketAspire.Platform;
 using RocketAspire.Protocol.Config;
@@ -66,6 +67,7 @@ internal static class DataFolder
     {
         try
         {
+            AccountFiles.Write(planned);
             return WithChanges(planned, dataPath, (node, file) => file.Write(line => report($"{node}: {line}")));
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using RocketAspire.Hosting.Access;
 
 namespace RocketAspire.Hosting.Topology;
 
@@ -33,7 +34,11 @@ public sealed record ControllerGroup(string Name, int Nodes) : BrokerGroup(Name)
 /// name), or null for each broker.</param>
 /// <param name="Key">As in <c>broker.conf</c>.</param>
 /// <param name="Value">As in <c>broker.conf</c>.</param>
-public sealed record BrokerSetting(string? Broker, string Key, string Value);
+public sealed record BrokerSetting(string? Broker, string Key, string Value)
+{
+    /// <summary>Whether the value comes from a secret parameter.</summary>
+    internal bool IsSecret { get; init; }
+}
 
 /// <summary>What a cluster consists of, before it has addresses and folders.</summary>
 public sealed record ClusterPlan
@@ -56,6 +61,9 @@ public sealed record ClusterPlan
     internal ImmutableArray<DeclaredTopic> Topics { get; init; } = [];
 
     internal ImmutableArray<DeclaredGroup> ConsumerGroups { get; init; } = [];
+
+    /// <summary>Null when the plan declares no accounts.</summary>
+    internal ClusterAccess? Access { get; init; }
 
     /// <summary>One of the topologies that go by a name, or null when there is none of that name.</summary>
     public static ClusterPlan? Named(string topology, string clusterName) => topology switch
@@ -115,6 +123,8 @@ public sealed record ClusterPlan
         foreach (var twice in Groups.GroupBy(g => g.Name, StringComparer.Ordinal).Where(g => g.Count() > 1))
             yield return $"brokerName {twice.Key}: {twice.Count()} groups have it; each needs its own";
         foreach (var problem in DeclarationProblems()) yield return problem;
+        foreach (var setting in Settings.Where(setting => Access is not null && ClusterAccess.Keys.Any(key => key.Name == setting.Key)))
+            yield return $"{setting.Key}: WithAuthentication sets it; leave one of the two out";
     }
 
     internal IEnumerable<string> DeclarationProblems() =>

@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using System.Globalization;
+using RocketAspire.Hosting.Access;
 using RocketAspire.Protocol.Config;
 
 namespace RocketAspire.Hosting.Topology;
@@ -47,6 +48,9 @@ public sealed record BrokerNode(string Name, string Host, PropertiesFile Conf)
         : IsDLedger ? "DLEDGER " + Settings.Get(BrokerConf.DLegerSelfId)
         : BrokerConf.BrokerRole.Format(Settings.Get(BrokerConf.BrokerRole));
 
+    /// <summary>Whether it keeps users and policies (ACL 2.0).</summary>
+    internal bool HasUsers => Settings.Get(AuthConf.AuthenticationEnabled) || Settings.Get(AuthConf.AuthorizationEnabled);
+
     public int ListenPort => Settings.Get(BrokerConf.ListenPort);
 
     /// <summary>
@@ -77,6 +81,9 @@ public sealed record ClusterTopology(string ClusterName, ImmutableArray<NameServ
 {
     /// <summary>The proxy for clients of RocketMQ 5; null when none comes with the cluster.</summary>
     public ProxyPlace? Proxy { get; init; }
+
+    /// <inheritdoc cref="ClusterPlan.Access"/>
+    internal ClusterAccess? Access { get; init; }
 
     /// <summary>The list that clients take: <c>ip:port;ip:port</c>.</summary>
     public string NameServerList => string.Join(';', NameServers.Select(n => n.Address));

@@ -54,6 +54,9 @@ public abstract class Placement
     /// <summary>The release that the tag of the nodes' image names.</summary>
     internal ApacheRelease? ImageRelease { get; init; }
 
+    /// <summary>Whether the nodes have ACL 2.0. An image of an unknown release is taken for a recent one.</summary>
+    internal bool HasUsers => BehaveLike?.Has(AuthConf.AuthenticationEnabled) ?? !(Release < ApacheRelease.FirstWithUsers);
+
     /// <summary>Whether Apache's nodes run here, whose newer releases read keys that this catalogue lacks.</summary>
     public virtual bool RunsApache => true;
 
@@ -61,6 +64,9 @@ public abstract class Placement
     public virtual ProxyPlace? Proxy => null;
 
     public abstract NodePlace NameServer(int index, string name);
+
+    /// <summary>The folder whose <c>conf</c> has a broker's files of ACL 1.0; null where the broker's start script names it.</summary>
+    internal virtual string? AccessHomeOf(NodePlace place) => null;
 
     /// <summary>The folder of a broker's store.</summary>
     internal virtual string StoreOf(NodePlace place) => place.Folder + "/store";
@@ -105,6 +111,8 @@ public class LocalPlacement(string host, int portOffset, string dataPath) : Plac
     internal override bool HasOwnEngine => !RunsApache;
 
     public override bool Reads(BrokerConfKey key) => key.IsHonoured;
+
+    internal override string? AccessHomeOf(NodePlace place) => place.Folder;
 
     public override IReadOnlyList<KeyValuePair<string, string>> Defaults { get; } =
     [

@@ -10,6 +10,12 @@ public sealed class TopologyPlanner
     // The leader of a group of three is found at 14911.
     private const int FirstLeaderOrdinal = 4;
 
+    private static readonly KeyValuePair<string, string>[] UserStores =
+    [
+        new("authenticationMetadataProvider", "org.apache.rocketmq.auth.authentication.provider.LocalAuthenticationMetadataProvider"),
+        new("authorizationMetadataProvider", "org.apache.rocketmq.auth.authorization.provider.LocalAuthorizationMetadataProvider"),
+    ];
+
     private readonly ClusterPlan _plan;
     private readonly Placement _placement;
     private readonly string _nameServerList;
@@ -46,6 +52,7 @@ public sealed class TopologyPlanner
         var topology = new ClusterTopology(plan.ClusterName, planner.NameServers(), planner.Brokers(out var refused))
         {
             Proxy = placement.Proxy,
+            Access = plan.Access,
         };
         problems = [.. refused, .. topology.Problems(placement.RunsApache)];
         return problems.Count > 0 ? null : topology;
@@ -108,7 +115,7 @@ public sealed class TopologyPlanner
             });
         }
         refused = [.. Unknown(nodes)];
-        return [.. nodes.Select(Override)];
+        return [.. nodes.Select(Override).Select(WithUserStores)];
     }
 
     private List<BrokerNode> MasterSlave(MasterSlaveGroup group, int index, ref int ordinal)
@@ -239,6 +246,7 @@ public sealed class TopologyPlanner
         }
         if (_placement.BindAddress is { } bind) pairs.Add(BrokerConf.BindAddress.With(bind));
         pairs.AddRange(_placement.Defaults);
+        pairs.AddRange(_plan.Access?.Settings(_placement.HasUsers, _placement.AccessHomeOf(place)) ?? []);
         // With the older name, group a on topic b_c and group a_b on topic c receive each other's retries from Apache's broker.
         if (_placement.Release?.Reads(BrokerConf.EnableRetryTopicV2) == true) pairs.Add(BrokerConf.EnableRetryTopicV2.With(true));
         pairs.Add(BrokerConf.StorePathRootDir.With(_placement.StoreOf(place)));
@@ -275,6 +283,15 @@ public sealed class TopologyPlanner
             if (setting.Key == BrokerConf.StorePathRootDir.Name && names.All(s => s.Key != BrokerConf.StorePathCommitLog.Name))
                 pairs.RemoveAll(p => p.Key == BrokerConf.StorePathCommitLog.Name);
         }
+        return new BrokerNode(node.Name, node.Host, PropertiesFile.From(pairs)) { LeaderPort = node.LeaderPort, Disk = node.Disk };
+    }
+
+    /// <summary>With ACL 2.0, Apache's broker doesn't start unless its settings name the classes that store users and policies.</summary>
+    private BrokerNode WithUserStores(BrokerNode node)
+    {
+        if (_placement.HasOwnEngine || !node.HasUsers) return node;
+        var pairs = node.Conf.Lines.Select(static line => KeyValuePair.Create(line.Key, line.Value)).Concat(
+            from store in UserStores where node.Conf.Get(store.Key) is null select store);
         return new BrokerNode(node.Name, node.Host, PropertiesFile.From(pairs)) { LeaderPort = node.LeaderPort, Disk = node.Disk };
     }
 

@@ -32,14 +32,19 @@ internal static class ConnectionExpressions
     }
 
     /// <summary>A connection string with keys; with neither keys nor an account, only the name servers.</summary>
-    public static ReferenceExpression WithKeys(RocketMQClusterResource cluster, IEnumerable<(string Key, string Value)> keys)
+    /// <param name="account">Null: the cluster's.</param>
+    /// <param name="nameServers">Null: the cluster's.</param>
+    public static ReferenceExpression WithKeys(
+        RocketMQClusterResource cluster, IEnumerable<(string Key, string Value)> keys, ConnectionAccount? account = null,
+        ReferenceExpression? nameServers = null)
     {
-        if (!keys.Any() && cluster.Existing?.Account is null) return NameServers(cluster);
+        (account, nameServers) = (account ?? cluster.Account, nameServers ?? NameServers(cluster));
+        if (!keys.Any() && account is null) return nameServers;
         var builder = new ReferenceExpressionBuilder();
-        builder.Append($"{ConnectionKeys.NameServers}=\"{NameServers(cluster)}\"");
+        builder.Append($"{ConnectionKeys.NameServers}=\"{nameServers}\"");
         foreach (var (key, value) in keys)
             builder.Append($";{key}={(value.Contains(';', StringComparison.Ordinal) ? $"\"{value}\"" : value)}");
-        if (cluster.Existing?.Account is var (name, secret))
+        if (account is var (name, secret))
             builder.Append($";{ConnectionKeys.AccessKey}=\"{name}\";{ConnectionKeys.SecretKey}=\"{secret}\"");
         return builder.Build();
     }
@@ -53,10 +58,10 @@ internal static class ConnectionExpressions
     public static IEnumerable<KeyValuePair<string, ReferenceExpression>> Properties(RocketMQClusterResource cluster)
     {
         yield return new(ConnectionKeys.NameServers, NameServers(cluster));
-        if (cluster.Existing?.Account is var (name, secret))
+        if (cluster.Account is var (name, secret))
         {
-            yield return new(ConnectionKeys.AccessKey, ReferenceExpression.Create($"{name}"));
-            yield return new(ConnectionKeys.SecretKey, ReferenceExpression.Create($"{secret}"));
+            yield return new(ConnectionKeys.AccessKey, name);
+            yield return new(ConnectionKeys.SecretKey, secret);
         }
 
         // A published application gets its name servers as one parameter, which can't be split.

@@ -22,8 +22,7 @@ internal static class ContainerClients
         var app = cluster.ApplicationBuilder;
         app.Eventing.Subscribe<BeforeStartEvent>((e, _) =>
         {
-            var clients = e.Model.Resources.OfType<ContainerResource>().Where(c => ProxyClients.RefersTo(c, cluster.Resource)).ToList();
-            foreach (var client in clients)
+            foreach (var client in ServiceConnections.ServicesOf(app, cluster.Resource).OfType<ContainerResource>())
             {
                 if (network() is { } name) Join(app, client, name, prepare);
                 else if (Obstacle(client, cluster.Resource) is { } obstacle) Tell(e.Services, cluster.Resource, client, obstacle);
@@ -33,18 +32,23 @@ internal static class ContainerClients
         });
     }
 
+    /// <summary>Whether the brokers tell clients an address that means the container itself.</summary>
+    public static bool MissesBrokers(IResource client, RocketMQClusterResource cluster) => client is ContainerResource
+        && cluster.Nodes.FirstOrDefault(static n => !n.IsNameServer) is { } broker && !ConnectionExpressions.LeadsEverywhere(broker.Address);
+
+    /// <summary>The address that a container gets in the place of the name servers; null when it needs none, or there is none.</summary>
+    public static ReferenceExpression? ProxyFor(IResource client, RocketMQClusterResource cluster) => MissesBrokers(client, cluster)
+        ? ConnectionExpressions.Properties(cluster).FirstOrDefault(static p => p.Key == ConnectionExpressions.ProxyRemotingEndpoint).Value
+        : null;
+
     /// <summary>Explains why clients in a container can't reach the cluster, and the remedy; null when they can.</summary>
-    internal static string? Obstacle(IResource client, RocketMQClusterResource cluster)
-    {
-        if (cluster.Nodes.FirstOrDefault(static n => !n.IsNameServer) is not { } broker) return null;
-        if (ConnectionExpressions.LeadsEverywhere(broker.Address)) return null;
-        var host = broker.Address[..broker.Address.LastIndexOf(':')];
-        var hasProxy = ((IResourceWithConnectionString)cluster).GetConnectionProperties()
-            .Any(static p => p.Key == ConnectionExpressions.ProxyEndpoint);
-        return $"{client.Name} is a container, and the brokers of {cluster.Name} tell clients {host}, which is the container itself there: "
-            + (hasProxy ? "only clients of RocketMQ 5 work in it, at the proxy (connection property ProxyEndpoint)" : "no client works in it")
+    internal static string? Obstacle(IResource client, RocketMQClusterResource cluster) =>
+        !MissesBrokers(client, cluster) || ProxyFor(client, cluster) is not null ? null
+        : $"{client.Name} is a container, and the brokers of {cluster.Name} tell clients a loopback address, which is the container itself "
+            + (ConnectionExpressions.Properties(cluster).Any(static p => p.Key == ConnectionExpressions.ProxyEndpoint)
+                ? "there: only clients of RocketMQ 5 work in it, at the proxy (connection property ProxyEndpoint)"
+                : "there: no client works in it")
             + "; to let all clients connect, start the AppHost with --host and an address of this machine that containers reach";
-    }
 
     /// <summary>A container that doesn't wait for the cluster may start before the first node does.</summary>
     private static void Join(
@@ -77,8 +81,7 @@ internal static class ContainerClients
 
     private static void Tell(IServiceProvider services, RocketMQClusterResource cluster, IResource client, string line)
     {
-        var loggers = services.GetRequiredService<ResourceLoggerService>();
-        foreach (var resource in (IResource[])[cluster, client]) Log.NodeLine(loggers.GetLogger(resource), LogLevel.Warning, line);
-        Console.Out.WriteLine(line);
+        Log.NodeLine(services.GetRequiredService<ResourceLoggerService>().GetLogger(client), LogLevel.Warning, line);
+        cluster.Notices.Warn(line);
     }
 }

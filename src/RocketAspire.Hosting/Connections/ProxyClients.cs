@@ -21,9 +21,9 @@ internal static class ProxyClients
     public static void Attach(IResourceBuilder<RocketMQClusterResource> cluster)
     {
         var app = cluster.ApplicationBuilder;
-        app.Eventing.Subscribe<BeforeStartEvent>((e, _) =>
+        app.Eventing.Subscribe<BeforeStartEvent>((_, _) =>
         {
-            foreach (var client in e.Model.Resources.Where(r => RefersTo(r, cluster.Resource) && WaitsFor(r, cluster.Resource)))
+            foreach (var client in ServiceConnections.ServicesOf(app, cluster.Resource).Where(r => WaitsFor(r, cluster.Resource)))
             {
                 app.Eventing.Subscribe<BeforeResourceStartedEvent>(
                     client,
@@ -51,11 +51,6 @@ internal static class ProxyClients
             return false;
         }
     }
-
-    /// <summary>Whether the resource refers to the cluster, or to one of its topics or groups.</summary>
-    public static bool RefersTo(IResource resource, RocketMQClusterResource cluster) => resource.Annotations
-        .OfType<ResourceRelationshipAnnotation>()
-        .Any(r => r.Type == "Reference" && (r.Resource == cluster || cluster.Declared.Contains(r.Resource)));
 
     private static bool WaitsFor(IResource resource, IResource cluster) =>
         resource.Annotations.OfType<WaitAnnotation>().Any(w => w.Resource == cluster);

@@ -11,7 +11,8 @@ internal sealed class DeclarationDisplay(RocketMQClusterResource cluster, Resour
 {
     private const string Unknown = "unknown";
 
-    private static readonly TimeSpan Interval = TimeSpan.FromSeconds(2);
+    /// <summary>An existing cluster may serve production, so it gets fewer requests.</summary>
+    private TimeSpan Interval => TimeSpan.FromSeconds(cluster.Existing is null ? 2 : 10);
 
     public async Task RunAsync(OperationContext call)
     {

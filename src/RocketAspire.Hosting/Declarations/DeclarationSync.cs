@@ -14,6 +14,10 @@ namespace RocketAspire.Hosting.Declarations;
 internal sealed class DeclarationSync(RocketMQClusterResource cluster, ClusterReadiness readiness)
 {
     private static readonly TimeSpan Steady = TimeSpan.FromSeconds(5);
+
+    /// <summary>An existing cluster may serve production, and its tables may be large.</summary>
+    private static readonly TimeSpan SteadyWhenExisting = TimeSpan.FromMinutes(1);
+
     private static readonly TimeSpan AfterProblem = TimeSpan.FromMilliseconds(250);
 
     // The result for each child on each master: null when the child is in place. A restarted master is another key.
@@ -46,8 +50,9 @@ internal sealed class DeclarationSync(RocketMQClusterResource cluster, ClusterRe
             _applied.RemoveWhere(key => !masters.Contains(key.Master));
             foreach (var master in masters) await SyncAsync(call, master).ConfigureAwait(false);
             await IClusterDisplay.Of(cluster).ShowAsync(null, call.Token).ConfigureAwait(false);
-            var retriesSoon = cluster.Existing is null && _results.Values.Any(static problem => problem is not null);
-            await _wake.WaitAsync(retriesSoon ? AfterProblem : Steady, call.Token).ConfigureAwait(false);
+            var (afterProblem, usual) = cluster.Existing is null ? (AfterProblem, Steady) : (Steady, SteadyWhenExisting);
+            await _wake.WaitAsync(_results.Values.Any(static problem => problem is not null) ? afterProblem : usual, call.Token)
+                .ConfigureAwait(false);
         }
     }
 

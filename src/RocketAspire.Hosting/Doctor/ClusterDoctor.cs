@@ -86,7 +86,7 @@ internal sealed class ClusterDoctor
             .RunAsync(ready, token => ExamineAsync(cluster, engine, ready, token), _time, stopping)
             .ConfigureAwait(false);
         // One write keeps the report together while other threads print.
-        Console.Out.WriteLine(string.Join(Environment.NewLine, DoctorReport.Lines(findings, showsOk: _isAsked).Select(l => l.TrimEnd())));
+        cluster.Notices.Say(string.Join(Environment.NewLine, DoctorReport.Lines(findings, showsOk: _isAsked).Select(l => l.TrimEnd())));
         return DoctorReport.HasFailed(findings);
     }
 

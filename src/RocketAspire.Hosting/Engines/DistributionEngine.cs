@@ -8,6 +8,7 @@ using RocketAspire.Hosting.Lifetime;
 using RocketAspire.Hosting.Settings;
 using RocketAspire.Hosting.Topology;
 using RocketAspire.Platform;
+using RocketAspire.Protocol.Config;
 
 namespace RocketAspire.Hosting.Engines;
 
@@ -51,6 +52,9 @@ internal sealed class DistributionEngine : NodeEngine
 
     public override long? HeapBytes => HeapOptions.MaxBytes(_settings.Containers.Heap) is > 0 and var bytes ? bytes : null;
 
+    /// <summary>Only a white address would admit them, and on one machine that would admit each client.</summary>
+    public override bool CopiesCanSign(ClusterTopology topology) => topology.Brokers.All(static broker => broker.HasUsers || broker.IsMaster);
+
     public override Placement Placement(int portOffset, string dataPath) =>
         new ApachePlacement(_home.Release, _settings.Host ?? RocketMQSettings.Loopback, portOffset, dataPath);
 
@@ -68,6 +72,8 @@ internal sealed class DistributionEngine : NodeEngine
         }
         JavaShim.Write(dataPath, _java);
         Launcher.Write(dataPath);
+        if (topology.Access is null || _home.Release >= ApacheRelease.FirstWithUsers) return;
+        foreach (var broker in topology.Brokers) _home.CopyLogSettingsTo(Path.Combine(dataPath, broker.Name));
     }
 
     protected override bool TryAdopt(RocketMQSettings settings, string? distributionHome) =>
@@ -83,13 +89,20 @@ internal sealed class DistributionEngine : NodeEngine
             .WithEnvironment(JavaHome, () => JavaShim.HomeIn(plan().DataPath))
             .WithEnvironment(SearchPath, () => JavaShim.BinIn(plan().DataPath) + Path.PathSeparator + Given(SearchPath))
             .WithEnvironment(OwnOptions, () =>
-                JvmOptions.Of(_home.Release, _settings.Containers.Heap, _java?.Major ?? JavaRuntime.Oldest, Home(), Given(OwnOptions)))
+                AccessOption(plan())
+                + JvmOptions.Of(_home.Release, _settings.Containers.Heap, _java?.Major ?? JavaRuntime.Oldest, Home(), Given(OwnOptions)))
             .WithAnnotation(new LogCollector(() => Path.Combine(Home(), "logs", "rocketmqlogs", log)));
         OrderlyEnd.Attach(resource, EndAsync);
         return resource;
 
         string Home() => Path.Combine(plan().DataPath, plan().Name);
     }
+
+    /// <summary>ACL 1.0 reads its files below this folder. The distribution's own folder has sample accounts with known secrets.</summary>
+    private static string AccessOption(PlannedNode node) =>
+        node.Identity.Cluster.Topology?.Access is not null && node.Broker?.Conf.Get(BrokerConf.RocketmqHome.Name) is { } home
+            ? $"-Drocketmq.home.dir={home} "
+            : "";
 
     /// <summary>A JVM has no fault control for disk, clock and network, so only the process commands apply.</summary>
     protected override void AddCommands(IResourceBuilder<IRocketMQNode> builder, IReadOnlyList<(string Node, string Peer)> others) =>

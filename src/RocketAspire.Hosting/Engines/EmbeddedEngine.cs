@@ -52,7 +52,7 @@ internal sealed class EmbeddedEngine : NodeEngine
             );
         }
         return _settings is { BehaveLike: { HasProxy: false } release, WithoutProxy: false, Doctor: false }
-            ? Console.Out.WriteLineAsync($"no proxy for clients of RocketMQ 5: it needs pop, which RocketMQ {release} doesn't have")
+            ? Terminal.Out.WriteLineAsync($"no proxy for clients of RocketMQ 5: it needs pop, which RocketMQ {release} doesn't have")
             : Task.CompletedTask;
     }
 
@@ -101,11 +101,7 @@ internal sealed class EmbeddedEngine : NodeEngine
         var address = Placement(0, "").BindAddress ?? "0.0.0.0";
         var proxy = App.AddResource(new ExecutableResource(cluster.Name + "-proxy", _executable ?? "dotnet", cluster.DataPath))
             .WithArgs(context => AddAll(context.Args, ProxyArguments(cluster, place)))
-            .WithEnvironment(context =>
-            {
-                if (cluster.Topology is { } topology && ProbeAccount.HasUsers(topology))
-                    ProbeAccount.Of(topology, cluster.DataPath)?.Tell(context.EnvironmentVariables);
-            })
+            .WithEnvironment(context => cluster.ToolAccount?.Tell(context.EnvironmentVariables))
             // Each gRPC call allocates kilobytes. A larger first GC generation than the nodes have (16 MiB, in hexadecimal) saves a third
             // of the proxy's time.
             .WithEnvironment("DOTNET_GCgen0size", "1000000")
@@ -121,17 +117,18 @@ internal sealed class EmbeddedEngine : NodeEngine
             // Only clients speak gRPC: in a browser the address leads to an error.
             .WithUrlForEndpoint("grpc", static url => url.DisplayLocation = UrlDisplayLocation.DetailsOnly)
             .WithIconName("GlobeArrowForward")
+            .WithTypeLabel("RocketMQ proxy")
             .WithParentRelationship(cluster)
-            .RefuseWhenTaken(() => PortCheck.OptionalPortTaken(address, place.Port, "proxy", "proxy for clients of RocketMQ 5"))
+            .RefuseWhenTaken(cluster, () => PortCheck.OptionalPortTaken(address, place.Port, "proxy", "proxy for clients of RocketMQ 5"))
             .StartAfter(cluster);
         App.Eventing.Subscribe<BeforeStartEvent>((e, _) =>
-            e.Model.Resources.Contains(proxy.Resource)
-            && ProxyRemotingPort.MoveIfTaken(proxy.Resource, e.Model.Resources, address) is { } moved
-                ? Console.Out.WriteLineAsync(moved)
-                : Task.CompletedTask
-        );
+        {
+            if (!e.Model.Resources.Contains(proxy.Resource)) return Task.CompletedTask;
+            if (ProxyRemotingPort.MoveIfTaken(proxy.Resource, e.Model.Resources, address) is { } moved) cluster.Notices.SayOfPart(moved);
+            return Task.CompletedTask;
+        });
         if (SendsTelemetry) proxy.WithOtlpExporter();
-        if (!_settings.Doctor) ProxyAddress.TellWhenReady(App, proxy.Resource, place);
+        if (!_settings.Doctor) ProxyAddress.TellWhenReady(App, proxy.Resource, place, cluster.Notices);
         return proxy;
     }
 

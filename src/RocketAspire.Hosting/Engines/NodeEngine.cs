@@ -55,6 +55,9 @@ internal abstract class NodeEngine(IDistributedApplicationBuilder app)
     /// <summary>Whether the folders that brokers are told to keep their stores in are folders of this machine.</summary>
     public virtual bool StoresAreHere => true;
 
+    /// <summary>Whether a master with access control serves the requests by which its copies learn the consumers' offsets.</summary>
+    public virtual bool CopiesCanSign(ClusterTopology topology) => true;
+
     /// <summary>The most that one node's heap may take; null for nodes without one of a fixed size.</summary>
     public virtual long? HeapBytes => null;
 
@@ -179,6 +182,7 @@ internal abstract class NodeEngine(IDistributedApplicationBuilder app)
                 // Only clients speak this protocol: in a browser the address leads nowhere.
                 .WithUrlForEndpoint(IRocketMQNode.EndpointName, static url => url.DisplayLocation = UrlDisplayLocation.DetailsOnly)
                 .WithIconName(plan.Identity.IsNameServer ? "Router" : "Mail")
+                .WithTypeLabel(plan.Identity.IsNameServer ? "RocketMQ name server" : "RocketMQ broker")
                 .WithParentRelationship(plan.Identity.Cluster);
             Builder.WithHealthCheck(ClusterReadiness.KeyOf(Builder.Resource));
         }

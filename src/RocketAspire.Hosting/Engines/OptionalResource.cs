@@ -11,13 +11,14 @@ internal static class OptionalResource
     /// Refuses the resource's start while its port is taken. The cluster runs without the resource.
     /// </summary>
     /// <param name="isTaken">Returns the reason in one line; null when the resource may start.</param>
-    public static IResourceBuilder<T> RefuseWhenTaken<T>(this IResourceBuilder<T> optional, Func<string?> isTaken)
+    public static IResourceBuilder<T> RefuseWhenTaken<T>(
+        this IResourceBuilder<T> optional, RocketMQClusterResource cluster, Func<string?> isTaken)
         where T : IResource
     {
-        optional.ApplicationBuilder.Eventing.Subscribe<BeforeResourceStartedEvent>(optional.Resource, async (_, _) =>
+        optional.ApplicationBuilder.Eventing.Subscribe<BeforeResourceStartedEvent>(optional.Resource, (_, _) =>
         {
-            if (isTaken() is not { } reason) return;
-            await Console.Out.WriteLineAsync(reason).ConfigureAwait(false);
+            if (isTaken() is not { } reason) return Task.CompletedTask;
+            cluster.Notices.WarnOfPart(reason);
             throw new RocketMQSettingException(reason, RocketMQSettingException.Machine);
         });
         return optional;

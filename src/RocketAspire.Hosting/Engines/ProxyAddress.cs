@@ -1,4 +1,3 @@
-using System.Globalization;
 using Aspire.Hosting;
 using Aspire.Hosting.ApplicationModel;
 using RocketAspire.Hosting.Connections;
@@ -14,15 +13,15 @@ internal static class ProxyAddress
     private static readonly TimeSpan StartLimit = TimeSpan.FromSeconds(30);
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(100);
 
-    public static void TellWhenReady(IDistributedApplicationBuilder app, IResource proxy, ProxyPlace place) =>
+    public static void TellWhenReady(IDistributedApplicationBuilder app, IResource proxy, ProxyPlace place, Notices notices) =>
         app.Eventing.Subscribe<BeforeResourceStartedEvent>(proxy, (e, _) =>
         {
             var remotingPort = ProxyRemotingPort.Find(proxy)?.Port;
-            HostTask.Start(e.Services, "the wait for the proxy", stopping => TellAsync(place, remotingPort, stopping));
+            HostTask.Start(e.Services, "the wait for the proxy", stopping => TellAsync(place, remotingPort, notices, stopping));
             return Task.CompletedTask;
         });
 
-    private static async Task TellAsync(ProxyPlace place, int? remotingPort, CancellationToken stopping)
+    private static async Task TellAsync(ProxyPlace place, int? remotingPort, Notices notices, CancellationToken stopping)
     {
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(stopping);
         limit.CancelAfter(StartLimit);
@@ -30,17 +29,8 @@ internal static class ProxyAddress
         {
             while (!await ProxyClients.AnswersAsync(place.Host, place.Port, limit.Token).ConfigureAwait(false))
                 await Task.Delay(Pause, limit.Token).ConfigureAwait(false);
-            await Console
-                .Out.WriteLineAsync(
-                    string.Create(CultureInfo.InvariantCulture, $"proxy for clients of RocketMQ 5: {place.Host}:{place.Port}")
-                )
-                .ConfigureAwait(false);
-            if (remotingPort is { } port)
-            {
-                await Console
-                    .Out.WriteLineAsync("proxy for remoting clients: " + new ProxyPlace(place.Host, port).Address)
-                    .ConfigureAwait(false);
-            }
+            notices.SayOfPart("proxy for clients of RocketMQ 5: " + place.Address);
+            if (remotingPort is { } port) notices.SayOfPart("proxy for remoting clients: " + new ProxyPlace(place.Host, port).Address);
         }
         catch (OperationCanceledException)
         {

@@ -52,9 +52,15 @@ internal static class ProxyRemotingPort
                 .Any(e => e != endpoint && (e.Port == port || (e.TargetPort == port && resource is not ContainerResource)))
         );
         if ((rival is null ? PortCheck.WhyTaken(address, port) : $"belongs to {rival.Name}") is not { } reason) return null;
+        endpoint.Port = endpoint.TargetPort = Free(bindAddress);
+        return string.Create(CultureInfo.InvariantCulture, $"proxy: port {port} {reason}, so the remoting port is {endpoint.Port}");
+    }
+
+    public static int Free(string bindAddress)
+    {
+        var address = IPAddress.Parse(bindAddress);
         using var probe = new Socket(address.AddressFamily, SocketType.Stream, ProtocolType.Tcp);
         probe.Bind(new IPEndPoint(address, 0));
-        endpoint.Port = endpoint.TargetPort = ((IPEndPoint)probe.LocalEndPoint!).Port;
-        return string.Create(CultureInfo.InvariantCulture, $"proxy: port {port} {reason}, so the remoting port is {endpoint.Port}");
+        return ((IPEndPoint)probe.LocalEndPoint!).Port;
     }
 }

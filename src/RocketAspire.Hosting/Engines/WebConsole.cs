@@ -19,6 +19,7 @@ internal sealed class WebConsole(IResourceBuilder<RocketMQClusterResource> clust
     private static readonly TimeSpan StartLimit = TimeSpan.FromSeconds(30);
 
     private ExecutableResource? _console;
+    private int _isAwaited;
 
     /// <summary>Adds the console to the model, or removes it. An AppHost that was built without the console has none.</summary>
     public void Follow(bool isWanted)
@@ -56,18 +57,12 @@ internal sealed class WebConsole(IResourceBuilder<RocketMQClusterResource> clust
                 context.Args.Add("--account=" + account.Path);
             if (ProbeTls.Of(topology) is not null) context.Args.Add("--tls=true");
         });
-        console.WithEnvironment(context =>
-        {
-            var (variables, owner) = (context.EnvironmentVariables, cluster.Resource);
-            if (owner.Existing?.Account is var (accessKey, secretKey))
-                (variables["ROCKETMQ_ACCESS_KEY"], variables["ROCKETMQ_SECRET_KEY"]) = (accessKey, secretKey);
-            else if (owner.Topology is { } topology && ProbeAccount.Of(topology, owner.DataPath) is { IsFile: false } own)
-                own.Tell(variables);
-        });
+        console.WithEnvironment(context => cluster.Resource.ToolAccount?.Tell(context.EnvironmentVariables));
         console.WithUrls(context => context.Urls.Add(new ResourceUrlAnnotation { Url = Url(portOffset()) }));
         console.WithIconName("WindowDatabase")
+            .WithTypeLabel("RocketMQ console")
             .WithParentRelationship(cluster.Resource)
-            .RefuseWhenTaken(() => Taken(portOffset()))
+            .RefuseWhenTaken(cluster.Resource, () => Taken(portOffset()))
             .StartAfter(cluster.Resource);
         app.Eventing.Subscribe<BeforeResourceStartedEvent>(console.Resource, (e, _) =>
         {
@@ -89,23 +84,27 @@ internal sealed class WebConsole(IResourceBuilder<RocketMQClusterResource> clust
 
     private static string Url(int portOffset) => string.Create(CultureInfo.InvariantCulture, $"http://127.0.0.1:{Port + portOffset}");
 
-    /// <summary>Prints its address when it answers.</summary>
-    private static async Task TellAsync(string url, CancellationToken stopping)
+    /// <summary>Prints its address when it answers, also when that takes long.</summary>
+    private async Task TellAsync(string url, CancellationToken stopping)
     {
-        using var limit = CancellationTokenSource.CreateLinkedTokenSource(stopping);
-        limit.CancelAfter(StartLimit);
+        if (Interlocked.Exchange(ref _isAwaited, 1) != 0) return;
         // A system's proxy can't reach this machine's loopback address.
-        using var http = new HttpClient(new SocketsHttpHandler { UseProxy = false });
-        try
+        using var http = new HttpClient(new SocketsHttpHandler { UseProxy = false }) { Timeout = Timeout.InfiniteTimeSpan };
+        var answered = WaitAsync();
+        if (await Task.WhenAny(answered, Task.Delay(StartLimit, stopping)).ConfigureAwait(false) is { IsCanceled: false } first
+            && first != answered)
         {
-            while (!await AnswersAsync(http, url, limit.Token).ConfigureAwait(false))
-                await Task.Delay(TimeSpan.FromMilliseconds(200), limit.Token).ConfigureAwait(false);
-            await Console.Out.WriteLineAsync($"console: {url}").ConfigureAwait(false);
+            cluster.Resource.Notices.SayOfPart($"console: no answer at {url} yet; its log may say why");
         }
-        catch (OperationCanceledException)
+
+        await answered.ConfigureAwait(false);
+        cluster.Resource.Notices.SayOfPart($"console: {url}");
+        _isAwaited = 0;
+
+        async Task WaitAsync()
         {
-            if (!stopping.IsCancellationRequested)
-                await Console.Out.WriteLineAsync($"console: no answer at {url}; its log says why").ConfigureAwait(false);
+            while (!await AnswersAsync(http, url, stopping).ConfigureAwait(false))
+                await Task.Delay(TimeSpan.FromMilliseconds(200), stopping).ConfigureAwait(false);
         }
     }
 

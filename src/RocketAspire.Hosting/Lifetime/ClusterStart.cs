@@ -1,6 +1,5 @@
 using Aspire.Hosting.ApplicationModel;
 using Microsoft.Extensions.DependencyInjection;
-using Microsoft.Extensions.Logging;
 using RocketAspire.Hosting.Settings;
 using RocketAspire.Hosting.Standalone;
 
@@ -13,6 +12,9 @@ namespace RocketAspire.Hosting.Lifetime;
 /// </summary>
 internal sealed class ClusterStart : IDisposable
 {
+    private const string Unsigned = "Before RocketMQ 5.3, slaves and followers can't sign their requests: with authentication they copy "
+        + "messages, but no consumer offsets, so after a failover a group may repeat or skip messages. Use 5.3 or later.";
+
     private readonly RocketMQClusterResource _cluster;
     private readonly ClusterBuilder _plan;
     private readonly FolderLock _lock = new();
@@ -101,7 +103,8 @@ internal sealed class ClusterStart : IDisposable
             if (_isPrepared || _cluster.Topology is not { } topology) return;
             await _plan.Engine.PrepareAsync(topology, _cluster.DataPath, cancellationToken).ConfigureAwait(false);
             if (!_cluster.IsDataTemporary) _lock.Take(_cluster.DataPath);
-            DataFolder.Write(_plan.Planned!, _cluster.DataPath, Console.Out.WriteLine);
+            DataFolder.Write(_plan.Planned!, _cluster.DataPath, _cluster.Notices.Warn);
+            if (topology.Access is not null && !_plan.Engine.CopiesCanSign(topology)) _cluster.Notices.Warn(Unsigned);
             _isPrepared = true;
         }
         finally
@@ -113,8 +116,7 @@ internal sealed class ClusterStart : IDisposable
     /// <summary>The cluster as a whole can't start. Its nodes say so too when they are refused.</summary>
     private async Task FailAsync(IServiceProvider services, RocketMQSettingException problem)
     {
-        Log.NodeLine(services.GetRequiredService<ResourceLoggerService>().GetLogger(_cluster), LogLevel.Error, problem.Message);
-        await Console.Out.WriteLineAsync($"{_cluster.Name} can't start: {problem.Message}").ConfigureAwait(false);
+        _cluster.Notices.Outage($"{_cluster.Name} can't start: {problem.Message}");
         var failed = new ResourceStateSnapshot(KnownResourceStates.FailedToStart, KnownResourceStateStyles.Error);
         await services
             .GetRequiredService<ResourceNotificationService>()

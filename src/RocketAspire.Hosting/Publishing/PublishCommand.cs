@@ -17,7 +17,7 @@ internal static class PublishCommand
         {
             try
             {
-                Run(app, path => DataFolder.Resolve(path, app.AppHostAssembly), Console.Out);
+                Run(app, path => DataFolder.Resolve(path, app.AppHostAssembly), Terminal.Out);
                 Environment.Exit(0);
             }
             catch (RocketMQSettingException e)

@@ -7,7 +7,6 @@ using Aspire.Hosting.ApplicationModel;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
 using Microsoft.Extensions.Hosting;
-using Microsoft.Extensions.Logging;
 using RocketAspire.Hosting.Doctor;
 using RocketAspire.Hosting.Lifetime;
 using RocketAspire.Hosting.Readiness;
@@ -146,14 +145,14 @@ internal sealed partial class ClusterReporter
         {
             // A problem of the whole cluster is printed once, not for each node.
             if (_refusals.Add((node.Cluster, refusal)) && ClusterBuilder.Of(node.Cluster).Problem is null)
-                Tell(node.Cluster, $"{node.Name} can't start: {refusal}");
+                node.Cluster.Notices.Outage($"{node.Name} can't start: {refusal}");
             return;
         }
 
         var wasReady = _clusters.GetValueOrDefault(node.Cluster);
         if (wasReady && node.Cluster.KilledByCommand.ContainsKey(node.Name))
         {
-            Tell(node.Cluster, $"{node.Name} is {NodeStates.KilledByCommand}");
+            node.Cluster.Notices.Say($"{node.Name} is {NodeStates.KilledByCommand}");
             return;
         }
 
@@ -163,7 +162,7 @@ internal sealed partial class ClusterReporter
         if (!wasReady) await _view.CloseAsync().ConfigureAwait(false);
         var cause = tellsCause ? lines.FindLast(IsCause).Content : null;
         var when = wasReady ? "" : " before the cluster was ready";
-        Tell(node.Cluster, $"{node.Name} failed: {state}{when}{(cause is null ? "" : ": " + cause)}");
+        node.Cluster.Notices.Outage($"{node.Name} failed: {state}{when}{(cause is null ? "" : ": " + cause)}");
         foreach (var line in lines.TakeLast(LastLines)) _view.Line($"  {node.Name} | {line.Content}");
         if (wasReady) return;
         foreach (var line in ClusterDoctor.Suspect(node)) _view.Line(line);
@@ -178,26 +177,28 @@ internal sealed partial class ClusterReporter
     private async Task ShowClusterAsync(RocketMQClusterResource cluster, CustomResourceSnapshot snapshot)
     {
         var isReady = snapshot.HealthStatus == HealthStatus.Healthy;
+        if (isReady && ClusterReadiness.Of(cluster).IsReady) cluster.Notices.EndOutage();
         if (isReady && _clusters.TryAdd(cluster, true))
         {
             var elapsed = DateTime.Now - _began;
             CatchUp(cluster);
             if (_order.TrueForAll(node => _clusters.ContainsKey(node.Cluster))) await _view.CloseAsync().ConfigureAwait(false);
             var kept = cluster.IsDataTemporary ? "removed at the end" : "kept";
-            Tell(
-                cluster,
+            cluster.Notices.Say(
                 cluster.Existing is not null ? $"{cluster.Name} is ready: the existing cluster answers" : string.Create(
                     CultureInfo.InvariantCulture,
                     $"{cluster.Name} is ready in {elapsed.TotalSeconds:0.00} s; name servers: {cluster.Topology?.NameServerList}; store: "
                         + $"{cluster.DataPath} ({kept})"
                 )
             );
+            if (_outcome.EndsHost && cluster.Topology is { } topology)
+                _view.Line($"next: give a client the name servers {topology.NameServerList}; Ctrl+C stops the cluster");
         }
         else if (isReady && _lost.Remove(cluster))
         {
             // The next outage is reported even when its cause is the same.
             _hint = ("", HintInterval);
-            Tell(cluster, $"{cluster.Name} is ready again");
+            cluster.Notices.Say($"{cluster.Name} is ready again");
         }
         else if (
             !isReady
@@ -213,18 +214,11 @@ internal sealed partial class ClusterReporter
             var readiness = ClusterReadiness.Of(cluster);
             var waiting = cluster.Nodes.Where(node => readiness.StatusOf(node).Whole is not null).Select(static node => node.Name);
             var state = snapshot.HealthStatus == HealthStatus.Degraded ? "still stores messages, but is degraded" : "is not ready";
-            Tell(cluster, $"{cluster.Name} {state}: {(wasReady || !waiting.Any() ? missing : "waiting for " + string.Join(", ", waiting))}");
+            var reason = wasReady || !waiting.Any() ? missing : "waiting for " + string.Join(", ", waiting);
+            // A user who has killed a node by a command needs no notification of it.
+            Action<string> tell = cluster.KilledByCommand.IsEmpty ? cluster.Notices.Outage : cluster.Notices.Say;
+            tell($"{cluster.Name} {state}: {reason}");
         }
-    }
-
-    /// <summary>
-    /// Writes the line to the terminal and to the cluster's log, because the dashboard and <c>aspire run</c> don't show standard
-    /// output.
-    /// </summary>
-    private void Tell(RocketMQClusterResource cluster, string line)
-    {
-        _view.Line(line);
-        Log.NodeLine(_services.GetRequiredService<ResourceLoggerService>().GetLogger(cluster), LogLevel.Information, line);
     }
 
     /// <summary>Allows a new problem every ten seconds. The pause doubles each time that the same problem repeats.</summary>

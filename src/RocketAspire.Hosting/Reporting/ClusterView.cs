@@ -15,7 +15,7 @@ internal abstract class ClusterView
     /// <summary>Ends the live table, so that the next output appears below it.</summary>
     public abstract Task CloseAsync();
 
-    public virtual void Line(string text) => Console.Out.WriteLine(text);
+    public virtual void Line(string text) => Terminal.Out.WriteLine(text);
 
     /// <param name="ownsTerminal">Whether only clusters write to the terminal. A table that is redrawn would overwrite an
     /// application's own lines.</param>
@@ -24,12 +24,25 @@ internal abstract class ClusterView
     protected static string Text(NodeRow row) => $"{row.Node,-14} {row.Role,-12} {row.Address,-21} {row.State}";
 }
 
-/// <summary>Prints one line for each change, for files and pipes.</summary>
+/// <summary>Prints the table once, when the start has ended or takes long, and then one line for each change.</summary>
 internal sealed class PlainView : ClusterView
 {
-    public override void Show(IReadOnlyList<NodeRow> rows, NodeRow changed) => Line(Text(changed));
+    private IReadOnlyList<NodeRow>? _starting = [];
 
-    public override Task CloseAsync() => Task.CompletedTask;
+    public override void Show(IReadOnlyList<NodeRow> rows, NodeRow changed)
+    {
+        if (_starting is null) Line(Text(changed));
+        else _starting = rows;
+    }
+
+    public override Task CloseAsync()
+    {
+        // One write keeps the table together while Aspire logs.
+        if (_starting is { Count: > 0 } rows)
+            Line(string.Join(Environment.NewLine, rows.Prepend(new("node", "role", "address", "state", IsBad: false)).Select(Text)));
+        _starting = null;
+        return Task.CompletedTask;
+    }
 }
 
 /// <summary>Draws a live table in a terminal. After the table is closed, it prints one line for each change.</summary>

@@ -30,7 +30,9 @@ internal static class NodeDisplay
         var (state, fault) = Look(snapshot, node, faults);
         var properties = With(snapshot.Properties, Role, "Role", duty == Leader ? $"{node.Role}, {Leader}" : node.Role);
         properties = With(properties, Fault, "Fault", fault);
-        var urls = WithDuty(snapshot.Urls, "tcp://" + node.Address, duty);
+        // The list of Aspire 17 shows a state only as a dot.
+        var label = state?.Text is NodeStates.Paused or NodeStates.Isolated ? state.Text.ToLowerInvariant() : duty;
+        var urls = WithDuty(snapshot.Urls, "tcp://" + node.Address, label);
         return properties == snapshot.Properties && state == snapshot.State && urls == snapshot.Urls
             ? snapshot
             : snapshot with { State = state, Properties = properties, Urls = urls };

@@ -67,14 +67,14 @@ internal sealed class SettingsReader
 
     /// <summary>Reports a section that has options of a cluster, but the name of none.</summary>
     /// <exception cref="RocketMQSettingException">There is one, and <paramref name="refuses"/> is true.</exception>
-    public void CheckSections(ConfigurationManager configuration, bool refuses)
+    public void CheckSections(ConfigurationManager configuration, bool refuses, Action<string> remark)
     {
         foreach (var section in configuration.GetSection(Section).GetChildren().Where(one => !_clusters.Contains(one.Key)))
         {
             if (!Keys(section, static (_, _) => { }).Any()) continue;
             var problem = $"{section.Path}: there is no such cluster; there is {string.Join(", ", _clusters)}";
             if (refuses) throw new RocketMQSettingException(problem);
-            if (_remarks.Add(problem)) Console.Out.WriteLine(problem);
+            if (_remarks.Add(problem)) remark(problem);
         }
     }
 

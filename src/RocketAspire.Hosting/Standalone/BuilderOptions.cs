@@ -35,7 +35,7 @@ internal static class BuilderOptions
         var reader = new SettingsReader();
         var settings = reader.ReadAll(configuration);
         if (settings.AspireDashboard)
-            Console.Out.WriteLine("--aspire-dashboard: has no effect any more, since the dashboard is Aspire's own");
+            Terminal.Out.WriteLine("--aspire-dashboard: has no effect any more, since the dashboard is Aspire's own");
         var hasDashboard = settings is { Dashboard: true, Doctor: false, Publish: null };
         var dashboard = hasDashboard ? DashboardAddresses(configuration, settings) : [];
         var shutdown = OrderlyShutdown.Where(s => configuration[s.Key] is null).Select(static s => $"--{s.Key}={s.Value}");

@@ -23,6 +23,8 @@ internal sealed partial class WindowsProcesses : SystemProcesses
 
     public override bool HasShell => false;
 
+    public override string TerminalPath => @"\\.\CONOUT$";
+
     public override int? ParentId => null;
 
     public override void Kill(int processId) => Use(processId, static process =>

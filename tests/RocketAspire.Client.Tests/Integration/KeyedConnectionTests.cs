@@ -21,7 +21,28 @@ public sealed class KeyedConnectionTests
         Assert.Equal(["a:9876", "b:9877"], NameServerList.Parse("Topic=Orders;NameServers=\"a:9876;b:9877\";"));
 
     [Fact]
-    public void Options_refuse_an_account_that_they_would_lose() => Assert.Contains(
+    public async Task Options_and_connections_sign_with_its_account_and_do_not_show_the_secret()
+    {
+        const string Text = "NameServers=a:9876;AccessKey=shop;SecretKey=hidden";
+        var options = new RocketMQProducerOptions { NameServers = Text, Group = "shop" };
+        await using var connection = RocketMQConnection.Create(Text);
+        Assert.Equal(("hidden", "hidden"), (options.Credentials?.SecretKey, connection.Options.Credentials?.SecretKey));
+        Assert.DoesNotContain("hidden", options.ToString(), StringComparison.Ordinal);
+        Assert.Throws<FormatException>(static () => RocketMQConnection.Create("NameServers=a:9876;AccessKey=shop"));
+    }
+
+    [Fact]
+    public void Code_replaces_a_wrong_string_and_may_use_keys_too()
+    {
+        var settings = Read("NameServers=a:9876;Ordered=yes");
+        settings.ConnectionString = "b:9876";
+        Assert.Equal(["b:9876"], settings.NameServers());
+        settings.ConnectionString = "NameServers=c:9876;AccessKey=shop;SecretKey=hidden";
+        Assert.Equal(("c:9876", "shop"), (settings.ConnectionString, settings.AccessKey));
+    }
+
+    [Fact]
+    public void A_list_of_addresses_refuses_an_account_that_it_would_lose() => Assert.Contains(
         "pass name servers and credentials separately",
         Assert.Throws<FormatException>(static () => NameServerList.Parse("NameServers=a:9876;AccessKey=shop;SecretKey=s")).Message,
         StringComparison.Ordinal);

@@ -37,6 +37,8 @@ public sealed class FailoverCluster : IAsyncDisposable
         Admin = new RocketMQAdmin(Connection);
     }
 
+    public DistributedApplication App => _app;
+
     public CancellationToken Ct { get; }
 
     public ClusterTopology Topology { get; }

@@ -30,7 +30,7 @@ internal sealed record ContainerImage(string Name, bool IsHere, bool IsOurs)
                 $"{setting}: there is no image {Name} on this machine; build it (docker/build.sh for our own), or name another one"
             );
         }
-        await Console.Out.WriteLineAsync($"{program.Name} pulls {Name}; the first time this takes a while.").ConfigureAwait(false);
+        await Terminal.Out.WriteLineAsync($"{program.Name} pulls {Name}; the first time this takes a while.").ConfigureAwait(false);
         var answer = await program.RunAsync(["pull", "--quiet", Name], PullLimit, cancellationToken).ConfigureAwait(false);
         if (!answer.IsGood)
         {

@@ -111,7 +111,7 @@ internal sealed class ContainerNodes : NodeEngine
             await _slot.CreateVolumesAsync(volumes, _keepsVolumes, cancellationToken).ConfigureAwait(false);
             await ContainerStores.OpenVolumesAsync(_program, _image.Name, volumes, cancellationToken).ConfigureAwait(false);
         }
-        await Console.Out.WriteLineAsync($"{_program.Name} runs {_image.Name}; {_network.Why}").ConfigureAwait(false);
+        await Terminal.Out.WriteLineAsync($"{_program.Name} runs {_image.Name}; {_network.Why}").ConfigureAwait(false);
     }
 
     protected override IEnumerable<IResource> OptionalResources => _optional.Added;

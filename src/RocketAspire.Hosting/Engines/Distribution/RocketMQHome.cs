@@ -46,6 +46,14 @@ internal sealed record RocketMQHome(string Path, ApacheRelease Release)
             .Split('\n')
             .Any(static line => line.Contains("-Djava.ext.dirs", StringComparison.Ordinal) && !line.TrimStart().StartsWith('#'));
 
+    /// <summary>A broker of RocketMQ 4 with another home reads the settings of its log there.</summary>
+    public void CopyLogSettingsTo(string home)
+    {
+        var (name, folder) = ("logback_broker.xml", Directory.CreateDirectory(System.IO.Path.Combine(home, "conf")).FullName);
+        var file = System.IO.Path.Combine(Path, "conf", name);
+        if (File.Exists(file)) File.Copy(file, System.IO.Path.Combine(folder, name), overwrite: true);
+    }
+
     private static ApacheRelease? ReleaseOf(string path)
     {
         var lib = System.IO.Path.Combine(path, "lib");

@@ -1,4 +1,5 @@
 using System.Net;
+using RocketAspire.Client.Common;
 using RocketAspire.Protocol;
 using RocketAspire.Protocol.Bodies;
 using RocketAspire.Protocol.Headers;
@@ -46,7 +47,9 @@ internal sealed class GetRouteProcessor(CachedCluster cluster, ProxyOptions opti
             ],
         };
         var isStandard = request.Version >= RocketMQVersion.V4_9_4 || request.ExtFields.GetBoolean("acceptStandardJsonOnly", false);
-        return ProxyAnswers.Of(ResponseCode.Success, body: proxied.Encode(quoteKeys: isStandard));
+        var answer = ProxyAnswers.Of(ResponseCode.Success, body: proxied.Encode(quoteKeys: isStandard));
+        if (options.RemotingAccessHost is null) answer.ExtFields.Add(ProxyDetector.SameAddressField, true);
+        return answer;
     }
 
     private string Address(IPEndPoint local) =>

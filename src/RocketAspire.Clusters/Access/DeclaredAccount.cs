@@ -1,0 +1,46 @@
+using System.Collections.Immutable;
+using RocketAspire.Protocol.Bodies;
+using RocketAspire.Protocol.Messages;
+
+namespace RocketAspire.Hosting.Access;
+
+/// <summary>An account that each broker of a cluster must have.</summary>
+/// <param name="Name">Longer than six characters, as ACL 1.0 demands.</param>
+/// <param name="Secret">See <see cref="ClusterAccess.WhyNoSecret"/>.</param>
+/// <param name="Variable">The name under which a published cluster keeps the secret.</param>
+internal sealed record DeclaredAccount(string Name, string Secret, string Variable)
+{
+    public bool IsAdministrator { get; init; }
+
+    /// <summary>Whether it may send to each topic and consume as each group.</summary>
+    public bool UsesAll { get; init; }
+
+    /// <summary>The topics to which it may send.</summary>
+    public ImmutableArray<string> Sends { get; init; } = [];
+
+    /// <summary>The topics that it may consume.</summary>
+    public ImmutableArray<string> Reads { get; init; } = [];
+
+    public ImmutableArray<string> Groups { get; init; } = [];
+
+    public UserInfo User => new(Name, Secret, IsAdministrator ? UserInfo.Super : UserInfo.Normal);
+
+    /// <summary>Each client may write message traces.</summary>
+    public IEnumerable<(string Topic, bool Sends, bool Reads)> Topics =>
+        Sends.Append(TopicNames.TraceTopic).Union(Reads).Order(StringComparer.Ordinal)
+            .Select(topic => (topic, Sends.Contains(topic) || topic == TopicNames.TraceTopic, Reads.Contains(topic)));
+
+    /// <summary>The policies of ACL 2.0. Clients need <c>Get</c> for the first and last offsets of a queue.</summary>
+    public IReadOnlyList<PolicyEntryInfo> Policies =>
+        IsAdministrator ? []
+        : UsesAll ? [Allow("Topic:*", sends: true, reads: true), Allow("Group:*", sends: false, reads: true)]
+        : [
+            .. Topics.Select(static one => Allow("Topic:" + one.Topic, one.Sends, one.Reads)),
+            .. Groups.Select(static group => Allow("Group:" + group, sends: false, reads: true)),
+        ];
+
+    public override string ToString() => Name;
+
+    private static PolicyEntryInfo Allow(string resource, bool sends, bool reads) =>
+        new(resource, [.. sends ? ["Pub"] : Array.Empty<string>(), .. reads ? ["Sub"] : Array.Empty<string>(), "Get"], [], AclInfo.Allow);
+}

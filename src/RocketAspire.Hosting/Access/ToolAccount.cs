@@ -1,0 +1,22 @@
+using Aspire.Hosting;
+using Aspire.Hosting.ApplicationModel;
+using RocketAspire.Hosting.Connections;
+using RocketAspire.Hosting.Readiness;
+
+namespace RocketAspire.Hosting.Access;
+
+/// <summary>The account with which proxy, console and dashboard sign.</summary>
+internal static class ToolAccount
+{
+    /// <summary>Aspire hides a value in the dashboard and in <c>aspire describe</c> only when a secret parameter has it.</summary>
+    /// <returns>Null when brokers ask for no account, or when it stands in <c>tools.yml</c>.</returns>
+    public static ConnectionAccount? Create(IDistributedApplicationBuilder app, RocketMQClusterResource cluster)
+    {
+        if (cluster.Existing is { } existing) return existing.Account;
+        if (cluster.Topology is not { } topology) return null;
+        if (ProbeAccount.Of(topology, cluster.DataPath) is not { IsFile: false, Credentials: { } own }) return null;
+        var secret = cluster.Accounts?.NodesSecret
+            ?? app.AddParameter(cluster.Name[..Math.Min(cluster.Name.Length, 50)] + "-nodes-secret", own.SecretKey, secret: true).Resource;
+        return ConnectionAccount.Of(own.AccessKey, secret);
+    }
+}
