@@ -3,6 +3,16 @@
 # nothing where a container engine answers already. Changes the machine, so it is only run by .ci/run in CI, or by who wants it: as root.
 set -euo pipefail
 
+# Published clusters run under Docker Compose, in pods, and in network namespaces. Debian's Compose is too old for `up --wait`.
+if [ "$(id -u)" = 0 ] && command -v apt-get >/dev/null; then
+  if ! command -v catatonit >/dev/null || ! command -v ip >/dev/null; then
+    apt-get update -qq && DEBIAN_FRONTEND=noninteractive apt-get install -y -qq --no-install-recommends catatonit iproute2 >/dev/null || true
+  fi
+  if ! command -v docker-compose >/dev/null && command -v micromamba >/dev/null; then
+    micromamba create -q -y -p /opt/compose -c conda-forge docker-compose=5.5.1 && ln -sf /opt/compose/bin/docker-compose /usr/local/bin || true
+  fi
+fi
+
 for engine in docker podman; do
   if "$engine" info >/dev/null 2>&1 && command -v busybox >/dev/null; then
     echo "containers: $engine answers"

@@ -81,13 +81,14 @@ if [ -z "$base" ]; then
   mkdir -p "$root/bin" "$root/etc" "$root/tmp" "$root/dev/shm" "$root/proc" "$root/sys"
   chmod 1777 "$root/tmp"
   cp "$shell" "$root/bin/busybox"
-  "$shell" --list | grep -vx busybox | while read -r name; do ln -s busybox "$root/bin/$name"; done
-  ln -s busybox "$root/bin/bash"
+  "$shell" --list | grep -vx -e busybox -e bash | while read -r name; do ln -s busybox "$root/bin/$name"; done
+  # The health check of a published cluster needs a real bash.
+  cp "$(command -v bash)" "$root/bin/bash"
   printf 'root:x:0:0:root:/root:/bin/sh\nrocketmq:x:3000:3000::/home/rocketmq:/bin/sh\n' >"$root/etc/passwd"
   printf 'root:x:0:\nrocketmq:x:3000:\n' >"$root/etc/group"
   echo 'hosts: files dns' >"$root/etc/nsswitch.conf"
   {
-    find "$context" -type f \( -name '*.so' -o -name dotnet -o -name RocketAspire.Server \) -exec ldd {} \; 2>/dev/null |
+    find "$context" -type f \( -name '*.so' -o -name dotnet -o -name bash -o -name RocketAspire.Server \) -exec ldd {} \; 2>/dev/null |
       sed -n 's/.*=> \(\/[^ ]*\) .*/\1/p; s/^[[:space:]]*\(\/[^ ]*ld-linux[^ ]*\) .*/\1/p'
     # Opened by name at run time, for TLS.
     ldconfig -p 2>/dev/null | sed -n 's/.*lib\(ssl\|crypto\)\.so\.[13][0-9.]* .*=> //p'

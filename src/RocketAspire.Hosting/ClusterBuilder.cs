@@ -37,6 +37,7 @@ internal sealed class ClusterBuilder : IResourceAnnotation
     private readonly WebConsole _console;
     private readonly List<GivenSetting> _chosen = [];
     private readonly bool _sharesDataPath;
+    private readonly bool _hasOwnPorts;
 
     // Each with its place among the plan's settings, because a later setting wins.
     private readonly List<(int Place, string Key, ParameterResource Value, string? Broker)> _parameterSettings = [];
@@ -60,7 +61,7 @@ internal sealed class ClusterBuilder : IResourceAnnotation
         (_app, _cluster) = (app, cluster);
         var request = new ClusterRequest(new());
         Try(() => request = ClusterRequest.Read(app, cluster.Resource, []));
-        (_settings, _sharesDataPath) = (request.Settings, request.SharesDataPath);
+        (_settings, _sharesDataPath, _hasOwnPorts) = (request.Settings, request.SharesDataPath, request.HasOwnPorts);
         _publish = request.MayPublish ? ReadPublishRequest() : null;
         _runs = _publish is null && !app.ExecutionContext.IsPublishMode;
         Engine = NodeEngine.Create(app, _settings with { Engine = ClusterEngine.Embedded });
@@ -95,6 +96,11 @@ internal sealed class ClusterBuilder : IResourceAnnotation
 
     /// <summary>None without the sample.</summary>
     public IEnumerable<int> SamplePorts => SamplePortsAt(_ports.Offset);
+
+    public bool WantsProxyRemoting => _settings.ProxyRemoting ?? _wantsProxyRemoting;
+
+    /// <summary>Its place among the AppHost's clusters, from 0.</summary>
+    private int Number => _app.Resources.OfType<RocketMQClusterResource>().TakeWhile(c => c != _cluster.Resource).Count();
 
     private ClusterPlan Finished => _plan.With(_settings) with
     {
@@ -239,7 +245,8 @@ internal sealed class ClusterBuilder : IResourceAnnotation
     public (PublishRequest Request, PublishedCluster Content)? ToPublish() =>
         _publish is null ? null
         : _settingsProblem is not null ? throw _settingsProblem
-        : PublishStep.Publishes(_cluster.Resource) ? (_publish, PublishedCluster.Make(_publish, Completed()))
+        : PublishStep.Publishes(_cluster.Resource)
+            ? (_publish, PublishedCluster.Make(_publish.Beside(_hasOwnPorts ? 0 : Number), Completed()))
         : throw new RocketMQSettingException($"--publish: the AppHost excludes {Name}, or names an existing cluster for it");
 
     /// <summary>For what Aspire publishes it, unless the settings say it; it has no meaning for a run.</summary>
@@ -256,12 +263,11 @@ internal sealed class ClusterBuilder : IResourceAnnotation
     public PublishedCluster BesideApplication(PublishTarget? environment)
     {
         if (_settingsProblem is not null) throw _settingsProblem;
-        var number = _app.Resources.OfType<RocketMQClusterResource>().TakeWhile(c => c != _cluster.Resource).Count();
         var settings = _settings.Publish is null && _settings.Hosts.IsEmpty
             ? _settings with { Publish = _publishedAs.Publish, Hosts = _publishedAs.Hosts }
             : _settings;
         var usual = environment ?? PublishTarget.Compose;
-        return PublishedCluster.Make(PublishRequest.BesideApplication(settings, usual, Name, number * PortBlock.Step), Completed());
+        return PublishedCluster.Make(PublishRequest.BesideApplication(settings, usual, Name, Number * PortBlock.Step), Completed());
     }
 
     /// <summary>Adds what only the finished model and the parameters' values tell.</summary>
@@ -285,8 +291,9 @@ internal sealed class ClusterBuilder : IResourceAnnotation
     public void Complete()
     {
         var cluster = _cluster.Resource;
-        var needsProxy = !_wantsProxyRemoting && _settings.ProxyRemoting is null && ClusterRequest.HasOwnProxy(_settings)
-            && ServiceConnections.ServicesOf(_app, cluster).Exists(service => ContainerClients.MissesBrokers(service, cluster));
+        var hasContainer = ServiceConnections.ServicesOf(_app, cluster).Exists(service => ContainerClients.MissesBrokers(service, cluster));
+        if (hasContainer) Engine.ServeContainers(cluster);
+        var needsProxy = hasContainer && !_wantsProxyRemoting && _settings.ProxyRemoting is null && ClusterRequest.HasOwnProxy(_settings);
         if (needsProxy) (_wantsProxyRemoting, _proxyRemotingPort) = (true, ProxyRemotingPort.Free(BindAddress));
         if (cluster.Existing is null && (needsProxy || cluster.Accounts is not null || _parameterSettings.Count > 0))
         {
@@ -300,8 +307,7 @@ internal sealed class ClusterBuilder : IResourceAnnotation
     private IEnumerable<string> CallsWithoutEffect() =>
         from setting in SettingsReader.Latest(_chosen)
         where setting.Value == "true" && _cluster.Resource.Existing is null && Problem is null
-        where (setting.Name == ClusterOptions.Console.Name && _settings.Engine == ClusterEngine.Container)
-            || (setting.Name == ClusterOptions.Proxy.Name && _settings.Engine == ClusterEngine.Distribution)
+        where (setting.Name == ClusterOptions.Proxy.Name && _settings.Engine == ClusterEngine.Distribution)
             || (setting.Name == ClusterOptions.Dashboard.Name && _settings.Engine != ClusterEngine.Container)
         select $"{setting.Shown} has no effect with the engine {_settings.Engine.ToString().ToLowerInvariant()}";
 
@@ -381,8 +387,7 @@ internal sealed class ClusterBuilder : IResourceAnnotation
             PlanNodes();
         }
 
-        // In containers Apache's dashboard has its place.
-        _console.Follow(_settings is { Console: true, Doctor: false } && (isExisting || _settings.Engine != ClusterEngine.Container));
+        _console.Follow(_settings is { Console: true, Doctor: false }, besideDashboard: !isExisting && Engine.HasDashboard);
     }
 
     private void PlanNodes()
@@ -393,7 +398,7 @@ internal sealed class ClusterBuilder : IResourceAnnotation
         _cluster.Resource.Topology = topology;
         // A later call may complete the plan, so the nodes of a plan that can't work stay in the model until the start.
         _cluster.Resource.Nodes = topology is null ? [] : Engine.Follow(_cluster);
-        if ((_settings.ProxyRemoting ?? _wantsProxyRemoting) && topology?.Proxy is { } proxy)
+        if (WantsProxyRemoting && topology?.Proxy is { } proxy)
         {
             var port = _proxyRemotingPort ?? (ProxyRemotingPort.Usual + _ports.Offset);
             _cluster.Resource.ProxyRemoting = Engine.OpenProxyRemoting(proxy, port);
@@ -403,5 +408,5 @@ internal sealed class ClusterBuilder : IResourceAnnotation
     private bool IsFree(int offset, ClusterTopology there) =>
         PortCheck.AllFree(there, BindAddress)
         && PortCheck.FirstTaken(SamplePortsAt(offset)) is null
-        && WebConsole.IsFree(_settings, offset);
+        && (Engine.HasDashboard || WebConsole.IsFree(_settings, offset));
 }

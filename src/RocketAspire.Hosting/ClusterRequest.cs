@@ -19,7 +19,8 @@ internal sealed record ClusterRequest(RocketMQSettings Settings, bool MayPublish
 
     /// <param name="chosen">What the AppHost's calls have chosen. A setting wins over it.</param>
     /// <exception cref="RocketMQSettingException">A setting is wrong.</exception>
-    public static ClusterRequest Read(IDistributedApplicationBuilder app, RocketMQClusterResource cluster, IReadOnlyList<GivenSetting> chosen)
+    public static ClusterRequest Read(
+        IDistributedApplicationBuilder app, RocketMQClusterResource cluster, IReadOnlyList<GivenSetting> chosen)
     {
         var kind = HostKinds.Of(app);
         // An AppHost for the cluster's sake has had its command line checked whole.

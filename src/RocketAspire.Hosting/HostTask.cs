@@ -31,7 +31,7 @@ internal static class HostTask
         }
     }
 
-    /// <summary>A test disposes its application without stopping it. Probes that went on would reach the cluster of the next test.</summary>
+    /// <summary>A test disposes its application without stopping it. Probes that went on would reach the next test's cluster.</summary>
     private sealed class HostEnd : IDisposable
     {
         private readonly CancellationTokenSource _source;

@@ -14,8 +14,8 @@ internal sealed class Notices
 
     // What was said before the application had its services.
     private readonly List<Action> _waiting = [];
+    private readonly Dictionary<string, CancellationTokenSource> _outages = [];
     private (RocketMQClusterResource Cluster, IServiceProvider Services)? _host;
-    private CancellationTokenSource? _outage;
     private string _owner = "";
 
     public void Start(RocketMQClusterResource cluster, IServiceProvider services)
@@ -36,15 +36,27 @@ internal sealed class Notices
     /// <inheritdoc cref="SayOfPart"/>
     public void WarnOfPart(string line) => Warn(_owner + line);
 
-    /// <summary>The notification replaces the previous one of this kind, and stays until <see cref="EndOutage"/>.</summary>
-    public void Outage(string line)
+    /// <summary>The notification replaces the previous one about this resource, and stays until <see cref="EndOutage"/>.</summary>
+    public void Outage(IResource resource, string line)
     {
-        var next = new CancellationTokenSource();
-        Interlocked.Exchange(ref _outage, next)?.Cancel();
+        CancellationTokenSource next = new();
+        lock (_gate)
+        {
+            _outages.GetValueOrDefault(resource.Name)?.Cancel();
+            _outages[resource.Name] = next;
+        }
+
         Show(line, LogLevel.Error, next.Token);
     }
 
-    public void EndOutage() => Interlocked.Exchange(ref _outage, null)?.Cancel();
+    public void EndOutage()
+    {
+        lock (_gate)
+        {
+            foreach (var outage in _outages.Values) outage.Cancel();
+            _outages.Clear();
+        }
+    }
 
     private void Show(string line, LogLevel level, CancellationToken until)
     {

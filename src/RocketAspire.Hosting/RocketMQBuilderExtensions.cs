@@ -123,7 +123,8 @@ public static class RocketMQBuilderExtensions
     /// <inheritdoc cref="WithBrokerSetting(IResourceBuilder{RocketMQClusterResource}, string, string, string)"/>
     [AspireExport("withBrokerSettingParameter")]
     public static IResourceBuilder<RocketMQClusterResource> WithBrokerSetting(
-        this IResourceBuilder<RocketMQClusterResource> builder, string key, IResourceBuilder<ParameterResource> value, string? broker = null)
+        this IResourceBuilder<RocketMQClusterResource> builder, string key, IResourceBuilder<ParameterResource> value,
+        string? broker = null)
     {
         ArgumentNullException.ThrowIfNull(value);
         ClusterBuilder.Of(builder).SetFromParameter(key, value.Resource, broker);

@@ -66,6 +66,12 @@ public sealed class RocketMQClusterResource(string name) : Resource(name), IReso
     /// <summary>The proxy's remoting port; null when it has none.</summary>
     internal EndpointReference? ProxyRemoting { get; set; }
 
+    /// <summary>The proxy's place on the network of containers; null unless containers can reach nothing else of the cluster.</summary>
+    internal (string Host, int Grpc, int Remoting)? ProxyOfContainers { get; set; }
+
+    /// <summary>The connection properties of a published application beside its name servers.</summary>
+    internal List<KeyValuePair<string, ReferenceExpression>> PublishedProperties { get; } = [];
+
     public ReferenceExpression ConnectionStringExpression => ConnectionExpressions.WithKeys(this, []);
 
     IEnumerable<KeyValuePair<string, ReferenceExpression>> IResourceWithConnectionString.GetConnectionProperties() =>

@@ -50,7 +50,7 @@ public static class RocketMQRunExtensions
         this IResourceBuilder<RocketMQClusterResource> builder, string release) =>
         Choose(builder, nameof(BehaveLike), (ClusterOptions.BehaveLike, release ?? ""));
 
-    /// <summary>Whether the web console runs beside the cluster. By default it does, except beside containers.</summary>
+    /// <summary>Whether the web console runs beside the cluster. By default it does.</summary>
     [AspireExport]
     public static IResourceBuilder<RocketMQClusterResource> WithConsole(
         this IResourceBuilder<RocketMQClusterResource> builder, bool enabled = true) =>
@@ -62,7 +62,7 @@ public static class RocketMQRunExtensions
         this IResourceBuilder<RocketMQClusterResource> builder, bool enabled = true) =>
         Choose(builder, nameof(WithProxy), (ClusterOptions.Proxy, Text(enabled)));
 
-    /// <summary>Whether Apache's dashboard runs beside nodes in containers. By default it does when its image is on this machine.</summary>
+    /// <summary>Whether Apache's dashboard runs beside nodes in containers. By default it does, except in a test.</summary>
     [AspireExport]
     public static IResourceBuilder<RocketMQClusterResource> WithApacheDashboard(
         this IResourceBuilder<RocketMQClusterResource> builder, bool enabled = true) =>

@@ -16,14 +16,15 @@ internal static class Terminal
     private static TextWriter? OpenCopy()
     {
         if (Environment.GetEnvironmentVariable("ASPIRE_CLI_PID") is null || !Console.IsOutputRedirected) return null;
+        // Without a terminal, the tool shows standard error when the AppHost ends during its start.
+        if (SystemProcesses.Current.TerminalPath is not { } path) return Console.Error;
         try
         {
-            var terminal = new FileStream(SystemProcesses.Current.TerminalPath, FileMode.Open, FileAccess.Write, FileShare.ReadWrite, 0);
+            var terminal = new FileStream(path, FileMode.Open, FileAccess.Write, FileShare.ReadWrite, 0);
             return TextWriter.Synchronized(new StreamWriter(terminal) { AutoFlush = true });
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
-            // Without a terminal, the tool shows standard error when the AppHost ends during its start.
             return Console.Error;
         }
     }

@@ -22,8 +22,8 @@ internal abstract class SystemProcesses
     /// <summary>Whether <c>sh</c> runs scripts, and signals reach other processes.</summary>
     public abstract bool HasShell { get; }
 
-    /// <summary>The file that leads to this process's terminal, also when its standard output is redirected.</summary>
-    public virtual string TerminalPath => "/dev/tty";
+    /// <summary>The file that leads to this process's terminal, also when its standard output is redirected; null: none.</summary>
+    public virtual string? TerminalPath => "/dev/tty";
 
     /// <summary>Whether containers can run on this system's own kernel. Otherwise they run in a virtual machine.</summary>
     public virtual bool SharesKernelWithContainers => false;

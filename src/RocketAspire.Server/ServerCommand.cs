@@ -10,6 +10,7 @@ internal static class ServerCommand
         usage: RocketAspire.Server namesrv [-c FILE] [-p] [-h]
                RocketAspire.Server broker  [-c FILE] [-n ADDRESSES] [-p] [-m] [-h]
                RocketAspire.Server proxy   [-pc FILE] [-n ADDRESSES] [--listen IP:PORT] [--advertise HOST:PORT,...] [--acl FILE | --users] [-h]
+               RocketAspire.Server admin COMMAND OPTIONS   the commands of mqadmin that a published setup.sh calls
 
           -c, --configFile FILE         properties file, as Apache RocketMQ's mqnamesrv and mqbroker read it
           -n, --namesrvAddr ADDRESSES   name servers: "ip:port;ip:port" (also environment NAMESRV_ADDR)
@@ -43,6 +44,8 @@ internal static class ServerCommand
                     return await RunAsync(command, args, BrokerCommand.RunAsync).ConfigureAwait(false);
                 case "proxy":
                     return await RunAsync(command, args, ProxyCommand.RunAsync).ConfigureAwait(false);
+                case "admin":
+                    return await AdminCommand.RunAsync(args[1..]).ConfigureAwait(false);
                 case "-h" or "--help":
                     Console.Out.WriteLine(Usage);
                     return ExitCode.Success;

@@ -2,8 +2,8 @@ using System.Net.Http.Json;
 using System.Net.Sockets;
 using System.Text.Json;
 using RocketAspire.Client;
-using RocketAspire.Protocol.Messages;
 using RocketAspire.Hosting;
+using RocketAspire.Protocol.Messages;
 using RocketAspire.TestSupport;
 using RocketAspire.TestSupport.AppHosts;
 

@@ -29,7 +29,7 @@ public sealed partial class ApacheImageTests : IDisposable
     }
 
     [Fact]
-    public async Task Nodes_run_Apaches_scripts_with_a_small_heap_their_file_read_only_and_their_own_address()
+    public async Task Nodes_run_Apaches_scripts_with_a_small_heap_no_mounted_settings_and_their_own_address()
     {
         var nodes = await NodesAsync("--topology", "dledger");
         Assert.Equal(6, nodes.Count);
@@ -37,17 +37,13 @@ public sealed partial class ApacheImageTests : IDisposable
         {
             Assert.True(n.TryGetContainerImageName(out var image));
             Assert.Matches("^docker[.]io/apache/rocketmq:5[.]5[.][0-9]+$", image);
-            var file = Assert.Single(n.Annotations.OfType<ContainerMountAnnotation>(), m => m.IsReadOnly);
-            Assert.Equal("/home/rocketmq/conf/node.conf", file.Target);
+            Assert.Single(n.Annotations.OfType<ContainerMountAnnotation>());
             var endpoint = Assert.Single(n.Annotations.OfType<EndpointAnnotation>());
             Assert.Equal((endpoint.Port, false), (endpoint.TargetPort, endpoint.IsProxied));
         });
         var broker = nodes.Single(n => n.Name == "broker-a-n1");
-        Assert.Equal(
-            ["sh", "-c", ContainerNodes.StopScript, "sh", "mqbroker", "-c", "/home/rocketmq/conf/node.conf"],
-            await ArgumentsAsync(broker)
-        );
-        Assert.Equal("-Xms256m -Xmx512m", (await EnvironmentAsync(broker))["JAVA_OPT_EXT"]);
+        Assert.Equal(StartFiles.Command("mqbroker", "-c", StartFiles.NodeFile), await ArgumentsAsync(broker));
+        Assert.StartsWith("-Xms256m -Xmx512m ", (string)(await EnvironmentAsync(broker))["JAVA_OPT_EXT"], StringComparison.Ordinal);
         var address = broker.Identity.Address;
         var conf = broker.Identity.Cluster.Topology!.Brokers.Single(b => b.Name == "broker-a-n1").Conf;
         Assert.Equal(address[..address.IndexOf(':', StringComparison.Ordinal)], conf.Get("brokerIP1"));
@@ -78,7 +74,7 @@ public sealed partial class ApacheImageTests : IDisposable
         Assert.All(nodes, n =>
             Assert.Equal("registry.example.com:5000/apache/rocketmq:5.3.1", n.TryGetContainerImageName(out var image) ? image : null)
         );
-        Assert.Equal("-Xmx1g", (await EnvironmentAsync(nodes[0]))["JAVA_OPT_EXT"]);
+        Assert.StartsWith("-Xms256m -Xmx1g ", (string)(await EnvironmentAsync(nodes[0]))["HEAP_OPTS"], StringComparison.Ordinal);
         nodes = await NodesAsync("--topology", "single", "--image", "mirror/rocketmq@sha256:0123");
         Assert.Equal("mirror/rocketmq@sha256:0123", nodes[0].TryGetContainerImageName(out var digest) ? digest : null);
     }
@@ -91,11 +87,11 @@ public sealed partial class ApacheImageTests : IDisposable
         Assert.All(nodes, n => Assert.StartsWith("127.0.0.1:", n.Address, StringComparison.Ordinal));
         var lines = new List<string>();
         foreach (var node in nodes) lines.Add(string.Join(' ', await ArgumentsAsync(node)));
-        Assert.All(lines, static l => Assert.Contains(" run --rm --network host ", l, StringComparison.Ordinal));
+        Assert.All(lines, static l => Assert.Contains(" --network host ", l, StringComparison.Ordinal));
         // --add-host resolves the name of the container without a DNS server, for whose answer a JVM would wait when it starts.
         Assert.Contains("--hostname namesrv-1 --add-host namesrv-1:127.0.0.1", lines[0], StringComparison.Ordinal);
-        Assert.Contains("--env JAVA_OPT_EXT=-Xms256m -Xmx512m ", lines[0], StringComparison.Ordinal);
-        Assert.EndsWith(" sh mqnamesrv -c /home/rocketmq/conf/node.conf", lines[0], StringComparison.Ordinal);
+        Assert.Contains("--env JAVA_OPT_EXT ", lines[0], StringComparison.Ordinal);
+        Assert.EndsWith(" sh mqnamesrv -c /tmp/rocketmq/node.conf", lines[0], StringComparison.Ordinal);
         Assert.Equal(6, lines.Select(static l => Store().Match(l).Groups[1].Value).Where(static s => s.Length > 0).Distinct().Count());
     }
 
@@ -123,21 +119,22 @@ public sealed partial class ApacheImageTests : IDisposable
         await using var builder = await BuilderAsync("--topology", "single", "--dashboard", "true", "--proxy", "true");
         var dashboard = builder.Resources.OfType<ContainerResource>().Single(r => r.Name == "rocketmq-dashboard");
         var cluster = builder.Resources.OfType<RocketMQClusterResource>().Single();
-        Assert.Equal($"-Drocketmq.namesrv.addr={cluster.Topology!.NameServerList}", (await EnvironmentAsync(dashboard))["JAVA_OPTS"]);
-        Assert.Equal(8082, dashboard.Annotations.OfType<EndpointAnnotation>().Single().TargetPort);
-        Assert.Contains(dashboard.Annotations.OfType<WaitAnnotation>(), w => w.Resource == cluster);
+        Assert.Equal(cluster.Topology!.NameServerList, (await EnvironmentAsync(dashboard))["ROCKETMQ_CONFIG_NAMESRVADDRS_0"]);
+        Assert.Equal(8082, dashboard.Annotations.OfType<EndpointAnnotation>().Single().Port);
+        Assert.DoesNotContain(":8082", cluster.ConsoleUrl!, StringComparison.Ordinal);
         var proxy = builder.Resources.OfType<ContainerResource>().Single(r => r.Name == "rocketmq-proxy");
-        Assert.Equal(["mqproxy", "-pc", "/home/rocketmq/conf/rmq-proxy.json"], (await ArgumentsAsync(proxy))[4..]);
+        Assert.Equal(["mqproxy", "-pc", "/tmp/rocketmq/rmq-proxy.json"], (await ArgumentsAsync(proxy))[4..]);
         Assert.DoesNotContain(cluster.Nodes, n => n == (IResource)proxy);
     }
 
     [Theory]
-    [InlineData("apacherocketmq/rocketmq-dashboard:2.1.0", 8082)]
-    [InlineData("apacherocketmq/rocketmq-dashboard:2.0.1", 8080)]
-    [InlineData("r:5000/apacherocketmq/rocketmq-dashboard:1.0.0", 8080)]
-    [InlineData("apacherocketmq/rocketmq-dashboard:latest", 8082)]
-    public void The_dashboards_port_follows_its_version(string image, int port) =>
-        Assert.Equal(port, ContainerOptionalResources.TargetPortOf(image));
+    [InlineData("28.2.2 Ubuntu 24.04 LTS [name=seccomp] [laptop]", true)]
+    [InlineData("28.2.2 Ubuntu 24.04 LTS [name=seccomp name=rootless] [laptop]", false)]
+    [InlineData("28.2.2 Docker Desktop [name=seccomp] [docker-desktop]", false)]
+    [InlineData("28.2.2 Ubuntu 24.04 LTS [name=seccomp] [colima]", false)]
+    [InlineData("28.2.2 Rancher Desktop WSL Distribution [name=seccomp] [laptop]", false)]
+    public void Only_an_engine_on_this_machine_itself_has_addresses_that_it_reaches(string info, bool isLocal) =>
+        Assert.Equal(isLocal, ContainerProgram.IsLocalDocker(info, "laptop"));
 
     private async Task<IReadOnlyList<RocketMQContainerResource>> NodesAsync(params string[] args)
     {

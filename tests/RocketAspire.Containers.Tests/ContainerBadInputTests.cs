@@ -56,13 +56,16 @@ public sealed class ContainerBadInputTests : IDisposable
         Program("docker", "case $1 in info) echo '24.0.7 Debian GNU/Linux 12 [name=seccomp]' ;; esac");
         await RefusedAsync(
             "--engine container: Docker 24.0.7 can't put a container on Aspire's network and on the cluster's; update it to 25 or later, "
-                + "or use Podman or --engine embedded"
+                + "or use --network shared, Podman or --engine embedded",
+            "--network", "bridge"
         );
     }
 
     [Theory]
     [InlineData("--heap: 'lots' is not allowed; allowed: options of the JVM, such as -Xms256m -Xmx512m", "--heap", "lots")]
-    [InlineData("--network: 'mesh' is not allowed; allowed: bridge, host", "--network", "mesh")]
+    [InlineData("--heap: '-Xms2g -Xmx1g' is not allowed; allowed: options of the JVM, such as -Xms256m -Xmx512m",
+        "--heap", "-Xms2g -Xmx1g")]
+    [InlineData("--network: 'mesh' is not allowed; allowed: bridge, host, shared", "--network", "mesh")]
     [InlineData("--volumes: 'maybe' is not allowed; allowed: true, false", "--volumes", "maybe")]
     public Task A_wrong_value_names_its_setting(string line, string name, string value) => RefusedAsync(line, name, value);
 

@@ -11,7 +11,8 @@ public sealed partial class ContainerLifetimeTests
     [Theory]
     [InlineData("bridge", "true")]
     [InlineData("bridge", "false", Traits = ["Run", "Full"])]
-    [InlineData("host", "false")]
+    [InlineData("host", "false", Traits = ["Run", "Full"])]
+    [InlineData("shared", "false")]
     public async Task After_Ctrl_C_nothing_is_left_of_a_paused_container_either(string network, string volumes)
     {
         OurImage.Need();
@@ -48,21 +49,56 @@ public sealed partial class ContainerLifetimeTests
     }
 
     [Fact]
+    public async Task A_container_of_the_user_on_the_clusters_network_stays_and_the_next_run_uses_that_network()
+    {
+        OurImage.Need();
+        const string Name = "rocketaspire-test-persistent";
+        string? network = null;
+        try
+        {
+            for (var run = 0; run < 2; run++)
+            {
+                await using var host = Start();
+                await host.ReadyAsync();
+                if (network is null)
+                {
+                    network = await PrefixAsync(host);
+                    await OurImage.RunAsync("run", "--detach", "--name", Name, "--network", network, OurImage.Name, "sleep", "600");
+                }
+
+                Assert.Equal((network, 0), (await PrefixAsync(host), await host.InterruptAsync()));
+                Assert.Equal("running", (await OurImage.RunAsync("inspect", "--format", "{{.State.Status}}", Name)).Output.Trim());
+            }
+        }
+        finally
+        {
+            await OurImage.RunAsync("kill", Name);
+            await OurImage.RunAsync("rm", "--force", Name);
+            if (network is not null) await OurImage.RunAsync("network", "rm", network);
+        }
+    }
+
+    [Fact]
     public async Task A_stop_reaches_a_JVM_below_scripts_and_waits_for_it()
     {
         OurImage.Need();
         const string Name = "rocketaspire-test-stop";
-        // As Apache's scripts: a script that runs one more, which runs java. Here that is a shell of that name.
+        using var folder = new TemporaryFolder();
+        // As Apache's scripts: a script that runs one more, which runs the node.
         const string Scripts = """
-            cp /bin/busybox /tmp/java; ln -s java /tmp/sh
+            mkdir /tmp/bin; export ROCKETMQ_HOME=/tmp
             echo 'trap "sleep 1; echo orderly; exit 7" TERM; echo up; while :; do sleep 0.1; done' >/tmp/main
-            echo '/tmp/sh /tmp/main' >/tmp/run; echo 'sh /tmp/run' >/tmp/mqbroker
+            echo 'sh /tmp/main; true' >/tmp/run; echo 'sh /tmp/run; true' >/tmp/bin/mqnamesrv; exec "$@"
             """;
+        StartFiles.Write(folder["start.env"], (StartFiles.NodeFile, ""), new("c", [], []), null, []);
         await OurImage.RunAsync("rm", "--force", Name);
         try
         {
-            var start = await OurImage.RunAsync("run", "--detach", "--name", Name, "--network", "none", "--no-healthcheck", OurImage.Name,
-                "sh", "-c", Scripts + "\n" + ContainerNodes.StopScript, "sh", "/tmp/mqbroker");
+            var start = await OurImage.RunAsync(
+            [
+                "run", "--detach", "--name", Name, "--network", "none", "--no-healthcheck", "--env-file", folder["start.env"],
+                OurImage.Name, "sh", "-c", Scripts, "sh", .. StartFiles.Command("mqnamesrv", "-c", StartFiles.NodeFile),
+            ]);
             Assert.True(start.IsGood, start.Reason);
             await Eventually.TrueAsync("the program to be up", async () =>
                 (await OurImage.RunAsync("logs", Name)).Output.Contains("up", StringComparison.Ordinal)
@@ -160,7 +196,7 @@ public sealed partial class ContainerLifetimeTests
     }
 
     private static AppHostProcess Start(params string[] more) =>
-        AppHostProcess.Start(["--engine", "container", "--image", OurImage.Name, "--topology", "single", "--port-offset", "auto", .. more]);
+        AppHostProcess.StartNodes(["--engine", "container", "--image", OurImage.Name, "--topology", "single", .. more]);
 
     // By its mounts: on the host's network the output names no bridge.
     private static async Task<string> PrefixAsync(AppHostProcess host)

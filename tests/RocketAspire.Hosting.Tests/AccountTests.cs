@@ -12,7 +12,8 @@ public sealed class AccountTests
         var (app, orders) = (cluster.ApplicationBuilder, cluster.WithAuthentication().AddTopic("orders", "Orders"));
         var parcels = cluster.AddConsumerGroup("parcels").WithSubscription(cluster.AddTopic("payments"));
         var shop = app.AddExecutable("shop", "shop", "/").WithReference(orders, "out").WithReference(parcels)
-            .WithEnvironment("PASSWORD", orders.Resource.GetConnectionProperty("SecretKey"));
+            .WithEnvironment("PASSWORD", orders.Resource.GetConnectionProperty("SecretKey"))
+            .WithEnvironment("NESTED", ReferenceExpression.Create($"{{{orders}}} {parcels.Resource.ConnectionStringExpression}"));
         app.Configuration["Parameters:rocketmq-service-shop-secret"] = "shop-secret";
 
         ClusterBuilder.Of(cluster).Complete();
@@ -20,10 +21,12 @@ public sealed class AccountTests
 
         var variables = VariablesOf(shop);
         Assert.Contains("OUT_ACCESSKEY=service-shop", variables);
-        Assert.Equal(5, variables.Count(static line => line.Contains("shop-secret", StringComparison.Ordinal)));
+        Assert.Contains(variables, static line => line.StartsWith("NESTED={NameServers=", StringComparison.Ordinal));
+        Assert.Equal(6, variables.Count(static line => line.Contains("shop-secret", StringComparison.Ordinal)));
         Assert.DoesNotContain(variables, static line => line.Contains("application", StringComparison.Ordinal));
         Assert.Equal(
-            ["Topic:Orders Pub Get", "Topic:RMQ_SYS_TRACE_TOPIC Pub Get", "Topic:payments Sub Get", "Group:parcels Sub Get"],
+            ["Topic:Orders Pub Get", "Topic:RMQ_SYS_TRACE_TOPIC Pub Get", "Topic:payments Sub Get", "Group:parcels Sub Get",
+                "Group:CLIENT_INNER_PRODUCER Sub Get"],
             cluster.Resource.Topology!.Access!.Accounts[^1].Policies.Select(static p => $"{p.Resource} {string.Join(' ', p.Actions)}"));
         Assert.All(app.Resources.OfType<ParameterResource>(), static parameter => Assert.True(parameter.Secret));
     }, ("RocketMQ:PortOffset", "0"));
@@ -41,7 +44,8 @@ public sealed class AccountTests
     [InlineData("short", null, "Parameters:rocketmq-application-secret: a secret needs 8 characters or more")]
     [InlineData("has\"a-quote", null, "Parameters:rocketmq-application-secret: a secret needs")]
     [InlineData("a-good-secret", "authorizationEnabled", "authorizationEnabled: WithAuthentication sets it")]
-    public void What_would_weaken_or_break_the_accounts_fails_the_cluster(string secret, string? key, string problem) => Model([], cluster =>
+    public void What_would_weaken_or_break_the_accounts_fails_the_cluster(string secret, string? key, string problem) =>
+        Model([], cluster =>
     {
         if (key is not null) cluster.WithBrokerSetting(key, "false");
         ClusterBuilder.Of(cluster.WithAuthentication()).Complete();

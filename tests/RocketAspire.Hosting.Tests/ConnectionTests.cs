@@ -86,7 +86,7 @@ public sealed class ConnectionTests
         Assert.Contains($"ConnectionStrings__orders=NameServers=\"tunnel.test:{InTunnel(remoting)}\";Topic=orders", variables);
         Assert.Contains($"ORDERS_NAMESERVERS=tunnel.test:{InTunnel(remoting)}", variables);
         Assert.Equal(("127.0.0.1", "127.0.0.1"), (remoting.TargetHost, ClusterBuilder.Of(cluster).BindAddress));
-        Assert.Null(ContainerClients.Obstacle(shop.Resource, cluster.Resource));
+        Assert.Contains("it gets the proxy", ContainerClients.Obstacle(shop.Resource, cluster.Resource), StringComparison.Ordinal);
     });
 
     [Fact]
@@ -197,6 +197,7 @@ public sealed class ConnectionTests
 
     /// <summary>The variables of a resource with a reference to the cluster, as the network that it is in sees them.</summary>
     private static List<string> Environment(IResourceBuilder<IResourceWithConnectionString> cluster, NetworkIdentifier network) =>
-        VariablesOf(cluster.ApplicationBuilder.CreateResourceBuilder(new ExecutableResource("client", "client", "/")).WithReference(cluster),
+        VariablesOf(
+            cluster.ApplicationBuilder.CreateResourceBuilder(new ExecutableResource("client", "client", "/")).WithReference(cluster),
             network);
 }

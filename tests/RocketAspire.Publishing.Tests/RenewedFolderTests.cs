@@ -41,6 +41,28 @@ public sealed class RenewedFolderTests : IDisposable
     }
 
     [Fact]
+    public void A_new_file_never_replaces_one_that_the_user_added()
+    {
+        OutputFolder.Renew(Out, [new("a", "1")]);
+        File.WriteAllText(Path.Combine(Out, "setup.sh"), "mine");
+        var error = Assert.Throws<RocketMQSettingException>(() => OutputFolder.Renew(Out, [new("a", "2"), new("setup.sh", "2")]));
+        Assert.Equal($"{Out}: no earlier publish wrote its setup.sh; nothing is overwritten: move this file", error.Message);
+        Assert.Equal([(".rocketaspire-files", "a\n"), ("a", "1"), ("setup.sh", "mine")], Published.Files(Out));
+    }
+
+    [Fact]
+    public void The_users_variables_for_Compose_stay_when_secrets_come_and_go()
+    {
+        var file = Path.Combine(Out, ".env");
+        OutputFolder.Renew(Out, [new("a", "1")]);
+        File.WriteAllText(file, "COMPOSE_PROJECT_NAME=shop\r\n");
+        OutputFolder.Renew(Out, [new(".env", "ROCKETMQ_NODES_SECRET=1\nMQ_SERVICE_A_SECRET=2\n")]);
+        Assert.Equal("ROCKETMQ_NODES_SECRET=1\nMQ_SERVICE_A_SECRET=2\nCOMPOSE_PROJECT_NAME=shop\n", File.ReadAllText(file));
+        OutputFolder.Renew(Out, [new("a", "1")]);
+        Assert.Equal("COMPOSE_PROJECT_NAME=shop\n", File.ReadAllText(file));
+    }
+
+    [Fact]
     public void A_renewal_that_fails_half_way_leaves_the_former_files()
     {
         OutputFolder.Renew(Out, [new("a", "1")]);

@@ -14,6 +14,13 @@ internal static class KeyedConnection
         settings.ConnectionString = values[ConnectionKeys.NameServers];
         settings.AccessKey = values.GetValueOrDefault(ConnectionKeys.AccessKey) ?? settings.AccessKey;
         settings.SecretKey = values.GetValueOrDefault(ConnectionKeys.SecretKey) ?? settings.SecretKey;
+        // Behind a proxy, a restarted producer gets the checks of its open transactions only for the topics that it names.
+        if (settings is RocketMQProducerSettings producer && values.TryGetValue(ConnectionKeys.Topic, out var topic)
+            && !producer.TransactionTopics.Contains(topic))
+        {
+            producer.TransactionTopics.Add(topic);
+        }
+
         settings.WrongKey = settings is RocketMQConsumerSettings consumer ? Apply(consumer, values) : null;
     }
 

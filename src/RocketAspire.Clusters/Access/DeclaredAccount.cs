@@ -30,13 +30,18 @@ internal sealed record DeclaredAccount(string Name, string Secret, string Variab
         Sends.Append(TopicNames.TraceTopic).Union(Reads).Order(StringComparer.Ordinal)
             .Select(topic => (topic, Sends.Contains(topic) || topic == TopicNames.TraceTopic, Reads.Contains(topic)));
 
+    /// <summary>
+    /// A consumer sends a failed message to its retry topic under a group that all clients share, and Apache's brokers check that group.
+    /// </summary>
+    public IEnumerable<string> AllowedGroups => Groups.IsEmpty ? [] : Groups.Add("CLIENT_INNER_PRODUCER");
+
     /// <summary>The policies of ACL 2.0. Clients need <c>Get</c> for the first and last offsets of a queue.</summary>
     public IReadOnlyList<PolicyEntryInfo> Policies =>
         IsAdministrator ? []
         : UsesAll ? [Allow("Topic:*", sends: true, reads: true), Allow("Group:*", sends: false, reads: true)]
         : [
             .. Topics.Select(static one => Allow("Topic:" + one.Topic, one.Sends, one.Reads)),
-            .. Groups.Select(static group => Allow("Group:" + group, sends: false, reads: true)),
+            .. AllowedGroups.Select(static group => Allow("Group:" + group, sends: false, reads: true)),
         ];
 
     public override string ToString() => Name;

@@ -13,6 +13,12 @@ internal readonly record struct ApacheRelease(int Major, int Minor, int Patch) :
     /// <summary>The first one with ACL 2.0.</summary>
     public static ApacheRelease FirstWithUsers { get; } = new(5, 3, 0);
 
+    /// <summary>The first one that ignores <c>aclEnable</c>.</summary>
+    public static ApacheRelease FirstWithoutAclFiles { get; } = new(5, 3, 3);
+
+    /// <summary>The first one with priorities and Lite topics.</summary>
+    public static ApacheRelease FirstWithLiteTopics { get; } = new(5, 4, 0);
+
     public bool IsSupported => CompareTo(Oldest) >= 0 && Major <= 5;
 
     /// <summary>Reads the first <c>a.b.c</c> of a name such as <c>rocketmq-common-4.9.8.jar</c>; null when there is none.</summary>

@@ -30,9 +30,18 @@ internal static class KeyRules
                     ? $"is ignored from 5.0 on; write {BrokerConf.HaMaxGapNotInSync.Name}={line.Value.Trim()} there"
                     : "is ignored from 5.0 on");
             }
+            if (WhyUnprotected(file, key, line) is { } open) yield return Warn(line, open);
             if (WrongValue(key, line.Value) is { } wrong) yield return new ConfProblem(line.Line, ConfSeverity.Error, line.Key, wrong);
         }
     }
+
+    private static string? WhyUnprotected(PropertiesFile file, BrokerConfKey key, PropertyLine line) =>
+        !line.Value.Trim().Equals("true", StringComparison.OrdinalIgnoreCase) ? null
+        : key == BrokerConf.AclEnable ? "is ignored from 5.3.3 on, and the broker then serves every client; use authenticationEnabled there"
+        : (key == AuthConf.AuthenticationEnabled || key == AuthConf.AuthorizationEnabled)
+            && key.Name.Replace("Enabled", "MetadataProvider", StringComparison.Ordinal) is var store && file.Get(store) is null
+            ? $"needs {store} too; without it Apache's broker doesn't start"
+            : null;
 
     private static string? WrongValue(BrokerConfKey key, string value)
     {

@@ -30,12 +30,21 @@ internal sealed record NodeFile(
     IReadOnlyList<NodePort> Ports
 )
 {
+    public const string ProxyRole = "PROXY";
+
     public bool IsNameServer => Group is null;
+
+    public bool IsProxy => Role == ProxyRole;
 
     public bool IsMaster => Role.EndsWith("_MASTER", StringComparison.Ordinal);
 
     /// <summary>The script of RocketMQ's distribution that starts it.</summary>
-    public string Launcher => IsNameServer ? "mqnamesrv" : "mqbroker";
+    public string Launcher => IsNameServer ? "mqnamesrv" : IsProxy ? "mqproxy" : "mqbroker";
+
+    /// <summary>The port of its metrics for Prometheus; null when it has none.</summary>
+    public int? MetricsPort => Conf.Get("metricsExporterType") == "PROM"
+        ? BrokerConf.MetricsPromExporterPort.Parse(Conf.Get(BrokerConf.MetricsPromExporterPort.Name))
+        : null;
 
     /// <summary>Name servers first, then brokers, in the topology's order.</summary>
     public static IReadOnlyList<NodeFile> Of(ClusterTopology topology) =>

@@ -73,6 +73,10 @@ internal static class OutputFolder
 
     private static void Exchange(string path, string[] former, PublishedFile[] files)
     {
+        files = PublishedSecrets.WithOwnVariables(path, files);
+        var added = files.Select(f => f.Path).Except([.. former, ListName, PublishedSecrets.FileName(PublishTarget.Compose)]);
+        if (added.FirstOrDefault(name => File.Exists(Path.Combine(path, name))) is { } own)
+            throw new RocketMQSettingException($"{path}: no earlier publish wrote its {own}; nothing is overwritten: move this file");
         var staging = StagingFor(path);
         var old = staging + "-old";
         try
@@ -163,6 +167,12 @@ internal static class OutputFolder
         {
             var path = Path.Combine(folder, file.Path);
             Directory.CreateDirectory(Path.GetDirectoryName(path)!);
+            if (file.IsPrivate)
+            {
+                SystemFiles.Current.WritePrivateText(path, file.Text);
+                continue;
+            }
+
             File.WriteAllText(path, file.Text, Utf8);
             // The user's own mask may be tighter, but another user reads the file, on the host or in the container.
             SystemFiles.Current.SetMode(path, file.IsExecutable ? Readable | Runnable : Readable);

@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using System.Net;
+using RocketAspire.Hosting.Engines;
 using RocketAspire.Hosting.Settings;
 
 namespace RocketAspire.Hosting.Publishing;
@@ -31,6 +32,16 @@ internal sealed record PublishRequest(
 {
     /// <summary>Images and heaps.</summary>
     public ContainerSettings Containers { get; init; } = new();
+
+    /// <summary>Whether the user leaves the proxy out.</summary>
+    public bool WithoutProxy { get; init; }
+
+    /// <summary>The switches and settings that shaped the cluster, for the summary.</summary>
+    public IReadOnlyList<GivenSetting> Given { get; init; } = [];
+
+    /// <summary>Null when the image's tag names none, and for hosts unless the user gives a tag.</summary>
+    public ApacheRelease? Release =>
+        Target == PublishTarget.Hosts && Containers.ImageTag is null ? null : ApacheRelease.OfImage(Containers.FullImage);
 
     /// <summary>Where the cluster is to run in Kubernetes.</summary>
     public string Namespace { get; init; } = "rocketmq";
@@ -76,7 +87,7 @@ internal sealed record PublishRequest(
                 );
             }
         }
-        return new PublishRequest(target, path, settings.Hosts, settings.Host, offset) { Containers = settings.Containers };
+        return new PublishRequest(target, path, settings.Hosts, settings.Host, offset).With(settings);
     }
 
     /// <summary>
@@ -105,12 +116,16 @@ internal sealed record PublishRequest(
             PublishTarget.Compose => (settings.PortOffset ?? 0) + portOffset,
             _ => settings.PortOffset ?? 0,
         };
-        return new PublishRequest(target, cluster, settings.Hosts, host, offset)
-        {
-            Containers = settings.Containers,
-            Namespace = cluster.ToLowerInvariant(),
-        };
+        return new PublishRequest(target, cluster, settings.Hosts, host, offset) { Namespace = cluster.ToLowerInvariant() }.With(settings);
     }
+
+    /// <summary>The clusters of one machine need different ports.</summary>
+    /// <param name="others">How many clusters come before this one.</param>
+    public PublishRequest Beside(int others) =>
+        Target == PublishTarget.Compose ? this with { PortOffset = PortOffset + others * PortBlock.Step } : this;
+
+    private PublishRequest With(RocketMQSettings settings) =>
+        this with { Containers = settings.Containers, WithoutProxy = settings.WithoutProxy, Given = settings.Given };
 
     private static void CheckHosts(PublishTarget target, RocketMQSettings settings)
     {

@@ -1,4 +1,3 @@
-using RocketAspire.Hosting.Engines;
 using RocketAspire.Hosting.Publishing.Compose;
 using RocketAspire.Hosting.Publishing.Hosts;
 using RocketAspire.Hosting.Publishing.Kubernetes;
@@ -18,36 +17,44 @@ internal sealed record PublishedCluster(IReadOnlyList<PublishedFile> Files, IRea
     /// <summary>The environment that alone knows these names; null when they are addresses, which all clients reach.</summary>
     public PublishTarget? KnownIn { get; init; }
 
+    /// <summary>The lines of the summary about accounts, differences from a local run, and settings.</summary>
+    public IReadOnlyList<string> Notes { get; init; } = [];
+
+    /// <summary>Where those clients find the proxy for gRPC; null without one.</summary>
+    public string? Proxy { get; init; }
+
+    /// <summary>Where they find its remoting port; null when they can't reach one.</summary>
+    public string? ProxyRemoting { get; init; }
+
     /// <exception cref="RocketMQSettingException">The plan could not work, or not there.</exception>
     public static PublishedCluster Make(PublishRequest request, ClusterPlan plan)
     {
-        var release = ApacheRelease.OfImage(request.Containers.FullImage);
+        plan = ProductionSettings.AddTo(plan, Place(plan, request), request);
+        var topology = Place(plan, request);
+        if (PublishReview.Problem(plan, topology, request.Release) is { } problem) throw new RocketMQSettingException(problem);
+        var cluster = new Publication(plan, topology, request, broker =>
+            (request.Target == PublishTarget.Kubernetes ? KubernetesPublisher.PodOf(broker.Host) : broker.Name) + ".properties");
         var made = request.Target switch
         {
-            PublishTarget.Hosts => HostsPublisher.Make(
-                Place(plan, new HostsPlacement(request.Hosts, plan.Groups, request.PortOffset), HostsPlacement.Problem(request.Hosts, plan))
-            ),
-            PublishTarget.Compose => ComposePublisher.Make(
-                Place(Advertising(plan, request.AdvertisedHost), new ComposePlacement(request.PortOffset) { ImageRelease = release }, null),
-                request
-            ),
-            _ => KubernetesPublisher.Make(
-                Place(plan, new KubernetesPlacement { ImageRelease = release }, KubernetesPlacement.Problem(plan)), request),
+            PublishTarget.Hosts => HostsPublisher.Make(cluster),
+            PublishTarget.Compose => ComposePublisher.Make(cluster),
+            _ => KubernetesPublisher.Make(cluster),
         };
-        var declared = plan.Topics.Select(static topic => "topic " + topic.Name)
-            .Concat(plan.ConsumerGroups.Select(static group => "group " + group.Name)).ToList();
-        return declared.Count == 0 ? made : made with
-        {
-            Summary = [.. made.Summary, $"Not in these files, so create them yourself: {string.Join(", ", declared)}"],
-        };
+        List<string> notes = [.. PublishReview.Notes(cluster)];
+        return made with { Files = [.. made.Files, .. cluster.CommonFiles()], Summary = [.. made.Summary, .. notes], Notes = notes };
     }
 
-    /// <summary>The AppHost's own settings come later and override these.</summary>
-    private static ClusterPlan Advertising(ClusterPlan plan, string? host) =>
-        host is null ? plan : plan with { Settings = plan.Settings.Insert(0, new BrokerSetting(null, "brokerIP1", host)) };
-
-    private static ClusterTopology Place(ClusterPlan plan, Placement placement, string? problem)
+    private static ClusterTopology Place(ClusterPlan plan, PublishRequest request)
     {
+        var release = request.Release;
+        var (placement, problem) = request.Target switch
+        {
+            PublishTarget.Hosts => (
+                (Placement)new HostsPlacement(request.Hosts, plan.Groups, request.PortOffset) { ImageRelease = release },
+                HostsPlacement.Problem(request.Hosts, plan)),
+            PublishTarget.Compose => (new ComposePlacement(request.PortOffset) { ImageRelease = release }, null),
+            _ => (new KubernetesPlacement { ImageRelease = release }, KubernetesPlacement.Problem(plan)),
+        };
         // Problems of the plan are reported before problems of its placement.
         if (problem is not null && !plan.Problems().Any()) throw new RocketMQSettingException(problem);
         return TopologyPlanner.Place(plan, placement, out var problems)

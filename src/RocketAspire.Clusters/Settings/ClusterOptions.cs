@@ -75,7 +75,7 @@ internal static class ClusterOptions
         "Nodes and proxy send metrics, logs and traces to the dashboard (default: with --sample)");
 
     public static readonly ClusterOption<bool?> Proxy = Add("proxy", TrueOrFalse,
-        "The proxy for clients of RocketMQ 5, at port 8081 plus the port offset (on, unless Apache's nodes run)", InUp);
+        "The proxy for clients of RocketMQ 5, at port 8081 plus the port offset (on, unless Apache's nodes run)", InUp | InPublish);
 
     public static readonly ClusterOption<bool?> ProxyRemoting = Add("proxy-remoting", Flag,
         "The proxy also serves remoting clients with the rules of Apache's, at port 8080 plus the port offset");
@@ -83,7 +83,8 @@ internal static class ClusterOptions
     public static readonly ClusterOption<string> Heap = Add("heap",
         Text("OPTIONS", $"options of the JVM, such as {RocketMQImages.DefaultHeap}", HeapOptions.AreSound)
             .As(static text => string.Join(' ', text!.Split(' ', StringSplitOptions.RemoveEmptyEntries))),
-        "The memory of each node that runs on Java", InPublish, byDefault: RocketMQImages.DefaultHeap);
+        "The memory of each node that runs on Java; published brokers get 2 GB without it",
+        InPublish, byDefault: RocketMQImages.DefaultHeap);
 
     public static readonly ClusterOption<string?> ContainerEngine = Add("container-engine", OneOf(["docker", "podman"]),
         "The program that runs containers (default: the first that answers)");
@@ -98,8 +99,8 @@ internal static class ClusterOptions
         Word("REGISTRY", "a registry, such as registry.example.com:5000"),
         "A registry that has the images under the same names", InPublish);
 
-    public static readonly ClusterOption<string?> Network = Add("network", OneOf(["bridge", "host"]),
-        "The network of containers", byDefault: "bridge");
+    public static readonly ClusterOption<string?> Network = Add("network", OneOf(["bridge", "host", "shared"]),
+        "The network of containers (default: bridge where this machine reaches containers, otherwise shared)");
 
     public static readonly ClusterOption<bool?> Volumes = Add("volumes", TrueOrFalse,
         "Containers keep temporary stores in volumes instead of folders (default: unless root runs the AppHost)");

@@ -20,6 +20,12 @@ public sealed record ContainerSettings
     /// <summary>Options of the JVM that say how much memory a node may take.</summary>
     public string Heap { get; init; } = RocketMQImages.DefaultHeap;
 
+    /// <summary>Whether the user gave <see cref="Heap"/>. Published brokers have a larger default.</summary>
+    internal bool IsHeapChosen { get; init; }
+
+    /// <summary><c>bridge</c>, <c>host</c> or <c>shared</c>; null leaves the choice to the engine.</summary>
+    internal string? Network { get; init; }
+
     /// <summary>Nodes share the host's network instead of having one of their own.</summary>
     public bool OnHostNetwork { get; init; }
 
@@ -29,7 +35,7 @@ public sealed record ContainerSettings
     /// </summary>
     public bool? Volumes { get; init; }
 
-    /// <summary>Whether Apache's dashboard runs beside the cluster; null means where its image is on this machine.</summary>
+    /// <summary>Whether Apache's dashboard runs beside the cluster; null means unless a test runs the AppHost.</summary>
     public bool? Dashboard { get; init; }
 
     /// <summary>Whether RocketMQ's proxy for gRPC clients runs beside the cluster.</summary>
@@ -51,7 +57,9 @@ public sealed record ContainerSettings
         Image = settings.Get(ClusterOptions.Image),
         ImageTag = settings.Get(ClusterOptions.ImageTag),
         Registry = settings.Get(ClusterOptions.ImageRegistry),
-        Heap = settings.Get(ClusterOptions.Heap),
+        Heap = HeapOptions.Complete(settings.Get(ClusterOptions.Heap)),
+        IsHeapChosen = settings.Given.Any(static setting => setting.Name == ClusterOptions.Heap.Name),
+        Network = settings.Get(ClusterOptions.Network),
         OnHostNetwork = settings.Get(ClusterOptions.Network) == "host",
         Volumes = settings.Get(ClusterOptions.Volumes),
         Dashboard = settings.Get(ClusterOptions.Dashboard),

@@ -1,5 +1,4 @@
 using System.Reflection;
-using RocketAspire.Hosting.Access;
 using RocketAspire.Hosting.Topology;
 using RocketAspire.Platform;
 using RocketAspire.Protocol.Config;

@@ -5,18 +5,33 @@ namespace RocketAspire.Hosting.Settings;
 /// <summary>Reads the JVM's options that say how much memory a node may take, such as <c>-Xms256m -Xmx512m</c>.</summary>
 internal static class HeapOptions
 {
+    private const long UsualLeast = 256L << 20;
+    private const long UsualMost = 512L << 20;
+
     private static readonly string[] Sizes = ["-Xms", "-Xmx", "-Xmn", "-Xss"];
 
     /// <summary>What <c>-Xmx</c> says, in bytes; 0 when it says nothing.</summary>
-    public static long MaxBytes(string heap)
+    public static long MaxBytes(string heap) => BytesOf(heap, "-Xmx") ?? 0;
+
+    /// <summary>The size that the last option with this prefix gives; null when there is none.</summary>
+    public static long? BytesOf(string heap, string prefix) =>
+        heap.Split(' ').LastOrDefault(option => option.StartsWith(prefix, StringComparison.Ordinal)) is { } found
+            ? Bytes(found[prefix.Length..])
+            : null;
+
+    /// <summary>Adds the missing one of <c>-Xms</c> and <c>-Xmx</c>. Otherwise Apache's size stays, and may not fit.</summary>
+    public static string Complete(string heap)
     {
-        foreach (var option in heap.Split(' ', StringSplitOptions.RemoveEmptyEntries))
-            if (option.StartsWith("-Xmx", StringComparison.Ordinal) && Bytes(option[4..]) is { } bytes) return bytes;
-        return 0;
+        var (least, most) = (BytesOf(heap, "-Xms"), BytesOf(heap, "-Xmx"));
+        if (most is null) heap = $"-Xmx{Size(Math.Max(least ?? 0, UsualMost))} {heap}";
+        return least is null ? $"-Xms{Size(Math.Min(most ?? UsualMost, UsualLeast))} {heap}" : heap;
     }
 
+    public static string Size(long bytes) => string.Create(CultureInfo.InvariantCulture, $"{Math.Max(1, bytes >> 20)}m");
+
     public static bool AreSound(string heap) =>
-        heap.Split(' ', StringSplitOptions.RemoveEmptyEntries) is { Length: > 0 } options && options.All(IsSound);
+        heap.Split(' ', StringSplitOptions.RemoveEmptyEntries) is { Length: > 0 } options && options.All(IsSound)
+        && !(BytesOf(heap, "-Xms") > BytesOf(heap, "-Xmx"));
 
     /// <summary>Whether a JVM would start with it, as far as sizes go: a wrong one ends each node at its start.</summary>
     public static bool IsSound(string option) =>

@@ -35,7 +35,8 @@ internal sealed class NodeSettingsFile
         _record = Read(RecordPath, catalogue);
         var lines = _current.Lines.Where(line => _current.Get(line.Key) == line.Value).DistinctBy(static line => line.Key);
         // Only Apache's nodes write this key: after a change they replace the file with all their settings.
-        if (_current.Get("rocketmqHome") is not null && _record.Get("rocketmqHome") is null) lines = lines.Where(IsChangeInApacheFile);
+        var mark = _record.Get("rocketmqHome") is null ? "rocketmqHome" : "clientCallbackExecutorThreads";
+        if (_current.Get(mark) is not null && _record.Get(mark) is null) lines = lines.Where(IsChangeInApacheFile);
         _changes = [.. lines.Where(line => !_record.Lines.Any(old => old.Key == line.Key && AreEqual(old.Value, line.Value)))];
         InForce = Append(planned, _changes.Where(line => planned.Get(line.Key) is null && WhyDropped(line) is null));
     }

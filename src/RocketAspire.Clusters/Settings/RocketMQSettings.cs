@@ -97,6 +97,9 @@ public sealed record RocketMQSettings
     /// <summary>The machines it is written down for.</summary>
     public ImmutableArray<string> Hosts { get => Get(Options.Hosts) ?? []; init => Set(Options.Hosts, value); }
 
+    /// <summary>The settings as the user wrote them.</summary>
+    internal IReadOnlyList<GivenSetting> Given { get; private init; } = [];
+
     private ImmutableDictionary<string, object?> Values { get; set; } = ImmutableDictionary<string, object?>.Empty;
 
     /// <summary>Checks the values against <see cref="ClusterOptions"/>. Messages show a name as the user wrote it.</summary>
@@ -111,7 +114,7 @@ public sealed record RocketMQSettings
             values = values.SetItem(option.Name, option.Parse(setting));
         }
 
-        var settings = new RocketMQSettings { Values = values, HasPortOffset = values.ContainsKey(Options.PortOffset.Name) };
+        var settings = new RocketMQSettings { Values = values, Given = given, HasPortOffset = values.ContainsKey(Options.PortOffset.Name) };
         settings = settings with { Containers = ContainerSettings.Of(settings) };
         if (given.LastOrDefault(static setting => setting.Name == "behave-like") is { } release) CheckRelease(settings, release.Shown);
         return settings;

@@ -18,8 +18,8 @@ public sealed class HostsPlacement(IReadOnlyList<string> hosts, IReadOnlyList<Br
     private readonly Dictionary<int, int> _slavesOnHost = [];
     private readonly List<int> _masterHosts = MasterHosts(hosts.Count, groups);
 
-    /// <summary>A bare host's own address is right.</summary>
-    public override bool WritesAddress => false;
+    /// <summary>On a host with several addresses, RocketMQ may choose the wrong one.</summary>
+    public override bool WritesAddress => true;
 
     public override IReadOnlyList<KeyValuePair<string, string>> Defaults { get; } =
     [
@@ -30,12 +30,11 @@ public sealed class HostsPlacement(IReadOnlyList<string> hosts, IReadOnlyList<Br
         new("fileReservedTime", "120"),
         new("mappedFileSizeCommitLog", "1073741824"),
         new("mappedFileSizeConsumeQueue", "6000000"),
-        new("maxMessageSize", "65536"),
     ];
 
     public override NodePlace NameServer(int index, string name) =>
         NodePlace.OfNameServer(
-            hosts[index % hosts.Count],
+            hosts[HostOfNameServer(index)],
             LocalPlacement.FirstNameServerPort + index / hosts.Count + portOffset,
             DataPath + name
         );
@@ -89,6 +88,10 @@ public sealed class HostsPlacement(IReadOnlyList<string> hosts, IReadOnlyList<Br
         }
         return masters;
     }
+
+    /// <summary>Two pairs on three hosts give the second host two brokers. No other name server moves: it may hold a controller.</summary>
+    private int HostOfNameServer(int index) =>
+        (hosts.Count == 3 && groups is [MasterSlaveGroup { Slaves: 1 }, MasterSlaveGroup { Slaves: 1 }] ? index * 2 : index) % hosts.Count;
 
     private int MastersOn(int host) => _masterHosts.Count(h => h == host);
 

@@ -1,5 +1,4 @@
 using Aspire.Hosting;
-using Aspire.Hosting.ApplicationModel;
 using RocketAspire.Hosting.Connections;
 using RocketAspire.Hosting.Readiness;
 
@@ -9,12 +8,13 @@ namespace RocketAspire.Hosting.Access;
 internal static class ToolAccount
 {
     /// <summary>Aspire hides a value in the dashboard and in <c>aspire describe</c> only when a secret parameter has it.</summary>
-    /// <returns>Null when brokers ask for no account, or when it stands in <c>tools.yml</c>.</returns>
+    /// <returns>Null when brokers ask for no account, or when the programs read it from the files of ACL 1.0.</returns>
     public static ConnectionAccount? Create(IDistributedApplicationBuilder app, RocketMQClusterResource cluster)
     {
         if (cluster.Existing is { } existing) return existing.Account;
         if (cluster.Topology is not { } topology) return null;
-        if (ProbeAccount.Of(topology, cluster.DataPath) is not { IsFile: false, Credentials: { } own }) return null;
+        if (ProbeAccount.Of(topology, cluster.DataPath) is not { Credentials: { } own } account) return null;
+        if (account.IsFile && !ProbeAccount.HasUsers(topology)) return null;
         var secret = cluster.Accounts?.NodesSecret
             ?? app.AddParameter(cluster.Name[..Math.Min(cluster.Name.Length, 50)] + "-nodes-secret", own.SecretKey, secret: true).Resource;
         return ConnectionAccount.Of(own.AccessKey, secret);

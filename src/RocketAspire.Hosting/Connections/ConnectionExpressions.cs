@@ -64,7 +64,7 @@ internal static class ConnectionExpressions
             yield return new(ConnectionKeys.SecretKey, secret);
         }
 
-        // A published application gets its name servers as one parameter, which can't be split.
+        foreach (var property in cluster.PublishedProperties) yield return property;
         if (cluster.Published is not null || cluster.Nodes.FirstOrDefault(static n => n.IsNameServer) is not { } first) yield break;
         if (LeadsEverywhere(first.Address))
         {

@@ -2,6 +2,7 @@ using Aspire.Hosting;
 using Aspire.Hosting.ApplicationModel;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
+using RocketAspire.Client;
 
 namespace RocketAspire.Hosting.Connections;
 
@@ -25,7 +26,7 @@ internal static class ContainerClients
             foreach (var client in ServiceConnections.ServicesOf(app, cluster.Resource).OfType<ContainerResource>())
             {
                 if (network() is { } name) Join(app, client, name, prepare);
-                else if (Obstacle(client, cluster.Resource) is { } obstacle) Tell(e.Services, cluster.Resource, client, obstacle);
+                if (Obstacle(client, cluster.Resource) is { } obstacle) Tell(e.Services, cluster.Resource, client, obstacle);
             }
 
             return Task.CompletedTask;
@@ -33,21 +34,35 @@ internal static class ContainerClients
     }
 
     /// <summary>Whether the brokers tell clients an address that means the container itself.</summary>
-    public static bool MissesBrokers(IResource client, RocketMQClusterResource cluster) => client is ContainerResource
-        && cluster.Nodes.FirstOrDefault(static n => !n.IsNameServer) is { } broker && !ConnectionExpressions.LeadsEverywhere(broker.Address);
+    public static bool MissesBrokers(IResource client, RocketMQClusterResource cluster) =>
+        client is ContainerResource
+        && cluster.Nodes.FirstOrDefault(static n => !n.IsNameServer) is { } broker
+        && !ConnectionExpressions.LeadsEverywhere(broker.Address);
 
-    /// <summary>The address that a container gets in the place of the name servers; null when it needs none, or there is none.</summary>
-    public static ReferenceExpression? ProxyFor(IResource client, RocketMQClusterResource cluster) => MissesBrokers(client, cluster)
-        ? ConnectionExpressions.Properties(cluster).FirstOrDefault(static p => p.Key == ConnectionExpressions.ProxyRemotingEndpoint).Value
-        : null;
+    /// <summary>The connection properties that lead such a container to the proxy; none when it needs none, or there is no proxy.</summary>
+    public static Dictionary<string, ReferenceExpression> AddressesFor(IResource client, RocketMQClusterResource cluster)
+    {
+        if (!MissesBrokers(client, cluster)) return [];
+        if (cluster.ProxyOfContainers is var (host, grpc, remoting))
+        {
+            return new (string Key, string Value)[]
+            {
+                (ConnectionKeys.NameServers, $"{host}:{remoting}"), ("Host", host), ("Port", $"{remoting}"),
+                (ConnectionExpressions.ProxyEndpoint, $"{host}:{grpc}"),
+            }.ToDictionary(static pair => pair.Key, static pair => ReferenceExpression.Create($"{pair.Value}"));
+        }
 
-    /// <summary>Explains why clients in a container can't reach the cluster, and the remedy; null when they can.</summary>
-    internal static string? Obstacle(IResource client, RocketMQClusterResource cluster) =>
-        !MissesBrokers(client, cluster) || ProxyFor(client, cluster) is not null ? null
+        return ConnectionExpressions.Properties(cluster).Where(static p => p.Key == ConnectionExpressions.ProxyRemotingEndpoint)
+            .ToDictionary(static _ => ConnectionKeys.NameServers, static p => p.Value);
+    }
+
+    /// <summary>Says which clients in a container can't reach the cluster, and the remedy; null when all can.</summary>
+    internal static string? Obstacle(IResource client, RocketMQClusterResource cluster) => !MissesBrokers(client, cluster) ? null
         : $"{client.Name} is a container, and the brokers of {cluster.Name} tell clients a loopback address, which is the container itself "
-            + (ConnectionExpressions.Properties(cluster).Any(static p => p.Key == ConnectionExpressions.ProxyEndpoint)
-                ? "there: only clients of RocketMQ 5 work in it, at the proxy (connection property ProxyEndpoint)"
-                : "there: no client works in it")
+            + (AddressesFor(client, cluster).Count > 0 ? "there: it gets the proxy, which serves the .NET client and clients of RocketMQ 5"
+                : cluster.Proxy is { } proxy && ClusterBuilder.Of(cluster).HasInModel(proxy.Resource)
+                    ? "there: only clients of RocketMQ 5 work in it, at the proxy (connection property ProxyEndpoint)"
+                    : "there: no client works in it")
             + "; to let all clients connect, start the AppHost with --host and an address of this machine that containers reach";
 
     /// <summary>A container that doesn't wait for the cluster may start before the first node does.</summary>
@@ -82,6 +97,8 @@ internal static class ContainerClients
     private static void Tell(IServiceProvider services, RocketMQClusterResource cluster, IResource client, string line)
     {
         Log.NodeLine(services.GetRequiredService<ResourceLoggerService>().GetLogger(client), LogLevel.Warning, line);
-        cluster.Notices.Warn(line);
+        // Most containers work through the proxy.
+        if (AddressesFor(client, cluster).Count > 0) cluster.Notices.Say(line);
+        else cluster.Notices.Warn(line);
     }
 }

@@ -11,7 +11,6 @@ namespace RocketAspire.Hosting.Connections;
 /// </summary>
 internal static class ProxyClients
 {
-    private static readonly TimeSpan Limit = TimeSpan.FromSeconds(15);
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(50);
 
     // The HTTP/2 client preface with an empty SETTINGS frame. A server answers with its own SETTINGS frame.
@@ -63,7 +62,8 @@ internal static class ProxyClients
             .ConfigureAwait(false);
         if (HasEnded(ready)) return;
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        limit.CancelAfter(Limit);
+        // Apache's proxy is a JVM, and starts as slowly as a node.
+        limit.CancelAfter(ClusterBuilder.Of(cluster).ReadyLimit);
         try
         {
             while (

@@ -17,30 +17,24 @@ internal static class ServiceConnections
         .OfType<ResourceRelationshipAnnotation>().Where(static relation => relation.Type == "Reference")
         .Select(static relation => relation.Resource).Where(target => target == cluster || cluster.Declared.Contains(target)).Distinct();
 
-    /// <summary>Call it when the model is complete, so that its callback runs after those of the references.</summary>
+    /// <summary>Call it when the model is complete, so that its callbacks run after those of the references.</summary>
     public static void Adapt(IDistributedApplicationBuilder app, RocketMQClusterResource cluster)
     {
         foreach (var service in ServicesOf(app, cluster))
         {
             var account = cluster.Existing is null ? cluster.Accounts?.Of(service) : null;
-            var proxy = ContainerClients.ProxyFor(service, cluster);
-            if (account is null && proxy is null) continue;
+            var addresses = ContainerClients.AddressesFor(service, cluster);
+            if (account is null && addresses.Count == 0) continue;
+            var view = new ServiceView(cluster, account, addresses);
             app.CreateResourceBuilder(service).WithEnvironment(context =>
             {
-                var variables = context.EnvironmentVariables;
-                foreach (var (name, value) in variables.ToList()) variables[name] = Adapted(value, cluster, account, proxy);
+                foreach (var (name, value) in context.EnvironmentVariables.ToList()) context.EnvironmentVariables[name] = view.Adapt(value);
+            });
+            if (service is not IResourceWithArgs program) continue;
+            app.CreateResourceBuilder(program).WithArgs(context =>
+            {
+                for (var i = 0; i < context.Args.Count; i++) context.Args[i] = view.Adapt(context.Args[i]);
             });
         }
     }
-
-    private static object Adapted(object value, RocketMQClusterResource cluster, ConnectionAccount? account, ReferenceExpression? proxy) =>
-        value switch
-        {
-            ConnectionStringReference { Resource: var target } when target == cluster || cluster.Declared.Contains(target) =>
-                ConnectionExpressions.WithKeys(cluster, (target as IDeclaredResource)?.Keys ?? [], account, proxy),
-            _ when account is not null && ReferenceEquals(value, cluster.Account!.Name) => account.Name,
-            _ when account is not null && ReferenceEquals(value, cluster.Account!.Secret) => account.Secret,
-            ReferenceExpression list when list.ValueExpression == ConnectionExpressions.NameServers(cluster).ValueExpression => proxy ?? list,
-            _ => value,
-        };
 }

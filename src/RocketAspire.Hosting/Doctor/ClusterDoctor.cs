@@ -81,7 +81,8 @@ internal sealed class ClusterDoctor
     {
         var engine = ClusterBuilder.Of(cluster).Engine;
         var ready = await ReadyAsync(cluster, ClusterBuilder.Of(cluster).ReadyLimit, stopping).ConfigureAwait(false);
-        if (!_isAsked && ready.Severity == DoctorSeverity.Ok) return false;
+        // A node that wasn't started has told its reason, and the checks would only find what follows from it.
+        if (!_isAsked && (ready.Severity == DoctorSeverity.Ok || !cluster.Refusals.IsEmpty)) return false;
         var findings = await Examination
             .RunAsync(ready, token => ExamineAsync(cluster, engine, ready, token), _time, stopping)
             .ConfigureAwait(false);

@@ -53,7 +53,8 @@ internal sealed class DistributionEngine : NodeEngine
     public override long? HeapBytes => HeapOptions.MaxBytes(_settings.Containers.Heap) is > 0 and var bytes ? bytes : null;
 
     /// <summary>Only a white address would admit them, and on one machine that would admit each client.</summary>
-    public override bool CopiesCanSign(ClusterTopology topology) => topology.Brokers.All(static broker => broker.HasUsers || broker.IsMaster);
+    public override bool CopiesCanSign(ClusterTopology topology) =>
+        topology.Brokers.All(static broker => broker.HasUsers || broker.IsMaster);
 
     public override Placement Placement(int portOffset, string dataPath) =>
         new ApachePlacement(_home.Release, _settings.Host ?? RocketMQSettings.Loopback, portOffset, dataPath);

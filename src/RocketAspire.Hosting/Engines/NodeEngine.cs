@@ -58,6 +58,17 @@ internal abstract class NodeEngine(IDistributedApplicationBuilder app)
     /// <summary>Whether a master with access control serves the requests by which its copies learn the consumers' offsets.</summary>
     public virtual bool CopiesCanSign(ClusterTopology topology) => true;
 
+    /// <summary>Whether Apache's dashboard runs beside the nodes, at the console's usual port.</summary>
+    public virtual bool HasDashboard => false;
+
+    /// <summary>Whether the engine itself holds the nodes' ports from <see cref="PrepareAsync"/> on.</summary>
+    public virtual bool HoldsPorts => false;
+
+    /// <summary>Adds what containers of the application need when they can't reach the brokers.</summary>
+    public virtual void ServeContainers(RocketMQClusterResource cluster)
+    {
+    }
+
     /// <summary>The most that one node's heap may take; null for nodes without one of a fixed size.</summary>
     public virtual long? HeapBytes => null;
 

@@ -15,15 +15,24 @@ internal sealed class WebConsole(IResourceBuilder<RocketMQClusterResource> clust
 {
     private const string Suffix = "-console";
     private const string HistoryFolder = "console";
+    private const string Loopback = RocketMQSettings.Loopback;
     private const int Port = 8082;
     private static readonly TimeSpan StartLimit = TimeSpan.FromSeconds(30);
 
     private ExecutableResource? _console;
     private int _isAwaited;
+    private int? _otherPort;
+
+    private int OwnPort => _otherPort ?? Port + portOffset();
+
+    private string Url => string.Create(CultureInfo.InvariantCulture, $"http://{Loopback}:{OwnPort}");
 
     /// <summary>Adds the console to the model, or removes it. An AppHost that was built without the console has none.</summary>
-    public void Follow(bool isWanted)
+    /// <param name="besideDashboard">Whether Apache's dashboard has the usual port.</param>
+    public void Follow(bool isWanted, bool besideDashboard)
     {
+        _otherPort = !besideDashboard ? null
+            : _otherPort ?? (Port + 1 + portOffset() is var next && PortCheck.IsFree(next) ? next : ProxyRemotingPort.Free(Loopback));
         var app = cluster.ApplicationBuilder;
         if (!isWanted && _console is not null)
         {
@@ -35,7 +44,7 @@ internal sealed class WebConsole(IResourceBuilder<RocketMQClusterResource> clust
             _console = Add(app, assembly);
         }
 
-        cluster.Resource.ConsoleUrl = _console is null ? null : Url(portOffset());
+        cluster.Resource.ConsoleUrl = _console is null ? null : Url;
     }
 
     private ExecutableResource Add(IDistributedApplicationBuilder app, string assembly)
@@ -49,40 +58,41 @@ internal sealed class WebConsole(IResourceBuilder<RocketMQClusterResource> clust
             if (!isOwn) context.Args.Add(assembly);
             var topology = cluster.Resource.Topology;
             var nameServers = (object?)cluster.Resource.Existing?.NameServers ?? topology!.NameServerList;
-            foreach (var arg in (object[])["--namesrv", nameServers, "--urls", Url(portOffset()), "--data", History(cluster.Resource)])
+            foreach (var arg in (object[])["--namesrv", nameServers, "--urls", Url, "--data", History(cluster.Resource)])
                 context.Args.Add(arg);
             if (topology is null) return;
             // The console uses the probes' account. It gets the file's path, so that the secret appears in no process list.
-            if (ProbeAccount.Of(topology, cluster.Resource.DataPath) is { Credentials: not null, IsFile: true } account)
+            if (ProbeAccount.Of(topology, cluster.Resource.DataPath) is { Credentials: not null, IsFile: true } account
+                && cluster.Resource.ToolAccount is null)
+            {
                 context.Args.Add("--account=" + account.Path);
+            }
+
             if (ProbeTls.Of(topology) is not null) context.Args.Add("--tls=true");
         });
         console.WithEnvironment(context => cluster.Resource.ToolAccount?.Tell(context.EnvironmentVariables));
-        console.WithUrls(context => context.Urls.Add(new ResourceUrlAnnotation { Url = Url(portOffset()) }));
+        console.WithUrls(context => context.Urls.Add(new ResourceUrlAnnotation { Url = Url }));
         console.WithIconName("WindowDatabase")
             .WithTypeLabel("RocketMQ console")
             .WithParentRelationship(cluster.Resource)
-            .RefuseWhenTaken(cluster.Resource, () => Taken(portOffset()))
+            .RefuseWhenTaken(cluster.Resource, () => Taken(OwnPort))
             .StartAfter(cluster.Resource);
         app.Eventing.Subscribe<BeforeResourceStartedEvent>(console.Resource, (e, _) =>
         {
-            HostTask.Start(e.Services, "the wait for the console", stopping => TellAsync(Url(portOffset()), stopping));
+            HostTask.Start(e.Services, "the wait for the console", stopping => TellAsync(Url, stopping));
             return Task.CompletedTask;
         });
         return console.Resource;
     }
 
     /// <summary>Whether its port is free, with this offset.</summary>
-    public static bool IsFree(RocketMQSettings settings, int portOffset) => !settings.Console || Taken(portOffset) is null;
+    public static bool IsFree(RocketMQSettings settings, int portOffset) => !settings.Console || Taken(Port + portOffset) is null;
 
-    private static string? Taken(int portOffset) =>
-        PortCheck.OptionalPortTaken(RocketMQSettings.Loopback, Port + portOffset, "console", "web console");
+    private static string? Taken(int port) => PortCheck.OptionalPortTaken(Loopback, port, "console", "web console");
 
     /// <summary>A temporary cluster keeps no history.</summary>
     private static string History(RocketMQClusterResource cluster) =>
         cluster.IsDataTemporary ? "off" : Path.Combine(cluster.DataPath, HistoryFolder);
-
-    private static string Url(int portOffset) => string.Create(CultureInfo.InvariantCulture, $"http://127.0.0.1:{Port + portOffset}");
 
     /// <summary>Prints its address when it answers, also when that takes long.</summary>
     private async Task TellAsync(string url, CancellationToken stopping)

@@ -2,6 +2,7 @@ using System.Globalization;
 using System.Text.Json.Nodes;
 using Aspire.Hosting.ApplicationModel;
 using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Hosting;
 using RocketAspire.Hosting.Readiness;
 using RocketAspire.Platform;
 
@@ -90,6 +91,7 @@ internal sealed class NodeCommands
         var processId = ProcessIdOf(context, notifications);
         send(processId);
         _paused = pauses ? processId : NoProcess;
+        if (pauses) context.Services.GetRequiredService<IHostApplicationLifetime>().ApplicationStopping.Register(() => Wake(processId));
         // Aspire computes the commands' states again after each update.
         await notifications.PublishUpdateAsync(_node, context.ResourceName, static s => s).ConfigureAwait(false);
         return Outcome(pauses ? $"{_node.Name} is paused until 'resume'." : $"{_node.Name} runs again.", processId);
@@ -109,6 +111,19 @@ internal sealed class NodeCommands
         snapshot.Properties.FirstOrDefault(static p => p.Name == "executable.pid")?.Value is { } value
             ? Convert.ToInt32(value, CultureInfo.InvariantCulture)
             : NoProcess;
+
+    /// <summary>A paused process can't end in order, and would hold its ports after the AppHost's end.</summary>
+    private void Wake(int processId)
+    {
+        try
+        {
+            if (_paused == processId) SystemProcesses.Current.Resume(processId);
+        }
+        catch (InvalidOperationException)
+        {
+            // A command has killed it.
+        }
+    }
 
     private bool IsPaused(CustomResourceSnapshot snapshot) => _paused != NoProcess && ProcessIdOf(snapshot) == _paused;
 }

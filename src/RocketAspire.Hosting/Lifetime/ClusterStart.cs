@@ -67,7 +67,8 @@ internal sealed class ClusterStart : IDisposable
         {
             await PrepareAsync(cancellationToken).ConfigureAwait(false);
             if (_cluster.Topology is not { } topology) return;
-            var taken = PortCheck.FirstTaken(topology, _plan.BindAddress) ?? PortCheck.FirstTaken(_plan.SamplePorts);
+            var taken = (_plan.Engine.HoldsPorts ? null : PortCheck.FirstTaken(topology, _plan.BindAddress))
+                ?? PortCheck.FirstTaken(_plan.SamplePorts);
             if (taken is not null) throw new RocketMQSettingException(taken, RocketMQSettingException.Machine);
         }
         catch (RocketMQSettingException e) when (kind == HostKind.Cluster)
@@ -83,7 +84,7 @@ internal sealed class ClusterStart : IDisposable
         try
         {
             await PrepareAsync(cancellationToken).ConfigureAwait(false);
-            if (PortCheck.FirstTaken(_cluster.Topology!, _plan.BindAddress, node.Address) is { } taken)
+            if (!_plan.Engine.HoldsPorts && PortCheck.FirstTaken(_cluster.Topology!, _plan.BindAddress, node.Address) is { } taken)
                 throw new RocketMQSettingException(taken, RocketMQSettingException.Machine);
         }
         catch (RocketMQSettingException e)
@@ -116,7 +117,7 @@ internal sealed class ClusterStart : IDisposable
     /// <summary>The cluster as a whole can't start. Its nodes say so too when they are refused.</summary>
     private async Task FailAsync(IServiceProvider services, RocketMQSettingException problem)
     {
-        _cluster.Notices.Outage($"{_cluster.Name} can't start: {problem.Message}");
+        _cluster.Notices.Outage(_cluster, $"{_cluster.Name} can't start: {problem.Message}");
         var failed = new ResourceStateSnapshot(KnownResourceStates.FailedToStart, KnownResourceStateStyles.Error);
         await services
             .GetRequiredService<ResourceNotificationService>()

@@ -37,7 +37,7 @@ internal static class PublishCommand
     /// <exception cref="RocketMQSettingException">It can't be done; nothing was written.</exception>
     public static bool Run(IDistributedApplicationBuilder builder, Func<string, string> resolve, TextWriter output)
     {
-        var wishes = builder.Resources.OfType<RocketMQClusterResource>()
+        var wishes = builder.Resources.OfType<RocketMQClusterResource>().ToList()
             .Select(c => (Cluster: c.Name, Wish: c.Annotations.OfType<ClusterBuilder>().Single().ToPublish()))
             .Where(w => w.Wish is not null).Select(w => (w.Cluster, w.Wish!.Value.Request, w.Wish.Value.Content)).ToList();
         if (wishes.Count == 0) return false;

@@ -77,6 +77,9 @@ internal static class PublishStep
             ).ConfigureAwait(false);
         }
 
+        // Aspire's tool shows the log of a step only on request.
+        foreach (var (line, number) in content.Notes.Select(static (line, index) => (line, index + 1)))
+            context.Summary.Add($"{cluster.Name} note {number}", line);
         context.Summary.Add(cluster.Name, content.NextStep.Replace("{folder}", folder, StringComparison.Ordinal));
     }
 }

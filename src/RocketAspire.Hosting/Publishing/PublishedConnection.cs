@@ -1,6 +1,7 @@
 using Aspire.Hosting;
 using Aspire.Hosting.ApplicationModel;
 using Aspire.Hosting.Publishing;
+using RocketAspire.Hosting.Connections;
 
 namespace RocketAspire.Hosting.Publishing;
 
@@ -22,7 +23,9 @@ internal static class PublishedConnection
         // At this event the cluster and its environment are complete, and nothing has read the parameter yet.
         app.Eventing.Subscribe<BeforeStartEvent>((e, _) =>
         {
-            if (PublishStep.Publishes(cluster.Resource)) Suggest(nameServers, plan, e.Model);
+            if (cluster.Resource.Existing is not null) return Task.CompletedTask;
+            KeptSecrets.Apply(cluster.Resource, e.Services);
+            AddProperties(cluster, nameServers, PublishStep.Publishes(cluster.Resource) ? Suggest(nameServers, plan, e.Model) : null);
             return Task.CompletedTask;
         });
         return nameServers;
@@ -35,7 +38,36 @@ internal static class PublishedConnection
             cluster.ApplicationBuilder.Resources.Remove(parameter);
     }
 
-    private static void Suggest(ParameterResource nameServers, ClusterBuilder plan, DistributedApplicationModel model)
+    /// <summary>The other variables of a service. Each has a default, so that a deployment may give only the name servers.</summary>
+    /// <param name="reached">The published cluster, if the application reaches it.</param>
+    private static void AddProperties(
+        IResourceBuilder<RocketMQClusterResource> cluster, ParameterResource nameServers, PublishedCluster? reached)
+    {
+        var given = cluster.ApplicationBuilder.Configuration[$"Parameters:{nameServers.Name}"]
+            ?? cluster.ApplicationBuilder.Configuration[$"Parameters:{nameServers.Name.Replace('-', '_')}"];
+        var first = (given ?? reached?.NameServers ?? "").Split(';')[0];
+        var colon = Math.Max(0, first.LastIndexOf(':'));
+        // Another list of name servers belongs to another cluster, whose proxy isn't known.
+        if (given is not null && given != reached?.NameServers) reached = null;
+        Add("Host", "host", first[..colon], "The host of the first name server");
+        Add("Port", "port", first[colon..].TrimStart(':'), "The port of the first name server");
+        Add(ConnectionExpressions.ProxyEndpoint, "proxy-endpoint", reached?.Proxy, "The proxy for clients of RocketMQ 5");
+        if (ClusterBuilder.Of(cluster).WantsProxyRemoting)
+            Add(ConnectionExpressions.ProxyRemotingEndpoint, "proxy-remoting", reached?.ProxyRemoting, "The remoting port of the proxy");
+
+        void Add(string property, string suffix, string? value, string description)
+        {
+            var (app, name) = (cluster.ApplicationBuilder, $"{cluster.Resource.Name}-{suffix}");
+            // The application may have a parameter of this name for another purpose.
+            if (app.Resources.Any(other => other.Name.Equals(name, StringComparison.OrdinalIgnoreCase))) name += "-of-cluster";
+            var parameter = app.AddParameter(name, new KnownValue(value ?? ""))
+                .WithDescription($"{description} of {cluster.Resource.Name}.");
+            cluster.Resource.PublishedProperties.Add(new(property, ReferenceExpression.Create($"{parameter}")));
+        }
+    }
+
+    /// <returns>The published cluster, if it has become the default.</returns>
+    private static PublishedCluster? Suggest(ParameterResource nameServers, ClusterBuilder plan, DistributedApplicationModel model)
     {
         var environment = ApplicationEnvironment.Of(model);
         PublishedCluster content;
@@ -46,14 +78,15 @@ internal static class PublishedConnection
         catch (RocketMQSettingException)
         {
             // The step that writes the cluster tells the reason.
-            return;
+            return null;
         }
 
-        if (content.KnownIn is { } place && place != environment) return;
+        if (content.KnownIn is { } place && place != environment) return null;
         // Several clusters on one network have the same service names, so no default would be right.
-        if (content.KnownIn == PublishTarget.Compose && model.Resources.OfType<RocketMQClusterResource>().Count() > 1) return;
+        if (content.KnownIn == PublishTarget.Compose && model.Resources.OfType<RocketMQClusterResource>().Count() > 1) return null;
         nameServers.Default = new KnownValue(content.NameServers);
         nameServers.Description = $"{Description} Default: the cluster that is published with the application{Condition(content, plan)}.";
+        return content;
     }
 
     private static string Condition(PublishedCluster content, ClusterBuilder plan) => content.KnownIn switch

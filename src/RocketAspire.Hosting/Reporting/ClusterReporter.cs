@@ -145,7 +145,7 @@ internal sealed partial class ClusterReporter
         {
             // A problem of the whole cluster is printed once, not for each node.
             if (_refusals.Add((node.Cluster, refusal)) && ClusterBuilder.Of(node.Cluster).Problem is null)
-                node.Cluster.Notices.Outage($"{node.Name} can't start: {refusal}");
+                node.Cluster.Notices.Outage(node, $"{node.Name} can't start: {refusal}");
             return;
         }
 
@@ -162,7 +162,7 @@ internal sealed partial class ClusterReporter
         if (!wasReady) await _view.CloseAsync().ConfigureAwait(false);
         var cause = tellsCause ? lines.FindLast(IsCause).Content : null;
         var when = wasReady ? "" : " before the cluster was ready";
-        node.Cluster.Notices.Outage($"{node.Name} failed: {state}{when}{(cause is null ? "" : ": " + cause)}");
+        node.Cluster.Notices.Outage(node, $"{node.Name} failed: {state}{when}{(cause is null ? "" : ": " + cause)}");
         foreach (var line in lines.TakeLast(LastLines)) _view.Line($"  {node.Name} | {line.Content}");
         if (wasReady) return;
         foreach (var line in ClusterDoctor.Suspect(node)) _view.Line(line);
@@ -212,12 +212,15 @@ internal sealed partial class ClusterReporter
             else await _view.CloseAsync().ConfigureAwait(false);
             // The answers of starting nodes recommend remedies that a slow start doesn't need. The doctor reports a start that fails.
             var readiness = ClusterReadiness.Of(cluster);
-            var waiting = cluster.Nodes.Where(node => readiness.StatusOf(node).Whole is not null).Select(static node => node.Name);
-            var state = snapshot.HealthStatus == HealthStatus.Degraded ? "still stores messages, but is degraded" : "is not ready";
+            // The name servers miss each node that is late itself.
+            var late = cluster.Nodes.Where(node => readiness.StatusOf(node).Own is not null).ToList();
+            var waiting = (late.Count > 0 ? late : cluster.Nodes.Where(node => readiness.StatusOf(node).Whole is not null))
+                .Select(static node => node.Name);
+            var state = snapshot.HealthStatus == HealthStatus.Degraded ? "is degraded" : "is not ready";
             var reason = wasReady || !waiting.Any() ? missing : "waiting for " + string.Join(", ", waiting);
             // A user who has killed a node by a command needs no notification of it.
-            Action<string> tell = cluster.KilledByCommand.IsEmpty ? cluster.Notices.Outage : cluster.Notices.Say;
-            tell($"{cluster.Name} {state}: {reason}");
+            if (cluster.KilledByCommand.IsEmpty) cluster.Notices.Outage(cluster, $"{cluster.Name} {state}: {reason}");
+            else cluster.Notices.Say($"{cluster.Name} {state}: {reason}");
         }
     }
 

@@ -23,7 +23,8 @@ internal sealed partial class WindowsProcesses : SystemProcesses
 
     public override bool HasShell => false;
 
-    public override string TerminalPath => @"\\.\CONOUT$";
+    /// <summary>A parent that redirects the output may give this process a hidden console of its own.</summary>
+    public override string? TerminalPath => null;
 
     public override int? ParentId => null;
 

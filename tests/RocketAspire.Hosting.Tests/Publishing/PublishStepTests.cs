@@ -144,11 +144,34 @@ public sealed class PublishStepTests : IDisposable
     }
 
     [Fact]
-    public async Task The_applications_own_image_tag_is_not_published_and_the_summary_names_the_declared_topics()
+    public async Task The_applications_own_image_tag_is_not_published()
     {
-        var said = await RunAsync("publish", ["--image-tag", "1.4.2"], builder => builder.AddRocketMQ("rocketmq").AddTopic("orders"));
+        await RunAsync("publish", ["--image-tag", "1.4.2"], builder => builder.AddRocketMQ("rocketmq").AddTopic("orders"));
         Assert.DoesNotContain("1.4.2", File.ReadAllText(_folder["rocketmq/docker-compose.yml"]), StringComparison.Ordinal);
-        Assert.Contains(said, line => line.EndsWith("create them yourself: topic orders", StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public async Task Services_get_the_variables_of_development_and_keep_their_secrets_in_the_next_publish()
+    {
+        var first = await PublishAsync();
+        var secret = PublishedSecrets.Read(_folder["rocketmq"])["ROCKETMQ_SERVICE_SHOP_SECRET"];
+        Assert.Equal(
+            [
+                "ORDERS_ACCESSKEY=service-shop", "ORDERS_HOST=10.0.0.1", "ORDERS_NAMESERVERS=10.0.0.1:9876;10.0.0.2:9876",
+                "ORDERS_PORT=9876", "ORDERS_PROXYENDPOINT=10.0.0.1:8081;10.0.0.2:8081", "ORDERS_SECRETKEY=" + secret, "ORDERS_TOPIC=orders",
+            ],
+            first[1..]);
+        var file = File.ReadAllText(_folder["rocketmq/secrets.env"]);
+        Assert.Equal(first, await PublishAsync());
+        Assert.Equal(file, File.ReadAllText(_folder["rocketmq/secrets.env"]));
+
+        async Task<List<string>> PublishAsync()
+        {
+            IResourceBuilder<ExecutableResource> shop = null!;
+            await RunAsync("publish", ["--hosts", "10.0.0.1,10.0.0.2"], builder => shop = builder.AddExecutable("shop", "shop", ".")
+                .WithReference(builder.AddRocketMQ("rocketmq").WithAuthentication().AddTopic("orders")));
+            return TestModel.VariablesOf(shop);
+        }
     }
 
     private Task<IReadOnlyList<string>> RunAsync(string step, string[] args, Action<IDistributedApplicationBuilder> compose) =>

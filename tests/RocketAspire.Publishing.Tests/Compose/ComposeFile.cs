@@ -49,6 +49,8 @@ internal sealed class ComposeFile
         public string? MemLimit { get; set; }
 
         public decimal Cpus { get; set; }
+
+        public Dictionary<string, object>? Logging { get; set; }
     }
 
     internal sealed class Dependency

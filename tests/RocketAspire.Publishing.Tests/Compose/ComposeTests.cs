@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Text.Json;
 using System.Text.RegularExpressions;
+using RocketAspire.Hosting;
 using RocketAspire.Hosting.Engines;
 using RocketAspire.Hosting.Lint;
 using RocketAspire.TestSupport;
@@ -56,7 +57,7 @@ public sealed partial class ComposeTests : IDisposable
             Assert.Equal([$"127.0.0.1:{port}:{port}", $"127.0.0.1:{vip}:{vip}"], service.Ports);
             Assert.Equal(["CMD", "bash", "/etc/rocketmq/health.sh", "remoting", port, "broker"], service.Healthcheck!.Test);
             Assert.Contains($"{name}:/home/rocketmq/store", service.Volumes);
-            Assert.Equal("-Xms256m -Xmx512m", service.Environment["JAVA_OPT_EXT"][..17]);
+            Assert.StartsWith("-Xms1g -Xmx2g ", service.Environment["JAVA_OPT_EXT"], StringComparison.Ordinal);
         }
         Assert.Equal("namesrv-1:9976;namesrv-2:9977", Published.Conf(_folder["out/conf/broker-a/broker-a.properties"]).Get("namesrvAddr"));
         Assert.Equal(["127.0.0.1:8181:8181"], file.Services["proxy"].Ports);
@@ -110,6 +111,26 @@ public sealed partial class ComposeTests : IDisposable
         Assert.Equal(0, LintCommand.Run(["--lint", _folder["out/conf"]], p => p, new StringWriter(), new StringWriter()));
     }
 
+    [Theory]
+    [InlineData("-Xms2g -Xmx2g", "-Xms2g -Xmx2g -Xmn1024m -XX:MaxDirectMemorySize=256m", "3072m")]
+    [InlineData("-Xmx1g", "-Xms256m -Xmx1g -Xmn128m -XX:MaxDirectMemorySize=256m", "1792m")]
+    [InlineData("-Xms4g -Xmn1g -XX:MaxDirectMemorySize=1g", "-Xmx4096m -Xms4g -Xmn1g -XX:MaxDirectMemorySize=1g", "6400m")]
+    public void The_limit_follows_from_the_heap_which_replaces_that_of_the_image(string heap, string options, string limit)
+    {
+        var broker = Publish("--heap", heap).Services["broker-a"];
+        Assert.Equal((options, options, limit), (broker.Environment["HEAP_OPTS"], broker.Environment["JAVA_OPT_EXT"], broker.MemLimit));
+    }
+
+    [Fact]
+    public void Two_clusters_get_different_ports()
+    {
+        Published.To(_folder["out"], ["--publish", "compose"], static cluster => cluster.ApplicationBuilder.AddRocketMQ("other"));
+        Assert.Empty(Ports("rocketmq").Intersect(Ports("other")));
+
+        IEnumerable<string> Ports(string cluster) =>
+            ComposeFile.Read(File.ReadAllText(_folder[$"out/{cluster}/docker-compose.yml"])).Services.Values.SelectMany(s => s.Ports);
+    }
+
     [Fact]
     public void Publishing_twice_gives_the_same_bytes()
     {
@@ -152,6 +173,7 @@ public sealed partial class ComposeTests : IDisposable
         // Without its plugin, docker answers --help with its own.
         if (Programs.Has("docker") && (await Programs.RunAsync("/", null, "docker", "compose", "version")).Code == 0)
             return ["docker", "compose"];
+        if (Programs.Has("docker-compose")) return ["docker-compose"];
         // Up to 1.0 it has no such command.
         return
             Programs.Has("podman-compose")

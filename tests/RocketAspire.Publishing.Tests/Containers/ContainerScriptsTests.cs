@@ -27,7 +27,7 @@ public sealed class ContainerScriptsTests : IDisposable
     public async Task Scripts_are_clean()
     {
         Programs.Need("shellcheck", "scripts aren't checked");
-        Assert.Equal((0, ""), await Programs.RunAsync(_folder.Path, null, "shellcheck", "run-node.sh", "health.sh"));
+        Assert.Equal((0, ""), await Programs.RunAsync(_folder.Path, null, "shellcheck", "access.sh", "run-node.sh", "health.sh"));
     }
 
     [Fact]

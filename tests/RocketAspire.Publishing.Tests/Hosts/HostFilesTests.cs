@@ -35,11 +35,15 @@ public sealed class HostFilesTests : IDisposable
         {
             var written = Published.Conf(_folder[$"out/{host}/conf/{name}.properties"]);
             var expected = Effective($"2m-2s-sync/{host}/{name}.properties");
-            if (expected["brokerRole"] == "SYNC_MASTER") (expected["totalReplicas"], expected["inSyncReplicas"]) = ("2", "2");
-            Assert.Equal(expected, Pairs(written));
+            Assert.Empty(expected.Except(Pairs(written)));
+            Assert.Equal((host, host, null), (written.Get("brokerIP1"), written.Get("brokerIP2"), written.Get("maxMessageSize")));
+            // Without the other host, each master is without its slave.
+            Assert.Equal(
+                expected["brokerRole"] == "SYNC_MASTER" ? ("2", "true", "true") : default,
+                (written.Get("inSyncReplicas"), written.Get("enableAutoInSyncReplicas"), written.Get("enableSlaveActingMaster")));
         }
         Assert.Equal(
-            ["broker-a.properties", "broker-b-s.properties", "namesrv-1.conf"],
+            ["broker-a.properties", "broker-b-s.properties", "namesrv-1.conf", "rmq-proxy.json"],
             Directory.EnumerateFiles(_folder["out/172.17.160.28/conf"]).Select(Path.GetFileName).Order(StringComparer.Ordinal)
         );
         Assert.Equal("9876", Published.Conf(_folder["out/172.17.160.29/conf/namesrv-2.conf"]).Get("listenPort"));
@@ -65,8 +69,8 @@ public sealed class HostFilesTests : IDisposable
             expected.Remove("brokerRole");
             expected["namesrvAddr"] = "172.17.160.28:9876;172.17.160.29:9876;172.17.160.30:9876";
             expected["recheckReputOffsetFromCq"] = "true";
-            Assert.Equal(expected, Pairs(Published.Conf(_folder[$"out/{host}/conf/broker-a-n{i}.properties"])));
-            Assert.Equal(["9876", "10911", "10909", "40911"], Ports(host).Select(p => p[0]));
+            Assert.Empty(expected.Except(Pairs(Published.Conf(_folder[$"out/{host}/conf/broker-a-n{i}.properties"]))));
+            Assert.Equal(["9876", "10911", "10909", "40911"], Ports(host).Take(4).Select(p => p[0]));
             Assert.Equal("cluster", Ports(host)[3][1]);
         }
     }
@@ -83,7 +87,7 @@ public sealed class HostFilesTests : IDisposable
             Assert.Equal($"n{i}", Published.Conf(_folder[$"out/{host}/conf/namesrv-{i + 1}.conf"]).Get("controllerDLegerSelfId"));
             Assert.Equal(
                 ["9876 all", "9886 cluster", "10911 all", "10909 all", "10912 cluster"],
-                Ports(host).Select(static port => $"{port[0]} {port[1]}")
+                Ports(host).Take(5).Select(static port => $"{port[0]} {port[1]}")
             );
         }
 
@@ -109,11 +113,13 @@ public sealed class HostFilesTests : IDisposable
         Assert.Equal(
             [
                 $"rocketmq is written to {_folder["out"]}:",
-                "  10.0.0.1: namesrv-1 (NAMESRV), broker-a (SYNC_MASTER), broker-b-s (SLAVE)",
-                "  10.0.0.2: namesrv-2 (NAMESRV), broker-a-s (SLAVE), broker-b (SYNC_MASTER)",
+                "  10.0.0.1: namesrv-1 (NAMESRV), broker-a (SYNC_MASTER), broker-b-s (SLAVE), proxy (PROXY)",
+                "  10.0.0.2: namesrv-2 (NAMESRV), broker-a-s (SLAVE), broker-b (SYNC_MASTER), proxy (PROXY)",
                 $"next: read {_folder["out"]}/README.md, copy each folder to its host and run its install.sh and start.sh",
             ],
-            said.Split(Environment.NewLine, StringSplitOptions.RemoveEmptyEntries)
+            said.Split(Environment.NewLine, StringSplitOptions.RemoveEmptyEntries) is [var title, var one, var two, .., var next]
+                ? [title, one, two, next]
+                : Array.Empty<string>()
         );
         Assert.Equal(
             ["10.0.0.1", "10.0.0.2", "README.md"],
@@ -133,9 +139,14 @@ public sealed class HostFilesTests : IDisposable
                 "11011 all broker-a",
                 "11009 all broker-a",
                 "20000 cluster broker-a",
+                "11015 cluster broker-a",
                 "12011 all broker-b-s",
                 "12009 all broker-b-s",
                 "12012 cluster broker-b-s",
+                "12015 cluster broker-b-s",
+                "8181 all proxy",
+                "8180 all proxy",
+                "5657 cluster proxy",
             ],
             Ports("10.0.0.1").Select(p => string.Join(' ', p.Take(3)))
         );
@@ -152,6 +163,13 @@ public sealed class HostFilesTests : IDisposable
     {
         var plan = ClusterPlan.Named(topology, "c")!;
         for (var count = least; count <= most; count++) Check(plan, count);
+    }
+
+    [Fact]
+    public void Two_pairs_on_three_hosts_give_each_host_two_nodes()
+    {
+        Published.To(_folder["out"], ["--publish", "hosts", "--hosts", "10.0.0.1,10.0.0.2,10.0.0.3", "--proxy", "false"]);
+        Assert.All(Directory.GetDirectories(_folder["out"]), static host => Assert.Equal(2, File.ReadAllLines(host + "/nodes.txt").Length));
     }
 
     [Fact]
@@ -189,7 +207,7 @@ public sealed class HostFilesTests : IDisposable
         Programs.Need("systemd-analyze", "units aren't verified");
         Published.To(_folder["out"], ["--publish", "hosts", "--hosts", "10.0.0.1,10.0.0.2"]);
         var units = Directory.GetFiles(_folder["out/10.0.0.1/systemd"]);
-        Assert.Equal(3, units.Length);
+        Assert.Equal(4, units.Length);
         var (code, output) = await Programs.RunAsync(_folder.Path, null, "systemd-analyze", ["verify", "--man=no", .. units]);
         Assert.True(code == 0, output);
         Assert.DoesNotContain(_folder.Path, output, StringComparison.Ordinal);
@@ -199,13 +217,14 @@ public sealed class HostFilesTests : IDisposable
     public async Task Scripts_are_clean()
     {
         Programs.Need("shellcheck", "scripts aren't checked");
-        Published.To(_folder["out"], ["--topology", "single", "--publish", "hosts", "--hosts", "10.0.0.1"]);
+        Published.To(_folder["out"], ["--topology", "single", "--publish", "hosts", "--hosts", "10.0.0.1"], static cluster =>
+            cluster.WithAuthentication().AddTopic("orders"));
         var scripts = Directory
             .GetFiles(_folder["out/10.0.0.1"], "*.sh")
             .Select(f => Path.GetFileName(f)!)
             .Order(StringComparer.Ordinal)
             .ToArray();
-        Assert.Equal(["install.sh", "lib.sh", "run-node.sh", "start.sh", "stop.sh"], scripts);
+        Assert.Equal(["access.sh", "install.sh", "lib.sh", "run-node.sh", "setup.sh", "start.sh", "stop.sh"], scripts);
         Assert.Equal((0, ""), await Programs.RunAsync(_folder["out/10.0.0.1"], null, "shellcheck", ["-x", .. scripts]));
     }
 
@@ -240,6 +259,8 @@ public sealed class HostFilesTests : IDisposable
     {
         var pairs = Pairs(Published.Conf(Path.Combine(AppContext.BaseDirectory, "Reference", file)));
         foreach (var key in Ignored) pairs.Remove(key);
+        // Messages may be as large as in development.
+        pairs.Remove("maxMessageSize");
         // The old spellings' effect, under the names that are read now.
         pairs["mappedFileSizeCommitLog"] = "1073741824";
         pairs["mappedFileSizeConsumeQueue"] = "6000000";

@@ -54,6 +54,27 @@ public sealed class HostScriptsTests : IDisposable
     }
 
     [Fact]
+    public async Task A_folder_without_its_secrets_neither_removes_the_installed_ones_nor_starts_an_open_broker()
+    {
+        Assert.SkipUnless(OperatingSystem.IsLinux(), "the scripts are for Linux");
+        Published.To(_folder["out"], ["--topology", "single", "--publish", "hosts", "--hosts", "127.0.0.1", "--image-tag", "4.9.8"],
+            static cluster => cluster.WithAuthentication());
+        OwnNodes.MakeDistribution(_folder["rocketmq"]);
+        var (environment, installed) = (Prefix, _folder["root/etc/rocketmq/secrets.env"]);
+        environment["ROCKETMQ_HOME"] = _folder["rocketmq"];
+        Assert.Equal(0, (await Programs.RunAsync(Host, environment, "sh", "install.sh")).Code);
+        File.Delete(Path.Combine(Host, "secrets.env"));
+
+        Assert.Equal(0, (await RunAsync("install.sh")).Code);
+        Assert.True(File.Exists(installed));
+
+        File.Delete(installed);
+        Assert.Contains("the nodes have accounts, but there is no", (await RunAsync("install.sh")).Output, StringComparison.Ordinal);
+        var node = await Programs.RunAsync(Host, null, "sh", "run-node.sh", "mqbroker", _folder["root/etc/rocketmq/broker-a.properties"]);
+        Assert.Contains("asks for accounts", node.Output, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task What_is_missing_is_told_in_one_line_and_nothing_is_installed()
     {
         Assert.SkipUnless(OperatingSystem.IsLinux(), "the scripts are for Linux");
@@ -66,7 +87,7 @@ public sealed class HostScriptsTests : IDisposable
         );
         Assert.False(Directory.Exists(_folder["root"]));
         Assert.Equal(
-            (2, "start.sh: there is no node 'broker-x' on this host; there are namesrv-1 broker-a \n"),
+            (2, "start.sh: there is no node 'broker-x' on this host; there are namesrv-1 broker-a proxy \n"),
             await RunAsync("start.sh", "broker-x")
         );
         Assert.Equal(
@@ -94,6 +115,22 @@ public sealed class HostScriptsTests : IDisposable
         Assert.Equal("no Java here\n", File.ReadAllText(_folder["root/var/lib/rocketmq/run/broker-a.out"]));
     }
 
+    [Theory]
+    [InlineData("4.9.8", "authenticationEnabled")]
+    [InlineData("5.3.3", "aclEnable")]
+    public async Task A_release_that_would_ignore_the_accounts_is_refused(string release, string key)
+    {
+        Assert.SkipUnless(OperatingSystem.IsLinux(), "the scripts are for Linux");
+        Publish();
+        OwnNodes.MakeDistribution(_folder["rocketmq"]);
+        File.WriteAllText(Path.Combine(Directory.CreateDirectory(_folder["rocketmq/lib"]).FullName, $"rocketmq-common-{release}.jar"), "");
+        File.AppendAllText(Path.Combine(Host, "conf/broker-a.properties"), key + "=true\n");
+        Assert.Equal(
+            (2, $"install.sh: RocketMQ {release} would ignore the accounts of these settings; publish again with --image-tag {release}\n"),
+            await Programs.RunAsync(
+                Host, new Dictionary<string, string>(Prefix) { ["ROCKETMQ_HOME"] = _folder["rocketmq"] }, "sh", "install.sh"));
+    }
+
     private void Publish() =>
         Published.To(
             _folder["out"],
@@ -107,8 +144,7 @@ public sealed class HostScriptsTests : IDisposable
                 "--port-offset",
                 _ports.Offset.ToString(CultureInfo.InvariantCulture),
             ],
-            // A bare host's own address would be told otherwise.
-            cluster => cluster.WithBrokerSetting("brokerIP1", "127.0.0.1").WithBrokerSetting("bindAddress", "127.0.0.1")
+            cluster => cluster.WithBrokerSetting("bindAddress", "127.0.0.1").WithBrokerSetting("metricsExporterType", "DISABLE")
         );
 
     private async Task InstallTwice()

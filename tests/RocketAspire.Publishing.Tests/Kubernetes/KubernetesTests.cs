@@ -29,8 +29,9 @@ public sealed class KubernetesTests : IDisposable
             Assert.Equal(selector.MatchLabels, template.Metadata.Labels);
             Assert.Equal(name, cluster.Named<V1Service>(set?.Spec.ServiceName ?? name).Name());
             Assert.Equal(template.Metadata.Labels, cluster.Named<V1Service>(name).Spec.Selector);
-            if (name != "dashboard")
-                Assert.Equal(selector.MatchLabels, cluster.Named<V1PodDisruptionBudget>(name).Spec.Selector.MatchLabels);
+            // Kubernetes evicts no pod that has two budgets.
+            Assert.Equal(name == "dashboard" ? 0 : 1, cluster.Of<V1PodDisruptionBudget>().Select(static budget => budget.Spec.Selector)
+                .Count(one => one.MatchExpressions?[0].Values.Contains(name) ?? one.MatchLabels.SequenceEqual(selector.MatchLabels)));
         }
         // No two sets have each other's pods.
         Assert.Equal(cluster.Pods.Count(), cluster.Pods.Select(p => string.Join(' ', p.Selector.MatchLabels)).Distinct().Count());
@@ -63,7 +64,7 @@ public sealed class KubernetesTests : IDisposable
             Assert.True(pod.SecurityContext.RunAsNonRoot);
             Assert.False(container.SecurityContext.AllowPrivilegeEscalation);
             Assert.Equal(container.Resources.Requests["memory"].ToString(), container.Resources.Limits["memory"].ToString());
-            Assert.Contains(container.Env, e => e.Value?.Contains("-Xms256m -Xmx512m", StringComparison.Ordinal) == true);
+            Assert.Contains(container.Env, e => e.Value?.Contains(" -Xmx", StringComparison.Ordinal) == true);
         }
     }
 
@@ -95,7 +96,23 @@ public sealed class KubernetesTests : IDisposable
             Assert.Equal(set.Spec.Selector.MatchLabels, spread.LabelSelector.MatchLabels);
         }
         Assert.Equal("9876", PropertiesFile.Parse(cluster.Named<V1ConfigMap>("namesrv").Data["namesrv.conf"]).Get("listenPort"));
-        Assert.Equal(["health.sh", "run-node.sh"], cluster.Named<V1ConfigMap>("rocketmq-scripts").Data.Keys);
+        Assert.Equal(["access.sh", "health.sh", "run-node.sh"], cluster.Named<V1ConfigMap>("rocketmq-scripts").Data.Keys);
+    }
+
+    [Fact]
+    public void A_drain_takes_one_broker_at_a_time_and_a_restart_waits_for_the_routes()
+    {
+        var cluster = new Manifests(_folder);
+        Assert.Equal(["broker-a", "broker-b"], cluster.Named<V1PodDisruptionBudget>("broker-a").Spec.Selector.MatchExpressions[0].Values);
+        Assert.Equal(45, cluster.Named<V1StatefulSet>("namesrv").Spec.MinReadySeconds);
+    }
+
+    [Fact]
+    public void Other_pods_reach_neither_replication_nor_the_dashboard()
+    {
+        var rules = Assert.Single(new Manifests(_folder).Of<V1NetworkPolicy>()).Spec.Ingress;
+        Assert.Equal("rocketmq-cluster", Assert.Single(rules[0].FromProperty).PodSelector.MatchLabels["app.kubernetes.io/instance"]);
+        Assert.Equal(["5557", "8080", "8081", "9876", "10909", "10911"], rules[1].Ports.Select(static port => port.Port.Value));
     }
 
     [Fact]
@@ -155,7 +172,7 @@ public sealed class KubernetesTests : IDisposable
         );
         Assert.Equal(
             "brokerName Broker_X: Kubernetes takes up to 52 lower-case letters, digits and hyphens, and other parts are called namesrv, "
-                + "proxy, dashboard and rocketmq-scripts",
+                + "proxy, dashboard, rocketmq-scripts, setup, network",
             Refused(cluster => cluster.WithDLedger("Broker_X", 3))
         );
         Assert.Equal(

@@ -1,3 +1,4 @@
+using RocketAspire.Hosting.Settings;
 using RocketAspire.Protocol.Config;
 
 namespace RocketAspire.Hosting.Doctor.Checks;
@@ -26,6 +27,8 @@ internal static class SettingsCheck
         {
             // Controllers change these settings when they appoint a master.
             if (b.Node.IsControlled && (key == BrokerConf.BrokerId.Name || key == BrokerConf.BrokerRole.Name)) continue;
+            // Our broker doesn't tell a secret, and a finding must not show it.
+            if (SecretKeys.Has(key)) continue;
             var written = b.Node.Conf.Get(key)!;
             if (b.InForce!.Get(key) is not { } told)
             {

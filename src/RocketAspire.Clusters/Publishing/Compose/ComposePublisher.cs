@@ -7,175 +7,163 @@ using static RocketAspire.Hosting.Publishing.Containers.Yaml;
 namespace RocketAspire.Hosting.Publishing.Compose;
 
 /// <summary>Writes a cluster for one machine with Docker or Podman.</summary>
-internal sealed class ComposePublisher
+internal sealed class ComposePublisher(Publication cluster)
 {
-    private const int ProxyPort = 8081;
-    private const int DashboardPort = 8082;
     private const string Prepare = "prepare";
+    private const string Setup = "setup";
     private const string Loopback = "127.0.0.1";
 
-    private readonly ClusterTopology _topology;
-    private readonly PublishRequest _request;
-    private readonly IReadOnlyList<NodeFile> _nodes;
+    private readonly ClusterTopology _topology = cluster.Topology;
+    private readonly PublishRequest _request = cluster.Request;
+    private readonly IReadOnlyList<NodeFile> _nodes = cluster.Nodes;
 
-    private ComposePublisher(ClusterTopology topology, PublishRequest request)
+    private int Proxy => ProxyFile.GrpcPort + _request.PortOffset;
+
+    private int Dashboard => ApacheDashboard.Port + _request.PortOffset;
+
+    private string Rocketmq => _request.Containers.FullImage;
+
+    public static PublishedCluster Make(Publication cluster)
     {
-        _topology = topology;
-        _request = request;
-        _nodes = NodeFile.Of(topology);
-    }
-
-    private int Proxy => ProxyPort + _request.PortOffset;
-
-    private int Dashboard => DashboardPort + _request.PortOffset;
-
-    public static PublishedCluster Make(ClusterTopology topology, PublishRequest request)
-    {
-        var publisher = new ComposePublisher(topology, request);
+        var (publisher, host) = (new ComposePublisher(cluster), cluster.Request.AdvertisedHost);
         return new PublishedCluster(
+            [.. publisher.Files()],
             [
-                new PublishedFile("docker-compose.yml", publisher.Header() + Write(publisher.Document())),
-                .. publisher._nodes.Select(n => new PublishedFile(ConfPath(n), n.Conf.Write())),
-                new PublishedFile("conf/" + ContainerFiles.ProxyConfig, ContainerFiles.Proxy(topology, publisher.Proxy)),
-                .. ContainerFiles.Scripts.Select(s => new PublishedFile(s.Name, s.Text, IsExecutable: true)),
+                .. cluster.Nodes.Select(n => $"{n.Name} ({n.Role}) on port {n.Port}"),
+                (cluster.HasProxy ? $"proxy for gRPC clients on {publisher.Proxy}, " : "") + $"dashboard on {publisher.Dashboard}",
+                host is null ? "ports are open only on 127.0.0.1" : "ports are open on all addresses, except the dashboard's",
             ],
-            [
-                .. publisher._nodes.Select(n => $"{n.Name} ({n.Role}) on port {n.Port}"),
-                $"proxy for gRPC clients on {publisher.Proxy}, dashboard on {publisher.Dashboard}",
-            ],
-            "docker compose -f {folder}/docker-compose.yml up -d --wait"
-        )
+            "docker compose -f {folder}/docker-compose.yml up -d --wait")
         {
-            NameServers = request.AdvertisedHost is { } host ? publisher.Outside(host) : topology.NameServerList,
-            KnownIn = request.AdvertisedHost is null ? PublishTarget.Compose : null,
+            NameServers = host is null ? cluster.Topology.NameServerList : publisher.Outside(host),
+            KnownIn = host is null ? PublishTarget.Compose : null,
+            Proxy = cluster.HasProxy ? $"{host ?? "proxy"}:{publisher.Proxy}" : null,
+            ProxyRemoting = cluster.HasProxy && host is null ? $"proxy:{ProxyFile.RemotingPort + cluster.Request.PortOffset}" : null,
         };
     }
-
-    private Dictionary<string, object> Document() => Map(
-        ("services", new Dictionary<string, object>(
-        [
-            new(Prepare, PrepareService()),
-            .. _nodes.Select(n => new KeyValuePair<string, object>(n.Name, Node(n))),
-            new("proxy", ProxyService()),
-            new("dashboard", DashboardService()),
-        ])),
-        ("volumes", _nodes.ToDictionary(n => n.Name, _ => (object)Map(), StringComparer.Ordinal)));
 
     // One folder for each node, because the linter takes a folder for a machine.
     private static string ConfPath(NodeFile node) => $"conf/{node.Name}/{node.FileName}";
 
-    private string Rocketmq => _request.Containers.FullImage;
-
-    private string Heap => _request.Containers.Heap;
-
-    /// <summary>A new volume belongs to root, and the images' user could not write to it.</summary>
-    private Dictionary<string, object> PrepareService() =>
-        Map(
-            ("image", Rocketmq),
-            ("user", "0:0"),
-            (
-                "entrypoint",
-                new[]
-                {
-                    "sh",
-                    "-c",
-                    string.Create(CultureInfo.InvariantCulture, $"chown {RocketMQImages.UserId}:{RocketMQImages.UserId} /volumes/*"),
-                }
-            ),
-            ("volumes", _nodes.Select(n => $"{n.Name}:/volumes/{n.Name}").ToArray()),
-            ("network_mode", "none"),
-            ("restart", "no")
-        );
-
-    private Dictionary<string, object> Node(NodeFile node) =>
-        Map(
-            ("image", Rocketmq),
-            (
-                "command",
-                new[]
-                {
-                    "sh",
-                    $"{ContainerFiles.ConfigFolder}/{ContainerFiles.RunScript}",
-                    node.Launcher,
-                    "-c",
-                    $"{ContainerFiles.ConfigFolder}/{node.FileName}",
-                }
-            ),
-            ("environment", Map(("JAVA_OPT_EXT", $"{Heap} {ContainerFiles.Young} {ContainerFiles.DirectMemory}"))),
-            ("ports", node.Ports.Where(p => !p.PeersOnly).Select(p => ForClients(p.Port)).ToArray()),
-            ("volumes", Mounts(node.FileName, ConfPath(node)).Append($"{node.Name}:{ContainerFiles.VolumeFolder(node)}").ToArray()),
-            ("depends_on", DependsOn(node)),
-            ("healthcheck", HealthCheck(ContainerFiles.Health(node))),
-            ("restart", "unless-stopped"),
-            // A broker flushes its log before it ends.
-            ("stop_grace_period", "2m"),
-            ("mem_limit", node.IsNameServer ? "768m" : "1g"),
-            ("cpus", node.IsNameServer ? 1 : 2)
-        );
-
-    private Dictionary<string, object> ProxyService() =>
-        Map(
-            ("image", Rocketmq),
-            (
-                "command",
-                new[]
-                {
-                    "sh",
-                    $"{ContainerFiles.ConfigFolder}/{ContainerFiles.RunScript}",
-                    "mqproxy",
-                    "-pc",
-                    $"{ContainerFiles.ConfigFolder}/{ContainerFiles.ProxyConfig}",
-                }
-            ),
-            ("environment", Map(("JAVA_OPT_EXT", $"{Heap} {ContainerFiles.Young} {ContainerFiles.DirectMemory}"))),
-            ("ports", new[] { ForClients(Proxy) }),
-            ("volumes", Mounts(ContainerFiles.ProxyConfig, "conf/" + ContainerFiles.ProxyConfig).ToArray()),
-            ("depends_on", _nodes.ToDictionary(n => n.Name, _ => (object)Map(("condition", "service_healthy")), StringComparer.Ordinal)),
-            ("healthcheck", HealthCheck(ContainerFiles.Health("http2", Proxy))),
-            ("restart", "unless-stopped"),
-            ("mem_limit", "1g"),
-            ("cpus", 2)
-        );
-
-    private Dictionary<string, object> DashboardService() =>
-        Map(
-            ("image", _request.Containers.FullDashboardImage),
-            (
-                "environment",
-                Map(
-                    ("JAVA_OPTS", $"{Heap} -Drocketmq.namesrv.addr={_topology.NameServerList}"),
-                    // The dashboard's image has its own list of name servers, 127.0.0.1, which would override the option.
-                    ("ROCKETMQ_CONFIG_NAMESRVADDRS_0", _topology.NameServerList)
-                )
-            ),
-            // The dashboard has no login, and it can delete topics.
-            ("ports", new[] { OnLoopback(Dashboard, DashboardPort) }),
-            ("volumes", new[] { Mount(ContainerFiles.HealthScript, "./" + ContainerFiles.HealthScript) }),
-            (
-                "depends_on",
-                _nodes
-                    .Where(n => n.IsNameServer)
-                    .ToDictionary(n => n.Name, _ => (object)Map(("condition", "service_healthy")), StringComparer.Ordinal)
-            ),
-            ("healthcheck", HealthCheck(ContainerFiles.Health("http", DashboardPort))),
-            ("restart", "unless-stopped"),
-            ("mem_limit", "1g"),
-            ("cpus", 1)
-        );
-
-    private Dictionary<string, object> DependsOn(NodeFile node)
+    private IEnumerable<PublishedFile> Files()
     {
-        var on = Map((Prepare, Map(("condition", "service_completed_successfully"))));
-        if (node.IsNameServer) return on;
-        foreach (var server in _nodes.Where(n => n.IsNameServer)) on[server.Name] = Map(("condition", "service_healthy"));
-        return on;
+        yield return new("docker-compose.yml", Header() + Write(Document()));
+        foreach (var node in _nodes) yield return new(ConfPath(node), node.Conf.Write());
+        if (cluster.HasProxy)
+            yield return new("conf/" + ProxyFile.Name, ProxyFile.Write(_topology, _request.PortOffset, ProductionSettings.MetricsPort));
+        foreach (var (name, text) in ContainerFiles.Of(cluster)) yield return new(name, text, IsExecutable: text[1] == '!');
+        if (cluster.Setup is { } setup) yield return new(SetupScript.Name, setup, IsExecutable: true);
     }
 
-    private static IEnumerable<string> Mounts(string config, string path) =>
-        [Mount(config, "./" + path), .. new[] { ContainerFiles.RunScript, ContainerFiles.HealthScript }.Select(s => Mount(s, "./" + s))];
+    private Dictionary<string, object> Document() => Map(
+        ("services", Map(
+        [
+            (Prepare, PrepareService()),
+            .. _nodes.Select(n => (n.Name, (object?)Node(n))),
+            (Setup, cluster.Setup is null ? null : SetupService()),
+            ("proxy", cluster.HasProxy ? ProxyService() : null),
+            ("dashboard", DashboardService()),
+        ])),
+        ("volumes", _nodes.ToDictionary(n => n.Name, _ => (object)Map(), StringComparer.Ordinal)));
+
+    /// <summary>A new volume belongs to root, and the images' user could not write to it.</summary>
+    private Dictionary<string, object> PrepareService() => Map(
+        ("image", Rocketmq),
+        ("user", "0:0"),
+        ("entrypoint", new[] { "sh", "-c", $"chown {RocketMQImages.UserId}:{RocketMQImages.UserId} /volumes/*" }),
+        ("volumes", _nodes.Select(n => $"{n.Name}:/volumes/{n.Name}").ToArray()),
+        ("network_mode", "none"),
+        ("restart", "no"));
+
+    private Dictionary<string, object> Node(NodeFile node)
+    {
+        var memory = node.IsNameServer ? NodeMemory.OfOther(_request.Containers) : NodeMemory.OfBroker(_request.Containers);
+        return Map(
+        [
+            ("image", Rocketmq),
+            ("command", Run(node.Launcher, "-c", node.FileName)),
+            ("environment", Map(
+            [
+                .. memory.Variables, .. Secrets(node.IsNameServer ? [] : cluster.NodeVariables), ("ROCKETMQ_PEERS", cluster.PeersOf(node)),
+            ])),
+            ("ports", node.Ports.Where(p => !p.PeersOnly).Select(p => ForClients(p.Port)).ToArray()),
+            ("volumes", Mounts(node.FileName, ConfPath(node)).Append($"{node.Name}:{ContainerFiles.VolumeFolder(node)}").ToArray()),
+            ("depends_on", After(Prepare, _nodes.Where(other => other.IsNameServer && !node.IsNameServer))),
+            // A broker flushes its log before it ends.
+            ("stop_grace_period", "2m"),
+            .. Running(ContainerFiles.Health(node), memory, cpus: node.IsNameServer ? 1 : 2),
+        ]);
+    }
+
+    private Dictionary<string, object> SetupService() => Map(
+        ("image", Rocketmq),
+        ("command", new[] { "sh", $"{ContainerFiles.ConfigFolder}/{SetupScript.Name}" }),
+        ("environment", Map([.. Secrets(cluster.Secrets.All.Select(static pair => pair.Name))])),
+        ("volumes", Mounts(SetupScript.Name, SetupScript.Name).ToArray()),
+        ("depends_on", After(null, _nodes)),
+        ("restart", "no"));
+
+    private Dictionary<string, object> ProxyService() => Map(
+    [
+        ("image", Rocketmq),
+        ("command", Run("mqproxy", "-pc", ProxyFile.Name)),
+        ("environment", Map([.. NodeMemory.OfProxy(_request.Containers).Variables, .. Secrets(cluster.NodeVariables)])),
+        ("ports", new[] { ForClients(Proxy) }),
+        ("volumes", Mounts(ProxyFile.Name, "conf/" + ProxyFile.Name).ToArray()),
+        ("depends_on", After(cluster.Setup is null ? null : Setup, _nodes)),
+        .. Running(ContainerFiles.Health("http2", Proxy), NodeMemory.OfProxy(_request.Containers), cpus: 2),
+    ]);
+
+    private Dictionary<string, object> DashboardService()
+    {
+        var memory = NodeMemory.OfOther(_request.Containers);
+        return Map(
+        [
+            ("image", _request.Containers.FullDashboardImage),
+            ("environment", Map(
+            [
+                ("JAVA_OPTS", $"{memory.Options} -Drocketmq.namesrv.addr={_topology.NameServerList}"),
+                (ApacheDashboard.NameServersVariable, _topology.NameServerList),
+                .. ApacheDashboard.AccountOf(cluster).Select(static pair => (pair.Variable, (object?)FromFile(pair.Secret))),
+            ])),
+            // The dashboard has no login, and it can delete topics.
+            ("ports", new[] { OnLoopback(Dashboard, ApacheDashboard.Port) }),
+            ("volumes", new[] { Mount(ContainerFiles.HealthScript, ContainerFiles.HealthScript) }),
+            // `up --wait` takes the end of a service for a failure, unless another service waits for that end.
+            ("depends_on", After(cluster.Setup is null ? null : Setup, _nodes.Where(static node => node.IsNameServer))),
+            .. Running(ContainerFiles.Health("http", ApacheDashboard.Port), memory, cpus: 1),
+        ]);
+    }
+
+    private static string[] Run(string launcher, string option, string file) =>
+        ["sh", $"{ContainerFiles.ConfigFolder}/{ContainerFiles.RunScript}", launcher, option, $"{ContainerFiles.ConfigFolder}/{file}"];
+
+    private static (string, object?)[] Running(string[] health, NodeMemory memory, int cpus) =>
+    [
+        ("healthcheck", HealthCheck(health)),
+        ("restart", "unless-stopped"),
+        ("mem_limit", $"{memory.LimitMegabytes}m"),
+        ("cpus", cpus),
+        // Docker's default keeps a log without a limit.
+        ("logging", Map(("driver", "json-file"), ("options", Map(("max-size", "100m"))))),
+    ];
+
+    private static IEnumerable<(string, object?)> Secrets(IEnumerable<string> names) =>
+        names.Select(static name => (name, (object?)FromFile(name)));
+
+    private static string FromFile(string secret) => $"${{{secret}:?is missing in .env}}";
+
+    private static Dictionary<string, object> After(string? completed, IEnumerable<NodeFile> healthy) => Map(
+    [
+        (completed ?? "", completed is null ? null : Map(("condition", "service_completed_successfully"))),
+        .. healthy.Select(static node => (node.Name, (object?)Map(("condition", "service_healthy")))),
+    ]);
+
+    private IEnumerable<string> Mounts(string config, string path) =>
+        ContainerFiles.Of(cluster).Select(static file => Mount(file.Name, file.Name)).Prepend(Mount(config, path));
 
     // The option z lets the container read the file on a machine with SELinux.
-    private static string Mount(string name, string source) => $"{source}:{ContainerFiles.ConfigFolder}/{name}:ro,z";
+    private static string Mount(string name, string source) => $"./{source}:{ContainerFiles.ConfigFolder}/{name}:ro,z";
 
     // With --host on all addresses, because a router or a cloud may translate the given one, which the machine then can't bind.
     private string ForClients(int port) =>
@@ -196,12 +184,14 @@ internal sealed class ComposePublisher
         # {_topology.ClusterName}: RocketMQ ({Rocketmq}) in containers of one machine.
         #
         #   docker compose up -d --wait        (or: podman-compose up -d)
-        #   docker compose exec namesrv-1 sh mqadmin clusterList -n '{_topology.NameServerList}'
+        #   docker compose logs -f
         #   docker compose down                (with -v the data goes too)
         #
         # Name servers: {_topology.NameServerList} for containers of the same network,
         # {Outside(_request.AdvertisedHost ?? Loopback)} {(_request.AdvertisedHost is null ? "for this machine." : "for clients outside.")}
-        # gRPC clients: {_request.AdvertisedHost ?? Loopback}, port {Proxy.ToString(CultureInfo.InvariantCulture)}. Dashboard: http://localhost:{Dashboard.ToString(CultureInfo.InvariantCulture)}
+        # {(cluster.HasProxy ? $"gRPC clients: {_request.AdvertisedHost ?? Loopback}, port {Proxy}. " : "")}Dashboard: port {Dashboard}.
+        # The dashboard's pages work only at http://localhost:8082; for another port or machine: ssh -L 8082:127.0.0.1:{Dashboard} HOST
+        # Prometheus finds the metrics of RocketMQ 5 on the same network, at port 5557 of each broker and of the proxy.
         #
         {(_request.AdvertisedHost is { } host ? Advertised(host) : NotAdvertised)}
         #

@@ -17,16 +17,16 @@ internal static class ContainerFiles
 
     public const string RunScript = "run-node.sh";
     public const string HealthScript = "health.sh";
-    public const string ProxyConfig = "rmq-proxy.json";
-
-    /// <summary>Off-heap memory on top of the heap; the distribution's limit is 15 GB.</summary>
-    public const string DirectMemory = "-XX:MaxDirectMemorySize=256m";
-
-    /// <summary>The image's young generation is as large as the whole heap here.</summary>
-    public const string Young = "-Xmn128m";
 
     public static IEnumerable<(string Name, string Text)> Scripts =>
-        new[] { HealthScript, RunScript }.Select(n => (n, HostScripts.Read("Containers." + n)));
+    [
+        (Publication.AccessScript, Publication.AccessText),
+        .. new[] { HealthScript, RunScript }.Select(static name => (name, HostScripts.Read("Containers." + name))),
+    ];
+
+    /// <summary>The scripts, and the accounts of ACL 1.0.</summary>
+    public static IEnumerable<(string Name, string Text)> Of(Publication cluster) =>
+        cluster.Rules is { } rules ? Scripts.Append((AccountFiles.RulesName, rules)) : Scripts;
 
     public static string VolumeFolder(NodeFile node) => node.IsNameServer ? NameServerFolder : StoreFolder;
 
@@ -41,17 +41,4 @@ internal static class ContainerFiles
         ];
 
     public static string[] Health(NodeFile node) => Health("remoting", node.Port, node.IsNameServer ? "namesrv" : "broker");
-
-    /// <summary>
-    /// The settings of the proxy for gRPC clients. It tells clients the port that it listens on, so it must be the published one.
-    /// </summary>
-    public static string Proxy(ClusterTopology topology, int port) => $$"""
-        {
-          "rocketMQClusterName": "{{topology.ClusterName}}",
-          "namesrvAddr": "{{topology.NameServerList}}",
-          "proxyMode": "CLUSTER",
-          "grpcServerPort": {{port.ToString(System.Globalization.CultureInfo.InvariantCulture)}}
-        }
-
-        """.ReplaceLineEndings("\n");
 }

@@ -7,7 +7,8 @@ internal static class HostScripts
 {
     private static readonly string[] Names = ["install.sh", "lib.sh", "run-node.sh", "start.sh", "stop.sh"];
 
-    public static IEnumerable<(string Name, string Text)> All => Names.Select(n => (n, Read("Hosts." + n)));
+    public static IEnumerable<(string Name, string Text)> All =>
+        Names.Select(n => (n, Read("Hosts." + n))).Prepend((Publication.AccessScript, Publication.AccessText));
 
     /// <summary>A text that is part of this assembly.</summary>
     internal static string Read(string name)

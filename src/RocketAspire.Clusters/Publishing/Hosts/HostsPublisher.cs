@@ -1,47 +1,67 @@
 using System.Globalization;
 using System.Text;
+using RocketAspire.Hosting.Publishing.Containers;
+using RocketAspire.Hosting.Settings;
 using RocketAspire.Hosting.Topology;
+using RocketAspire.Protocol.Config;
 
 namespace RocketAspire.Hosting.Publishing.Hosts;
 
 /// <summary>Writes a cluster for machines without containers. Each host gets a folder with its files and an installation script.</summary>
 internal static class HostsPublisher
 {
-    public static PublishedCluster Make(ClusterTopology topology)
+    /// <summary>Clients take a list of proxies, so two outlive the loss of a host.</summary>
+    private const int Proxies = 2;
+
+    public static PublishedCluster Make(Publication cluster)
     {
-        var nodes = NodeFile.Of(topology);
-        var hosts = nodes.GroupBy(n => n.Host, StringComparer.Ordinal).ToList();
-        var readme = new HostsReadme(topology, nodes);
+        var proxies = cluster.Request.Hosts.Take(cluster.HasProxy ? Proxies : 0).Select(host => Proxy(host, cluster.Request)).ToList();
+        List<NodeFile> nodes = [.. cluster.Nodes, .. proxies];
+        var hosts = nodes.GroupBy(n => n.Host, StringComparer.Ordinal).OrderBy(host => cluster.Request.Hosts.IndexOf(host.Key)).ToList();
+        var readme = new HostsReadme(cluster, cluster.Topology, [.. hosts.SelectMany(static host => host)]);
         var files = new List<PublishedFile> { new("README.md", readme.Write()) };
-        foreach (var host in hosts) files.AddRange(FilesOf(host.Key, [.. host], topology.ClusterName, readme));
+        foreach (var host in hosts) files.AddRange(FilesOf(host.Key, [.. host], cluster, readme));
         return new PublishedCluster(
             files,
             [.. hosts.Select(h => $"{h.Key}: {string.Join(", ", h.Select(n => $"{n.Name} ({n.Role})"))}")],
-            "read {folder}/README.md, copy each folder to its host and run its install.sh and start.sh")
+            "read {folder}/README.md, copy each folder to its host and run its install.sh and start.sh"
+                + (cluster.Setup is null ? "" : ", then setup.sh on one host"))
         {
-            NameServers = topology.NameServerList,
+            NameServers = cluster.Topology.NameServerList,
+            Proxy = cluster.HasProxy ? string.Join(';', proxies.Select(static proxy => $"{proxy.Host}:{proxy.Port}")) : null,
+            ProxyRemoting = cluster.HasProxy ? $"{proxies[0].Host}:{proxies[0].Ports[1].Port}" : null,
         };
     }
 
-    private static IEnumerable<PublishedFile> FilesOf(string host, List<NodeFile> nodes, string cluster, HostsReadme readme)
+    private static NodeFile Proxy(string host, PublishRequest request) => new(
+        "proxy", "proxy", host, NodeFile.ProxyRole, ProxyFile.Name, PropertiesFile.Empty, ProxyFile.GrpcPort + request.PortOffset,
+        [
+            new(ProxyFile.GrpcPort + request.PortOffset, "gRPC clients", PeersOnly: false),
+            new(ProxyFile.RemotingPort + request.PortOffset, "remoting clients of the proxy", PeersOnly: false),
+            new(ProductionSettings.MetricsPort + request.PortOffset, "metrics for Prometheus", PeersOnly: true),
+        ]);
+
+    private static IEnumerable<PublishedFile> FilesOf(string host, List<NodeFile> nodes, Publication cluster, HostsReadme readme)
     {
-        yield return new PublishedFile($"{host}/README.md", readme.WriteFor(host));
-        yield return new PublishedFile($"{host}/firewall.txt", Firewall(host, nodes));
-        yield return new PublishedFile(
-            $"{host}/nodes.txt",
-            string.Concat(nodes.Select(n => string.Create(CultureInfo.InvariantCulture, $"{n.Name} {n.Launcher} {n.FileName} {n.Port}\n")))
-        );
-        yield return new PublishedFile($"{host}/rocketmq.env", Environment());
-        foreach (var node in nodes) yield return new PublishedFile($"{host}/conf/{node.FileName}", node.Conf.Write());
+        var (topology, offset) = (cluster.Topology, cluster.Request.PortOffset);
+        yield return new($"{host}/README.md", readme.WriteFor(host));
+        yield return new($"{host}/firewall.txt", Firewall(host, nodes));
+        yield return new($"{host}/nodes.txt", string.Concat(nodes.Select(n => $"{n.Name} {n.Launcher} {n.FileName} {n.Port}\n")));
+        yield return new($"{host}/rocketmq.env", Environment(cluster.Request.Containers));
         foreach (var node in nodes)
         {
-            yield return new PublishedFile(
-                $"{host}/systemd/{SystemdUnit.NameOf(node)}",
-                SystemdUnit.Write(node, cluster, nodes.Where(n => n.IsNameServer))
-            );
+            yield return new(
+                $"{host}/conf/{node.FileName}",
+                node.IsProxy ? ProxyFile.Write(topology, offset, ProductionSettings.MetricsPort + offset, host) : node.Conf.Write());
+            var unit = SystemdUnit.Write(node, topology.ClusterName, nodes.Where(n => n.IsNameServer));
+            yield return new($"{host}/systemd/{SystemdUnit.NameOf(node)}", unit);
+            if (cluster.PeersOf(node) is { } peers) yield return new($"{host}/conf/{node.FileName}.peers", peers + "\n");
         }
-        foreach (var (name, text) in HostScripts.All)
-            yield return new PublishedFile($"{host}/{name}", text, IsExecutable: name != "lib.sh");
+
+        foreach (var (name, text) in HostScripts.All) yield return new($"{host}/{name}", text, IsExecutable: text[1] == '!');
+        if (cluster.Setup is { } setup) yield return new($"{host}/{SetupScript.Name}", setup, IsExecutable: true);
+        if (cluster.Rules is { } rules) yield return new($"{host}/conf/{AccountFiles.RulesName}", rules);
+        if (cluster.Secrets.All.Count > 0) yield return cluster.Secrets.FileFor(PublishTarget.Hosts, host + "/");
     }
 
     /// <summary>Lists each port on a line, for firewall rules.</summary>
@@ -51,7 +71,8 @@ internal static class HostsPublisher
         text.Append(CultureInfo.InvariantCulture, $"# TCP ports that the nodes on {host} open: port, from whom, node, what for\n");
         foreach (var node in nodes)
         {
-            foreach (var port in node.Ports)
+            NodePort[] metrics = node.MetricsPort is { } number ? [new(number, "metrics for Prometheus", PeersOnly: true)] : [];
+            foreach (var port in node.Ports.Concat(metrics))
             {
                 text.Append(
                     CultureInfo.InvariantCulture,
@@ -62,15 +83,16 @@ internal static class HostsPublisher
         return text.ToString();
     }
 
-    private static string Environment() => """
+    private static string Environment(ContainerSettings heaps) => $"""
         # Read by run-node.sh for each node of this host; install.sh keeps what is changed here.
         ROCKETMQ_HOME=/opt/rocketmq
         # Where Java is, when it isn't the javac of the PATH:
         #JAVA_HOME=/usr/lib/jvm/java-17-openjdk-amd64
 
         # Heaps. All of this host's together should leave half of its memory to the page cache, from which brokers read.
-        NAMESRV_JAVA_OPTS="-Xms1g -Xmx1g -Xmn512m"
-        BROKER_JAVA_OPTS="-Xms4g -Xmx4g -XX:MaxDirectMemorySize=4g"
+        NAMESRV_JAVA_OPTS="{(heaps.IsHeapChosen ? NodeMemory.Of(heaps.Heap).Options : "-Xms1g -Xmx1g -Xmn512m")}"
+        BROKER_JAVA_OPTS="{(heaps.IsHeapChosen ? NodeMemory.Of(heaps.Heap).Options : "-Xms4g -Xmx4g -XX:MaxDirectMemorySize=4g")}"
+        PROXY_JAVA_OPTS="{NodeMemory.OfProxy(heaps).Options}"
 
         """.ReplaceLineEndings("\n");
 }

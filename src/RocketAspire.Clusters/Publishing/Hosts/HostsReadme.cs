@@ -6,7 +6,7 @@ using RocketAspire.Protocol.Config;
 namespace RocketAspire.Hosting.Publishing.Hosts;
 
 /// <summary>The instructions for operators: one text for the cluster, and one for each host.</summary>
-internal sealed class HostsReadme(ClusterTopology topology, IReadOnlyList<NodeFile> nodes)
+internal sealed class HostsReadme(Publication cluster, ClusterTopology topology, IReadOnlyList<NodeFile> nodes)
 {
     private readonly bool _isDLedger = topology.Brokers.Any(b => b.IsDLedger);
     private readonly string? _controller = ControllerOf(topology);
@@ -22,16 +22,16 @@ internal sealed class HostsReadme(ClusterTopology topology, IReadOnlyList<NodeFi
             ## Before
             - Each host has an unpacked Apache RocketMQ ({{(_controller is null ? "5.3, or 4.9 from 4.9.2 on" : "5.3 or later")}}) of the same version in `/opt/rocketmq`, or elsewhere with `ROCKETMQ_HOME` set for `install.sh`, and a JDK of 8 or later (RocketMQ's scripts look for `javac`).
             - `/data/rocketmq` is on a disk with room for five days of messages: log files are kept 120 hours (`fileReservedTime`).
-            - The addresses above are the hosts' own. A host with several tells clients the one that RocketMQ finds first; when that is the wrong one, publish again with `brokerIP1` set for its brokers (`WithBrokerSetting`).
-            - The ports of each host's `firewall.txt` are open: `all` to clients and to every host, `cluster` to the hosts only. For example: `awk '$2 == "all" { print $1 }' firewall.txt | xargs -I % ufw allow %/tcp`.
+            - Brokers tell clients the addresses above. RocketMQ 4 has no proxy, and the scripts leave it out there.
+            - The ports of each host's `firewall.txt` are open: `all` to clients and to every host, `cluster` to the hosts and to Prometheus only. For example: `awk '$2 == "all" { print $1 }' firewall.txt | xargs -I % ufw allow %/tcp`.
             - The hosts' clocks agree (NTP): consumers find messages by time.
             """);
         Line(text, $"""
             ## First start
             1. Copy each folder to its host, for example `scp -r {nodes[0].Host} root@{nodes[0].Host}:rocketmq`.
-            2. On each host set the heaps in `rocketmq.env` to its memory, then `./install.sh`. It makes the user `rocketmq`, the folders, the settings in `/etc/rocketmq` and the systemd units; it starts nothing.
+            2. On each host set the heaps in `rocketmq.env` to its memory, then `./install.sh`. It makes the user `rocketmq`, the folders, the settings in `/etc/rocketmq`, the limit `vm.max_map_count` and the systemd units; it starts nothing.
             3. `./start.sh` on each host, in the table's order. It waits until each node listens. Brokers look for their name servers until they answer, so a slow host does no harm{(_hasSlaves ? "; until its slave is there a synchronous master answers `SLAVE_NOT_AVAILABLE`" : _isDLedger ? "; a group has a leader as soon as a majority of its nodes runs" : _controller is not null ? "; a group takes messages as soon as the controllers have appointed its master and a second node has caught up" : "")}.
-            4. Check it, as below.
+            4. {(cluster.Setup is null ? "Check it, as below." : "`./setup.sh` on one host creates what `topics.yml` declares. Run it again after each publish, and after a broker has lost its disk.")}
 
             Each script may be run again: what is done stays as it is. `./start.sh NODE` and `./stop.sh NODE` take single nodes.
             """);
@@ -43,9 +43,10 @@ internal sealed class HostsReadme(ClusterTopology topology, IReadOnlyList<NodeFi
             /opt/rocketmq/bin/mqadmin updateTopic -n '{topology.NameServerList}' -c {topology.ClusterName} -t Check
             /opt/rocketmq/bin/mqadmin sendMessage -n '{topology.NameServerList}' -t Check -p hello
             ```
-            `clusterList` must show {topology.Brokers.Length} brokers at the addresses of the table, and the same from each name server alone. `sendMessage` must say `SEND_OK`: any other status means stored but not safe.
+            {(cluster.Secrets.Nodes is null ? "" : "These commands need an administrator's account in `/opt/rocketmq/conf/tools.yml`. ")}`clusterList` must show {topology.Brokers.Length} brokers at the addresses of the table, and the same from each name server alone. `sendMessage` must say `SEND_OK`: any other status means stored but not safe.
             """);
         Line(text, Rolling());
+        Line(text, "## Notes\n" + string.Join('\n', PublishReview.Notes(cluster).Select(static line => "- " + line)));
         Line(text, """
             ## Changing it
             Change the cluster where it was published from, publish again, copy, `./install.sh` (it keeps the files before as `*.previous`) and restart as above. `mqadmin updateBrokerConfig` changes a running broker only: its file belongs to root, and the next start has the published value again.

@@ -12,7 +12,7 @@ internal static class SystemdUnit
         var after = string.Join(' ', new[] { "network-online.target" }.Concat(node.IsNameServer ? [] : nameServersHere.Select(NameOf)));
         return $"""
             [Unit]
-            Description=RocketMQ {(node.IsNameServer ? "name server" : "broker")} {node.Name} of {cluster}
+            Description=RocketMQ {(node.IsNameServer ? "name server " : node.IsProxy ? "" : "broker ")}{node.Name} of {cluster}
             Documentation=https://rocketmq.apache.org/docs/
             Wants=network-online.target
             After={after}

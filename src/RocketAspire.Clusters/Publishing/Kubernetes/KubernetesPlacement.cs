@@ -9,6 +9,12 @@ internal sealed class KubernetesPlacement : PublishedPlacement
 {
     public const string NameServers = "namesrv";
 
+    private static readonly string[] OtherParts =
+    [
+        NameServers, KubernetesPublisher.Proxy, KubernetesPublisher.Dashboard, KubernetesPublisher.Scripts,
+        SetupJob.Name, NetworkRules.Name,
+    ];
+
     public override NodePlace NameServer(int index, string name) =>
         NodePlace.OfNameServer(
             string.Create(CultureInfo.InvariantCulture, $"{NameServers}-{index}.{NameServers}"),
@@ -28,11 +34,11 @@ internal sealed class KubernetesPlacement : PublishedPlacement
     public static string? Problem(ClusterPlan plan) =>
         plan.Groups.FirstOrDefault(g =>
             !IsLabel(g.Name)
-            || g.Name is NameServers or KubernetesPublisher.Proxy or KubernetesPublisher.Dashboard or KubernetesPublisher.Scripts
+            || OtherParts.Contains(g.Name)
         )
             is { } group
             ? $"brokerName {group.Name}: Kubernetes takes up to 52 lower-case letters, digits and hyphens, and other parts are called "
-                + $"{NameServers}, {KubernetesPublisher.Proxy}, {KubernetesPublisher.Dashboard} and {KubernetesPublisher.Scripts}"
+                + string.Join(", ", OtherParts)
             : null;
 
     // 63 characters are allowed, and the pods' numbers and revisions come behind.

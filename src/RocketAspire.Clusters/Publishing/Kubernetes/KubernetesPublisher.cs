@@ -1,4 +1,3 @@
-using System.Globalization;
 using RocketAspire.Hosting.Publishing.Containers;
 using RocketAspire.Hosting.Settings;
 using RocketAspire.Hosting.Topology;
@@ -8,73 +7,74 @@ using static RocketAspire.Hosting.Publishing.Kubernetes.PodParts;
 namespace RocketAspire.Hosting.Publishing.Kubernetes;
 
 /// <summary>Writes a cluster for Kubernetes: one file for each part, and a kustomization that lists them.</summary>
-internal sealed class KubernetesPublisher
+internal sealed class KubernetesPublisher(Publication publication)
 {
     public const string Proxy = "proxy";
     public const string Dashboard = "dashboard";
     public const string Scripts = "rocketmq-scripts";
 
-    private const int ProxyPort = 8081;
-    private const int DashboardPort = 8082;
+    /// <summary>A restarted name server has no routes until all brokers have registered again.</summary>
+    private const int NameServerReadySeconds = 45;
 
     private static readonly (string, string) ConfigMount = (Volume, ContainerFiles.ConfigFolder);
 
     private static readonly (string, object?) PodName = ("POD_NAME", Field("metadata.name"));
 
-    private readonly ClusterTopology _topology;
-    private readonly string _cluster;
-    private readonly ContainerSettings _containers;
-    private readonly IReadOnlyList<NodeFile> _nodes;
+    private readonly ClusterTopology _topology = publication.Topology;
+    private readonly string _cluster = publication.Topology.ClusterName;
+    private readonly ContainerSettings _containers = publication.Request.Containers;
+    private readonly IReadOnlyList<NodeFile> _nodes = publication.Nodes;
 
-    private KubernetesPublisher(ClusterTopology topology, ContainerSettings containers)
+    public static PublishedCluster Make(Publication cluster)
     {
-        _containers = containers;
-        _topology = topology;
-        _cluster = topology.ClusterName;
-        _nodes = NodeFile.Of(topology);
-    }
-
-    public static PublishedCluster Make(ClusterTopology topology, PublishRequest request)
-    {
-        var publisher = new KubernetesPublisher(topology, request.Containers);
-        var groups = publisher._nodes.Where(n => !n.IsNameServer).GroupBy(n => n.Group!, StringComparer.Ordinal).ToList();
-        var parts = new List<(string Name, Dictionary<string, object>[] Documents)>
-        {
-            (Scripts, [ConfigMap(topology.ClusterName, Scripts, ContainerFiles.Scripts)]),
+        var (publisher, topology, request) = (new KubernetesPublisher(cluster), cluster.Topology, cluster.Request);
+        var groups = cluster.Nodes.Where(n => !n.IsNameServer).GroupBy(n => n.Group!, StringComparer.Ordinal).ToList();
+        List<(string Name, Dictionary<string, object>[] Documents)> parts =
+        [
+            (Scripts, [ConfigMap(topology.ClusterName, Scripts, ContainerFiles.Of(cluster))]),
+            (NetworkRules.Name, [NetworkRules.Of(cluster)]),
             (KubernetesPlacement.NameServers, publisher.NameServers()),
-        };
-        parts.AddRange(groups.Select(g => (g.Key, publisher.Group(g.Key, [.. g]))));
-        parts.Add((Proxy, publisher.ProxyParts()));
+            .. groups.Select(g => (g.Key, publisher.Group(g.Key, [.. g]))),
+        ];
+        if (cluster.Setup is { } script) parts.Add((SetupJob.Name, SetupJob.Of(cluster, script)));
+        if (cluster.HasProxy) parts.Add((Proxy, publisher.ProxyParts()));
         parts.Add((Dashboard, publisher.DashboardParts()));
         return new PublishedCluster(
             [
-                new PublishedFile("README.md", KubernetesReadme.Write(topology, groups, request)),
-                new PublishedFile("kustomization.yaml", Write(Map(
-                    ("apiVersion", "kustomize.config.k8s.io/v1beta1"),
-                    ("kind", "Kustomization"),
-                    ("resources", parts.Select(p => p.Name + ".yaml").ToArray())))),
+                new PublishedFile("README.md", KubernetesReadme.Write(cluster, groups)),
+                new PublishedFile("kustomization.yaml", Write(Kustomization(cluster, parts.Select(static part => part.Name)))),
                 .. parts.Select(p => new PublishedFile(p.Name + ".yaml", string.Join("---\n", p.Documents.Select(Write)))),
             ],
             [
-                string.Create(
-                    CultureInfo.InvariantCulture,
-                    $"{KubernetesPlacement.NameServers}: {topology.NameServers.Length} name servers"
-                ),
-                .. groups.Select(g => $"{g.Key}: {string.Join(", ", g.Select(n => $"{PodOf(n)} ({n.Role})"))}"),
-                string.Create(CultureInfo.InvariantCulture, $"{Proxy} for gRPC clients on {ProxyPort}, {Dashboard} on {DashboardPort}"),
+                $"{KubernetesPlacement.NameServers}: {topology.NameServers.Length} name servers",
+                .. groups.Select(g => $"{g.Key}: {string.Join(", ", g.Select(n => $"{PodOf(n.Host)} ({n.Role})"))}"),
+                (cluster.HasProxy ? $"{Proxy} for gRPC clients on {ProxyFile.GrpcPort}, " : "") + $"{Dashboard} on {ApacheDashboard.Port}",
+                $"clients in another namespace need: kubectl label namespace NAME {NetworkRules.LabelOf(request)}=true",
             ],
             $"read {{folder}}/README.md, then kubectl apply -n {request.Namespace} -k {{folder}}")
         {
-            NameServers = string.Join(
-                ';',
-                topology.NameServers.Select(n => string.Create(CultureInfo.InvariantCulture, $"{n.Host}.{request.Namespace}:{n.Port}"))
-            ),
+            NameServers = string.Join(';', topology.NameServers.Select(n => $"{n.Host}.{request.Namespace}:{n.Port}")),
             KnownIn = PublishTarget.Kubernetes,
+            Proxy = cluster.HasProxy ? $"{Proxy}.{request.Namespace}:{ProxyFile.GrpcPort}" : null,
+            ProxyRemoting = cluster.HasProxy ? $"{Proxy}.{request.Namespace}:{ProxyFile.RemotingPort}" : null,
         };
     }
 
     /// <summary>A node's host is its pod's name and its service's.</summary>
-    internal static string PodOf(NodeFile node) => node.Host[..node.Host.IndexOf('.', StringComparison.Ordinal)];
+    internal static string PodOf(string host) => host[..host.IndexOf('.', StringComparison.Ordinal)];
+
+    private static Dictionary<string, object> Kustomization(Publication cluster, IEnumerable<string> parts) => Map(
+        ("apiVersion", "kustomize.config.k8s.io/v1beta1"),
+        ("kind", "Kustomization"),
+        ("resources", parts.Select(static part => part + ".yaml").ToArray()),
+        ("secretGenerator", cluster.Secrets.All.Count == 0 ? null : new[]
+        {
+            Map(
+                ("name", SecretName),
+                ("envs", new[] { PublishedSecrets.FileName(PublishTarget.Kubernetes) }),
+                // With a new name, the secret of each new service would restart all brokers at once.
+                ("options", Map(("disableNameSuffixHash", true)))),
+        }));
 
     private Dictionary<string, object>[] NameServers()
     {
@@ -84,15 +84,16 @@ internal sealed class KubernetesPublisher
         var hasControllers = servers[0].Ports.Count > 1;
         (string, int)[] ports =
             [("remoting", servers[0].Port), .. servers[0].Ports.Where(static p => p.PeersOnly).Select(static p => ("controller", p.Port))];
+        var memory = NodeMemory.OfOther(_containers);
         var container = Container(
             Name,
             _containers.FullImage,
             ["mqnamesrv", "-c", $"{ContainerFiles.ConfigFolder}/{(hasControllers ? "$(POD_NAME)" : Name)}.conf"],
-            hasControllers ? [PodName, JavaOptions(_containers.Heap)] : [JavaOptions(_containers.Heap)],
+            hasControllers ? [PodName, .. memory.Variables] : memory.Variables,
             ports,
             Startup(Exec(ContainerFiles.Health(servers[0]))),
             Probe(Exec(ContainerFiles.Health(servers[0]))),
-            "768Mi",
+            $"{memory.LimitMegabytes}Mi",
             "1",
             ConfigMount,
             (Data, ContainerFiles.NameServerFolder)
@@ -102,7 +103,8 @@ internal sealed class KubernetesPublisher
             ConfigMap(
                 _cluster,
                 Name,
-                hasControllers ? servers.Select(n => (PodOf(n) + ".conf", n.Conf.Write())) : [(Name + ".conf", servers[0].Conf.Write())]
+                hasControllers ? servers.Select(n => (PodOf(n.Host) + ".conf", n.Conf.Write()))
+                    : [(Name + ".conf", servers[0].Conf.Write())]
             ),
             Service(_cluster, Name, isHeadless: true, ports),
             StatefulSet(
@@ -111,7 +113,7 @@ internal sealed class KubernetesPublisher
                 Template(_cluster, Name, container, 30, [Name, Scripts], mustSpread: false),
                 // A controller's log has files of 1 GiB.
                 hasControllers ? "4Gi" : "1Gi",
-                readySeconds: 0
+                NameServerReadySeconds
             ),
             Disruption(_cluster, Name),
         ];
@@ -133,74 +135,96 @@ internal sealed class KubernetesPublisher
             .. first
                 .Ports.Where(p => p.PeersOnly)
                 .Select(p => (_topology.Brokers.First(b => b.BrokerName == name).Settings.HasPeers ? "dledger" : "ha", p.Port)),
+            .. first.MetricsPort is { } metrics ? [("metrics", metrics)] : Array.Empty<(string, int)>(),
         ];
+        var memory = NodeMemory.OfBroker(_containers);
         var container = Container(
             "broker",
             _containers.FullImage,
             ["mqbroker", "-c", $"{ContainerFiles.ConfigFolder}/$(POD_NAME).properties"],
-            [PodName, ("POD_IP", Field("status.podIP")), JavaOptions(_containers.Heap)],
+            [
+                PodName, ("POD_IP", Field("status.podIP")), .. memory.Variables, .. FromSecret(publication.Secrets.OfNodes),
+                ("ROCKETMQ_PEERS", publication.PeersOf(first)),
+            ],
             ports,
             Startup(Exec(ContainerFiles.Health(first))),
             Probe(Exec(ContainerFiles.Health(first))),
-            "1Gi",
+            $"{memory.LimitMegabytes}Mi",
             "2",
             ConfigMount,
             (Data, ContainerFiles.StoreFolder)
         );
+        // A variable for each account would restart all groups at once when a service is added.
+        if (publication.Rules is not null) container["envFrom"] = new[] { Map(("secretRef", Map(("name", SecretName)))) };
         return
         [
-            ConfigMap(_cluster, name, nodes.Select(n => (PodOf(n) + ".properties", n.Conf.Write()))),
+            ConfigMap(_cluster, name, nodes.Select(n => (PodOf(n.Host) + ".properties", n.Conf.Write()))),
             Service(_cluster, name, isHeadless: true, ports),
             // A machine never has two copies of one log. A broker flushes its log before it ends.
             StatefulSet(
                 name,
                 nodes.Count,
-                Template(_cluster, name, container, 120, [name, Scripts], mustSpread: nodes.Count > 1),
+                Template(_cluster, name, container, 120, [name, Scripts], mustSpread: nodes.Count > 1, first.MetricsPort),
                 "20Gi",
                 readySeconds: 30
             ),
-            Disruption(_cluster, name),
+            .. BudgetOf(name),
         ];
+    }
+
+    /// <summary>
+    /// A group without an election takes no messages while one of its pods is gone. Such groups share one budget, which the first of
+    /// them carries, so that a drain leaves the others whole.
+    /// </summary>
+    private Dictionary<string, object>[] BudgetOf(string group)
+    {
+        string[] fixedGroups = [.. _topology.Brokers.Where(static b => !b.HasElectedMaster).Select(static b => b.BrokerName).Distinct()];
+        return !fixedGroups.Contains(group) ? [Disruption(_cluster, group)]
+            : group == fixedGroups[0] ? [Disruption(_cluster, group, fixedGroups)]
+            : [];
     }
 
     private Dictionary<string, object>[] ProxyParts()
     {
-        (string, int)[] ports = [("grpc", ProxyPort)];
-        var health = Exec(ContainerFiles.Health("http2", ProxyPort));
+        (string, int)[] ports =
+            [("grpc", ProxyFile.GrpcPort), ("remoting", ProxyFile.RemotingPort), ("metrics", ProductionSettings.MetricsPort)];
+        var (health, memory) = (Exec(ContainerFiles.Health("http2", ProxyFile.GrpcPort)), NodeMemory.OfProxy(_containers));
         var container = Container(
             Proxy,
             _containers.FullImage,
-            ["mqproxy", "-pc", $"{ContainerFiles.ConfigFolder}/{ContainerFiles.ProxyConfig}"],
-            [JavaOptions(_containers.Heap)],
+            ["mqproxy", "-pc", $"{ContainerFiles.ConfigFolder}/{ProxyFile.Name}"],
+            [.. memory.Variables, .. FromSecret(publication.NodeVariables)],
             ports,
             Startup(health),
             Probe(health),
-            "1Gi",
+            $"{memory.LimitMegabytes}Mi",
             "2",
             ConfigMount
         );
         return
         [
-            ConfigMap(_cluster, Proxy, [(ContainerFiles.ProxyConfig, ContainerFiles.Proxy(_topology, ProxyPort))]),
+            ConfigMap(_cluster, Proxy, [(ProxyFile.Name, ProxyFile.Write(_topology, 0, ProductionSettings.MetricsPort))]),
             Service(_cluster, Proxy, isHeadless: false, ports),
-            Deployment(Proxy, 2, Template(_cluster, Proxy, container, 60, [Proxy, Scripts], mustSpread: false)),
+            Deployment(
+                Proxy, 2, Template(_cluster, Proxy, container, 60, [Proxy, Scripts], mustSpread: false, ProductionSettings.MetricsPort)),
             Disruption(_cluster, Proxy),
         ];
     }
 
     private Dictionary<string, object>[] DashboardParts()
     {
-        (string, int)[] ports = [("http", DashboardPort)];
+        (string, int)[] ports = [("http", ApacheDashboard.Port)];
+        var memory = NodeMemory.OfOther(_containers);
         (string, object?) check = ("httpGet", Map(("path", "/"), ("port", "http")));
         var container = Container(
             Dashboard, _containers.FullDashboardImage, null,
             [
                 // The dashboard's image has no user with this id, so Java finds no home folder for its logs.
-                ("JAVA_OPTS", $"{_containers.Heap} -Duser.home=/tmp -Drocketmq.namesrv.addr={_topology.NameServerList}"),
-                // The dashboard's image has its own list of name servers, 127.0.0.1, which would override the option.
-                ("ROCKETMQ_CONFIG_NAMESRVADDRS_0", _topology.NameServerList),
+                ("JAVA_OPTS", $"{memory.Options} -Duser.home=/tmp -Drocketmq.namesrv.addr={_topology.NameServerList}"),
+                (ApacheDashboard.NameServersVariable, _topology.NameServerList),
+                .. ApacheDashboard.AccountOf(publication).Select(static pair => FromSecret(pair.Variable, pair.Secret)),
             ],
-            ports, Startup(check), Probe(check), "1Gi", "1");
+            ports, Startup(check), Probe(check), $"{memory.LimitMegabytes}Mi", "1");
         return
         [
             Service(_cluster, Dashboard, isHeadless: false, ports),

@@ -5,7 +5,16 @@ namespace RocketAspire.Hosting.Publishing.Kubernetes;
 /// <summary>The instructions for operators.</summary>
 internal static class KubernetesReadme
 {
-    public static string Write(ClusterTopology topology, IEnumerable<IGrouping<string, NodeFile>> groups, PublishRequest request) =>
+    public static string Write(Publication cluster, IEnumerable<IGrouping<string, NodeFile>> groups) =>
+        Write(cluster.Topology, groups, cluster.Request)
+        + (cluster.Setup is null ? "" : Setup)
+        + $"\n## Notes\n{string.Concat(PublishReview.Notes(cluster).Select(static line => $"- {line}\n"))}";
+
+    private const string Setup = "\n## Topics, groups and accounts\nThe Job `setup-…` creates what `topics.yml` declares; start clients when "
+        + "it is complete. Each `apply` runs it again, unless it ended in the last ten minutes. Run it again after a broker has lost its "
+        + "volume.\n";
+
+    private static string Write(ClusterTopology topology, IEnumerable<IGrouping<string, NodeFile>> groups, PublishRequest request) =>
         $"""
         # {topology.ClusterName} on Kubernetes
 
@@ -14,25 +23,28 @@ internal static class KubernetesReadme
         | set | pods |
         |---|---|
         | {KubernetesPlacement.NameServers} | {string.Join(", ", topology.NameServers.Select(n => n.Host[..n.Host.IndexOf('.', StringComparison.Ordinal)]))} |
-        {string.Join("\n", groups.Select(g => $"| {g.Key} | {string.Join(", ", g.Select(n => $"{KubernetesPublisher.PodOf(n)} ({n.Role})"))} |"))}
+        {string.Join("\n", groups.Select(g => $"| {g.Key} | {string.Join(", ", g.Select(n => $"{KubernetesPublisher.PodOf(n.Host)} ({n.Role})"))} |"))}
 
         ## First start
         ```
         kubectl create namespace {request.Namespace}
         kubectl apply -n {request.Namespace} -k .
-        kubectl wait -n {request.Namespace} --for=condition=Ready pod --all --timeout=10m
-        kubectl exec -n {request.Namespace} {KubernetesPlacement.NameServers}-0 -- sh mqadmin clusterList -n '{topology.NameServerList}'
+        kubectl wait -n {request.Namespace} --for=condition=Ready pod -l 'app.kubernetes.io/component!={SetupJob.Name}' --timeout=10m
+        kubectl logs -n {request.Namespace} {KubernetesPlacement.NameServers}-0
         ```
         - Two pods of one group never share a machine, so there must be as many machines as a group has pods.
-        - Volumes are of the default storage class: 20 GiB a broker, {(topology.HasControllers ? 4 : 1)} GiB a name server. Heaps are `{request.Containers.Heap}` with 1 GiB of memory a pod. Another size is a patch in a kustomization of yours that has this folder as its base.
+        - Volumes are of the default storage class: 20 GiB a broker, {(topology.HasControllers ? 4 : 1)} GiB a name server. Another size is a patch in a kustomization of yours that has this folder as its base.
+        - A broker has `{Containers.NodeMemory.OfBroker(request.Containers).Options}` and {Containers.NodeMemory.OfBroker(request.Containers).LimitMegabytes} MiB; `--heap` changes both.
+        - A broker maps each of its files, so a machine with many topics needs `vm.max_map_count=655360`. A pod can't set it.
 
         ## Clients
         - In the same namespace: `{topology.NameServerList}`; from another one each name gets `.{request.Namespace}` behind it (`{topology.NameServers[0].Host}.{request.Namespace}:{topology.NameServers[0].Port}`).
+        - A NetworkPolicy admits clients and Prometheus only from this namespace, and from others after `kubectl label namespace NAME {NetworkRules.LabelOf(request)}=true`. It needs a network plugin that enforces policies, and a load balancer needs a rule of your own.
         - Brokers tell their pods' addresses, which are reached from within Kubernetes only. From outside use gRPC clients and the service `{KubernetesPublisher.Proxy}` (8081) behind a load balancer.
         - Dashboard: `kubectl port-forward -n {request.Namespace} service/{KubernetesPublisher.Dashboard} 8082`.
 
         ## Changing it
-        Publish again and apply. A changed ConfigMap restarts nothing by itself: `kubectl rollout restart -n {request.Namespace} statefulset/NAME`, one set at a time. A set's pods restart one by one, the highest number first, {(topology.HasControllers ? "and the controllers appoint another master when it is the master's turn" : "so slaves before their master")}; each must be ready for half a minute before the next one. Disruption budgets keep the draining of machines to one pod a set.
+        Publish again and apply. A changed ConfigMap or Secret restarts nothing by itself: `kubectl rollout restart -n {request.Namespace} statefulset/NAME`, one set at a time. A set's pods restart one by one, the highest number first, {(topology.HasControllers ? "and the controllers appoint another master when it is the master's turn" : "so slaves before their master")}; each must be ready for half a minute before the next one. Disruption budgets let a drain take one pod of a group that elects, and one pod of all other groups together.
 
         """.ReplaceLineEndings("\n");
 }

@@ -10,8 +10,16 @@ internal static class PodParts
     public const string Volume = "config";
     public const string Data = "data";
 
-    public static (string, object?) JavaOptions(string heap) =>
-        ("JAVA_OPT_EXT", $"{heap} {ContainerFiles.Young} {ContainerFiles.DirectMemory}");
+    public const string SecretName = "rocketmq-secrets";
+
+    public static (string, object?) FromSecret(string variable, string key) =>
+        (variable, Map(("secretKeyRef", Map(("name", SecretName), ("key", key)))));
+
+    public static IEnumerable<(string, object?)> FromSecret(IEnumerable<string> keys) => keys.Select(static key => FromSecret(key, key));
+
+    /// <summary>The annotations by which most installations of Prometheus find a pod.</summary>
+    private static Dictionary<string, object>? Scraping(int? port) =>
+        port is null ? null : Map(("prometheus.io/scrape", "true"), ("prometheus.io/port", $"{port}"));
 
     public static Dictionary<string, object> Metadata(string cluster, string component, string? name = null) =>
         Map(("name", name ?? component), ("labels", Labels(cluster, component)));
@@ -27,16 +35,18 @@ internal static class PodParts
     /// <param name="graceSeconds">How long it may take to end.</param>
     /// <param name="configMaps">What is mounted together at <see cref="ContainerFiles.ConfigFolder"/>.</param>
     /// <param name="mustSpread">Whether two such pods must not share a machine. Otherwise spreading is only preferred.</param>
+    /// <param name="metricsPort">Null when it has no metrics.</param>
     public static Dictionary<string, object> Template(
         string cluster,
         string component,
         Dictionary<string, object> container,
         int graceSeconds,
         string[] configMaps,
-        bool mustSpread
+        bool mustSpread,
+        int? metricsPort = null
     ) =>
         Map(
-            ("metadata", Map(("labels", Labels(cluster, component)))),
+            ("metadata", Map(("labels", Labels(cluster, component)), ("annotations", Scraping(metricsPort)))),
             (
                 "spec",
                 Map(
@@ -79,8 +89,8 @@ internal static class PodParts
         string[]? args,
         (string, object?)[] environment,
         (string Name, int Port)[] ports,
-        object startup,
-        object probe,
+        object? startup,
+        object? probe,
         string memory,
         string cpu,
         params (string Name, string Path)[] mounts
@@ -93,6 +103,7 @@ internal static class PodParts
             (
                 "env",
                 environment
+                    .Where(static e => e.Item2 is not null)
                     .Select(e =>
                         e.Item2 is string value ? Map(("name", e.Item1), ("value", value)) : Map(("name", e.Item1), ("valueFrom", e.Item2))
                     )
@@ -127,11 +138,16 @@ internal static class PodParts
 
     public static (string, object?) Exec(string[] command) => ("exec", Map(("command", command)));
 
-    public static Dictionary<string, object> Disruption(string cluster, string component) => Map(
+    /// <param name="components">The sets that share the budget; none: the one of that name.</param>
+    public static Dictionary<string, object> Disruption(string cluster, string name, params string[] components) => Map(
         ("apiVersion", "policy/v1"),
         ("kind", "PodDisruptionBudget"),
-        ("metadata", Metadata(cluster, component)),
-        ("spec", Map(("maxUnavailable", 1), ("selector", Selector(cluster, component)))));
+        ("metadata", Metadata(cluster, name)),
+        ("spec", Map(("maxUnavailable", 1), ("selector", components is [] ? Selector(cluster, name) : AnyOf(cluster, components)))));
+
+    public static Dictionary<string, object> AnyOf(string cluster, IEnumerable<string> components) => Map(
+        ("matchLabels", Map(("app.kubernetes.io/instance", cluster))),
+        ("matchExpressions", new[] { Map(("key", "app.kubernetes.io/component"), ("operator", "In"), ("values", components.ToArray())) }));
 
     public static Dictionary<string, object> Selector(string cluster, string component) => Map(("matchLabels", Labels(cluster, component)));
 

@@ -8,14 +8,15 @@ namespace RocketAspire.Hosting.Engines.Containers;
 
 /// <summary>A node's container, as its engine knows it.</summary>
 /// <param name="Program">Docker or Podman.</param>
-/// <param name="Network">The network that it can be cut off from; null on the host's.</param>
-/// <param name="HasOwnAddress">Whether the node's address is its own on that network.</param>
-internal sealed record NodeContainer(ContainerProgram Program, string Name, string? Network, bool HasOwnAddress);
+/// <param name="Network">The network on which it has its own address; null when its ports are reached in another way.</param>
+internal sealed record NodeContainer(ContainerProgram Program, string Name, string? Network);
 
 /// <summary>The fault commands of a container. Aspire provides start, stop and restart.</summary>
 internal sealed class ContainerCommands
 {
     private const int PauseTries = 5;
+    private const string State = "{{.State.Status}}";
+    private const string Networks = "{{range $name, $_ := .NetworkSettings.Networks}}{{$name}} {{end}}";
 
     private static readonly TimeSpan EndLimit = TimeSpan.FromSeconds(15);
     private static readonly TimeSpan BetweenPauses = TimeSpan.FromMilliseconds(300);
@@ -37,6 +38,10 @@ internal sealed class ContainerCommands
     {
         foreach (var command in new ContainerCommands(builder.Resource, container).All()) command.AddTo(builder);
     }
+
+    /// <summary>Aspire also runs a disabled command when a program calls it.</summary>
+    private string Network => _container.Network ?? throw new InvalidOperationException(
+        $"{_node.Name} has no address of its own, so it can't leave its network; use 'pause', or --network bridge on Linux");
 
     private IEnumerable<NodeCommand> All()
     {
@@ -82,14 +87,15 @@ internal sealed class ContainerCommands
 
     private IEnumerable<NodeCommand> NetworkCommands()
     {
-        var onHost = _container.Network is null ? "Not possible here: the container shares the host's network. " : "";
+        var onHost = _container.Network is null ? "Not possible here: the container has no address of its own. " : "";
         yield return Command(
             "isolate",
             "Isolate",
             onHost + "Takes the container off its network: no node and no client reaches it, and it reaches none.",
             async (context, started) =>
             {
-                await EngineAsync(context, "network", "disconnect", _container.Network!, _container.Name).ConfigureAwait(false);
+                await EngineAsync(context, "network", "disconnect", Network, _container.Name).ConfigureAwait(false);
+                await ConfirmAsync(context, Networks, names => !names.Contains(_container.Network)).ConfigureAwait(false);
                 _isolated = started;
                 return $"Nothing passes between {_node.Name} and other nodes or clients until 'heal'.";
             },
@@ -104,8 +110,10 @@ internal sealed class ContainerCommands
             onHost + "Puts the container on its network again, under the same address.",
             async (context, _) =>
             {
-                IEnumerable<string> address = _container.HasOwnAddress ? ["--ip", _node.Address[.._node.Address.LastIndexOf(':')]] : [];
-                await EngineAsync(context, ["network", "connect", .. address, _container.Network!, _container.Name]).ConfigureAwait(false);
+                var address = _node.Address[.._node.Address.LastIndexOf(':')];
+                await EngineAsync(context, "network", "connect", "--ip", address, Network, _container.Name)
+                    .ConfigureAwait(false);
+                await ConfirmAsync(context, Networks, names => names.Contains(_container.Network)).ConfigureAwait(false);
                 _isolated = null;
                 return $"The network of {_node.Name} works again.";
             },
@@ -166,6 +174,7 @@ internal sealed class ContainerCommands
             try
             {
                 await EngineAsync(context, "pause", _container.Name).ConfigureAwait(false);
+                await ConfirmAsync(context, State, static state => state is ["paused"]).ConfigureAwait(false);
                 return;
             }
             catch (InvalidOperationException) when (tries < PauseTries)
@@ -186,10 +195,19 @@ internal sealed class ContainerCommands
         }
         catch (InvalidOperationException)
         {
-            var state = await _container.Program
-                .RunAsync(["inspect", "--format", "{{.State.Status}}", _container.Name], context.CancellationToken).ConfigureAwait(false);
-            if (!state.IsGood || state.Output.Trim() != "running") throw;
+            // The state tells.
         }
+
+        await ConfirmAsync(context, State, static state => state is ["running"]).ConfigureAwait(false);
+    }
+
+    /// <summary>Asks the engine for the effect of a command.</summary>
+    private async Task ConfirmAsync(ExecuteCommandContext context, string format, Func<string[], bool> isDone)
+    {
+        var answer = await _container.Program.RunAsync(["inspect", "--format", format, _container.Name], context.CancellationToken)
+            .ConfigureAwait(false);
+        if (!answer.IsGood || !isDone(answer.Output.Trim().Split(' ')))
+            throw new InvalidOperationException($"the command had no effect; {_container.Program.Name} shows: {answer.Reason}");
     }
 
     private async Task EngineAsync(ExecuteCommandContext context, params IEnumerable<string> arguments)

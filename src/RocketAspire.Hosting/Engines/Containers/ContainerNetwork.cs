@@ -18,6 +18,9 @@ internal enum ContainerReach
 
     /// <summary>Containers share the host's network.</summary>
     Host,
+
+    /// <summary>Containers share the network of one more container, which publishes their ports on the loopback address.</summary>
+    Shared,
 }
 
 /// <summary>Chooses the addresses that nodes advertise, so that slaves replicate and clients on this machine connect.</summary>
@@ -27,6 +30,12 @@ internal sealed record ContainerNetwork(ContainerReach Reach, string? Host, stri
 {
     /// <summary>The first Docker that creates a container with more than one network: its API is 1.44.</summary>
     private const int FirstWithNetworks = 25;
+
+    /// <summary>Whether all nodes have one network namespace, in which they reach each other as processes of one machine do.</summary>
+    public bool IsOneNamespace => Reach is ContainerReach.Host or ContainerReach.Shared;
+
+    /// <summary>Whether the nodes' ports are open to other machines.</summary>
+    public bool IsOpen => Reach == ContainerReach.Published;
 
     /// <exception cref="RocketMQSettingException">The settings contradict each other, or this machine has no such address.</exception>
     public static ContainerNetwork Choose(RocketMQSettings settings, ContainerProgram program, ContainerSlot slot)
@@ -47,11 +56,24 @@ internal sealed record ContainerNetwork(ContainerReach Reach, string? Host, stri
             );
         }
 
+        if (settings.Containers.Network == "shared" || (settings is { Containers.Network: null, Host: null } && !program.IsLocal))
+        {
+            return settings.Host is { } other && other != RocketMQSettings.Loopback
+                ? throw new RocketMQSettingException($"--host {other}: --network shared has only 127.0.0.1; use --network bridge")
+                : new(ContainerReach.Shared, RocketMQSettings.Loopback,
+                    "container network: shared; the nodes have one network, whose ports are published only at 127.0.0.1");
+        }
+
+        return OnBridge(settings, program, slot);
+    }
+
+    private static ContainerNetwork OnBridge(RocketMQSettings settings, ContainerProgram program, ContainerSlot slot)
+    {
         if (IsTooOld(program.DockerRelease))
         {
             throw new RocketMQSettingException(
                 $"--engine container: Docker {program.DockerRelease} can't put a container on Aspire's network and on the cluster's; "
-                    + $"update it to {FirstWithNetworks} or later, or use Podman or --engine embedded"
+                    + $"update it to {FirstWithNetworks} or later, or use --network shared, Podman or --engine embedded"
             );
         }
         if (settings.Host is { } wanted)

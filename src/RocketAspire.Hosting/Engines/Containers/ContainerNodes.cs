@@ -1,24 +1,21 @@
+using System.Net;
 using Aspire.Hosting;
 using Aspire.Hosting.ApplicationModel;
 using RocketAspire.Hosting.Doctor;
 using RocketAspire.Hosting.Lifetime;
+using RocketAspire.Hosting.Publishing;
+using RocketAspire.Hosting.Publishing.Containers;
+using RocketAspire.Hosting.Readiness;
 using RocketAspire.Hosting.Settings;
 using RocketAspire.Hosting.Topology;
 
 namespace RocketAspire.Hosting.Engines.Containers;
 
 /// <summary>
-/// Name servers and brokers of Apache's image, or of one laid out like it, each with its generated file mounted read-only.
+/// Name servers and brokers of Apache's image, or of one laid out like it, each with its generated settings.
 /// </summary>
 internal sealed class ContainerNodes : NodeEngine
 {
-    /// <summary>
-    /// Apache's scripts run the JVM as a grandchild, which doesn't get the container's stop signal. This script forwards the signal and
-    /// waits. It runs its arguments as the command, and ends with that command's exit code.
-    /// </summary>
-    internal const string StopScript =
-        """trap 'for p in /proc/[0-9]*; do case "$(readlink "$p/exe")" in */java) kill -TERM "${p#/proc/}";; esac; done' TERM INT; sh "$@" & wait $!; code=$?; wait; exit $code""";
-
     // Lower addresses belong to the host and to other containers.
     private const int FirstAddress = 11;
 
@@ -34,6 +31,9 @@ internal sealed class ContainerNodes : NodeEngine
     private readonly ContainerImage _image;
     private readonly ContainerOptionalResources _optional;
     private readonly Dictionary<string, IResourceBuilder<RocketMQContainerResource>> _containers = new(StringComparer.OrdinalIgnoreCase);
+    private readonly SharedNetwork? _shared;
+    private Notices _notices = new();
+    private string? _dashboardPortTaken;
     private int _portOffset;
 
     // The name of a node's volume; null when the stores are folders.
@@ -52,7 +52,8 @@ internal sealed class ContainerNodes : NodeEngine
         _slot = previous?._slot ?? ContainerSlot.Take(_program, Caretaker.Of(app));
         _network = ContainerNetwork.Choose(settings, _program, _slot);
         _image = ContainerImage.Look(_program, settings.Containers.FullImage);
-        _optional = new ContainerOptionalResources(app, _program, settings.Containers, _image);
+        _optional = new ContainerOptionalResources(app, _program, settings.Containers, Join);
+        _shared = _network.Reach == ContainerReach.Shared ? new(_program, _slot) : null;
     }
 
     /// <summary>
@@ -61,7 +62,11 @@ internal sealed class ContainerNodes : NodeEngine
     private string BindAddress =>
         _network.Reach == ContainerReach.Host ? new LocalPlacement(_network.Host!, 0, "").BindAddress! : "0.0.0.0";
 
-    protected override bool ListensOnItsAddress => _network.Reach == ContainerReach.Host;
+    protected override bool ListensOnItsAddress => _network.IsOneNamespace;
+
+    public override bool HasDashboard => _optional.HasDashboard;
+
+    public override bool HoldsPorts => _shared is not null;
 
     /// <summary>An image may hold a JVM, and its start is slow.</summary>
     public override TimeSpan ReadyLimit => TimeSpan.FromSeconds(90);
@@ -74,7 +79,8 @@ internal sealed class ContainerNodes : NodeEngine
         !_image.IsOurs && HeapOptions.MaxBytes(_settings.Containers.Heap) is > 0 and var bytes ? bytes : null;
 
     /// <summary>Docker keeps its networks apart, so a container on Aspire's network alone reaches no node at its own address.</summary>
-    public override string? ClientNetwork => _network.Reach == ContainerReach.OwnAddress ? _slot.Network : null;
+    public override string? ClientNetwork =>
+        _network.Reach is ContainerReach.OwnAddress or ContainerReach.Shared ? _slot.Network : null;
 
     public override Task<IReadOnlyList<DoctorFinding>> ExamineAsync(ClusterTopology topology, CancellationToken cancellationToken) =>
         new ContainerDoctor(_program, _image, _slot.ContainerName).ExamineAsync(topology, cancellationToken);
@@ -87,6 +93,7 @@ internal sealed class ContainerNodes : NodeEngine
             BindAddress,
             number => _slot.AddressOf(FirstAddress + number),
             portOffset,
+            // The leader listens only at the loopback address, which a published port doesn't lead to.
             _image.IsOurs && _network.Reach == ContainerReach.Host
         )
         {
@@ -101,20 +108,67 @@ internal sealed class ContainerNodes : NodeEngine
             .PullIfMissingAsync(_program, _settings.Containers.Image is null ? "--engine container" : "--image", cancellationToken)
             .ConfigureAwait(false);
         string[] names = [.. topology.NameServers.Select(n => n.Name), .. topology.Brokers.Select(b => b.Name)];
-        await _slot.ClaimContainersAsync(names.Concat(_optional.Names), cancellationToken).ConfigureAwait(false);
-        await _optional.PrepareAsync(topology, dataPath, cancellationToken).ConfigureAwait(false);
+        await _slot.ClaimContainersAsync(names.Concat(_optional.Added.Keys), cancellationToken).ConfigureAwait(false);
+        // Podman removes it only after the containers that use its network.
+        if (_shared is not null) await _slot.ClaimContainersAsync([SharedNetwork.Name], cancellationToken).ConfigureAwait(false);
         if (_network.Reach != ContainerReach.Host) await _slot.CreateNetworkAsync(cancellationToken).ConfigureAwait(false);
         ContainerStores.OpenFolders(topology, dataPath);
+        WriteFiles(topology, dataPath);
         if (_volumeOf is { } volumeOf)
         {
             string[] volumes = [.. names.Select(volumeOf)];
             await _slot.CreateVolumesAsync(volumes, _keepsVolumes, cancellationToken).ConfigureAwait(false);
             await ContainerStores.OpenVolumesAsync(_program, _image.Name, volumes, cancellationToken).ConfigureAwait(false);
         }
-        await Terminal.Out.WriteLineAsync($"{_program.Name} runs {_image.Name}; {_network.Why}").ConfigureAwait(false);
+
+        if (_shared is not null) await _shared.StartAsync(_image.Name, SharedPorts(topology), cancellationToken).ConfigureAwait(false);
+        _notices.Say($"{_program.Name} runs {_image.Name}; {_network.Why}");
+        if (!_network.IsOpen || topology.Access is not null) return;
+        _notices.Warn($"each machine that reaches {_network.Host} may use {topology.ClusterName} without an account");
     }
 
-    protected override IEnumerable<IResource> OptionalResources => _optional.Added;
+    /// <summary>Containers reach the shared network at its address on the cluster's, where only the proxy can serve them.</summary>
+    public override void ServeContainers(RocketMQClusterResource cluster)
+    {
+        if (_shared is null || _settings.WithoutProxy || ApacheRelease.OfImage(_image.Name)?.Major == 4) return;
+        _optional.AddProxy(cluster, _image.Name, _portOffset);
+        cluster.ProxyOfContainers = (_shared.Address, ProxyFile.GrpcPort + _portOffset, ProxyFile.RemotingPort + _portOffset);
+    }
+
+    /// <summary>Only nodes with their own addresses can admit each other without admitting each client.</summary>
+    public override bool CopiesCanSign(ClusterTopology topology) =>
+        _network.Reach == ContainerReach.OwnAddress || topology.Brokers.All(static broker => broker.HasUsers || broker.IsMaster);
+
+    protected override IEnumerable<IResource> OptionalResources => _optional.Added.Values;
+
+    private void WriteFiles(ClusterTopology topology, string dataPath)
+    {
+        var account = ProbeAccount.Of(topology, dataPath)?.Credentials;
+        foreach (var node in topology.NameServers) Write(node.Name, (StartFiles.NodeFile, node.Conf.Write()), null);
+        foreach (var node in topology.Brokers) Write(node.Name, (StartFiles.NodeFile, node.Conf.Write()), node.BrokerName);
+        if (_optional.Added.ContainsKey(ContainerOptionalResources.Proxy))
+            Write(ContainerOptionalResources.Proxy, (ProxyFile.Name, ProxyFile.Write(topology, _portOffset, null, _shared?.Address)), null);
+
+        void Write(string node, (string, string) settings, string? group) => StartFiles.Write(
+            StartFiles.PathOf(dataPath, node), settings, topology, account,
+            topology.Brokers.Where(b => b.BrokerName == group && _network.Reach == ContainerReach.OwnAddress).Select(static b => b.Host));
+    }
+
+    /// <summary>The ports that clients use. Proxy and dashboard lose only themselves when theirs is taken.</summary>
+    /// <exception cref="RocketMQSettingException">The port of a node is taken.</exception>
+    private List<int> SharedPorts(ClusterTopology topology)
+    {
+        if (PortCheck.FirstTaken(topology, RocketMQSettings.Loopback) is { } taken)
+            throw new RocketMQSettingException(taken, RocketMQSettingException.Machine);
+        List<int> ports = [.. topology.NodePorts().Select(static port => port.Port)];
+        _dashboardPortTaken = ContainerOptionalResources.DashboardPortTaken();
+        if (_optional.HasDashboard && _dashboardPortTaken is null) ports.Add(ApacheDashboard.Port);
+        if (!_optional.Added.ContainsKey(ContainerOptionalResources.Proxy)) return ports;
+        var proxy = ProxyFile.GrpcPort + _portOffset;
+        if (PortCheck.WhyTaken(IPAddress.Loopback, proxy) is not { } reason) return [.. ports, proxy];
+        _notices.WarnOfPart($"proxy: port {proxy} {reason}, so only containers reach the proxy");
+        return ports;
+    }
 
     protected override bool TryAdopt(RocketMQSettings settings, string? distributionHome) =>
         settings.Engine == ClusterEngine.Container && settings.Containers == _settings.Containers;
@@ -123,30 +177,38 @@ internal sealed class ContainerNodes : NodeEngine
     private void ChooseStores(RocketMQClusterResource cluster)
     {
         _keepsVolumes = cluster.DataVolume is not null;
-        // Files that a container writes belong to its user, so only root could remove them from a temporary folder.
-        var isTemporary = cluster.IsDataTemporary && (_settings.Containers.Volumes ?? !Environment.IsPrivilegedProcess);
+        // Only root could remove the files of a container's user from a folder, and a virtual machine may not see that folder.
+        var isTemporary = cluster.IsDataTemporary
+            && (_settings.Containers.Volumes ?? !(Environment.IsPrivilegedProcess && _program.IsLocal));
         _volumeOf = cluster.DataVolume is { } volume ? node => $"{volume}-{node}" : isTemporary ? _slot.VolumeName : null;
     }
 
-    protected override void AddOptionalResources(IResourceBuilder<RocketMQClusterResource> cluster, ClusterTopology topology) =>
-        _optional.Add(cluster.Resource, _portOffset, (container, own) =>
-        {
-            container.WithContainerName(_slot.ContainerName(own));
-            if (_network.Reach != ContainerReach.Host)
-                return App.AddResource(container.WithContainerRuntimeArgs([.. Network(null)]).Resource);
-            return App.AddResource(new ExecutableResource(container.Resource.Name, "sh", cluster.Resource.DataPath))
-                .Runs(_program, container.Resource);
-        });
+    protected override void AddOptionalResources(IResourceBuilder<RocketMQClusterResource> cluster, ClusterTopology topology)
+    {
+        _notices = cluster.Resource.Notices;
+        _optional.AddDashboard(
+            cluster.Resource, () => _shared is null ? ContainerOptionalResources.DashboardPortTaken() : _dashboardPortTaken);
+        if (_settings.Containers.Proxy) _optional.AddProxy(cluster.Resource, _image.Name, _portOffset);
+    }
 
-    /// <summary>Mounts the node's file and its store, which move with the data folder.</summary>
+    private IResourceBuilder<IResourceWithEndpoints> Join(IResourceBuilder<ContainerResource> container, string name)
+    {
+        container.WithContainerName(_slot.ContainerName(name))
+            .WithContainerRuntimeArgs(["--no-healthcheck", .. _slot.Label, .. Network(null)]);
+        return _network.IsOneNamespace
+            ? App.AddResource(new ExecutableResource(container.Resource.Name, _program.Name, Path.GetTempPath()))
+                .Runs(_program, container.Resource)
+            : App.AddResource(container.Resource);
+    }
+
+    /// <summary>Mounts the node's store, which moves with the data folder.</summary>
     protected override void Update(PlannedNode plan)
     {
         var container = _containers[plan.Name];
         var folder = plan.Broker is null ? ContainerPlacement.NameServerFolder : ContainerPlacement.Home + "/store";
         var annotations = container.Resource.Annotations;
-        foreach (var mount in annotations.OfType<ContainerMountAnnotation>().ToList())
-            if (mount.Target == folder || mount.Target == ContainerPlacement.ConfigFile) annotations.Remove(mount);
-        container.WithBindMount(plan.ConfigFile, ContainerPlacement.ConfigFile, isReadOnly: true);
+        foreach (var mount in annotations.OfType<ContainerMountAnnotation>().Where(one => one.Target == folder).ToList())
+            annotations.Remove(mount);
         ChooseStores(plan.Identity.Cluster);
         if (_volumeOf is { } volumeOf) container.WithVolume(volumeOf(plan.Name), folder);
         else container.WithBindMount(ContainerStores.FolderOf(plan.DataPath, plan.Name, plan.Broker is null), folder);
@@ -154,10 +216,9 @@ internal sealed class ContainerNodes : NodeEngine
 
     protected override void AddCommands(IResourceBuilder<IRocketMQNode> builder, IReadOnlyList<(string Node, string Peer)> others)
     {
-        var node = builder.Resource;
-        var network = _network.Reach == ContainerReach.Host ? null : _slot.Network;
-        var name = node.Annotations.OfType<ContainerNameAnnotation>().Last().Name;
-        ContainerCommands.AddTo(builder, new(_program, name, network, HasOwnAddress: _network.Reach == ContainerReach.OwnAddress));
+        var name = builder.Resource.Annotations.OfType<ContainerNameAnnotation>().Last().Name;
+        // A published port still leads to a container that has left the cluster's network.
+        ContainerCommands.AddTo(builder, new(_program, name, _network.Reach == ContainerReach.OwnAddress ? _slot.Network : null));
     }
 
     protected override IResourceBuilder<IRocketMQNode> Add(string name, Func<PlannedNode> plan)
@@ -166,32 +227,26 @@ internal sealed class ContainerNodes : NodeEngine
         var container = _containers[first.Name] = App.CreateResourceBuilder(new RocketMQContainerResource(name, first.Identity))
             .WithImage(_image.Name)
             .WithContainerName(_slot.ContainerName(first.Name));
-        var runtime = new List<string> { "--no-healthcheck", "--hostname", name };
-        // The host's DNS doesn't know the container's name. A JVM repeats the lookup, for more than a minute when no answer
-        // comes.
+        // A broker that closes its files in order needs no recovery, also when the engine's own command stops it.
+        List<string> runtime = ["--no-healthcheck", "--stop-timeout", OrderlyEnd.Seconds, .. _slot.Label];
+        if (_shared is null) runtime.AddRange(["--hostname", name]);
+        // The host's DNS doesn't know the container's name. A JVM repeats the lookup, for more than a minute when no answer comes.
         if (_network.Reach == ContainerReach.Host) runtime.AddRange(["--add-host", $"{name}:{RocketMQSettings.Loopback}"]);
         if (Directory.Exists("/sys/fs/selinux")) runtime.AddRange(["--security-opt", "label=disable"]);
-        if (_image.IsOurs)
+        if (!_image.IsOurs)
         {
-            container.WithArgs("sh");
-        }
-        else
-        {
-            // A broker that closes its files in order needs no recovery, also when the engine's own command stops it.
-            runtime.AddRange(["--stop-timeout", OrderlyEnd.Seconds]);
-            // Older images read only one of these variables; newer ones read both.
-            container.WithEnvironment("JAVA_OPT_EXT", _settings.Containers.Heap).WithEnvironment("HEAP_OPTS", _settings.Containers.Heap)
-                .WithArgs("sh", "-c", StopScript, "sh");
+            foreach (var (variable, value) in NodeMemory.Of(_settings.Containers.Heap).Variables)
+                container.WithEnvironment(variable, (string?)value);
         }
 
-        container.WithArgs(first.Broker is null ? "mqnamesrv" : "mqbroker", "-c", ContainerPlacement.ConfigFile)
+        container.WithArgs(StartFiles.Command(first.Broker is null ? "mqnamesrv" : "mqbroker", "-c", StartFiles.NodeFile))
             .WithArgs(context => AddAll(context.Args, plan().LeaderArguments))
-            .WithContainerRuntimeArgs(context => AddAll(context.Args, [.. runtime, .. Network(plan())]));
-        IResourceBuilder<IRocketMQNode> added =
-            _network.Reach == ContainerReach.Host
-                ? App.AddResource(new RocketMQProcessResource(name, first.Identity, "sh", first.DataPath))
-                    .Runs(_program, container.Resource)
-                : App.AddResource(container.Resource);
+            .WithContainerRuntimeArgs(context =>
+                AddAll(context.Args, [.. runtime, "--env-file", StartFiles.PathOf(plan().DataPath, first.Name), .. Network(plan())]));
+        IResourceBuilder<IRocketMQNode> added = _network.IsOneNamespace
+            ? App.AddResource(new RocketMQProcessResource(name, first.Identity, _program.Name, first.DataPath))
+                .Runs(_program, container.Resource)
+            : App.AddResource(container.Resource);
         OrderlyEnd.Attach(added, EndAsync);
         return added;
     }
@@ -207,7 +262,8 @@ internal sealed class ContainerNodes : NodeEngine
             .Intersect(names)
             .ToList();
         if (paused.Count > 0) await _program.RunAsync(["unpause", .. paused], cancellationToken).ConfigureAwait(false);
-        if (_image.IsOurs) return;
+        // On Windows, the end of the engine's program doesn't end its container.
+        if (_image.IsOurs && !_network.IsOneNamespace) return;
         await _program
             .RunAsync(["stop", "-t", OrderlyEnd.Seconds, .. names], OrderlyEnd.Limit + EngineDelay, cancellationToken)
             .ConfigureAwait(false);
@@ -216,7 +272,8 @@ internal sealed class ContainerNodes : NodeEngine
     /// <param name="node">Null for a container that is no node: it gets any free address, and is found at a published port.</param>
     private IEnumerable<string> Network(PlannedNode? node)
     {
-        if (_network.Reach == ContainerReach.Host) return [];
+        if (_network.Reach == ContainerReach.Host) return ["--network", "host"];
+        if (_shared is not null) return _shared.Options;
         if (node is null) return ["--network", _slot.Network];
         if (_network.Reach == ContainerReach.OwnAddress) return NetworkArguments.Join(_program.Name, _slot.Network, node.Host);
         var ports = node.Broker is { } b ? NodeView.OfBroker(node.Name, node.Host, b.Conf).Ports.Select(p => p.Port) : [node.Port];

@@ -1,141 +1,87 @@
-using System.Globalization;
-using System.Text.Json;
 using Aspire.Hosting;
 using Aspire.Hosting.ApplicationModel;
+using RocketAspire.Hosting.Publishing;
+using RocketAspire.Hosting.Publishing.Containers;
 using RocketAspire.Hosting.Settings;
-using RocketAspire.Hosting.Topology;
 
 namespace RocketAspire.Hosting.Engines.Containers;
 
 /// <summary>
 /// The proxy and the dashboard of a cluster in containers. They start when the cluster is ready, and readiness doesn't wait for them.
 /// </summary>
-internal sealed class ContainerOptionalResources
+/// <param name="join">Gives a container its name and its place in the network, and adds it to the model.</param>
+internal sealed class ContainerOptionalResources(
+    IDistributedApplicationBuilder app, ContainerProgram program, ContainerSettings settings,
+    Func<IResourceBuilder<ContainerResource>, string, IResourceBuilder<IResourceWithEndpoints>> join)
 {
-    private const int DashboardPort = 8082;
-    private const int FirstDashboardPort = 8080;
-    private const int ProxyPort = 8081;
-    private const int ProxyRemotingPort = 8080;
-    private const string ProxyConfig = ContainerPlacement.Home + "/conf/rmq-proxy.json";
+    public const string Proxy = "proxy";
+    public const string Dashboard = "dashboard";
 
-    private static readonly JsonSerializerOptions Indented = new() { WriteIndented = true };
+    /// <summary>Apache's dashboard runs unless Aspire's is off, as it is in a test.</summary>
+    public bool HasDashboard { get; } = settings.Dashboard ?? !HostKinds.OptionsOf(app).DisableDashboard;
 
-    private readonly IDistributedApplicationBuilder _app;
-    private readonly ContainerProgram _program;
-    private readonly ContainerSettings _settings;
-    private readonly ContainerImage _image;
-    private readonly ContainerImage _dashboard;
-    private bool _isAdded;
-    private int _portOffset;
+    public Dictionary<string, IResource> Added { get; } = [];
 
-    public ContainerOptionalResources(
-        IDistributedApplicationBuilder app,
-        ContainerProgram program,
-        ContainerSettings settings,
-        ContainerImage image
-    )
+    /// <summary>Why the dashboard can't have its port; null when it can.</summary>
+    public static string? DashboardPortTaken() => PortCheck.WhyTaken(System.Net.IPAddress.Loopback, ApacheDashboard.Port) is { } reason
+        ? $"dashboard: port {ApacheDashboard.Port} {reason}, and Apache's dashboard works only there; the cluster runs without it"
+        : null;
+
+    /// <param name="portTaken">Tells at the start why the dashboard can't have its port.</param>
+    public void AddDashboard(RocketMQClusterResource cluster, Func<string?> portTaken)
     {
-        _app = app;
-        _program = program;
-        _settings = settings;
-        _image = image;
-        _dashboard = settings.Dashboard is false
-            ? new(settings.FullDashboardImage, IsHere: false, IsOurs: false)
-            : ContainerImage.Look(program, settings.FullDashboardImage);
+        if (!HasDashboard || Added.ContainsKey(Dashboard)) return;
+        var container = app.CreateResourceBuilder(new ContainerResource($"{cluster.Name}-{Dashboard}"))
+            .WithImage(settings.FullDashboardImage)
+            .WithEnvironment(context =>
+            {
+                var (variables, nameServers) = (context.EnvironmentVariables, cluster.Topology!.NameServerList);
+                variables["JAVA_OPTS"] = $"{NodeMemory.Of(settings.Heap).Options} -Drocketmq.namesrv.addr={nameServers}";
+                variables[ApacheDashboard.NameServersVariable] = nameServers;
+                if (cluster.ToolAccount is var (name, secret))
+                    (variables[ApacheDashboard.KeyVariable], variables[ApacheDashboard.SecretVariable]) = (name, secret);
+            })
+            .WithEndpoint("http", static e =>
+                (e.Port, e.TargetPort, e.UriScheme, e.IsProxied) = (ApacheDashboard.Port, ApacheDashboard.Port, "http", false));
+        var dashboard = join(container, Dashboard).WithIconName("WindowDatabase").WithTypeLabel("RocketMQ dashboard")
+            .WithParentRelationship(cluster).RefuseWhenTaken(cluster, portTaken).StartAfter(cluster);
+        app.Eventing.Subscribe<BeforeResourceStartedEvent>(dashboard.Resource, (_, token) => PullDashboardAsync(cluster, token));
+        Added[Dashboard] = dashboard.Resource;
     }
 
-    public List<IResource> Added { get; } = [];
-
-    private bool HasDashboard => _settings.Dashboard ?? _dashboard.IsHere;
-
-    /// <summary>Names of their containers, without the AppHost's prefix.</summary>
-    public IEnumerable<string> Names =>
-        [.. HasDashboard ? ["dashboard"] : Array.Empty<string>(), .. _settings.Proxy ? ["proxy"] : Array.Empty<string>()];
-
-    /// <summary>Adds them once, however often the cluster is planned anew.</summary>
-    /// <param name="portOffset">Added to each port.</param>
-    /// <param name="join">Gives a container its name and its place in the network, and adds it to the model.</param>
-    public void Add(
-        RocketMQClusterResource cluster,
-        int portOffset,
-        Func<IResourceBuilder<ContainerResource>, string, IResourceBuilder<IResourceWithWaitSupport>> join
-    )
+    public void AddProxy(RocketMQClusterResource cluster, string image, int portOffset)
     {
-        _portOffset = portOffset;
-        if (_isAdded) return;
-        _isAdded = true;
-        var owner = _app.CreateResourceBuilder(cluster);
-        if (HasDashboard)
-        {
-            var dashboard = _app.CreateResourceBuilder(new ContainerResource($"{cluster.Name}-dashboard")).WithImage(_dashboard.Name)
-                .WithEnvironment(e => e.EnvironmentVariables["JAVA_OPTS"] = $"-Drocketmq.namesrv.addr={cluster.Topology!.NameServerList}")
-                .WithEndpoint("http", e =>
-                {
-                    e.Port = DashboardPort + _portOffset;
-                    e.TargetPort = TargetPortOf(_dashboard.Name);
-                    e.UriScheme = "http";
-                    e.IsProxied = false;
-                });
-            Added.Add(join(dashboard, "dashboard").WithIconName("WindowDatabase").WithParentRelationship(cluster).WaitFor(owner).Resource);
-        }
-        if (!_settings.Proxy) return;
-        var port = ProxyPort + _portOffset;
-        var proxy = _app.CreateResourceBuilder(new ContainerResource($"{cluster.Name}-proxy")).WithImage(_image.Name)
-            .WithBindMount(ProxyFile(cluster.DataPath), ProxyConfig, isReadOnly: true)
-            .WithEnvironment("JAVA_OPT_EXT", _settings.Heap).WithEnvironment("HEAP_OPTS", _settings.Heap)
-            // The stop signal reaches our proxy directly. Apache's proxy runs below two scripts.
-            .WithArgs([.. _image.IsOurs ? ["sh"] : (string[])["sh", "-c", ContainerNodes.StopScript, "sh"], "mqproxy", "-pc", ProxyConfig])
-            .WithEndpoint("grpc", e =>
+        if (Added.ContainsKey(Proxy)) return;
+        var (port, heap) = (ProxyFile.GrpcPort + portOffset, NodeMemory.Of(settings.Heap).Options);
+        var container = app.CreateResourceBuilder(new ContainerResource($"{cluster.Name}-{Proxy}")).WithImage(image)
+            .WithEnvironment("JAVA_OPT_EXT", heap).WithEnvironment("HEAP_OPTS", heap)
+            .WithArgs(StartFiles.Command("mqproxy", "-pc", ProxyFile.Name))
+            .WithContainerRuntimeArgs(context =>
             {
-                e.Port = port;
-                e.TargetPort = port;
-                e.UriScheme = "http";
-                e.IsProxied = false;
-            });
-        var joined = join(proxy, "proxy")
-            .WithIconName("GlobeArrowForward")
+                context.Args.Add("--env-file");
+                context.Args.Add(StartFiles.PathOf(cluster.DataPath, Proxy));
+            })
+            .WithEndpoint("grpc", e => (e.Port, e.TargetPort, e.UriScheme, e.IsProxied) = (port, port, "http", false));
+        var proxy = join(container, Proxy).WithIconName("GlobeArrowForward").WithTypeLabel("RocketMQ proxy")
             // Only clients speak gRPC: in a browser the address leads to an error.
             .WithUrlForEndpoint("grpc", static url => url.DisplayLocation = UrlDisplayLocation.DetailsOnly)
-            .WithParentRelationship(cluster)
-            .WaitFor(owner);
-        Added.Add(joined.Resource);
-        cluster.Proxy = new EndpointReference((IResourceWithEndpoints)joined.Resource, "grpc");
+            .WithParentRelationship(cluster).StartAfter(cluster);
+        (Added[Proxy], cluster.Proxy) = (proxy.Resource, new EndpointReference(proxy.Resource, "grpc"));
     }
 
-    /// <exception cref="RocketMQSettingException">An image is missing and can't be pulled.</exception>
-    public async Task PrepareAsync(ClusterTopology topology, string dataPath, CancellationToken cancellationToken)
+    /// <summary>The pull comes after the cluster's start, so that only the dashboard waits for it or fails with it.</summary>
+    private async Task PullDashboardAsync(RocketMQClusterResource cluster, CancellationToken cancellationToken)
     {
-        if (HasDashboard)
+        try
         {
-            await _dashboard.PullIfMissingAsync(_program, "--dashboard", cancellationToken).ConfigureAwait(false);
-            await Console
-                .Out.WriteLineAsync(
-                    string.Create(
-                        CultureInfo.InvariantCulture,
-                        $"dashboard: http://localhost:{DashboardPort + _portOffset}, once the cluster is ready"
-                    )
-                )
+            await ContainerImage.Look(program, settings.FullDashboardImage).PullIfMissingAsync(program, Dashboard, cancellationToken)
                 .ConfigureAwait(false);
+            cluster.Notices.SayOfPart($"{Dashboard}: http://localhost:{ApacheDashboard.Port}");
         }
-        if (!_settings.Proxy) return;
-        var config = new Dictionary<string, object>
+        catch (RocketMQSettingException e)
         {
-            ["rocketMQClusterName"] = topology.ClusterName,
-            ["namesrvAddr"] = topology.NameServerList,
-            ["proxyMode"] = "CLUSTER",
-            ["grpcServerPort"] = ProxyPort + _portOffset,
-            ["remotingListenPort"] = ProxyRemotingPort + _portOffset,
-        };
-        Directory.CreateDirectory(Path.GetDirectoryName(ProxyFile(dataPath))!);
-        await File.WriteAllTextAsync(ProxyFile(dataPath), JsonSerializer.Serialize(config, Indented), cancellationToken)
-            .ConfigureAwait(false);
+            cluster.Notices.WarnOfPart(e.Message);
+            throw;
+        }
     }
-
-    /// <summary>Apache's dashboard uses another port from release 2.1 on.</summary>
-    internal static int TargetPortOf(string image) =>
-        Version.TryParse(image[(image.LastIndexOf(':') + 1)..], out var version) && version < new Version(2, 1)
-            ? FirstDashboardPort
-            : DashboardPort;
-
-    private static string ProxyFile(string dataPath) => Path.Combine(dataPath, "proxy", "rmq-proxy.json");
 }

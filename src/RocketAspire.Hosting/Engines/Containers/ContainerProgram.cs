@@ -1,5 +1,6 @@
 using System.ComponentModel;
 using System.Diagnostics;
+using System.Net;
 using System.Text;
 using RocketAspire.Platform;
 
@@ -90,7 +91,7 @@ internal sealed record ContainerProgram(string Name)
         dockerRelease = null;
         var format = Name == "podman"
             ? "{{.Host.Security.Rootless}} {{.Host.ServiceIsRemote}}"
-            : "{{.ServerVersion}} {{.OperatingSystem}} {{.SecurityOptions}}";
+            : "{{.ServerVersion}} {{.OperatingSystem}} {{.SecurityOptions}} [{{.Name}}]";
         using (var probe = Start(["--version"]))
         {
             if (probe is null) return "";
@@ -100,17 +101,16 @@ internal sealed record ContainerProgram(string Name)
         if (!answer.IsGood || answer.Output.Trim().Length == 0 || answer.Error.Contains("annot connect", StringComparison.Ordinal))
             return answer.Reason;
         if (Name != "podman") dockerRelease = answer.Output.Trim().Split(' ')[0];
-        isLocal =
-            SystemProcesses.Current.SharesKernelWithContainers
-            && (
-                Name == "podman"
-                    ? answer.Output.Trim() == "false false"
-                    : !answer.Output.Contains("Docker Desktop", StringComparison.Ordinal)
-                        && !answer.Output.Contains("rootless", StringComparison.Ordinal)
-                        && Environment.GetEnvironmentVariable("DOCKER_HOST") is null or "" or ['u', 'n', 'i', 'x', ..]
-            );
+        // Programs of Windows reach only the loopback address of WSL 2.
+        isLocal = SystemProcesses.Current.SharesKernelWithContainers && Environment.GetEnvironmentVariable("WSL_DISTRO_NAME") is null
+            && (Name == "podman" ? answer.Output.Trim() == "false false" : IsLocalDocker(answer.Output, Dns.GetHostName()));
         return null;
     }
+
+    /// <summary>An engine in a virtual machine, such as Colima's or Rancher Desktop's, has that machine's name.</summary>
+    internal static bool IsLocalDocker(string info, string machine) =>
+        info.Contains($"[{machine}]", StringComparison.OrdinalIgnoreCase)
+        && !info.Contains(" Desktop", StringComparison.Ordinal) && !info.Contains("rootless", StringComparison.Ordinal);
 
     private static string NextStep(string problem) =>
         problem.Contains("permission denied", StringComparison.OrdinalIgnoreCase)

@@ -45,6 +45,9 @@ internal sealed class ContainerSlot
 
     public string Network => Prefix;
 
+    /// <summary>The options that mark a container as one that this class may remove.</summary>
+    public string[] Label => ["--label", LabelOf(Number), "--label", OwnerLabel()];
+
     public string Subnet => AddressOf(0) + "/24";
 
     public static ContainerSlot Take(ContainerProgram program, Caretaker caretaker)
@@ -58,9 +61,14 @@ internal sealed class ContainerSlot
             {
                 continue;
             }
-            if (!IsTaken(number)) return new ContainerSlot(program, caretaker, held, number);
-            program.Run("network", "rm", "--force", PrefixOf(number));
-            if (!IsTaken(number)) return new ContainerSlot(program, caretaker, held, number);
+            // Where no caretaker runs, a killed AppHost leaves containers that hold their ports.
+            string[] list = ["ps", "--all", "--quiet", "--filter", "label=" + LabelOf(number)];
+            foreach (var id in program.Run([.. list, "--filter", "label=" + OwnerLabel()]).Output.Split('\n'))
+                if (id.Trim().Length > 0) program.Run("rm", "--force", id.Trim());
+            var isForeign = program.Run(list) is { IsGood: true } left && left.Output.Trim().Length > 0;
+            // A container of the application may keep the network of an earlier run.
+            if (!isForeign && (!IsTaken(number) || program.Run("network", "inspect", PrefixOf(number)).IsGood))
+                return new ContainerSlot(program, caretaker, held, number);
             held.Dispose();
         }
         throw new RocketMQSettingException(
@@ -90,7 +98,11 @@ internal sealed class ContainerSlot
     /// <exception cref="RocketMQSettingException">The container engine refuses.</exception>
     public async Task CreateNetworkAsync(CancellationToken cancellationToken)
     {
-        await ClaimAsync(["network", "rm", "--force", Network], cancellationToken).ConfigureAwait(false);
+        // With --force, Podman would also remove the application's containers on this network.
+        string[] removal = ["network", "rm", Network];
+        _removals.Add(removal);
+        _caretaker.AddCommand([_program.Name, .. removal]);
+        if ((await _program.RunAsync(["network", "inspect", Network], cancellationToken).ConfigureAwait(false)).IsGood) return;
         // Nodes use IP addresses. Podman's DNS server would keep running after the network's last container.
         IEnumerable<string> more = _program.Name == "podman" ? ["--disable-dns"] : [];
         var answer = await _program
@@ -137,6 +149,11 @@ internal sealed class ContainerSlot
             }
         }
     }
+
+    private static string LabelOf(int number) => string.Create(CultureInfo.InvariantCulture, $"rocketaspire.slot={number}");
+
+    /// <summary>Windows, WSL and development containers may share an engine, but don't see each other's locks.</summary>
+    private static string OwnerLabel() => $"rocketaspire.owner={Environment.MachineName}-{Environment.OSVersion.Platform}";
 
     private static string PrefixOf(int number) => string.Create(CultureInfo.InvariantCulture, $"rocketaspire-{number}");
 

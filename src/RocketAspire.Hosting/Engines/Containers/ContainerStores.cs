@@ -1,4 +1,3 @@
-using RocketAspire.Hosting.Settings;
 using RocketAspire.Hosting.Topology;
 using RocketAspire.Platform;
 
@@ -7,9 +6,6 @@ namespace RocketAspire.Hosting.Engines.Containers;
 /// <summary>Prepares the folders and volumes in which containers keep their stores.</summary>
 internal static class ContainerStores
 {
-    private const UnixFileMode ReadableByAll =
-        UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.GroupRead | UnixFileMode.OtherRead;
-
     private const UnixFileMode OpenToAll = (UnixFileMode)0b111_111_111;
 
     /// <summary>
@@ -26,10 +22,8 @@ internal static class ContainerStores
     {
         try
         {
-            foreach (var node in topology.NameServers)
-                Open(FolderOf(dataPath, node.Name, isNameServer: true), DataFolder.ConfigFile(dataPath, node));
-            foreach (var node in topology.Brokers)
-                Open(FolderOf(dataPath, node.Name, isNameServer: false), DataFolder.ConfigFile(dataPath, node));
+            foreach (var node in topology.NameServers) Open(FolderOf(dataPath, node.Name, isNameServer: true));
+            foreach (var node in topology.Brokers) Open(FolderOf(dataPath, node.Name, isNameServer: false));
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
@@ -68,12 +62,9 @@ internal static class ContainerStores
         }
     }
 
-    private static void Open(string folder, string configFile)
+    private static void Open(string folder)
     {
         Directory.CreateDirectory(folder);
-        // DataFolder writes the settings into it later; the file keeps its mode.
-        if (!File.Exists(configFile)) File.WriteAllText(configFile, "");
-        SystemFiles.Current.SetMode(configFile, ReadableByAll);
         if (!Environment.IsPrivilegedProcess)
         {
             SystemFiles.Current.SetMode(folder, OpenToAll);

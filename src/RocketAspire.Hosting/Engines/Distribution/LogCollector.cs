@@ -11,9 +11,6 @@ namespace RocketAspire.Hosting.Engines.Distribution;
 /// </summary>
 internal sealed class LogCollector(Func<string> file) : IResourceAnnotation
 {
-    /// <summary>Marks the line in which a broker of RocketMQ 4 logs its accounts with their secrets.</summary>
-    private const string WithSecrets = "plain acl conf data";
-
     // Shorter than the time that the reporter waits for a failed node's last lines.
     private static readonly TimeSpan BetweenLooks = TimeSpan.FromMilliseconds(100);
 
@@ -45,8 +42,7 @@ internal sealed class LogCollector(Func<string> file) : IResourceAnnotation
             {
                 do
                 {
-                    foreach (var line in log.Read().Where(static line => !line.Contains(WithSecrets, StringComparison.Ordinal)))
-                        Log.NodeLine(logger, IsError(line) ? LogLevel.Error : LogLevel.Information, line);
+                    foreach (var line in log.Read()) Log.NodeLine(logger, IsError(line) ? LogLevel.Error : LogLevel.Information, line);
                 }
                 while (await timer.WaitForNextTickAsync(stopped).ConfigureAwait(false));
             }

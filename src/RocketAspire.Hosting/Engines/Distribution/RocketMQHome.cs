@@ -1,8 +1,10 @@
+using System.Text.RegularExpressions;
+
 namespace RocketAspire.Hosting.Engines.Distribution;
 
 /// <summary>An unpacked Apache RocketMQ.</summary>
 /// <param name="Path">Its folder, absolute.</param>
-internal sealed record RocketMQHome(string Path, ApacheRelease Release)
+internal sealed partial record RocketMQHome(string Path, ApacheRelease Release)
 {
     public const string Variable = "ROCKETMQ_HOME";
 
@@ -46,12 +48,15 @@ internal sealed record RocketMQHome(string Path, ApacheRelease Release)
             .Split('\n')
             .Any(static line => line.Contains("-Djava.ext.dirs", StringComparison.Ordinal) && !line.TrimStart().StartsWith('#'));
 
-    /// <summary>A broker of RocketMQ 4 with another home reads the settings of its log there.</summary>
+    /// <summary>
+    /// A broker of RocketMQ 4 with another home reads the settings of its log there. They leave out the line with all accounts and secrets.
+    /// </summary>
     public void CopyLogSettingsTo(string home)
     {
         var (name, folder) = ("logback_broker.xml", Directory.CreateDirectory(System.IO.Path.Combine(home, "conf")).FullName);
         var file = System.IO.Path.Combine(Path, "conf", name);
-        if (File.Exists(file)) File.Copy(file, System.IO.Path.Combine(folder, name), overwrite: true);
+        if (!File.Exists(file)) return;
+        File.WriteAllText(System.IO.Path.Combine(folder, name), CommonLevel().Replace(File.ReadAllText(file), "$1WARN"));
     }
 
     private static ApacheRelease? ReleaseOf(string path)
@@ -62,6 +67,9 @@ internal sealed record RocketMQHome(string Path, ApacheRelease Release)
             : null;
         return ApacheRelease.Find(System.IO.Path.GetFileName(jar ?? path));
     }
+
+    [GeneratedRegex("(name=\"RocketmqCommon\"[^>]*>\\s*<level value=\")INFO")]
+    private static partial Regex CommonLevel();
 
     private static RocketMQSettingException Wrong(string value, string why) => new($"{Variable} {value}: {why}");
 

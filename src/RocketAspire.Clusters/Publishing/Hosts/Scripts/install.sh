@@ -10,7 +10,7 @@ put() {
     echo "unchanged $2"
   else
     [ ! -f "$2" ] || cp -p "$2" "$2.previous"
-    cp "$1" "$2.new"
+    (umask 077 && cp "$1" "$2.new")
     chmod "$3" "$2.new"
     mv "$2.new" "$2"
     echo "written   $2"
@@ -29,7 +29,7 @@ case $PREFIX in
   '' | /*) ;;
   *) die "PREFIX: '$PREFIX' is not an absolute path" ;;
 esac
-# Settings that somebody set before on this host win over the published ones, except when the call names another.
+# The settings of this host win over the published ones, except when the call names another.
 if [ -z "${ROCKETMQ_HOME:-}" ]; then
   ROCKETMQ_HOME=$(sed -n 's/^ROCKETMQ_HOME=//p' "$([ -f "$etc/rocketmq.env" ] && echo "$etc/rocketmq.env" || echo "$here/rocketmq.env")")
 fi
@@ -37,8 +37,26 @@ case $PREFIX$ROCKETMQ_HOME in
   *[\|\&\\\ ]*) die "PREFIX and ROCKETMQ_HOME: no blank, |, & and \\ is allowed in them" ;;
 esac
 while read -r _ launcher _; do
-  [ -f "$ROCKETMQ_HOME/bin/$launcher" ] || die "ROCKETMQ_HOME: there is no $ROCKETMQ_HOME/bin/$launcher; unpack Apache RocketMQ there or set ROCKETMQ_HOME"
+  [ "$launcher" = mqproxy ] || [ -f "$ROCKETMQ_HOME/bin/$launcher" ] || die "ROCKETMQ_HOME: there is no $ROCKETMQ_HOME/bin/$launcher; unpack Apache RocketMQ there or set ROCKETMQ_HOME"
 done <"$here/nodes.txt"
+
+# A release ignores the access control that it lacks, and would then serve every client.
+release=$(find "$ROCKETMQ_HOME/lib/" -name 'rocketmq-common-*.jar' 2>/dev/null | sed 's/.*rocketmq-common-//; s/\.jar$//')
+case $release in
+  '') lacks= ;;
+  4.* | 5.[0-2].*) lacks='authenticationEnabled|authorizationEnabled' ;;
+  5.3.[0-2]) lacks= ;;
+  *) lacks=aclEnable ;;
+esac
+if [ -n "$lacks" ] && grep -qiE "^($lacks)=true" "$here"/conf/*; then
+  die "RocketMQ $release would ignore the accounts of these settings; publish again with --image-tag $release"
+fi
+# Git ignores the secrets, so a checkout lacks them.
+has_accounts=
+if [ -f "$here/conf/plain_acl.yml" ] || grep -qi '^authenticationEnabled=true' "$here"/conf/*; then
+  has_accounts=yes
+  [ -f "$here/secrets.env" ] || [ -f "$etc/secrets.env" ] || die "the nodes have accounts, but there is no $here/secrets.env; copy it from the published folder"
+fi
 
 if [ -z "$PREFIX" ] && [ "$(id -u)" = 0 ] && ! id "$ROCKETMQ_USER" >/dev/null 2>&1; then
   useradd --system --user-group --home-dir "$home" --shell /usr/sbin/nologin "$ROCKETMQ_USER"
@@ -47,9 +65,34 @@ fi
 mkdir -p "$etc" "$programs" "$home" "$pids" "$data"
 if [ -z "$PREFIX" ] && [ "$(id -u)" = 0 ]; then
   chown "$ROCKETMQ_USER" "$home" "$pids" "$data"
+  # A broker maps each file of its log and its queues.
+  if [ "$(cat /proc/sys/vm/max_map_count)" -lt 655360 ] && [ -d /etc/sysctl.d ]; then
+    echo 'vm.max_map_count = 655360' >/etc/sysctl.d/60-rocketmq.conf
+    sysctl -q -p /etc/sysctl.d/60-rocketmq.conf || echo "vm.max_map_count stays as it is until the next boot"
+  fi
 fi
 
+# Installs a file that only some clusters have, or puts that of an earlier installation aside.
+put_if_there() {
+  if [ -f "$1" ]; then
+    put "$@"
+  elif [ -f "$2" ]; then
+    mv "$2" "$2.previous"
+    echo "put aside $2"
+  fi
+}
+
 put "$here/run-node.sh" "$programs/run-node.sh" 755
+put "$here/access.sh" "$programs/access.sh" 644
+put_if_there "$here/conf/plain_acl.yml" "$etc/plain_acl.template" 644
+if [ -n "$has_accounts" ] && [ ! -f "$here/secrets.env" ]; then
+  echo "kept      $etc/secrets.env"
+else
+  put_if_there "$here/secrets.env" "$etc/secrets.env" 600
+fi
+if [ -f "$etc/secrets.env" ] && [ -z "$PREFIX" ] && [ "$(id -u)" = 0 ]; then
+  chown "$ROCKETMQ_USER" "$etc/secrets.env"
+fi
 # Heaps are this host's own matter once they are there.
 if [ -f "$etc/rocketmq.env" ] && [ "$(sed -n 's/^ROCKETMQ_HOME=//p' "$etc/rocketmq.env")" = "$ROCKETMQ_HOME" ]; then
   echo "kept      $etc/rocketmq.env"
@@ -58,16 +101,22 @@ elif [ -f "$etc/rocketmq.env" ]; then
 else
   put_placed "$here/rocketmq.env" "$etc/rocketmq.env" 644
 fi
-while read -r name _ conf _; do
+while read -r name launcher conf _; do
+  [ -f "$ROCKETMQ_HOME/bin/$launcher" ] || continue
   put_placed "$here/conf/$conf" "$etc/$conf" 644
+  put_if_there "$here/conf/$conf.peers" "$etc/$conf.peers" 644
   if [ "$systemd" = yes ]; then
     put "$here/systemd/$(unit_of "$name")" "$units/$(unit_of "$name")" 644
   fi
 done <"$here/nodes.txt"
 if [ "$systemd" = yes ]; then
   systemctl daemon-reload
-  while read -r name _; do
+  while read -r name _ conf _; do
+    ! is_left_out "$conf" || continue
     systemctl enable --quiet "$(unit_of "$name")"
   done <"$here/nodes.txt"
+  for unit in "$units"/rocketmq-*.service; do
+    [ ! -f "$unit" ] || [ -f "$here/systemd/${unit##*/}" ] || echo "no longer on this host: systemctl disable --now ${unit##*/}"
+  done
 fi
 echo "installed; next: start.sh"

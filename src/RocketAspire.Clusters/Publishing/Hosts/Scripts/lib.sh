@@ -62,11 +62,16 @@ is_wanted() {
   esac
 }
 
+# Whether this is the file of the proxy, and the installed release has none.
+is_left_out() {
+  [ "$1" = rmq-proxy.json ] && [ ! -f "$etc/$1" ]
+}
+
 unit_of() {
   echo "rocketmq-$1.service"
 }
 
-# The id of the node's process group when it runs (without systemd). An id that somebody else got since then isn't taken for it.
+# The id of the node's process group when it runs (without systemd). An id that another process has by now doesn't count.
 group_of() {
   [ -f "$pids/$1.pid" ] || return 1
   read -r group <"$pids/$1.pid" || return 1
@@ -75,7 +80,7 @@ group_of() {
   echo "$group"
 }
 
-# Whether somebody listens on a TCP port of this machine.
+# Whether a process listens on a TCP port of this machine.
 listens() {
   grep -qsE ":$(printf '%04X' "$1") [0-9A-F]*:0000 0A" /proc/net/tcp /proc/net/tcp6
 }

@@ -52,6 +52,7 @@ await() {
 
 while read -r name launcher conf port; do
   is_wanted "$name" || continue
+  ! is_left_out "$conf" || continue
   if is_up "$name" "$conf"; then
     echo "$name runs already"
     continue
@@ -60,6 +61,10 @@ while read -r name launcher conf port; do
     die "port $port of $name is taken by another process"
   fi
   launch "$name" "$launcher" "$conf"
+  if [ "$launcher" = mqproxy ]; then
+    echo "$name is started, and listens on $port as soon as the cluster has a master"
+    continue
+  fi
   await "$name" "$conf" "$port"
   echo "$name listens on $port"
 done <"$here/nodes.txt"

@@ -41,5 +41,6 @@ end() {
 # nodes.txt names what is to be started first: backwards for stopping.
 sed '1!G;h;$!d' "$here/nodes.txt" | while read -r name _ conf _; do
   is_wanted "$name" || continue
+  ! is_left_out "$conf" || continue
   end "$name" "$conf"
 done

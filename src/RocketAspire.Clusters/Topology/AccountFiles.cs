@@ -1,10 +1,10 @@
 using System.Text;
-using RocketAspire.Hosting.Topology;
+using RocketAspire.Hosting.Access;
 using RocketAspire.Platform;
 using RocketAspire.Protocol.Config;
 using RocketAspire.Protocol.Remoting;
 
-namespace RocketAspire.Hosting.Access;
+namespace RocketAspire.Hosting.Topology;
 
 /// <summary>The files of ACL 1.0, for releases before 5.3.</summary>
 internal static class AccountFiles
@@ -38,7 +38,7 @@ internal static class AccountFiles
                 .Append(usesAll ? "    defaultGroupPerm: SUB\n" : "    defaultGroupPerm: DENY\n");
             if (usesAll) continue;
             List("topicPerms", account.Topics.Select(static t => $"{t.Topic}={(t.Sends ? t.Reads ? "PUB|SUB" : "PUB" : "SUB")}"));
-            if (!account.Groups.IsEmpty) List("groupPerms", account.Groups.Select(static group => group + "=SUB"));
+            if (!account.Groups.IsEmpty) List("groupPerms", account.AllowedGroups.Select(static group => group + "=SUB"));
         }
 
         return text.ToString();

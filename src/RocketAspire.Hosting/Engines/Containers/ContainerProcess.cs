@@ -1,19 +1,15 @@
-using System.Globalization;
 using Aspire.Hosting;
 using Aspire.Hosting.ApplicationModel;
 
 namespace RocketAspire.Hosting.Engines.Containers;
 
 /// <summary>
-/// Containers on this machine's own network. Aspire puts each of its containers on a network of its own, and no engine allows both. So the
-/// resource is the engine's program instead: it runs as long as the container, passes output and signals on, and ends with its exit code.
+/// Containers on the network of this machine or of another container. Aspire puts each of its containers on a network of its own, and no
+/// engine allows both. So the resource is the engine's program instead: it runs as long as the container, and ends with its exit code.
 /// </summary>
-internal static class HostNetwork
+internal static class ContainerProcess
 {
-    // Docker removes a container a moment after the program that ran it has ended.
-    private const string Script = """p=$1; "$p" rm --force "$2" >/dev/null 2>&1; shift; exec "$p" run --rm --network host --name "$@" """;
-
-    /// <param name="process">An executable resource whose command is <c>sh</c>.</param>
+    /// <param name="process">An executable resource whose command is the engine's program.</param>
     /// <param name="program">Docker or Podman.</param>
     /// <param name="container">Describes the container. It is not in the model.</param>
     public static IResourceBuilder<T> Runs<T>(this IResourceBuilder<T> process, ContainerProgram program, ContainerResource container)
@@ -33,11 +29,19 @@ internal static class HostNetwork
 
         // The node's commands find the container by this name.
         var name = container.Annotations.OfType<ContainerNameAnnotation>().Last();
+        // Docker removes a container a moment after the program that ran it has ended.
+        process.ApplicationBuilder.Eventing.Subscribe<BeforeResourceStartedEvent>(
+            process.Resource, (_, cancellationToken) => program.RunAsync(["rm", "--force", name.Name], cancellationToken));
         return process
             .WithAnnotation(name)
+            .WithEnvironment(async context =>
+            {
+                foreach (var own in container.Annotations.OfType<EnvironmentCallbackAnnotation>())
+                    await own.Callback(context).ConfigureAwait(false);
+            })
             .WithArgs(async context =>
             {
-                foreach (var word in (string[])["-c", Script, "sh", program.Name, name.Name]) context.Args.Add(word);
+                foreach (var word in (string[])["run", "--rm", "--name", name.Name]) context.Args.Add(word);
                 foreach (var word in await OptionsAsync(container, context).ConfigureAwait(false)) context.Args.Add(word);
                 context.Args.Add(container.TryGetContainerImageName(out var image) ? image : "");
                 foreach (var own in container.Annotations.OfType<CommandLineArgsCallbackAnnotation>().ToList())
@@ -60,7 +64,8 @@ internal static class HostNetwork
         var variables = new Dictionary<string, object>();
         foreach (var own in container.Annotations.OfType<EnvironmentCallbackAnnotation>())
             await own.Callback(new(context.ExecutionContext, container, variables, context.CancellationToken)).ConfigureAwait(false);
-        foreach (var (key, value) in variables) options.AddRange(["--env", string.Create(CultureInfo.InvariantCulture, $"{key}={value}")]);
+        // The program takes the values from its own environment, because each list of processes shows arguments.
+        foreach (var key in variables.Keys) options.AddRange(["--env", key]);
         foreach (var own in container.Annotations.OfType<ContainerRuntimeArgsCallbackAnnotation>())
             await own.Callback(new(options, context.CancellationToken)).ConfigureAwait(false);
         return options;

@@ -1,0 +1,36 @@
+using RocketAspire.Hosting.Engines;
+using RocketAspire.Hosting.Settings;
+
+namespace RocketAspire.Hosting.Publishing.Containers;
+
+/// <summary>The options of a JVM, and the memory that its container needs for them.</summary>
+internal sealed record NodeMemory(string Options, long LimitMegabytes)
+{
+    private const string Direct = "-XX:MaxDirectMemorySize=";
+
+    /// <summary>Network buffers, on top of the heap. The distribution's limit is 15 GB.</summary>
+    private const long UsualDirect = 256L << 20;
+
+    /// <summary>Classes, compiled code and threads.</summary>
+    private const long Fixed = 256L << 20;
+
+    /// <summary>Newer images take their sizes from the first; older ones read only the second, which comes last.</summary>
+    public (string, object?)[] Variables => [("HEAP_OPTS", Options), ("JAVA_OPT_EXT", Options)];
+
+    public static NodeMemory OfBroker(ContainerSettings settings) => Of(settings.IsHeapChosen ? settings.Heap : "-Xms1g -Xmx2g");
+
+    public static NodeMemory OfProxy(ContainerSettings settings) => Of(settings.IsHeapChosen ? settings.Heap : "-Xms256m -Xmx1g");
+
+    /// <summary>For a name server or the dashboard.</summary>
+    public static NodeMemory OfOther(ContainerSettings settings) => Of(settings.IsHeapChosen ? settings.Heap : RocketMQImages.DefaultHeap);
+
+    public static NodeMemory Of(string heap)
+    {
+        var options = heap;
+        // The scripts' young generation is larger than a small heap.
+        if (HeapOptions.BytesOf(heap, "-Xmn") is null) options += " -Xmn" + HeapOptions.Size(HeapOptions.BytesOf(heap, "-Xms")!.Value / 2);
+        if (HeapOptions.BytesOf(heap, Direct) is null) options += $" {Direct}{HeapOptions.Size(UsualDirect)}";
+        // The collector's tables and the page cache get a quarter of the heap.
+        return new(options, (HeapOptions.MaxBytes(heap) / 4 * 5 + HeapOptions.BytesOf(options, Direct)!.Value + Fixed) >> 20);
+    }
+}

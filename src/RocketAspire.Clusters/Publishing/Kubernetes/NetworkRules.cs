@@ -1,0 +1,40 @@
+using static RocketAspire.Hosting.Publishing.Containers.Yaml;
+using static RocketAspire.Hosting.Publishing.Kubernetes.PodParts;
+
+namespace RocketAspire.Hosting.Publishing.Kubernetes;
+
+/// <summary>
+/// The NetworkPolicy of a cluster. Its own pods reach each other. Clients reach their ports from its namespace and from namespaces with a
+/// label. Only a port forwarding reaches the dashboard, which has no login.
+/// </summary>
+internal static class NetworkRules
+{
+    public const string Name = "network";
+
+    /// <summary>A label of namespaces; each cluster has its own key, so that a namespace can use several clusters.</summary>
+    public static string LabelOf(PublishRequest request) => "rocketmq-client/" + request.Namespace;
+
+    public static Dictionary<string, object> Of(Publication cluster)
+    {
+        var name = cluster.Topology.ClusterName;
+        var own = Map(("matchLabels", Map(("app.kubernetes.io/name", "rocketmq"), ("app.kubernetes.io/instance", name))));
+        var ports = cluster.Nodes.SelectMany(static node => node.Ports).Where(static port => !port.PeersOnly).Select(static p => p.Port)
+            .Concat(cluster.Nodes.Select(static node => node.MetricsPort).OfType<int>())
+            .Concat(cluster.HasProxy ? [ProxyFile.RemotingPort, ProxyFile.GrpcPort, ProductionSettings.MetricsPort] : []);
+        var labelled = Map(("namespaceSelector", Map(("matchLabels", Map((LabelOf(cluster.Request), "true"))))));
+        return Map(
+            ("apiVersion", "networking.k8s.io/v1"),
+            ("kind", "NetworkPolicy"),
+            ("metadata", Metadata(name, Name, "rocketmq")),
+            ("spec", Map(
+                ("podSelector", own),
+                ("policyTypes", new[] { "Ingress" }),
+                ("ingress", new[]
+                {
+                    Map(("from", new[] { Map(("podSelector", own)) })),
+                    Map(
+                        ("from", new[] { Map(("podSelector", Map())), labelled }),
+                        ("ports", ports.Distinct().Order().Select(static port => Map(("port", port))).ToArray())),
+                }))));
+    }
+}

@@ -1,0 +1,74 @@
+using System.Globalization;
+using RocketAspire.Hosting.Engines;
+using RocketAspire.Hosting.Topology;
+using RocketAspire.Protocol.Config;
+
+namespace RocketAspire.Hosting.Publishing;
+
+/// <summary>The settings with which Apache's brokers do in production what a local cluster does. The user's own settings win.</summary>
+internal static class ProductionSettings
+{
+    /// <summary>Apache's default.</summary>
+    public const int MetricsPort = 5557;
+
+    /// <summary>Brokers of one host need different ports for their metrics.</summary>
+    private const int MetricsPortDistance = 4;
+
+    /// <param name="placed">The plan's nodes without these settings.</param>
+    public static ClusterPlan AddTo(ClusterPlan plan, ClusterTopology placed, PublishRequest request)
+    {
+        // A setting for one node would win over the user's setting for all, so it is left out then.
+        var settings = General(request).Select(static pair => new BrokerSetting(null, pair.Key, pair.Value))
+            .Concat(
+                from broker in placed.Brokers
+                from pair in Of(broker, placed, request)
+                where !plan.Settings.Any(own => own.Key == pair.Key && own.Broker is null)
+                select new BrokerSetting(broker.Name, pair.Key, pair.Value))
+            .Where(setting => request.Release?.Reads(BrokerConf.Find(setting.Key)!) != false);
+        return plan with { Settings = [.. settings, .. plan.Settings] };
+    }
+
+    /// <summary>Whether the loss of one host can leave no synchronous master with its slave.</summary>
+    public static bool OneHostHitsAllGroups(ClusterTopology topology, PublishRequest request) =>
+        request.Hosts.Length > 1 && topology.Brokers.Any(IsSynchronous) && request.Hosts.Any(host =>
+            topology.Brokers.GroupBy(static broker => broker.BrokerName)
+                .All(group => group.Count() == 2 && group.Any(IsSynchronous) && group.Any(broker => broker.Host == host)));
+
+    public static bool IsSynchronous(BrokerNode broker) =>
+        broker.IsMaster && broker.Settings.Get(BrokerConf.BrokerRole) == BrokerRole.SyncMaster;
+
+    private static IEnumerable<(string Key, string Value)> General(PublishRequest request)
+    {
+        if (request.AdvertisedHost is { } host) yield return ("brokerIP1", host);
+        yield return ("enablePropertyFilter", "true");
+        yield return ("recallMessageEnable", "true");
+        yield return ("slaveReadEnable", "true");
+        // A restarted name server has no routes until brokers register again. This is the shortest period.
+        yield return ("registerNameServerPeriod", "10000");
+        if (!(request.Release < ApacheRelease.FirstWithLiteTopics))
+        {
+            yield return ("enableLmq", "true");
+            yield return ("enableMultiDispatch", "true");
+        }
+
+        yield return ("metricsExporterType", "PROM");
+        // The default is the advertised address, which may be a router's.
+        yield return ("metricsPromExporterHost", "0.0.0.0");
+    }
+
+    private static IEnumerable<(string Key, string Value)> Of(BrokerNode broker, ClusterTopology topology, PublishRequest request)
+    {
+        if (request.Target == PublishTarget.Hosts)
+            yield return ("metricsPromExporterPort", (broker.ListenPort + MetricsPortDistance).ToString(CultureInfo.InvariantCulture));
+        if (!IsSynchronous(broker)) yield break;
+        // From 5.0 on a master waits this long also for a slave that is gone. The default is a producer's whole timeout.
+        yield return ("slaveTimeout", "1000");
+        if (!OneHostHitsAllGroups(topology, request) || request.Release?.Major < 5) yield break;
+        yield return ("enableAutoInSyncReplicas", "true");
+        // The setting above needs this one. Slaves don't get it: one that acts as the master skips open transactions.
+        yield return ("enableSlaveActingMaster", "true");
+        yield return ("skipPreOnline", "true");
+        // The master gives up a silent slave after two of its heartbeats.
+        yield return ("haHousekeepingInterval", "12000");
+    }
+}

@@ -1,0 +1,51 @@
+using System.Text.Json;
+using System.Text.Json.Nodes;
+using RocketAspire.Hosting.Topology;
+using RocketAspire.Protocol.Config;
+
+namespace RocketAspire.Hosting.Publishing;
+
+/// <summary>The settings of Apache's proxy, with the limits and the access control of the brokers. They contain no secret.</summary>
+internal static class ProxyFile
+{
+    public const string Name = "rmq-proxy.json";
+    public const int GrpcPort = 8081;
+    public const int RemotingPort = 8080;
+
+    private static readonly JsonSerializerOptions Indented = new() { WriteIndented = true, NewLine = "\n" };
+
+    /// <param name="portOffset">The proxy tells clients the port that it listens on, so it must be the published one.</param>
+    /// <param name="metricsPort">Null: no metrics.</param>
+    /// <param name="remotingHost">The host that routes of the remoting port name; null: the proxy's own.</param>
+    public static string Write(ClusterTopology topology, int portOffset, int? metricsPort, string? remotingHost = null)
+    {
+        var file = new JsonObject
+        {
+            ["rocketMQClusterName"] = topology.ClusterName,
+            ["namesrvAddr"] = topology.NameServerList,
+            ["proxyMode"] = "CLUSTER",
+            ["grpcServerPort"] = GrpcPort + portOffset,
+            ["remotingListenPort"] = RemotingPort + portOffset,
+            ["maxMessageSize"] = topology.Brokers.Max(static broker => broker.Settings.Get(BrokerConf.MaxMessageSize)),
+            ["maxDelayTimeMills"] = topology.Brokers.Max(static broker => broker.Settings.Get(BrokerConf.TimerMaxDelaySec)) * 1000L,
+        };
+        if (remotingHost is not null) file["remotingAccessAddr"] = remotingHost;
+        if (metricsPort is { } port)
+            (file["metricsExporterType"], file["metricsPromExporterHost"], file["metricsPromExporterPort"]) = ("PROM", "0.0.0.0", port);
+        var users = topology.Brokers.FirstOrDefault(static broker => broker.HasUsers)?.Settings;
+        if (users is not null)
+        {
+            file["authenticationEnabled"] = users.Get(AuthConf.AuthenticationEnabled);
+            file["authorizationEnabled"] = users.Get(AuthConf.AuthorizationEnabled);
+            file["authenticationMetadataProvider"] = "org.apache.rocketmq.proxy.auth.ProxyAuthenticationMetadataProvider";
+            file["authorizationMetadataProvider"] = "org.apache.rocketmq.proxy.auth.ProxyAuthorizationMetadataProvider";
+        }
+        else if (topology.Access is not null)
+        {
+            file["enableACL"] = true;
+        }
+
+        if (users is not null || topology.Access is not null) file["enableAclRpcHookForClusterMode"] = true;
+        return file.ToJsonString(Indented) + "\n";
+    }
+}

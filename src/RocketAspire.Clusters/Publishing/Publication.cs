@@ -1,0 +1,64 @@
+using RocketAspire.Hosting.Publishing.Hosts;
+using RocketAspire.Hosting.Topology;
+
+namespace RocketAspire.Hosting.Publishing;
+
+/// <summary>What each format writes: the nodes' settings without secrets, the secrets, and the step that sets the cluster up.</summary>
+internal sealed class Publication
+{
+    public const string AccessScript = "access.sh";
+
+    /// <param name="fileOf">The name of a broker's settings file.</param>
+    /// <exception cref="RocketMQSettingException">An account can't be published.</exception>
+    public Publication(ClusterPlan plan, ClusterTopology topology, PublishRequest request, Func<BrokerNode, string> fileOf)
+    {
+        (Plan, Topology, Request) = (plan, topology, request);
+        Secrets = new(plan, topology, fileOf);
+        Nodes = [.. NodeFile.Of(topology).Select(node => node with { Conf = Secrets.Strip(node.Conf) })];
+        Setup = SetupScript.Of(plan, topology);
+        Rules = topology.Access is { } access && !topology.Brokers[0].HasUsers
+            ? AccountFiles.Rules(
+                new($"${{{PublishedSecrets.KeyVariable}}}", $"${{{PublishedSecrets.SecretVariable}}}"),
+                access.Accounts.Select(static account => account with { Secret = $"${{{account.Variable}}}" }))
+            : null;
+    }
+
+    public static string AccessText => HostScripts.Read("Shared." + AccessScript);
+
+    public ClusterPlan Plan { get; }
+
+    public ClusterTopology Topology { get; }
+
+    public PublishRequest Request { get; }
+
+    public PublishedSecrets Secrets { get; }
+
+    public IReadOnlyList<NodeFile> Nodes { get; }
+
+    /// <summary>The script that creates what is declared; null when nothing is.</summary>
+    public string? Setup { get; }
+
+    /// <summary>The accounts of ACL 1.0 with variables in the place of their secrets; null with ACL 2.0, and without accounts.</summary>
+    public string? Rules { get; }
+
+    /// <summary>RocketMQ 4 has no proxy.</summary>
+    public bool HasProxy => !Request.WithoutProxy && Request.Release?.Major != 4;
+
+    /// <summary>The secrets that a broker or a proxy needs.</summary>
+    public IEnumerable<string> NodeVariables => Rules is null ? Secrets.OfNodes : Secrets.All.Select(static pair => pair.Name);
+
+    /// <summary>The files beside each format's own.</summary>
+    public IEnumerable<PublishedFile> CommonFiles()
+    {
+        if (Setup is not null || Rules is not null) yield return new(DeclarationsFile.Name, DeclarationsFile.Of(Plan));
+        if (Secrets.All.Count == 0) yield break;
+        yield return Secrets.FileFor(Request.Target);
+        yield return new(".gitignore", PublishedSecrets.FileName(Request.Target) + "\n");
+    }
+
+    /// <summary>The hosts of the other nodes of a broker's group, which ACL 1.0 must admit; null when there is no need.</summary>
+    public string? PeersOf(NodeFile node) =>
+        Rules is not null && Nodes.Where(other => other.Group is not null && other.Group == node.Group).ToList() is { Count: > 1 } group
+            ? string.Join(' ', group.Select(static peer => peer.Host))
+            : null;
+}

@@ -1,0 +1,114 @@
+using System.Text;
+using RocketAspire.Hosting.Settings;
+using RocketAspire.Hosting.Topology;
+using RocketAspire.Protocol.Bodies;
+using RocketAspire.Protocol.Config;
+using RocketAspire.Protocol.Remoting;
+
+namespace RocketAspire.Hosting.Publishing;
+
+/// <summary>
+/// The secrets of a published cluster. They stand only in one environment file, and <c>access.sh</c> adds them to a private copy of a
+/// node's settings.
+/// </summary>
+internal sealed class PublishedSecrets
+{
+    public const string KeyVariable = "ROCKETMQ_NODES_KEY";
+    public const string SecretVariable = "ROCKETMQ_NODES_SECRET";
+
+    /// <summary>Lines of the form <c>file:key=value</c>, in Base64.</summary>
+    private const string SettingsVariable = "ROCKETMQ_SECRET_SETTINGS";
+
+    private readonly HashSet<string> _fromParameters;
+
+    /// <param name="fileOf">The name of a broker's settings file.</param>
+    /// <exception cref="RocketMQSettingException">An account can't be written to an environment file.</exception>
+    public PublishedSecrets(ClusterPlan plan, ClusterTopology topology, Func<BrokerNode, string> fileOf)
+    {
+        _fromParameters = [.. plan.Settings.Where(static setting => setting.IsSecret).Select(static setting => setting.Key)];
+        Nodes = topology.Access?.Nodes ?? HandWrittenAccount(topology);
+        var lines = string.Concat(
+            from broker in topology.Brokers
+            from line in broker.Conf.Lines
+            where IsSecret(line.Key) && !(topology.Access is not null && line.Key == AuthConf.InnerClientAuthenticationCredentials.Name)
+            select $"{fileOf(broker)}:{PropertiesFile.From([KeyValuePair.Create(line.Key, line.Value)]).Write()}");
+        List<(string, string)> all = Nodes is null ? [] : [(KeyVariable, Nodes.AccessKey), (SecretVariable, Nodes.SecretKey)];
+        if (lines.Length > 0) all.Add((SettingsVariable, Convert.ToBase64String(Encoding.ASCII.GetBytes(lines))));
+        OfNodes = [.. all.Select(static pair => pair.Item1)];
+        All = [.. all, .. topology.Access?.Accounts.Select(static account => (account.Variable, account.Secret)) ?? []];
+    }
+
+    /// <summary>The account of proxy, dashboard and <c>mqadmin</c>; null when there is none.</summary>
+    public AclCredentials? Nodes { get; }
+
+    public IReadOnlyList<(string Name, string Value)> All { get; }
+
+    /// <summary>The variables that a node with ACL 2.0 needs.</summary>
+    public IReadOnlyList<string> OfNodes { get; }
+
+    /// <summary>Compose reads <c>.env</c> by itself.</summary>
+    public static string FileName(PublishTarget target) => target == PublishTarget.Compose ? ".env" : "secrets.env";
+
+    /// <summary>The values that an earlier publish wrote into this folder.</summary>
+    public static Dictionary<string, string> Read(string folder) => Enum.GetValues<PublishTarget>()
+        .Select(target => Path.Combine(folder, FileName(target))).Where(File.Exists).SelectMany(File.ReadAllLines)
+        .Select(static line => line.Split('=', 2)).Where(static parts => parts.Length == 2).DistinctBy(static parts => parts[0])
+        .ToDictionary(static parts => parts[0], static parts => parts[1].Trim().Trim('\''), StringComparer.Ordinal);
+
+    /// <summary>Keeps the user's lines of Compose's <c>.env</c>. One may name the project, and with it the volumes.</summary>
+    public static PublishedFile[] WithOwnVariables(string folder, PublishedFile[] files)
+    {
+        var name = FileName(PublishTarget.Compose);
+        if (!File.Exists(Path.Combine(folder, name))) return files;
+        var written = files.FirstOrDefault(file => file.Path == name);
+        var own = string.Concat(
+            from line in File.ReadAllLines(Path.Combine(folder, name))
+            let variable = line.Split('=')[0]
+            where variable is not (KeyVariable or SecretVariable or SettingsVariable)
+                && !(variable.Contains("_SERVICE_", StringComparison.Ordinal) && variable.EndsWith("_SECRET", StringComparison.Ordinal))
+                && !("\n" + written?.Text).Contains($"\n{variable}=", StringComparison.Ordinal)
+            select line + "\n");
+        return own.Length == 0 ? files : [.. files.Where(file => file.Path != name), new(name, written?.Text + own) { IsPrivate = true }];
+    }
+
+    public PropertiesFile Strip(PropertiesFile conf) =>
+        PropertiesFile.From(conf.Lines.Where(line => !IsSecret(line.Key)).Select(static line => KeyValuePair.Create(line.Key, line.Value)));
+
+    /// <summary>Kustomize takes quotes as a part of the value; Compose and the shell need them around a blank or a dollar sign.</summary>
+    public PublishedFile FileFor(PublishTarget target, string folder = "") => new(
+        folder + FileName(target),
+        string.Concat(All.Select(pair => target == PublishTarget.Kubernetes || pair.Value.All(IsPlain)
+            ? $"{pair.Name}={pair.Value}\n"
+            : $"{pair.Name}='{pair.Value}'\n")))
+    { IsPrivate = true };
+
+    private static bool IsPlain(char c) => char.IsAsciiLetterOrDigit(c) || c is '+' or '-' or '.' or '/' or '=' or '_';
+
+    private static AclCredentials? HandWrittenAccount(ClusterTopology topology)
+    {
+        if (topology.Brokers.FirstOrDefault(static one => one.HasUsers) is not { } broker) return null;
+        AclCredentials? account;
+        try
+        {
+            var first = broker.Settings.Get(AuthConf.InitAuthenticationUser);
+            account = AuthConf.ReadInnerCredentials(broker.Settings)
+                ?? (first.Length > 0 && UserInfo.Decode(Encoding.UTF8.GetBytes(first)) is { Username: { } name, Password: { } secret }
+                    ? new(name, secret)
+                    : null);
+        }
+        catch (FastJsonException)
+        {
+            account = null;
+        }
+
+        var problem = account is null ? "needs a super user in innerClientAuthenticationCredentials, as JSON with accessKey and secretKey"
+            : (account.AccessKey + account.SecretKey).Any(static c => c is < ' ' or > '~' or '"' or '\'' or '\\')
+                ? "has a super user with a quote, a backslash or a character outside ASCII, which an environment file can't hold"
+                : null;
+        return problem is null
+            ? account
+            : throw new RocketMQSettingException($"{broker.Name} keeps users, and {problem}; or use WithAuthentication instead");
+    }
+
+    private bool IsSecret(string key) => _fromParameters.Contains(key) || SecretKeys.Has(key);
+}

@@ -1,0 +1,48 @@
+# shellcheck shell=sh
+# Brings the secrets of the environment into private files, because RocketMQ reads them only from files.
+
+# write_settings LAUNCHER FILE COPY
+write_settings() (
+  umask 077
+  rm -f "$3"
+  account="{\"accessKey\":\"${ROCKETMQ_NODES_KEY:-}\",\"secretKey\":\"${ROCKETMQ_NODES_SECRET:-}\"}"
+  if grep -qiE '^ *"?(authentication|authorization)Enabled"?[=:] ?true' "$2" && ! grep -q '^innerClient' "$2"; then
+    : "${ROCKETMQ_NODES_SECRET:?is not set, and $2 asks for accounts}"
+  else
+    account=
+  fi
+  if [ "$1" = mqproxy ]; then
+    echo '{'
+    [ -z "$account" ] || printf '  "innerClientAuthenticationCredentials": "%s",\n' "$(printf %s "$account" | sed 's/"/\\"/g')"
+    sed 1d "$2"
+  else
+    cat "$2"
+    [ -z "$account" ] || printf 'innerClientAuthenticationCredentials=%s\n' "$account"
+    printf %s "${ROCKETMQ_SECRET_SETTINGS:-}" | base64 -d | sed -n "s/^${2##*/}://p"
+  fi >"$3"
+)
+
+# write_home FOLDER: a RocketMQ home for -Drocketmq.home.dir with the nodes' account. The distribution's own has sample accounts.
+write_home() (
+  umask 077
+  mkdir -p "$1/conf"
+  printf 'accessKey: "%s"\nsecretKey: "%s"\n' "$ROCKETMQ_NODES_KEY" "$ROCKETMQ_NODES_SECRET" >"$1/conf/tools.yml"
+  # RocketMQ 4 reads the settings of its log from its home, and logs all accounts with their secrets as RocketmqCommon.
+  for settings in "$ROCKETMQ_HOME"/conf/logback_*.xml; do
+    [ ! -f "$settings" ] || sed '/name="RocketmqCommon"/,/<\/logger>/s/"INFO"/"WARN"/' "$settings" >"$1/conf/${settings##*/}"
+  done
+)
+
+# write_rules FOLDER TEMPLATE [ADDRESS...]: the accounts of ACL 1.0. Its slaves and followers can't sign, so their addresses are admitted.
+write_rules() (
+  umask 077
+  rules=$1/conf/plain_acl.yml template=$2
+  shift 2
+  {
+    [ $# = 0 ] || printf 'globalWhiteRemoteAddresses:\n%s\n' "$(printf '  - %s\n' "$@")"
+    eval "cat <<END
+$(cat "$template")
+END"
+  } >"$rules.new" || exit
+  if [ "$(cat "$rules.new")" = "$(cat "$rules" 2>/dev/null)" ]; then rm "$rules.new"; else mv "$rules.new" "$rules"; fi
+)

@@ -1,0 +1,49 @@
+using System.Globalization;
+using System.Text;
+using RocketAspire.Hosting.Publishing.Hosts;
+using RocketAspire.Hosting.Topology;
+
+namespace RocketAspire.Hosting.Publishing;
+
+/// <summary>The script that creates the declared topics, groups and users with <c>mqadmin</c>.</summary>
+internal static class SetupScript
+{
+    public const string Name = "setup.sh";
+
+    /// <returns>Null when the plan declares nothing.</returns>
+    public static string? Of(ClusterPlan plan, ClusterTopology topology)
+    {
+        var access = topology.Brokers.Any(static broker => broker.HasUsers) ? plan.Access : null;
+        var users = access?.Accounts ?? [];
+        if (plan.Topics.IsEmpty && plan.ConsumerGroups.IsEmpty && access is null) return null;
+        var groups = topology.Brokers.DistinctBy(static broker => broker.BrokerName).Count();
+        var text = new StringBuilder(HostScripts.Read("Shared." + Name)).Append('\n');
+        Call("await_cluster", topology.ClusterName, topology.NameServerList, topology.Brokers.Length, groups);
+        foreach (var topic in plan.Topics) Call("topic", topic.Name, topic.Queues, topic.Kind?.ToString().ToUpperInvariant());
+        foreach (var group in plan.ConsumerGroups) Call("group", group.Name, group.IsOrdered == true ? "true" : "false", group.MaxRetries);
+        foreach (var account in users)
+        {
+            text.Append(CultureInfo.InvariantCulture, $"user '{account.Name}' {account.User.UserType} \"${account.Variable}\"\n");
+            if (account.IsAdministrator) continue;
+            foreach (var same in account.Policies.GroupBy(static one => string.Join(',', one.Actions), static one => one.Resource))
+                Call("allow", account.Name, same.Key, string.Join(',', same));
+        }
+
+        object[] policies =
+        [
+            .. from account in users
+               where !account.IsAdministrator
+               from policy in account.Policies
+               select $"User:{account.Name} {policy.Resource}",
+        ];
+        if (policies.Length > 0) Call("only_policies", policies);
+        if (access is not null) Call("only_users", [.. users.Select(static account => account.Name)]);
+        if (!plan.Topics.IsEmpty) Call("copied", ["-t", .. plan.Topics.Select(static topic => topic.Name)]);
+        if (!plan.ConsumerGroups.IsEmpty) Call("copied", ["-g", .. plan.ConsumerGroups.Select(static group => group.Name)]);
+        return text.Append("echo 'the cluster is set up'\n").ToString();
+
+        // Names are checked, and contain no quote.
+        void Call(string function, params object?[] arguments) => text.Append(function)
+            .AppendJoin("", arguments.Select(static one => string.Create(CultureInfo.InvariantCulture, $" '{one}'"))).Append('\n');
+    }
+}

@@ -1,0 +1,153 @@
+using System.Globalization;
+using RocketAspire.Client;
+using RocketAspire.Protocol.Bodies;
+using RocketAspire.Protocol.Config;
+using RocketAspire.Protocol.Remoting;
+
+namespace RocketAspire.Server;
+
+/// <summary>The commands of <c>mqadmin</c> that a published <c>setup.sh</c> calls, so that it also runs in our own image.</summary>
+internal sealed class AdminCommand(RocketMQConnection connection, Dictionary<string, string> options)
+{
+    private const string HomeOption = "-Drocketmq.home.dir=";
+
+    private readonly RocketMQAdmin _admin = new(connection);
+
+    /// <param name="args">The name of the command, then its options, each with a value except the last.</param>
+    public static async Task<int> RunAsync(string[] args)
+    {
+        if (args.Length == 0) throw new CommandException(ExitCode.Configuration, "admin: the command is missing");
+        var options = args[1..].Chunk(2).ToDictionary(static pair => pair[0], static pair => pair[^1], StringComparer.Ordinal);
+        var nameServers = NameServerList.Parse(options.GetValueOrDefault("-n") ?? Environment.GetEnvironmentVariable("NAMESRV_ADDR"));
+        var connection = new RocketMQConnection(new() { NameServers = nameServers, Credentials = Account() });
+        await using (connection.ConfigureAwait(false))
+        {
+            try
+            {
+                await new AdminCommand(connection, options).RunAsync(args[0]).ConfigureAwait(false);
+                return ExitCode.Success;
+            }
+            catch (RocketMQException e)
+            {
+                throw new CommandException(ExitCode.Runtime, $"{args[0]}: {e.Message}");
+            }
+        }
+    }
+
+    /// <summary>Apache's tool reads <c>conf/tools.yml</c> of the home that an option of its JVM names.</summary>
+    private static AclCredentials? Account()
+    {
+        var home = Environment.GetEnvironmentVariable("JAVA_OPT")?.Split(' ')
+            .LastOrDefault(static option => option.StartsWith(HomeOption, StringComparison.Ordinal))?[HomeOption.Length..];
+        var path = Path.Combine(home ?? Environment.GetEnvironmentVariable("ROCKETMQ_HOME") ?? "", "conf", ToolsFile.Name);
+        return File.Exists(path) ? ToolsFile.Parse(File.ReadAllText(path)) : null;
+    }
+
+    private Task RunAsync(string command) => command switch
+    {
+        "clusterList" => ListClusterAsync(),
+        "topicRoute" => ShowRouteAsync(),
+        "exportMetadata" => ExportAsync(),
+        "listAcl" => ListPoliciesAsync(),
+        "listUser" => ListUsersAsync(),
+        "updateTopic" => OnEachAsync(address => _admin.CreateTopicAsync(address, Topic()), onlyMasters: true),
+        "updateSubGroup" => OnEachAsync(Send(RequestCode.UpdateAndCreateSubscriptiongroup, null, Group().Encode()), onlyMasters: true),
+        "createUser" or "updateUser" => OnEachAsync(Send(
+            command == "createUser" ? RequestCode.AuthCreateUser : RequestCode.AuthUpdateUser, new() { { "username", Given("-u") } },
+            new UserInfo(Given("-u"), Given("-p"), options.GetValueOrDefault("-t")).Encode())),
+        "deleteUser" => OnEachAsync(Send(RequestCode.AuthDeleteUser, new() { { "username", Given("-u") } }, null)),
+        "updateAcl" => OnEachAsync(Send(RequestCode.AuthUpdateAcl, new() { { "subject", Given("-s") } }, Policies().Encode())),
+        "deleteAcl" => OnEachAsync(
+            Send(RequestCode.AuthDeleteAcl, new() { { "subject", Given("-s") }, { "resource", Given("-r") } }, null)),
+        _ => throw new CommandException(ExitCode.Configuration, $"admin: {command} is not among the commands of setup.sh; use rocketmq"),
+    };
+
+    private string Given(string option) =>
+        options.GetValueOrDefault(option) ?? throw new CommandException(ExitCode.Configuration, $"admin: {option} is missing");
+
+    private int Number(string option) => int.Parse(Given(option), CultureInfo.InvariantCulture);
+
+    private TopicConfig Topic() => new()
+    {
+        TopicName = Given("-t"),
+        ReadQueueNums = Number("-r"),
+        WriteQueueNums = Number("-w"),
+        Attributes = options.GetValueOrDefault("-a")?.Split('=') is [['+', .. var key], var value] ? new() { [key] = value } : null,
+    };
+
+    private SubscriptionGroupConfig Group()
+    {
+        var isOrdered = options.GetValueOrDefault("-o") == "true";
+        var group = new SubscriptionGroupConfig { GroupName = Given("-g"), ConsumeMessageOrderly = isOrdered };
+        return options.ContainsKey("-r") ? group with { RetryMaxTimes = Number("-r") } : group;
+    }
+
+    private AclInfo Policies() => new(Given("-s"),
+    [
+        new(AclInfo.Custom, [.. Given("-r").Split(',').Select(one => new PolicyEntryInfo(one, Given("-a").Split(','), [], Given("-d")))]),
+    ]);
+
+    private Func<string, Task> Send(int code, ExtFields? fields, byte[]? body) => async address =>
+    {
+        // Signing changes the fields, so each request gets its own.
+        var own = new ExtFields();
+        foreach (var (key, value) in fields ?? []) own.Add(key, value);
+        await connection.DemandAsync(address, RemotingCommand.CreateRequest(code, own, body), default).ConfigureAwait(false);
+    };
+
+    private async Task<List<(string Cluster, string Group, long Id, string Address)>> BrokersAsync() =>
+    [
+        .. from broker in (await _admin.GetClusterInfoAsync().ConfigureAwait(false)).BrokerAddrTable.Values
+           from node in broker.BrokerAddrs
+           select (broker.Cluster, broker.BrokerName, node.Key, node.Value),
+    ];
+
+    private async Task OnEachAsync(Func<string, Task> change, bool onlyMasters = false)
+    {
+        var addresses = options.TryGetValue("-b", out var one) ? [one] : (await BrokersAsync().ConfigureAwait(false))
+            .Where(node => node.Cluster == Given("-c") && (node.Id == 0 || !onlyMasters)).Select(static node => node.Address);
+        foreach (var address in addresses)
+        {
+            await change(address).ConfigureAwait(false);
+            Console.WriteLine($"{address} success");
+        }
+    }
+
+    private async Task ListClusterAsync()
+    {
+        foreach (var (cluster, group, id, address) in await BrokersAsync().ConfigureAwait(false))
+            Console.WriteLine(string.Create(CultureInfo.InvariantCulture, $"{cluster} {group} {id} {address}"));
+    }
+
+    private async Task ShowRouteAsync()
+    {
+        var route = await _admin.GetRouteAsync(Given("-t")).ConfigureAwait(false);
+        if (route is null) Console.WriteLine("No topic route info");
+        foreach (var queues in route?.QueueDatas ?? [])
+            Console.WriteLine($"\"readQueueNums\":{queues.ReadQueueNums}, \"writeQueueNums\":{queues.WriteQueueNums}");
+    }
+
+    private async Task ExportAsync()
+    {
+        var (code, file) = options.ContainsKey("-t")
+            ? (RequestCode.GetAllTopicConfig, "topic.json")
+            : (RequestCode.GetAllSubscriptiongroupConfig, "subscriptionGroup.json");
+        var answer = await connection.DemandAsync(Given("-b"), RemotingCommand.CreateRequest(code), default).ConfigureAwait(false);
+        await File.WriteAllBytesAsync(Path.Combine(Given("-f"), file), answer.Body).ConfigureAwait(false);
+    }
+
+    private async Task ListPoliciesAsync()
+    {
+        foreach (var user in await _admin.Users.ListAsync(Given("-b")).ConfigureAwait(false))
+        {
+            var acl = await _admin.Users.GetPoliciesAsync(Given("-b"), user.Username!).ConfigureAwait(false);
+            foreach (var entry in acl?.Policies.SelectMany(static policy => policy.Entries) ?? [])
+                Console.WriteLine($"{AclInfo.UserPrefix}{user.Username} {AclInfo.Custom} {entry.Resource}");
+        }
+    }
+
+    private async Task ListUsersAsync()
+    {
+        foreach (var user in await _admin.Users.ListAsync(Given("-b")).ConfigureAwait(false)) Console.WriteLine(user.Username);
+    }
+}

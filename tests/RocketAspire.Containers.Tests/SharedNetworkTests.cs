@@ -1,0 +1,65 @@
+using Microsoft.Extensions.DependencyInjection;
+using RocketAspire.Client;
+using RocketAspire.Containers.Tests.Publishing;
+using RocketAspire.Hosting;
+using RocketAspire.TestSupport;
+
+namespace RocketAspire.Containers.Tests;
+
+/// <summary>The layout for desktop engines, with accounts.</summary>
+public sealed class SharedNetworkTests
+{
+    private static readonly TimeSpan Limit = TimeSpan.FromMinutes(3);
+
+    private static CancellationToken Ct => TestContext.Current.CancellationToken;
+
+    [Fact]
+    public async Task A_leader_fails_over_on_loopback_a_container_gets_the_proxy_and_a_missing_dashboard_fails_alone()
+    {
+        OurImage.Need();
+        var image = (PublishedShop.ApacheImage ?? OurImage.Name).Split('/', 2)[1];
+        // Nothing is pulled from this registry, which has the nodes' image and lacks the dashboard's.
+        await using var builder = DistributedApplicationTestingBuilder.Create(
+            "--network", "shared", "--port-offset", "auto", "--image-registry", "localhost", "--dashboard", "true");
+        // Aspire would pull the image of its tunnel, which this layout doesn't use.
+        builder.Configuration["ASPIRE_ENABLE_CONTAINER_TUNNEL"] = "false";
+        var orders = builder.AddRocketMQ("rocketmq").RunAsContainer(image).WithTopology("dledger").WithNameServers(1).WithAuthentication()
+            .AddTopic("orders", "Orders");
+        var own = OurImage.Name.Split(':');
+        var client = builder.AddContainer("client", own[0], own[1]).WithReference(orders).WaitFor(orders)
+            .WithArgs("sh", "-c", """sh mqadmin topicRoute -t Orders -n "$ORDERS_NAMESERVERS" 2>&1; echo "$ORDERS_ACCESSKEY has asked" """);
+        await using var app = await builder.BuildAsync(Ct);
+        await app.StartAsync(Ct).WaitAsync(Limit, Ct);
+        var rocketmq = app.GetRocketMQ("rocketmq");
+        rocketmq.WaitTimeout = Limit;
+
+        var leader = await rocketmq.GetLeaderAsync("broker-a", Ct);
+        await leader.KillAsync(Ct);
+        var next = await rocketmq.WaitForLeaderAsync("broker-a", leader, Ct);
+        var connection = (await app.GetConnectionStringAsync("orders", Ct))!;
+        await using var producer = await RocketMQProducer.StartAsync(new() { NameServers = connection, Group = "shop" }, Ct);
+        Assert.True((await producer.SendAsync(new RocketMQMessage("Orders", new byte[1]), Ct)).IsAcknowledged);
+        await leader.StartAsync(Ct);
+        await rocketmq.WaitUntilHealthyAsync(Ct);
+        var refusal = await Assert.ThrowsAsync<InvalidOperationException>(() => next.IsolateAsync(Ct));
+        Assert.Contains("has no address of its own", refusal.Message, StringComparison.Ordinal);
+
+        var ports = (await OurImage.RunAsync("ps", "--filter", "label=rocketaspire.slot", "--format", "{{.Ports}}")).Output;
+        Assert.All(ports.Split([',', '\n'], StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries), static port =>
+            Assert.StartsWith("127.0.0.1:", port, StringComparison.Ordinal));
+        var lines = new List<string>();
+        var logs = app.Services.GetRequiredService<ResourceLoggerService>();
+        using var limit = new CancellationTokenSource(Limit);
+        await foreach (var batch in logs.WatchAsync(client.Resource).WithCancellation(limit.Token))
+        {
+            lines.AddRange(batch.Select(static line => line.Content));
+            if (lines.Exists(static line => line.EndsWith("service-client has asked", StringComparison.Ordinal))) break;
+        }
+
+        // The call has no account, so the refusal shows that it has reached the proxy, and that the proxy asks for one.
+        Assert.Contains(lines, static line => line.Contains("username cannot be null", StringComparison.Ordinal));
+        await Eventually.TrueAsync("the dashboard to fail", () =>
+            app.ResourceNotifications.TryGetCurrentState("rocketmq-dashboard", out var e)
+            && e.Snapshot.State?.Text == KnownResourceStates.FailedToStart);
+    }
+}

@@ -1,0 +1,138 @@
+using System.Text.Json.Nodes;
+using RocketAspire.Client;
+using RocketAspire.Hosting;
+using RocketAspire.Hosting.Publishing;
+using RocketAspire.TestSupport;
+
+namespace RocketAspire.Publishing.Tests;
+
+/// <summary>Accounts, declarations and differences of a published cluster.</summary>
+public sealed class AccessTests : IDisposable
+{
+    private const string Secret = "a-secret-of-the-test";
+
+    private readonly TemporaryFolder _folder = new();
+
+    public static TheoryData<string> Targets => ["compose", "kubernetes", "hosts --hosts 10.0.0.1,10.0.0.2"];
+
+    public void Dispose() => _folder.Dispose();
+
+    [Theory]
+    [MemberData(nameof(Targets))]
+    public void Secrets_stand_only_in_private_environment_files(string target)
+    {
+        foreach (var tag in (string[])["5.3.3", "4.9.8"])
+        {
+            Assert.DoesNotContain(Secret, Publish(tag, $"{target} --image-tag {tag}", Protect), StringComparison.Ordinal);
+            AssertOnlyInEnvironmentFiles(tag);
+        }
+    }
+
+    [Theory]
+    [MemberData(nameof(Targets))]
+    public async Task Hand_written_users_reach_the_broker_only_through_its_private_copy(string target)
+    {
+        Publish("out", target, static cluster => cluster.WithBrokerSetting("authenticationEnabled", "true")
+            .WithBrokerSetting("initAuthenticationUser", """{"username":"admin","password":"first $ecret"}""")
+            .WithBrokerSetting("innerClientAuthenticationCredentials", $$"""{"accessKey":"nodes","secretKey":"{{Secret}} two"}"""));
+        AssertOnlyInEnvironmentFiles("out");
+        var files = Published.Files(_folder["out"]);
+        Assert.DoesNotContain(files, static file => file.Text.Contains("$ecret", StringComparison.Ordinal));
+        Assert.Contains(files, static file => file.Text.Contains("LocalAuthorizationMetadataProvider", StringComparison.Ordinal));
+        if (target != "compose" || !OperatingSystem.IsLinux()) return;
+
+        var (code, output) = await Programs.RunAsync(_folder["out"], null, "sh", "-c",
+            ". ./.env; . ./access.sh; write_settings mqbroker conf/broker-a/broker-a.properties b; write_settings mqproxy conf/*.json p");
+        Assert.True(code == 0, output);
+        Assert.Equal("first $ecret", (string?)JsonNode.Parse(Published.Conf(_folder["out/b"]).Get("initAuthenticationUser")!)!["password"]);
+        var account = (string)JsonNode.Parse(File.ReadAllText(_folder["out/p"]))!["innerClientAuthenticationCredentials"]!;
+        Assert.Equal(Secret + " two", (string?)JsonNode.Parse(account)!["secretKey"]);
+    }
+
+    [Theory]
+    [InlineData("5.5.0", "aclEnable", "aclEnable: RocketMQ 5.5.0 has no ACL 1.0 and would serve every client")]
+    [InlineData("5.2.0", "authenticationEnabled", "authenticationEnabled: RocketMQ 5.2.0 has no ACL 2.0 and would serve every client")]
+    [InlineData("5.3.3", "authenticationEnabled", "broker-a keeps users, and needs a super user")]
+    public void A_protection_without_effect_is_refused(string tag, string key, string problem) => Assert.StartsWith(
+        problem,
+        Assert.Throws<RocketMQSettingException>(() =>
+            Publish("out", "compose --image-tag " + tag, cluster => cluster.WithBrokerSetting(key, "true"))).Message,
+        StringComparison.Ordinal);
+
+    [Fact]
+    public void The_summary_names_missing_accounts_differences_and_switches()
+    {
+        var said = Publish("out", "compose --image-tag 4.9.8", static _ => { });
+        Assert.Contains("NO ACCOUNTS", said, StringComparison.Ordinal);
+        Assert.Contains("unlike in development: RocketMQ 4.9.8 has no proxy", said, StringComparison.Ordinal);
+        Assert.Contains("from the command line and settings: --publish compose, --image-tag 4.9.8", said, StringComparison.Ordinal);
+        Assert.DoesNotContain("mqproxy", File.ReadAllText(_folder["out/docker-compose.yml"]), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void Brokers_and_proxy_have_the_features_and_limits_of_development()
+    {
+        Publish("out", "compose", static cluster => cluster.WithBrokerSetting("timerMaxDelaySec", "604800"));
+        var conf = Published.Conf(_folder["out/conf/broker-a/broker-a.properties"]);
+        Assert.All(
+            ["enablePropertyFilter", "recallMessageEnable", "slaveReadEnable", "enableLmq", "enableMultiDispatch"],
+            key => Assert.Equal("true", conf.Get(key)));
+        Assert.Equal(604_800_000, (long)JsonNode.Parse(File.ReadAllText(_folder["out/conf/rmq-proxy.json"]))!["maxDelayTimeMills"]!);
+    }
+
+    [Fact]
+    public void The_declarations_are_one_file()
+    {
+        Publish("out", "compose", static cluster => cluster.AddConsumerGroup("parcels").WithMaxRetries(5)
+            .WithSubscription(cluster.AddTopic("orders", "Orders").WithQueues(8).WithKind(TopicKind.Fifo), "paid"));
+        Assert.Equal(
+            """
+            version: 1
+            topics:
+              - name: Orders
+                queues: 8
+                kind: fifo
+            groups:
+              - name: parcels
+                maxRetries: 5
+                subscriptions:
+                  - topic: Orders
+                    tags: paid
+
+            """.ReplaceLineEndings("\n"),
+            File.ReadAllText(_folder["out/topics.yml"]));
+    }
+
+    [Fact]
+    public async Task Kustomize_makes_a_Secret_of_the_environment_file()
+    {
+        Programs.Need("kubectl", "the kustomization isn't built");
+        Publish("out", "kubernetes", Protect);
+        var (code, output) = await Programs.RunAsync(_folder["out"], null, "kubectl", "kustomize");
+        Assert.True(code == 0, output);
+        Assert.Contains("ROCKETMQ_NODES_SECRET: " + Convert.ToBase64String("a-secret-of-the-test"u8), output, StringComparison.Ordinal);
+        Assert.Equal(Secret, PublishedSecrets.Read(_folder["out"])[PublishedSecrets.SecretVariable]);
+    }
+
+    private static void Protect(IResourceBuilder<RocketMQClusterResource> cluster)
+    {
+        var app = cluster.ApplicationBuilder;
+        app.Configuration["Parameters:rocketmq-nodes-secret"] = app.Configuration["Parameters:rocketmq-service-shop-secret"] = Secret;
+        app.AddExecutable("shop", "shop", ".").WithReference(cluster.WithAuthentication().AddTopic("orders"));
+    }
+
+    private void AssertOnlyInEnvironmentFiles(string folder)
+    {
+        var holders = Published.Files(_folder[folder]).Where(static file => file.Text.Contains(Secret, StringComparison.Ordinal)).ToList();
+        Assert.NotEmpty(holders);
+        foreach (var (path, _) in holders)
+        {
+            Assert.EndsWith(".env", path, StringComparison.Ordinal);
+            if (!OperatingSystem.IsWindows())
+                Assert.Equal(UnixFileMode.UserRead | UnixFileMode.UserWrite, File.GetUnixFileMode(_folder[$"{folder}/{path}"]));
+        }
+    }
+
+    private string Publish(string folder, string target, Action<IResourceBuilder<RocketMQClusterResource>> shape) =>
+        Published.To(_folder[folder], ["--publish", .. target.Split(' ')], shape);
+}
