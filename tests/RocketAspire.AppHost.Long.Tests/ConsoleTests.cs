@@ -115,7 +115,7 @@ public sealed partial class ConsoleTests
     }
 
     [Fact]
-    public async Task Each_change_is_a_line_then_it_is_ready_and_an_interrupt_leaves_nothing_behind()
+    public async Task Each_node_is_one_line_then_it_is_ready_and_an_interrupt_leaves_nothing_behind()
     {
         await using var host = AppHostProcess.Start("--port-offset", "auto");
         await host.ReadyAsync();
@@ -123,7 +123,7 @@ public sealed partial class ConsoleTests
         foreach (var node in (string[])["namesrv-1", "namesrv-2", "broker-a ", "broker-a-s", "broker-b ", "broker-b-s"])
         {
             Assert.Equal(
-                ["Starting", "Running", "Ready"],
+                ["Ready"],
                 lines
                     .Where(l => l.StartsWith(node, StringComparison.Ordinal))
                     .Select(l => l.Split(' ', StringSplitOptions.RemoveEmptyEntries)[^1])

@@ -28,7 +28,8 @@ public sealed class ApplicationTests
         await app.ResourceNotifications.WaitForResourceAsync(Neighbour, KnownResourceStates.Running, ct);
         await app.ResourceNotifications.WaitForResourceAsync("rocketmq", KnownResourceStates.FailedToStart, ct);
         await app.ResourceNotifications.WaitForResourceAsync("broker-a", KnownResourceStates.FailedToStart, ct);
-        const string Line = "--topology: '2m' is not allowed; allowed: 2m-2s-sync, 2m-2s-async, 2m-noslave, controller, dledger, single";
+        const string Line = "rocketmq can't start: --topology: '2m' is not allowed; "
+            + "allowed: 2m-2s-sync, 2m-2s-async, 2m-noslave, controller, dledger, single";
         Assert.Equal([Line], await LogAsync(app, cluster.Resource, Line, ct));
     }
 

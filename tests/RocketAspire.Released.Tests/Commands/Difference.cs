@@ -17,6 +17,15 @@ internal static partial class Difference
     /// <summary>Files for other programs: each must still be written, and each of their settings must still be in one of them.</summary>
     private const string Settings = "keeps files and settings";
 
+    /// <summary>A wrong result of both releases: published hosts refused messages that a local run takes.</summary>
+    private const string SmallMessages = "| maxMessageSize=65536";
+
+    /// <summary>A list of allowed values that has grown, and today's line.</summary>
+    private static readonly Dictionary<string, string> Extended = new(StringComparer.Ordinal)
+    {
+        ["! --network: 'none' is not allowed; allowed: bridge, host"] = "! --network: 'none' is not allowed; allowed: bridge, host, shared",
+    };
+
     /// <summary>Lines of the recordings, and what the same release says on Windows.</summary>
     private static readonly Dictionary<string, string> OnWindows = new(StringComparer.Ordinal)
     {
@@ -52,8 +61,9 @@ internal static partial class Difference
         Reworded => Missing(released.More.SelectMany(Switches), today.SelectMany(Switches)),
         Longer => Missing(released.More.Select(WithoutComma), today.Select(WithoutComma)),
         Fields => [.. Missing(released.More, today), .. today.Where(JsonFields.IsNoJson).Select(static line => "+ " + line)],
-        Settings => Missing(released.More, FilesAndSettings(today)),
-        _ when released.More.SequenceEqual(today, StringComparer.Ordinal) => [],
+        Settings => Missing(FilesAndSettings(released.More).Except([SmallMessages]), FilesAndSettings(today)),
+        _ when released.More.Select(static line => Extended.GetValueOrDefault(line, line))
+            .SequenceEqual(today, StringComparer.Ordinal) => [],
         _ => [.. Missing(released.More, today), .. Missing(today, released.More, "+ ").DefaultIfEmpty("the lines' order or number")],
     };
 
