@@ -52,9 +52,11 @@ internal sealed class AdminCommand(RocketMQConnection connection, Dictionary<str
         "listUser" => ListUsersAsync(),
         "updateTopic" => OnEachAsync(address => _admin.CreateTopicAsync(address, Topic()), onlyMasters: true),
         "updateSubGroup" => OnEachAsync(Send(RequestCode.UpdateAndCreateSubscriptiongroup, null, Group().Encode()), onlyMasters: true),
+        "updateUser" when options.ContainsKey("-p") == options.ContainsKey("-t") =>
+            throw new CommandException(ExitCode.Configuration, "admin: updateUser takes either -p or -t"),
         "createUser" or "updateUser" => OnEachAsync(Send(
             command == "createUser" ? RequestCode.AuthCreateUser : RequestCode.AuthUpdateUser, new() { { "username", Given("-u") } },
-            new UserInfo(Given("-u"), Given("-p"), options.GetValueOrDefault("-t")).Encode())),
+            new UserInfo(Given("-u"), options.GetValueOrDefault("-p"), options.GetValueOrDefault("-t")).Encode())),
         "deleteUser" => OnEachAsync(Send(RequestCode.AuthDeleteUser, new() { { "username", Given("-u") } }, null)),
         "updateAcl" => OnEachAsync(Send(RequestCode.AuthUpdateAcl, new() { { "subject", Given("-s") } }, Policies().Encode())),
         "deleteAcl" => OnEachAsync(
@@ -134,6 +136,7 @@ internal sealed class AdminCommand(RocketMQConnection connection, Dictionary<str
             : (RequestCode.GetAllSubscriptiongroupConfig, "subscriptionGroup.json");
         var answer = await connection.DemandAsync(Given("-b"), RemotingCommand.CreateRequest(code), default).ConfigureAwait(false);
         await File.WriteAllBytesAsync(Path.Combine(Given("-f"), file), answer.Body).ConfigureAwait(false);
+        Console.WriteLine($"export {file} success");
     }
 
     private async Task ListPoliciesAsync()

@@ -80,6 +80,17 @@ public sealed class AccessTests : IDisposable
         Assert.Equal(604_800_000, (long)JsonNode.Parse(File.ReadAllText(_folder["out/conf/rmq-proxy.json"]))!["maxDelayTimeMills"]!);
     }
 
+    [Theory]
+    [InlineData("2m-2s-sync --image-tag 5.3.3", false)]
+    [InlineData("2m-2s-sync --image-tag 5.5.0", null)]
+    [InlineData("single --image-tag 5.3.3", null)]
+    public void The_proxy_checks_no_kinds_where_slaves_would_lose_topics_with_a_kind(string cluster, bool? checks)
+    {
+        var said = Publish("out", "compose --topology " + cluster, static _ => { });
+        Assert.Equal(checks, (bool?)JsonNode.Parse(File.ReadAllText(_folder["out/conf/rmq-proxy.json"]))!["enableTopicMessageTypeCheck"]);
+        Assert.Equal(checks == false, said.Contains("can't copy kinds", StringComparison.Ordinal));
+    }
+
     [Fact]
     public void The_declarations_are_one_file()
     {

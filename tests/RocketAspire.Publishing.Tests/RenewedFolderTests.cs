@@ -55,11 +55,11 @@ public sealed class RenewedFolderTests : IDisposable
     {
         var file = Path.Combine(Out, ".env");
         OutputFolder.Renew(Out, [new("a", "1")]);
-        File.WriteAllText(file, "COMPOSE_PROJECT_NAME=shop\r\n");
-        OutputFolder.Renew(Out, [new(".env", "ROCKETMQ_NODES_SECRET=1\nMQ_SERVICE_A_SECRET=2\n")]);
-        Assert.Equal("ROCKETMQ_NODES_SECRET=1\nMQ_SERVICE_A_SECRET=2\nCOMPOSE_PROJECT_NAME=shop\n", File.ReadAllText(file));
+        File.WriteAllText(file, "COMPOSE_PROJECT_NAME=shop\r\nPAY_SERVICE_SECRET=2\r\n");
+        OutputFolder.Renew(Out, [new(".env", "ROCKETMQ_NODES_SECRET=1\n")]);
+        Assert.Equal("ROCKETMQ_NODES_SECRET=1\nCOMPOSE_PROJECT_NAME=shop\nPAY_SERVICE_SECRET=2\n", File.ReadAllText(file));
         OutputFolder.Renew(Out, [new("a", "1")]);
-        Assert.Equal("COMPOSE_PROJECT_NAME=shop\n", File.ReadAllText(file));
+        Assert.Equal("COMPOSE_PROJECT_NAME=shop\nPAY_SERVICE_SECRET=2\n", File.ReadAllText(file));
     }
 
     [Fact]

@@ -19,6 +19,9 @@ internal readonly record struct ApacheRelease(int Major, int Minor, int Patch) :
     /// <summary>The first one with priorities and Lite topics.</summary>
     public static ApacheRelease FirstWithLiteTopics { get; } = new(5, 4, 0);
 
+    /// <summary>Whether its slaves and followers lose their topics when their master has one with an attribute, such as a kind.</summary>
+    public bool FailsToCopyKinds => this is (5, 3, 2 or 3);
+
     public bool IsSupported => CompareTo(Oldest) >= 0 && Major <= 5;
 
     /// <summary>Reads the first <c>a.b.c</c> of a name such as <c>rocketmq-common-4.9.8.jar</c>; null when there is none.</summary>

@@ -15,7 +15,7 @@ internal sealed class Publication
         (Plan, Topology, Request) = (plan, topology, request);
         Secrets = new(plan, topology, fileOf);
         Nodes = [.. NodeFile.Of(topology).Select(node => node with { Conf = Secrets.Strip(node.Conf) })];
-        Setup = SetupScript.Of(plan, topology);
+        Setup = SetupScript.Of(plan, topology, HasProxy);
         Rules = topology.Access is { } access && !topology.Brokers[0].HasUsers
             ? AccountFiles.Rules(
                 new($"${{{PublishedSecrets.KeyVariable}}}", $"${{{PublishedSecrets.SecretVariable}}}"),
@@ -44,8 +44,16 @@ internal sealed class Publication
     /// <summary>RocketMQ 4 has no proxy.</summary>
     public bool HasProxy => !Request.WithoutProxy && Request.Release?.Major != 4;
 
+    /// <summary>False where the release would lose topics because of their kinds.</summary>
+    public bool StoresKinds => Request.Release?.FailsToCopyKinds != true
+        || Topology.Brokers.DistinctBy(static broker => broker.BrokerName).Count() == Topology.Brokers.Length;
+
     /// <summary>The secrets that a broker or a proxy needs.</summary>
     public IEnumerable<string> NodeVariables => Rules is null ? Secrets.OfNodes : Secrets.All.Select(static pair => pair.Name);
+
+    /// <param name="remotingHost">The host that routes of the remoting port name; null: the proxy's own.</param>
+    public string ProxySettings(int portOffset, int metricsPort, string? remotingHost = null) =>
+        ProxyFile.Write(Topology, portOffset, metricsPort, remotingHost, StoresKinds);
 
     /// <summary>The files beside each format's own.</summary>
     public IEnumerable<PublishedFile> CommonFiles()

@@ -54,6 +54,7 @@ internal static class PublishReview
         if (release is null) yield return "the release isn't known, so the settings are those of RocketMQ 5.3 and later (--image-tag)";
         else if (release.Value.Major == 4) yield return $"RocketMQ {release} has no proxy, delivery times, recall, pop or metrics";
         if (release < ApacheRelease.FirstWithLiteTopics) yield return $"RocketMQ {release} has no priorities and no Lite topics";
+        if (!cluster.StoresKinds) yield return $"slaves of RocketMQ {release} can't copy kinds, so topics have none and nothing checks one";
         if (topology.Brokers.Any(static broker => broker.Settings.Get(BrokerConf.EnableAutoInSyncReplicas)))
         {
             yield return "while its slave is gone or lags, a master acknowledges with one copy, so that sends go on without a host "

@@ -65,7 +65,6 @@ internal sealed class PublishedSecrets
             from line in File.ReadAllLines(Path.Combine(folder, name))
             let variable = line.Split('=')[0]
             where variable is not (KeyVariable or SecretVariable or SettingsVariable)
-                && !(variable.Contains("_SERVICE_", StringComparison.Ordinal) && variable.EndsWith("_SECRET", StringComparison.Ordinal))
                 && !("\n" + written?.Text).Contains($"\n{variable}=", StringComparison.Ordinal)
             select line + "\n");
         return own.Length == 0 ? files : [.. files.Where(file => file.Path != name), new(name, written?.Text + own) { IsPrivate = true }];

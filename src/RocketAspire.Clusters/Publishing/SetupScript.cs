@@ -2,6 +2,7 @@ using System.Globalization;
 using System.Text;
 using RocketAspire.Hosting.Publishing.Hosts;
 using RocketAspire.Hosting.Topology;
+using RocketAspire.Protocol.Config;
 
 namespace RocketAspire.Hosting.Publishing;
 
@@ -10,8 +11,11 @@ internal static class SetupScript
 {
     public const string Name = "setup.sh";
 
+    /// <summary>Apache's proxies tell each other about their clients in this group, but don't create it.</summary>
+    private const string GroupOfProxies = "CID_DefaultHeartBeatSyncerTopic";
+
     /// <returns>Null when the plan declares nothing.</returns>
-    public static string? Of(ClusterPlan plan, ClusterTopology topology)
+    public static string? Of(ClusterPlan plan, ClusterTopology topology, bool hasProxy)
     {
         var access = topology.Brokers.Any(static broker => broker.HasUsers) ? plan.Access : null;
         var users = access?.Accounts ?? [];
@@ -21,6 +25,8 @@ internal static class SetupScript
         Call("await_cluster", topology.ClusterName, topology.NameServerList, topology.Brokers.Length, groups);
         foreach (var topic in plan.Topics) Call("topic", topic.Name, topic.Queues, topic.Kind?.ToString().ToUpperInvariant());
         foreach (var group in plan.ConsumerGroups) Call("group", group.Name, group.IsOrdered == true ? "true" : "false", group.MaxRetries);
+        if (hasProxy && topology.Brokers.Any(static broker => !broker.Settings.Get(BrokerConf.AutoCreateSubscriptionGroup)))
+            Call("group", GroupOfProxies, "false", null);
         foreach (var account in users)
         {
             text.Append(CultureInfo.InvariantCulture, $"user '{account.Name}' {account.User.UserType} \"${account.Variable}\"\n");

@@ -30,10 +30,9 @@ internal sealed record DeclaredTopic(string Name)
     {
         var topic = existing ?? new() { TopicName = Name, ReadQueueNums = 0, WriteQueueNums = DefaultQueues };
         var queues = Queues ?? topic.WriteQueueNums;
-        // The proxy of RocketMQ 5 refuses messages of a topic without a type.
-        var kind = Kind ?? (existing is null ? TopicKind.Normal : null);
-        var type = kind?.ToString().ToUpperInvariant();
-        var changesType = type is not null && type != topic.Attributes?.GetValueOrDefault(TopicAttributes.MessageType);
+        // A topic without the attribute is normal, and slaves of RocketMQ 5.3.2 and 5.3.3 fail to copy a topic that has one.
+        var type = Kind?.ToString().ToUpperInvariant();
+        var changesType = type is not null && type != (topic.Attributes?.GetValueOrDefault(TopicAttributes.MessageType) ?? "NORMAL");
         if (!changesType && queues == topic.WriteQueueNums && queues <= topic.ReadQueueNums) return null;
         return topic with
         {

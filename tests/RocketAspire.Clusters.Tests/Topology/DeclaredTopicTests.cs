@@ -14,11 +14,13 @@ public sealed class DeclaredTopicTests
         Attributes = new(StringComparer.Ordinal) { [TopicAttributes.MessageType] = "FIFO", [TopicAttributes.QueueType] = "SimpleCQ" },
     };
 
-    [Fact]
-    public void A_new_topic_has_a_type_that_a_proxy_accepts()
+    [Theory]
+    [InlineData(null)]
+    [InlineData(TopicKind.Normal)]
+    public void A_normal_topic_gets_no_attribute_that_a_slave_may_fail_to_copy(TopicKind? kind)
     {
-        var topic = new DeclaredTopic("Orders").ChangeOf(null)!;
-        Assert.Equal((4, 4, "NORMAL"), (topic.ReadQueueNums, topic.WriteQueueNums, topic.Attributes![TopicAttributes.MessageType]));
+        var topic = new DeclaredTopic("Orders") { Kind = kind }.ChangeOf(null)!;
+        Assert.Equal((4, 4, null), (topic.ReadQueueNums, topic.WriteQueueNums, topic.Attributes));
     }
 
     [Fact]

@@ -69,7 +69,7 @@ public sealed class HostScriptsTests : IDisposable
         Assert.True(File.Exists(installed));
 
         File.Delete(installed);
-        Assert.Contains("the nodes have accounts, but there is no", (await RunAsync("install.sh")).Output, StringComparison.Ordinal);
+        Assert.Contains("the nodes have secrets, but there is no", (await RunAsync("install.sh")).Output, StringComparison.Ordinal);
         var node = await Programs.RunAsync(Host, null, "sh", "run-node.sh", "mqbroker", _folder["root/etc/rocketmq/broker-a.properties"]);
         Assert.Contains("asks for accounts", node.Output, StringComparison.Ordinal);
     }

@@ -50,7 +50,7 @@ internal sealed class ComposePublisher(Publication cluster)
         yield return new("docker-compose.yml", Header() + Write(Document()));
         foreach (var node in _nodes) yield return new(ConfPath(node), node.Conf.Write());
         if (cluster.HasProxy)
-            yield return new("conf/" + ProxyFile.Name, ProxyFile.Write(_topology, _request.PortOffset, ProductionSettings.MetricsPort));
+            yield return new("conf/" + ProxyFile.Name, cluster.ProxySettings(_request.PortOffset, ProductionSettings.MetricsPort));
         foreach (var (name, text) in ContainerFiles.Of(cluster)) yield return new(name, text, IsExecutable: text[1] == '!');
         if (cluster.Setup is { } setup) yield return new(SetupScript.Name, setup, IsExecutable: true);
     }

@@ -52,7 +52,7 @@ internal static class HostsPublisher
         {
             yield return new(
                 $"{host}/conf/{node.FileName}",
-                node.IsProxy ? ProxyFile.Write(topology, offset, ProductionSettings.MetricsPort + offset, host) : node.Conf.Write());
+                node.IsProxy ? cluster.ProxySettings(offset, ProductionSettings.MetricsPort + offset, host) : node.Conf.Write());
             var unit = SystemdUnit.Write(node, topology.ClusterName, nodes.Where(n => n.IsNameServer));
             yield return new($"{host}/systemd/{SystemdUnit.NameOf(node)}", unit);
             if (cluster.PeersOf(node) is { } peers) yield return new($"{host}/conf/{node.FileName}.peers", peers + "\n");
@@ -61,7 +61,9 @@ internal static class HostsPublisher
         foreach (var (name, text) in HostScripts.All) yield return new($"{host}/{name}", text, IsExecutable: text[1] == '!');
         if (cluster.Setup is { } setup) yield return new($"{host}/{SetupScript.Name}", setup, IsExecutable: true);
         if (cluster.Rules is { } rules) yield return new($"{host}/conf/{AccountFiles.RulesName}", rules);
-        if (cluster.Secrets.All.Count > 0) yield return cluster.Secrets.FileFor(PublishTarget.Hosts, host + "/");
+        if (cluster.Secrets.All.Count == 0) yield break;
+        yield return cluster.Secrets.FileFor(PublishTarget.Hosts, host + "/");
+        yield return new($"{host}/secret-names.txt", string.Concat(cluster.Secrets.All.Select(static pair => pair.Name + "\n")));
     }
 
     /// <summary>Lists each port on a line, for firewall rules.</summary>

@@ -203,7 +203,7 @@ internal sealed class KubernetesPublisher(Publication publication)
         );
         return
         [
-            ConfigMap(_cluster, Proxy, [(ProxyFile.Name, ProxyFile.Write(_topology, 0, ProductionSettings.MetricsPort))]),
+            ConfigMap(_cluster, Proxy, [(ProxyFile.Name, publication.ProxySettings(0, ProductionSettings.MetricsPort))]),
             Service(_cluster, Proxy, isHeadless: false, ports),
             Deployment(
                 Proxy, 2, Template(_cluster, Proxy, container, 60, [Proxy, Scripts], mustSpread: false, ProductionSettings.MetricsPort)),

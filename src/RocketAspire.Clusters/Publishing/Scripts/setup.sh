@@ -4,7 +4,7 @@
 # shellcheck disable=SC2317 # A cluster may need only some of the functions.
 set -eu
 here=$(CDPATH='' cd -- "$(dirname -- "$0")" && pwd)
-for file in "${PREFIX:-}/etc/rocketmq/rocketmq.env" "$here/secrets.env"; do
+for file in "${PREFIX:-}/etc/rocketmq/rocketmq.env" "${PREFIX:-}/etc/rocketmq/secrets.env" "$here/secrets.env"; do
   # shellcheck source=/dev/null
   [ ! -r "$file" ] || . "$file"
 done
@@ -36,7 +36,8 @@ confirmed() {
 
 fail() {
   echo "setup.sh: $1" >&2
-  grep -vE '^[[:space:]]+(at |\.\.\.)' "$work/out" | tail -n 10 >&2
+  # The list of users has their secrets.
+  grep -vE '^[[:space:]]+(at |\.\.\.)| (Normal|Super) ' "$work/out" | tail -n 10 >&2
   exit 1
 }
 
@@ -48,8 +49,8 @@ await_cluster() {
     admin clusterList
     brokers=$(awk -v cluster="$cluster" '$1 == cluster { print $4 }' "$work/out" | sort -u)
     copies=$(awk -v cluster="$cluster" '$1 == cluster && $3 != 0 { print $4 }' "$work/out")
-    found=$(awk -v cluster="$cluster" '$1 == cluster && $3 == 0' "$work/out" | wc -l)
-    [ "$(echo "$brokers" | wc -w)" -lt "$all" ] || [ "$found" -lt "$masters" ] || return 0
+    leaders=$(awk -v cluster="$cluster" '$1 == cluster && $3 == 0 { print $4 }' "$work/out")
+    [ "$(echo "$brokers" | wc -w)" -lt "$all" ] || [ "$(echo "$leaders" | wc -w)" -lt "$masters" ] || return 0
     [ "$(date +%s)" -lt "$end" ] || fail "the name servers $servers don't list all $all brokers and $masters masters of $cluster"
     echo "waiting for $all brokers and $masters masters"
     sleep 3
@@ -61,16 +62,37 @@ largest() {
   sed -n "s/.*\"$1\": *\([0-9]*\).*/\1/p" "$work/out" | sort -n | tail -n 1
 }
 
+# is_stored TOPIC: whether a master had the topic when this script began.
+is_stored() {
+  if [ ! -f "$work/stored" ]; then
+    for leader in $leaders; do
+      admin exportMetadata -b "$leader" -f "$work" -t
+      confirmed 1 || fail "the topics of $leader can't be read"
+      cat "$work/topic.json" >>"$work/stored"
+    done
+  fi
+  grep -qF "\"$1\"" "$work/stored"
+}
+
 # topic NAME QUEUES KIND: an empty value keeps that of an existing topic.
 topic() {
-  admin topicRoute -t "$1"
-  grep -qE 'readQueueNums|No topic route info' "$work/out" || fail "the route of topic $1 can't be read"
-  reads=$(largest readQueueNums) writes=${2:-$(largest writeQueueNums)} kind=$3
-  [ -n "$reads" ] || kind=${kind:-NORMAL}
+  reads='' writes=$2 kind=$3 end=$(($(date +%s) + ${SETUP_SECONDS:-600}))
+  # A name server that has just started has no routes yet, so only the masters can tell that a topic is new.
+  while [ -z "$reads" ] && is_stored "$1"; do
+    [ "$(date +%s)" -lt "$end" ] || fail "the route of topic $1 can't be read"
+    admin topicRoute -t "$1"
+    reads=$(largest readQueueNums) writes=${2:-$(largest writeQueueNums)}
+    [ -n "$reads" ] || sleep 2
+  done
   writes=${writes:-4}
   # Consumers must still read the queues that producers no longer use.
   [ "${reads:-0}" -ge "$writes" ] || reads=$writes
   [ -n "$is_5" ] || kind=
+  # A slave of these releases loses its topics when its master has one with an attribute.
+  if [ -n "$kind" ] && [ -n "$copies" ] && ls "$ROCKETMQ_HOME"/lib/rocketmq-common-5.3.[23].jar >/dev/null 2>&1; then
+    [ "$kind" = NORMAL ] || echo "this release can't copy the kind $kind, so $1 has none; proxies need enableTopicMessageTypeCheck=false"
+    kind=
+  fi
   admin updateTopic -c "$cluster" -t "$1" -r "$reads" -w "$writes" ${kind:+-a "+message.type=$kind"}
   confirmed "$masters" || fail "topic $1 is not on all masters"
   echo "topic $1"
@@ -93,7 +115,8 @@ copied() {
       admin exportMetadata -b "$copy" -f "$work" "$table"
       ! for name; do grep -qsF "\"$name\"" "$work"/*.json || echo "$name"; done | grep -q .
     do
-      [ "$(date +%s)" -lt "$end" ] || fail "$copy has not copied all of $* from its master"
+      [ "$(date +%s)" -lt "$end" ] || fail "$copy has not copied all of $* from its master; its broker.log has the reason"
+      echo "waiting for $copy to copy $*"
       sleep 2
     done
   done
@@ -102,15 +125,19 @@ copied() {
 # user NAME TYPE SECRET: each broker stores its own users, and some may have this one already.
 user() {
   echo "user $1"
-  for change in updateUser createUser; do
-    admin "$change" -c "$cluster" -u "$1" -p "$3" -t "$2"
-    ! confirmed "$all" || return 0
-  done
-  for broker in $brokers; do
-    admin createUser -b "$broker" -u "$1" -p "$3" -t "$2"
-  done
-  admin updateUser -c "$cluster" -u "$1" -p "$3" -t "$2"
-  confirmed "$all" || fail "user $1 is not on all brokers"
+  admin createUser -c "$cluster" -u "$1" -p "$3" -t "$2"
+  ! confirmed "$all" || return 0
+  # updateUser changes one property at a time.
+  admin updateUser -c "$cluster" -u "$1" -p "$3"
+  if ! confirmed "$all"; then
+    for broker in $brokers; do
+      admin createUser -b "$broker" -u "$1" -p "$3" -t "$2"
+    done
+    admin updateUser -c "$cluster" -u "$1" -p "$3"
+    confirmed "$all" || fail "user $1 is not on all brokers"
+  fi
+  admin updateUser -c "$cluster" -u "$1" -t "$2"
+  confirmed "$all" || fail "user $1 is not of the type $2 on all brokers"
 }
 
 # allow USER ACTIONS RESOURCES

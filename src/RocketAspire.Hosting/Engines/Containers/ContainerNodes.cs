@@ -195,6 +195,9 @@ internal sealed class ContainerNodes : NodeEngine
     {
         container.WithContainerName(_slot.ContainerName(name))
             .WithContainerRuntimeArgs(["--no-healthcheck", .. _slot.Label, .. Network(null)]);
+        // The dashboard has no login, and would listen on all addresses of this machine.
+        if (name == ContainerOptionalResources.Dashboard && _network.Reach == ContainerReach.Host)
+            container.WithEnvironment("SERVER_ADDRESS", RocketMQSettings.Loopback);
         return _network.IsOneNamespace
             ? App.AddResource(new ExecutableResource(container.Resource.Name, _program.Name, Path.GetTempPath()))
                 .Runs(_program, container.Resource)

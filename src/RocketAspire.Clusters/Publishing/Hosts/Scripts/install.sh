@@ -52,10 +52,8 @@ if [ -n "$lacks" ] && grep -qiE "^($lacks)=true" "$here"/conf/*; then
   die "RocketMQ $release would ignore the accounts of these settings; publish again with --image-tag $release"
 fi
 # Git ignores the secrets, so a checkout lacks them.
-has_accounts=
-if [ -f "$here/conf/plain_acl.yml" ] || grep -qi '^authenticationEnabled=true' "$here"/conf/*; then
-  has_accounts=yes
-  [ -f "$here/secrets.env" ] || [ -f "$etc/secrets.env" ] || die "the nodes have accounts, but there is no $here/secrets.env; copy it from the published folder"
+if [ -f "$here/secret-names.txt" ] && [ ! -f "$here/secrets.env" ] && [ ! -f "$etc/secrets.env" ]; then
+  die "the nodes have secrets, but there is no $here/secrets.env; copy it from the published folder"
 fi
 
 if [ -z "$PREFIX" ] && [ "$(id -u)" = 0 ] && ! id "$ROCKETMQ_USER" >/dev/null 2>&1; then
@@ -85,7 +83,7 @@ put_if_there() {
 put "$here/run-node.sh" "$programs/run-node.sh" 755
 put "$here/access.sh" "$programs/access.sh" 644
 put_if_there "$here/conf/plain_acl.yml" "$etc/plain_acl.template" 644
-if [ -n "$has_accounts" ] && [ ! -f "$here/secrets.env" ]; then
+if [ -f "$here/secret-names.txt" ] && [ ! -f "$here/secrets.env" ]; then
   echo "kept      $etc/secrets.env"
 else
   put_if_there "$here/secrets.env" "$etc/secrets.env" 600
