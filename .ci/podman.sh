@@ -6,10 +6,12 @@ set -euo pipefail
 # Published clusters run under Docker Compose, in pods, and in network namespaces. Debian's Compose is too old for `up --wait`.
 if [ "$(id -u)" = 0 ] && command -v apt-get >/dev/null; then
   if ! command -v catatonit >/dev/null || ! command -v ip >/dev/null; then
-    { apt-get update -qq && DEBIAN_FRONTEND=noninteractive apt-get install -y -qq --no-install-recommends catatonit iproute2; } >/dev/null || true
+    { apt-get update -qq &&
+      DEBIAN_FRONTEND=noninteractive apt-get install -y -qq --no-install-recommends catatonit iproute2; } >/dev/null || true
   fi
   if ! command -v docker-compose >/dev/null && command -v micromamba >/dev/null; then
-    { micromamba create -q -y -p /opt/compose -c conda-forge docker-compose=5.5.1 && ln -sf /opt/compose/bin/docker-compose /usr/local/bin; } || true
+    { micromamba create -q -y -p /opt/compose -c conda-forge docker-compose=5.5.1 &&
+      ln -sf /opt/compose/bin/docker-compose /usr/local/bin; } || true
   fi
 fi
 

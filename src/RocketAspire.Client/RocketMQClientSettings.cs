@@ -12,8 +12,7 @@ namespace RocketAspire.Client;
 public class RocketMQClientSettings
 {
     /// <summary>Name servers (<c>127.0.0.1:9876;127.0.0.1:9877</c>), the remoting port of a proxy, or a managed service.</summary>
-    /// <remarks>The connection string of a topic or group of an AppHost has keys, which set further settings.</remarks>
-    /// <remarks>Of a string with keys only the name servers stay here; the other keys move to their settings.</remarks>
+    /// <remarks>An AppHost's connection string may have keys. The name servers stay here, and the others move to their settings.</remarks>
     public string? ConnectionString
     {
         get;

@@ -141,11 +141,10 @@ internal sealed class AdminCommand(RocketMQConnection connection, Dictionary<str
 
     private async Task ListPoliciesAsync()
     {
-        foreach (var user in await _admin.Users.ListAsync(Given("-b")).ConfigureAwait(false))
+        foreach (var acl in await _admin.Users.ListPoliciesAsync(Given("-b")).ConfigureAwait(false))
         {
-            var acl = await _admin.Users.GetPoliciesAsync(Given("-b"), user.Username!).ConfigureAwait(false);
-            foreach (var entry in acl?.Policies.SelectMany(static policy => policy.Entries) ?? [])
-                Console.WriteLine($"{AclInfo.UserPrefix}{user.Username} {AclInfo.Custom} {entry.Resource}");
+            foreach (var policy in acl.Policies)
+                foreach (var entry in policy.Entries) Console.WriteLine($"{acl.Subject} {policy.PolicyType} {entry.Resource}");
         }
     }
 

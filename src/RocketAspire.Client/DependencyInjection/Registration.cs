@@ -162,7 +162,6 @@ internal static class Registration
             var settings = new T();
             Fill(settings, configuration, name, bind);
             configure?.Invoke(settings);
-            // The code may have set a connection string with keys.
             return settings;
         });
 

@@ -3,7 +3,7 @@ using static RocketAspire.Hosting.Publishing.Containers.Yaml;
 
 namespace RocketAspire.Hosting.Publishing;
 
-/// <summary>The declared topics, groups and permissions as YAML, without secrets. A missing setting leaves the existing value.</summary>
+/// <summary>The declared topics, groups and permissions as YAML, without secrets. No published script reads it.</summary>
 internal static class DeclarationsFile
 {
     public const string Name = "topics.yml";

@@ -21,6 +21,8 @@ public sealed class HostsPlacement(IReadOnlyList<string> hosts, IReadOnlyList<Br
     /// <summary>On a host with several addresses, RocketMQ may choose the wrong one.</summary>
     public override bool WritesAddress => true;
 
+    internal override bool IsPublished => true;
+
     public override IReadOnlyList<KeyValuePair<string, string>> Defaults { get; } =
     [
         new("defaultTopicQueueNums", "4"),

@@ -37,6 +37,9 @@ public abstract class Placement
     /// <summary>Whether the advertised address must be written, because the machine's own choice could be another one.</summary>
     public abstract bool WritesAddress { get; }
 
+    /// <summary>Whether the nodes are for production, not for a developer's machine.</summary>
+    internal virtual bool IsPublished => !WritesAddress;
+
     /// <summary>
     /// Whether the nodes that are placed here look at a setting; one that they pass over isn't written, unless the user asked for it.
     /// </summary>

@@ -195,7 +195,7 @@ public sealed class TopologyPlanner
         foreach (var pair in PeersOf(group, member, peers)) yield return pair;
         // By default a 5.x node that was killed can leave messages out of its queues, and as the leader gives their offsets again.
         if (!_placement.HasOwnEngine) yield return new("recheckReputOffsetFromCq", "true");
-        if (!_placement.WritesAddress || _placement is HostsPlacement) yield return BrokerConf.SendMessageThreadPoolNums.With(4);
+        if (_placement.IsPublished) yield return BrokerConf.SendMessageThreadPoolNums.With(4);
     }
 
     private IEnumerable<KeyValuePair<string, string>> Controlled(BrokerGroup group, int member, string peers)

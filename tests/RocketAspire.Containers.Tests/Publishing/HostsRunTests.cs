@@ -30,7 +30,8 @@ public sealed class HostsRunTests : IAsyncDisposable
         Publish(_folder["out"], ["--publish", "hosts", "--topology", topology, "--hosts", string.Join(',', _hosts), .. release]);
         foreach (var host in _hosts) await OnAsync(host, $"ROCKETMQ_HOME={home} sh install.sh");
         await Task.WhenAll(_hosts.Select(host => OnAsync(host, "sh start.sh")));
-        await OnAsync(_hosts[0], "sh setup.sh");
+        // The second run finds each topic, group and user.
+        for (var run = 0; run < 2; run++) await OnAsync(_hosts[0], "sh setup.sh");
         var nameServers = _hosts.Where(host => Directory.GetFiles(_folder[$"out/{host}/conf"], "namesrv-*").Length > 0);
 
         await AssertSurvivesAsync(string.Join(';', nameServers.Select(static host => host + ":9876")), async host =>

@@ -15,6 +15,18 @@ public sealed class HostFilesTests : IDisposable
     private static readonly string[] Ignored =
         ["mapedFileSizeCommitLog", "mapedFileSizeConsumeQueue", "storePathConsumeQueue", "storePathIndex", "storeCheckpoint", "abortFile"];
 
+    private static readonly string[] OfProduction =
+    [
+        "brokerIP1", "brokerIP2", "enableLmq", "enableMultiDispatch", "enablePropertyFilter", "metricsExporterType",
+        "metricsPromExporterHost", "metricsPromExporterPort", "recallMessageEnable", "registerNameServerPeriod", "slaveReadEnable",
+    ];
+
+    private static readonly string[] OfSynchronousMasters =
+    [
+        "enableAutoInSyncReplicas", "enableSlaveActingMaster", "haHousekeepingInterval", "inSyncReplicas", "skipPreOnline", "slaveTimeout",
+        "totalReplicas",
+    ];
+
     private readonly TemporaryFolder _folder = new();
 
     public void Dispose() => _folder.Dispose();
@@ -35,12 +47,13 @@ public sealed class HostFilesTests : IDisposable
         {
             var written = Published.Conf(_folder[$"out/{host}/conf/{name}.properties"]);
             var expected = Effective($"2m-2s-sync/{host}/{name}.properties");
-            Assert.Empty(expected.Except(Pairs(written)));
+            AssertKeeps(expected, written, expected["brokerRole"] == "SYNC_MASTER" ? OfSynchronousMasters : []);
             Assert.Equal((host, host, null), (written.Get("brokerIP1"), written.Get("brokerIP2"), written.Get("maxMessageSize")));
             // Without the other host, each master is without its slave.
             Assert.Equal(
-                expected["brokerRole"] == "SYNC_MASTER" ? ("2", "true", "true") : default,
-                (written.Get("inSyncReplicas"), written.Get("enableAutoInSyncReplicas"), written.Get("enableSlaveActingMaster")));
+                expected["brokerRole"] == "SYNC_MASTER" ? ("2", "2", "true", "true") : default,
+                (written.Get("totalReplicas"), written.Get("inSyncReplicas"), written.Get("enableAutoInSyncReplicas"),
+                    written.Get("enableSlaveActingMaster")));
         }
         Assert.Equal(
             ["broker-a.properties", "broker-b-s.properties", "namesrv-1.conf", "rmq-proxy.json"],
@@ -69,8 +82,9 @@ public sealed class HostFilesTests : IDisposable
             expected.Remove("brokerRole");
             expected["namesrvAddr"] = "172.17.160.28:9876;172.17.160.29:9876;172.17.160.30:9876";
             expected["recheckReputOffsetFromCq"] = "true";
-            Assert.Empty(expected.Except(Pairs(Published.Conf(_folder[$"out/{host}/conf/broker-a-n{i}.properties"]))));
-            Assert.Equal(["9876", "10911", "10909", "40911"], Ports(host).Take(4).Select(p => p[0]));
+            AssertKeeps(expected, Published.Conf(_folder[$"out/{host}/conf/broker-a-n{i}.properties"]), []);
+            string[] proxy = i < 2 ? ["8081", "8080", "5557"] : [];
+            Assert.Equal(["9876", "10911", "10909", "40911", "10915", .. proxy], Ports(host).Select(p => p[0]));
             Assert.Equal("cluster", Ports(host)[3][1]);
         }
     }
@@ -246,6 +260,15 @@ public sealed class HostFilesTests : IDisposable
         Assert.Empty(
             RocketMQLint.Check([.. NodeFile.Of(topology).Select(n => ($"{n.Host}/{n.FileName}", n.Conf))]).Select(r => r.ToString())
         );
+    }
+
+    /// <summary>The file has the reference's settings, those of production, and no others.</summary>
+    private static void AssertKeeps(IDictionary<string, string> reference, PropertiesFile written, string[] more)
+    {
+        Assert.Empty(reference.Except(Pairs(written)));
+        Assert.Equal(
+            OfProduction.Concat(more).Order(StringComparer.Ordinal),
+            Pairs(written).Keys.Except(reference.Keys).Order(StringComparer.Ordinal));
     }
 
     private List<string[]> Ports(string host) =>

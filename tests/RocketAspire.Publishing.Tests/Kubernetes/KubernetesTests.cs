@@ -64,7 +64,8 @@ public sealed class KubernetesTests : IDisposable
             Assert.True(pod.SecurityContext.RunAsNonRoot);
             Assert.False(container.SecurityContext.AllowPrivilegeEscalation);
             Assert.Equal(container.Resources.Requests["memory"].ToString(), container.Resources.Limits["memory"].ToString());
-            Assert.Contains(container.Env, e => e.Value?.Contains(" -Xmx", StringComparison.Ordinal) == true);
+            var heap = container.Name switch { "broker" => "-Xms1g -Xmx2g ", "proxy" => "-Xms256m -Xmx1g ", _ => "-Xms256m -Xmx512m " };
+            Assert.Contains(container.Env, e => e.Value?.StartsWith(heap, StringComparison.Ordinal) == true);
         }
     }
 

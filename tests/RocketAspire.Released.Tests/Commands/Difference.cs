@@ -73,9 +73,9 @@ internal static partial class Difference
     /// <summary>A line of JSON gains a comma when a field is added behind it.</summary>
     private static string WithoutComma(string line) => line.TrimEnd(',');
 
-    /// <summary>The exit code, the names of files, and their lines of the form <c>key=value</c>.</summary>
+    /// <summary>The exit code, the names of files, their lines of the form <c>key=value</c>, and what YAML files name.</summary>
     private static IEnumerable<string> FilesAndSettings(IEnumerable<string> lines) =>
-        lines.Where(static line => line[0] is '=' or '+' || Setting().IsMatch(line))
+        lines.Where(static line => line[0] is '=' or '+' || Setting().IsMatch(line) || Named().IsMatch(line))
             .Select(static line => line.Split(" as ")[0]).Distinct();
 
     /// <summary>Switches that a line names, or the exit code.</summary>
@@ -88,4 +88,8 @@ internal static partial class Difference
     /// <summary>RocketMQ's keys have a capital letter inside, which sets them apart from the variables of scripts.</summary>
     [GeneratedRegex(@"^\| +[a-z]+[A-Z]\w*=")]
     private static partial Regex Setting();
+
+    /// <summary>Services, objects, volumes, ports and images, by which a deployment finds its data and its clients find it.</summary>
+    [GeneratedRegex("""^\| +([\w-]+:( \{\})?$|(- )?(\w*[nN]ame|\w*[pP]ort|mountPath|image|storage|replicas): |- "?[\w./-]+:[\d/])""")]
+    private static partial Regex Named();
 }

@@ -10,9 +10,9 @@ internal static class KubernetesReadme
         + (cluster.Setup is null ? "" : Setup)
         + $"\n## Notes\n{string.Concat(PublishReview.Notes(cluster).Select(static line => $"- {line}\n"))}";
 
-    private const string Setup = "\n## Topics, groups and accounts\nThe Job `setup-…` creates what `topics.yml` declares; start clients when "
-        + "it is complete. Each `apply` runs it again, unless it ended in the last ten minutes. Run it again after a broker has lost its "
-        + "volume.\n";
+    private const string Setup = "\n## Topics, groups and accounts\nThe Job `setup-…` creates what `topics.yml` declares; start clients "
+        + "when it is complete. Each `apply` runs it again, unless it ended in the last ten minutes. Run it again after a broker has lost "
+        + "its volume.\n";
 
     private static string Write(ClusterTopology topology, IEnumerable<IGrouping<string, NodeFile>> groups, PublishRequest request) =>
         $"""

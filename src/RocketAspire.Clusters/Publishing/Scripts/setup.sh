@@ -1,5 +1,6 @@
 #!/bin/sh
-# Creates the topics, groups and users of topics.yml with mqadmin. It may run again at any time, and deletes no topic or group.
+# Creates the topics, groups and users of its last lines with mqadmin. It may run again at any time, and deletes no topic or group.
+# topics.yml lists the same, but this script doesn't read it.
 # mqadmin ends with code 0 also after a failure, so each step counts the brokers that confirm it.
 # shellcheck disable=SC2317 # A cluster may need only some of the functions.
 set -eu

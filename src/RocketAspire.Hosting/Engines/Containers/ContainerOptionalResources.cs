@@ -52,9 +52,8 @@ internal sealed class ContainerOptionalResources(
     public void AddProxy(RocketMQClusterResource cluster, string image, int portOffset)
     {
         if (Added.ContainsKey(Proxy)) return;
-        var (port, heap) = (ProxyFile.GrpcPort + portOffset, NodeMemory.Of(settings.Heap).Options);
+        var port = ProxyFile.GrpcPort + portOffset;
         var container = app.CreateResourceBuilder(new ContainerResource($"{cluster.Name}-{Proxy}")).WithImage(image)
-            .WithEnvironment("JAVA_OPT_EXT", heap).WithEnvironment("HEAP_OPTS", heap)
             .WithArgs(StartFiles.Command("mqproxy", "-pc", ProxyFile.Name))
             .WithContainerRuntimeArgs(context =>
             {
@@ -62,6 +61,7 @@ internal sealed class ContainerOptionalResources(
                 context.Args.Add(StartFiles.PathOf(cluster.DataPath, Proxy));
             })
             .WithEndpoint("grpc", e => (e.Port, e.TargetPort, e.UriScheme, e.IsProxied) = (port, port, "http", false));
+        foreach (var (variable, value) in NodeMemory.Of(settings.Heap).Variables) container.WithEnvironment(variable, (string?)value);
         var proxy = join(container, Proxy).WithIconName("GlobeArrowForward").WithTypeLabel("RocketMQ proxy")
             // Only clients speak gRPC: in a browser the address leads to an error.
             .WithUrlForEndpoint("grpc", static url => url.DisplayLocation = UrlDisplayLocation.DetailsOnly)

@@ -37,7 +37,8 @@ case $PREFIX$ROCKETMQ_HOME in
   *[\|\&\\\ ]*) die "PREFIX and ROCKETMQ_HOME: no blank, |, & and \\ is allowed in them" ;;
 esac
 while read -r _ launcher _; do
-  [ "$launcher" = mqproxy ] || [ -f "$ROCKETMQ_HOME/bin/$launcher" ] || die "ROCKETMQ_HOME: there is no $ROCKETMQ_HOME/bin/$launcher; unpack Apache RocketMQ there or set ROCKETMQ_HOME"
+  [ "$launcher" = mqproxy ] || [ -f "$ROCKETMQ_HOME/bin/$launcher" ] ||
+    die "ROCKETMQ_HOME: there is no $ROCKETMQ_HOME/bin/$launcher; unpack Apache RocketMQ there or set ROCKETMQ_HOME"
 done <"$here/nodes.txt"
 
 # A release ignores the access control that it lacks, and would then serve every client.
