@@ -77,8 +77,16 @@ internal sealed class ScratchFolder : IDisposable
     /// <exception cref="UnauthorizedAccessException">A file belongs to another user.</exception>
     public void Dispose()
     {
-        _owner.Dispose();
-        Remove(new DirectoryInfo(Path), SystemFiles.Current.DeleteFolder);
+        try
+        {
+            // The lock is still held, so that the start of another process doesn't remove the same files at the same time.
+            using (_owner) Empty(new DirectoryInfo(Path), SystemFiles.Current.DeleteFolder);
+            SystemFiles.Current.DeleteFolder(Path);
+        }
+        catch (DirectoryNotFoundException) when (!Directory.Exists(Path))
+        {
+            // Such a start has removed the empty folder.
+        }
     }
 
     private static ScratchFolder Own(string path)
@@ -145,7 +153,8 @@ internal sealed class ScratchFolder : IDisposable
         try
         {
             // Without retries, so that a start doesn't wait for the nodes of a killed AppHost.
-            Remove(folder, static path => Directory.Delete(path, recursive: true));
+            Empty(folder, static path => Directory.Delete(path, recursive: true));
+            Directory.Delete(folder.FullName, recursive: true);
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
@@ -153,8 +162,8 @@ internal sealed class ScratchFolder : IDisposable
         }
     }
 
-    /// <summary>The owner's file goes last, so that an interrupted removal is tried again.</summary>
-    private static void Remove(DirectoryInfo folder, Action<string> deleteFolder)
+    /// <summary>The owner's file stays, so that an interrupted removal is tried again.</summary>
+    private static void Empty(DirectoryInfo folder, Action<string> deleteFolder)
     {
         if (!folder.Exists) return;
         foreach (var inner in folder.GetDirectories()) deleteFolder(inner.FullName);
@@ -162,7 +171,5 @@ internal sealed class ScratchFolder : IDisposable
         {
             if (file.Name != OwnerName) SystemFiles.Current.DeleteFile(file.FullName);
         }
-
-        deleteFolder(folder.FullName);
     }
 }

@@ -33,6 +33,33 @@ public sealed class ScratchFolderTests : IDisposable
     }
 
     [Fact]
+    public async Task A_run_removes_its_folder_while_other_runs_look_for_abandoned_ones()
+    {
+        using var done = new CancellationTokenSource();
+        var others = Task.Factory.StartNew(
+            () =>
+            {
+                while (!done.IsCancellationRequested) ScratchFolder.RemoveAbandoned(_temporary.Path);
+            },
+            CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default);
+        try
+        {
+            for (var run = 0; run < 20; run++)
+            {
+                using var folder = ScratchFolder.CreateAt(_temporary[$"rocketmq-up-{run}"]);
+                for (var i = 0; i < 20; i++) Directory.CreateDirectory(Path.Combine(folder.Path, $"broker-{i}", "store"));
+            }
+        }
+        finally
+        {
+            await done.CancelAsync();
+            await others;
+        }
+
+        Assert.Empty(Directory.GetDirectories(_temporary.Path));
+    }
+
+    [Fact]
     public void A_lock_protects_the_folder_of_an_owner_in_another_container()
     {
         var left = Left("rocketmq-up-a");

@@ -21,7 +21,8 @@ public sealed class LocalTests
         await up.DoneAsync("message", "send", "Orders", "x");
         var folder = up.Answer.GetProperty("data").GetString()!;
         Assert.True(Directory.Exists(folder));
-        Assert.Equal(0, await up.StopAsync());
+        var end = await up.StopAsync();
+        Assert.True(end.ExitCode == 0, end.Errors);
         Assert.False(Directory.Exists(folder));
     }
 

@@ -40,10 +40,10 @@ internal sealed class LocalUp : IAsyncDisposable
 
     public Task<ToolRun> OfAsync(params string[] args) => ToolRun.OfAsync([.. args, "-n", NameServers]);
 
-    public async Task<int> StopAsync()
+    public async Task<ToolRun> StopAsync()
     {
         await _stop.CancelAsync();
-        return (await _run).ExitCode;
+        return await _run;
     }
 
     public async ValueTask DisposeAsync()
