@@ -58,6 +58,7 @@ internal sealed class Publication
     /// <summary>The files beside each format's own.</summary>
     public IEnumerable<PublishedFile> CommonFiles()
     {
+        yield return new(".gitattributes", "# Linux reads these files, also after a checkout on Windows.\n* text=auto eol=lf\n");
         if (Setup is not null || Rules is not null) yield return new(DeclarationsFile.Name, DeclarationsFile.Of(Plan));
         if (Secrets.All.Count == 0) yield break;
         yield return Secrets.FileFor(Request.Target);
