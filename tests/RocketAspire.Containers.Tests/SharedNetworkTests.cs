@@ -61,5 +61,17 @@ public sealed class SharedNetworkTests
         await Eventually.TrueAsync("the dashboard to fail", () =>
             app.ResourceNotifications.TryGetCurrentState("rocketmq-dashboard", out var e)
             && e.Snapshot.State?.Text == KnownResourceStates.FailedToStart);
+        await AssertStopEndsTheProxyAsync(app);
+    }
+
+    /// <summary>A paused container outlives the program that ran it, as each container does on Windows.</summary>
+    private static async Task AssertStopEndsTheProxyAsync(DistributedApplication app)
+    {
+        Assert.True(app.ResourceNotifications.TryGetCurrentState("rocketmq-proxy", out var proxy));
+        var name = proxy.Resource.Annotations.OfType<ContainerNameAnnotation>().Last().Name;
+        Assert.True((await OurImage.RunAsync("pause", name)).IsGood);
+        Assert.True((await app.ResourceCommands.ExecuteCommandAsync(proxy.Resource, KnownResourceCommands.StopCommand, Ct)).Success);
+        var state = await OurImage.RunAsync("inspect", "--format", "{{.State.Status}}", name);
+        Assert.DoesNotMatch("running|paused", state.Output);
     }
 }

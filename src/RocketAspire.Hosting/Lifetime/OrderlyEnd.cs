@@ -30,7 +30,7 @@ internal sealed class OrderlyEnd(DistributedApplicationModel model, ResourceNoti
     /// <summary>The part of the host's shutdown timeout that remains for the rest of the application.</summary>
     private static readonly TimeSpan Reserve = TimeSpan.FromSeconds(5);
 
-    public static void Attach(IResourceBuilder<IRocketMQNode> node, EndNodes end)
+    public static void Attach(IResourceBuilder<IResource> node, EndNodes end)
     {
         node.WithAnnotation(new Ending(end));
         var app = node.ApplicationBuilder;
@@ -39,13 +39,13 @@ internal sealed class OrderlyEnd(DistributedApplicationModel model, ResourceNoti
         // By then Aspire has added its commands.
         app.Eventing.Subscribe<InitializeResourceEvent>(static (e, _) =>
         {
-            if (e.Resource is IRocketMQNode ended && ended.Annotations.OfType<Ending>().SingleOrDefault() is { } ending)
-                PrecedeCommands(ended, ending.End, e.Notifications);
+            if (e.Resource.Annotations.OfType<Ending>().SingleOrDefault() is { } ending)
+                PrecedeCommands(e.Resource, ending.End, e.Notifications);
             return Task.CompletedTask;
         });
     }
 
-    private static void PrecedeCommands(IRocketMQNode node, EndNodes end, ResourceNotificationService notifications)
+    private static void PrecedeCommands(IResource node, EndNodes end, ResourceNotificationService notifications)
     {
         var annotations = node.Annotations;
         for (var i = 0; i < annotations.Count; i++)
@@ -69,7 +69,7 @@ internal sealed class OrderlyEnd(DistributedApplicationModel model, ResourceNoti
         try
         {
             await Task.WhenAll(
-                from node in model.Resources.OfType<IRocketMQNode>()
+                from node in model.Resources
                 from ending in node.Annotations.OfType<Ending>()
                 group node by ending.End into nodes
                 select EndAsync([.. nodes], nodes.Key, notifications, limit.Token)).ConfigureAwait(false);
@@ -86,7 +86,7 @@ internal sealed class OrderlyEnd(DistributedApplicationModel model, ResourceNoti
 
     private static ResourceCommandAnnotation Precede(
         ResourceCommandAnnotation command,
-        IRocketMQNode node,
+        IResource node,
         EndNodes end,
         ResourceNotificationService notifications
     ) =>
@@ -108,7 +108,7 @@ internal sealed class OrderlyEnd(DistributedApplicationModel model, ResourceNoti
         );
 
     private static async Task EndAsync(
-        IReadOnlyList<IRocketMQNode> nodes,
+        IReadOnlyList<IResource> nodes,
         EndNodes end,
         ResourceNotificationService notifications,
         CancellationToken cancellationToken

@@ -21,6 +21,9 @@ internal sealed class ContainerNodes : NodeEngine
 
     private const string RuntimeKey = "DcpPublisher:ContainerRuntime";
 
+    // Proxy and dashboard have no store to flush.
+    private const string SecondsWithoutStore = "5";
+
     // What the engine itself needs to stop containers, on a busy machine.
     private static readonly TimeSpan EngineDelay = TimeSpan.FromSeconds(10);
 
@@ -198,10 +201,11 @@ internal sealed class ContainerNodes : NodeEngine
         // The dashboard has no login, and would listen on all addresses of this machine.
         if (name == ContainerOptionalResources.Dashboard && _network.Reach == ContainerReach.Host)
             container.WithEnvironment("SERVER_ADDRESS", RocketMQSettings.Loopback);
-        return _network.IsOneNamespace
-            ? App.AddResource(new ExecutableResource(container.Resource.Name, _program.Name, Path.GetTempPath()))
-                .Runs(_program, container.Resource)
-            : App.AddResource(container.Resource);
+        if (!_network.IsOneNamespace) return App.AddResource(container.Resource);
+        var process = App.AddResource(new ExecutableResource(container.Resource.Name, _program.Name, Path.GetTempPath()))
+            .Runs(_program, container.Resource);
+        OrderlyEnd.Attach(process, (running, token) => EndAsync(running, SecondsWithoutStore, token));
+        return process;
     }
 
     /// <summary>Mounts the node's store, which moves with the data folder.</summary>
@@ -250,12 +254,15 @@ internal sealed class ContainerNodes : NodeEngine
             ? App.AddResource(new RocketMQProcessResource(name, first.Identity, _program.Name, first.DataPath))
                 .Runs(_program, container.Resource)
             : App.AddResource(container.Resource);
-        OrderlyEnd.Attach(added, EndAsync);
+        OrderlyEnd.Attach(added, EndNodesAsync);
         return added;
     }
 
+    private Task EndNodesAsync(IReadOnlyList<ResourceEvent> nodes, CancellationToken cancellationToken) =>
+        EndAsync(nodes, OrderlyEnd.Seconds, cancellationToken);
+
     /// <summary>The control plane can't stop a paused container, and gives one 10 s: enough for our own nodes, not for Apache's.</summary>
-    private async Task EndAsync(IReadOnlyList<ResourceEvent> nodes, CancellationToken cancellationToken)
+    private async Task EndAsync(IReadOnlyList<ResourceEvent> nodes, string seconds, CancellationToken cancellationToken)
     {
         string[] names = [.. nodes.Select(n => n.Resource.Annotations.OfType<ContainerNameAnnotation>().Last().Name)];
         var paused = (
@@ -268,7 +275,7 @@ internal sealed class ContainerNodes : NodeEngine
         // On Windows, the end of the engine's program doesn't end its container.
         if (_image.IsOurs && !_network.IsOneNamespace) return;
         await _program
-            .RunAsync(["stop", "-t", OrderlyEnd.Seconds, .. names], OrderlyEnd.Limit + EngineDelay, cancellationToken)
+            .RunAsync(["stop", "-t", seconds, .. names], OrderlyEnd.Limit + EngineDelay, cancellationToken)
             .ConfigureAwait(false);
     }
 
