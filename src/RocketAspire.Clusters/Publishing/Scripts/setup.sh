@@ -14,7 +14,7 @@ export ROCKETMQ_HOME
 # shellcheck source=/dev/null
 . "$here/access.sh"
 work=$(mktemp -d)
-trap 'rm -rf "$work"' EXIT
+trap 'wait; rm -rf "$work"' EXIT
 JAVA_OPT="-XX:TieredStopAtLevel=1 -Duser.home=$work"
 if [ -n "${ROCKETMQ_NODES_SECRET:-}" ]; then
   write_home "$work"
@@ -24,21 +24,43 @@ export JAVA_OPT
 # RocketMQ 4 stores neither the kind of a topic nor the order of a group.
 if ls "$ROCKETMQ_HOME"/lib/rocketmq-common-4.* >/dev/null 2>&1; then is_5=; else is_5=yes; fi
 
+# admin COUNT COMMAND OPTION...: whether so many brokers confirm the command.
+# The JVM idles for 3 s after its work, so this returns at the last confirmation, or at the head of a table. At most three JVMs live.
 admin() {
-  command=$1
-  shift
-  sh "$ROCKETMQ_HOME/bin/mqadmin" "$command" -n "$servers" "$@" >"$work/out" 2>&1 || true
+  count=$1 command=$2
+  shift 2
+  [ -z "${third:-}" ] || wait "$third" 2>/dev/null || true
+  rm -f "$work/out"
+  : >"$work/out"
+  sh "$ROCKETMQ_HOME/bin/mqadmin" "$command" -n "$servers" "$@" >>"$work/out" 2>&1 &
+  third=${second:-}
+  second=${first:-}
+  first=$!
+  while [ "$(grep -cE ' success|^#' "$work/out")" -lt "$count" ] && kill -0 "$first" 2>/dev/null; do sleep 0.1; done
+  [ "$(grep -c ' success' "$work/out")" -ge "$count" ]
 }
 
-# confirmed COUNT: whether so many brokers have confirmed the last command.
-confirmed() {
-  [ "$(grep -c ' success' "$work/out")" -ge "$1" ]
+# show COMMAND OPTION...: waits for the whole output.
+show() {
+  admin 1 "$@" || true
+  wait
 }
 
+# list COMMAND: writes the table of each broker to the file COMMAND-BROKER, once.
+list() {
+  for broker in $brokers; do
+    [ ! -f "$work/$1-$broker" ] || return 0
+    admin 1 "$1" -b "$broker" || true
+    mv "$work/out" "$work/$1-$broker"
+  done
+  wait
+}
+
+# fail REASON [OUTPUT]
 fail() {
   echo "setup.sh: $1" >&2
   # The list of users has their secrets.
-  grep -vE '^[[:space:]]+(at |\.\.\.)| (Normal|Super) ' "$work/out" | tail -n 10 >&2
+  grep -vE '^[[:space:]]+(at |\.\.\.)| (Normal|Super) ' "${2:-$work/out}" | tail -n 10 >&2
   exit 1
 }
 
@@ -47,7 +69,7 @@ await_cluster() {
   cluster=$1 servers=$2 all=$3 masters=$4
   end=$(($(date +%s) + ${SETUP_SECONDS:-600}))
   while :; do
-    admin clusterList
+    show clusterList
     brokers=$(awk -v cluster="$cluster" '$1 == cluster { print $4 }' "$work/out" | sort -u)
     copies=$(awk -v cluster="$cluster" '$1 == cluster && $3 != 0 { print $4 }' "$work/out")
     leaders=$(awk -v cluster="$cluster" '$1 == cluster && $3 == 0 { print $4 }' "$work/out")
@@ -67,8 +89,7 @@ largest() {
 is_stored() {
   if [ ! -f "$work/stored" ]; then
     for leader in $leaders; do
-      admin exportMetadata -b "$leader" -f "$work" -t
-      confirmed 1 || fail "the topics of $leader can't be read"
+      admin 1 exportMetadata -b "$leader" -f "$work" -t || fail "the topics of $leader can't be read"
       cat "$work/topic.json" >>"$work/stored"
     done
   fi
@@ -81,7 +102,7 @@ topic() {
   # A name server that has just started has no routes yet, so only the masters can tell that a topic is new.
   while [ -z "$reads" ] && is_stored "$1"; do
     [ "$(date +%s)" -lt "$end" ] || fail "the route of topic $1 can't be read"
-    admin topicRoute -t "$1"
+    show topicRoute -t "$1"
     reads=$(largest readQueueNums) writes=${2:-$(largest writeQueueNums)}
     [ -n "$reads" ] || sleep 2
   done
@@ -94,15 +115,15 @@ topic() {
     [ "$kind" = NORMAL ] || echo "this release can't copy the kind $kind, so $1 has none; proxies need enableTopicMessageTypeCheck=false"
     kind=
   fi
-  admin updateTopic -c "$cluster" -t "$1" -r "$reads" -w "$writes" ${kind:+-a "+message.type=$kind"}
-  confirmed "$masters" || fail "topic $1 is not on all masters"
+  admin "$masters" updateTopic -c "$cluster" -t "$1" -r "$reads" -w "$writes" ${kind:+-a "+message.type=$kind"} ||
+    fail "topic $1 is not on all masters"
   echo "topic $1"
 }
 
 # group NAME ORDERED RETRIES
 group() {
-  admin updateSubGroup -c "$cluster" -g "$1" -m true -d true ${is_5:+-o "$2"} ${3:+-r "$3"}
-  confirmed "$masters" || fail "group $1 is not on all masters"
+  admin "$masters" updateSubGroup -c "$cluster" -g "$1" -m true -d true ${is_5:+-o "$2"} ${3:+-r "$3"} ||
+    fail "group $1 is not on all masters"
   echo "group $1"
 }
 
@@ -113,8 +134,8 @@ copied() {
   for copy in $copies; do
     until
       rm -f "$work"/*.json
-      admin exportMetadata -b "$copy" -f "$work" "$table"
-      ! for name; do grep -qsF "\"$name\"" "$work"/*.json || echo "$name"; done | grep -q .
+      admin 1 exportMetadata -b "$copy" -f "$work" "$table" &&
+        ! for name; do grep -qsF "\"$name\"" "$work"/*.json || echo "$name"; done | grep -q .
     do
       [ "$(date +%s)" -lt "$end" ] || fail "$copy has not copied all of $* from its master; its broker.log has the reason"
       echo "waiting for $copy to copy $*"
@@ -126,51 +147,50 @@ copied() {
 # user NAME TYPE SECRET: each broker stores its own users, and some may have this one already.
 user() {
   echo "user $1"
-  admin createUser -c "$cluster" -u "$1" -p "$3" -t "$2"
-  ! confirmed "$all" || return 0
+  list listUser
+  same=$(row="$1 $3 $2" awk '$1 " " $2 " " $3 == ENVIRON["row"] { print FILENAME }' "$work"/listUser-* | sort -u | wc -l)
+  [ "$same" -lt "$(echo "$brokers" | wc -w)" ] || return 0
+  ! admin "$all" createUser -c "$cluster" -u "$1" -p "$3" -t "$2" || return 0
   # updateUser changes one property at a time.
-  admin updateUser -c "$cluster" -u "$1" -p "$3"
-  if ! confirmed "$all"; then
+  if ! admin "$all" updateUser -c "$cluster" -u "$1" -p "$3"; then
     for broker in $brokers; do
-      admin createUser -b "$broker" -u "$1" -p "$3" -t "$2"
+      admin 1 createUser -b "$broker" -u "$1" -p "$3" -t "$2" || true
     done
-    admin updateUser -c "$cluster" -u "$1" -p "$3"
-    confirmed "$all" || fail "user $1 is not on all brokers"
+    admin "$all" updateUser -c "$cluster" -u "$1" -p "$3" || fail "user $1 is not on all brokers"
   fi
-  admin updateUser -c "$cluster" -u "$1" -t "$2"
-  confirmed "$all" || fail "user $1 is not of the type $2 on all brokers"
+  admin "$all" updateUser -c "$cluster" -u "$1" -t "$2" || fail "user $1 is not of the type $2 on all brokers"
 }
 
 # allow USER ACTIONS RESOURCES
 allow() {
-  admin updateAcl -c "$cluster" -s "User:$1" -a "$2" -r "$3" -d Allow
-  confirmed "$all" || fail "the policies of $1 are not on all brokers"
+  admin "$all" updateAcl -c "$cluster" -s "User:$1" -a "$2" -r "$3" -d Allow || fail "the policies of $1 are not on all brokers"
 }
 
 # only_policies "User:NAME RESOURCE"...: removes the other policies of these users.
 only_policies() {
   printf '%s\n' "$@" >"$work/wanted"
+  list listAcl
   for broker in $brokers; do
-    admin listAcl -b "$broker"
-    awk 'NR == FNR { users[$1]; next } $1 in users { print $1, $3 }' "$work/wanted" "$work/out" >"$work/found"
-    ! grep -qvxF -f "$work/found" "$work/wanted" || fail "$broker doesn't list all declared policies"
-    grep -vxF -f "$work/wanted" "$work/found" | while read -r subject resource; do
-      admin deleteAcl -b "$broker" -s "$subject" -r "$resource"
-      confirmed 1 || fail "$subject still has a policy for $resource on $broker"
-    done
+    listed=$work/listAcl-$broker
+    awk 'NR == FNR { users[$1]; next } $1 in users { print $1, $3 }' "$work/wanted" "$listed" >"$work/found"
+    ! grep -qvxF -f "$work/found" "$work/wanted" || fail "$broker doesn't list all declared policies" "$listed"
+    grep -vxF -f "$work/wanted" "$work/found" >"$work/others" || true
+    while read -r subject resource; do
+      admin 1 deleteAcl -b "$broker" -s "$subject" -r "$resource" || fail "$subject still has a policy for $resource on $broker"
+    done <"$work/others"
   done
 }
 
 # only_users NAME...: removes the accounts of services that are no longer declared, and the nodes' accounts of earlier secrets.
 only_users() {
   printf '%s\n' "$ROCKETMQ_NODES_KEY" "$@" >"$work/wanted"
+  list listUser
   for broker in $brokers; do
-    admin listUser -b "$broker"
-    grep -q "^$ROCKETMQ_NODES_KEY" "$work/out" || fail "the users of $broker can't be read"
-    others=$(awk '$1 ~ /^(service|nodes)-/ { print $1 }' "$work/out" | grep -vxF -f "$work/wanted" || true)
+    listed=$work/listUser-$broker
+    grep -q "^$ROCKETMQ_NODES_KEY" "$listed" || fail "the users of $broker can't be read" "$listed"
+    others=$(awk '$1 ~ /^(service|nodes)-/ { print $1 }' "$listed" | grep -vxF -f "$work/wanted" || true)
     for name in $others; do
-      admin deleteUser -b "$broker" -u "$name"
-      confirmed 1 || fail "user $name is still on $broker"
+      admin 1 deleteUser -b "$broker" -u "$name" || fail "user $name is still on $broker"
       echo "user $name is removed from $broker"
     done
   done
