@@ -29,7 +29,7 @@ public sealed class GroupSettingsTests
             Assert.Equal(Canonical, await ReadAsync(broker));
         }
 
-        Assert.Contains(Canonical, File.ReadAllText(folder["store/config/subscriptionGroup.json"]), StringComparison.Ordinal);
+        Assert.Contains(Canonical, LiveFile.Text(folder["store/config/subscriptionGroup.json"]), StringComparison.Ordinal);
         await using var again = await TestBroker.StartAsync(folder: folder);
         Assert.Equal(Canonical, await ReadAsync(again));
     }

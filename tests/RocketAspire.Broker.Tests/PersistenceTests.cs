@@ -23,7 +23,7 @@ public sealed class PersistenceTests
         );
         Assert.Contains(
             "consumers",
-            SubscriptionGroupAndVersion.Decode(File.ReadAllBytes(Config(folder, "subscriptionGroup.json"))).Groups.Keys
+            SubscriptionGroupAndVersion.Decode(LiveFile.Bytes(Config(folder, "subscriptionGroup.json"))).Groups.Keys
         );
     }
 
@@ -59,7 +59,7 @@ public sealed class PersistenceTests
         );
         await broker.CommittedAsync("consumers", "orders", 2, 17);
         await Eventually.TrueAsync("consumerOffset.json to be written", () => File.Exists(Config(folder, "consumerOffset.json")));
-        Assert.Equal("{\"offsetTable\":{\"orders@consumers\":{\"2\":17}}}", File.ReadAllText(Config(folder, "consumerOffset.json")));
+        Assert.Equal("{\"offsetTable\":{\"orders@consumers\":{\"2\":17}}}", LiveFile.Text(Config(folder, "consumerOffset.json")));
     }
 
     [Fact]
@@ -162,5 +162,5 @@ public sealed class PersistenceTests
     private static string Config(TemporaryFolder folder, string name) => folder[Path.Combine("store", "config", name)];
 
     private static IReadOnlyDictionary<string, TopicConfig> TopicsIn(TemporaryFolder folder) =>
-        TopicConfigAndVersion.Decode(File.ReadAllBytes(Config(folder, "topics.json"))).TopicConfigTable;
+        TopicConfigAndVersion.Decode(LiveFile.Bytes(Config(folder, "topics.json"))).TopicConfigTable;
 }

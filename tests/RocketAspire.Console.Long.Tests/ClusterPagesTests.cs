@@ -8,6 +8,7 @@ namespace RocketAspire.Console.Long.Tests;
 public sealed class ClusterPagesTests
 {
     [Fact]
+    [Trait("Run", "Full")]
     public async Task An_added_cluster_is_chosen_and_all_links_stay_in_it()
     {
         SharedBrowser.SkipWithoutChromium();
@@ -47,6 +48,7 @@ public sealed class ClusterPagesTests
     }
 
     [Fact]
+    [Trait("Run", "Full")]
     public async Task A_target_is_added_tested_and_told_of_a_lost_broker()
     {
         SharedBrowser.SkipWithoutChromium();
@@ -68,7 +70,7 @@ public sealed class ClusterPagesTests
         await page.Locator("#rule-after").FillAsync("0");
         await page.Locator("#rule-after").BlurAsync();
         await page.Locator("#rules-save").ClickAsync();
-        await Eventually.TrueAsync("a saved rule", () => File.ReadAllText(folder["settings.json"]).Contains("\"afterSeconds\": 0", StringComparison.Ordinal));
+        await Eventually.TrueAsync("a saved rule", () => LiveFile.Text(folder["settings.json"]).Contains("\"afterSeconds\": 0", StringComparison.Ordinal));
 
         receiver.Status = 500;
         await data.Cluster.StopBrokerAsync("broker-b");
