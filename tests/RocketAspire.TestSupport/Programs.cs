@@ -17,12 +17,12 @@ public static class Programs
             .Split(Path.PathSeparator)
             .Any(folder => File.Exists(Path.Combine(folder, OperatingSystem.IsWindows() ? program + ".exe" : program)));
 
+    public static Task<(int Code, string Output)> RunAsync(
+        string folder, IReadOnlyDictionary<string, string>? environment, string program, params string[] args) =>
+        RunAsync(Limit, folder, environment, program, args);
+
     public static async Task<(int Code, string Output)> RunAsync(
-        string folder,
-        IReadOnlyDictionary<string, string>? environment,
-        string program,
-        params string[] args
-    )
+        TimeSpan time, string folder, IReadOnlyDictionary<string, string>? environment, string program, params string[] args)
     {
         var start = new ProcessStartInfo(program, args)
         {
@@ -37,7 +37,7 @@ public static class Programs
         using var process = Process.Start(start)!;
         process.StandardInput.Close();
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(TestContext.Current.CancellationToken);
-        limit.CancelAfter(Limit);
+        limit.CancelAfter(time);
         var output = process.StandardOutput.ReadToEndAsync(limit.Token);
         var errors = process.StandardError.ReadToEndAsync(limit.Token);
         try
@@ -48,7 +48,7 @@ public static class Programs
         catch (OperationCanceledException) when (!TestContext.Current.CancellationToken.IsCancellationRequested)
         {
             process.Kill(entireProcessTree: true);
-            throw new TimeoutException($"{program} {string.Join(' ', args)} didn't end within {Limit.TotalSeconds} s");
+            throw new TimeoutException($"{program} {string.Join(' ', args)} didn't end within {time.TotalSeconds} s");
         }
     }
 }

@@ -16,6 +16,9 @@ internal static class PublishedShop
 
     private static readonly TimeSpan Limit = TimeSpan.FromMinutes(3);
 
+    /// <summary>With Apache's nodes, the set-up starts a JVM for each step.</summary>
+    private static readonly TimeSpan SetupTime = TimeSpan.FromMinutes(10);
+
     /// <summary>An image of Apache RocketMQ with its release as the tag; null: ours.</summary>
     public static string? ApacheImage => Environment.GetEnvironmentVariable("ROCKETASPIRE_TEST_IMAGE");
 
@@ -36,7 +39,7 @@ internal static class PublishedShop
     /// <summary>Runs a program that must succeed.</summary>
     public static async Task<string> RunAsync(string folder, Dictionary<string, string>? environment, string program, params string[] args)
     {
-        var (code, output) = await Programs.RunAsync(folder, environment, program, args);
+        var (code, output) = await Programs.RunAsync(SetupTime, folder, environment, program, args);
         Assert.True(code == 0, $"{program} {string.Join(' ', args)}: {output}");
         return output;
     }

@@ -19,7 +19,7 @@ internal static class SetupJob
         var cluster = publication.Topology.ClusterName;
         var container = Container(
             Name, publication.Request.Containers.FullImage, null, [.. FromSecret(publication.Secrets.All.Select(static pair => pair.Name))],
-            [], null, null, "768Mi", "1", (Volume, ContainerFiles.ConfigFolder));
+            [], null, null, "1Gi", "1", (Volume, ContainerFiles.ConfigFolder));
         container["command"] = new[] { "sh", $"{ContainerFiles.ConfigFolder}/{SetupScript.Name}" };
         var template = Template(cluster, Name, container, 5, [Name, KubernetesPublisher.Scripts], mustSpread: false);
         ((Dictionary<string, object>)template["spec"])["restartPolicy"] = "Never";

@@ -25,8 +25,18 @@ export JAVA_OPT
 if ls "$ROCKETMQ_HOME"/lib/rocketmq-common-4.* >/dev/null 2>&1; then is_5=; else is_5=yes; fi
 
 # admin COUNT COMMAND OPTION...: whether so many brokers confirm the command.
-# The JVM idles for 3 s after its work, so this returns at the last confirmation, or at the head of a table. At most three JVMs live.
+# mqadmin waits only a few seconds for a node, which is too short while nodes start on a busy machine. Each command can run twice.
 admin() {
+  for attempt in 1 2 3 4; do
+    ! call "$@" || return 0
+    grep -qE 'Remoting(Timeout|Connect|SendRequest)Exception' "$work/out" || return 1
+    echo "a node didn't answer attempt $attempt of $2"
+  done
+  return 1
+}
+
+# The JVM idles for 3 s after its work, so this returns at the last confirmation, or at the head of a table. At most three JVMs live.
+call() {
   count=$1 command=$2
   shift 2
   [ -z "${third:-}" ] || wait "$third" 2>/dev/null || true
@@ -42,7 +52,7 @@ admin() {
 
 # show COMMAND OPTION...: waits for the whole output.
 show() {
-  admin 1 "$@" || true
+  call 1 "$@" || true
   wait
 }
 
