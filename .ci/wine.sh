@@ -23,9 +23,8 @@ needs_control_plane=(RocketAspire.AppHost.Tests)
 # What --sample runs: the tests that use files, processes and sockets most.
 declare -A sampled=(
   [RocketAspire.Store.Tests]='*'
-  [RocketAspire.Broker.Tests]='PersistenceTests SendTests PullTests StateFileDamageTests AclV1.AclFileTests NameServerProcessTests
-    SettingsFileStartTests Raft.ProcessGroupTests'
-  [RocketAspire.Client.Tests]='ProducerTests ConsumerTests OffsetFileTests RestartedBrokerTests'
+  [RocketAspire.Broker.Tests]='PersistenceTests SendTests AclV1.AclFileTests NameServerProcessTests Raft.ProcessGroupTests'
+  [RocketAspire.Client.Tests]='ConsumerTests OffsetFileTests RestartedBrokerTests'
 )
 # Seconds for one assembly. Wine itself can hang, and then the assembly's own limit doesn't end it.
 limit=1200

@@ -103,6 +103,7 @@ public sealed partial class ConsoleTests
     }
 
     [Fact]
+    [Trait("Run", "Full")]
     public async Task A_port_in_use_of_the_console_is_named_and_the_cluster_runs_without_the_console()
     {
         var (holder, port, offset) = HoldPort(8082, 9876, 10909, 10911, 10912);
@@ -140,6 +141,7 @@ public sealed partial class ConsoleTests
     }
 
     [Fact]
+    [Trait("Run", "Full")]
     public async Task A_killed_node_is_shown_with_its_last_lines_and_the_rest_goes_on()
     {
         await using var host = AppHostProcess.StartNodes();
@@ -153,6 +155,7 @@ public sealed partial class ConsoleTests
     }
 
     [Fact]
+    [Trait("Run", "Full")]
     public async Task A_cluster_that_is_not_ready_any_more_says_so_and_when_it_is_again()
     {
         await using var host = AppHostProcess.StartNodes("--topology", "single");
@@ -186,6 +189,7 @@ public sealed partial class ConsoleTests
     }
 
     [Fact]
+    [Trait("Run", "Full")]
     public async Task A_data_path_keeps_messages_between_runs()
     {
         using var folder = new TemporaryFolder();
@@ -202,6 +206,7 @@ public sealed partial class ConsoleTests
     }
 
     [Fact]
+    [Trait("Run", "Full")]
     public async Task A_second_one_on_the_same_data_folder_is_refused_and_changes_nothing_there()
     {
         using var folder = new TemporaryFolder();

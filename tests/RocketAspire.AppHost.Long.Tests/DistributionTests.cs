@@ -20,6 +20,7 @@ public sealed class DistributionTests : IClassFixture<DistributionCluster>
     }
 
     [Fact]
+    [Trait("Run", "Full")]
     public async Task An_interrupt_gives_each_node_the_time_for_an_orderly_end()
     {
         using var distribution = new FakeDistribution { EndSeconds = LongEnd };
@@ -62,6 +63,7 @@ public sealed class DistributionTests : IClassFixture<DistributionCluster>
     }
 
     [Fact]
+    [Trait("Run", "Full")]
     public async Task Stop_and_restart_wait_for_an_orderly_end()
     {
         var (cluster, distribution) = await _shared.HealthyAsync();

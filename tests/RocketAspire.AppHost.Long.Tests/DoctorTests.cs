@@ -17,6 +17,7 @@ public sealed class DoctorTests
     }
 
     [Fact]
+    [Trait("Run", "Full")]
     public async Task A_cluster_that_is_not_ready_in_time_is_examined_and_what_fails_is_named()
     {
         if (OperatingSystem.IsWindows()) Assert.Skip("RocketMQ's shell scripts don't run on Windows");
@@ -37,6 +38,7 @@ public sealed class DoctorTests
     }
 
     [Fact]
+    [Trait("Run", "Full")]
     public async Task A_node_that_ends_at_its_start_is_told_with_what_of_this_machine_may_be_the_cause()
     {
         if (OperatingSystem.IsWindows()) Assert.Skip("RocketMQ's shell scripts don't run on Windows");
@@ -63,6 +65,7 @@ public sealed class DoctorTests
     }
 
     [Fact]
+    [Trait("Run", "Full")]
     public async Task A_cluster_that_runs_already_is_examined_by_its_name_servers_alone()
     {
         await using var host = AppHostProcess.StartNodes();

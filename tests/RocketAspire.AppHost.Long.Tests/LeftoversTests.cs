@@ -47,6 +47,7 @@ public sealed class LeftoversTests
     }
 
     [Fact]
+    [Trait("Run", "Full")]
     public async Task Nothing_stays_when_dotnet_run_is_killed()
     {
         await using var run = AppHostProcess.StartProgram(
@@ -64,6 +65,7 @@ public sealed class LeftoversTests
     }
 
     [Fact]
+    [Trait("Run", "Full")]
     public async Task Aspires_command_line_tool_starts_the_AppHost_and_stops_it_without_leftovers()
     {
         var root = Path.GetDirectoryName(Projects.RocketAspire_AppHost.ProjectPath)!;
@@ -102,6 +104,7 @@ public sealed class LeftoversTests
     }
 
     [Fact]
+    [Trait("Run", "Full")]
     public async Task Two_AppHosts_that_ask_for_random_ports_get_ready_side_by_side()
     {
         string[] args = ["--topology", "single", "--DcpPublisher:RandomizePorts=true"];

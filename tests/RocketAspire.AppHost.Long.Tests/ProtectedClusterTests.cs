@@ -81,6 +81,7 @@ public sealed class ProtectedClusterTests : IDisposable
     }
 
     [Fact]
+    [Trait("Run", "Full")]
     public async Task A_cluster_that_speaks_TLS_only_becomes_healthy()
     {
         var ct = Limited();

@@ -64,6 +64,7 @@ public sealed class AuthenticationTests : IDisposable
     }
 
     [Fact]
+    [Trait("Run", "Full")]
     public async Task A_kept_store_takes_new_secrets_and_forgets_a_former_service()
     {
         string former;

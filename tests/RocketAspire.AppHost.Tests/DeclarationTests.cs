@@ -49,6 +49,7 @@ public sealed class DeclarationTests
     }
 
     [Fact]
+    [Trait("Run", "Full")]
     public async Task On_an_existing_cluster_they_are_checked_and_never_created()
     {
         await using var existing = await EmbeddedCluster.StartAsync("broker-a", "broker-b");

@@ -52,7 +52,7 @@ public sealed class LeaderTests
     }
 
     [Fact]
-    [Trait("Run", "Long")]
+    [Trait("Run", "Full")]
     public async Task A_cluster_starts_stops_and_restarts_by_its_commands_and_keeps_its_messages()
     {
         await using var app = await RunningApplication.StartAsync(static cluster =>

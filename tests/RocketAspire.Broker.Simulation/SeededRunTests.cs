@@ -7,7 +7,7 @@ namespace RocketAspire.Broker.Simulation;
 public sealed class SeededRunTests
 {
     [Theory]
-    [InlineData("Alone", 24)]
+    [InlineData("Alone", 24, Traits = ["Run", "Full"])]
     [InlineData("Slave", 12)]
     [InlineData("DLedger", 12)]
     [Trait("Run", "Long")]

@@ -96,6 +96,7 @@ public sealed class MessageFormTests
     }
 
     [Fact]
+    [Trait("Run", "Full")]
     public async Task A_message_is_consumed_directly_by_the_client_that_was_chosen()
     {
         BrowserSession.SkipWithoutChromium();
@@ -118,6 +119,7 @@ public sealed class MessageFormTests
     }
 
     [Fact]
+    [Trait("Run", "Full")]
     public async Task The_later_of_two_concurrent_changes_of_a_topic_is_refused()
     {
         BrowserSession.SkipWithoutChromium();

@@ -17,6 +17,7 @@ public sealed class ScaleTests
     private static CancellationToken Ct => TestContext.Current.CancellationToken;
 
     [Fact]
+    [Trait("Run", "Full")]
     public async Task Pages_of_a_large_cluster_load_quickly()
     {
         await using var cluster = await LargeAsync();

@@ -96,6 +96,7 @@ public sealed class TracePageTests
     }
 
     [Fact]
+    [Trait("Run", "Full")]
     public async Task A_page_shows_that_its_console_restarted_and_repeats_no_action()
     {
         BrowserSession.SkipWithoutChromium();

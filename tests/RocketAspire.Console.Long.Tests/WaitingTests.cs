@@ -13,6 +13,7 @@ public sealed class WaitingTests
     private static CancellationToken Ct => TestContext.Current.CancellationToken;
 
     [Fact]
+    [Trait("Run", "Full")]
     public async Task Delayed_timed_and_half_messages_are_seen_with_their_topic_and_when_they_come_and_one_given_up_is_asked_about_again()
     {
         BrowserSession.SkipWithoutChromium();

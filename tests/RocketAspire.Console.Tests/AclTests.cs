@@ -87,7 +87,7 @@ public sealed class AclTests
     }
 
     [Fact]
-    [Trait("Run", "Long")]
+    [Trait("Run", "Full")]
     public async Task In_a_browser_an_account_is_given_tested_and_used_and_another_one_made_and_deleted()
     {
         using var home = new TemporaryFolder();

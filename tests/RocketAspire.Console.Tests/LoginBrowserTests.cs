@@ -42,6 +42,7 @@ public sealed class LoginBrowserTests
     }
 
     [Fact]
+    [Trait("Run", "Full")]
     public async Task A_demoted_admin_changes_nothing_in_a_page_that_is_open_and_a_removed_one_is_sent_away()
     {
         using var folder = new TemporaryFolder();

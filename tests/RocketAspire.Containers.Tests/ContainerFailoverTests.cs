@@ -30,6 +30,7 @@ public sealed class ContainerFailoverTests : IDisposable
     public void Dispose() => _limit.Dispose();
 
     [Fact]
+    [Trait("Run", "Full")]
     public async Task A_master_is_killed_paused_disconnected_and_restarted_and_its_volume_survives()
     {
         OurImage.Need();
@@ -119,6 +120,7 @@ public sealed class ContainerFailoverTests : IDisposable
     }
 
     [Fact]
+    [Trait("Run", "Full")]
     public async Task A_kept_store_is_read_before_the_first_write_and_by_the_embedded_engine_too()
     {
         OurImage.Need();

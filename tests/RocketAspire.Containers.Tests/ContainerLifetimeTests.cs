@@ -49,6 +49,7 @@ public sealed partial class ContainerLifetimeTests
     }
 
     [Fact]
+    [Trait("Run", "Full")]
     public async Task A_container_of_the_user_on_the_clusters_network_stays_and_the_next_run_uses_that_network()
     {
         OurImage.Need();

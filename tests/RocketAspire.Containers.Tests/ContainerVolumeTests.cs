@@ -10,6 +10,7 @@ public sealed class ContainerVolumeTests
     private const string Topic = "Kept";
 
     [Fact]
+    [Trait("Run", "Full")]
     public async Task What_brokers_store_in_a_named_volume_is_there_in_the_next_run()
     {
         OurImage.Need();

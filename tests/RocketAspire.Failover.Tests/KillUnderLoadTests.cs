@@ -20,6 +20,7 @@ public sealed class KillUnderLoadTests(ClusterPool pool) : ClusterTests(pool, Ti
     private readonly ConcurrentDictionary<(string Address, int QueueId, long Offset), string> _acknowledged = new();
 
     [Fact]
+    [Trait("Run", "Full")]
     public async Task Each_node_is_killed_under_load_and_every_acknowledged_message_is_where_its_answer_said()
     {
         var cluster = await TakeAsync("2m-2s-sync");

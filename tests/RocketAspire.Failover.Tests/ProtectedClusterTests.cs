@@ -56,8 +56,9 @@ public sealed class ProtectedClusterTests(ClusterPool pool) : ClusterTests(pool,
     }
 
     [Theory]
-    [InlineData(false, Traits = ["Run", "Full"])]
+    [InlineData(false)]
     [InlineData(true)]
+    [Trait("Run", "Full")]
     public async Task Brokers_that_speak_TLS_only_replicate_and_close_plain_connections(bool nameServersToo)
     {
         var cluster = await StartAsync(new ClusterSetup("2m-2s-sync")

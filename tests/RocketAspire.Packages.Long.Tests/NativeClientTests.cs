@@ -50,6 +50,7 @@ public sealed class NativeClientTests : IDisposable
     public void Dispose() => _folder.Dispose();
 
     [Fact]
+    [Trait("Run", "Full")]
     public async Task A_native_program_sends_and_receives()
     {
         Assert.SkipUnless(Programs.Has("clang") || Programs.Has("gcc"), "native programs need clang or gcc, which isn't installed");

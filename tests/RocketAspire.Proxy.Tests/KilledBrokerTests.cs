@@ -11,6 +11,7 @@ namespace RocketAspire.Proxy.Tests;
 public sealed class KilledBrokerTests(ITestOutputHelper output)
 {
     [Fact]
+    [Trait("Run", "Full")]
     public async Task A_killed_master_stops_no_client_and_loses_no_message()
     {
         await using var cluster = await KillableCluster.TwoMastersTwoSlavesAsync();
@@ -102,6 +103,7 @@ public sealed class KilledBrokerTests(ITestOutputHelper output)
     }
 
     [Fact]
+    [Trait("Run", "Full")]
     public async Task Proxies_die_one_by_one_and_the_last_one_serves_all()
     {
         await using var cluster = await KillableCluster.TwoMastersTwoSlavesAsync();

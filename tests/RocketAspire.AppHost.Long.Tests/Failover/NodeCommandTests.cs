@@ -68,6 +68,7 @@ public sealed class NodeCommandTests : IDisposable
     }
 
     [Fact]
+    [Trait("Run", "Full")]
     public async Task An_argument_says_whom_a_fault_concerns_and_how_strong_it_is_and_the_answer_what_is_in_force()
     {
         await using var cluster = await FailoverCluster.StartAsync(_limit.Token);
@@ -110,6 +111,7 @@ public sealed class NodeCommandTests : IDisposable
     }
 
     [Fact]
+    [Trait("Run", "Full")]
     public async Task Commands_are_disabled_while_they_could_do_nothing_and_a_deep_data_path_has_them_too()
     {
         using var data = new TemporaryFolder();

@@ -14,7 +14,7 @@ public sealed class ClientFailoverTests(ClusterPool pool) : FailoverTests(pool, 
     [Theory]
     [InlineData("2m-2s-sync")]
     [InlineData("2m-2s-async", Traits = ["Run", "Full"])]
-    [InlineData("controller")]
+    [InlineData("controller", Traits = ["Run", "Full"])]
     [InlineData("dledger")]
     public async Task What_a_producer_sent_consumers_get_while_nodes_die_and_return(string topology)
     {

@@ -142,6 +142,7 @@ public sealed class DLedgerFailoverTests(ClusterPool pool) : FailoverTests(pool,
     }
 
     [Fact]
+    [Trait("Run", "Full")]
     public Task Restarting_every_node_in_turn_loses_nothing() => RestartEveryNodeInTurnAsync("dledger");
 
     [Fact]

@@ -108,10 +108,12 @@ public sealed class MasterSlaveFailoverTests(ClusterPool pool) : FailoverTests(p
 
     [Theory]
     [InlineData("2m-2s-sync")]
-    [InlineData("2m-2s-async", Traits = ["Run", "Full"])]
+    [InlineData("2m-2s-async")]
+    [Trait("Run", "Full")]
     public Task Restarting_every_node_in_turn_loses_nothing(string topology) => RestartEveryNodeInTurnAsync(topology);
 
     [Fact]
+    [Trait("Run", "Full")]
     public async Task A_master_paused_for_15_seconds_acknowledges_nothing_meanwhile_and_goes_on_as_before()
     {
         var cluster = await ClusterAsync("2m-2s-sync");

@@ -28,6 +28,7 @@ public sealed class AliOnsTests(AliOns client, ClusterPool pool) : ClusterTests(
 
     /// <summary>One run for all of them: the first retry comes after 10 s, and the others pass meanwhile.</summary>
     [Fact]
+    [Trait("Run", "Full")]
     public async Task Broadcast_delay_levels_tags_and_retries_work()
     {
         client.SkipIfNotInstalled();
