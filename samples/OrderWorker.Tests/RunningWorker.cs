@@ -32,19 +32,24 @@ internal sealed class RunningWorker : IAsyncDisposable
         var rocketmq = await RocketMQTestServer.StartAsync(cancellationToken: Ct);
         await rocketmq.CreateTopicAsync(OrderTopics.Orders, cancellationToken: Ct);
         await rocketmq.CreateTopicAsync(OrderTopics.Notices, cancellationToken: Ct);
-        var builder = Host.CreateEmptyApplicationBuilder(null);
-        builder.Configuration.AddInMemoryCollection(new Dictionary<string, string?>
-        {
-            ["ConnectionStrings:notices"] = rocketmq.ConnectionString,
-            ["ConnectionStrings:workers"] =
-                $"NameServers={rocketmq.ConnectionString};Group={OrderWork.Group};Subscriptions={OrderTopics.Orders};Ordered=true",
-            ["Orders:FailurePercent"] = "0",
-        });
-        builder.AddOrderWork();
-        var host = builder.Build();
+        var host = Builder(rocketmq.ConnectionString).Build();
         await host.StartAsync(Ct);
         return new RunningWorker(rocketmq, host, await RocketMQProducer.StartAsync(
             new RocketMQProducerOptions { NameServers = rocketmq.ConnectionString, Group = "shop" }, Ct));
+    }
+
+    public static HostApplicationBuilder Builder(string connectionString)
+    {
+        var builder = Host.CreateEmptyApplicationBuilder(null);
+        builder.Configuration.AddInMemoryCollection(new Dictionary<string, string?>
+        {
+            ["ConnectionStrings:notices"] = connectionString,
+            ["ConnectionStrings:workers"] =
+                $"NameServers={connectionString};Group={OrderWork.Group};Subscriptions={OrderTopics.Orders};Ordered=true",
+            ["Orders:FailurePercent"] = "0",
+        });
+        builder.AddOrderWork();
+        return builder;
     }
 
     public async Task SendAsync(params ReadOnlyMemory<byte>[] bodies)

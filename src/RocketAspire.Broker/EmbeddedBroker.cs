@@ -136,6 +136,8 @@ public sealed class EmbeddedBroker : IAsyncDisposable
     /// <summary>Why its disk keeps it from storing messages; null while it stores them.</summary>
     public string? StoreProblem => _services.Writer.StoreProblem;
 
+    public PendingWork Pending => field ??= new PendingWork(_context, Tables, _clients, _services, _pop, _lite);
+
     /// <summary>The log.</summary>
     public MessageStore Store => _context.Store;
 
@@ -337,8 +339,17 @@ public sealed class EmbeddedBroker : IAsyncDisposable
         return ((IPEndPoint)socket.LocalEndPoint!).Port;
     }
 
+    /// <summary>A part that fails, as on a broken disk, doesn't keep the others from releasing their ports and files.</summary>
     private static async ValueTask StopAsync(Stack<IAsyncDisposable> started)
     {
-        while (started.TryPop(out var part)) await part.DisposeAsync().ConfigureAwait(false);
+        if (!started.TryPop(out var part)) return;
+        try
+        {
+            await part.DisposeAsync().ConfigureAwait(false);
+        }
+        finally
+        {
+            await StopAsync(started).ConfigureAwait(false);
+        }
     }
 }

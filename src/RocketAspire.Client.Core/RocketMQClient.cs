@@ -46,6 +46,8 @@ public sealed class RocketMQClient : IAsyncDisposable
     /// <inheritdoc cref="Namespaces.OfInstance"/>
     internal string? NamespaceOfAddress { get; }
 
+    internal ClientScope? Scope { get; } = ClientScope.Current;
+
     internal ILoggerFactory LoggerFactory { get; }
 
     internal TopicRoutes Routes { get; }

@@ -17,8 +17,9 @@ namespace RocketAspire.Faults;
 /// {"heal":true}  or  {"heal":{"peer":"n1"}}                    the network only
 /// {"disk":{"slowMs":200,"full":true,"failFlush":true}}         what isn't named stays as it is
 /// {"clock":{"offsetMs":-60000}}
+/// {"messages":{"duplicatePercent":5,"reorderPercent":5}}       deliveries to consumers; 0 ends it
 /// {"status":true}
-/// answer: {"ok":true,"pid":1,"peers":{...},"disk":{...},"clock":{...}}  or  {"ok":false,"error":"why"}
+/// answer: {"ok":true,"pid":1,"peers":{...},"disk":{...},"clock":{...},"messages":{...}}  or  {"ok":false,"error":"why"}
 /// </code>
 /// </remarks>
 public sealed class FaultCommands(FaultSeams seams)
@@ -72,9 +73,11 @@ public sealed class FaultCommands(FaultSeams seams)
             "heal" => Heal(command),
             "disk" => Disk(new Fields(command, "slowMs", "full", "failFlush")),
             "clock" => Clock(new Fields(command, "offsetMs")),
+            "messages" => Messages(new Fields(command, "duplicatePercent", "reorderPercent")),
             "status" => DoNothing,
             _ => throw new FormatException(
-                $"there is no command '{command.Name}'; there are isolate, refuse, delay, drop, duplicate, heal, disk, clock, status"
+                $"there is no command '{command.Name}'; "
+                + "there are isolate, refuse, delay, drop, duplicate, heal, disk, clock, messages, status"
             ),
         };
 
@@ -140,6 +143,17 @@ public sealed class FaultCommands(FaultSeams seams)
         return () => seams.ClockOffset = TimeSpan.FromMilliseconds(offsetMs);
     }
 
+    private Action Messages(Fields fields)
+    {
+        var duplicate = fields.Has("duplicatePercent") ? (double?)fields.Number("duplicatePercent", 0, 100) : null;
+        var reorder = fields.Has("reorderPercent") ? (double?)fields.Number("reorderPercent", 0, 100) : null;
+        return () =>
+        {
+            seams.Messages.DuplicatePercent = duplicate ?? seams.Messages.DuplicatePercent;
+            seams.Messages.ReorderPercent = reorder ?? seams.Messages.ReorderPercent;
+        };
+    }
+
     private static void DoNothing()
     {
     }
@@ -178,6 +192,12 @@ public sealed class FaultCommands(FaultSeams seams)
             json.WriteEndObject();
             json.WriteStartObject("clock");
             json.WriteNumber("offsetMs", (long)seams.ClockOffset.TotalMilliseconds);
+            json.WriteEndObject();
+            json.WriteStartObject("messages");
+            json.WriteNumber("duplicatePercent", seams.Messages.DuplicatePercent);
+            json.WriteNumber("reorderPercent", seams.Messages.ReorderPercent);
+            json.WriteNumber("duplicated", seams.Messages.Duplicated);
+            json.WriteNumber("reordered", seams.Messages.Reordered);
             json.WriteEndObject();
         });
 

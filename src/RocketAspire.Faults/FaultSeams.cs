@@ -1,8 +1,12 @@
+using Microsoft.Extensions.Logging;
+using RocketAspire.Broker;
+using RocketAspire.Broker.Settings;
+using RocketAspire.Faults.Deliveries;
 using RocketAspire.Store.Devices;
 
 namespace RocketAspire.Faults;
 
-/// <summary>The places at which faults enter a node: its disk, its clock and its connections to other nodes.</summary>
+/// <summary>The places at which faults enter a node: its disk, its clock, its connections to other nodes and its deliveries.</summary>
 public sealed class FaultSeams
 {
     private readonly ShiftedTimeProvider _time;
@@ -20,6 +24,8 @@ public sealed class FaultSeams
 
     public FaultyNetwork Network { get; }
 
+    public PercentPlan Messages { get; } = new();
+
     public TimeProvider Time => _time;
 
     /// <summary>How far the node's wall clock is off.</summary>
@@ -27,5 +33,13 @@ public sealed class FaultSeams
     {
         get => _time.Offset;
         set => _time.Offset = value;
+    }
+
+    /// <summary>Starts a broker behind these seams.</summary>
+    public async Task<EmbeddedBroker> StartBrokerAsync(BrokerOptions options, ILoggerFactory logs, CancellationToken cancellationToken)
+    {
+        EmbeddedBroker? node = null;
+        options = options with { PeerNetwork = Network, WrapProcessor = new DeliveryFaults(Messages).For(() => node) };
+        return node = await EmbeddedBroker.StartAsync(options, logs, Time, Device, cancellationToken).ConfigureAwait(false);
     }
 }

@@ -33,8 +33,11 @@ public sealed record PlacedCluster(ClusterTopology Topology, string Folder, IDis
     {
         ClusterTopology? topology = null;
         var block = PortBlock.TryReserve(
-            range.First, range.Blocks, port => PortCheck.AllFree(topology = place(port), RocketMQSettings.Loopback));
+            range.First, range.Blocks, port => !IsOfAppHost(port) && PortCheck.AllFree(topology = place(port), RocketMQSettings.Loopback));
         return block is null ? null : new PlacedCluster(topology!, folder, block);
+
+        // An AppHost that starts later needs its default ports: those of its brokers from 10911 on, and those of Aspire's dashboard.
+        static bool IsOfAppHost(int first) => first < 22_000 && (first % 1000 == 900 || first == 18_850);
     }
 
     /// <summary>The plan's nodes in the block that starts at that port.</summary>

@@ -78,7 +78,8 @@ internal sealed class CallContext
     public static CallContext Of(ServerCallContext call, CancellationToken stopping, CancellationToken ended) => new(call, stopping, ended);
 
     /// <summary>Milliseconds until the deadline; null: there is none.</summary>
-    public long? RemainingMs(TimeProvider time) => Deadline is { } deadline ? (long)(deadline - time.GetUtcNow()).TotalMilliseconds : null;
+    /// <remarks>gRPC computes the deadline by the system's clock, also when a test has set the proxy's clock ahead.</remarks>
+    public long? RemainingMs => Deadline is { } deadline ? (long)(deadline - DateTimeOffset.UtcNow).TotalMilliseconds : null;
 
     /// <summary>The last one counts, as in gRPC.</summary>
     private string? Header(string name) => _http.Request.Headers.TryGetValue(name, out var values) && values.Count > 0 ? values[^1] : null;

@@ -47,10 +47,9 @@ internal static class BrokerCommand
         try
         {
             var faults = line.FaultControl ? new FaultSeams(new FileSystemDevice(), TimeProvider.System) : null;
-            if (faults is not null) options = options with { PeerNetwork = faults.Network };
-            await using var node = await EmbeddedBroker
-                .StartAsync(options, log, faults?.Time ?? TimeProvider.System, faults?.Device ?? new FileSystemDevice(), stop.Token)
-                .ConfigureAwait(false);
+            var start = faults?.StartBrokerAsync(options, log, stop.Token)
+                ?? EmbeddedBroker.StartAsync(options, log, TimeProvider.System, new FileSystemDevice(), stop.Token);
+            await using var node = await start.ConfigureAwait(false);
             // After the start: then the store's lock is held, and with it the socket's path.
             await using var control = faults is null
                 ? null

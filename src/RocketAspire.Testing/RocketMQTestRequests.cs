@@ -8,7 +8,7 @@ public sealed class RocketMQTestRequests
 {
     private const string QueueIdOfV2 = "e";
 
-    private static readonly int[] Sends = [RequestCode.SendMessage, RequestCode.SendMessageV2, RequestCode.SendBatchMessage];
+    internal static readonly int[] Sends = [RequestCode.SendMessage, RequestCode.SendMessageV2, RequestCode.SendBatchMessage];
 
     // RocketAspire.Client has a topic made by a message to a queue that no topic has; that is no message of the test's.
     private static readonly string NoQueue = int.MaxValue.ToString(System.Globalization.CultureInfo.InvariantCulture);
@@ -41,6 +41,9 @@ public sealed class RocketMQTestRequests
         lock (_gate) _rules.Clear();
     }
 
+    internal static bool IsProbe(RemotingCommand request) =>
+        request.Code == RequestCode.SendMessageV2 && request.ExtFields[QueueIdOfV2] == NoQueue;
+
     /// <summary>The broker's processors work behind these rules.</summary>
     internal IRequestProcessor Wrap(IRequestProcessor processor) => new Guarded(processor, this);
 
@@ -55,7 +58,7 @@ public sealed class RocketMQTestRequests
     {
         lock (_gate)
         {
-            if (_rules.Count == 0 || (request.Code == RequestCode.SendMessageV2 && request.ExtFields[QueueIdOfV2] == NoQueue)) return null;
+            if (_rules.Count == 0 || IsProbe(request)) return null;
             var rule = _rules.Find(rule => rule.RequestCodes.Contains(request.Code));
             if (rule?.Left is { } left && (rule.Left = left - 1) == 0) _rules.Remove(rule);
             return rule;

@@ -1,8 +1,12 @@
+using System.Runtime.CompilerServices;
 using RocketAspire.Client;
+using RocketAspire.Client.Messages;
+using RocketAspire.Hosting.Topology;
 using RocketAspire.Local;
 using RocketAspire.Protocol.Bodies;
 using RocketAspire.Protocol.Messages;
-using RocketAspire.Remoting.Tls;
+using RocketAspire.Testing.Injection;
+using RocketAspire.Testing.Views;
 
 namespace RocketAspire.Testing;
 
@@ -14,26 +18,14 @@ public sealed class RocketMQTestServer : IAsyncDisposable
 {
     private readonly TestCluster _cluster;
     private readonly CancellationTokenSource _disposed = new();
-    private readonly Lazy<RocketMQConnection> _connection;
-    private readonly Waiter _waiter;
-    private readonly TopicView _topics;
-    private readonly DelayedView _delayed;
-    private readonly GroupView _groups;
+    private readonly RocketMQTestServerOptions _options;
+    private readonly ClusterView _view;
     private int _isDisposed;
 
     private RocketMQTestServer(TestCluster cluster, RocketMQTestServerOptions options)
     {
-        _cluster = cluster;
-        _connection = new(() => new RocketMQConnection(new RocketMQClientOptions
-        {
-            NameServers = [cluster.NameServer],
-            Credentials = cluster.Access is null ? null : AccessControl.Own,
-            Tls = cluster.Certificate is { } certificate ? TlsClient.Checking(certificate.Path) : null,
-        }));
-        _waiter = new Waiter(options.WaitTimeout, cluster.Logs, _disposed.Token);
-        _topics = new TopicView(cluster.Brokers);
-        _delayed = new DelayedView(_topics, cluster.Time);
-        _groups = new GroupView(_topics, _delayed);
+        (_cluster, _options) = (cluster, options);
+        _view = new ClusterView(cluster, options, _disposed.Token);
     }
 
     /// <summary>The name server as <c>127.0.0.1:PORT</c>, which is what clients of RocketMQ connect to.</summary>
@@ -53,11 +45,13 @@ public sealed class RocketMQTestServer : IAsyncDisposable
 
     public IReadOnlyList<RocketMQTestBroker> Brokers => Running.Brokers;
 
+    public RocketMQTestNameServer NameServer => new(Running);
+
     /// <summary>The brokers' clock, for code under test that has to agree with it after <see cref="Advance"/>.</summary>
     public TimeProvider Time => Running.Time;
 
     /// <summary>Looks into the cluster and changes it.</summary>
-    public RocketMQAdmin Admin => new(Connection);
+    public RocketMQAdmin Admin => new(Running.Clients.Connection);
 
     /// <summary>The last lines that the nodes logged, oldest first; they stay readable after the end.</summary>
     public string LogTail => _cluster.Logs.Tail;
@@ -65,9 +59,9 @@ public sealed class RocketMQTestServer : IAsyncDisposable
     /// <summary>For the proxy.</summary>
     internal TestCluster Cluster => Running;
 
-    private TestCluster Running => Volatile.Read(ref _isDisposed) == 0 ? _cluster : throw Disposed();
+    internal ClusterView View => Volatile.Read(ref _isDisposed) == 0 ? _view : throw Disposed();
 
-    private RocketMQConnection Connection => Volatile.Read(ref _isDisposed) == 0 ? _connection.Value : throw Disposed();
+    private TestCluster Running => Volatile.Read(ref _isDisposed) == 0 ? _cluster : throw Disposed();
 
     /// <summary>Starts a server. When this returns, clients can send.</summary>
     /// <param name="options">Null: one name server and one broker.</param>
@@ -91,112 +85,194 @@ public sealed class RocketMQTestServer : IAsyncDisposable
     }
 
     /// <summary>
-    /// Sets the brokers' clock ahead. What is due by then is delivered at once: delayed and timed messages, and retries. Producers are
-    /// asked about transactions that are still open. Only what a broker already has can become due: see <see cref="WaitForDelayedAsync"/>.
+    /// Sets the brokers' clock ahead. They deliver the delayed and timed messages and the retries that are due by then, and ask producers
+    /// about open transactions. Each helper of this server waits for that. Only what a broker already has can become due: see
+    /// <see cref="WaitForDelayedAsync"/>.
     /// </summary>
     /// <exception cref="ArgumentOutOfRangeException">Clocks don't go back.</exception>
     public void Advance(TimeSpan time)
     {
         ArgumentOutOfRangeException.ThrowIfLessThan(time, TimeSpan.Zero);
-        Running.Advance(time);
+        View.Clock.Advance(time);
+    }
+
+    /// <summary>Like <see cref="Advance"/>, and returns when the messages are in their queues.</summary>
+    public Task AdvanceAsync(TimeSpan time, CancellationToken cancellationToken = default)
+    {
+        Advance(time);
+        return View.CatchUpAsync(cancellationToken);
     }
 
     /// <summary>
-    /// Makes a topic on each master. Without it, a topic is made by its first message, as brokers do unless <c>autoCreateTopicEnable</c> is
-    /// off.
+    /// Makes a topic on each master. Without it, a topic is made by its first message, unless
+    /// <see cref="RocketMQTestServerOptions.AutoCreation"/> is off.
     /// </summary>
     public Task CreateTopicAsync(string topic, int queues = 4, CancellationToken cancellationToken = default) =>
         Admin.Topics.CreateOrUpdateAsync(
-            new TopicConfig { TopicName = topic, ReadQueueNums = queues, WriteQueueNums = queues }, cancellationToken: cancellationToken);
+            new TopicConfig { TopicName = FullName(topic), ReadQueueNums = queues, WriteQueueNums = queues },
+            cancellationToken: cancellationToken);
+
+    /// <summary>Makes a topic that takes only messages of one type, as it does behind Apache's proxy and in the clouds.</summary>
+    /// <exception cref="ArgumentException">No topic can have this name, kind or number of queues.</exception>
+    /// <exception cref="RocketMQTestServerException">The server behaves like 4.9, whose topics have no type.</exception>
+    public async Task CreateTopicAsync(string topic, TopicKind kind, int queues = 4, CancellationToken cancellationToken = default)
+    {
+        var declared = new DeclaredTopic(FullName(topic)) { Kind = kind, Queues = queues };
+        if (declared.Problem is { } problem) throw new ArgumentException(problem, nameof(topic));
+        if (Running.Release is { HasProxy: false } release)
+            throw new RocketMQTestServerException($"The topics of RocketMQ {release} have no type. Leave out the kind of topic {topic}.");
+        var existing = View.Topics.Serving().Select(serving => serving.Node.Tables.Topics.Find(declared.Name)).FirstOrDefault();
+        if ((declared.ChangeOf(existing) ?? existing) is { } config)
+            await Admin.Topics.CreateOrUpdateAsync(config, cancellationToken: cancellationToken).ConfigureAwait(false);
+        Running.Types.Set(declared.Name, kind);
+    }
+
+    /// <summary>Makes a consumer group on each master. Both settings concern consumers that pop, such as those of gRPC.</summary>
+    /// <param name="maxRetries">Null: 16.</param>
+    /// <exception cref="ArgumentException">No group can have this name or number of retries.</exception>
+    public Task CreateGroupAsync(
+        string group, bool isOrdered = false, int? maxRetries = null, CancellationToken cancellationToken = default)
+    {
+        var declared = new DeclaredGroup(FullName(group)) { IsOrdered = isOrdered, MaxRetries = maxRetries };
+        return declared.Problem is { } problem
+            ? throw new ArgumentException(problem, nameof(group))
+            : Admin.Groups.CreateOrUpdateAsync(declared.ChangeOf(null)!, cancellationToken: cancellationToken);
+    }
+
+    /// <summary>Sends a message with the server's own producer, which may send to all topics.</summary>
+    /// <exception cref="RocketMQException">The send failed.</exception>
+    /// <exception cref="RocketMQTestServerException">The broker has the message, but didn't acknowledge it as safe.</exception>
+    public async Task<SendResult> SendAsync(RocketMQMessage message, CancellationToken cancellationToken = default)
+    {
+        var producer = await Running.Clients.Producer.WaitAsync(cancellationToken).ConfigureAwait(false);
+        var sent = await producer.SendAsync(message, cancellationToken).ConfigureAwait(false);
+        return sent.IsAcknowledged ? sent : throw new RocketMQTestServerException($"The send to {message.Topic} ended with {sent.Status}.");
+    }
+
+    /// <summary>Lets one message meet a fault: the next one of the topic that matches. The fault works for clients of all kinds.</summary>
+    /// <param name="fault">One value, and not <see cref="RocketMQFaults.InstanceStop"/>.</param>
+    /// <param name="matches">Null: any message. It sees topic, body, tag, keys and properties.</param>
+    public RocketMQTestFault AddFault(RocketMQFaults fault, string topic, Func<RocketMQReceivedMessage, bool>? matches = null)
+    {
+        var kinds = Enum.GetValues<FaultKind>().Where(kind => kind.Family() == fault && !fault.HasFlag(RocketMQFaults.InstanceStop))
+            .ToList();
+        if (kinds.Count == 0)
+            throw new ArgumentOutOfRangeException(
+                nameof(fault), fault, "Name one fault. InstanceStop needs the services of RocketMQChaos.");
+        var armed = new MessageFault(kinds[0], FullName(topic), message => matches?.Invoke(message.Sample) != false);
+        Running.Faults.Plan.Add(armed);
+        return new RocketMQTestFault(armed, View);
+    }
 
     /// <summary>
     /// All messages of a topic that consumers can have now, in the order in which they were stored. Delayed ones are not among them yet.
     /// </summary>
-    public async Task<IReadOnlyList<RocketMQReceivedMessage>> GetMessagesAsync(string topic, CancellationToken cancellationToken = default)
-    {
-        IReadOnlyList<RocketMQReceivedMessage> messages = [];
-        await _waiter.UntilAsync(
-            "the brokers to sort what they stored into queues",
-            () =>
-            {
-                if (!_topics.IsSettled()) return "they did not";
-                messages = _topics.Read(topic);
-                return null;
-            },
-            null,
-            cancellationToken).ConfigureAwait(false);
-        return messages;
-    }
+    /// <exception cref="RocketMQTestServerException">The topic is unknown, or no node of a broker group runs.</exception>
+    public Task<IReadOnlyList<RocketMQReceivedMessage>> GetMessagesAsync(string topic, CancellationToken cancellationToken = default) =>
+        _view.GetAsync(FullName(topic), cancellationToken);
 
     /// <summary>Waits until a topic has so many messages, and returns all of its messages in the order in which they were stored.</summary>
-    /// <exception cref="TimeoutException">
-    /// They did not come in time. The message says how many came, and has the nodes' last log lines.
-    /// </exception>
-    public async Task<IReadOnlyList<RocketMQReceivedMessage>> WaitForMessagesAsync(
-        string topic, int count = 1, TimeSpan? timeout = null, CancellationToken cancellationToken = default)
+    /// <exception cref="TimeoutException">They did not come in time. The message says how many came, and what waits where.</exception>
+    public Task<IReadOnlyList<RocketMQReceivedMessage>> WaitForMessagesAsync(
+        string topic, int count = 1, TimeSpan? timeout = null, CancellationToken cancellationToken = default) =>
+        _view.WaitForAsync(FullName(topic), count, timeout, cancellationToken);
+
+    /// <summary>Waits until a topic has a message that matches, and returns the first one.</summary>
+    /// <exception cref="TimeoutException">None came in time.</exception>
+    public Task<RocketMQReceivedMessage> WaitForMessageAsync(
+        string topic, Func<RocketMQReceivedMessage, bool> matches, TimeSpan? timeout = null, CancellationToken cancellationToken = default)
     {
-        IReadOnlyList<RocketMQReceivedMessage> messages = [];
-        await _waiter.UntilAsync(
-            $"{count} messages in topic {topic}",
-            () =>
-            {
-                if (Missing(_topics.Count(topic), count) is { } missing) return missing;
-                messages = _topics.Read(topic);
-                return null;
-            },
-            timeout,
-            cancellationToken).ConfigureAwait(false);
-        return messages;
+        ArgumentNullException.ThrowIfNull(matches);
+        return _view.WaitForAsync(FullName(topic), matches, timeout, cancellationToken);
+    }
+
+    /// <summary>Watches an existing topic for some time, and fails as soon as it has a message.</summary>
+    /// <param name="matches">Which messages count; null: all.</param>
+    /// <exception cref="RocketMQTestServerException">It has one, the topic is unknown, or no node of a broker group runs.</exception>
+    public Task ExpectNoMessagesAsync(
+        string topic, TimeSpan during, Func<RocketMQReceivedMessage, bool>? matches = null, CancellationToken cancellationToken = default)
+    {
+        ArgumentOutOfRangeException.ThrowIfLessThan(during, TimeSpan.Zero);
+        return _view.ExpectNoneAsync(FullName(topic), during, matches ?? (static _ => true), cancellationToken);
     }
 
     /// <summary>Messages that a consumer group gave up, in the order in which it did.</summary>
+    /// <exception cref="RocketMQTestServerException">The group is unknown, or no node of a broker group runs.</exception>
     public Task<IReadOnlyList<RocketMQReceivedMessage>> GetDeadLettersAsync(string group, CancellationToken cancellationToken = default) =>
-        GetMessagesAsync(TopicNames.Dlq(group), cancellationToken);
+        _view.GetAsync(TopicNames.Dlq(FullName(group)), cancellationToken);
 
     /// <summary>Waits until a consumer group has given up so many messages, and returns them.</summary>
     /// <exception cref="TimeoutException">It did not in time.</exception>
     public Task<IReadOnlyList<RocketMQReceivedMessage>> WaitForDeadLettersAsync(
         string group, int count = 1, TimeSpan? timeout = null, CancellationToken cancellationToken = default) =>
-        WaitForMessagesAsync(TopicNames.Dlq(group), count, timeout, cancellationToken);
+        _view.WaitForAsync(TopicNames.Dlq(FullName(group)), count, timeout, cancellationToken);
 
     /// <summary>
     /// Waits until a consumer group has so many members. Brokers hear of a consumer when its topic is there: see
-    /// <see cref="CreateTopicAsync"/>.
+    /// <see cref="CreateTopicAsync(string, int, CancellationToken)"/>.
     /// </summary>
     /// <exception cref="TimeoutException">They did not come in time.</exception>
     public Task WaitForConsumersAsync(
         string group, int count = 1, TimeSpan? timeout = null, CancellationToken cancellationToken = default) =>
-        _waiter.UntilAsync(
-            $"{count} consumers in group {group}", () => Missing(_groups.Members(group), count), timeout, cancellationToken);
-
-    /// <summary>Waits until a consumer group is done with all messages of a topic, those that it retries among them.</summary>
-    /// <exception cref="TimeoutException">It was not in time.</exception>
-    public Task WaitUntilConsumedAsync(
-        string topic, string group, TimeSpan? timeout = null, CancellationToken cancellationToken = default) =>
-        _waiter.UntilAsync(
-            $"group {group} to consume topic {topic}",
-            async token =>
-            {
-                var left = await _groups.BacklogAsync(group, topic, token).ConfigureAwait(false);
-                return left == 0 ? null : $"{left} messages are left";
-            },
-            timeout,
-            cancellationToken);
+        _view.WaitForConsumersAsync(FullName(group), count, timeout, cancellationToken);
 
     /// <summary>
-    /// Waits until so many messages of a topic wait at the brokers for their time: delayed and timed ones, and retries of any group.
+    /// Waits until a topic has a message and a consumer group is done with all its messages, those that it retries among them.
+    /// </summary>
+    /// <exception cref="TimeoutException">It was not in time. The message names what waits, and the group's members.</exception>
+    public Task WaitUntilConsumedAsync(
+        string topic, string group, TimeSpan? timeout = null, CancellationToken cancellationToken = default) =>
+        _view.WaitUntilConsumedAsync(FullName(topic), FullName(group), runsRetries: false, timeout, cancellationToken);
+
+    /// <summary>
+    /// Like <see cref="WaitUntilConsumedAsync"/>, and moves the brokers' clock to each retry. Returns the group's dead letters.
+    /// </summary>
+    /// <exception cref="TimeoutException">The group was not done in time.</exception>
+    public async Task<IReadOnlyList<RocketMQReceivedMessage>> RunRetriesAsync(
+        string topic, string group, TimeSpan? timeout = null, CancellationToken cancellationToken = default)
+    {
+        await _view.WaitUntilConsumedAsync(FullName(topic), FullName(group), runsRetries: true, timeout, cancellationToken)
+            .ConfigureAwait(false);
+        return await GetDeadLettersAsync(group, cancellationToken).ConfigureAwait(false);
+    }
+
+    /// <summary>
+    /// Waits until so many messages of a topic wait at the brokers for their time: delayed and timed ones, and retries of any group. A
+    /// popped message counts when its consumer has given it back, or hasn't acknowledged it for half a second.
     /// </summary>
     /// <exception cref="TimeoutException">They did not come in time.</exception>
     public Task WaitForDelayedAsync(string topic, int count = 1, TimeSpan? timeout = null, CancellationToken cancellationToken = default) =>
-        _waiter.UntilAsync(
-            $"{count} delayed messages of topic {topic}", () => Missing(_delayed.Count(topic), count), timeout, cancellationToken);
+        _view.WaitForDelayedAsync(FullName(topic), count, timeout, cancellationToken);
+
+    /// <summary>Waits until a broker takes messages and the name server sends clients to it, and returns that broker.</summary>
+    /// <param name="otherThan">A broker that doesn't count, such as the leader that the test has killed.</param>
+    /// <exception cref="TimeoutException">No broker did in time. The message has the state of each.</exception>
+    public async Task<RocketMQTestBroker> WaitForLeaderAsync(
+        RocketMQTestBroker? otherThan = null, TimeSpan? timeout = null, CancellationToken cancellationToken = default)
+    {
+        RocketMQTestBroker? leader = null;
+        await _view.Waiter.UntilAsync(
+            otherThan is null ? "a leader" : $"a leader other than {otherThan.Name}",
+            async token =>
+            {
+                leader = Brokers.FirstOrDefault(
+                    broker => broker != otherThan && broker.Group == (otherThan ?? broker).Group && broker.IsMaster);
+                return leader is null ? "no such broker takes messages"
+                    : await Running.IsRegisteredAsync(leader, token).ConfigureAwait(false) ? null
+                    : $"the name server doesn't know that {leader.Name} leads";
+            },
+            () => Brokers.Select(static broker => $"{broker.Name} {StateOf(broker)}."), timeout, cancellationToken).ConfigureAwait(false);
+        return leader!;
+
+        static string StateOf(RocketMQTestBroker broker) =>
+            !broker.IsRunning ? "is stopped" : broker.IsPaused ? "is paused" : broker.IsMaster ? "takes messages" : "follows";
+    }
 
     /// <summary>Stops all nodes. A private folder goes with them.</summary>
     public async ValueTask DisposeAsync()
     {
         if (Interlocked.Exchange(ref _isDisposed, 1) != 0) return;
         await _disposed.CancelAsync().ConfigureAwait(false);
-        if (_connection.IsValueCreated) await _connection.Value.DisposeAsync().ConfigureAwait(false);
         await _cluster.DisposeAsync().ConfigureAwait(false);
         _disposed.Dispose();
     }
@@ -206,5 +282,10 @@ public sealed class RocketMQTestServer : IAsyncDisposable
         "This RocketMQTestServer was disposed of. Dispose of it after the last test that uses it, or start another one with "
         + "RocketMQTestServer.StartAsync().");
 
-    private static string? Missing(long there, int wanted) => there >= wanted ? null : $"there are {there}";
+    /// <summary>The name of a topic or group at the brokers.</summary>
+    internal string FullName(string name, [CallerArgumentExpression(nameof(name))] string? parameter = null)
+    {
+        ArgumentException.ThrowIfNullOrEmpty(name, parameter);
+        return Namespaces.Wrap(_options.Namespace, name);
+    }
 }

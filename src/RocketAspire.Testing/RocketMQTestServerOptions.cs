@@ -52,6 +52,15 @@ public sealed record RocketMQTestServerOptions
     /// </summary>
     public string? BehaveLike { get; init; }
 
+    /// <summary>
+    /// False: brokers refuse unknown topics and groups, as Apache's proxy and the clouds do. The test creates them with
+    /// <c>CreateTopicAsync</c> and <c>CreateGroupAsync</c>.
+    /// </summary>
+    public bool AutoCreation { get; init; } = true;
+
+    /// <summary>The namespace of the service's clients. The server's helpers put it before the names of topics and groups.</summary>
+    public string? Namespace { get; init; }
+
     /// <summary>Takes what the nodes log, one category a node: <c>RocketAspire.Testing.broker-a</c>.</summary>
     public ILoggerFactory? LoggerFactory { get; init; }
 

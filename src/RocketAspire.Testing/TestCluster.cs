@@ -1,9 +1,13 @@
+using System.Diagnostics;
+using RocketAspire.Client;
 using RocketAspire.Faults;
 using RocketAspire.Hosting;
 using RocketAspire.Local;
 using RocketAspire.Protocol.Config;
 using RocketAspire.Remoting;
 using RocketAspire.Store;
+using RocketAspire.Testing.Injection;
+using RocketAspire.Testing.Nodes;
 
 namespace RocketAspire.Testing;
 
@@ -13,14 +17,13 @@ internal sealed class TestCluster : IAsyncDisposable
     private readonly RocketMQTestServerOptions _options;
     private readonly ServerFolder _folder;
     private readonly InProcessCluster _nodes;
-    private readonly ShiftedTimeProvider _time = new(TimeProvider.System);
-    private readonly Lock _advancing = new();
 
     /// <exception cref="RocketMQTestServerException">The options can't work; the message says what to do.</exception>
     private TestCluster(RocketMQTestServerOptions options, PortRange ports)
     {
         var plan = TestPlan.Of(options);
         (_options, Release, Logs) = (options, TestRelease.Of(options), new NodeLogs(options.LoggerFactory));
+        Faults = new ClusterFaults(options, () => Brokers!);
         _folder = ServerFolder.Open(options.Folder);
         try
         {
@@ -36,7 +39,10 @@ internal sealed class TestCluster : IAsyncDisposable
         }
 
         Brokers = [.. _nodes.Topology.Brokers.Select(node => new RocketMQTestBroker(this, _nodes[node.Name], node))];
+        Clients = new TestClients(this, options.Namespace);
     }
+
+    public TestClients Clients { get; }
 
     public string NameServer => _nodes.Topology.NameServerList;
 
@@ -54,7 +60,14 @@ internal sealed class TestCluster : IAsyncDisposable
     public NodeLogs Logs { get; }
 
     /// <summary>The brokers' clock.</summary>
-    public TimeProvider Time => _time;
+    public TimeProvider Time => Shifted;
+
+    /// <summary>The same clock with its offset.</summary>
+    public ShiftedTimeProvider Shifted { get; } = new(TimeProvider.System);
+
+    public ClusterFaults Faults { get; }
+
+    public TopicTypes Types { get; } = new();
 
     public IReadOnlyList<RocketMQTestBroker> Brokers { get; }
 
@@ -93,19 +106,53 @@ internal sealed class TestCluster : IAsyncDisposable
         }
     }
 
-    /// <summary>Sets the brokers' clock ahead, and has them look for what became due.</summary>
-    public void Advance(TimeSpan time)
+    public Task StopNameServerAsync() => _nodes.NameServers[0].StopAsync();
+
+    /// <summary>Returns when the name server knows each running broker again.</summary>
+    /// <exception cref="RocketMQTestServerException">It can't start, or a broker doesn't register.</exception>
+    public async Task RestartNameServerAsync(CancellationToken cancellationToken)
     {
-        lock (_advancing) _time.Offset += time;
-        foreach (var broker in Brokers) broker.Node?.OnClockJumped();
+        await StartNameServerAsync(cancellationToken).ConfigureAwait(false);
+        var started = Stopwatch.GetTimestamp();
+        foreach (var broker in Brokers)
+        {
+            while (broker.Node is not null && !await IsRegisteredAsync(broker, cancellationToken).ConfigureAwait(false))
+            {
+                if (Stopwatch.GetElapsedTime(started) > _options.WaitTimeout) throw Explain(broker.Name, new TimeoutException())!;
+                await Task.Delay(10, cancellationToken).ConfigureAwait(false);
+            }
+        }
+    }
+
+    /// <summary>Whether the name server lists the broker, and as the master if it is one.</summary>
+    public async Task<bool> IsRegisteredAsync(RocketMQTestBroker broker, CancellationToken cancellationToken)
+    {
+        try
+        {
+            var cluster = await new RocketMQAdmin(Clients.Connection).GetClusterInfoAsync(cancellationToken).ConfigureAwait(false);
+            var port = broker.Address[broker.Address.LastIndexOf(':')..];
+            return cluster.BrokerAddrTable.GetValueOrDefault(broker.Group)?.BrokerAddrs
+                .Any(listed => listed.Value.EndsWith(port, StringComparison.Ordinal) && (listed.Key == 0 || !broker.IsMaster)) == true;
+        }
+        catch (RocketMQException)
+        {
+            return false;
+        }
     }
 
     public async ValueTask DisposeAsync()
     {
-        // A test's end doesn't wait for a disk that the test made slow.
-        foreach (var broker in Brokers) broker.Disk.Heal();
+        // A test's end doesn't wait for a disk that the test made slow, or for a paused broker.
+        foreach (var broker in Brokers)
+        {
+            broker.Disk.Heal();
+            broker.Resume();
+        }
+
         try
         {
+            await Faults.Failovers.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            await Clients.DisposeAsync().ConfigureAwait(false);
             await _nodes.DisposeAsync().ConfigureAwait(false);
         }
         finally
@@ -117,20 +164,27 @@ internal sealed class TestCluster : IAsyncDisposable
     private InProcessOptions Seams() => new()
     {
         Logs = name => Logs.Of(name == _nodes.NameServers[0].Name ? "namesrv" : name),
-        Time = _time,
+        Time = Time,
         Tls = Certificate?.Settings,
-        Device = name => new FaultyDevice(new UnsyncedDevice(), Named(name).Disk.Faults),
+        Device = name => new FaultyDevice(Named(name).Run.Device, Named(name).Disk.Faults),
         ConfigureBroker = (name, read) =>
         {
-            // Tests run however full the machine's disk is.
-            var settings = read with { WrapProcessor = Named(name).Requests.Wrap, DiskUsed = static _ => -1 };
+            var broker = Named(name);
+            var (run, faults) = (broker.Run, Faults.For(broker));
+            var settings = read with
+            {
+                WrapProcessor = processor => run.Wrap(broker.Requests.Wrap(Types.Wrap(faults(processor)))),
+                PeerNetwork = run.Network,
+                // Tests run however full the machine's disk is.
+                DiskUsed = static _ => -1,
+            };
             return Access?.Apply(settings) ?? settings;
         },
     };
 
     private RocketMQTestBroker Named(string name) => Brokers.First(broker => broker.Name == name);
 
-    private async Task StartNodesAsync(CancellationToken cancellationToken)
+    private async Task StartNameServerAsync(CancellationToken cancellationToken)
     {
         try
         {
@@ -143,7 +197,11 @@ internal sealed class TestCluster : IAsyncDisposable
                 + TestPlan.PortAdvice,
                 e);
         }
+    }
 
+    private async Task StartNodesAsync(CancellationToken cancellationToken)
+    {
+        await StartNameServerAsync(cancellationToken).ConfigureAwait(false);
         await Task.WhenAll(Brokers.Select(broker => broker.StartAsync(cancellationToken))).ConfigureAwait(false);
         if (await _nodes.WaitUntilReadyAsync(_options.WaitTimeout, cancellationToken).ConfigureAwait(false) is not { } problem) return;
         throw new RocketMQTestServerException(

@@ -43,6 +43,7 @@ internal static class TestPlan
         };
         if (problem is not null) throw new RocketMQTestServerException(nameof(RocketMQTestServerOptions) + problem);
         var given = options.BrokerSettings.Where(static pair => !Reserved.Contains(pair.Key));
+        BrokerSetting[] creation = [new(null, "autoCreateTopicEnable", "false"), new(null, "autoCreateSubscriptionGroup", "false")];
         return new ClusterPlan
         {
             ClusterName = "TestCluster",
@@ -51,7 +52,11 @@ internal static class TestPlan
             Groups = nodes > 0
                 ? [new DLedgerGroup(ClusterPlan.GroupName(0), nodes)]
                 : ClusterPlan.MasterSlave(masters, slaves, slaves > 0 ? Replication.Sync : Replication.Async),
-            Settings = [.. OwnSettings, .. given.Select(static pair => new BrokerSetting(null, pair.Key, pair.Value))],
+            Settings =
+            [
+                .. OwnSettings, .. options.AutoCreation ? [] : creation,
+                .. given.Select(static pair => new BrokerSetting(null, pair.Key, pair.Value)),
+            ],
         };
     }
 

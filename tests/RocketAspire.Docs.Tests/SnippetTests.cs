@@ -23,6 +23,8 @@ public sealed class SnippetTests
     {
         var compiled = Directory.GetDirectories(Path.GetDirectoryName(Here)!)
             .SelectMany(static project => Directory.GetFiles(project, "*Snippets.cs"))
+            .Concat(Directory.GetDirectories(Path.Combine(Root, "samples"), "*.Tests").SelectMany(
+                static one => Directory.GetFiles(one, "*.cs")))
             .Select(path => Trimmed(System.IO.File.ReadAllLines(path))).ToList();
         foreach (var (line, snippet) in Snippets(System.IO.File.ReadAllLines(Path.Combine(Root, page))))
         {

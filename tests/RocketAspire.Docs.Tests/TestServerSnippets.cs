@@ -38,7 +38,31 @@ internal static class TestServerSnippets
     public static async Task FailOverAsync()
     {
         await using var rocketmq = await RocketMQTestServer.StartAsync(new() { DLedgerNodes = 3 }); // or Masters = 2, SlavesPerMaster = 1
-        await rocketmq.Brokers.Single(broker => broker.IsMaster).StopAsync();
+        var leader = await rocketmq.WaitForLeaderAsync();
+        await leader.KillAsync();
+        var next = await rocketmq.WaitForLeaderAsync(otherThan: leader);
+        _ = next;
+    }
+
+    public static async Task RetryAsync(RocketMQTestServer rocketmq)
+    {
+        var deadLetters = await rocketmq.RunRetriesAsync("Orders", group: "parcels");
+        _ = deadLetters;
+    }
+
+    public static async Task RepeatAsync(RocketMQTestServer rocketmq, byte[] order)
+    {
+        var fault = rocketmq.AddFault(RocketMQFaults.Redelivery, "Orders");
+        await rocketmq.SendAsync(new RocketMQMessage("Orders", order));
+        await fault.WaitUntilFiredAsync();
+        await rocketmq.WaitUntilConsumedAsync("Orders", group: "parcels");
+    }
+
+    public static async Task StrictAsync()
+    {
+        await using var rocketmq = await RocketMQTestServer.StartAsync(new() { AutoCreation = false });
+        await rocketmq.CreateTopicAsync("Orders", TopicKind.Fifo);
+        await rocketmq.CreateGroupAsync("parcels");
     }
 
     public static async Task SecureAsync()

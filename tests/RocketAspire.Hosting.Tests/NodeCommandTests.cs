@@ -14,6 +14,7 @@ public sealed class NodeCommandTests
     [
         "isolate", "slow-network", "drop-peers", "duplicate-peers", "heal",
         "slow-disk", "full-disk", "fail-disk", "heal-disk", "clock-ahead", "clock-behind", "clock-right",
+        "duplicate-messages", "reorder-messages", "heal-messages",
     ];
 
     [Fact]
@@ -51,6 +52,8 @@ public sealed class NodeCommandTests
                     "slow-disk delay=200ms",
                     "clock-ahead by=1h",
                     "clock-behind by=1h",
+                    "duplicate-messages percent=20",
+                    "reorder-messages percent=20",
                 ],
                 Commands(Node(cluster, "broker-a"))
                     .Where(static c => c.Arguments.Count > 0)

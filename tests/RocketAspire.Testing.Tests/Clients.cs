@@ -26,6 +26,23 @@ internal static class Clients
             ConsumeFromWhere = ConsumeFromWhere.FirstOffset,
         };
 
+    public static ValueTask<RocketMQConsumer> AnswerAsync(
+        RocketMQConsumerOptions options, Func<RocketMQReceivedMessage, ConsumeResult> answer) =>
+        RocketMQConsumer.StartAsync(options, (message, _) => ValueTask.FromResult(answer(message)), Ct);
+
+    /// <summary>A server with the topic <c>orders</c>, which has one queue.</summary>
+    public static async Task<RocketMQTestServer> ServerAsync(RocketMQTestServerOptions? options = null)
+    {
+        var server = await RocketMQTestServer.StartAsync(options, Ct);
+        await server.CreateTopicAsync("orders", 1, Ct);
+        return server;
+    }
+
+    public static async Task SendAsync(RocketMQTestServer server, params string[] texts)
+    {
+        foreach (var text in texts) await server.SendAsync(Message("orders", text), Ct);
+    }
+
     public static ValueTask<RocketMQConsumer> ConsumeAsync(
         RocketMQTestServer server, string topic, string group, Action<RocketMQReceivedMessage> take) =>
         RocketMQConsumer.StartAsync(

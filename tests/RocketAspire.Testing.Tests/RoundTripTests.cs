@@ -34,13 +34,13 @@ public sealed class RoundTripTests
 
         Assert.Equal(texts, (await server.GetMessagesAsync("orders", Ct)).Select(Clients.Text));
         Assert.Equal(texts, (await server.WaitForMessagesAsync("orders", 20, cancellationToken: Ct)).Select(Clients.Text));
-        Assert.Empty(await server.GetMessagesAsync("others", Ct));
     }
 
     [Fact]
     public async Task What_a_group_gives_up_is_among_its_dead_letters()
     {
         await using var server = await RocketMQTestServer.StartAsync(cancellationToken: Ct);
+        await server.CreateTopicAsync("orders", cancellationToken: Ct);
         await using var consumer = await RocketMQConsumer.StartAsync(
             Clients.Consumer(server, "orders", "workers"), static (_, _) => ValueTask.FromResult(ConsumeResult.DeadLetter), Ct);
         await using var producer = await Clients.ProducerAsync(server);

@@ -71,6 +71,37 @@ public sealed class TimeTests
     }
 
     [Fact]
+    public async Task One_call_runs_a_message_through_all_its_retries()
+    {
+        await using var server = await Clients.ServerAsync();
+        var attempts = new ConcurrentQueue<int>();
+        await using var consumer = await Clients.AnswerAsync(Clients.Consumer(server, "orders", "workers"), message =>
+        {
+            attempts.Enqueue(message.ReconsumeTimes);
+            return ConsumeResult.RetryLater;
+        });
+        await Clients.SendAsync(server, "hopeless");
+
+        Assert.Equal("hopeless", Clients.Text(Assert.Single(await server.RunRetriesAsync("orders", "workers", cancellationToken: Ct))));
+        Assert.Equal(Enumerable.Range(0, 17), attempts);
+    }
+
+    [Fact]
+    public async Task After_Advance_a_group_is_done_only_when_its_handler_has_run()
+    {
+        await using var server = await Clients.ServerAsync();
+        var handled = 0;
+        await using var consumer = await Clients.ConsumeAsync(server, "orders", "workers", _ => Interlocked.Increment(ref handled));
+        for (var round = 1; round <= 20; round++)
+        {
+            await server.SendAsync(Clients.Message("orders", "later") with { DelayLevel = 18 }, Ct);
+            server.Advance(TwoHours);
+            await server.WaitUntilConsumedAsync("orders", "workers", cancellationToken: Ct);
+            Assert.Equal(round, handled);
+        }
+    }
+
+    [Fact]
     public async Task A_group_has_not_caught_up_while_a_message_waits_for_its_retry()
     {
         await using var server = await RocketMQTestServer.StartAsync(cancellationToken: Ct);
@@ -102,7 +133,7 @@ public sealed class TimeTests
 
         server.Advance(TimeSpan.FromMinutes(1));
 
-        Assert.Equal("open", Clients.Text(Assert.Single(await server.WaitForMessagesAsync("orders", cancellationToken: Ct))));
+        Assert.Equal("open", Clients.Text(Assert.Single(await server.GetMessagesAsync("orders", Ct))));
     }
 
     [Fact]

@@ -167,6 +167,10 @@ internal sealed class LiteService : IAsyncDisposable
         }
     }
 
+    /// <summary>The messages that consumers have, under the names of their parents.</summary>
+    public IEnumerable<InvisibleMessages> Invisible() => _orders.Invisible(_time.GetUtcNow().ToUnixTimeMilliseconds())
+        .Select(static popped => LiteTopics.TrySplit(popped.Topic, out var parent, out _) ? popped with { Topic = parent } : popped);
+
     /// <summary>Offers the messages whose invisible time is over.</summary>
     public void OfferVisible()
     {

@@ -1,4 +1,5 @@
 using RocketAspire.Broker.Popping;
+using RocketAspire.Broker.Requests;
 using RocketAspire.Broker.Settings;
 using RocketAspire.Broker.Stats;
 using RocketAspire.Broker.Tables;
@@ -32,7 +33,8 @@ internal sealed class PopLiteMessageProcessor(
     /// <summary>Retries a held pop, which may be held again until it expires.</summary>
     public void AnswerHeld(HeldPop held)
     {
-        if (held.Connection.IsOpen && Pop(held.Connection, held.Request) is { } response) held.Connection.Respond(held.Request, response);
+        if (held.Connection.IsOpen && Pop(held.Connection, held.Request) is { } response)
+            HeldAnswers.Send(held.Connection, held.Request, response);
     }
 
     private RemotingCommand? Pop(RemotingConnection connection, RemotingCommand request)

@@ -19,6 +19,9 @@ internal sealed class CheckPoint(
 
     public bool IsPutOff => isPutOff;
 
+    /// <summary>It comes from a change of the invisible time. A check point that is read from the log doesn't know.</summary>
+    public bool IsChanged { get; init; }
+
     public int ReviveQueue => reviveQueue;
 
     public long ReviveOffset => reviveOffset;

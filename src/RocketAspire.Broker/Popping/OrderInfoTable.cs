@@ -164,6 +164,16 @@ internal sealed class OrderInfoTable : IReplicatedTable
         return free;
     }
 
+    /// <summary>The messages in hand, by queue.</summary>
+    public List<InvisibleMessages> Invisible(long nowMs)
+    {
+        lock (_gate)
+        {
+            return [.. _table.SelectMany(pair => pair.Value.Values.Where(info => nowMs < info.FreeAt).Select(info =>
+                new InvisibleMessages(pair.Key.Topic, pair.Key.Group, info.Left, info.FreeAt, info.NextVisible.Count > 0)))];
+        }
+    }
+
     /// <summary>Forgets queues of topics and groups that are gone.</summary>
     public void Clean(Func<string, string, bool> isThere)
     {

@@ -33,6 +33,8 @@ internal sealed class PopLedger(
     /// <inheritdoc cref="PopState.Overdue"/>
     public Dictionary<int, (long Count, long Oldest)> Overdue(long unixMs) => _state.Overdue(unixMs);
 
+    public List<InvisibleMessages> Invisible() => _state.Invisible();
+
     public void Clear()
     {
         _state.Clear();
@@ -202,7 +204,9 @@ internal sealed class PopLedger(
             {
                 var from = next < 0 ? _state.Queue(key.Topic, key.Group, key.QueueId).Next : 0;
                 record = log.Write(Body(key, messages, invisibleTime) with { Next = from, IsPutOff = isPutOff }, reviveQueue);
-                return record.IsOk ? new CheckPoint(key, messages, invisibleTime, reviveQueue, record.QueueOffset, isPutOff) : null;
+                return record.IsOk
+                    ? new CheckPoint(key, messages, invisibleTime, reviveQueue, record.QueueOffset, isPutOff) { IsChanged = next < 0 }
+                    : null;
             },
             (before, _) => Math.Max(before, next)
         );

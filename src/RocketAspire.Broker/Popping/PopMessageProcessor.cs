@@ -1,3 +1,4 @@
+using RocketAspire.Broker.Requests;
 using RocketAspire.Broker.Settings;
 using RocketAspire.Broker.Stats;
 using RocketAspire.Broker.Tables;
@@ -47,7 +48,7 @@ internal sealed class PopMessageProcessor(
             response = held.Request.CreateResponse(ResponseCode.SystemError, e.Message);
         }
 
-        if (response is not null) held.Connection.Respond(held.Request, response);
+        if (response is not null) HeldAnswers.Send(held.Connection, held.Request, response);
     }
 
     private async ValueTask<RemotingCommand?> PopAsync(

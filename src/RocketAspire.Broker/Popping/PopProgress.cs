@@ -1,4 +1,5 @@
 using RocketAspire.Broker.Settings;
+using RocketAspire.Protocol.Messages;
 
 namespace RocketAspire.Broker.Popping;
 
@@ -14,6 +15,12 @@ internal readonly record struct PopPlace(long Done, long Next, long InFlight);
 /// <param name="BehindMs">For how long the oldest has been due.</param>
 internal readonly record struct OverdueCheckPoints(int ReviveQueue, long Count, long BehindMs);
 
+/// <summary>Popped messages that are neither acknowledged nor visible again.</summary>
+/// <param name="Topic">The topic that they were sent to.</param>
+/// <param name="VisibleAtMs">Unix milliseconds.</param>
+/// <param name="IsChanged">A consumer has changed their invisible time, as it does when its handler fails.</param>
+public sealed record InvisibleMessages(string Topic, string Group, long Count, long VisibleAtMs, bool IsChanged);
+
 /// <summary>How far popping has come, for metrics.</summary>
 internal sealed class PopProgress(PopLedger ledger, OrderInfoTable orders, LiveOptions liveOptions, TimeProvider time)
 {
@@ -25,6 +32,14 @@ internal sealed class PopProgress(PopLedger ledger, OrderInfoTable orders, LiveO
         orders.InHand(topic, group, queueId, Now) is var (next, inFlight)
             ? new(committed, next, inFlight)
             : ledger.Find(topic, group, queueId, committed);
+
+    public IEnumerable<InvisibleMessages> Invisible()
+    {
+        var graceMs = (long)liveOptions.Current.Pop.ReviveGrace.TotalMilliseconds;
+        return ledger.Invisible().Select(popped => popped with { VisibleAtMs = popped.VisibleAtMs + graceMs })
+            .Concat(orders.Invisible(Now))
+            .Select(static popped => popped with { Topic = PopTopics.Normal(popped.Topic, popped.Group) });
+    }
 
     /// <summary>One entry for each queue of the revive log.</summary>
     public IEnumerable<OverdueCheckPoints> Overdue()

@@ -118,6 +118,9 @@ internal sealed class PopService : IAsyncDisposable
         _reviveLoop.Start();
     }
 
+    /// <summary>Makes the messages visible again whose time is over.</summary>
+    public Task ReviveAsync() => _reviveLoop.StepAsync();
+
     public void OnConnectionClosed(RemotingConnection connection)
     {
         HeldPops.RemoveConnection(connection);

@@ -56,6 +56,15 @@ internal sealed class PopState
         return overdue;
     }
 
+    public List<InvisibleMessages> Invisible()
+    {
+        lock (_gate)
+        {
+            return [.. _checkPoints.Values.Where(static open => open.Left > 0)
+                .Select(static open => new InvisibleMessages(open.Key.Topic, open.Key.Group, open.Left, open.ReviveTime, open.IsChanged))];
+        }
+    }
+
     public void Clear()
     {
         lock (_gate)

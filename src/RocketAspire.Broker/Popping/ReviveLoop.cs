@@ -12,10 +12,17 @@ internal sealed class ReviveLoop(
 
     private readonly CancellationTokenSource _stop = new();
     private ITimer? _timer;
-    private Task _running = Task.CompletedTask;
+    private volatile Task _running = Task.CompletedTask;
     private int _busy;
 
     public void Start() => _timer = time.CreateTimer(static loop => ((ReviveLoop)loop!).Look(), this, Interval, Interval);
+
+    /// <summary>Completes after a round that began after this call.</summary>
+    public async Task StepAsync()
+    {
+        while (Interlocked.Exchange(ref _busy, 1) != 0) await _running.ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
+        await (_running = WorkAsync()).ConfigureAwait(false);
+    }
 
     public async ValueTask DisposeAsync()
     {
@@ -36,7 +43,7 @@ internal sealed class ReviveLoop(
     {
         try
         {
-            if (readiness.WhyNotReady() is not null) return;
+            if (_stop.IsCancellationRequested || readiness.WhyNotReady() is not null) return;
             var now = time.GetUtcNow().ToUnixTimeMilliseconds();
             foreach (var (topic, group, queueId) in orders.TakeFree(now)) holds.Notify(topic, group, queueId);
             await reviver.ReviveDueAsync(now, _stop.Token).ConfigureAwait(false);

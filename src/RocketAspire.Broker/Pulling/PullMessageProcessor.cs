@@ -1,3 +1,4 @@
+using RocketAspire.Broker.Requests;
 using RocketAspire.Broker.Settings;
 using RocketAspire.Protocol.Headers;
 using RocketAspire.Protocol.Remoting;
@@ -54,7 +55,7 @@ internal sealed class PullMessageProcessor(
             response = held.Request.CreateResponse(ResponseCode.SystemError, e.Message);
         }
 
-        if (response is not null) held.Connection.Respond(held.Request, response);
+        if (response is not null) HeldAnswers.Send(held.Connection, held.Request, response);
     }
 
     private async ValueTask<RemotingCommand?> AskAndPullAsync(

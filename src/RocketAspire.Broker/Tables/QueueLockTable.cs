@@ -72,6 +72,15 @@ public sealed class QueueLockTable
         }
     }
 
+    /// <summary>Ends a client's locks in all groups, as their lifetime would.</summary>
+    public void Expire(string clientId)
+    {
+        lock (_gate)
+        {
+            foreach (var (group, locks) in _groups) Unlock(group, clientId, [.. locks.Keys]);
+        }
+    }
+
     /// <summary>Whether the group takes messages in order at this moment.</summary>
     public bool IsAnyHeld(string group)
     {

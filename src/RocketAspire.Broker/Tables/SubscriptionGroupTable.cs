@@ -40,6 +40,9 @@ public sealed class SubscriptionGroupTable : ConfigTable<SubscriptionGroupConfig
 
     public override string FileName => "subscriptionGroup.json";
 
+    /// <summary>Whether the group belongs to RocketMQ itself.</summary>
+    public static bool IsSystem(string group) => SystemGroups.Contains(group) || group.StartsWith(SystemPrefix, StringComparison.Ordinal);
+
     /// <summary>
     /// The group's settings. An unknown group is created if the settings allow it; otherwise the result is null. A node that accepts no
     /// changes returns what it would have created. The limit on groups doesn't apply, so that it never costs a retry its message.
@@ -120,7 +123,7 @@ public sealed class SubscriptionGroupTable : ConfigTable<SubscriptionGroupConfig
     private protected override bool CopyMayWait(string name) => true;
 
     private protected override bool IsCounted(string name) =>
-        !name.StartsWith(SystemPrefix, StringComparison.Ordinal) && !SystemGroups.Contains(name);
+        !IsSystem(name);
 
     private SubscriptionGroupConfig? Find(string group, bool isLimited, out Refusal? full)
     {

@@ -22,6 +22,9 @@ internal sealed class DeliveryLoop(MessageStore store, string topic, string what
     private readonly CancellationTokenSource _stop = new();
     private Task _loop = Task.CompletedTask;
 
+    // Completes after the next step; null while no caller waits for one.
+    private TaskCompletionSource? _nextStep;
+
     public bool IsStopping => _stop.IsCancellationRequested;
 
     public void Start()
@@ -44,6 +47,15 @@ internal sealed class DeliveryLoop(MessageStore store, string topic, string what
         }
     }
 
+    /// <summary>Completes after a step that began after this call. It never completes when the loop stops first.</summary>
+    public Task StepAsync()
+    {
+        var fresh = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        var next = Interlocked.CompareExchange(ref _nextStep, fresh, null) ?? fresh;
+        Wake();
+        return next.Task;
+    }
+
     public async ValueTask DisposeAsync()
     {
         store.Arrived -= OnArrived;
@@ -62,6 +74,7 @@ internal sealed class DeliveryLoop(MessageStore store, string topic, string what
     {
         while (!IsStopping)
         {
+            var awaited = Interlocked.Exchange(ref _nextStep, null);
             TimeSpan wait;
             try
             {
@@ -73,6 +86,7 @@ internal sealed class DeliveryLoop(MessageStore store, string topic, string what
                 wait = IdleInterval;
             }
 
+            awaited?.SetResult();
             await SleepAsync(wait).ConfigureAwait(false);
         }
     }

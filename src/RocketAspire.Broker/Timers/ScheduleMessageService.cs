@@ -69,6 +69,9 @@ public sealed class ScheduleMessageService : IAsyncDisposable
     /// <summary>Looks at once whether something is due, and may be delivered now.</summary>
     public void Wake() => _loop.Wake();
 
+    /// <inheritdoc cref="DeliveryLoop.StepAsync"/>
+    internal Task StepAsync() => _loop.StepAsync();
+
     /// <summary>Delivers what is due in all levels, and returns the time until the next message is due.</summary>
     private TimeSpan DeliverDue()
     {

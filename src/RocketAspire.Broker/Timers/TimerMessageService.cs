@@ -102,6 +102,9 @@ public sealed class TimerMessageService : IAsyncDisposable
     /// <summary>Looks at once whether something is due, and may be delivered now.</summary>
     public void Wake() => _loop.Wake();
 
+    /// <inheritdoc cref="DeliveryLoop.StepAsync"/>
+    internal Task StepAsync() => _loop.StepAsync();
+
     public ValueTask DisposeAsync() => _loop.DisposeAsync();
 
     /// <summary>Delivers what is due, and returns the time until the next message is due.</summary>

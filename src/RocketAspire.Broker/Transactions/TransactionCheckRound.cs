@@ -43,6 +43,9 @@ internal sealed class TransactionCheckRound(
 
     public TransactionTable Table { get; } = new();
 
+    /// <summary>How often a producer was asked, in all rounds.</summary>
+    public long Checks { get; private set; }
+
     /// <summary>
     /// Call it before the first half message is stored. After a power loss the saved offsets may lie beyond the log's end, and new messages
     /// there would be skipped.
@@ -136,6 +139,7 @@ internal sealed class TransactionCheckRound(
             // Otherwise the next round asks, here or at the new leader.
             if (!await writer.WaitReadableAsync(_toAsk[^1].Stored, cancellationToken).ConfigureAwait(false)) return;
             foreach (var (copy, _) in _toAsk) producers.Ask(copy);
+            Checks += _toAsk.Count;
         }
         finally
         {

@@ -25,6 +25,9 @@ internal sealed class TransactionCheckService : IAsyncDisposable
     private readonly TimeProvider _time;
     private readonly ILogger _logger;
     private TaskCompletionSource _wake = new(TaskCreationOptions.RunContinuationsAsynchronously);
+
+    // Completes after the next round; null while no caller waits for one.
+    private TaskCompletionSource<bool>? _nextRound;
     private CancellationTokenSource? _stop;
     private Task _loop = Task.CompletedTask;
 
@@ -63,6 +66,15 @@ internal sealed class TransactionCheckService : IAsyncDisposable
     /// <summary>Begins the next round at once.</summary>
     public void Wake() => Volatile.Read(ref _wake).TrySetResult();
 
+    /// <summary>Runs a round, and says whether it asked a producer. It never completes when the service stops first.</summary>
+    public Task<bool> StepAsync()
+    {
+        var fresh = new TaskCompletionSource<bool>(TaskCreationOptions.RunContinuationsAsynchronously);
+        var next = Interlocked.CompareExchange(ref _nextRound, fresh, null) ?? fresh;
+        Wake();
+        return next.Task;
+    }
+
     /// <summary>Returns when no round runs any more; what was known of the log is forgotten.</summary>
     public async Task StopAsync()
     {
@@ -91,7 +103,9 @@ internal sealed class TransactionCheckService : IAsyncDisposable
             try
             {
                 await PauseAsync(cancellationToken).ConfigureAwait(false);
+                var (awaited, checks) = (Interlocked.Exchange(ref _nextRound, null), _round.Checks);
                 if (_writer.AcceptsWrites(out _)) await _round.RunAsync(cancellationToken).ConfigureAwait(false);
+                awaited?.SetResult(_round.Checks > checks);
             }
             catch (OperationCanceledException)
             {

@@ -123,6 +123,7 @@ internal sealed class ConsumerSession
     /// <exception cref="InvalidOperationException">The client already has a consumer of this group.</exception>
     public async ValueTask StartAsync(CancellationToken cancellationToken)
     {
+        if (Client.Scope is { } scope) await scope.JoiningAsync(this, cancellationToken).ConfigureAwait(false);
         foreach (var subscription in Subscriptions) await PrepareAsync(subscription, cancellationToken).ConfigureAwait(false);
 
         Client.Groups.Add(_member);

@@ -34,7 +34,8 @@ internal sealed class MessageHandler(
         Exception? error = null;
         try
         {
-            result = await handle(messages, cancellationToken).ConfigureAwait(false);
+            var call = client.Scope is { } scope ? CallInAsync(scope, messages, cancellationToken) : handle(messages, cancellationToken);
+            result = await call.ConfigureAwait(false);
         }
         catch (Exception e)
         {
@@ -47,4 +48,9 @@ internal sealed class MessageHandler(
         foreach (var observer in observers) observer.AfterDelivery(seen!);
         return (result, error);
     }
+
+    // A method of its own, so that other deliveries allocate no closure.
+    private ValueTask<ConsumeResult> CallInAsync(
+        ClientScope scope, IReadOnlyList<RocketMQReceivedMessage> messages, CancellationToken cancellationToken) =>
+        scope.HandleAsync(group, messages, token => handle(messages, token), cancellationToken);
 }

@@ -26,6 +26,7 @@ internal sealed class ConsumerService<THandler>(
         _options = options();
         IgnoredOptions.CheckStart(_options.ConsumeFromWhere, _options.ConsumeFromTime);
         running.Expect(_options.Group);
+        ClientScope.Current?.ExpectConsumer();
         if (_options.StartPaused) running.Pause(_options.Group);
         return base.StartAsync(cancellationToken);
     }

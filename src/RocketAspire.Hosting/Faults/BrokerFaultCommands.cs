@@ -5,8 +5,8 @@ using Aspire.Hosting.ApplicationModel;
 namespace RocketAspire.Hosting.Faults;
 
 /// <summary>
-/// The commands that inject faults into the network, disk and clock of an embedded broker. Without arguments, each fault
-/// has a strength that is easy to notice.
+/// The commands that inject faults into the network, disk, clock and deliveries of an embedded broker. Without arguments,
+/// each fault has a strength that is easy to notice.
 /// </summary>
 /// <param name="others">The other nodes of its group by their names as peers.</param>
 /// <param name="canAnswer">Whether the broker runs and isn't paused.</param>
@@ -42,12 +42,14 @@ internal sealed class BrokerFaultCommands(
 
     private static readonly CommandArgument<double> Percent = CommandArguments.Percent("Percent", 5);
 
+    private static readonly CommandArgument<double> MessagePercent = CommandArguments.Percent("Percent", 20);
+
     /// <summary>Runs a command with these arguments, and returns one sentence about the result.</summary>
     private delegate Task<string> Fault(NodeFaults faults, InteractionInputCollection arguments, CancellationToken cancellationToken);
 
     private string Name => node.Name;
 
-    public IEnumerable<NodeCommand> All() => [.. Isolation(), .. Transport(), .. Disk(), .. Clock()];
+    public IEnumerable<NodeCommand> All() => [.. Isolation(), .. Transport(), .. Disk(), .. Clock(), .. Messages()];
 
     private IEnumerable<NodeCommand> Isolation()
     {
@@ -191,6 +193,30 @@ internal sealed class BrokerFaultCommands(
             }, WrongBy);
     }
 
+    private IEnumerable<NodeCommand> Messages()
+    {
+        const string Again = "Consumers get a part of the messages again, as after a lost offset commit.";
+        yield return Command("duplicate-messages", "Duplicate messages", Again, async (faults, arguments, cancellationToken) =>
+        {
+            var percent = MessagePercent.Of(arguments);
+            await faults.DuplicateMessagesAsync(percent, cancellationToken).ConfigureAwait(false);
+            return FormattableString.Invariant($"{percent} % of the messages that {Name} delivers come again until 'heal-messages'.");
+        }, MessagePercent);
+        const string Later = "Consumers get a part of the messages after later ones. An ordered queue keeps its order.";
+        yield return Command("reorder-messages", "Reorder messages", Later, async (faults, arguments, cancellationToken) =>
+        {
+            var percent = MessagePercent.Of(arguments);
+            await faults.ReorderMessagesAsync(percent, cancellationToken).ConfigureAwait(false);
+            return FormattableString.Invariant($"{percent} % of the messages that {Name} delivers come late until 'heal-messages'.");
+        }, MessagePercent);
+        yield return Command("heal-messages", "Heal messages", "Ends duplicates and reordering.", async (faults, _, cancellationToken) =>
+        {
+            await faults.DuplicateMessagesAsync(0, cancellationToken).ConfigureAwait(false);
+            await faults.ReorderMessagesAsync(0, cancellationToken).ConfigureAwait(false);
+            return $"{Name} neither repeats nor reorders messages.";
+        });
+    }
+
     private NodeCommand Command(string name, string display, string description, Fault fault, params ICommandArgument[] arguments)
     {
         var reason = node.Faults is null
@@ -237,6 +263,7 @@ internal sealed class BrokerFaultCommands(
             ["peers"] = peers,
             ["disk"] = status["disk"]?.DeepClone(),
             ["clock"] = status["clock"]?.DeepClone(),
+            ["messages"] = status["messages"]?.DeepClone(),
         };
     }
 

@@ -101,6 +101,14 @@ public sealed class NodeFaults
     public Task ShiftClockAsync(TimeSpan offset, CancellationToken cancellationToken = default) =>
         SendAsync(Command("clock", ("offsetMs", (long)offset.TotalMilliseconds)), cancellationToken);
 
+    /// <summary>Delivers this percentage of the messages again, as after a lost offset commit; zero ends the fault.</summary>
+    public Task DuplicateMessagesAsync(double percent, CancellationToken cancellationToken = default) =>
+        SendAsync(Command("messages", ("duplicatePercent", percent)), cancellationToken);
+
+    /// <summary>Delivers this percentage of the messages after later ones, except within an ordered queue; zero ends the fault.</summary>
+    public Task ReorderMessagesAsync(double percent, CancellationToken cancellationToken = default) =>
+        SendAsync(Command("messages", ("reorderPercent", percent)), cancellationToken);
+
     /// <summary>Sends one line of fault control's own language, such as <c>{"status":true}</c>.</summary>
     /// <returns>The broker's answer, which lists the faults in force.</returns>
     /// <exception cref="InvalidOperationException">The broker doesn't answer or refuses the command.</exception>

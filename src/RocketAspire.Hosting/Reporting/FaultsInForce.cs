@@ -41,6 +41,8 @@ internal sealed record FaultsInForce(string? Text, bool IsIsolated)
         if (disk.Count > 0) clauses.AddRange([.. disk[..^1], disk[^1] + " (Heal disk ends it)"]);
         if (root.GetProperty("clock").GetProperty("offsetMs").GetInt64() is not 0 and var offset)
             clauses.Add($"its clock is {Seconds(Math.Abs(offset))} s {(offset > 0 ? "ahead" : "behind")} (Clock right ends it)");
+        var messages = root.TryGetProperty("messages", out var shares) ? Messages(shares).ToList() : [];
+        if (messages.Count > 0) clauses.AddRange([.. messages[..^1], messages[^1] + " (Heal messages ends it)"]);
         if (clauses.Count == 0) return None;
         return new(string.Join("; ", clauses), apart.Count > 0)
         {
@@ -76,6 +78,14 @@ internal sealed record FaultsInForce(string? Text, bool IsIsolated)
             yield return string.Create(CultureInfo.InvariantCulture, $"each flush to disk takes {slow} ms longer");
         if (disk.GetProperty("full").GetBoolean()) yield return "its disk is full";
         if (disk.GetProperty("failFlush").GetBoolean()) yield return "each flush to disk fails";
+    }
+
+    private static IEnumerable<string> Messages(JsonElement shares)
+    {
+        if (shares.GetProperty("duplicatePercent").GetDouble() is > 0 and var twice)
+            yield return string.Create(CultureInfo.InvariantCulture, $"consumers get {twice} % of its messages again");
+        if (shares.GetProperty("reorderPercent").GetDouble() is > 0 and var late)
+            yield return string.Create(CultureInfo.InvariantCulture, $"consumers get {late} % of its messages late");
     }
 
     private static string Seconds(long milliseconds) => (milliseconds / 1000.0).ToString("0.###", CultureInfo.InvariantCulture);

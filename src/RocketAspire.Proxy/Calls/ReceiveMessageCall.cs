@@ -124,7 +124,7 @@ internal sealed class ReceiveMessageCall(
 
     private Status? PollingTime(CallContext call, ReceiveMessageRequest request, Settings? settings, out long pollMs)
     {
-        var remaining = call.RemainingMs(options.Time);
+        var remaining = call.RemainingMs;
         var (minMs, maxMs) = ((long)options.Limits.MinPollingTime.TotalMilliseconds, (long)options.Limits.MaxPollingTime.TotalMilliseconds);
         pollMs = request.LongPollingTimeout is { } wanted ? Milliseconds(wanted)
             : remaining is { } left ? left - (Milliseconds(settings?.RequestTimeout) / 2) : maxMs;

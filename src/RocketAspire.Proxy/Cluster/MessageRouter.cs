@@ -30,7 +30,7 @@ internal sealed class MessageRouter(ClusterKnowledge cluster, ProxyOptions optio
     )
     {
         var started = options.Time.GetTimestamp();
-        var limit = call.RemainingMs(options.Time) is { } left
+        var limit = call.RemainingMs is { } left
             ? TimeSpan.FromMilliseconds(Math.Max(ReserveMs, left - ReserveMs))
             : options.SendTimeout;
         var tried = new HashSet<string>(StringComparer.Ordinal);

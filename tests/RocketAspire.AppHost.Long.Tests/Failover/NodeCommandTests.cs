@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using System.Text.Json.Nodes;
+using System.Threading.Channels;
 using RocketAspire.Client;
 using RocketAspire.Hosting;
 using RocketAspire.TestSupport;
@@ -170,6 +171,37 @@ public sealed class NodeCommandTests : IDisposable
         );
 
     private static JsonObject Faults(JsonNode answer, string kind) => answer["inForce"]![kind]!.AsObject();
+
+    [Fact]
+    public async Task Consumers_get_messages_twice_and_late_until_the_remedy()
+    {
+        await using var cluster = await FailoverCluster.StartAsync(_limit.Token);
+        await cluster.CreateTopicAsync(Topic, 1);
+        await AcknowledgedAsync(cluster);
+        var received = Channel.CreateUnbounded<RocketMQReceivedMessage>();
+        var options = new RocketMQConsumerOptions
+        {
+            NameServers = string.Join(';', cluster.Connection.NameServers),
+            Group = "readers",
+            Subscriptions = [Topic],
+            ConsumeFromWhere = ConsumeFromWhere.FirstOffset,
+        };
+        await using var consumer = await RocketMQConsumer.StartAsync(
+            options, (message, _) => new(received.Writer.TryWrite(message) ? ConsumeResult.Success : ConsumeResult.RetryLater), cluster.Ct);
+
+        var twice = await cluster.CommandAsync("broker-a", "duplicate-messages", ("percent", "100"));
+        Assert.Equal(100, (double?)Faults(twice!, "messages")["duplicatePercent"]);
+        var repeated = await SendAsync(cluster);
+        Assert.Equal((0, 0), (await RetriesOfAsync(repeated), await RetriesOfAsync(repeated)));
+        await cluster.CommandAsync("broker-a", "heal-messages");
+        await cluster.CommandAsync("broker-a", "reorder-messages", ("percent", "100"));
+        Assert.Equal(1, await RetriesOfAsync(await SendAsync(cluster)));
+        await cluster.CommandAsync("broker-a", "heal-messages");
+        Assert.Equal(0, await RetriesOfAsync(await SendAsync(cluster)));
+
+        async Task<int> RetriesOfAsync(SendResult sent) =>
+            (await received.Reader.ReadAllAsync(cluster.Ct).FirstAsync(message => message.MessageId == sent.MessageId)).ReconsumeTimes;
+    }
 
     private static async Task<SendResult> SendAsync(FailoverCluster cluster) =>
         await new MessageSender(cluster.Connection).SendAsync(

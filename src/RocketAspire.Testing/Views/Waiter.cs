@@ -1,23 +1,26 @@
 using System.Diagnostics;
 
-namespace RocketAspire.Testing;
+namespace RocketAspire.Testing.Views;
 
 /// <summary>Waits for what a test expects, and says what is missing when it does not come.</summary>
 internal sealed class Waiter(TimeSpan usual, NodeLogs logs, CancellationToken disposed)
 {
     private static readonly TimeSpan ShortestPause = TimeSpan.FromMilliseconds(1);
-    private static readonly TimeSpan LongestPause = TimeSpan.FromMilliseconds(20);
+    private static readonly TimeSpan LongestPause = TimeSpan.FromMilliseconds(10);
 
     /// <param name="what">What is waited for, for the exception.</param>
     /// <param name="look">Null when it is there, else what there is instead.</param>
+    /// <param name="explain">Sentences about the cause, for the exception.</param>
     /// <param name="timeout">Null takes the usual one.</param>
     /// <exception cref="TimeoutException">It did not come in time.</exception>
     /// <exception cref="ObjectDisposedException">The server was disposed of meanwhile.</exception>
     public async Task UntilAsync(
-        string what, Func<CancellationToken, Task<string?>> look, TimeSpan? timeout, CancellationToken cancellationToken)
+        string what, Func<CancellationToken, Task<string?>> look, Func<IEnumerable<string>> explain, TimeSpan? timeout,
+        CancellationToken cancellationToken)
     {
         if (disposed.IsCancellationRequested) throw RocketMQTestServer.Disposed();
         var limit = timeout ?? usual;
+        if (limit != Timeout.InfiniteTimeSpan) ArgumentOutOfRangeException.ThrowIfLessThan(limit, TimeSpan.Zero, nameof(timeout));
         var started = Stopwatch.GetTimestamp();
         var pause = ShortestPause;
         using var either = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, disposed);
@@ -25,8 +28,13 @@ internal sealed class Waiter(TimeSpan usual, NodeLogs logs, CancellationToken di
         {
             while (await LookAsync(look, either.Token).ConfigureAwait(false) is { } instead)
             {
-                if (Stopwatch.GetElapsedTime(started) >= limit)
-                    throw new TimeoutException($"Waited {limit.TotalSeconds:0.###} s for {what}: {instead}.{logs.Excerpt()}");
+                if (limit != Timeout.InfiniteTimeSpan && Stopwatch.GetElapsedTime(started) >= limit)
+                {
+                    throw new TimeoutException(
+                        FormattableString.Invariant(
+                            $"Waited {limit.TotalSeconds:0.###} s for {what}: {instead}.{Lines(explain)}{logs.Excerpt()}"));
+                }
+
                 await Task.Delay(pause, either.Token).ConfigureAwait(false);
                 pause = pause * 2 < LongestPause ? pause * 2 : LongestPause;
             }
@@ -37,9 +45,18 @@ internal sealed class Waiter(TimeSpan usual, NodeLogs logs, CancellationToken di
         }
     }
 
-    /// <inheritdoc cref="UntilAsync(string, Func{CancellationToken, Task{string?}}, TimeSpan?, CancellationToken)"/>
-    public Task UntilAsync(string what, Func<string?> look, TimeSpan? timeout, CancellationToken cancellationToken) =>
-        UntilAsync(what, _ => Task.FromResult(look()), timeout, cancellationToken);
+    /// <summary>Each sentence on a line of its own, as a part of an exception's message.</summary>
+    public static string Lines(Func<IEnumerable<string>> explain)
+    {
+        try
+        {
+            return string.Concat(explain().Distinct().Select(static line => $"{Environment.NewLine}  {line}"));
+        }
+        catch (Exception e) when (e is ObjectDisposedException or IOException)
+        {
+            return $"{Environment.NewLine}  A broker stopped at that moment.";
+        }
+    }
 
     private static async Task<string?> LookAsync(Func<CancellationToken, Task<string?>> look, CancellationToken cancellationToken)
     {
@@ -47,9 +64,9 @@ internal sealed class Waiter(TimeSpan usual, NodeLogs logs, CancellationToken di
         {
             return await look(cancellationToken).ConfigureAwait(false);
         }
-        catch (ObjectDisposedException)
+        catch (Exception e) when (e is ObjectDisposedException or IOException)
         {
-            return "a broker stopped at that moment";
+            return $"a broker stopped at that moment ({e.Message})";
         }
     }
 }

@@ -1,16 +1,20 @@
+using System.Diagnostics;
 using RocketAspire.Broker;
 using RocketAspire.Broker.Replication;
 using RocketAspire.Client;
 using RocketAspire.Protocol.Messages;
 using RocketAspire.Store;
 
-namespace RocketAspire.Testing;
+namespace RocketAspire.Testing.Views;
 
 /// <summary>Reads topics where the brokers keep them: without a connection, an account or a trace in statistics.</summary>
-internal sealed class TopicView(IReadOnlyList<RocketMQTestBroker> brokers)
+/// <param name="ns">The namespace that is removed from the topics of the messages.</param>
+internal sealed class TopicView(IReadOnlyList<RocketMQTestBroker> brokers, string? ns)
 {
     private const int ReadCount = 1000;
     private const int ReadBytes = 16 * 1024 * 1024;
+
+    private static readonly TimeSpan DispatchTime = TimeSpan.FromMilliseconds(500);
 
     /// <summary>Of each group the running broker that serves it: its master or leader, else a replica.</summary>
     public IEnumerable<(string Group, EmbeddedBroker Node)> Serving() =>
@@ -18,8 +22,22 @@ internal sealed class TopicView(IReadOnlyList<RocketMQTestBroker> brokers)
         let node = broker.Node
         where node is not null
         group node by broker.Group into replicas
-        select (replicas.Key, replicas.MaxBy(
-            static node => (node.Replication.Role is not (ReplicationRole.Slave or ReplicationRole.Follower), node.Store.ConfirmOffset))!);
+        select (replicas.Key, replicas.MaxBy(static node => (Leads(node), node.Store.ConfirmOffset))!);
+
+    /// <summary>Why a part of the messages can't be read; null when each broker group has a node that runs.</summary>
+    public string? WhyIncomplete() =>
+        brokers.GroupBy(static broker => broker.Group).FirstOrDefault(static group => group.All(static broker => broker.Node is null))
+            is { } lost
+            ? string.Join(", ", lost.Select(static broker => $"{broker.Name} is {(broker.IsPaused ? "paused" : "stopped")}"))
+            : null;
+
+    /// <summary>The topics that applications have created.</summary>
+    public IEnumerable<string> Names() => Serving()
+        .SelectMany(static serving => serving.Node.Tables.Topics.Names.Where(name => !serving.Node.Tables.Topics.IsSystem(name)))
+        .Where(IsOfApplication).Distinct(StringComparer.Ordinal).Order(StringComparer.Ordinal);
+
+    public bool Exists(string topic) =>
+        Serving().Any(serving => serving.Node.Tables.Topics.Find(topic) is not null || Queues(serving.Node, topic).Any());
 
     /// <summary>Messages of a topic that consumers can have now.</summary>
     public long Count(string topic) => Serving().Sum(serving => Queues(serving.Node, topic).Sum(static queue => queue.Max - queue.Min));
@@ -31,14 +49,26 @@ internal sealed class TopicView(IReadOnlyList<RocketMQTestBroker> brokers)
             .SelectMany(serving => Queues(serving.Node, topic).SelectMany(
                 queue => Records(serving.Node.Store, topic, queue.Id).Select(record => (serving.Group, Record: record))))
             .OrderBy(static found => found.Record.StoreTimestamp).ThenBy(static found => found.Record.PhysicalOffset)
-            .Select(static found => new RocketMQReceivedMessage(found.Record, found.Group)),
+            .Select(found => new RocketMQReceivedMessage(found.Record, found.Group, ns)),
     ];
 
-    /// <summary>The same of all brokers that serve.</summary>
-    public bool IsSettled() => Serving().All(static serving => IsSettled(serving.Node));
+    /// <summary>Waits until all that the broker has stored is in its queues. False: it isn't after half a second.</summary>
+    public static async Task<bool> DispatchAsync(EmbeddedBroker node)
+    {
+        var (end, started) = (node.Store.MaxPhysicalOffset, Stopwatch.GetTimestamp());
+        for (node.Store.CatchUp(); node.Store.DispatchedOffset < end; node.Store.CatchUp())
+        {
+            if (Stopwatch.GetElapsedTime(started) > DispatchTime) return false;
+            await Task.Delay(1).ConfigureAwait(false);
+        }
 
-    /// <summary>Whether consumers can have all that the broker has stored: an answered message reaches its queue a moment later.</summary>
-    public static bool IsSettled(EmbeddedBroker node) => node.Store.MaxPhysicalOffset is var end && node.Store.DispatchedOffset >= end;
+        return true;
+    }
+
+    public static bool Leads(EmbeddedBroker node) => node.Replication.Role is not (ReplicationRole.Slave or ReplicationRole.Follower);
+
+    public static bool IsOfApplication(string topic) =>
+        !TopicNames.IsSystem(topic) && !PopTopics.IsRetry(topic) && !topic.StartsWith(TopicNames.DlqPrefix, StringComparison.Ordinal);
 
     /// <summary>The topic's queues on one broker, with the first and one past the last message that can be read.</summary>
     public static IEnumerable<(int Id, long Min, long Max)> Queues(EmbeddedBroker node, string topic) =>

@@ -1,0 +1,32 @@
+using RocketAspire.Client.Consuming;
+using RocketAspire.Remoting;
+
+namespace RocketAspire.Client;
+
+/// <summary>
+/// Stands for one process of an application inside a test. Clients that are created while it is current connect through it and call their
+/// handlers through it, so that the test can end them as a crash does. Outside of RocketAspire.Testing there is none.
+/// </summary>
+internal abstract class ClientScope
+{
+    private static readonly AsyncLocal<ClientScope?> Ambient = new();
+
+    public static ClientScope? Current
+    {
+        get => Ambient.Value;
+        set => Ambient.Value = value;
+    }
+
+    public abstract IPeerNetwork Network { get; }
+
+    /// <summary>Called while a host starts, for each consumer that joins in the background.</summary>
+    public abstract void ExpectConsumer();
+
+    /// <summary>Called before a consumer joins its group.</summary>
+    public abstract Task JoiningAsync(ConsumerSession session, CancellationToken cancellationToken);
+
+    /// <summary>Calls a handler. <paramref name="group"/> includes its namespace.</summary>
+    public abstract ValueTask<ConsumeResult> HandleAsync(
+        string group, IReadOnlyList<RocketMQReceivedMessage> messages, Func<CancellationToken, ValueTask<ConsumeResult>> handle,
+        CancellationToken cancellationToken);
+}

@@ -1,0 +1,115 @@
+using RocketAspire.Broker;
+using RocketAspire.Broker.Requests;
+using RocketAspire.Protocol.Bodies;
+using RocketAspire.Protocol.Headers;
+using RocketAspire.Protocol.Remoting;
+using RocketAspire.Remoting;
+
+namespace RocketAspire.Faults.Deliveries;
+
+/// <summary>
+/// Repeats and reorders what brokers deliver, by a plan and only as RocketMQ itself can. No fault loses a message. The brokers of a cluster
+/// may share one instance.
+/// </summary>
+public sealed class DeliveryFaults(IDeliveryPlan plan)
+{
+    private readonly PullFaults _pulls = new(plan);
+    private readonly PopFaults _pops = new(plan);
+    private int _filtering;
+
+    /// <summary>Whether a fault has begun and has yet to reach its consumer.</summary>
+    public bool IsBusy => Volatile.Read(ref _filtering) + _pulls.Rewinds.Count + _pulls.Takeovers.Count + _pops.Count > 0;
+
+    private bool IsNeeded => plan.IsActive || IsBusy;
+
+    /// <summary>Returns the <c>WrapProcessor</c> for one start of a broker.</summary>
+    /// <param name="node">Returns that broker; null while it starts or stops.</param>
+    public Func<IRequestProcessor, IRequestProcessor> For(Func<EmbeddedBroker?> node)
+    {
+        IRequestProcessor? sendBack = null;
+        return processor =>
+        {
+            if (processor.Code == RequestCode.ConsumerSendMsgBack) sendBack = processor;
+            return processor.Code is RequestCode.PullMessage or RequestCode.LitePullMessage or RequestCode.GetConsumerListByGroup
+                or RequestCode.PopMessage or RequestCode.PopLiteMessage or RequestCode.AckMessage or RequestCode.BatchAckMessage
+                ? new Faulty(this, processor, () => node() is { } running ? new DeliveringBroker(running, sendBack!) : null)
+                : processor;
+        };
+    }
+
+    private async ValueTask<RemotingCommand?> ProcessAsync(
+        DeliveringBroker broker, IRequestProcessor inner, RemotingConnection connection, RemotingCommand request, CancellationToken token)
+    {
+        switch (request.Code)
+        {
+            case RequestCode.GetConsumerListByGroup:
+                return request.ExtFields["consumerGroup"] is { } group && broker.Member(group, connection) is { ClientId: var id }
+                    && _pulls.Takeovers.IsAlone(group, id)
+                    ? request.CreateResponse(ResponseCode.Success, body: new ConsumerIdList([id]).Encode())
+                    : await inner.ProcessAsync(connection, request, token).ConfigureAwait(false);
+            case RequestCode.AckMessage or RequestCode.BatchAckMessage:
+                return _pops.Loses(broker.Name, request)
+                    ? request.CreateResponse(ResponseCode.Success)
+                    : await inner.ProcessAsync(connection, request, token).ConfigureAwait(false);
+            case RequestCode.PopMessage when _pops.TakeCopy(broker.Name, request) is { } copy:
+                return copy;
+            case RequestCode.PullMessage or RequestCode.LitePullMessage
+                when RequestHeader.TryRead<PullMessageRequestHeader>(request.ExtFields, out var pull, out _):
+                await _pulls.Rewinds.ApplyAsync(connection, broker.Name, request, pull).ConfigureAwait(false);
+                break;
+        }
+
+        return await inner.ProcessAsync(connection, request, token).ConfigureAwait(false) is { } response
+            ? await FilterAsync(broker, connection, request, response).ConfigureAwait(false)
+            : null;
+    }
+
+    private async Task<RemotingCommand> FilterAsync(
+        DeliveringBroker broker, RemotingConnection connection, RemotingCommand request, RemotingCommand response)
+    {
+        if (response.Code != ResponseCode.Success || response.Body.IsEmpty) return response;
+        Interlocked.Increment(ref _filtering);
+        try
+        {
+            return request.Code is RequestCode.PopMessage or RequestCode.PopLiteMessage
+                ? _pops.Filter(broker.Name, request, response)
+                : await _pulls.FilterAsync(broker, connection, request, response).ConfigureAwait(false);
+        }
+        catch (Exception e) when (e is IOException or ObjectDisposedException or FormatException)
+        {
+            // The broker is stopping. The consumer asks again.
+            return request.CreateResponse(ResponseCode.SystemError, e.Message);
+        }
+        finally
+        {
+            Interlocked.Decrement(ref _filtering);
+        }
+    }
+
+    private sealed class Faulty(DeliveryFaults faults, IRequestProcessor inner, Func<DeliveringBroker?> broker) : IRequestProcessor
+    {
+        public int Code => inner.Code;
+
+        public ValueTask<RemotingCommand?> ProcessAsync(
+            RemotingConnection connection, RemotingCommand request, CancellationToken cancellationToken)
+        {
+            // Also without faults: they may begin while this request is held.
+            if (connection.GetTag<IHeldAnswerSender>() is null) connection.SetTag<IHeldAnswerSender>(new Held(faults, connection, broker));
+            return faults.IsNeeded && broker() is { } running
+                ? faults.ProcessAsync(running, inner, connection, request, cancellationToken)
+                : inner.ProcessAsync(connection, request, cancellationToken);
+        }
+    }
+
+    private sealed class Held(DeliveryFaults faults, RemotingConnection connection, Func<DeliveringBroker?> broker) : IHeldAnswerSender
+    {
+        public void Send(RemotingCommand request, RemotingCommand response)
+        {
+            if (faults.IsNeeded && broker() is { } running) _ = SendAsync(running, request, response);
+            else connection.Respond(request, response);
+        }
+
+        private async Task SendAsync(DeliveringBroker running, RemotingCommand request, RemotingCommand response) =>
+            connection.Respond(request, await faults.FilterAsync(running, connection, request, response).ConfigureAwait(false));
+    }
+}

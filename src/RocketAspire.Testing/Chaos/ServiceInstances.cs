@@ -1,0 +1,118 @@
+using Microsoft.Extensions.Hosting;
+using RocketAspire.Client;
+using RocketAspire.Client.Consuming;
+using RocketAspire.Testing.Views;
+
+namespace RocketAspire.Testing.Chaos;
+
+/// <summary>Keeps a number of instances of one service running, as an orchestrator does.</summary>
+/// <param name="prefix">Begins the name of each instance.</param>
+internal sealed class ServiceInstances(
+    string prefix, RocketMQTestServer server, SubscribedTopics topics, Func<string, IHost> create, CancellationToken cancellationToken)
+{
+    private readonly Lock _gate = new();
+    private readonly List<ServiceInstance> _all = [];
+    private readonly List<Task> _replacements = [];
+    private bool _hasEnded;
+    private int _turn;
+
+    /// <summary>Also those that have crashed.</summary>
+    public List<ServiceInstance> All
+    {
+        get
+        {
+            lock (_gate) return [.. _all];
+        }
+    }
+
+    public List<ServiceInstance> Running => All.FindAll(static instance => !instance.IsStopped);
+
+    /// <summary>Completes when each crashed instance is replaced, and fails when a new one can't start.</summary>
+    public Task Replacements
+    {
+        get
+        {
+            lock (_gate) return Task.WhenAll(_replacements);
+        }
+    }
+
+    public Task AddAsync()
+    {
+        ServiceInstance instance;
+        lock (_gate)
+        {
+            if (_hasEnded) return Task.CompletedTask;
+            _all.Add(instance = new ServiceInstance($"{prefix}instance {_all.Count + 1}", server, topics, Replace));
+        }
+
+        return instance.StartAsync(create, cancellationToken);
+    }
+
+    /// <summary>Null when each instance has its consumers, and these have their final queues.</summary>
+    /// <param name="consumers">How many consumers an instance has at least.</param>
+    public async Task<string?> WhyUnreadyAsync(int consumers)
+    {
+        foreach (var instance in Running)
+        {
+            if (instance.Sessions.Count < Math.Max(consumers, instance.ExpectedConsumers))
+                return $"a consumer of {instance.Name} hasn't started";
+            foreach (var session in instance.Sessions)
+            {
+                if (await WhyUnassignedAsync(session, server.View).ConfigureAwait(false) is { } why)
+                    return $"in {instance.Name}, the consumer of group {session.Settings.Group} {why}";
+            }
+        }
+
+        return null;
+    }
+
+    /// <summary>False: the instance has crashed, or none runs.</summary>
+    public Task<bool> CallAsync(Func<IServiceProvider, CancellationToken, Task> call) => Running is { Count: > 0 } running
+        ? running[(Interlocked.Increment(ref _turn) - 1) % running.Count].CallAsync(call)
+        : Task.FromResult(false);
+
+    public async Task StopAsync()
+    {
+        lock (_gate) _hasEnded = true;
+        await Replacements.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        await Task.WhenAll(All.Select(static instance => instance.StopAsync())).ConfigureAwait(false);
+        await Replacements.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+    }
+
+    private static async Task<string?> WhyUnassignedAsync(ConsumerSession session, ClusterView view)
+    {
+        if (session.Refusal is { } refusal) return $"is refused: {refusal.Explanation}";
+        if (session.Settings.Rebalance is not { } rebalance) return null;
+        var (id, members) = (session.Client.ClientId, view.Groups.Members(session.Settings.Group));
+        if (!members.Contains(id)) return "hasn't joined";
+        members.Sort(StringComparer.Ordinal);
+        foreach (var topic in session.Subscriptions.Select(static one => one.Topic).Where(view.Topics.Exists))
+        {
+            var all = (await session.Client.Routes.GetAsync(topic, CancellationToken.None).ConfigureAwait(false))?.Readable ?? [];
+            var wanted = rebalance.Model == MessageModel.Broadcasting ? all : rebalance.Strategy.Allocate(id, all, members);
+            var own = session.Queues.All.Where(queue => queue.Queue.Topic == topic).ToList();
+            if (!own.Select(static queue => queue.Queue).ToHashSet().SetEquals(wanted)) return $"waits for its queues of topic {topic}";
+            if (own.Exists(static queue => !queue.Started.IsCompleted)) return $"doesn't read topic {topic} yet";
+        }
+
+        return null;
+    }
+
+    private void Replace(ServiceInstance crashed, Task ended)
+    {
+        lock (_gate)
+        {
+            _replacements.Add(Task.Run(
+                async () =>
+                {
+                    await ended.ConfigureAwait(false);
+                    // The locks of ordered queues outlast a crash by a minute, in which its handlers would have ended.
+                    while (crashed.Calls > 0 && !Volatile.Read(ref _hasEnded)) await Task.Delay(2, cancellationToken).ConfigureAwait(false);
+                    foreach (var (_, node) in server.View.Topics.Serving())
+                        foreach (var session in crashed.Sessions) node.Pending.ExpireLocks(session.Client.ClientId);
+                    await AddAsync().ConfigureAwait(false);
+                },
+                CancellationToken.None));
+        }
+    }
+}

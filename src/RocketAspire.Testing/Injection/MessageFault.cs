@@ -1,0 +1,99 @@
+namespace RocketAspire.Testing.Injection;
+
+/// <summary>The variants of <see cref="RocketMQFaults"/>. Seeds take them in this order.</summary>
+internal enum FaultKind
+{
+    Redelivery,
+    LostAnswer,
+    TwoInstances,
+    Reordering,
+
+    /// <summary>The message is stored, but all attempts fail, so that the application sends it as a new message.</summary>
+    UncertainSend,
+    RefusedSend,
+
+    /// <summary>The instance stops at the first wait of its handler.</summary>
+    StopInHandler,
+
+    /// <summary>The handler runs on, but the instance reaches no broker any more.</summary>
+    StopBeforeAcknowledgement,
+
+    /// <summary>The broker learns the handler's result, and the instance's background work ends.</summary>
+    StopAfterHandler,
+    LostEnd,
+
+    /// <summary>The instance that began the transaction restarts before the broker asks.</summary>
+    LostEndAndRestart,
+    Failover,
+}
+
+internal static class FaultKinds
+{
+    /// <summary>The family's flags; a kind needs all of them.</summary>
+    public static RocketMQFaults Family(this FaultKind kind) => kind switch
+    {
+        FaultKind.Redelivery => RocketMQFaults.Redelivery,
+        FaultKind.LostAnswer or FaultKind.UncertainSend => RocketMQFaults.LostAnswer,
+        FaultKind.TwoInstances => RocketMQFaults.TwoInstances,
+        FaultKind.Reordering => RocketMQFaults.Reordering,
+        FaultKind.RefusedSend => RocketMQFaults.RefusedSend,
+        FaultKind.LostEnd => RocketMQFaults.LostTransactionEnd,
+        FaultKind.LostEndAndRestart => RocketMQFaults.LostTransactionEnd | RocketMQFaults.InstanceStop,
+        FaultKind.Failover => RocketMQFaults.Failover,
+        _ => RocketMQFaults.InstanceStop,
+    };
+
+    public static string Needs(this FaultKind kind) => kind.Family() switch
+    {
+        RocketMQFaults.Redelivery or RocketMQFaults.Reordering => "a matching message that a consumer gets",
+        RocketMQFaults.TwoInstances => "a matching message for a group that has two members and is neither ordered nor broadcasting",
+        RocketMQFaults.InstanceStop => "a message for a handler of RocketAspire.Client or of CAP, in a service that the run started",
+        var family when family.HasFlag(RocketMQFaults.LostTransactionEnd) => "a matching message that is sent in a transaction",
+        _ => "a matching message that a producer sends",
+    };
+}
+
+/// <summary>One fault for the first message of a topic that matches.</summary>
+/// <param name="group">The group whose delivery meets it; null: the first group that gets the message.</param>
+internal sealed class MessageFault(FaultKind kind, string topic, Func<TrackedMessage, bool> matches, string? group = null)
+{
+    private volatile string? _effect;
+
+    public FaultKind Kind => kind;
+
+    public string Topic => topic;
+
+    /// <summary>Null until a message has matched.</summary>
+    public TrackedMessage? Message { get; private set; }
+
+    /// <summary>The group that meets the fault; null for a fault of a send.</summary>
+    public string? Group { get; private set; }
+
+    /// <summary>What happened; null until the fault has fired.</summary>
+    public string? Effect
+    {
+        get => _effect;
+        set => _effect = value;
+    }
+
+    /// <summary>What the test's predicate threw.</summary>
+    public Exception? Failure { get; private set; }
+
+    /// <summary>True at most once. The caller holds the plan's lock.</summary>
+    public bool TryTake(TrackedMessage message, string? receiver)
+    {
+        if (Message is not null || Failure is not null || message.Topic != topic || (group ?? receiver) != receiver) return false;
+        try
+        {
+            if (!matches(message)) return false;
+        }
+        catch (Exception e)
+        {
+            Failure = e;
+            return false;
+        }
+
+        (Message, Group) = (message, receiver);
+        return true;
+    }
+}

@@ -1,0 +1,142 @@
+using System.Collections.Concurrent;
+using RocketAspire.Protocol.Headers;
+using RocketAspire.Protocol.Messages;
+using RocketAspire.Protocol.Remoting;
+using RocketAspire.Remoting;
+
+namespace RocketAspire.Testing.Injection;
+
+/// <summary>Records the sends and the ends of transactions, and applies the plan's faults to them.</summary>
+/// <param name="failOver">Kills the broker at once, and brings its group back later.</param>
+internal sealed class SendFaults(FaultPlan plan, Action<RocketMQTestBroker> failOver)
+{
+    // The clients of Java and ours make three attempts.
+    private const int FurtherAttempts = 2;
+
+    // By message id, how many attempts are still refused.
+    private readonly ConcurrentDictionary<string, int> _refusals = new(StringComparer.Ordinal);
+
+    /// <summary>The local ports of producers that must restart before the broker asks about their transactions.</summary>
+    public ConcurrentQueue<int> Restarts { get; } = new();
+
+    public IRequestProcessor Wrap(RocketMQTestBroker broker, IRequestProcessor processor) =>
+        processor.Code == RequestCode.EndTransaction || RocketMQTestRequests.Sends.Contains(processor.Code)
+            ? new Faulty(this, plan, broker, processor)
+            : processor;
+
+    private static string IdOf(MessageRecord record) => MessageProperties.Get(record.Properties.Span, MessageProperties.UniqKey) ?? "";
+
+    private static RemotingCommand Busy(RemotingCommand request) =>
+        request.CreateResponse(ResponseCode.SystemBusy, "a fault of the test: the broker is busy");
+
+    private async ValueTask<RemotingCommand?> SendAsync(
+        RocketMQTestBroker broker, IRequestProcessor inner, RemotingConnection connection, RemotingCommand request, CancellationToken token)
+    {
+        var records = SendMessageRequestHeader.TryRead(request, out var header, out _) ? SentMessages.Of(header, request) : [];
+        var sent = records.Select(record => (Id: IdOf(record), Message: plan.Ledger.Track(record.Topic, record)!))
+            .Where(static one => one.Message is not null).ToList();
+        if (IsRefused(sent)) return Busy(request);
+        foreach (var (id, message) in sent) plan.Ledger.Note(message, $"sent with the id {id}");
+        var response = await inner.ProcessAsync(connection, request, token).ConfigureAwait(false);
+        var isStored = response?.Code == ResponseCode.Success;
+        foreach (var (_, message) in isStored ? [] : sent)
+            plan.Ledger.Note(message, $"the send got code {response?.Code}: {response?.Remark}");
+        if (!isStored || request.IsOneway) return response;
+        var isLost = false;
+        foreach (var (id, message) in sent) isLost |= LosesAnswer(broker, id, message);
+        if (!isLost) return response;
+        connection.Close();
+        return null;
+    }
+
+    private bool IsRefused(List<(string Id, TrackedMessage Message)> sent)
+    {
+        var isRefused = false;
+        foreach (var (id, message) in sent)
+        {
+            if (_refusals.TryGetValue(id, out var left) && left > 0)
+            {
+                _refusals[id] = left - 1;
+                plan.Ledger.Note(message, $"another attempt with the id {id} is refused");
+            }
+            else if (plan.Take(FaultKind.RefusedSend, message) is { } fault)
+            {
+                _refusals[id] = FurtherAttempts;
+                plan.Fire(fault, "the broker is busy, and refuses three attempts to send it");
+            }
+            else
+            {
+                continue;
+            }
+
+            isRefused = true;
+        }
+
+        return isRefused;
+    }
+
+    private bool LosesAnswer(RocketMQTestBroker broker, string id, TrackedMessage message)
+    {
+        if (plan.Take(FaultKind.LostAnswer, message) is { } lost)
+        {
+            plan.Fire(lost, "the broker stores it, and the answer is lost");
+        }
+        else if (plan.Take(FaultKind.UncertainSend, message) is { } uncertain)
+        {
+            _refusals[id] = FurtherAttempts;
+            plan.Fire(uncertain, "the broker stores it, the answer is lost, and the producer's further attempts are refused");
+        }
+        else if (plan.Take(FaultKind.Failover, message) is { } crash)
+        {
+            failOver(broker);
+            plan.Fire(crash, $"{broker.Name} stores it, and crashes before it answers");
+        }
+        else
+        {
+            return false;
+        }
+
+        return true;
+    }
+
+    private bool LosesEnd(RemotingConnection connection, RemotingCommand request)
+    {
+        if (!RequestHeader.TryRead<EndTransactionRequestHeader>(request.ExtFields, out var end, out _)) return false;
+        if (plan.Ledger.Find(end.MsgId) is not { } message) return false;
+        var decision = end.CommitOrRollback switch
+        {
+            MessageSysFlag.TransactionCommit => "commit",
+            MessageSysFlag.TransactionRollback => "rollback",
+            _ => "unknown",
+        };
+        plan.Ledger.Note(
+            message, end.FromTransactionCheck ? $"the checker answers: {decision}" : $"the producer ends its transaction: {decision}");
+        if (end.FromTransactionCheck || decision == "unknown") return false;
+        if (plan.Take(FaultKind.LostEnd, message) is { } lost)
+        {
+            plan.Fire(lost, $"the {decision} of its transaction is lost");
+            return true;
+        }
+
+        if (plan.Take(FaultKind.LostEndAndRestart, message) is not { } restart) return false;
+        Restarts.Enqueue(connection.RemoteEndPoint.Port);
+        plan.Fire(restart, $"the {decision} of its transaction is lost, and the producer's instance restarts before the broker asks");
+        return true;
+    }
+
+    private sealed class Faulty(SendFaults faults, FaultPlan plan, RocketMQTestBroker broker, IRequestProcessor inner) : IRequestProcessor
+    {
+        public int Code => inner.Code;
+
+        public ValueTask<RemotingCommand?> ProcessAsync(
+            RemotingConnection connection, RemotingCommand request, CancellationToken cancellationToken)
+        {
+            if (!plan.IsActive || RocketMQTestRequests.IsProbe(request)) return inner.ProcessAsync(connection, request, cancellationToken);
+            if (Code != RequestCode.EndTransaction) return faults.SendAsync(broker, inner, connection, request, cancellationToken);
+            // Remoting clients and the proxy don't wait for the answer to an end.
+            return faults.LosesEnd(connection, request)
+                ? new(request.CreateResponse(ResponseCode.Success))
+                : inner.ProcessAsync(connection, request, cancellationToken);
+        }
+    }
+}

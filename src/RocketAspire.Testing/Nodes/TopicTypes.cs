@@ -1,0 +1,50 @@
+using System.Collections.Concurrent;
+using RocketAspire.Client;
+using RocketAspire.Protocol.Headers;
+using RocketAspire.Protocol.Messages;
+using RocketAspire.Protocol.Remoting;
+using RocketAspire.Remoting;
+
+namespace RocketAspire.Testing.Nodes;
+
+/// <summary>Refuses a message whose type isn't that of its topic, as Apache's proxy does. Only topics that the test gave a kind.</summary>
+internal sealed class TopicTypes
+{
+    private static readonly string[] Delays =
+        [MessageProperties.Delay, MessageProperties.TimerDeliverMs, MessageProperties.TimerDelaySec, MessageProperties.TimerDelayMs];
+
+    private readonly ConcurrentDictionary<string, TopicKind> _kinds = new(StringComparer.Ordinal);
+
+    public void Set(string topic, TopicKind kind) => _kinds[topic] = kind;
+
+    public IRequestProcessor Wrap(IRequestProcessor processor) =>
+        RocketMQTestRequests.Sends.Contains(processor.Code) ? new Checked(processor, _kinds) : processor;
+
+    private static TopicKind KindOf(Dictionary<string, string> properties) =>
+        properties.GetValueOrDefault(MessageProperties.TransactionPrepared) == "true" ? TopicKind.Transaction
+        : Delays.Any(properties.ContainsKey) ? TopicKind.Delay
+        : properties.ContainsKey(MessageProperties.ShardingKey) ? TopicKind.Fifo
+        : properties.ContainsKey(MessageProperties.Priority) ? TopicKind.Priority
+        : properties.ContainsKey(MessageProperties.LiteTopic) ? TopicKind.Lite
+        : TopicKind.Normal;
+
+    private sealed class Checked(IRequestProcessor inner, ConcurrentDictionary<string, TopicKind> kinds) : IRequestProcessor
+    {
+        public int Code => inner.Code;
+
+        public ValueTask<RemotingCommand?> ProcessAsync(
+            RemotingConnection connection, RemotingCommand request, CancellationToken cancellationToken) =>
+            !kinds.IsEmpty && SendMessageRequestHeader.TryRead(request, out var header, out _) && Refusal(header, request) is { } refusal
+                ? new(request.CreateResponse(ResponseCode.MessageIllegal, refusal))
+                : inner.ProcessAsync(connection, request, cancellationToken);
+
+        private string? Refusal(SendMessageRequestHeader header, RemotingCommand request)
+        {
+            if (!kinds.TryGetValue(header.Topic, out var expected) || RocketMQTestRequests.IsProbe(request)) return null;
+            var actual = SentMessages.Of(header, request).Select(static sent => MessageProperties.Parse(sent.Properties.Span))
+                .Where(static properties => !properties.ContainsKey(MessageProperties.TransferFlag)).Select(KindOf)
+                .FirstOrDefault(kind => kind != expected, expected);
+            return actual == expected ? null : $"topic {header.Topic} takes only messages of the type {expected}, and this one is {actual}";
+        }
+    }
+}

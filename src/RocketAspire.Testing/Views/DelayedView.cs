@@ -1,0 +1,66 @@
+using System.Collections.Concurrent;
+using System.Diagnostics;
+using System.Globalization;
+using RocketAspire.Broker;
+using RocketAspire.Protocol.Messages;
+
+namespace RocketAspire.Testing.Views;
+
+/// <summary>Messages that wait at a broker for their time.</summary>
+/// <param name="Topic">The topic that they were sent to.</param>
+/// <param name="Group">The group that gets them again; null for delayed and timed messages.</param>
+/// <param name="DueMs">Unix milliseconds by the brokers' clock.</param>
+/// <param name="IsInHand">A consumer has just popped them, and may still acknowledge them.</param>
+internal sealed record WaitingMessages(string Topic, string? Group, long Count, long DueMs, bool IsInHand = false);
+
+/// <summary>Finds the messages that wait at the brokers for their time.</summary>
+internal sealed class DelayedView(TopicView topics, BrokerClock clock)
+{
+    /// <summary>A popped message without an acknowledgement counts as failed after this time.</summary>
+    private static readonly TimeSpan HandlerTime = TimeSpan.FromMilliseconds(500);
+
+    private readonly ConcurrentDictionary<(string Topic, string Group, long DueMs), long> _poppedAt = new();
+
+    public List<WaitingMessages> All() => [.. topics.Serving().SelectMany(serving => At(serving.Node))];
+
+    public List<WaitingMessages> At(EmbeddedBroker node) => [.. ByLevel(node), .. Timed(node), .. Popped(node)];
+
+    /// <summary>Each delay level has a queue, and the broker notes how far it has delivered it.</summary>
+    private static IEnumerable<WaitingMessages> ByLevel(EmbeddedBroker node) =>
+        from queue in TopicView.Queues(node, TopicNames.Schedule)
+        let delivered = node.Tables.DelayOffsets.Get(queue.Id + 1) ?? 0
+        where delivered < queue.Max
+        from record in TopicView.Records(node.Store, TopicNames.Schedule, queue.Id, delivered)
+        select Describe(record, record.StoreTimestamp + node.Pending.DelayMs(queue.Id + 1));
+
+    private IEnumerable<WaitingMessages> Timed(EmbeddedBroker node)
+    {
+        var timed = (
+            from queue in TopicView.Queues(node, TopicNames.Timer)
+            from record in TopicView.Records(node.Store, TopicNames.Timer, queue.Id)
+            let due = long.TryParse(Property(record, MessageProperties.TimerOutMs), CultureInfo.InvariantCulture, out var ms) ? ms : 0
+            where due > clock.DeliveredUntilMs
+            select (Record: record, Due: due, Recalls: Property(record, MessageProperties.TimerDeleteUniqKey))).ToList();
+        // A recall names its message by the id, which may follow the topic.
+        var recalled = timed.Select(static one => one.Recalls?.Split('+')[^1]).OfType<string>().ToHashSet(StringComparer.Ordinal);
+        return timed
+            .Where(one => one.Recalls is null && !recalled.Contains(Property(one.Record, MessageProperties.UniqKey) ?? ""))
+            .Select(static one => Describe(one.Record, one.Due));
+    }
+
+    private IEnumerable<WaitingMessages> Popped(EmbeddedBroker node) =>
+        from popped in node.Pending.Invisible
+        let since = _poppedAt.GetOrAdd((popped.Topic, popped.Group, popped.VisibleAtMs), Stopwatch.GetTimestamp())
+        let isInHand = !popped.IsChanged && Stopwatch.GetElapsedTime(since) < HandlerTime
+        select new WaitingMessages(popped.Topic, popped.Group, popped.Count, popped.VisibleAtMs, isInHand);
+
+    private static WaitingMessages Describe(MessageRecord record, long dueMs)
+    {
+        var target = Property(record, MessageProperties.RealTopic) ?? "";
+        return PopTopics.IsRetry(target)
+            ? new(Property(record, MessageProperties.RetryTopic) ?? target, target[TopicNames.RetryPrefix.Length..], 1, dueMs)
+            : new(target, null, 1, dueMs);
+    }
+
+    private static string? Property(MessageRecord record, string name) => MessageProperties.Get(record.Properties.Span, name);
+}

@@ -1,0 +1,87 @@
+using System.Globalization;
+using RocketAspire.Protocol.Config;
+using RocketAspire.Protocol.Messages;
+
+namespace RocketAspire.Testing.Views;
+
+/// <summary>Explains in sentences why a topic or a group is not as a test expects it.</summary>
+internal sealed class Diagnosis(TopicView topics, GroupView groups, DelayedView delayed, BrokerClock clock)
+{
+    private const int MaxNames = 12;
+
+    /// <summary>Null when the topic can be read completely. A group that exists has its retry and dead letter topics.</summary>
+    public string? WhyUnreadable(string topic) =>
+        topics.WhyIncomplete() ?? (GroupOf(topic) is { } group && !topics.Exists(topic) ? WhyUnknownGroup(group) : WhyUnknownTopic(topic));
+
+    public string? WhyUnknownGroup(string group) => groups.Exists(group) ? null : $"no broker knows group {group}";
+
+    public IEnumerable<string> OfTopic(string topic)
+    {
+        if (GroupOf(topic) is { } group) return OfGroup(group, null);
+        return [.. Brokers(), .. topics.Exists(topic) ? Waiting(topic, null) : Unknown("topic", topic, [.. topics.Names()])];
+    }
+
+    /// <param name="topic">Null: all of the group's topics.</param>
+    public IEnumerable<string> OfGroup(string group, string? topic)
+    {
+        List<string> lines = [.. Brokers()];
+        if (topic is not null && !topics.Exists(topic)) lines.AddRange(Unknown("topic", topic, [.. topics.Names()]));
+        if (!groups.Exists(group))
+        {
+            lines.AddRange(Unknown("group", group, [.. groups.Names()]));
+            return lines.Append("Brokers hear of a consumer when one of its topics exists.");
+        }
+
+        var (members, subscriptions) = (groups.Members(group), groups.Subscriptions(group));
+        var subscribed = string.Join(", ", subscriptions.Select(static one => $"{one.Topic} ({one.SubString})"));
+        lines.Add(members.Count == 0
+            ? $"Group {group} has no member."
+            : $"Group {group} has the members {List(members)}, and subscribes to {(subscribed.Length > 0 ? subscribed : "no topic")}.");
+        return lines.Concat(Waiting(topic, group));
+    }
+
+    private static string? GroupOf(string topic) =>
+        topic.StartsWith(TopicNames.DlqPrefix, StringComparison.Ordinal) ? topic[TopicNames.DlqPrefix.Length..]
+        : PopTopics.IsRetry(topic) ? topic[TopicNames.RetryPrefix.Length..]
+        : null;
+
+    private static IEnumerable<string> Unknown(string kind, string name, List<string> names)
+    {
+        var similar = names.FindAll(other => UnknownKeys.Nearest(Bare(name), [Bare(other)]) is not null);
+        if (similar.Count > 0) yield return $"There is no {kind} {name}. Similar names: {List(similar)}.";
+        else yield return $"There is no {kind} {name}. " + (names.Count > 0 ? $"The {kind}s are {List(names)}." : $"No {kind} exists.");
+        if (similar.Find(other => other != Bare(other) && Bare(other) == name) is { } other)
+            yield return $"For the names of that namespace, set RocketMQTestServerOptions.Namespace to {other[..other.LastIndexOf('%')]}.";
+
+        static string Bare(string full) => full[(full.LastIndexOf('%') + 1)..];
+    }
+
+    private static string List(List<string> names) =>
+        string.Join(", ", names.Take(MaxNames)) + (names.Count > MaxNames ? $" and {names.Count - MaxNames} more" : "");
+
+    private static string Messages(long count, string verb) => count == 1 ? $"1 message {verb}s" : $"{count} messages {verb}";
+
+    private string? WhyUnknownTopic(string topic) => topics.Exists(topic) ? null : $"no broker knows topic {topic}";
+
+    private IEnumerable<string> Brokers() => topics.WhyIncomplete() is { } lost ? [$"Messages can't be read while {lost}."] : [];
+
+    private IEnumerable<string> Waiting(string? topic, string? group)
+    {
+        var waiting = delayed.All().Where(some => (topic ?? some.Topic) == some.Topic && (group is null || (some.Group ?? group) == group));
+        foreach (var same in waiting.GroupBy(static some => (some.Topic, some.Group)))
+        {
+            var seconds = (Math.Max(0, same.Min(static some => some.DueMs) - clock.NowMs) / 1000.0)
+                .ToString("0.#", CultureInfo.InvariantCulture);
+            var start = $"In topic {same.Key.Topic}, {Messages(same.Sum(static some => some.Count), "wait")} for";
+            yield return same.Key.Group is { } failed
+                ? $"{start} a retry by group {failed}, due in {seconds} s. Advance or RunRetriesAsync delivers it."
+                : $"{start} the time of delivery, due in {seconds} s. Advance delivers it.";
+        }
+
+        foreach (var (name, count) in topics.Serving().SelectMany(static serving => serving.Node.Pending.OpenTransactions))
+        {
+            if ((topic ?? name) == name)
+                yield return $"In topic {name}, {Messages(count, "wait")} for the end of a transaction. Advance asks the checker.";
+        }
+    }
+}

@@ -1,0 +1,142 @@
+using System.Collections.Concurrent;
+using Microsoft.Extensions.Configuration;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Hosting;
+using RocketAspire.Client;
+using RocketAspire.Testing.Chaos;
+
+namespace RocketAspire.Testing.Tests;
+
+/// <summary>What a chaos test reports. The sample CommonBugs.Tests shows which bugs it finds.</summary>
+public sealed class VerdictTests
+{
+    private static readonly RocketMQChaosOptions Two = new() { Seeds = 2, Faults = RocketMQFaults.LostAnswer };
+
+    [Fact]
+    public async Task A_failure_names_the_seed_one_fault_the_history_and_how_to_repeat_it()
+    {
+        var verdict = await Assert.ThrowsAsync<RocketMQChaosException>(() => RocketMQChaos.RunAsync(Two, CountAsync));
+
+        Assert.Equal((1, RocketMQFaults.LostAnswer), (verdict.Seed, verdict.Faults));
+        string[] parts =
+        [
+            "Seed 1 fails: received.Order() differs from the run without faults: it has 6 items instead of 5; extra: ",
+            "A smallest set of faults that still fails has 1 of the ", "History of message ", "FAULT: the broker stores it",
+            "instance 1: the handler returns Success", "ROCKETASPIRE_CHAOS_SEED=1",
+        ];
+        Assert.All(parts, part => Assert.True(verdict.Message.Contains(part, StringComparison.Ordinal), verdict.Message));
+        var again = await Assert.ThrowsAsync<RocketMQChaosException>(() => RocketMQChaos.RunAsync(Two with { Seeds = 1 }, CountAsync));
+        Assert.Equal(verdict.Message.Split(Environment.NewLine)[..4], again.Message.Split(Environment.NewLine)[..4]);
+    }
+
+    [Fact]
+    public async Task A_test_in_which_no_fault_fired_does_not_pass()
+    {
+        var idle = await Assert.ThrowsAsync<RocketMQChaosException>(() => RocketMQChaos.RunAsync(2, static run => run.SettleAsync()));
+        var unfit = await Assert.ThrowsAsync<RocketMQChaosException>(
+            () => RocketMQChaos.RunAsync(Two with { Faults = RocketMQFaults.TwoInstances }, CountAsync));
+
+        Assert.StartsWith(
+            "No fault fired, so the test proves nothing. The run without faults had 0 messages", idle.Message, StringComparison.Ordinal);
+        Assert.Contains("TwoInstances needs a matching message for a group that has two members", unfit.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_value_that_differs_without_faults_is_not_blamed_on_them()
+    {
+        var verdict = await Assert.ThrowsAsync<RocketMQChaosException>(() => RocketMQChaos.RunAsync(Two, static async run =>
+        {
+            await RunShopAsync(run);
+            run.SameAsWithoutFaults(Guid.NewGuid());
+        }));
+
+        Assert.Equal(RocketMQFaults.None, verdict.Faults);
+        Assert.Contains("It also fails when no fault fires", verdict.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_topic_without_a_consumer_fails_the_first_run()
+    {
+        var options = Two with { Timeout = TimeSpan.FromSeconds(3) };
+
+        var failure = await Assert.ThrowsAsync<TimeoutException>(
+            () => RocketMQChaos.RunAsync(options, static run => RunShopAsync(run, "ordres")));
+
+        Assert.Contains("no group subscribes to topic ordres", failure.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_test_must_settle_before_it_compares_and_before_it_ends()
+    {
+        await Assert.ThrowsAsync<InvalidOperationException>(() => RocketMQChaos.RunAsync(Two, static async run =>
+        {
+            await RunShopAsync(run);
+            await run.SendAsync(Clients.Message("orders", "late"));
+        }));
+        await Assert.ThrowsAsync<InvalidOperationException>(() => RocketMQChaos.RunAsync(Two, static run =>
+        {
+            run.SameAsWithoutFaults(1);
+            return run.SettleAsync();
+        }));
+    }
+
+    [Fact]
+    public async Task No_fault_loses_a_message_in_a_DLedger_group()
+    {
+        var options = new RocketMQChaosOptions { Seeds = 1, Faults = RocketMQFaults.Failover, Server = new() { DLedgerNodes = 3 } };
+
+        var report = await RocketMQChaos.RunAsync(
+            options, static async run => run.SameAsWithoutFaults((await RunShopAsync(run)).Distinct().Order()));
+
+        Assert.Equal(KeyValuePair.Create(RocketMQFaults.Failover, 1), Assert.Single(report.Fired));
+    }
+
+    [Fact]
+    public void Values_are_compared_by_their_content()
+    {
+        int[] numbers = [1, 2];
+        Assert.Null(Difference(new Dictionary<int, int> { [1] = 1, [2] = 2 }, new Dictionary<int, int> { [2] = 2, [1] = 1 }));
+        Assert.Equal("at Item2, it is 3 instead of 2", Difference((1, 2), (1, 3)));
+        Assert.Equal("the order is [2,1] instead of [1,2]", Difference(numbers, numbers.Reverse()));
+        Assert.Equal("extra: 3; missing: 1", Difference(numbers, numbers.Select(static number => number + 1)));
+        Assert.Throws<ArgumentException>(() => ValueComparison.ToJson(new Opaque[] { new() }, "value"));
+        Assert.Throws<ArgumentException>(() => ValueComparison.ToJson(Task.FromResult(1), "value"));
+
+        static string? Difference(object one, object other) =>
+            ValueComparison.Difference(ValueComparison.ToJson(one, "one"), ValueComparison.ToJson(other, "other"));
+    }
+
+    private static async Task CountAsync(RocketMQChaosRun run)
+    {
+        var received = await RunShopAsync(run);
+        run.SameAsWithoutFaults(received.Order());
+    }
+
+    private static async Task<ConcurrentQueue<string>> RunShopAsync(RocketMQChaosRun run, string topic = "orders")
+    {
+        var received = new ConcurrentQueue<string>();
+        await run.StartServiceAsync(1, connectionString =>
+        {
+            var builder = Host.CreateEmptyApplicationBuilder(null);
+            builder.Configuration.AddInMemoryCollection(
+                [new("ConnectionStrings:workers", $"NameServers={connectionString};Group=workers;Subscriptions=orders")]);
+            builder.Services.AddSingleton(received);
+            builder.AddRocketMQConsumer<Handler>("workers");
+            return builder.Build();
+        });
+        for (var number = 0; number < 5; number++) await run.SendAsync(Clients.Message(topic, $"order {number}"));
+        await run.SettleAsync();
+        return received;
+    }
+
+    private sealed class Opaque;
+
+    private sealed class Handler(ConcurrentQueue<string> received) : IRocketMQMessageHandler
+    {
+        public ValueTask<ConsumeResult> HandleAsync(RocketMQReceivedMessage message, CancellationToken cancellationToken)
+        {
+            received.Enqueue(Clients.Text(message));
+            return new(ConsumeResult.Success);
+        }
+    }
+}
