@@ -21,6 +21,7 @@ public sealed class RocketMQTestFault
         _ => _fault.Failure is { } failure
             ? throw new RocketMQTestServerException(
                 $"The predicate of the fault in topic {_fault.Topic} failed: {failure.Message}", failure)
-            : Task.FromResult(HasFired ? null : $"it needs {_fault.Kind.Needs()}"),
+            : HasFired ? _view.WhyDownAsync()
+            : Task.FromResult<string?>($"it needs {_fault.Kind.Needs()}"),
         () => _view.Diagnosis.OfTopic(_fault.Topic), timeout, cancellationToken);
 }

@@ -159,7 +159,9 @@ public sealed class RocketMQTestServer : IAsyncDisposable
         if (kinds.Count == 0)
             throw new ArgumentOutOfRangeException(
                 nameof(fault), fault, "Name one fault. InstanceStop needs the services of RocketMQChaos.");
-        var armed = new MessageFault(kinds[0], FullName(topic), message => matches?.Invoke(message.Sample) != false);
+        var armed = new MessageFault(
+            kinds[0], FullName(topic), (_, record) =>
+                matches?.Invoke(new RocketMQReceivedMessage(record, "", _options.Namespace)) != false);
         Running.Faults.Plan.Add(armed);
         return new RocketMQTestFault(armed, View);
     }
@@ -238,7 +240,7 @@ public sealed class RocketMQTestServer : IAsyncDisposable
 
     /// <summary>
     /// Waits until so many messages of a topic wait at the brokers for their time: delayed and timed ones, and retries of any group. A
-    /// popped message counts when its consumer has given it back, or hasn't acknowledged it for half a second.
+    /// popped message counts when its consumer has given it back, or after <see cref="RocketMQTestServerOptions.PopHandlerTime"/>.
     /// </summary>
     /// <exception cref="TimeoutException">They did not come in time.</exception>
     public Task WaitForDelayedAsync(string topic, int count = 1, TimeSpan? timeout = null, CancellationToken cancellationToken = default) =>

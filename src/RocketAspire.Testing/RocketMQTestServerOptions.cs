@@ -69,6 +69,12 @@ public sealed record RocketMQTestServerOptions
     /// </summary>
     public IReadOnlyDictionary<string, string> BrokerSettings { get; init; } = new Dictionary<string, string>();
 
+    /// <summary>
+    /// How long a consumer that pops, such as one of gRPC, may have a message without acknowledging it. After that the helpers take the
+    /// message for one that waits for its retry.
+    /// </summary>
+    public TimeSpan PopHandlerTime { get; init; } = TimeSpan.FromSeconds(1);
+
     /// <summary>How long the <c>Wait</c> methods wait unless a call says otherwise.</summary>
     public TimeSpan WaitTimeout { get; init; } = TimeSpan.FromSeconds(10);
 }

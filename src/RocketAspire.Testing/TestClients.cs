@@ -6,6 +6,8 @@ namespace RocketAspire.Testing;
 /// <summary>The test server's own connection and producer, which are made at their first use.</summary>
 internal sealed class TestClients : IAsyncDisposable
 {
+    public const string Group = "rocketmq-test-server";
+
     private readonly Lazy<RocketMQConnection> _connection;
     private readonly Lazy<Task<RocketMQProducer>> _producer;
 
@@ -19,7 +21,7 @@ internal sealed class TestClients : IAsyncDisposable
         var options = new RocketMQProducerOptions
         {
             NameServers = cluster.NameServer,
-            Group = "rocketmq-test-server",
+            Group = Group,
             Namespace = ns,
             Credentials = credentials,
             Tls = tls,

@@ -65,6 +65,22 @@ public sealed class CrashTests
     }
 
     [Fact]
+    public async Task A_paused_broker_keeps_a_message_that_becomes_due()
+    {
+        await using var server = await ServerAsync();
+        var received = new TaskCompletionSource();
+        await using var consumer = await ConsumeAsync(server, "orders", "workers", _ => received.TrySetResult());
+        await server.SendAsync(Message("orders", "later") with { DelayLevel = 2 }, Ct);
+        server.Broker.Pause();
+
+        await Assert.ThrowsAsync<TimeoutException>(() => received.Task.WaitAsync(TimeSpan.FromSeconds(5.5), Ct));
+
+        server.Broker.Resume();
+        await server.WaitUntilConsumedAsync("orders", "workers", TimeSpan.FromSeconds(30), Ct);
+        Assert.True(received.Task.IsCompleted);
+    }
+
+    [Fact]
     public async Task Without_the_name_server_only_clients_that_know_their_routes_go_on()
     {
         await using var server = await ServerAsync();

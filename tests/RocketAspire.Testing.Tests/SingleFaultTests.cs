@@ -101,6 +101,41 @@ public sealed class SingleFaultTests
     }
 
     [Fact]
+    public async Task An_ordered_group_that_pops_keeps_its_order_and_gets_its_retry_without_waiting()
+    {
+        await using var server = await ServerAsync();
+        await server.CreateGroupAsync("workers", isOrdered: true, cancellationToken: Ct);
+        await using var consumer = await GrpcConsumer.StartAsync(server);
+        var fault = server.AddFault(RocketMQFaults.Reordering, "orders");
+        await SendAsync(server, "a", "b");
+
+        var retries = server.RunRetriesAsync("orders", "workers", TimeSpan.FromSeconds(30), Ct);
+        while (!_received.Contains("b"))
+        {
+            var message = await consumer.ReceiveAsync();
+            _received.Enqueue(message.Body.ToStringUtf8());
+            await consumer.AcknowledgeAsync(message);
+        }
+
+        Assert.Empty(await retries);
+        Assert.Equal((true, "a b"), (fault.HasFired, string.Join(' ', _received.Distinct())));
+    }
+
+    [Fact]
+    public async Task A_predicate_sees_the_properties_of_each_copy()
+    {
+        await using var server = await ServerAsync();
+        var fault = server.AddFault(RocketMQFaults.Failover, "orders", static message => message.Property("n") == "2");
+        await using var producer = await RocketMQProducer.StartAsync(Producer(server) with { MaxRetries = 50 }, Ct);
+
+        foreach (var n in (string[])["1", "2"])
+            await producer.SendAsync(Message("orders", "same") with { Properties = new Dictionary<string, string> { ["n"] = n } }, Ct);
+
+        await fault.WaitUntilFiredAsync(cancellationToken: Ct);
+        Assert.Equal(["1", "2"], (await server.GetMessagesAsync("orders", Ct)).Select(static one => one.Property("n")).Distinct());
+    }
+
+    [Fact]
     public async Task The_checker_decides_a_transaction_whose_end_is_lost()
     {
         await using var server = await ServerAsync();

@@ -92,6 +92,25 @@ public sealed class VerdictTests
     }
 
     [Fact]
+    public async Task The_clock_stands_still_while_the_service_has_background_work()
+    {
+        var report = await RocketMQChaos.RunAsync(Two with { Seeds = 1 }, static async run =>
+        {
+            await RunShopAsync(run);
+            await run.SendAsync(Clients.Message("orders", "cancel") with { DeliverAfter = TimeSpan.FromMinutes(30) });
+            var looks = 0;
+            await run.SettleAsync(isIdle: () =>
+            {
+                if (looks == 0) Assert.True(run.Server.Time.GetUtcNow() < DateTimeOffset.UtcNow.AddMinutes(1));
+                return ++looks > 1;
+            });
+            Assert.True(run.Server.Time.GetUtcNow() > DateTimeOffset.UtcNow.AddMinutes(28));
+        });
+
+        Assert.Equal(1, report.Seeds);
+    }
+
+    [Fact]
     public void Values_are_compared_by_their_content()
     {
         int[] numbers = [1, 2];
@@ -100,6 +119,8 @@ public sealed class VerdictTests
         Assert.Equal("the order is [2,1] instead of [1,2]", Difference(numbers, numbers.Reverse()));
         Assert.Equal("extra: 3; missing: 1", Difference(numbers, numbers.Select(static number => number + 1)));
         Assert.Throws<ArgumentException>(() => ValueComparison.ToJson(new Opaque[] { new() }, "value"));
+        Assert.Throws<ArgumentException>(() => ValueComparison.ToJson(new ShopEvent[] { new Charged(1, 100) }, "value"));
+        Assert.Equal("at Cents, it is 200 instead of 100", Difference(new Charged(1, 100), new Charged(1, 200)));
         Assert.Throws<ArgumentException>(() => ValueComparison.ToJson(Task.FromResult(1), "value"));
 
         static string? Difference(object one, object other) =>
@@ -130,6 +151,10 @@ public sealed class VerdictTests
     }
 
     private sealed class Opaque;
+
+    private record ShopEvent(int Id);
+
+    private sealed record Charged(int Id, int Cents) : ShopEvent(Id);
 
     private sealed class Handler(ConcurrentQueue<string> received) : IRocketMQMessageHandler
     {

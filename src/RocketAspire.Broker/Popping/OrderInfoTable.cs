@@ -170,7 +170,8 @@ internal sealed class OrderInfoTable : IReplicatedTable
         lock (_gate)
         {
             return [.. _table.SelectMany(pair => pair.Value.Values.Where(info => nowMs < info.FreeAt).Select(info =>
-                new InvisibleMessages(pair.Key.Topic, pair.Key.Group, info.Left, info.FreeAt, info.NextVisible.Count > 0)))];
+                new InvisibleMessages(
+                    pair.Key.Topic, pair.Key.Group, info.Left, info.FreeAt, info.NextVisible.Count > 0, IsOrdered: true)))];
         }
     }
 

@@ -19,7 +19,8 @@ internal readonly record struct OverdueCheckPoints(int ReviveQueue, long Count, 
 /// <param name="Topic">The topic that they were sent to.</param>
 /// <param name="VisibleAtMs">Unix milliseconds.</param>
 /// <param name="IsChanged">A consumer has changed their invisible time, as it does when its handler fails.</param>
-public sealed record InvisibleMessages(string Topic, string Group, long Count, long VisibleAtMs, bool IsChanged);
+/// <param name="IsOrdered">They hold back the later messages of their queue or lite topic.</param>
+public sealed record InvisibleMessages(string Topic, string Group, long Count, long VisibleAtMs, bool IsChanged, bool IsOrdered = false);
 
 /// <summary>How far popping has come, for metrics.</summary>
 internal sealed class PopProgress(PopLedger ledger, OrderInfoTable orders, LiveOptions liveOptions, TimeProvider time)

@@ -15,24 +15,29 @@ public sealed class DeliveryFaults(IDeliveryPlan plan)
 {
     private readonly PullFaults _pulls = new(plan);
     private readonly PopFaults _pops = new(plan);
+    private volatile bool _wasActive;
     private int _filtering;
 
     /// <summary>Whether a fault has begun and has yet to reach its consumer.</summary>
     public bool IsBusy => Volatile.Read(ref _filtering) + _pulls.Rewinds.Count + _pulls.Takeovers.Count + _pops.Count > 0;
 
-    private bool IsNeeded => plan.IsActive || IsBusy;
+    /// <summary>A broker that never had a fault pays for one field.</summary>
+    private bool IsNeeded => plan.IsActive ? _wasActive = true : _wasActive && IsBusy;
 
     /// <summary>Returns the <c>WrapProcessor</c> for one start of a broker.</summary>
     /// <param name="node">Returns that broker; null while it starts or stops.</param>
-    public Func<IRequestProcessor, IRequestProcessor> For(Func<EmbeddedBroker?> node)
+    /// <param name="respond">Sends the answer to a request that was held; null: at once.</param>
+    public Func<IRequestProcessor, IRequestProcessor> For(
+        Func<EmbeddedBroker?> node, Action<RemotingConnection, RemotingCommand, RemotingCommand>? respond = null)
     {
+        respond ??= static (connection, request, response) => connection.Respond(request, response);
         IRequestProcessor? sendBack = null;
         return processor =>
         {
             if (processor.Code == RequestCode.ConsumerSendMsgBack) sendBack = processor;
             return processor.Code is RequestCode.PullMessage or RequestCode.LitePullMessage or RequestCode.GetConsumerListByGroup
                 or RequestCode.PopMessage or RequestCode.PopLiteMessage or RequestCode.AckMessage or RequestCode.BatchAckMessage
-                ? new Faulty(this, processor, () => node() is { } running ? new DeliveringBroker(running, sendBack!) : null)
+                ? new Faulty(this, processor, () => node() is { } running ? new DeliveringBroker(running, sendBack!) : null, respond)
                 : processor;
         };
     }
@@ -86,7 +91,9 @@ public sealed class DeliveryFaults(IDeliveryPlan plan)
         }
     }
 
-    private sealed class Faulty(DeliveryFaults faults, IRequestProcessor inner, Func<DeliveringBroker?> broker) : IRequestProcessor
+    private sealed class Faulty(
+        DeliveryFaults faults, IRequestProcessor inner, Func<DeliveringBroker?> broker,
+        Action<RemotingConnection, RemotingCommand, RemotingCommand> respond) : IRequestProcessor
     {
         public int Code => inner.Code;
 
@@ -94,22 +101,25 @@ public sealed class DeliveryFaults(IDeliveryPlan plan)
             RemotingConnection connection, RemotingCommand request, CancellationToken cancellationToken)
         {
             // Also without faults: they may begin while this request is held.
-            if (connection.GetTag<IHeldAnswerSender>() is null) connection.SetTag<IHeldAnswerSender>(new Held(faults, connection, broker));
+            if (connection.GetTag<IHeldAnswerSender>() is null)
+                connection.SetTag<IHeldAnswerSender>(new Held(faults, connection, broker, respond));
             return faults.IsNeeded && broker() is { } running
                 ? faults.ProcessAsync(running, inner, connection, request, cancellationToken)
                 : inner.ProcessAsync(connection, request, cancellationToken);
         }
     }
 
-    private sealed class Held(DeliveryFaults faults, RemotingConnection connection, Func<DeliveringBroker?> broker) : IHeldAnswerSender
+    private sealed class Held(
+        DeliveryFaults faults, RemotingConnection connection, Func<DeliveringBroker?> broker,
+        Action<RemotingConnection, RemotingCommand, RemotingCommand> respond) : IHeldAnswerSender
     {
         public void Send(RemotingCommand request, RemotingCommand response)
         {
             if (faults.IsNeeded && broker() is { } running) _ = SendAsync(running, request, response);
-            else connection.Respond(request, response);
+            else respond(connection, request, response);
         }
 
         private async Task SendAsync(DeliveringBroker running, RemotingCommand request, RemotingCommand response) =>
-            connection.Respond(request, await faults.FilterAsync(running, connection, request, response).ConfigureAwait(false));
+            respond(connection, request, await faults.FilterAsync(running, connection, request, response).ConfigureAwait(false));
     }
 }

@@ -4,7 +4,7 @@ using RocketAspire.Testing.Injection;
 namespace RocketAspire.Testing.Chaos;
 
 /// <summary>How one run ended.</summary>
-/// <param name="Fired">The faults that had an effect.</param>
+/// <param name="Fired">The faults that found their message. One that is cut short can disturb a run too.</param>
 /// <param name="Failure">Null when the test passed.</param>
 internal sealed record RunOutcome(List<(PlannedFault Planned, MessageFault Armed)> Fired, Exception? Failure);
 
@@ -24,8 +24,8 @@ internal sealed class ChaosTrial(RocketMQChaosOptions options, Func<RocketMQChao
         {
             var outcome = await RunAsync(seed, seeded.Of(seed)).ConfigureAwait(false);
             if (outcome.Failure is not null) throw await JudgeAsync(seed, outcome).ConfigureAwait(false);
-            foreach (var family in outcome.Fired.Select(static one => Verdict.MainFamily(one.Planned.Kind)))
-                fired[family] = fired.GetValueOrDefault(family) + 1;
+            foreach (var kind in outcome.Fired.Where(static one => one.Armed.Effect is not null).Select(static one => one.Planned.Kind))
+                fired[Verdict.MainFamily(kind)] = fired.GetValueOrDefault(Verdict.MainFamily(kind)) + 1;
         }
 
         return fired.Count > 0 ? new RocketMQChaosReport(options.Seeds, fired) : throw Verdict.NoFault(options.Faults, _reference);
@@ -53,8 +53,9 @@ internal sealed class ChaosTrial(RocketMQChaosOptions options, Func<RocketMQChao
             }
         }
 
-        var fired = armed.FindAll(static one => one.Armed.Effect is not null);
-        var what = seed is null ? "without faults" : $"seed {seed}, {fired.Count} of {faults.Count} faults fired";
+        var fired = armed.FindAll(static one => one.Armed.Message is not null);
+        var effects = fired.Count(static one => one.Armed.Effect is not null);
+        var what = seed is null ? "without faults" : $"seed {seed}, {effects} of {faults.Count} faults fired";
         var time = (long)Stopwatch.GetElapsedTime(started).TotalMilliseconds;
         options.Progress?.Invoke($"{what}: {(failure is null ? "passed" : "failed")} in {time} ms");
         return new(fired, failure);

@@ -6,7 +6,7 @@ namespace RocketAspire.Testing.Chaos;
 /// <param name="Group">Null for a fault of a send.</param>
 internal sealed record PlannedFault(FaultKind Kind, string Topic, int Number, string? Group)
 {
-    public MessageFault Arm() => new(Kind, Topic, message => message.Number == Number, Group);
+    public MessageFault Arm() => new(Kind, Topic, (message, _) => message.Number == Number, Group);
 }
 
 /// <summary>Draws the faults of a seed from the messages of the run without faults.</summary>
@@ -72,6 +72,8 @@ internal sealed class SeededFaults
             return message.Receivers.Keys.Where(group => reference.Members.GetValueOrDefault(group) != 1);
         if (family is RocketMQFaults.InstanceStop)
             return message.Receivers.Where(static pair => pair.Value).Select(static pair => pair.Key);
+        // The run repeats its own sends, so the service would meet nothing.
+        if (family is RocketMQFaults.RefusedSend && message.IsFromTest) return [];
         return family.HasFlag(RocketMQFaults.LostTransactionEnd) && !message.IsInTransaction ? [] : [null];
     }
 }

@@ -4,6 +4,7 @@ using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using RocketAspire.Client;
 using RocketAspire.Client.Consuming;
+using RocketAspire.Protocol.Messages;
 using RocketAspire.Remoting;
 using RocketAspire.Testing.Injection;
 
@@ -103,7 +104,8 @@ internal sealed class ServiceInstance(
         CancellationToken cancellationToken)
     {
         Interlocked.Increment(ref _calls);
-        var tracked = messages.Select(message => _plan.Ledger.Track(message.WireTopic, message.Record)).OfType<TrackedMessage>().ToList();
+        var tracked = messages.Select(one => (Message: _plan.Ledger.Track(one.WireTopic, one.Record)!, one.Record))
+            .Where(static one => one.Message is not null).ToList();
         try
         {
             return IsStopped
@@ -142,9 +144,10 @@ internal sealed class ServiceInstance(
     }
 
     private async ValueTask<ConsumeResult> RunHandlerAsync(
-        string group, List<TrackedMessage> messages, Func<CancellationToken, ValueTask<ConsumeResult>> handle, CancellationToken token)
+        string group, List<(TrackedMessage Message, MessageRecord Record)> messages,
+        Func<CancellationToken, ValueTask<ConsumeResult>> handle, CancellationToken token)
     {
-        messages.ForEach(message => message.Receivers[group] = true);
+        messages.ForEach(one => one.Message.Receivers[group] = true);
         Note(messages, $"of group {group} begins");
         using var either = CancellationTokenSource.CreateLinkedTokenSource(token, _crashed.Token);
         var ended = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -169,7 +172,7 @@ internal sealed class ServiceInstance(
         // An instance whose host is still starting can't be stopped.
         MessageFault? Take(FaultKind kind) => IsStopped || Lifetime is null
             ? null
-            : messages.Select(message => _plan.Take(kind, message, group)).FirstOrDefault(static fault => fault is not null);
+            : messages.Select(one => _plan.Take(kind, one.Message, one.Record, group)).FirstOrDefault(static fault => fault is not null);
     }
 
     private async Task EndAsync(Task? handler, CancellationToken grace)
@@ -194,6 +197,6 @@ internal sealed class ServiceInstance(
         else _host?.Dispose();
     }
 
-    private void Note(List<TrackedMessage> messages, string what) =>
-        messages.ForEach(message => _plan.Ledger.Note(message, $"{name}: the handler {what}"));
+    private void Note(List<(TrackedMessage Message, MessageRecord Record)> messages, string what) =>
+        messages.ForEach(one => _plan.Ledger.Note(one.Message, $"{name}: the handler {what}"));
 }

@@ -1,3 +1,4 @@
+using RocketAspire.Broker;
 using RocketAspire.Testing.Injection;
 using RocketAspire.Testing.Views;
 
@@ -6,6 +7,8 @@ namespace RocketAspire.Testing.Chaos;
 /// <summary>Decides whether a run has come to rest, and moves the brokers' clock when nothing else is left to do.</summary>
 internal sealed class Settling(RocketMQTestServer server, IReadOnlyList<ServiceInstances> services, TimeSpan quietTime)
 {
+    private static readonly TimeSpan WorkTime = TimeSpan.FromSeconds(1);
+
     private readonly ClusterView _view = server.View;
     private readonly ClusterFaults _faults = server.Cluster.Faults;
 
@@ -20,13 +23,23 @@ internal sealed class Settling(RocketMQTestServer server, IReadOnlyList<ServiceI
     /// <summary>Null when the run has settled, else what is left.</summary>
     public async Task<string?> LookAsync(Func<bool>? isIdle, CancellationToken cancellationToken)
     {
-        var left = await WhatRunsAsync(cancellationToken).ConfigureAwait(false);
-        if (left is not null) _faults.Plan.Ledger.Touch();
-        left ??= await WhatWaitsAsync(cancellationToken).ConfigureAwait(false);
-        left ??= isIdle?.Invoke() == false ? "the service isn't idle" : null;
-        if (left is not null) _faults.Plan.Ledger.Touch();
-        return left ?? (_faults.Plan.Ledger.Silence < quietTime ? "messages are still being sent" : await WhatRunsAsync(cancellationToken)
-            .ConfigureAwait(false));
+        var waiting = new List<WaitingMessages>();
+        var left = await WhatRunsAsync(cancellationToken).ConfigureAwait(false) ?? await WhatIsReadyAsync(waiting).ConfigureAwait(false);
+        var open = _view.Topics.Serving().FirstOrDefault(static serving => serving.Node.Pending.OpenTransactions.Any()).Node;
+        left ??= await WhatRunsAsync(cancellationToken).ConfigureAwait(false);
+        var isWorking = left is null && isIdle?.Invoke() == false;
+        var needsTime = waiting.Count > 0 || open is not null;
+        if (left is not null || (isWorking && !needsTime))
+        {
+            _faults.Plan.Ledger.Touch();
+            return left ?? "the service isn't idle";
+        }
+
+        // Background work comes before a later time. The service may also wait for that time, so its work gets only a limited one.
+        var isQuiet = _faults.Plan.Ledger.Silence >= (isWorking ? quietTime + WorkTime : quietTime);
+        if (!needsTime) return isQuiet ? null : "messages are still being sent";
+        if (isQuiet) MoveOn(waiting, open);
+        return open is not null ? "a transaction is open" : $"a message of topic {waiting[0].Topic} comes again and again";
     }
 
     public IEnumerable<string> Explain() =>
@@ -54,7 +67,8 @@ internal sealed class Settling(RocketMQTestServer server, IReadOnlyList<ServiceI
             : _view.Topics.WhyIncomplete() ?? await _view.Clock.CatchUpAsync(cancellationToken).ConfigureAwait(false);
     }
 
-    private async Task<string?> WhatWaitsAsync(CancellationToken cancellationToken)
+    /// <summary>Null when no consumer has work. It adds the messages that wait for their time to the list.</summary>
+    private async Task<string?> WhatIsReadyAsync(List<WaitingMessages> waiting)
     {
         var subscriptions =
             from name in _view.Groups.Names() from subscription in _view.Groups.Subscriptions(name) select (name, subscription.Topic);
@@ -63,24 +77,25 @@ internal sealed class Settling(RocketMQTestServer server, IReadOnlyList<ServiceI
             _faults.Plan.Ledger.All().SelectMany(static sent => sent.Receivers.Keys, static (sent, by) => (by, sent.Topic)));
         if (Inputs.FirstOrDefault(input => !_subscriptions.Any(one => one.Topic == input)) is { } unread)
             return $"no group subscribes to topic {unread}, to which the test has sent";
-        var backlogs = new List<GroupBacklog>();
         foreach (var (group, topic) in _subscriptions)
         {
             var backlog = await _view.Groups.BacklogAsync(group, topic).ConfigureAwait(false);
-            if (backlog.Ready > 0) return $"group {group} has {backlog.Ready} messages of topic {topic} left";
-            backlogs.Add(backlog);
+            if (backlog.HasWork) return $"group {group} has {backlog.Ready} messages of topic {topic} left";
+            waiting.AddRange(backlog.Waiting);
         }
 
-        var waiting = _view.Delayed.All().Concat(backlogs.SelectMany(static backlog => backlog.Waiting)).ToList();
-        if (waiting.Find(static some => some.IsInHand) is { } popped)
-            return $"group {popped.Group} has messages of topic {popped.Topic} in hand";
-        var open = _view.Topics.Serving().FirstOrDefault(static serving => serving.Node.Pending.OpenTransactions.Any()).Node;
-        if (waiting.Count == 0 && open is null) return null;
-        if (await WhatRunsAsync(cancellationToken).ConfigureAwait(false) is { } running) return running;
+        waiting.AddRange(_view.Delayed.All());
+        return waiting.Find(static some => some.IsInHand) is { } popped
+            ? $"group {popped.Group} has messages of topic {popped.Topic} in hand"
+            : null;
+    }
+
+    private void MoveOn(List<WaitingMessages> waiting, EmbeddedBroker? withTransaction)
+    {
+        _faults.Plan.Ledger.Touch();
         while (_faults.Sends.Restarts.TryDequeue(out var port))
-            if (Instances.FirstOrDefault(instance => instance.HadPort(port))?.Crash() == true) return "an instance is restarting";
-        if (open is not null) _view.Clock.Advance(open.Pending.TransactionTimeout);
+            if (Instances.FirstOrDefault(instance => instance.HadPort(port))?.Crash() == true) return;
+        if (withTransaction is not null) _view.Clock.Advance(withTransaction.Pending.TransactionTimeout);
         else _view.Clock.AdvanceTo(waiting.Min(static some => some.DueMs));
-        return open is not null ? "a transaction is open" : $"a message of topic {waiting[0].Topic} comes again and again";
     }
 }

@@ -18,7 +18,7 @@ internal static class ValueComparison
         NumberHandling = JsonNumberHandling.AllowNamedFloatingPointLiterals,
         Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping,
         Converters = { new JsonStringEnumConverter() },
-        TypeInfoResolver = new DefaultJsonTypeInfoResolver { Modifiers = { RefuseBlank } },
+        TypeInfoResolver = new DefaultJsonTypeInfoResolver { Modifiers = { RefuseHidden } },
     };
 
     /// <exception cref="ArgumentException">JSON would not show the value's content.</exception>
@@ -59,11 +59,17 @@ internal static class ValueComparison
             items.Count == 0 ? null : $"{name}: {MessageText.Shorten(string.Join(", ", items), MaxLength)}";
     }
 
-    /// <summary>All values of a type without public members would count as equal.</summary>
-    private static void RefuseBlank(JsonTypeInfo type)
+    /// <summary>JSON shows only the public members of the declared type, so values that differ in others would count as equal.</summary>
+    private static void RefuseHidden(JsonTypeInfo type)
     {
-        if (type is { Kind: JsonTypeInfoKind.Object, Properties.Count: 0 } && type.Type != typeof(object))
-            type.OnSerializing = _ => throw new NotSupportedException($"{type.Type.Name} has no public property or field.");
+        if (type.Kind != JsonTypeInfoKind.Object || type.Type == typeof(object) || Nullable.GetUnderlyingType(type.Type) is not null)
+            return;
+        type.OnSerializing = value =>
+        {
+            if (value.GetType() != type.Type)
+                throw new NotSupportedException($"it has a {value.GetType().Name} as a {type.Type.Name}. Cast such values to object.");
+            if (type.Properties.Count == 0) throw new NotSupportedException($"{type.Type.Name} has no public property or field.");
+        };
     }
 
     private static string Whole(JsonNode? node) => node?.ToJsonString(Json) ?? "null";

@@ -21,7 +21,8 @@ internal static class Verdict
         {
             var size = $"{faults.Count} of the {first.Fired.Count} that fired";
             lines.Add(isComplete ? $"A smallest set of faults that still fails has {size}:" : $"These faults still fail, {size}:");
-            lines.AddRange(faults.Select(static fault => $"  {MainFamily(fault.Kind)} of {fault.Message}: {fault.Effect}"));
+            lines.AddRange(faults.Select(
+                static fault => $"  {MainFamily(fault.Kind)} of {fault.Message}: {fault.Effect ?? "it began, but was cut short"}"));
             foreach (var message in faults.Select(static fault => fault.Message!).Distinct())
             {
                 lines.AddRange(["", $"History of {message}:", .. message.History.Take(MaxHistory).Select(static line => "  " + line)]);

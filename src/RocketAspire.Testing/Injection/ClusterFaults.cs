@@ -34,7 +34,7 @@ internal sealed class ClusterFaults
     /// <summary>Returns the wrapper of the processors for one start of a broker.</summary>
     public Func<IRequestProcessor, IRequestProcessor> For(RocketMQTestBroker broker)
     {
-        var deliveries = _deliveries.For(() => broker.Node);
+        var deliveries = _deliveries.For(() => broker.Node, broker.Run.Respond);
         return processor => Sends.Wrap(broker, deliveries(processor));
     }
 

@@ -1,4 +1,5 @@
 using RocketAspire.Faults.Deliveries;
+using RocketAspire.Protocol.Messages;
 
 namespace RocketAspire.Testing.Injection;
 
@@ -22,9 +23,9 @@ internal sealed class FaultPlan(MessageLedger ledger) : IDeliveryPlan
 
     /// <summary>Returns the fault of this kind that the message meets now; null when there is none.</summary>
     /// <param name="group">Null for a send.</param>
-    public MessageFault? Take(FaultKind kind, TrackedMessage message, string? group = null)
+    public MessageFault? Take(FaultKind kind, TrackedMessage message, MessageRecord record, string? group = null)
     {
-        lock (_gate) return _faults.Find(fault => fault.Kind == kind && fault.TryTake(message, group));
+        lock (_gate) return _faults.Find(fault => fault.Kind == kind && fault.TryTake(message, record, group));
     }
 
     public void Fire(MessageFault fault, string effect)
@@ -34,7 +35,8 @@ internal sealed class FaultPlan(MessageLedger ledger) : IDeliveryPlan
     }
 
     public bool Takes(DeliveryFault fault, OutgoingDelivery delivery) =>
-        ledger.Track(delivery.Topic, delivery.Record) is { } message && Take(KindOf(fault), message, delivery.Group) is not null;
+        ledger.Track(delivery.Topic, delivery.Record) is { } message
+        && Take(KindOf(fault), message, delivery.Record, delivery.Group) is not null;
 
     public void Fired(DeliveryFault fault, OutgoingDelivery delivery, string effect)
     {

@@ -1,3 +1,5 @@
+using RocketAspire.Protocol.Messages;
+
 namespace RocketAspire.Testing.Injection;
 
 /// <summary>The variants of <see cref="RocketMQFaults"/>. Seeds take them in this order.</summary>
@@ -49,13 +51,14 @@ internal static class FaultKinds
         RocketMQFaults.TwoInstances => "a matching message for a group that has two members and is neither ordered nor broadcasting",
         RocketMQFaults.InstanceStop => "a message for a handler of RocketAspire.Client or of CAP, in a service that the run started",
         var family when family.HasFlag(RocketMQFaults.LostTransactionEnd) => "a matching message that is sent in a transaction",
+        RocketMQFaults.RefusedSend => "a matching message that a producer sends; in a chaos test, a producer of the service",
         _ => "a matching message that a producer sends",
     };
 }
 
 /// <summary>One fault for the first message of a topic that matches.</summary>
 /// <param name="group">The group whose delivery meets it; null: the first group that gets the message.</param>
-internal sealed class MessageFault(FaultKind kind, string topic, Func<TrackedMessage, bool> matches, string? group = null)
+internal sealed class MessageFault(FaultKind kind, string topic, Func<TrackedMessage, MessageRecord, bool> matches, string? group = null)
 {
     private volatile string? _effect;
 
@@ -80,12 +83,12 @@ internal sealed class MessageFault(FaultKind kind, string topic, Func<TrackedMes
     public Exception? Failure { get; private set; }
 
     /// <summary>True at most once. The caller holds the plan's lock.</summary>
-    public bool TryTake(TrackedMessage message, string? receiver)
+    public bool TryTake(TrackedMessage message, MessageRecord record, string? receiver)
     {
         if (Message is not null || Failure is not null || message.Topic != topic || (group ?? receiver) != receiver) return false;
         try
         {
-            if (!matches(message)) return false;
+            if (!matches(message, record)) return false;
         }
         catch (Exception e)
         {

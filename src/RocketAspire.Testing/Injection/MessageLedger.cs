@@ -3,7 +3,6 @@ using System.Diagnostics;
 using System.Security.Cryptography;
 using RocketAspire.Client;
 using RocketAspire.Protocol.Messages;
-using RocketAspire.Testing.Views;
 
 namespace RocketAspire.Testing.Injection;
 
@@ -15,7 +14,8 @@ internal sealed class TrackedMessage(string topic, int number, RocketMQReceivedM
 
     public int Number => number;
 
-    public RocketMQReceivedMessage Sample => sample;
+    /// <summary>Whether the test server's own producer has sent it.</summary>
+    public bool IsFromTest { get; set; }
 
     public bool IsInTransaction => sample.Property(MessageProperties.TransactionPrepared) == "true";
 
@@ -32,13 +32,16 @@ internal sealed class MessageLedger(string? ns)
 {
     private readonly Lock _gate = new();
     private readonly Dictionary<(string Topic, string Body, string? Tag, string? Keys), TrackedMessage> _byContent = [];
-    private readonly Dictionary<string, TrackedMessage> _byId = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, (TrackedMessage, MessageRecord)> _byId = new(StringComparer.Ordinal);
     private readonly Dictionary<string, int> _counts = new(StringComparer.Ordinal);
     private readonly long _started = Stopwatch.GetTimestamp();
     private long _changedAt = Stopwatch.GetTimestamp();
 
     /// <summary>The time since anything was sent, delivered or handled.</summary>
     public TimeSpan Silence => Stopwatch.GetElapsedTime(Volatile.Read(ref _changedAt));
+
+    public static bool IsOfApplication(string topic) =>
+        !TopicNames.IsSystem(topic) && !PopTopics.IsRetry(topic) && !topic.StartsWith(TopicNames.DlqPrefix, StringComparison.Ordinal);
 
     public List<TrackedMessage> All()
     {
@@ -49,7 +52,7 @@ internal sealed class MessageLedger(string? ns)
     /// <param name="topic">The topic that the message was sent to.</param>
     public TrackedMessage? Track(string topic, MessageRecord record)
     {
-        if (!TopicView.IsOfApplication(topic)) return null;
+        if (!IsOfApplication(topic)) return null;
         var key = (topic, Convert.ToHexString(SHA256.HashData(record.Body.Span)), Get(MessageProperties.Tags), Get(MessageProperties.Keys));
         lock (_gate)
         {
@@ -59,16 +62,18 @@ internal sealed class MessageLedger(string? ns)
                 _byContent[key] = message = new(topic, number, new RocketMQReceivedMessage(record, "", ns));
             }
 
-            if (Get(MessageProperties.UniqKey) is { } id) _byId[id] = message;
+            if (Get(MessageProperties.TransactionPrepared) == "true" && Get(MessageProperties.UniqKey) is { } id)
+                _byId.TryAdd(id, (message, record));
             return message;
         }
 
         string? Get(string name) => MessageProperties.Get(record.Properties.Span, name);
     }
 
-    public TrackedMessage? Find(string id)
+    /// <summary>Finds a message that was sent in a transaction.</summary>
+    public (TrackedMessage Message, MessageRecord Record)? Find(string id)
     {
-        lock (_gate) return _byId.GetValueOrDefault(id);
+        lock (_gate) return _byId.TryGetValue(id, out var found) ? found : null;
     }
 
     public void Note(TrackedMessage message, string what)

@@ -33,33 +33,39 @@ internal sealed class SendFaults(FaultPlan plan, Action<RocketMQTestBroker> fail
         RocketMQTestBroker broker, IRequestProcessor inner, RemotingConnection connection, RemotingCommand request, CancellationToken token)
     {
         var records = SendMessageRequestHeader.TryRead(request, out var header, out _) ? SentMessages.Of(header, request) : [];
-        var sent = records.Select(record => (Id: IdOf(record), Message: plan.Ledger.Track(record.Topic, record)!))
+        var sent = records.Select(record => (Record: record, Message: plan.Ledger.Track(record.Topic, record)!))
             .Where(static one => one.Message is not null).ToList();
         if (IsRefused(sent)) return Busy(request);
-        foreach (var (id, message) in sent) plan.Ledger.Note(message, $"sent with the id {id}");
+        foreach (var (record, message) in sent)
+        {
+            message.IsFromTest |= header.ProducerGroup.EndsWith(TestClients.Group, StringComparison.Ordinal);
+            plan.Ledger.Note(message, $"sent with the id {IdOf(record)}");
+        }
+
         var response = await inner.ProcessAsync(connection, request, token).ConfigureAwait(false);
         var isStored = response?.Code == ResponseCode.Success;
         foreach (var (_, message) in isStored ? [] : sent)
             plan.Ledger.Note(message, $"the send got code {response?.Code}: {response?.Remark}");
         if (!isStored || request.IsOneway) return response;
         var isLost = false;
-        foreach (var (id, message) in sent) isLost |= LosesAnswer(broker, id, message);
+        foreach (var (record, message) in sent) isLost |= LosesAnswer(broker, record, message);
         if (!isLost) return response;
         connection.Close();
         return null;
     }
 
-    private bool IsRefused(List<(string Id, TrackedMessage Message)> sent)
+    private bool IsRefused(List<(MessageRecord Record, TrackedMessage Message)> sent)
     {
         var isRefused = false;
-        foreach (var (id, message) in sent)
+        foreach (var (record, message) in sent)
         {
+            var id = IdOf(record);
             if (_refusals.TryGetValue(id, out var left) && left > 0)
             {
                 _refusals[id] = left - 1;
                 plan.Ledger.Note(message, $"another attempt with the id {id} is refused");
             }
-            else if (plan.Take(FaultKind.RefusedSend, message) is { } fault)
+            else if (plan.Take(FaultKind.RefusedSend, message, record) is { } fault)
             {
                 _refusals[id] = FurtherAttempts;
                 plan.Fire(fault, "the broker is busy, and refuses three attempts to send it");
@@ -75,18 +81,18 @@ internal sealed class SendFaults(FaultPlan plan, Action<RocketMQTestBroker> fail
         return isRefused;
     }
 
-    private bool LosesAnswer(RocketMQTestBroker broker, string id, TrackedMessage message)
+    private bool LosesAnswer(RocketMQTestBroker broker, MessageRecord record, TrackedMessage message)
     {
-        if (plan.Take(FaultKind.LostAnswer, message) is { } lost)
+        if (plan.Take(FaultKind.LostAnswer, message, record) is { } lost)
         {
             plan.Fire(lost, "the broker stores it, and the answer is lost");
         }
-        else if (plan.Take(FaultKind.UncertainSend, message) is { } uncertain)
+        else if (plan.Take(FaultKind.UncertainSend, message, record) is { } uncertain)
         {
-            _refusals[id] = FurtherAttempts;
+            _refusals[IdOf(record)] = FurtherAttempts;
             plan.Fire(uncertain, "the broker stores it, the answer is lost, and the producer's further attempts are refused");
         }
-        else if (plan.Take(FaultKind.Failover, message) is { } crash)
+        else if (plan.Take(FaultKind.Failover, message, record) is { } crash)
         {
             failOver(broker);
             plan.Fire(crash, $"{broker.Name} stores it, and crashes before it answers");
@@ -102,7 +108,7 @@ internal sealed class SendFaults(FaultPlan plan, Action<RocketMQTestBroker> fail
     private bool LosesEnd(RemotingConnection connection, RemotingCommand request)
     {
         if (!RequestHeader.TryRead<EndTransactionRequestHeader>(request.ExtFields, out var end, out _)) return false;
-        if (plan.Ledger.Find(end.MsgId) is not { } message) return false;
+        if (plan.Ledger.Find(end.MsgId) is not var (message, record)) return false;
         var decision = end.CommitOrRollback switch
         {
             MessageSysFlag.TransactionCommit => "commit",
@@ -112,13 +118,13 @@ internal sealed class SendFaults(FaultPlan plan, Action<RocketMQTestBroker> fail
         plan.Ledger.Note(
             message, end.FromTransactionCheck ? $"the checker answers: {decision}" : $"the producer ends its transaction: {decision}");
         if (end.FromTransactionCheck || decision == "unknown") return false;
-        if (plan.Take(FaultKind.LostEnd, message) is { } lost)
+        if (plan.Take(FaultKind.LostEnd, message, record) is { } lost)
         {
             plan.Fire(lost, $"the {decision} of its transaction is lost");
             return true;
         }
 
-        if (plan.Take(FaultKind.LostEndAndRestart, message) is not { } restart) return false;
+        if (plan.Take(FaultKind.LostEndAndRestart, message, record) is not { } restart) return false;
         Restarts.Enqueue(connection.RemoteEndPoint.Port);
         plan.Fire(restart, $"the {decision} of its transaction is lost, and the producer's instance restarts before the broker asks");
         return true;

@@ -43,6 +43,13 @@ internal sealed class BrokerRun(ShiftedTimeProvider time)
         Interlocked.Exchange(ref _resumed, null)?.SetResult();
     }
 
+    /// <summary>Sends the answer to a request that the broker has held.</summary>
+    public void Respond(RemotingConnection connection, RemotingCommand request, RemotingCommand response)
+    {
+        if (_resumed is { } paused) _ = paused.Task.ContinueWith(_ => Respond(connection, request, response), TaskScheduler.Default);
+        else if (!_isKilled) connection.Respond(request, response);
+    }
+
     public IRequestProcessor Wrap(IRequestProcessor processor) => new Gated(processor, this, time);
 
     private sealed class Gated(IRequestProcessor inner, BrokerRun run, ShiftedTimeProvider time) : IRequestProcessor

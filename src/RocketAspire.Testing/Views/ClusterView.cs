@@ -1,23 +1,24 @@
 using System.Diagnostics;
 using System.Runtime.ExceptionServices;
 using RocketAspire.Client;
+using RocketAspire.Testing.Injection;
 
 namespace RocketAspire.Testing.Views;
 
 /// <summary>The checks behind a test server's helpers. Names include their namespace. Each look first delivers what is due.</summary>
 internal sealed class ClusterView
 {
-    private readonly Func<bool> _isFaultUnderWay;
+    private readonly ClusterFaults _faults;
 
     public ClusterView(TestCluster cluster, RocketMQTestServerOptions options, CancellationToken disposed)
     {
         Waiter = new Waiter(options.WaitTimeout, cluster.Logs, disposed);
         Topics = new TopicView(cluster.Brokers, options.Namespace);
         Clock = new BrokerClock(cluster.Shifted, Topics);
-        Delayed = new DelayedView(Topics, Clock);
+        Delayed = new DelayedView(Topics, Clock, options.PopHandlerTime);
         Groups = new GroupView(Topics, Delayed, () => cluster.Faults.Plan.IsActive);
         Diagnosis = new Diagnosis(Topics, Groups, Delayed, Clock);
-        _isFaultUnderWay = () => cluster.Faults.IsBusy;
+        _faults = cluster.Faults;
     }
 
     public Waiter Waiter { get; }
@@ -35,6 +36,16 @@ internal sealed class ClusterView
     public Task CatchUpAsync(CancellationToken cancellationToken) =>
         Waiter.UntilAsync("the brokers to deliver what is due", Clock.CatchUpAsync, static () => [], null, cancellationToken);
 
+    /// <summary>Null unless a fault has killed a broker that doesn't run again yet.</summary>
+    /// <exception cref="RocketMQTestServerException">That broker can't start.</exception>
+    public async Task<string?> WhyDownAsync()
+    {
+        var failovers = _faults.Failovers;
+        if (!failovers.IsCompleted) return "a broker that a fault has killed is restarting";
+        await failovers.ConfigureAwait(false);
+        return null;
+    }
+
     /// <exception cref="RocketMQTestServerException">The topic is unknown, or a broker with a part of it doesn't run.</exception>
     public async Task<IReadOnlyList<RocketMQReceivedMessage>> GetAsync(string topic, CancellationToken cancellationToken)
     {
@@ -43,6 +54,7 @@ internal sealed class ClusterView
             $"the brokers to show topic {topic}",
             async token =>
             {
+                if (await WhyDownAsync().ConfigureAwait(false) is { } down) return down;
                 if (await Clock.CatchUpAsync(token).ConfigureAwait(false) is { } late) return late;
                 messages = Topics.Read(topic);
                 // After the read, so that a broker that stops meanwhile counts.
@@ -136,13 +148,13 @@ internal sealed class ClusterView
         async token =>
         {
             if (await Clock.CatchUpAsync(token).ConfigureAwait(false) is { } late) return late;
-            var wasUnderWay = _isFaultUnderWay();
+            var wasUnderWay = _faults.IsBusy;
             var backlog = await Groups.BacklogAsync(group, topic).ConfigureAwait(false);
             if ((Diagnosis.WhyUnreadable(topic) ?? Diagnosis.WhyUnknownGroup(group)) is { } problem) return problem;
             if (runsRetries && backlog.NeedsTime) Clock.AdvanceTo(backlog.Waiting.Min(static some => some.DueMs));
             return backlog.Count > 0 ? $"{backlog.Count} messages are left"
                 : Topics.Count(topic) == 0 ? $"topic {topic} has no message"
-                : wasUnderWay || _isFaultUnderWay() ? "a fault is delivering a message again"
+                : wasUnderWay || _faults.IsBusy ? "a fault is delivering a message again"
                 : null;
         },
         () => Diagnosis.OfGroup(group, topic), timeout, cancellationToken);

@@ -11,14 +11,13 @@ namespace RocketAspire.Testing.Views;
 /// <param name="Group">The group that gets them again; null for delayed and timed messages.</param>
 /// <param name="DueMs">Unix milliseconds by the brokers' clock.</param>
 /// <param name="IsInHand">A consumer has just popped them, and may still acknowledge them.</param>
-internal sealed record WaitingMessages(string Topic, string? Group, long Count, long DueMs, bool IsInHand = false);
+/// <param name="HoldsBack">The later messages of their queue wait for them.</param>
+internal sealed record WaitingMessages(string Topic, string? Group, long Count, long DueMs, bool IsInHand = false, bool HoldsBack = false);
 
 /// <summary>Finds the messages that wait at the brokers for their time.</summary>
-internal sealed class DelayedView(TopicView topics, BrokerClock clock)
+/// <param name="handlerTime">A popped message without an acknowledgement counts as failed after this time.</param>
+internal sealed class DelayedView(TopicView topics, BrokerClock clock, TimeSpan handlerTime)
 {
-    /// <summary>A popped message without an acknowledgement counts as failed after this time.</summary>
-    private static readonly TimeSpan HandlerTime = TimeSpan.FromMilliseconds(500);
-
     private readonly ConcurrentDictionary<(string Topic, string Group, long DueMs), long> _poppedAt = new();
 
     public List<WaitingMessages> All() => [.. topics.Serving().SelectMany(serving => At(serving.Node))];
@@ -51,8 +50,8 @@ internal sealed class DelayedView(TopicView topics, BrokerClock clock)
     private IEnumerable<WaitingMessages> Popped(EmbeddedBroker node) =>
         from popped in node.Pending.Invisible
         let since = _poppedAt.GetOrAdd((popped.Topic, popped.Group, popped.VisibleAtMs), Stopwatch.GetTimestamp())
-        let isInHand = !popped.IsChanged && Stopwatch.GetElapsedTime(since) < HandlerTime
-        select new WaitingMessages(popped.Topic, popped.Group, popped.Count, popped.VisibleAtMs, isInHand);
+        let isInHand = !popped.IsChanged && Stopwatch.GetElapsedTime(since) < handlerTime
+        select new WaitingMessages(popped.Topic, popped.Group, popped.Count, popped.VisibleAtMs, isInHand, popped.IsOrdered);
 
     private static WaitingMessages Describe(MessageRecord record, long dueMs)
     {

@@ -14,8 +14,11 @@ internal sealed record GroupBacklog(long Ready, IReadOnlyList<WaitingMessages> W
 {
     public long Count => Ready + Waiting.Sum(static some => some.Count);
 
+    /// <summary>Whether consumers have work without a later time.</summary>
+    public bool HasWork => Ready > 0 && !Waiting.Any(static some => some.HoldsBack);
+
     /// <summary>Whether only a later time lets the group go on.</summary>
-    public bool NeedsTime => Ready == 0 && Waiting.Count > 0 && !Waiting.Any(static some => some.IsInHand);
+    public bool NeedsTime => !HasWork && Waiting.Count > 0 && !Waiting.Any(static some => some.IsInHand);
 }
 
 /// <summary>Tells who is in a consumer group and how much the group still has to do.</summary>

@@ -4,6 +4,7 @@ using RocketAspire.Broker.Replication;
 using RocketAspire.Client;
 using RocketAspire.Protocol.Messages;
 using RocketAspire.Store;
+using RocketAspire.Testing.Injection;
 
 namespace RocketAspire.Testing.Views;
 
@@ -34,7 +35,7 @@ internal sealed class TopicView(IReadOnlyList<RocketMQTestBroker> brokers, strin
     /// <summary>The topics that applications have created.</summary>
     public IEnumerable<string> Names() => Serving()
         .SelectMany(static serving => serving.Node.Tables.Topics.Names.Where(name => !serving.Node.Tables.Topics.IsSystem(name)))
-        .Where(IsOfApplication).Distinct(StringComparer.Ordinal).Order(StringComparer.Ordinal);
+        .Where(MessageLedger.IsOfApplication).Distinct(StringComparer.Ordinal).Order(StringComparer.Ordinal);
 
     public bool Exists(string topic) =>
         Serving().Any(serving => serving.Node.Tables.Topics.Find(topic) is not null || Queues(serving.Node, topic).Any());
@@ -66,9 +67,6 @@ internal sealed class TopicView(IReadOnlyList<RocketMQTestBroker> brokers, strin
     }
 
     public static bool Leads(EmbeddedBroker node) => node.Replication.Role is not (ReplicationRole.Slave or ReplicationRole.Follower);
-
-    public static bool IsOfApplication(string topic) =>
-        !TopicNames.IsSystem(topic) && !PopTopics.IsRetry(topic) && !topic.StartsWith(TopicNames.DlqPrefix, StringComparison.Ordinal);
 
     /// <summary>The topic's queues on one broker, with the first and one past the last message that can be read.</summary>
     public static IEnumerable<(int Id, long Min, long Max)> Queues(EmbeddedBroker node, string topic) =>
