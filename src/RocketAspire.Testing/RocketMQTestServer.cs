@@ -16,6 +16,8 @@ namespace RocketAspire.Testing;
 /// </summary>
 public sealed class RocketMQTestServer : IAsyncDisposable
 {
+    private static readonly TimeSpan MostAdvance = TimeSpan.FromDays(36_500);
+
     private readonly TestCluster _cluster;
     private readonly CancellationTokenSource _disposed = new();
     private readonly RocketMQTestServerOptions _options;
@@ -70,6 +72,9 @@ public sealed class RocketMQTestServer : IAsyncDisposable
         RocketMQTestServerOptions? options = null, CancellationToken cancellationToken = default)
     {
         options ??= new();
+        if (options.WaitTimeout != Timeout.InfiniteTimeSpan)
+            ArgumentOutOfRangeException.ThrowIfLessThan(options.WaitTimeout, TimeSpan.Zero);
+        ArgumentOutOfRangeException.ThrowIfLessThan(options.PopHandlerTime, TimeSpan.Zero);
         var server = new RocketMQTestServer(
             await TestCluster.StartAsync(options, PortRange.Default, cancellationToken).ConfigureAwait(false), options);
         try
@@ -89,11 +94,13 @@ public sealed class RocketMQTestServer : IAsyncDisposable
     /// about open transactions. Each helper of this server waits for that. Only what a broker already has can become due: see
     /// <see cref="WaitForDelayedAsync"/>.
     /// </summary>
-    /// <exception cref="ArgumentOutOfRangeException">Clocks don't go back.</exception>
+    /// <exception cref="ArgumentOutOfRangeException">The time is negative, or the clock would be more than 100 years ahead.</exception>
     public void Advance(TimeSpan time)
     {
         ArgumentOutOfRangeException.ThrowIfLessThan(time, TimeSpan.Zero);
-        View.Clock.Advance(time);
+        ArgumentOutOfRangeException.ThrowIfGreaterThan(time, MostAdvance - Running.Shifted.Offset);
+        var target = View.Clock.NowMs + (long)time.TotalMilliseconds;
+        View.Clock.Advance(time + TimeSpan.FromMilliseconds(View.Delayed.RoundUp(target) - target));
     }
 
     /// <summary>Like <see cref="Advance"/>, and returns when the messages are in their queues.</summary>
@@ -107,10 +114,12 @@ public sealed class RocketMQTestServer : IAsyncDisposable
     /// Makes a topic on each master. Without it, a topic is made by its first message, unless
     /// <see cref="RocketMQTestServerOptions.AutoCreation"/> is off.
     /// </summary>
-    public Task CreateTopicAsync(string topic, int queues = 4, CancellationToken cancellationToken = default) =>
-        Admin.Topics.CreateOrUpdateAsync(
-            new TopicConfig { TopicName = FullName(topic), ReadQueueNums = queues, WriteQueueNums = queues },
-            cancellationToken: cancellationToken);
+    public Task CreateTopicAsync(string topic, int queues = 4, CancellationToken cancellationToken = default)
+    {
+        ArgumentOutOfRangeException.ThrowIfLessThan(queues, 1);
+        var config = new TopicConfig { TopicName = FullName(topic), ReadQueueNums = queues, WriteQueueNums = queues };
+        return Admin.Topics.CreateOrUpdateAsync(config, cancellationToken: cancellationToken);
+    }
 
     /// <summary>Makes a topic that takes only messages of one type, as it does behind Apache's proxy and in the clouds.</summary>
     /// <exception cref="ArgumentException">No topic can have this name, kind or number of queues.</exception>
@@ -144,6 +153,7 @@ public sealed class RocketMQTestServer : IAsyncDisposable
     /// <exception cref="RocketMQTestServerException">The broker has the message, but didn't acknowledge it as safe.</exception>
     public async Task<SendResult> SendAsync(RocketMQMessage message, CancellationToken cancellationToken = default)
     {
+        ArgumentNullException.ThrowIfNull(message);
         var producer = await Running.Clients.Producer.WaitAsync(cancellationToken).ConfigureAwait(false);
         var sent = await producer.SendAsync(message, cancellationToken).ConfigureAwait(false);
         return sent.IsAcknowledged ? sent : throw new RocketMQTestServerException($"The send to {message.Topic} ended with {sent.Status}.");
@@ -173,7 +183,9 @@ public sealed class RocketMQTestServer : IAsyncDisposable
     public Task<IReadOnlyList<RocketMQReceivedMessage>> GetMessagesAsync(string topic, CancellationToken cancellationToken = default) =>
         _view.GetAsync(FullName(topic), cancellationToken);
 
-    /// <summary>Waits until a topic has so many messages, and returns all of its messages in the order in which they were stored.</summary>
+    /// <summary>
+    /// Waits until a topic has at least so many messages, and returns all of its messages in the order in which they were stored.
+    /// </summary>
     /// <exception cref="TimeoutException">They did not come in time. The message says how many came, and what waits where.</exception>
     public Task<IReadOnlyList<RocketMQReceivedMessage>> WaitForMessagesAsync(
         string topic, int count = 1, TimeSpan? timeout = null, CancellationToken cancellationToken = default) =>
@@ -210,7 +222,7 @@ public sealed class RocketMQTestServer : IAsyncDisposable
         _view.WaitForAsync(TopicNames.Dlq(FullName(group)), count, timeout, cancellationToken);
 
     /// <summary>
-    /// Waits until a consumer group has so many members. Brokers hear of a consumer when its topic is there: see
+    /// Waits until a consumer group has at least so many members. Brokers hear of a consumer when its topic is there: see
     /// <see cref="CreateTopicAsync(string, int, CancellationToken)"/>.
     /// </summary>
     /// <exception cref="TimeoutException">They did not come in time.</exception>

@@ -71,6 +71,18 @@ public sealed class TimeTests
     }
 
     [Fact]
+    public async Task A_timed_message_is_there_after_exactly_its_time()
+    {
+        await using var server = await Clients.ServerAsync();
+        for (var round = 1; round <= 5; round++)
+        {
+            await server.SendAsync(Clients.Message("orders", "later") with { DeliverAfter = TwoHours }, Ct);
+            server.Advance(TwoHours);
+            Assert.Equal(round, (await server.GetMessagesAsync("orders", Ct)).Count);
+        }
+    }
+
+    [Fact]
     public async Task One_call_runs_a_message_through_all_its_retries()
     {
         await using var server = await Clients.ServerAsync();
@@ -137,9 +149,10 @@ public sealed class TimeTests
     }
 
     [Fact]
-    public async Task The_clock_does_not_go_back()
+    public async Task The_clock_goes_neither_back_nor_beyond_the_calendar()
     {
         await using var server = await RocketMQTestServer.StartAsync(cancellationToken: Ct);
         Assert.Throws<ArgumentOutOfRangeException>(() => server.Advance(TimeSpan.FromTicks(-1)));
+        Assert.Throws<ArgumentOutOfRangeException>(() => server.Advance(TimeSpan.MaxValue));
     }
 }

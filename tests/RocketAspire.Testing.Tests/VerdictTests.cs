@@ -96,7 +96,7 @@ public sealed class VerdictTests
     {
         var report = await RocketMQChaos.RunAsync(Two with { Seeds = 1 }, static async run =>
         {
-            await RunShopAsync(run);
+            var received = await RunShopAsync(run);
             await run.SendAsync(Clients.Message("orders", "cancel") with { DeliverAfter = TimeSpan.FromMinutes(30) });
             var looks = 0;
             await run.SettleAsync(isIdle: () =>
@@ -104,7 +104,7 @@ public sealed class VerdictTests
                 if (looks == 0) Assert.True(run.Server.Time.GetUtcNow() < DateTimeOffset.UtcNow.AddMinutes(1));
                 return ++looks > 1;
             });
-            Assert.True(run.Server.Time.GetUtcNow() > DateTimeOffset.UtcNow.AddMinutes(28));
+            Assert.Contains("cancel", received);
         });
 
         Assert.Equal(1, report.Seeds);

@@ -61,6 +61,8 @@ public sealed class WrongServiceTests
         await FailsAsync<TimeoutException>(server.WaitUntilConsumedAsync("orders", "workers", Short, Ct), $"broker-b is {state}");
         await FailsAsync<RocketMQTestServerException>(server.GetDeadLettersAsync("workers", Ct), $"broker-b is {state}");
         await FailsAsync<RocketMQTestServerException>(server.GetMessagesAsync("orders", Ct), $"broker-b is {state}");
+        Assert.DoesNotContain("There is no", (await Assert.ThrowsAsync<RocketMQTestServerException>(
+            () => server.GetMessagesAsync("elsewhere", Ct))).Message, StringComparison.Ordinal);
         await FailsAsync<TimeoutException>(server.WaitForLeaderAsync(server.Brokers[1], Short, Ct), $"broker-b is {state}");
     }
 

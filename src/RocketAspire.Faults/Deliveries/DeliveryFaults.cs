@@ -59,7 +59,8 @@ public sealed class DeliveryFaults(IDeliveryPlan plan)
             case RequestCode.PopMessage when _pops.TakeCopy(broker.Name, request) is { } copy:
                 return copy;
             case RequestCode.PullMessage or RequestCode.LitePullMessage
-                when RequestHeader.TryRead<PullMessageRequestHeader>(request.ExtFields, out var pull, out _):
+                when RequestHeader.TryRead<PullMessageRequestHeader>(request.ExtFields, out var pull, out _)
+                    && broker.Member(pull.ConsumerGroup, connection) is not null:
                 await _pulls.Rewinds.ApplyAsync(connection, broker.Name, request, pull).ConfigureAwait(false);
                 break;
         }

@@ -42,7 +42,8 @@ internal sealed class PullFaults(IDeliveryPlan plan)
         await ShareAsync(broker, member, kept).ConfigureAwait(false);
         Takeovers.Note(member.ClientId, broker.Name, kept);
         kept.ForEach(plan.Delivered);
-        if (kept.FindAll(one => plan.Takes(DeliveryFault.Redelivery, one)) is { Count: > 0 } again) Rewinds.Add(connection, again);
+        if (kept.FindAll(one => plan.Takes(DeliveryFault.Redelivery, one)) is { Count: > 0 } again)
+            Rewinds.Add(broker.Name, member.LastHeartbeat?.MessageModel == "BROADCASTING" ? connection : null, again);
         return response;
     }
 

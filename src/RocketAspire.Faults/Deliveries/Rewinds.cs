@@ -11,58 +11,58 @@ namespace RocketAspire.Faults.Deliveries;
 /// </summary>
 internal sealed class Rewinds(IDeliveryPlan plan)
 {
-    // A consumer that has given up the queue never pulls again.
-    private static readonly TimeSpan Lifetime = TimeSpan.FromSeconds(1);
+    // A group without members never pulls again.
+    private static readonly TimeSpan Lifetime = TimeSpan.FromSeconds(5);
 
-    private readonly ConcurrentDictionary<(RemotingConnection Member, string Group, string Topic, int QueueId), Rewind> _open = new();
-
-    // Pulls that wait for a handler before they move back.
-    private int _held;
+    // A rewind follows its queue to the next owner. Only in a broadcasting group does it belong to one member.
+    private readonly ConcurrentDictionary<(string Broker, string Group, string Topic, int Queue, RemotingConnection? Member), Rewind>
+        _open = new();
 
     /// <summary>How many consumers have yet to pull their messages again.</summary>
     public int Count
     {
         get
         {
-            if (_open.IsEmpty) return Volatile.Read(ref _held);
             foreach (var pair in _open)
-                if (!pair.Key.Member.IsOpen || Stopwatch.GetElapsedTime(pair.Value.ChangedAt) > Lifetime) _open.TryRemove(pair);
-            return _open.Count + Volatile.Read(ref _held);
+                if (Stopwatch.GetElapsedTime(pair.Value.ChangedAt) > Lifetime) _open.TryRemove(pair);
+            return _open.Count;
         }
     }
 
+    /// <param name="member">Null unless the group broadcasts.</param>
     /// <param name="deliveries">Messages of one answer, in the order of their queue.</param>
-    public void Add(RemotingConnection member, List<OutgoingDelivery> deliveries)
+    public void Add(string brokerName, RemotingConnection? member, List<OutgoingDelivery> deliveries)
     {
         var first = deliveries[0];
         _open.AddOrUpdate(
-            (member, first.Group, first.Record.Topic, first.Record.QueueId),
+            (brokerName, first.Group, first.Record.Topic, first.Record.QueueId, member),
             _ => new Rewind(deliveries, Until: 0),
-            (_, open) => new Rewind(deliveries, open.Until));
+            (_, open) => new Rewind([.. open.Deliveries.Concat(deliveries).OrderBy(static one => one.Record.QueueOffset)], open.Until));
     }
 
-    /// <summary>Moves a pull back when a rewind waits for it.</summary>
+    /// <summary>Moves a member's pull back when a rewind waits for it.</summary>
     public async ValueTask ApplyAsync(RemotingConnection member, string brokerName, RemotingCommand pull, PullMessageRequestHeader header)
     {
-        var key = (member, header.ConsumerGroup, header.Topic, header.QueueId);
-        if (!_open.TryGetValue(key, out var rewind)) return;
-        // Never forward: a consumer that has started its queue anew would lose messages.
-        if (rewind.Deliveries is not [var first, ..] || header.QueueOffset <= first.Record.QueueOffset)
+        var key = (brokerName, header.ConsumerGroup, header.Topic, header.QueueId, Member: (RemotingConnection?)member);
+        if (!_open.TryGetValue(key, out var rewind) && !_open.TryGetValue(key = key with { Member = null }, out rewind)) return;
+        if (rewind.Deliveries.Count == 0)
         {
             if (header.QueueOffset >= rewind.Until) _open.TryRemove(new(key, rewind));
-            else _open[key] = new Rewind([], rewind.Until);
             return;
         }
 
-        Interlocked.Increment(ref _held);
-        await MemberProgress.WaitUntilFinishedAsync(member, brokerName, rewind.Deliveries[^1], MemberProgress.AnswerTimeout)
-            .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        _open[key] = new Rewind([], Math.Max(rewind.Until, header.QueueOffset));
-        Interlocked.Decrement(ref _held);
-        pull.ExtFields.Add("queueOffset", first.Record.QueueOffset);
-        pull.ExtFields.Add("sysFlag", header.SysFlag & ~PullSysFlag.CommitOffset);
-        var effect = $"the progress of group {first.Group} is lost, and it reads queue {header.QueueId} again from offset "
-            + $"{first.Record.QueueOffset}";
+        var (first, last) = (rewind.Deliveries[0], rewind.Deliveries[^1]);
+        // Never forward: a consumer that has started its queue anew would lose messages.
+        var from = Math.Min(header.QueueOffset, first.Record.QueueOffset);
+        if (from < header.QueueOffset)
+        {
+            await MemberProgress.WaitUntilFinishedAsync(member, brokerName, last, MemberProgress.AnswerTimeout).ConfigureAwait(false);
+            pull.ExtFields.Add("queueOffset", from);
+            pull.ExtFields.Add("sysFlag", header.SysFlag & ~PullSysFlag.CommitOffset);
+        }
+
+        _open[key] = new Rewind([], Math.Max(Math.Max(rewind.Until, header.QueueOffset), last.Record.QueueOffset + 1));
+        var effect = $"the progress of group {first.Group} is lost, and it reads queue {header.QueueId} again from offset {from}";
         foreach (var delivery in rewind.Deliveries) plan.Fired(DeliveryFault.Redelivery, delivery, effect);
     }
 

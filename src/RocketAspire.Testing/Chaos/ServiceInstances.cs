@@ -84,7 +84,8 @@ internal sealed class ServiceInstances(
         if (session.Refusal is { } refusal) return $"is refused: {refusal.Explanation}";
         if (session.Settings.Rebalance is not { } rebalance) return null;
         var (id, members) = (session.Client.ClientId, view.Groups.Members(session.Settings.Group));
-        if (!members.Contains(id)) return "hasn't joined";
+        if (!members.Contains(id))
+            return "hasn't joined at a broker. It needs the run's connection string, not a proxy's, and a topic that exists";
         members.Sort(StringComparer.Ordinal);
         foreach (var topic in session.Subscriptions.Select(static one => one.Topic).Where(view.Topics.Exists))
         {

@@ -70,7 +70,8 @@ internal sealed class ClusterView
     public async Task<IReadOnlyList<RocketMQReceivedMessage>> WaitForAsync(
         string topic, int count, TimeSpan? timeout, CancellationToken cancellationToken)
     {
-        if (count <= 0) return await GetAsync(topic, cancellationToken).ConfigureAwait(false);
+        ArgumentOutOfRangeException.ThrowIfNegative(count);
+        if (count == 0) return await GetAsync(topic, cancellationToken).ConfigureAwait(false);
         IReadOnlyList<RocketMQReceivedMessage> messages = [];
         await Waiter.UntilAsync(
             $"{count} messages in topic {topic}",
@@ -159,5 +160,9 @@ internal sealed class ClusterView
         },
         () => Diagnosis.OfGroup(group, topic), timeout, cancellationToken);
 
-    private static string? Missing(long there, int wanted) => there >= wanted ? null : $"there are {there}";
+    private static string? Missing(long there, int count)
+    {
+        ArgumentOutOfRangeException.ThrowIfNegative(count);
+        return there >= count ? null : $"there are {there}";
+    }
 }

@@ -1,6 +1,5 @@
 using System.Collections.Concurrent;
 using System.Diagnostics;
-using System.Globalization;
 using RocketAspire.Broker;
 using RocketAspire.Protocol.Messages;
 
@@ -22,7 +21,8 @@ internal sealed class DelayedView(TopicView topics, BrokerClock clock, TimeSpan 
 
     public List<WaitingMessages> All() => [.. topics.Serving().SelectMany(serving => At(serving.Node))];
 
-    public List<WaitingMessages> At(EmbeddedBroker node) => [.. ByLevel(node), .. Timed(node), .. Popped(node)];
+    public List<WaitingMessages> At(EmbeddedBroker node) =>
+        [.. ByLevel(node), .. Timed(node).Select(static one => Describe(one.Record, one.Due)), .. Popped(node)];
 
     /// <summary>Each delay level has a queue, and the broker notes how far it has delivered it.</summary>
     private static IEnumerable<WaitingMessages> ByLevel(EmbeddedBroker node) =>
@@ -32,19 +32,27 @@ internal sealed class DelayedView(TopicView topics, BrokerClock clock, TimeSpan 
         from record in TopicView.Records(node.Store, TopicNames.Schedule, queue.Id, delivered)
         select Describe(record, record.StoreTimestamp + node.Pending.DelayMs(queue.Id + 1));
 
-    private IEnumerable<WaitingMessages> Timed(EmbeddedBroker node)
+    /// <summary>
+    /// Brokers deliver a timed message at the next full second. Returns the last such second of the messages that are meant for this time.
+    /// </summary>
+    public long RoundUp(long timeMs) => topics.Serving().SelectMany(serving => Timed(serving.Node))
+        .Where(one => TimerProperties.DeliverAt(one.Record.Properties.Span, one.Record.StoreTimestamp) <= timeMs)
+        .Select(static one => one.Due).Append(timeMs).Max();
+
+    private IEnumerable<(MessageRecord Record, long Due)> Timed(EmbeddedBroker node)
     {
+        node.Store.CatchUp();
         var timed = (
             from queue in TopicView.Queues(node, TopicNames.Timer)
             from record in TopicView.Records(node.Store, TopicNames.Timer, queue.Id)
-            let due = long.TryParse(Property(record, MessageProperties.TimerOutMs), CultureInfo.InvariantCulture, out var ms) ? ms : 0
+            let due = TimerProperties.DueCode(record.Properties.Span) & ~1L
             where due > clock.DeliveredUntilMs
             select (Record: record, Due: due, Recalls: Property(record, MessageProperties.TimerDeleteUniqKey))).ToList();
         // A recall names its message by the id, which may follow the topic.
         var recalled = timed.Select(static one => one.Recalls?.Split('+')[^1]).OfType<string>().ToHashSet(StringComparer.Ordinal);
         return timed
             .Where(one => one.Recalls is null && !recalled.Contains(Property(one.Record, MessageProperties.UniqKey) ?? ""))
-            .Select(static one => Describe(one.Record, one.Due));
+            .Select(static one => (one.Record, one.Due));
     }
 
     private IEnumerable<WaitingMessages> Popped(EmbeddedBroker node) =>

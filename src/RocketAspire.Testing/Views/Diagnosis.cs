@@ -17,14 +17,16 @@ internal sealed class Diagnosis(TopicView topics, GroupView groups, DelayedView 
 
     public IEnumerable<string> OfTopic(string topic)
     {
+        if (topics.WhyIncomplete() is { } lost) return [Unreadable(lost)];
         if (GroupOf(topic) is { } group) return OfGroup(group, null);
-        return [.. Brokers(), .. topics.Exists(topic) ? Waiting(topic, null) : Unknown("topic", topic, [.. topics.Names()])];
+        return topics.Exists(topic) ? Waiting(topic, null) : Unknown("topic", topic, [.. topics.Names()]);
     }
 
     /// <param name="topic">Null: all of the group's topics.</param>
     public IEnumerable<string> OfGroup(string group, string? topic)
     {
-        List<string> lines = [.. Brokers()];
+        if (topics.WhyIncomplete() is { } lost) return [Unreadable(lost)];
+        List<string> lines = [];
         if (topic is not null && !topics.Exists(topic)) lines.AddRange(Unknown("topic", topic, [.. topics.Names()]));
         if (!groups.Exists(group))
         {
@@ -56,14 +58,14 @@ internal sealed class Diagnosis(TopicView topics, GroupView groups, DelayedView 
         static string Bare(string full) => full[(full.LastIndexOf('%') + 1)..];
     }
 
+    private static string Unreadable(string lost) => $"Messages can't be read while {lost}.";
+
     private static string List(List<string> names) =>
         string.Join(", ", names.Take(MaxNames)) + (names.Count > MaxNames ? $" and {names.Count - MaxNames} more" : "");
 
     private static string Messages(long count, string verb) => count == 1 ? $"1 message {verb}s" : $"{count} messages {verb}";
 
     private string? WhyUnknownTopic(string topic) => topics.Exists(topic) ? null : $"no broker knows topic {topic}";
-
-    private IEnumerable<string> Brokers() => topics.WhyIncomplete() is { } lost ? [$"Messages can't be read while {lost}."] : [];
 
     private IEnumerable<string> Waiting(string? topic, string? group)
     {
