@@ -62,8 +62,12 @@ internal sealed class ClusterBuilder : IResourceAnnotation
         var request = new ClusterRequest(new());
         Try(() => request = ClusterRequest.Read(app, cluster.Resource, []));
         (_settings, _sharesDataPath, _hasOwnPorts) = (request.Settings, request.SharesDataPath, request.HasOwnPorts);
-        _publish = request.MayPublish ? ReadPublishRequest() : null;
-        _runs = _publish is null && !app.ExecutionContext.IsPublishMode;
+        PublishRequest? publish = null;
+        if (request.MayPublish) Try(() => publish = PublishRequest.From(_settings));
+        _publish = publish;
+        // A wrong setting must not turn a wish to publish into a run, for whose end a pipeline would wait.
+        var isPublished = publish is not null || (_settingsProblem is not null && ClusterRequest.AsksToPublish(app, cluster.Resource));
+        _runs = !isPublished && !app.ExecutionContext.IsPublishMode;
         Engine = NodeEngine.Create(app, _settings with { Engine = ClusterEngine.Embedded });
         if (_runs) ChooseEngine();
         _ports = new ClusterPorts(app, _settings, request.HasOwnPorts);
@@ -128,7 +132,7 @@ internal sealed class ClusterBuilder : IResourceAnnotation
             return Task.CompletedTask;
         });
         if (app.ExecutionContext.IsPublishMode) return PublishStep.Attach(cluster, builder, PublishedConnection.Attach(cluster, builder));
-        if (builder._publish is not null) return PublishCommand.Attach(cluster);
+        if (!builder._runs) return PublishCommand.Attach(cluster);
         // Also for a folder that is kept: the nodes end before the AppHost does.
         var caretaker = Caretaker.Of(app);
         builder.OpenDataFolder();
@@ -243,8 +247,8 @@ internal sealed class ClusterBuilder : IResourceAnnotation
     /// <summary>The wish to publish it with what is to be published; null when it is to run.</summary>
     /// <exception cref="RocketMQSettingException">What was asked for doesn't make a cluster that could work.</exception>
     public (PublishRequest Request, PublishedCluster Content)? ToPublish() =>
-        _publish is null ? null
-        : _settingsProblem is not null ? throw _settingsProblem
+        _runs || _app.ExecutionContext.IsPublishMode ? null
+        : _settingsProblem is not null || _publish is null ? throw _settingsProblem!
         : PublishStep.Publishes(_cluster.Resource)
             ? (_publish, PublishedCluster.Make(_publish.Beside(_hasOwnPorts ? 0 : Number), Completed()))
         : throw new RocketMQSettingException($"--publish: the AppHost excludes {Name}, or names an existing cluster for it");
@@ -346,18 +350,6 @@ internal sealed class ClusterBuilder : IResourceAnnotation
     }
 
     /// <summary>The user asked for files instead of a run, so not even an application runs when the request is wrong.</summary>
-    private PublishRequest? ReadPublishRequest()
-    {
-        try
-        {
-            return PublishRequest.From(_settings);
-        }
-        catch (RocketMQSettingException e) when (HostKinds.Of(_app) == HostKind.Cluster)
-        {
-            throw EndOfHost.With(e);
-        }
-    }
-
     /// <summary>In an application, a wrong setting fails only its cluster. An AppHost for clusters ends with its exit code.</summary>
     private void Try(Action change)
     {

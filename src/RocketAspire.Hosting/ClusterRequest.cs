@@ -17,6 +17,20 @@ internal sealed record ClusterRequest(RocketMQSettings Settings, bool MayPublish
     public static bool HasOwnProxy(RocketMQSettings settings) =>
         settings is { WithoutProxy: false, Engine: ClusterEngine.Embedded, BehaveLike: null or { HasProxy: true } };
 
+    /// <summary>Whether a setting names a kind of output, whatever the other settings say.</summary>
+    public static bool AsksToPublish(IDistributedApplicationBuilder app, RocketMQClusterResource cluster)
+    {
+        try
+        {
+            var given = HostKinds.ReaderOf(app).ReadOwn(app.Configuration, cluster.Name, static _ => { });
+            return given.Any(static setting => setting.Name == ClusterOptions.Publish.Name);
+        }
+        catch (RocketMQSettingException)
+        {
+            return RocketMQSettings.PublishTargets.Contains(app.Configuration[ClusterOptions.Publish.Name] ?? "");
+        }
+    }
+
     /// <param name="chosen">What the AppHost's calls have chosen. A setting wins over it.</param>
     /// <exception cref="RocketMQSettingException">A setting is wrong.</exception>
     public static ClusterRequest Read(

@@ -28,6 +28,17 @@ public sealed class RenewedFolderTests : IDisposable
     }
 
     [Fact]
+    public void Another_kind_of_output_shows_neither_secrets_nor_the_users_private_files_to_git()
+    {
+        OutputFolder.Renew(Out, [new(".env", "SHOP_SECRET=1\n"), new(".gitignore", ".env\n")]);
+        File.AppendAllText(Path.Combine(Out, ".env"), "MINE=1\n");
+        File.AppendAllText(Path.Combine(Out, ".gitignore"), "mine.key\n");
+        OutputFolder.Renew(Out, [new("secrets.env", "SHOP_SECRET=1\n"), new(".gitignore", "secrets.env\n")]);
+        Assert.Equal("secrets.env\n.env\nmine.key\n", File.ReadAllText(Path.Combine(Out, ".gitignore")));
+        Assert.Equal("MINE=1\n", File.ReadAllText(Path.Combine(Out, ".env")));
+    }
+
+    [Fact]
     public void A_folder_of_the_users_own_stays_as_it_is()
     {
         Directory.CreateDirectory(Out);

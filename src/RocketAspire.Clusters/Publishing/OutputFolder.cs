@@ -8,6 +8,8 @@ internal static class OutputFolder
 {
     private static readonly UTF8Encoding Utf8 = new(encoderShouldEmitUTF8Identifier: false);
 
+    private static readonly string[] GitFiles = [".gitignore", ".gitattributes"];
+
     /// <summary>Names the files that <see cref="Renew"/> wrote, one a line: no others are replaced.</summary>
     private const string ListName = ".rocketaspire-files";
 
@@ -73,8 +75,8 @@ internal static class OutputFolder
 
     private static void Exchange(string path, string[] former, PublishedFile[] files)
     {
-        files = PublishedSecrets.WithOwnVariables(path, files);
-        var added = files.Select(f => f.Path).Except([.. former, ListName, PublishedSecrets.FileName(PublishTarget.Compose)]);
+        files = GitFiles.Aggregate(PublishedSecrets.WithOwnVariables(path, files), (all, name) => WithFormerLines(path, name, all));
+        var added = files.Select(f => f.Path).Except([.. former, .. GitFiles, ListName, PublishedSecrets.FileName(PublishTarget.Compose)]);
         if (added.FirstOrDefault(name => File.Exists(Path.Combine(path, name))) is { } own)
             throw new RocketMQSettingException($"{path}: no earlier publish wrote its {own}; nothing is overwritten: move this file");
         var staging = StagingFor(path);
@@ -109,6 +111,17 @@ internal static class OutputFolder
         }
 
         Remove(old);
+    }
+
+    /// <summary>A line that went away would show the user's private file, or the secrets of another kind of output, to git.</summary>
+    private static PublishedFile[] WithFormerLines(string folder, string name, PublishedFile[] files)
+    {
+        if (!File.Exists(Path.Combine(folder, name))) return files;
+        var former = File.ReadAllLines(Path.Combine(folder, name));
+        var added = files.Where(file => file.Path == name).SelectMany(file => file.Text.Split('\n', StringSplitOptions.RemoveEmptyEntries));
+        // The last line wins in both files, so the user's come last.
+        var text = string.Concat(added.Except(former).Concat(former).Select(static line => line + "\n"));
+        return [.. files.Where(file => file.Path != name), new(name, text)];
     }
 
     private static void WriteBeside(string path, IReadOnlyList<PublishedFile> files)

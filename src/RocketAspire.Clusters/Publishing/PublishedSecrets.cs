@@ -61,11 +61,12 @@ internal sealed class PublishedSecrets
         var name = FileName(PublishTarget.Compose);
         if (!File.Exists(Path.Combine(folder, name))) return files;
         var written = files.FirstOrDefault(file => file.Path == name);
+        var generated = files.FirstOrDefault(static file => file.Path == FileName(PublishTarget.Hosts)) ?? written;
         var own = string.Concat(
             from line in File.ReadAllLines(Path.Combine(folder, name))
             let variable = line.Split('=')[0]
             where variable is not (KeyVariable or SecretVariable or SettingsVariable)
-                && !("\n" + written?.Text).Contains($"\n{variable}=", StringComparison.Ordinal)
+                && !("\n" + generated?.Text).Contains($"\n{variable}=", StringComparison.Ordinal)
             select line + "\n");
         return own.Length == 0 ? files : [.. files.Where(file => file.Path != name), new(name, written?.Text + own) { IsPrivate = true }];
     }

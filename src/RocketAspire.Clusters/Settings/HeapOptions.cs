@@ -36,7 +36,8 @@ internal static class HeapOptions
     /// <summary>Whether a JVM would start with it, as far as sizes go: a wrong one ends each node at its start.</summary>
     public static bool IsSound(string option) =>
         option.StartsWith("-X", StringComparison.Ordinal)
-        && (!Sizes.Any(s => option.StartsWith(s, StringComparison.Ordinal)) || Bytes(option[4..]) is > 0);
+        && (!Sizes.Any(s => option.StartsWith(s, StringComparison.Ordinal)) || Bytes(option[4..]) is > 0)
+        && !(option.StartsWith("-Xmx", StringComparison.Ordinal) && Bytes(option[4..]) < 2 << 20);
 
     private static long? Bytes(string size)
     {

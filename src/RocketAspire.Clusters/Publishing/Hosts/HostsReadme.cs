@@ -20,10 +20,10 @@ internal sealed class HostsReadme(Publication cluster, ClusterTopology topology,
         Table(text, nodes);
         Line(text, $$"""
             ## Before
-            - Each host has an unpacked Apache RocketMQ ({{(_controller is null ? "5.3, or 4.9 from 4.9.2 on" : "5.3 or later")}}) of the same version in `/opt/rocketmq`, or elsewhere with `ROCKETMQ_HOME` set for `install.sh`, and a JDK of 8 or later (RocketMQ's scripts look for `javac`).
+            - Each host has an unpacked Apache RocketMQ ({{(_controller is null ? "4.9.2 or later" : "5.3 or later")}}; publish with its version as `--image-tag`) of the same version in `/opt/rocketmq`, or elsewhere with `ROCKETMQ_HOME` set for `install.sh`, and a JDK of 8 or later (RocketMQ's scripts look for `javac`).
             - `/data/rocketmq` is on a disk with room for five days of messages: log files are kept 120 hours (`fileReservedTime`).
             - Brokers tell clients the addresses above. RocketMQ 4 has no proxy, and the scripts leave it out there.
-            - The ports of each host's `firewall.txt` are open: `all` to clients and to every host, `cluster` to the hosts and to Prometheus only. For example: `awk '$2 == "all" { print $1 }' firewall.txt | xargs -I % ufw allow %/tcp`.
+            - The ports of each host's `firewall.txt` are open: `all` to clients and to every host, `cluster` to the hosts and to Prometheus only. For example: `awk '$2 == "all" { print $1 }' firewall.txt | xargs -I % ufw allow proto tcp from NETWORK to any port %`, with the network of your clients and hosts.
             - The hosts' clocks agree (NTP): consumers find messages by time.
             """);
         Line(text, $"""
@@ -43,13 +43,13 @@ internal sealed class HostsReadme(Publication cluster, ClusterTopology topology,
             /opt/rocketmq/bin/mqadmin updateTopic -n '{topology.NameServerList}' -c {topology.ClusterName} -t Check
             /opt/rocketmq/bin/mqadmin sendMessage -n '{topology.NameServerList}' -t Check -p hello
             ```
-            {(cluster.Secrets.Nodes is null ? "" : "These commands need an administrator's account in `/opt/rocketmq/conf/tools.yml`. ")}`clusterList` must show {topology.Brokers.Length} brokers at the addresses of the table, and the same from each name server alone. `sendMessage` must say `SEND_OK`: any other status means stored but not safe.
+            {(cluster.Secrets.Nodes is null ? "" : "These commands need an administrator's account in `/opt/rocketmq/conf/tools.yml`, as the lines `accessKey: administrator` and `secretKey: SECRET`. ")}`clusterList` must show {topology.Brokers.Length} brokers at the addresses of the table, and the same from each name server alone. `sendMessage` must say `SEND_OK`: any other status means stored but not safe.
             """);
         Line(text, Rolling());
         Line(text, "## Notes\n" + string.Join('\n', PublishReview.Notes(cluster).Select(static line => "- " + line)));
         Line(text, """
             ## Changing it
-            Change the cluster where it was published from, publish again, copy, `./install.sh` (it keeps the files before as `*.previous`) and restart as above. `mqadmin updateBrokerConfig` changes a running broker only: its file belongs to root, and the next start has the published value again.
+            Change the cluster where it was published from, publish again (a new folder gets new generated secrets, so carry over the lines of `secrets.env`, if there is one), copy, `./install.sh` (it keeps the files before as `*.previous`) and restart as above. `mqadmin updateBrokerConfig` changes a running broker only: its file belongs to root, and the next start has the published value again.
 
             ## Trying it without root
             `PREFIX=/tmp/try ROCKETMQ_HOME=… ./install.sh`, then `PREFIX=/tmp/try ./start.sh` and `PREFIX=/tmp/try ./stop.sh`: everything lies below that folder, no user is made, nodes run as whoever calls. `--no-systemd` without `PREFIX` is for hosts without systemd.

@@ -11,7 +11,8 @@ internal static class KubernetesReadme
         + $"\n## Notes\n{string.Concat(PublishReview.Notes(cluster).Select(static line => $"- {line}\n"))}";
 
     private const string Setup = "\n## Topics, groups and accounts\nThe Job `setup-…` creates what `topics.yml` declares; start clients "
-        + "when it is complete. Each `apply` runs it again, unless it ended in the last ten minutes. Run it again after a broker has lost "
+        + "when it is complete (`kubectl wait --for=condition=complete --timeout=15m -n NAMESPACE job --all`). "
+        + "Each `apply` runs it again, unless it ended in the last ten minutes. Run it again after a broker has lost "
         + "its volume.\n";
 
     private static string Write(ClusterTopology topology, IEnumerable<IGrouping<string, NodeFile>> groups, PublishRequest request) =>
@@ -44,7 +45,7 @@ internal static class KubernetesReadme
         - Dashboard: `kubectl port-forward -n {request.Namespace} service/{KubernetesPublisher.Dashboard} 8082`.
 
         ## Changing it
-        Publish again and apply. A changed ConfigMap or Secret restarts nothing by itself: `kubectl rollout restart -n {request.Namespace} statefulset/NAME`, one set at a time. A set's pods restart one by one, the highest number first, {(topology.HasControllers ? "and the controllers appoint another master when it is the master's turn" : "so slaves before their master")}; each must be ready for half a minute before the next one. Disruption budgets let a drain take one pod of a group that elects, and one pod of all other groups together.
+        Publish again and apply; a new folder gets new generated secrets, so carry over the lines of `secrets.env`, if there is one. A changed ConfigMap or Secret restarts nothing by itself: `kubectl rollout restart -n {request.Namespace} statefulset/NAME`, one set at a time. A set's pods restart one by one, the highest number first, {(topology.HasControllers ? "and the controllers appoint another master when it is the master's turn" : "so slaves before their master")}; each must be ready for half a minute before the next one. Disruption budgets let a drain take one pod of a group that elects, and one pod of all other groups together.
 
         """.ReplaceLineEndings("\n");
 }
