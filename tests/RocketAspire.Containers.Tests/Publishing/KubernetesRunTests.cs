@@ -89,6 +89,10 @@ public sealed class KubernetesRunTests : IAsyncDisposable
             variable.ValueFrom = null;
         }
 
+        // A broker with an ACL file gets the whole Secret.
+        foreach (var (key, value) in secrets.Where(_ => container.EnvFrom is not null))
+            container.Env.Add(new() { Name = key, Value = value });
+        container.EnvFrom = null;
         var files = spec.Volumes[0].Projected.Sources
             .SelectMany(source => _objects.OfType<V1ConfigMap>().Single(map => map.Name() == source.ConfigMap.Name).Data).ToList();
         spec.Volumes = [.. container.VolumeMounts.Select(mount => new V1Volume
