@@ -5,6 +5,10 @@ namespace RocketAspire.Samples.CommonBugs;
 /// <summary>The broker asks any instance about an open transaction, but only the one that began it remembers it.</summary>
 public sealed class CheckerFromMemory : CommonBug
 {
+    [Fact]
+    public Task A_transaction_that_is_open_when_its_broker_crashes_is_still_decided() =>
+        RocketMQChaos.RunAsync(new() { FirstSeed = 88, Seeds = 1 }, run => TestAsync(run, isCured: true));
+
     protected override async Task TestAsync(RocketMQChaosRun run, bool isCured)
     {
         var db = new ShopDatabase();

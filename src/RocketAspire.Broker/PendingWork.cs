@@ -35,6 +35,11 @@ public sealed class PendingWork
     public IEnumerable<KeyValuePair<string, long>> OpenTransactions =>
         _services.Transactions.Table.Open.ByTopic().Where(static open => open.Value > 0);
 
+    /// <summary>Whether a transaction may be open. Those of an earlier run or term are unknown until the first round of checks.</summary>
+    public bool MayHaveOpenTransactions => OpenTransactions.Any()
+        || (_context.Store.QueueBounds(TopicNames.TransHalf, 0).Max > 0
+            && !_services.Transactions.Table.IsLoaded(_context.Store.Terms.Last));
+
     /// <summary>How long a transaction is left to its producer before the broker asks about it.</summary>
     public TimeSpan TransactionTimeout => _context.LiveOptions.Current.TransactionTimeOut;
 

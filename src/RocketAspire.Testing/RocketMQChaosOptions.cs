@@ -22,7 +22,7 @@ public sealed record RocketMQChaosOptions
     /// <summary>
     /// A run has settled when no message was sent or delivered for this time. It gives the service's background work time to finish.
     /// </summary>
-    public TimeSpan QuietTime { get; init; } = TimeSpan.FromMilliseconds(100);
+    public TimeSpan QuietTime { get; init; } = TimeSpan.FromMilliseconds(50);
 
     /// <summary>Gets one line after each run.</summary>
     public Action<string>? Progress { get; init; }

@@ -7,9 +7,9 @@ namespace RocketAspire.Testing;
 public sealed class RocketMQTestFault
 {
     private readonly MessageFault _fault;
-    private readonly ClusterView _view;
+    private readonly ServerView _view;
 
-    internal RocketMQTestFault(MessageFault fault, ClusterView view) => (_fault, _view) = (fault, view);
+    internal RocketMQTestFault(MessageFault fault, ServerView view) => (_fault, _view) = (fault, view);
 
     public bool HasFired => _fault.Effect is not null;
 

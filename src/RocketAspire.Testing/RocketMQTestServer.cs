@@ -21,13 +21,13 @@ public sealed class RocketMQTestServer : IAsyncDisposable
     private readonly TestCluster _cluster;
     private readonly CancellationTokenSource _disposed = new();
     private readonly RocketMQTestServerOptions _options;
-    private readonly ClusterView _view;
+    private readonly ServerView _view;
     private int _isDisposed;
 
     private RocketMQTestServer(TestCluster cluster, RocketMQTestServerOptions options)
     {
         (_cluster, _options) = (cluster, options);
-        _view = new ClusterView(cluster, options, _disposed.Token);
+        _view = new ServerView(cluster, options, _disposed.Token);
     }
 
     /// <summary>The name server as <c>127.0.0.1:PORT</c>, which is what clients of RocketMQ connect to.</summary>
@@ -61,7 +61,7 @@ public sealed class RocketMQTestServer : IAsyncDisposable
     /// <summary>For the proxy.</summary>
     internal TestCluster Cluster => Running;
 
-    internal ClusterView View => Volatile.Read(ref _isDisposed) == 0 ? _view : throw Disposed();
+    internal ServerView View => Volatile.Read(ref _isDisposed) == 0 ? _view : throw Disposed();
 
     private TestCluster Running => Volatile.Read(ref _isDisposed) == 0 ? _cluster : throw Disposed();
 

@@ -67,7 +67,7 @@ internal sealed class TestCluster : IAsyncDisposable
 
     public ClusterFaults Faults { get; }
 
-    public TopicTypes Types { get; } = new();
+    public TypeCheck Types { get; } = new();
 
     public IReadOnlyList<RocketMQTestBroker> Brokers { get; }
 

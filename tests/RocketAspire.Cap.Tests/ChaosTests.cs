@@ -23,7 +23,11 @@ public sealed class ChaosTests
                 var builder = Host.CreateEmptyApplicationBuilder(new() { ApplicationName = "shop" });
                 builder.Configuration.AddInMemoryCollection([new("ConnectionStrings:rocketmq", connectionString)]);
                 builder.Services.AddSingleton(_ => orders);
-                builder.Services.AddCap(static cap => cap.UseRocketMQ("rocketmq").RegisterExtension(new MemoryStorage()));
+                builder.Services.AddCap(static cap =>
+                {
+                    cap.JsonSerializerOptions.PropertyNameCaseInsensitive = true;
+                    cap.UseRocketMQ("rocketmq").RegisterExtension(new MemoryStorage());
+                });
                 return builder.Build();
             });
             for (var id = 0; id < 5; id++) await run.SendAsync(RocketMQMessage.Of("order_created", new Order(id, "lamp")));

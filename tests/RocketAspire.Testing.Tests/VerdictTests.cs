@@ -92,6 +92,25 @@ public sealed class VerdictTests
     }
 
     [Fact]
+    public async Task A_run_waits_for_a_group_that_its_crashed_broker_has_forgotten()
+    {
+        var report = await RocketMQChaos.RunAsync(Two with { Seeds = 1, Faults = RocketMQFaults.Failover }, static async run =>
+        {
+            var received = new ConcurrentQueue<string>();
+            var shop = await run.StartServiceAsync(1, connectionString => CreateHost(connectionString, received));
+            await shop.CallAsync(async (_, token) =>
+            {
+                await using var producer = await Clients.ProducerAsync(run.Server);
+                await producer.SendAsync(Clients.Message("orders", "only"), token);
+            });
+            await run.SettleAsync();
+            Assert.Contains("only", received);
+        });
+
+        Assert.Equal(1, report.Fired[RocketMQFaults.Failover]);
+    }
+
+    [Fact]
     public async Task The_clock_stands_still_while_the_service_has_background_work()
     {
         var report = await RocketMQChaos.RunAsync(Two with { Seeds = 1 }, static async run =>
@@ -136,18 +155,20 @@ public sealed class VerdictTests
     private static async Task<ConcurrentQueue<string>> RunShopAsync(RocketMQChaosRun run, string topic = "orders")
     {
         var received = new ConcurrentQueue<string>();
-        await run.StartServiceAsync(1, connectionString =>
-        {
-            var builder = Host.CreateEmptyApplicationBuilder(null);
-            builder.Configuration.AddInMemoryCollection(
-                [new("ConnectionStrings:workers", $"NameServers={connectionString};Group=workers;Subscriptions=orders")]);
-            builder.Services.AddSingleton(received);
-            builder.AddRocketMQConsumer<Handler>("workers");
-            return builder.Build();
-        });
+        await run.StartServiceAsync(1, connectionString => CreateHost(connectionString, received));
         for (var number = 0; number < 5; number++) await run.SendAsync(Clients.Message(topic, $"order {number}"));
         await run.SettleAsync();
         return received;
+    }
+
+    private static IHost CreateHost(string connectionString, ConcurrentQueue<string> received)
+    {
+        var builder = Host.CreateEmptyApplicationBuilder(null);
+        builder.Configuration.AddInMemoryCollection(
+            [new("ConnectionStrings:workers", $"NameServers={connectionString};Group=workers;Subscriptions=orders")]);
+        builder.Services.AddSingleton(received);
+        builder.AddRocketMQConsumer<Handler>("workers");
+        return builder.Build();
     }
 
     private sealed class Opaque;

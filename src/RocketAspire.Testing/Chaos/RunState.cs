@@ -51,12 +51,13 @@ internal sealed class RunState : IAsyncDisposable
                 return await service.WhyUnreadyAsync(Stopwatch.GetElapsedTime(began) < LateConsumerTime ? known : 0).ConfigureAwait(false);
             },
             _settling.Explain, _options.Timeout, token).ConfigureAwait(false);
+        _settling.NoteSubscriptions();
         return service;
     }
 
     public Task SendAsync(RocketMQMessage message)
     {
-        lock (_settling.Inputs) _settling.Inputs.Add(Server.FullName(message.Topic));
+        _settling.Inputs[Server.FullName(message.Topic)] = true;
         return RepeatAsync($"a send to topic {message.Topic}", async () =>
         {
             await Server.SendAsync(message, _options.CancellationToken).ConfigureAwait(false);
@@ -68,6 +69,7 @@ internal sealed class RunState : IAsyncDisposable
     public async Task RepeatAsync(string what, Func<Task<bool>> attempt)
     {
         _isSettled = false;
+        _settling.NoteSubscriptions();
         for (var started = Stopwatch.GetTimestamp(); ; await Task.Delay(10, _options.CancellationToken).ConfigureAwait(false))
         {
             Exception? failure = null;

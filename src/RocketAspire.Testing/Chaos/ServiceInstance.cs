@@ -114,7 +114,7 @@ internal sealed class ServiceInstance(
         }
         catch (Exception e)
         {
-            Note(tracked, IsStopped ? "ends with its instance" : $"throws {e.GetType().Name}: {MessageText.Shorten(e.Message, 200)}");
+            Note(tracked, IsStopped ? "ends with its instance" : $"throws {e.GetType().Name}: {MessageLine.Shorten(e.Message, 200)}");
             if (IsStopped) return ConsumeResult.Unfinished;
             throw;
         }

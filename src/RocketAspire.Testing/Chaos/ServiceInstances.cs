@@ -79,7 +79,7 @@ internal sealed class ServiceInstances(
         await Replacements.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
     }
 
-    private static async Task<string?> WhyUnassignedAsync(ConsumerSession session, ClusterView view)
+    private static async Task<string?> WhyUnassignedAsync(ConsumerSession session, ServerView view)
     {
         if (session.Refusal is { } refusal) return $"is refused: {refusal.Explanation}";
         if (session.Settings.Rebalance is not { } rebalance) return null;

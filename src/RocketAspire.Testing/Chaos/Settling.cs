@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using RocketAspire.Broker;
 using RocketAspire.Testing.Injection;
 using RocketAspire.Testing.Views;
@@ -9,23 +10,23 @@ internal sealed class Settling(RocketMQTestServer server, IReadOnlyList<ServiceI
 {
     private static readonly TimeSpan WorkTime = TimeSpan.FromSeconds(1);
 
-    private readonly ClusterView _view = server.View;
+    private readonly ServerView _view = server.View;
     private readonly ClusterFaults _faults = server.Cluster.Faults;
 
     // A group whose members have crashed, or whose broker has, still has to consume its topics.
-    private readonly HashSet<(string Group, string Topic)> _subscriptions = [];
+    private readonly ConcurrentDictionary<(string Group, string Topic), bool> _subscriptions = new();
 
     /// <summary>The topics that the test has sent to; each needs a consumer.</summary>
-    public HashSet<string> Inputs { get; } = new(StringComparer.Ordinal);
+    public ConcurrentDictionary<string, bool> Inputs { get; } = new(StringComparer.Ordinal);
 
     private IEnumerable<ServiceInstance> Instances => services.SelectMany(static service => service.All);
 
     /// <summary>Null when the run has settled, else what is left.</summary>
     public async Task<string?> LookAsync(Func<bool>? isIdle, CancellationToken cancellationToken)
     {
-        var waiting = new List<WaitingMessages>();
+        var waiting = new List<PendingMessages>();
         var left = await WhatRunsAsync(cancellationToken).ConfigureAwait(false) ?? await WhatIsReadyAsync(waiting).ConfigureAwait(false);
-        var open = _view.Topics.Serving().FirstOrDefault(static serving => serving.Node.Pending.OpenTransactions.Any()).Node;
+        var open = _view.Topics.Serving().FirstOrDefault(static serving => serving.Node.Pending.MayHaveOpenTransactions).Node;
         left ??= await WhatRunsAsync(cancellationToken).ConfigureAwait(false);
         var isWorking = left is null && isIdle?.Invoke() == false;
         var needsTime = waiting.Count > 0 || open is not null;
@@ -42,9 +43,16 @@ internal sealed class Settling(RocketMQTestServer server, IReadOnlyList<ServiceI
         return open is not null ? "a transaction is open" : $"a message of topic {waiting[0].Topic} comes again and again";
     }
 
+    /// <summary>Called before each step of the test, because a broker that crashes forgets its consumers for a moment.</summary>
+    public void NoteSubscriptions()
+    {
+        foreach (var group in _view.Groups.Names())
+            foreach (var subscription in _view.Groups.Subscriptions(group)) _subscriptions[(group, subscription.Topic)] = true;
+    }
+
     public IEnumerable<string> Explain() =>
     [
-        .. _subscriptions.SelectMany(one => _view.Diagnosis.OfGroup(one.Group, one.Topic)),
+        .. _subscriptions.Keys.SelectMany(one => _view.Diagnosis.OfGroup(one.Group, one.Topic)),
         .. _view.Topics.Names().SelectMany(_view.Diagnosis.OfTopic),
     ];
 
@@ -68,16 +76,14 @@ internal sealed class Settling(RocketMQTestServer server, IReadOnlyList<ServiceI
     }
 
     /// <summary>Null when no consumer has work. It adds the messages that wait for their time to the list.</summary>
-    private async Task<string?> WhatIsReadyAsync(List<WaitingMessages> waiting)
+    private async Task<string?> WhatIsReadyAsync(List<PendingMessages> waiting)
     {
-        var subscriptions =
-            from name in _view.Groups.Names() from subscription in _view.Groups.Subscriptions(name) select (name, subscription.Topic);
-        _subscriptions.UnionWith(subscriptions);
-        _subscriptions.UnionWith(
-            _faults.Plan.Ledger.All().SelectMany(static sent => sent.Receivers.Keys, static (sent, by) => (by, sent.Topic)));
-        if (Inputs.FirstOrDefault(input => !_subscriptions.Any(one => one.Topic == input)) is { } unread)
+        NoteSubscriptions();
+        foreach (var sent in _faults.Plan.Ledger.All())
+            foreach (var group in sent.Receivers.Keys) _subscriptions[(group, sent.Topic)] = true;
+        if (Inputs.Keys.FirstOrDefault(input => !_subscriptions.Keys.Any(one => one.Topic == input)) is { } unread)
             return $"no group subscribes to topic {unread}, to which the test has sent";
-        foreach (var (group, topic) in _subscriptions)
+        foreach (var (group, topic) in _subscriptions.Keys)
         {
             var backlog = await _view.Groups.BacklogAsync(group, topic).ConfigureAwait(false);
             if (backlog.HasWork) return $"group {group} has {backlog.Ready} messages of topic {topic} left";
@@ -90,7 +96,7 @@ internal sealed class Settling(RocketMQTestServer server, IReadOnlyList<ServiceI
             : null;
     }
 
-    private void MoveOn(List<WaitingMessages> waiting, EmbeddedBroker? withTransaction)
+    private void MoveOn(List<PendingMessages> waiting, EmbeddedBroker? withTransaction)
     {
         _faults.Plan.Ledger.Touch();
         while (_faults.Sends.Restarts.TryDequeue(out var port))

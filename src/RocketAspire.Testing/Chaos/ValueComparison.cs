@@ -56,7 +56,7 @@ internal static class ValueComparison
             .Replace($"it has {found.Count} items instead of {found.Count}; ", "", StringComparison.Ordinal);
 
         static string? Part(string name, List<string> items) =>
-            items.Count == 0 ? null : $"{name}: {MessageText.Shorten(string.Join(", ", items), MaxLength)}";
+            items.Count == 0 ? null : $"{name}: {MessageLine.Shorten(string.Join(", ", items), MaxLength)}";
     }
 
     /// <summary>JSON shows only the public members of the declared type, so values that differ in others would count as equal.</summary>
@@ -74,5 +74,5 @@ internal static class ValueComparison
 
     private static string Whole(JsonNode? node) => node?.ToJsonString(Json) ?? "null";
 
-    private static string Text(JsonNode? node) => MessageText.Shorten(Whole(node), MaxLength);
+    private static string Text(JsonNode? node) => MessageLine.Shorten(Whole(node), MaxLength);
 }

@@ -24,7 +24,7 @@ internal sealed class TrackedMessage(string topic, int number, RocketMQReceivedM
     /// <summary>The groups that got it. True: an instance of the run called its handler with it.</summary>
     public ConcurrentDictionary<string, bool> Receivers { get; } = new(StringComparer.Ordinal);
 
-    public override string ToString() => $"message {number} of topic {topic} ({MessageText.Of(sample)})";
+    public override string ToString() => $"message {number} of topic {topic} ({MessageLine.Of(sample)})";
 }
 
 /// <summary>Numbers the messages of each topic and records what happens to them. Equal body, tag and keys make one message.</summary>

@@ -11,21 +11,21 @@ namespace RocketAspire.Testing.Views;
 /// <param name="DueMs">Unix milliseconds by the brokers' clock.</param>
 /// <param name="IsInHand">A consumer has just popped them, and may still acknowledge them.</param>
 /// <param name="HoldsBack">The later messages of their queue wait for them.</param>
-internal sealed record WaitingMessages(string Topic, string? Group, long Count, long DueMs, bool IsInHand = false, bool HoldsBack = false);
+internal sealed record PendingMessages(string Topic, string? Group, long Count, long DueMs, bool IsInHand = false, bool HoldsBack = false);
 
 /// <summary>Finds the messages that wait at the brokers for their time.</summary>
 /// <param name="handlerTime">A popped message without an acknowledgement counts as failed after this time.</param>
-internal sealed class DelayedView(TopicView topics, BrokerClock clock, TimeSpan handlerTime)
+internal sealed class DelayedView(TopicView topics, ServerClock clock, TimeSpan handlerTime)
 {
     private readonly ConcurrentDictionary<(string Topic, string Group, long DueMs), long> _poppedAt = new();
 
-    public List<WaitingMessages> All() => [.. topics.Serving().SelectMany(serving => At(serving.Node))];
+    public List<PendingMessages> All() => [.. topics.Serving().SelectMany(serving => At(serving.Node))];
 
-    public List<WaitingMessages> At(EmbeddedBroker node) =>
+    public List<PendingMessages> At(EmbeddedBroker node) =>
         [.. ByLevel(node), .. Timed(node).Select(static one => Describe(one.Record, one.Due)), .. Popped(node)];
 
     /// <summary>Each delay level has a queue, and the broker notes how far it has delivered it.</summary>
-    private static IEnumerable<WaitingMessages> ByLevel(EmbeddedBroker node) =>
+    private static IEnumerable<PendingMessages> ByLevel(EmbeddedBroker node) =>
         from queue in TopicView.Queues(node, TopicNames.Schedule)
         let delivered = node.Tables.DelayOffsets.Get(queue.Id + 1) ?? 0
         where delivered < queue.Max
@@ -55,13 +55,13 @@ internal sealed class DelayedView(TopicView topics, BrokerClock clock, TimeSpan 
             .Select(static one => (one.Record, one.Due));
     }
 
-    private IEnumerable<WaitingMessages> Popped(EmbeddedBroker node) =>
+    private IEnumerable<PendingMessages> Popped(EmbeddedBroker node) =>
         from popped in node.Pending.Invisible
         let since = _poppedAt.GetOrAdd((popped.Topic, popped.Group, popped.VisibleAtMs), Stopwatch.GetTimestamp())
         let isInHand = !popped.IsChanged && Stopwatch.GetElapsedTime(since) < handlerTime
-        select new WaitingMessages(popped.Topic, popped.Group, popped.Count, popped.VisibleAtMs, isInHand, popped.IsOrdered);
+        select new PendingMessages(popped.Topic, popped.Group, popped.Count, popped.VisibleAtMs, isInHand, popped.IsOrdered);
 
-    private static WaitingMessages Describe(MessageRecord record, long dueMs)
+    private static PendingMessages Describe(MessageRecord record, long dueMs)
     {
         var target = Property(record, MessageProperties.RealTopic) ?? "";
         return PopTopics.IsRetry(target)

@@ -5,7 +5,7 @@ using RocketAspire.Protocol.Messages;
 namespace RocketAspire.Testing.Views;
 
 /// <summary>Explains in sentences why a topic or a group is not as a test expects it.</summary>
-internal sealed class Diagnosis(TopicView topics, GroupView groups, DelayedView delayed, BrokerClock clock)
+internal sealed class Diagnosis(TopicView topics, GroupView groups, DelayedView delayed, ServerClock clock)
 {
     private const int MaxNames = 12;
 

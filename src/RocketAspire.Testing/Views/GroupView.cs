@@ -10,7 +10,7 @@ namespace RocketAspire.Testing.Views;
 /// <summary>The messages of one topic that a group is not done with.</summary>
 /// <param name="Ready">Those that consumers can have or have now.</param>
 /// <param name="Waiting">Those that come again later.</param>
-internal sealed record GroupBacklog(long Ready, IReadOnlyList<WaitingMessages> Waiting)
+internal sealed record GroupWork(long Ready, IReadOnlyList<PendingMessages> Waiting)
 {
     public long Count => Ready + Waiting.Sum(static some => some.Count);
 
@@ -46,9 +46,9 @@ internal sealed class GroupView(TopicView topics, DelayedView delayed, Func<bool
             .Where(static one => !PopTopics.IsRetry(one.Topic)).DistinctBy(static one => one.Topic),
     ];
 
-    public async Task<GroupBacklog> BacklogAsync(string group, string topic)
+    public async Task<GroupWork> BacklogAsync(string group, string topic)
     {
-        var (ready, waiting) = (0L, new List<WaitingMessages>());
+        var (ready, waiting) = (0L, new List<PendingMessages>());
         foreach (var (name, node) in topics.Serving())
         {
             // A message goes from its topic to the waiting ones, and from there to a retry topic. Each step adds before it removes.

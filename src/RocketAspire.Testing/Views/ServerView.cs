@@ -6,15 +6,15 @@ using RocketAspire.Testing.Injection;
 namespace RocketAspire.Testing.Views;
 
 /// <summary>The checks behind a test server's helpers. Names include their namespace. Each look first delivers what is due.</summary>
-internal sealed class ClusterView
+internal sealed class ServerView
 {
     private readonly ClusterFaults _faults;
 
-    public ClusterView(TestCluster cluster, RocketMQTestServerOptions options, CancellationToken disposed)
+    public ServerView(TestCluster cluster, RocketMQTestServerOptions options, CancellationToken disposed)
     {
         Waiter = new Waiter(options.WaitTimeout, cluster.Logs, disposed);
         Topics = new TopicView(cluster.Brokers, options.Namespace);
-        Clock = new BrokerClock(cluster.Shifted, Topics);
+        Clock = new ServerClock(cluster.Shifted, Topics);
         Delayed = new DelayedView(Topics, Clock, options.PopHandlerTime);
         Groups = new GroupView(Topics, Delayed, () => cluster.Faults.Plan.IsActive);
         Diagnosis = new Diagnosis(Topics, Groups, Delayed, Clock);
@@ -25,7 +25,7 @@ internal sealed class ClusterView
 
     public TopicView Topics { get; }
 
-    public BrokerClock Clock { get; }
+    public ServerClock Clock { get; }
 
     public DelayedView Delayed { get; }
 
@@ -123,7 +123,7 @@ internal sealed class ClusterView
             if (found is [var first, ..])
             {
                 throw new RocketMQTestServerException(
-                    $"Expected no such message in topic {topic}, but there are {found.Count}. The first: {MessageText.Of(first)}");
+                    $"Expected no such message in topic {topic}, but there are {found.Count}. The first: {MessageLine.Of(first)}");
             }
 
             if (isLast) return;

@@ -5,7 +5,7 @@ using RocketAspire.Client;
 namespace RocketAspire.Testing;
 
 /// <summary>Describes a message in one line, so that the reader of a failure recognizes it.</summary>
-internal static class MessageText
+internal static class MessageLine
 {
     private const int MaxLength = 120;
 

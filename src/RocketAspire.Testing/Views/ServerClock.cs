@@ -6,7 +6,7 @@ using RocketAspire.Faults;
 namespace RocketAspire.Testing.Views;
 
 /// <summary>Moves the brokers' clock, and waits until the brokers have done what is due by it.</summary>
-internal sealed class BrokerClock(ShiftedTimeProvider time, TopicView topics)
+internal sealed class ServerClock(ShiftedTimeProvider time, TopicView topics)
 {
     // A broker that stops, or whose disk is slow, doesn't finish its step.
     private static readonly TimeSpan StepTime = TimeSpan.FromMilliseconds(500);

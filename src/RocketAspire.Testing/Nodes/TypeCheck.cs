@@ -8,7 +8,7 @@ using RocketAspire.Remoting;
 namespace RocketAspire.Testing.Nodes;
 
 /// <summary>Refuses a message whose type isn't that of its topic, as Apache's proxy does. Only topics that the test gave a kind.</summary>
-internal sealed class TopicTypes
+internal sealed class TypeCheck
 {
     private static readonly string[] Delays =
         [MessageProperties.Delay, MessageProperties.TimerDeliverMs, MessageProperties.TimerDelaySec, MessageProperties.TimerDelayMs];
