@@ -5,7 +5,8 @@ namespace RocketAspire.Faults.Tests;
 /// <summary>Lines are written with ' for " here.</summary>
 public sealed class FaultCommandsTests
 {
-    private const string Nothing = "'peers':{},'disk':{'slowMs':0,'full':false,'failFlush':false},'clock':{'offsetMs':0}}";
+    private const string NoMessages = ",'messages':{'duplicatePercent':0,'reorderPercent':0,'duplicated':0,'reordered':0}}";
+    private const string Nothing = "'peers':{},'disk':{'slowMs':0,'full':false,'failFlush':false},'clock':{'offsetMs':0}" + NoMessages;
 
     private readonly FaultSeams _seams = new(new FileSystemDevice(), TimeProvider.System);
     private readonly FaultCommands _commands;
@@ -21,6 +22,7 @@ public sealed class FaultCommandsTests
     [InlineData("{'duplicate':{'peer':'n1','percent':100}}", "'duplicatePercent':100")]
     [InlineData("{'disk':{'slowMs':20}}", "'disk':{'slowMs':20,'full':false,'failFlush':false}")]
     [InlineData("{'disk':{'full':true,'failFlush':true}}", "'disk':{'slowMs':0,'full':true,'failFlush':true}")]
+    [InlineData("{'messages':{'reorderPercent':5}}", "'messages':{'duplicatePercent':0,'reorderPercent':5,")]
     [InlineData("{'clock':{'offsetMs':-3000}}", "'clock':{'offsetMs':-3000}")]
     [InlineData(
         "{'isolate':{'peer':'n1'},'delay':{'peer':'n1','ms':5},'disk':{'full':true}}",
@@ -41,7 +43,7 @@ public sealed class FaultCommandsTests
         Execute("{'heal':{'peer':'n1'}}");
         Assert.Equal(["*", "n2"], _seams.Network.Rules.Keys.Order(StringComparer.Ordinal));
         Assert.EndsWith(
-            "'peers':{},'disk':{'slowMs':1,'full':false,'failFlush':false},'clock':{'offsetMs':1}}",
+            "'peers':{},'disk':{'slowMs':1,'full':false,'failFlush':false},'clock':{'offsetMs':1}" + NoMessages,
             Execute("{'heal':true}"),
             StringComparison.Ordinal
         );
