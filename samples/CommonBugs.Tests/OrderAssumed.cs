@@ -11,8 +11,10 @@ public sealed class OrderAssumed : CommonBug
         foreach (var article in (string[])["tea", "milk", "rice", "salt"])
         {
             for (var version = 1; version <= 4; version++)
+            {
                 await run.SendAsync(
                     RocketMQMessage.Of("Prices", new Price(article, version, 100 + version)) with { ShardingKey = article });
+            }
         }
 
         await run.SettleAsync();

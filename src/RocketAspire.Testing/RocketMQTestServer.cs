@@ -167,8 +167,11 @@ public sealed class RocketMQTestServer : IAsyncDisposable
         var kinds = Enum.GetValues<FaultKind>().Where(kind => kind.Family() == fault && !fault.HasFlag(RocketMQFaults.InstanceStop))
             .ToList();
         if (kinds.Count == 0)
+        {
             throw new ArgumentOutOfRangeException(
                 nameof(fault), fault, "Name one fault. InstanceStop needs the services of RocketMQChaos.");
+        }
+
         var armed = new MessageFault(
             kinds[0], FullName(topic), (_, record) =>
                 matches?.Invoke(new RocketMQReceivedMessage(record, "", _options.Namespace)) != false);

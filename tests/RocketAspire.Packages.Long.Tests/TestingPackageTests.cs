@@ -77,7 +77,7 @@ public sealed class TestingPackageTests(TestingPackageTests.PackedFeed packed) :
         string[] released =
         [
             "RocketAspire.Testing", "RocketAspire.Client.Core", "RocketAspire.Protocol", "RocketAspire.Remoting",
-            "Microsoft.Extensions.Logging.Abstractions",
+            "Microsoft.Extensions.Logging.Abstractions", "Microsoft.Extensions.Hosting.Abstractions",
         ];
         var spoken = typeof(RocketMQTestServer).Assembly.GetExportedTypes().SelectMany(static type => type.GetMembers()).SelectMany(TypesOf)
             .SelectMany(static type => type.GetGenericArguments().Append(type))

@@ -84,8 +84,10 @@ internal sealed class RunState : IAsyncDisposable
 
             await _settling.ThrowIfBrokenAsync().ConfigureAwait(false);
             if (Stopwatch.GetElapsedTime(started) > _options.Timeout)
+            {
                 throw new TimeoutException(
                     $"Repeated {what} for {_options.Timeout.TotalSeconds:0.###} s in vain. {failure?.Message}", failure);
+            }
         }
 
         static bool IsOfRocketMQ(Exception? e) =>
