@@ -176,6 +176,7 @@ public sealed partial class ConsoleTests
     }
 
     [Fact]
+    [Trait("Run", "Full")]
     public async Task A_node_that_cannot_start_ends_it_with_the_nodes_name_and_the_cause()
     {
         using var folder = new TemporaryFolder();

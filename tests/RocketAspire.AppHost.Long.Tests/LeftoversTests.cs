@@ -26,6 +26,7 @@ public sealed class LeftoversTests
     }
 
     [Fact]
+    [Trait("Run", "Full")]
     public async Task Nothing_stays_when_the_control_planes_controllers_are_killed()
     {
         await using var host = AppHostProcess.Start(Cluster);

@@ -50,6 +50,7 @@ public sealed class ProtectedClusterTests : IDisposable
     }
 
     [Fact]
+    [Trait("Run", "Full")]
     public async Task A_wrong_account_of_the_tools_is_told_with_its_file()
     {
         var ct = Limited();

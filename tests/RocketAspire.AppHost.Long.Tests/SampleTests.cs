@@ -18,6 +18,7 @@ public sealed class SampleTests
     private static readonly TimeSpan UnansweredEnds = TimeSpan.FromSeconds(100);
 
     [Fact]
+    [Trait("Run", "Full")]
     public async Task No_order_is_lost_while_a_master_dies_and_comes_back()
     {
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(TestContext.Current.CancellationToken);

@@ -16,6 +16,7 @@ public sealed class DeadLetterTests
     private static CancellationToken Ct => TestContext.Current.CancellationToken;
 
     [Fact]
+    [Trait("Run", "Full")]
     public async Task Dead_letters_are_sent_again_one_and_all_each_once_and_exported()
     {
         BrowserSession.SkipWithoutChromium();

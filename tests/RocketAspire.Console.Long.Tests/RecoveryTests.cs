@@ -33,6 +33,7 @@ public sealed class RecoveryTests
     }
 
     [Fact]
+    [Trait("Run", "Full")]
     public async Task A_page_tells_that_the_console_is_gone_and_loads_again_when_it_is_back()
     {
         var url = $"http://127.0.0.1:{FreePorts.Next()}";

@@ -21,7 +21,7 @@ public sealed class AclUserTests
     private static CancellationToken Ct => TestContext.Current.CancellationToken;
 
     [Fact]
-    [Trait("Run", "Long")]
+    [Trait("Run", "Full")]
     public async Task In_a_browser_a_user_is_made_changed_and_deleted_on_all_brokers()
     {
         await using var cluster = await EmbeddedCluster.StartWithAsync(Settings, "broker-a", "broker-b");

@@ -14,6 +14,7 @@ public sealed class LoginBrowserTests
     private static CancellationToken Ct => TestContext.Current.CancellationToken;
 
     [Fact]
+    [Trait("Run", "Full")]
     public async Task The_login_page_looks_alike_in_both_languages_and_lets_in_and_out()
     {
         using var folder = new TemporaryFolder();

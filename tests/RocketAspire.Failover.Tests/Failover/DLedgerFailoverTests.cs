@@ -69,6 +69,7 @@ public sealed class DLedgerFailoverTests(ClusterPool pool) : FailoverTests(pool,
     }
 
     [Fact]
+    [Trait("Run", "Full")]
     public async Task A_leader_paused_for_15_seconds_acknowledges_nothing_when_it_wakes()
     {
         var cluster = await ClusterAsync("dledger");

@@ -51,7 +51,8 @@ public sealed class MasterSlaveFailoverTests(ClusterPool pool) : FailoverTests(p
 
     [Theory]
     [InlineData("2m-2s-sync")]
-    [InlineData("2m-2s-async", Traits = ["Run", "Full"])]
+    [InlineData("2m-2s-async")]
+    [Trait("Run", "Full")]
     public async Task A_slave_dies_and_returns_then_both_masters_do(string topology)
     {
         var cluster = await ClusterAsync(topology);
