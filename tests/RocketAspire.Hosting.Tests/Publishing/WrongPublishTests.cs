@@ -1,4 +1,3 @@
-using Aspire.Hosting.Testing;
 using RocketAspire.Hosting.Publishing;
 using RocketAspire.TestSupport;
 
