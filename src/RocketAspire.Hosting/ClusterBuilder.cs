@@ -349,7 +349,6 @@ internal sealed class ClusterBuilder : IResourceAnnotation
         }
     }
 
-    /// <summary>The user asked for files instead of a run, so not even an application runs when the request is wrong.</summary>
     /// <summary>In an application, a wrong setting fails only its cluster. An AppHost for clusters ends with its exit code.</summary>
     private void Try(Action change)
     {

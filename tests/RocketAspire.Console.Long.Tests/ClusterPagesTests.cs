@@ -70,7 +70,8 @@ public sealed class ClusterPagesTests
         await page.Locator("#rule-after").FillAsync("0");
         await page.Locator("#rule-after").BlurAsync();
         await page.Locator("#rules-save").ClickAsync();
-        await Eventually.TrueAsync("a saved rule", () => LiveFile.Text(folder["settings.json"]).Contains("\"afterSeconds\": 0", StringComparison.Ordinal));
+        await Eventually.TrueAsync(
+            "a saved rule", () => LiveFile.Text(folder["settings.json"]).Contains("\"afterSeconds\": 0", StringComparison.Ordinal));
 
         receiver.Status = 500;
         await data.Cluster.StopBrokerAsync("broker-b");

@@ -129,6 +129,7 @@ public sealed class WrongServiceTests
         Assert.Equal(1, (await server.WaitForMessageAsync("orders", static one => Text(one) == "two", cancellationToken: Ct)).QueueOffset);
         await FailsAsync<TimeoutException>(
             server.WaitForMessageAsync("orders", static one => Text(one) == "three", Short, Ct), "there are 2, and none matches");
+        await FailsAsync<IOException>(server.WaitForMessageAsync("orders", static _ => throw new IOException("mine"), Short, Ct), "mine");
     }
 
     [Fact]

@@ -122,8 +122,7 @@ public sealed class SubscriptionGroupTable : ConfigTable<SubscriptionGroupConfig
 
     private protected override bool CopyMayWait(string name) => true;
 
-    private protected override bool IsCounted(string name) =>
-        !IsSystem(name);
+    private protected override bool IsCounted(string name) => !IsSystem(name);
 
     private SubscriptionGroupConfig? Find(string group, bool isLimited, out Refusal? full)
     {

@@ -1,5 +1,4 @@
 using System.Diagnostics;
-using System.Runtime.ExceptionServices;
 using Microsoft.Extensions.Hosting;
 using RocketAspire.Client;
 
@@ -96,26 +95,10 @@ internal sealed class RunState : IAsyncDisposable
 
     public async Task SettleAsync(Func<bool>? isIdle)
     {
-        ExceptionDispatchInfo? failure = null;
         await Server.View.Waiter.UntilAsync(
-            "the run to settle", token => _settling.LookAsync(isIdle is null ? null : IsIdle, token), _settling.Explain, _options.Timeout,
+            "the run to settle", token => _settling.LookAsync(isIdle, token), _settling.Explain, _options.Timeout,
             _options.CancellationToken).ConfigureAwait(false);
-        failure?.Throw();
         _isSettled = true;
-
-        // The waiter would take some of the test's exceptions for a broker's.
-        bool IsIdle()
-        {
-            try
-            {
-                return failure is not null || isIdle();
-            }
-            catch (Exception e) when (e is ObjectDisposedException or IOException)
-            {
-                failure = ExceptionDispatchInfo.Capture(e);
-                return true;
-            }
-        }
     }
 
     public void Compare<T>(T value, string name)

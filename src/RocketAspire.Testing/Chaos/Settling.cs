@@ -28,7 +28,7 @@ internal sealed class Settling(RocketMQTestServer server, IReadOnlyList<ServiceI
         var left = await WhatRunsAsync(cancellationToken).ConfigureAwait(false) ?? await WhatIsReadyAsync(waiting).ConfigureAwait(false);
         var open = _view.Topics.Serving().FirstOrDefault(static serving => serving.Node.Pending.MayHaveOpenTransactions).Node;
         left ??= await WhatRunsAsync(cancellationToken).ConfigureAwait(false);
-        var isWorking = left is null && isIdle?.Invoke() == false;
+        var isWorking = left is null && isIdle is not null && !Waiter.CallTest(isIdle);
         var needsTime = waiting.Count > 0 || open is not null;
         if (left is not null || (isWorking && !needsTime))
         {

@@ -7,7 +7,7 @@ using RocketAspire.Remoting;
 namespace RocketAspire.Testing.Injection;
 
 /// <summary>Records the sends and the ends of transactions, and applies the plan's faults to them.</summary>
-/// <param name="failOver">Kills the broker at once, and brings its group back later.</param>
+/// <param name="failOver">Has the broker killed and restarted in the background.</param>
 internal sealed class SendFaults(FaultPlan plan, Action<RocketMQTestBroker> failOver)
 {
     // The clients of Java and ours make three attempts.
@@ -139,7 +139,6 @@ internal sealed class SendFaults(FaultPlan plan, Action<RocketMQTestBroker> fail
         {
             if (!plan.IsActive || RocketMQTestRequests.IsProbe(request)) return inner.ProcessAsync(connection, request, cancellationToken);
             if (Code != RequestCode.EndTransaction) return faults.SendAsync(broker, inner, connection, request, cancellationToken);
-            // Remoting clients and the proxy don't wait for the answer to an end.
             return faults.LosesEnd(connection, request)
                 ? new(request.CreateResponse(ResponseCode.Success))
                 : inner.ProcessAsync(connection, request, cancellationToken);

@@ -1,5 +1,4 @@
 using System.Diagnostics;
-using System.Runtime.ExceptionServices;
 using RocketAspire.Client;
 using RocketAspire.Testing.Injection;
 
@@ -70,7 +69,6 @@ internal sealed class ServerView
     public async Task<IReadOnlyList<RocketMQReceivedMessage>> WaitForAsync(
         string topic, int count, TimeSpan? timeout, CancellationToken cancellationToken)
     {
-        ArgumentOutOfRangeException.ThrowIfNegative(count);
         if (count == 0) return await GetAsync(topic, cancellationToken).ConfigureAwait(false);
         IReadOnlyList<RocketMQReceivedMessage> messages = [];
         await Waiter.UntilAsync(
@@ -87,7 +85,7 @@ internal sealed class ServerView
     public async Task<RocketMQReceivedMessage> WaitForAsync(
         string topic, Func<RocketMQReceivedMessage, bool> matches, TimeSpan? timeout, CancellationToken cancellationToken)
     {
-        var (found, seen, failure) = (default(RocketMQReceivedMessage), 0L, default(ExceptionDispatchInfo));
+        var (found, seen) = (default(RocketMQReceivedMessage), 0L);
         await Waiter.UntilAsync(
             $"a matching message in topic {topic}",
             async token =>
@@ -95,20 +93,10 @@ internal sealed class ServerView
                 await Clock.CatchUpAsync(token).ConfigureAwait(false);
                 var messages = Topics.Count(topic) == seen ? null : Topics.Read(topic);
                 seen = messages?.Count ?? seen;
-                try
-                {
-                    found = messages?.FirstOrDefault(matches);
-                }
-                catch (Exception e) when (e is ObjectDisposedException or IOException)
-                {
-                    // The waiter would take these for a broker's.
-                    failure = ExceptionDispatchInfo.Capture(e);
-                }
-
-                return found is null && failure is null ? $"there are {seen}, and none matches" : null;
+                found = Waiter.CallTest(() => messages?.FirstOrDefault(matches));
+                return found is null ? $"there are {seen}, and none matches" : null;
             },
             () => Diagnosis.OfTopic(topic), timeout, cancellationToken).ConfigureAwait(false);
-        failure?.Throw();
         return found!;
     }
 

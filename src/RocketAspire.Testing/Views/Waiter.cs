@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using System.Runtime.ExceptionServices;
 
 namespace RocketAspire.Testing.Views;
 
@@ -58,6 +59,19 @@ internal sealed class Waiter(TimeSpan usual, NodeLogs logs, CancellationToken di
         }
     }
 
+    /// <summary>Calls the test's own code inside a look. Its exceptions end the wait, and never count as those of a broker.</summary>
+    public static T CallTest<T>(Func<T> code)
+    {
+        try
+        {
+            return code();
+        }
+        catch (Exception e)
+        {
+            throw new TestCodeException(e);
+        }
+    }
+
     private static async Task<string?> LookAsync(Func<CancellationToken, Task<string?>> look, CancellationToken cancellationToken)
     {
         try
@@ -68,5 +82,12 @@ internal sealed class Waiter(TimeSpan usual, NodeLogs logs, CancellationToken di
         {
             return $"a broker stopped at that moment ({e.Message})";
         }
+        catch (TestCodeException e)
+        {
+            ExceptionDispatchInfo.Throw(e.InnerException!);
+            throw;
+        }
     }
+
+    private sealed class TestCodeException(Exception inner) : Exception(inner.Message, inner);
 }

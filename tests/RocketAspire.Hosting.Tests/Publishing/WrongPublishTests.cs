@@ -9,6 +9,7 @@ public sealed class WrongPublishTests
     [Theory]
     [InlineData("--publish hosts", "--hosts is missing")]
     [InlineData("--publish hosts --hosts 10.0.0.1,10.0.0.256", "--hosts: ")]
+    [InlineData("--publish compse", "--publish: ")]
     [InlineData("--publish compose --topology 3m", "--topology: ")]
     [InlineData("--publish compose --heap=-Xmx512", "--heap: ")]
     public void A_wrong_setting_ends_the_publish(string args, string reason)

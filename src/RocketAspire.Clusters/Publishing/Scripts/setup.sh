@@ -25,7 +25,7 @@ export JAVA_OPT
 if ls "$ROCKETMQ_HOME"/lib/rocketmq-common-4.* >/dev/null 2>&1; then is_5=; else is_5=yes; fi
 
 # admin COUNT COMMAND OPTION...: whether so many brokers confirm the command.
-# mqadmin waits only a few seconds for a node, which is too short while nodes start on a busy machine. Each command can run twice.
+# mqadmin waits only a few seconds for a node, which is too short while nodes start on a busy machine. Each command is safe to repeat.
 admin() {
   for attempt in 1 2 3 4; do
     ! call "$@" || return 0
