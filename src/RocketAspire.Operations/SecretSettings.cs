@@ -1,0 +1,19 @@
+namespace RocketAspire.Operations;
+
+/// <summary>Hides the settings of a node that contain a password or a key.</summary>
+internal static class SecretSettings
+{
+    /// <summary>Stands for a secret in each answer.</summary>
+    public const string Hidden = "******";
+
+    private static readonly string[] Words = ["password", "passwd", "secret", "credential", "accessKey", "initAuthenticationUser"];
+
+    /// <summary>Headers of an exporter carry its token.</summary>
+    public static bool IsSecret(string key) =>
+        Words.Any(word => key.Contains(word, StringComparison.OrdinalIgnoreCase))
+        || key.EndsWith("ExporterHeader", StringComparison.OrdinalIgnoreCase);
+
+    /// <summary>An empty value stays empty, because it shows that no secret is set.</summary>
+    [return: System.Diagnostics.CodeAnalysis.NotNullIfNotNull(nameof(value))]
+    public static string? Mask(string key, string? value) => !string.IsNullOrEmpty(value) && IsSecret(key) ? Hidden : value;
+}
