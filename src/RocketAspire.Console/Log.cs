@@ -63,6 +63,15 @@ internal static partial class Log
     [LoggerMessage(EventId = 34, Level = LogLevel.Error, Message = "A check for alerts failed unexpectedly; the console continues with the next one")]
     public static partial void AlertCheckFailed(ILogger logger, Exception exception);
 
+    [LoggerMessage(EventId = 35, Level = LogLevel.Error, Message = "The console failed unexpectedly to apply its changed settings file")]
+    public static partial void SettingsFailed(ILogger logger, Exception exception);
+
+    [LoggerMessage(EventId = 36, Level = LogLevel.Warning, Message = "The target {Target} didn't take a notification: {Reason}")]
+    public static partial void AlertNotSent(ILogger logger, string target, string reason);
+
+    [LoggerMessage(EventId = 37, Level = LogLevel.Warning, Message = "A notification reached only some receivers of {Target}: {Refused}")]
+    public static partial void AlertPartlySent(ILogger logger, string target, string refused);
+
     [LoggerMessage(EventId = 40, Level = LogLevel.Warning, Message = "The console can't write or read its audit log: {Reason}")]
     public static partial void AuditNotKept(ILogger logger, string reason);
 }

@@ -77,7 +77,18 @@ public sealed class ClusterPagesTests
         await data.Cluster.StopBrokerAsync("broker-b");
         await Assertions.Expect(page.Locator("#problems tbody")).ToContainTextAsync("broker-b", new() { Timeout = 20_000 });
         await Assertions.Expect(page.Locator("#targets tbody")).ToContainTextAsync("HTTP 500", new() { Timeout = 20_000 });
+        await page.Locator("#problems").GetByRole(AriaRole.Button, new() { Name = "Mute" }).First.ClickAsync();
+        await BrowserSession.ScreenshotAsync(page, "mute-1280", fullPage: false);
+        await page.Locator("#mute-save").ClickAsync();
+        await Assertions.Expect(page.Locator("#problems tbody")).ToContainTextAsync("Muted");
+        await browser.OpenAsync("/audit");
+        await Assertions.Expect(page.Locator("main")).ToContainTextAsync("Alerts muted");
+        File.AppendAllText(folder["settings.json"], "}");
+        await Assertions.Expect(page.Locator("#settings-wrong")).ToContainTextAsync("text follows the last }");
         await browser.CheckLooksAsync([("alerts", "/alerts", "#problems tbody tr")]);
+        await browser.OpenAsync("/alerts");
+        await page.GetByRole(AriaRole.Button, new() { Name = "Unmute" }).ClickAsync();
+        await Assertions.Expect(page.Locator("#mutes")).ToHaveCountAsync(0);
         Assert.Empty(browser.Errors);
     }
 }

@@ -3,6 +3,7 @@ using System.Security.Cryptography;
 using System.Text;
 using System.Text.Json;
 using System.Web;
+using Microsoft.Extensions.Logging.Abstractions;
 using RocketAspire.Console.Alerts;
 using RocketAspire.Console.Settings;
 using RocketAspire.TestSupport;
@@ -11,7 +12,7 @@ using RocketAspire.TestSupport.Consoles;
 namespace RocketAspire.Console.Tests;
 
 /// <summary>The documented formats of the targets, checked by receivers on this machine.</summary>
-public sealed class AlertSenderTests : IDisposable
+public sealed class AlertSenderTests
 {
     private const string Secret = "SEC-of-the-robot";
 
@@ -26,13 +27,13 @@ public sealed class AlertSenderTests : IDisposable
         [new("messages in backlog", "12,345"), new("behind", "25 min")]
     );
 
-    private readonly AlertSender _sender = new(new ManualTimeProvider(Noon));
+    private static readonly AlertLinks Links = new("https://mq.example.com");
+
+    private readonly AlertSender _sender = new(new ManualTimeProvider(Noon), NullLogger<AlertSender>.Instance);
 
     private static CancellationToken Ct => TestContext.Current.CancellationToken;
 
-    private static AlertMessage Message => AlertMessage.Of([new ProblemReport("default", Backlog, Noon, null)], Rules);
-
-    public void Dispose() => _sender.Dispose();
+    private static AlertMessage Message => AlertMessage.Of([new ProblemReport("default", Backlog, Noon, null)], Rules, Links);
 
     [Fact]
     public void A_notification_names_the_zone_of_its_times()
@@ -44,10 +45,12 @@ public sealed class AlertSenderTests : IDisposable
             Problem: A consumer group falls behind: billing
             messages in backlog 12,345, behind 25 min
             Cluster: default, since 2026-07-01 20:00:00 (Asia/Shanghai)
+            https://mq.example.com/clusters/default/consumers/billing
             """.ReplaceLineEndings("\n"),
             Message.Text
         );
-        var ended = AlertMessage.Of([new ProblemReport("default", Backlog, Noon, Noon.AddMinutes(5))], Rules with { Language = "zh" });
+        var ended =
+            AlertMessage.Of([new ProblemReport("default", Backlog, Noon, Noon.AddMinutes(5))], Rules with { Language = "zh" }, Links);
         Assert.Contains("已恢复: 消费者组积压: billing", ended.Text, StringComparison.Ordinal);
         Assert.Contains("2026-07-01 20:00:00 – 2026-07-01 20:05:00 (Asia/Shanghai), 5 min", ended.Text, StringComparison.Ordinal);
     }
@@ -57,11 +60,11 @@ public sealed class AlertSenderTests : IDisposable
     {
         var reports = Enumerable.Range(0, 300).Select(i => new ProblemReport("default", Backlog with { Subject = $"组-{i}" }, Noon, null));
 
-        var text = AlertMessage.Of([.. reports], Rules).Text;
+        var text = AlertMessage.Of([.. reports], Rules, Links).Text;
 
         Assert.InRange(Encoding.UTF8.GetByteCount(text), 1000, AlertMessage.MaxBytes);
         Assert.StartsWith("RocketMQ: Problems: 300, Ended: 0\n", text, StringComparison.Ordinal);
-        Assert.Matches("page Alerts: 2[0-9]{2}$", text);
+        Assert.Matches("page Alerts: 2[0-9]{2}\nhttps://mq.example.com/alerts$", text);
     }
 
     [Fact]
@@ -125,7 +128,7 @@ public sealed class AlertSenderTests : IDisposable
         var body = JsonDocument.Parse(request.Body).RootElement;
         Assert.Equal(Message.Text, body.GetProperty("text").GetString());
         Assert.Equal(
-            """{"state":"started","cluster":"default","kind":"backlog","subject":"billing","text":"A consumer group falls behind","values":"messages in backlog 12,345, behind 25 min","since":"2026-07-01T12:00:00+00:00"}""",
+            """{"state":"started","cluster":"default","kind":"backlog","subject":"billing","text":"A consumer group falls behind","values":"messages in backlog 12,345, behind 25 min","since":"2026-07-01T12:00:00+00:00","url":"https://mq.example.com/clusters/default/consumers/billing"}""",
             Assert.Single(body.GetProperty("problems").EnumerateArray()).GetRawText()
         );
     }
@@ -160,6 +163,7 @@ public sealed class AlertSenderTests : IDisposable
     [InlineData(AlertTargetKind.WeCom, 200, """{"errcode":93000,"errmsg":"invalid webhook url"}""", "93000 invalid webhook url")]
     [InlineData(AlertTargetKind.Feishu, 200, """{"code":19021,"msg":"sign match fail"}""", "19021 sign match fail")]
     [InlineData(AlertTargetKind.Feishu, 200, "<html>", "no JSON object")]
+    [InlineData(AlertTargetKind.Feishu, 400, """{"code":9499,"msg":"no robot hidden"}""", "HTTP 400 Bad Request: 9499 no robot …")]
     [InlineData(AlertTargetKind.Webhook, 503, "", "HTTP 503")]
     [InlineData(AlertTargetKind.Webhook, 302, "", "HTTP 302")]
     public async Task A_refusal_is_told_without_the_secret_in_the_address(AlertTargetKind kind, int status, string answer, string expected)
@@ -173,6 +177,52 @@ public sealed class AlertSenderTests : IDisposable
 
         Assert.Contains(expected, refused.Message, StringComparison.Ordinal);
         Assert.DoesNotContain("hidden", refused.Message, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("GBK")]
+    [InlineData("utf8")]
+    public async Task The_charset_and_the_size_of_an_answer_fail_no_delivery(string charset)
+    {
+        await using var receiver = await LocalReceiver.StartAsync();
+        (receiver.ContentType, receiver.Answer) = ($"application/json; charset={charset}", new string('x', 200_000));
+        Assert.Null(await _sender.SendAsync(Target(AlertTargetKind.Webhook, receiver.Url), Message, Ct));
+
+        if (charset == "GBK") receiver.Encoding = CodePagesEncodingProvider.Instance.GetEncoding(936)!;
+        receiver.Answer = """{"errcode":"310000","errmsg":"签名不匹配"}""";
+        var robot = Target(AlertTargetKind.DingTalk, receiver.Url);
+        Assert.Equal("310000 签名不匹配",
+            (await Assert.ThrowsAsync<AlertNotSentException>(() => _sender.SendAsync(robot, Message, Ct))).Message);
+    }
+
+    [Fact]
+    public async Task An_unknown_receiver_is_reported_and_the_others_get_the_mail()
+    {
+        await using var server = new LocalMailServer();
+        var target = Target(AlertTargetKind.Mail, server.Url) with { From = "a@example.com", To = "nobody@example.com, b@example.com" };
+
+        Assert.Equal("nobody@example.com: 550 no such user", await _sender.SendAsync(target, Message, Ct));
+        var all = await Assert.ThrowsAsync<AlertNotSentException>(() => _sender.SendAsync(target with { To = "nobody@a.b" }, Message, Ct));
+
+        Assert.Contains("nobody@a.b: 550 no such user", all.Message, StringComparison.Ordinal);
+        Assert.Single(server.Mails);
+    }
+
+    [Fact]
+    public async Task A_self_signed_relay_gets_mail_only_with_its_fingerprint()
+    {
+        await using var server = new LocalMailServer(hasTls: true);
+        var fingerprint = server.Certificate!.GetCertHashString(HashAlgorithmName.SHA256);
+        var target = Target(AlertTargetKind.Mail, server.Url) with { From = "console@example.com", To = "a@example.com" };
+        foreach (var wrong in (AlertTarget[])[target, target with { Fingerprint = new string('0', 64) }])
+        {
+            var refused = await Assert.ThrowsAsync<AlertNotSentException>(() => _sender.SendAsync(wrong, Message, Ct));
+            Assert.Contains($"fingerprint is {fingerprint}", refused.Message, StringComparison.Ordinal);
+        }
+
+        target.Fingerprint = string.Join(':', fingerprint.ToLowerInvariant().Chunk(2).Select(static pair => new string(pair)));
+        await _sender.SendAsync(target, Message, Ct);
+        Assert.Single(server.Mails);
     }
 
     private static AlertTarget Target(AlertTargetKind kind, string url) => new() { Name = "team", Kind = kind, Url = url, Secret = Secret };

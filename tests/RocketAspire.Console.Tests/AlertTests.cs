@@ -1,4 +1,5 @@
 using System.Text.Json;
+using Microsoft.Extensions.Logging.Abstractions;
 using RocketAspire.Console.Alerts;
 using RocketAspire.Console.Settings;
 using RocketAspire.TestSupport;
@@ -10,6 +11,8 @@ namespace RocketAspire.Console.Tests;
 public sealed class AlertTests
 {
     private static readonly Problem Disk = new(ProblemKind.Disk, "broker-a", "A broker's disk is nearly full", []);
+
+    private static readonly AlertLinks Links = new("http://127.0.0.1:8082");
 
     private static CancellationToken Ct => TestContext.Current.CancellationToken;
 
@@ -30,6 +33,8 @@ public sealed class AlertTests
             await Eventually.TrueAsync("a state file with both brokers", () => ReadState(folder)?.Contains("broker-b", StringComparison.Ordinal) ?? false);
             await cluster.StopBrokerAsync("broker-b");
             await Eventually.TrueAsync("a notification", () => !receiver.Requests.IsEmpty);
+            var link = ProblemsOf(receiver.Requests.First()).First().GetProperty("url").GetString()!;
+            Assert.Contains("broker-a", await console.Http.GetStringAsync(link, Ct), StringComparison.Ordinal);
             await Eventually.TrueAsync("a state file without waiting notifications", () => ReadState(folder)!.Contains("\"pending\":[]", StringComparison.Ordinal));
         }
 
@@ -52,24 +57,24 @@ public sealed class AlertTests
         var time = new ManualTimeProvider();
         await using var receiver = await LocalReceiver.StartAsync();
         receiver.Status = 500;
-        using var sender = new AlertSender(time);
+        var sender = new AlertSender(time, NullLogger<AlertSender>.Instance);
         var outbox = new AlertOutbox([], sender, time);
         var settings = new AlertSettings { Targets = [new AlertTarget { Name = "ops", Url = receiver.Url }] };
 
         outbox.Add([new ProblemReport("default", Disk, time.GetUtcNow(), null)], settings.Targets);
-        Assert.True(await outbox.SendDueAsync(settings, Ct));
-        Assert.False(await outbox.SendDueAsync(settings, Ct));
+        Assert.True(await outbox.SendDueAsync(settings, Links, Ct));
+        Assert.False(await outbox.SendDueAsync(settings, Links, Ct));
         var failed = outbox.Deliveries["ops"];
         Assert.Equal(("HTTP 500 Internal Server Error", 1, 1), (failed.Problem, failed.Failures, failed.Pending.Count));
 
         receiver.Status = 200;
         outbox.Add([new ProblemReport("default", Disk, time.GetUtcNow(), time.GetUtcNow())], settings.Targets);
         time.Advance(failed.NextAt - time.GetUtcNow());
-        Assert.True(await outbox.SendDueAsync(settings, Ct));
+        Assert.True(await outbox.SendDueAsync(settings, Links, Ct));
         Assert.Equal([1, 2], receiver.Requests.Select(static request => ProblemsOf(request).Count()));
         Assert.Equal((null, 0), (outbox.Deliveries["ops"].Problem, outbox.Deliveries["ops"].Pending.Count));
         time.Advance(TimeSpan.FromHours(1));
-        Assert.False(await outbox.SendDueAsync(settings, Ct));
+        Assert.False(await outbox.SendDueAsync(settings, Links, Ct));
     }
 
     [Fact]
@@ -93,6 +98,8 @@ public sealed class AlertTests
 
         Assert.Contains("Add target", changed, StringComparison.Ordinal);
         Assert.DoesNotContain("Add target", seen, StringComparison.Ordinal);
+        Assert.Contains("id=\"mute\"", changed, StringComparison.Ordinal);
+        Assert.DoesNotContain("id=\"mute\"", seen, StringComparison.Ordinal);
         Assert.DoesNotContain("rules-save", seen, StringComparison.Ordinal);
         foreach (var page in (string[])[seen, changed])
         {
@@ -100,6 +107,37 @@ public sealed class AlertTests
             Assert.DoesNotContain("0123456789", page, StringComparison.Ordinal);
             Assert.DoesNotContain("signing-key", page, StringComparison.Ordinal);
         }
+    }
+
+    [Fact]
+    public async Task An_unexpected_failure_waits_for_its_next_attempt_like_any_other()
+    {
+        var time = new ManualTimeProvider();
+        var outbox = new AlertOutbox([], new AlertSender(time, NullLogger<AlertSender>.Instance), time);
+        var settings = new AlertSettings { Targets = [new AlertTarget { Name = "ops", Kind = AlertTargetKind.Mail, From = null }] };
+        outbox.Add([new ProblemReport("default", Disk, time.GetUtcNow(), null)], settings.Targets);
+
+        Assert.True(await outbox.SendDueAsync(settings, Links, Ct));
+        Assert.False(await outbox.SendDueAsync(settings, Links, Ct));
+        Assert.Equal(1, outbox.Deliveries["ops"].Failures);
+    }
+
+    [Theory]
+    [InlineData("")]
+    [InlineData("null")]
+    [InlineData("""{"clusters":{"default":null}}""")]
+    [InlineData("""{"deliveries":{"ops":{"pending":[{"cluster":"default"}]}}}""")]
+    [InlineData("""{"mutes":[null]}""")]
+    public void A_damaged_state_file_is_set_aside(string content)
+    {
+        using var folder = new TemporaryFolder();
+        File.WriteAllText(folder["alerts.json"], content);
+
+        var state = AlertState.Read(folder["alerts.json"], out var problem);
+
+        Assert.Equal((0, 0, 0), (state.Clusters.Count, state.Deliveries.Count, state.Mutes.Count));
+        Assert.Contains("alerts.json.damaged", problem, StringComparison.Ordinal);
+        Assert.Equal(content, File.ReadAllText(folder["alerts.json.damaged"]));
     }
 
     private static IEnumerable<JsonElement> ProblemsOf(ReceivedRequest request) =>

@@ -95,9 +95,45 @@ public sealed partial class ProblemTrackerTests
         // The master is back at another address, its slave is not.
         var half = Healthy with { Groups = [Group("broker-a", Node("broker-a", 0, "10.0.0.9:10911")), Healthy.Groups[1]] };
         After(5, half);
-        Assert.Equal("broker-a (2)", Assert.Single(After(60, half)).Problem.Subject);
+        Assert.Equal(["broker-a", "billing"], After(60, half).Select(static report => report.Problem.Subject).Reverse());
         After(5, Healthy);
-        Assert.Equal(2, After(60, Healthy).Count(static report => report.Until is not null));
+        Assert.Equal("broker-a (2)", Assert.Single(After(60, Healthy)).Problem.Subject);
+    }
+
+    [Fact]
+    public void A_lost_slave_has_its_own_words_and_lets_backlogs_end_and_begin()
+    {
+        After(0, WithBacklog(500));
+        Assert.Single(After(60, WithBacklog(500)));
+        var alone = Healthy with { Groups = [Group("broker-a", Healthy.Groups[0].Nodes[0]), Healthy.Groups[1]] };
+        After(5, alone);
+        Assert.Equal(
+            [("A slave doesn't answer", false), ("A consumer group falls behind", true)],
+            After(60, alone).Select(static report => (report.Problem.Text, report.Until is not null)));
+        var behind = WithBacklog(500) with { Groups = alone.Groups };
+        After(5, behind);
+        Assert.Equal("billing", Assert.Single(After(60, behind)).Problem.Subject);
+
+        var none = Healthy with { Groups = [Healthy.Groups[1]] };
+        After(5, none);
+        Assert.Equal("A broker group has no master and takes no messages", Assert.Single(After(60, none)).Problem.Text);
+    }
+
+    [Fact]
+    public void A_mute_holds_back_its_subjects_over_a_restart_and_what_is_still_open_is_reported_after_it()
+    {
+        _state.Mutes.AddRange([new("default", "audit, bill*", Start.AddHours(1)), new("other", AlertMute.Everything, Start.AddHours(1))]);
+        var broken = WithBacklog(500) with { Groups = [Group("broker-a", Healthy.Groups[0].Nodes[0]), Healthy.Groups[1]] };
+        After(0, Healthy);
+        After(5, broken);
+        Assert.Equal("broker-a (2)", Assert.Single(After(60, broken)).Problem.Subject);
+        Restart();
+        Assert.Empty(After(60, broken));
+
+        _state.Mutes.Clear();
+
+        var held = Assert.Single(After(5, broken));
+        Assert.Equal(("billing", Start.AddSeconds(5)), (held.Problem.Subject, held.Since));
     }
 
     [Fact]
@@ -184,7 +220,7 @@ public sealed partial class ProblemTrackerTests
         var source = File.ReadAllText(Path.Combine(ConsoleProcess.Sources, "Alerts", "ProblemFinder.cs"));
         string[] texts = [.. ProblemText().Matches(source).Select(static match => match.Groups[1].Value)];
 
-        Assert.Equal(6, texts.Length);
+        Assert.Equal(8, texts.Length);
         Assert.Equal([], texts.Where(static text => Translations.Find(text, "zh") is null));
     }
 
@@ -214,7 +250,7 @@ public sealed partial class ProblemTrackerTests
     {
         var at = _now.At.AddSeconds(seconds);
         _now = next with { At = at, ProgressAt = at };
-        return _tracker.Update(_now, _rules);
+        return _tracker.Update(_now, _rules, _state.Mutes);
     }
 
     /// <summary>Continues with what the state file keeps.</summary>

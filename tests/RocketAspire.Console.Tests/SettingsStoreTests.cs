@@ -1,3 +1,4 @@
+using System.Text;
 using Microsoft.Extensions.Logging.Abstractions;
 using RocketAspire.Console.Settings;
 using RocketAspire.TestSupport;
@@ -37,10 +38,10 @@ public sealed class SettingsStoreTests
     }
 
     [Theory]
-    [InlineData("""{"alerts":{"rules":{"backlogMinute":3}}}""", "line 1: $.alerts.rules")]
+    [InlineData("""{"alerts":{"rules":{"backlogMinute":3}}}""", "line 1: the key 'backlogMinute' is unknown; did you mean backlogMinutes?")]
     [InlineData("""{"alerts":{"rules":{"diskPercent":120}}}""", "diskPercent is not from 0 to 100")]
     [InlineData("""{"alerts":{"rules":{"timeZone":"Mars"}}}""", "the time zone 'Mars'")]
-    [InlineData("""{"alerts":{"targets":[{"name":"a","kind":"pager"}]}}""", "$.alerts.targets[0].kind")]
+    [InlineData("""{"alerts":{"targets":[{"name":"a","kind":"pager"}]}}""", "alerts.targets[0].kind has a wrong value; write one of")]
     [InlineData("""{"alerts":{"targets":[{"name":"a","url":"hook?key=hidden"}]}}""", "target 'a': its address is not a URL")]
     [InlineData("""{"alerts":{"targets":[{"name":"a","kind":"mail","url":"smtp://m","from":"a@b.c"}]}}""", "its receivers")]
     public async Task A_wrong_file_is_reported_in_one_line_without_secrets(string content, string expected)
@@ -63,6 +64,80 @@ public sealed class SettingsStoreTests
     [InlineData("smtp://mail.example.com:587", "smtp://mail.example.com:587")]
     public void A_shown_address_has_no_secret(string url, string expected) =>
         Assert.Equal(expected, new AlertTarget { Url = url }.ShownUrl);
+
+    [Theory]
+    [InlineData("")]
+    [InlineData("null")]
+    [InlineData("""{"clusters":null,"alerts":null}""")]
+    [InlineData("""{"alerts":{"targets":null,"rules":{"timeZone":null,"ignoredGroups":null,"diskPercent":null}}}""")]
+    public async Task Null_counts_as_left_out(string content)
+    {
+        using var folder = new TemporaryFolder();
+        File.WriteAllText(folder["settings.json"], content);
+        await using var store = Open(folder["settings.json"]);
+        var read = store.Current;
+        Assert.Equal((0, 0, new AlertRules()), (read.Clusters.Count, read.Alerts.Targets.Count, read.Alerts.Rules));
+    }
+
+    [Theory]
+    [InlineData(65001)]
+    [InlineData(1200)]
+    [InlineData(936)]
+    public async Task A_typed_file_is_read_as_meant_and_saving_keeps_its_comments(int codePage)
+    {
+        using var folder = new TemporaryFolder();
+        var path = folder["settings.json"];
+        File.WriteAllText(path, """
+            { /* the team's
+                 alerts */
+              "Alerts"： { "rules": { "diskPercent": "70", }, "targets": [
+                { "name": "old", "url": "http://127.0.0.1:1/" }, // first
+                # 值班人员
+                { "name": "值班", kind: 'WeCom', "url": “http://127.0.0.1:1/#a”, "secret": 123456 },
+              ] },
+            }
+            """.ReplaceLineEndings("\r\n"), CodePagesEncodingProvider.Instance.GetEncoding(codePage) ?? Encoding.GetEncoding(codePage));
+        await using var store = Open(path);
+
+        store.Change(settings => settings with { Alerts = settings.Alerts with { Targets = [settings.Alerts.Targets[1]] } });
+
+        await using var other = Open(path);
+        var expected = new AlertTarget { Name = "值班", Kind = AlertTargetKind.WeCom, Url = "http://127.0.0.1:1/#a", Secret = "123456" };
+        Assert.Equal((70, expected), (other.Current.Alerts.Rules.DiskPercent, Assert.Single(other.Current.Alerts.Targets)));
+        Assert.Matches(@"^/\* the team's\s+alerts \*/[\s\S]+# 值班人员\s+\{\s+""name""[\s\S]+\}\s+// first\s+$", File.ReadAllText(path));
+    }
+
+    [Theory]
+    [InlineData("{\n'clusters': [null]}", "line 2: clusters[0] has a wrong value; write an object in { }")]
+    [InlineData("{'clusters': [],\n'Clusters': []}", "line 2: Clusters is also in line 1; remove one of the two")]
+    [InlineData("{'clusters': []\n'alerts': {}}", "line 2: a comma is missing")]
+    [InlineData("{'clusters': [\n{\n", "line 2: the file ends before the { of line 2 is closed; add }")]
+    [InlineData("{'clusters': [\n{'name': 'a,\n'tls': true}]}", "line 2: a text has no closing quote")]
+    [InlineData("{'clusters': [\n{'secretKey': hidden}]}", "line 2: a value is missing or wrong")]
+    [InlineData("{'clusters': [\n{'name': 'a'}]}", "line 2: cluster 'a': the connection string names no name server")]
+    [InlineData("{'alerts': {'rules': {\n'afterSeconds': '1m'}}}", "line 2: alerts.rules.afterSeconds has a wrong value; write a whole")]
+    [InlineData("{'alerts': {'rules': {\n\n'language': 'de'}}}", "line 3: language is neither en nor zh")]
+    [InlineData("[]", "line 1: the file has a wrong value")]
+    public async Task A_mistake_is_named_and_neither_applied_nor_overwritten(string content, string expected)
+    {
+        using var folder = new TemporaryFolder();
+        var path = folder["settings.json"];
+        File.WriteAllText(path, """{"alerts":{"rules":{"backlogMinutes":3}}}""");
+        await using var store = Open(path);
+
+        File.WriteAllText(path, content);
+        Assert.Throws<SettingsNotSavedException>(() => store.Change(static settings => settings));
+
+        Assert.StartsWith($"{path}: {expected}", store.Problem, StringComparison.Ordinal);
+        Assert.Equal((3, content), (store.Current.Alerts.Rules.BacklogMinutes, File.ReadAllText(path)));
+        File.WriteAllText(path, "");
+        store.ReadIfChanged();
+        Assert.Contains("the file is empty", store.Problem, StringComparison.Ordinal);
+        Assert.Equal(3, store.Current.Alerts.Rules.BacklogMinutes);
+        File.WriteAllText(path, "{}");
+        store.ReadIfChanged();
+        Assert.Equal((null, new AlertRules()), (store.Problem, store.Current.Alerts.Rules));
+    }
 
     private static SettingsStore Open(string path) => SettingsStore.Open(path, new ManualTimeProvider(), NullLogger.Instance);
 }

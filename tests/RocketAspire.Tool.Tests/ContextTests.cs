@@ -41,5 +41,31 @@ public sealed class ContextTests(SharedCluster cluster) : IDisposable
         (await RunAsync("topic", "list")).Failed(2, path);
     }
 
+    [Theory]
+    [InlineData("")]
+    [InlineData("{}")]
+    [InlineData("""{"current":null,"contexts":null}""")]
+    [InlineData("""{"contexts":{"old":null}}""")]
+    public async Task A_file_without_contexts_takes_the_first_one(string content)
+    {
+        File.WriteAllText(_settings["contexts.json"], content);
+        Assert.Equal(0, (await RunAsync("context", "add", "test", "-n", Server.ConnectionString)).ExitCode);
+        Assert.Equal(0, (await RunAsync("topic", "list")).ExitCode);
+    }
+
+    [Fact]
+    public async Task Saving_keeps_comments_and_leaves_a_file_with_a_mistake_alone()
+    {
+        var path = _settings["contexts.json"];
+        var content = "{ \"contexts\": {\r\n// 生产\r\n\"live\": { \"nameServers\": \"127.0.0.1:1\", \"tsl\": true, } } }";
+        File.WriteAllText(path, content, System.Text.Encoding.Unicode);
+        (await RunAsync("context", "add", "test", "-n", Server.ConnectionString)).Failed(2, "line 3: the key 'tsl' is unknown");
+        Assert.Equal(content, File.ReadAllText(path));
+
+        File.WriteAllText(path, content.Replace("tsl", "tls", StringComparison.Ordinal), System.Text.Encoding.Unicode);
+        Assert.Equal(0, (await RunAsync("context", "add", "a", "-n", Server.ConnectionString)).ExitCode);
+        Assert.Matches("// 生产\\s+\"live\"", File.ReadAllText(path));
+    }
+
     private Task<ToolRun> RunAsync(params string[] args) => ToolRun.OfAsync(host => host with { SettingsFolder = _settings.Path }, args);
 }

@@ -1,5 +1,7 @@
 using System.Security.Cryptography;
 using System.Text;
+using System.Xml;
+using System.Xml.Linq;
 using Microsoft.AspNetCore.DataProtection;
 using RocketAspire.Platform;
 
@@ -43,12 +45,28 @@ internal static class SessionKeys
         }
     }
 
+    /// <summary>One file that is no XML would fail each login.</summary>
+    private static void SetAsideIfDamaged(string path)
+    {
+        try
+        {
+            using var file = File.OpenRead(path);
+            XElement.Load(file);
+        }
+        catch (XmlException)
+        {
+            SystemFiles.Current.Replace(path, path + ".damaged");
+            System.Console.Error.WriteLine($"warning: users may have to sign in again, because the key in {path} was damaged");
+        }
+    }
+
     /// <summary>Returns null after a warning when the folder can't be used.</summary>
     private static DirectoryInfo? TryCreate(string path)
     {
         try
         {
             var folder = SystemFiles.Current.CreatePrivateFolder(path);
+            foreach (var key in folder.GetFiles("*.xml")) SetAsideIfDamaged(key.FullName);
             using (File.Create(Path.Combine(path, $"test-{Guid.NewGuid():N}"), 1, FileOptions.DeleteOnClose)) return folder;
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)

@@ -14,6 +14,7 @@ public sealed class UserStore : IAsyncDisposable
     private readonly ILogger _logger;
     private readonly ITimer? _watch;
     private volatile UserList? _users;
+    private volatile string? _problem;
     private (DateTime At, long Length) _seen;
 
     private UserStore(string? path, UserList? users, TimeProvider time, ILogger logger)
@@ -32,6 +33,9 @@ public sealed class UserStore : IAsyncDisposable
     /// <summary>Whether the console requires a login.</summary>
     public bool RequiresLogin => _path is not null;
 
+    /// <summary>Why the store keeps the previous users instead of those of the file, in one line; else null.</summary>
+    public string? Problem => _problem;
+
     /// <exception cref="InvalidDataException">The file is missing or invalid. The message is one line.</exception>
     public static UserStore Open(string? path, TimeProvider time, ILogger logger) =>
         new(path, path is null ? null : Read(path), time, logger);
@@ -43,17 +47,19 @@ public sealed class UserStore : IAsyncDisposable
     /// <summary>Reads the file again if it changed. A timer calls this method; tests call it directly.</summary>
     public void ReadIfChanged()
     {
-        if (_path is null || Stamp(_path) is var stamp && stamp == _seen) return;
+        // A file that was locked or forbidden becomes readable without a new stamp.
+        if (_path is null || Stamp(_path) is var stamp && stamp == _seen && _problem is null) return;
         _seen = stamp;
         try
         {
-            _users = Read(_path);
+            (_users, _problem) = (Read(_path), null);
             Log.UsersRead(_logger, _path, _users.Count);
         }
         catch (InvalidDataException e)
         {
             // The previous users stay valid, because an editor may not have finished writing the file.
-            Log.UsersWrong(_logger, e.Message);
+            if (e.Message != _problem) Log.UsersWrong(_logger, e.Message);
+            _problem = e.Message;
             return;
         }
 

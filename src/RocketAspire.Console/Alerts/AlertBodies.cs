@@ -22,13 +22,12 @@ internal static class AlertBodies
     };
 
     /// <summary>
-    /// Reads whether a chat robot accepted the message: they answer errors with status 200. DingTalk and WeCom have the field errcode,
+    /// Reads whether a chat robot accepted the message: they answer most errors with status 200. DingTalk and WeCom have the field errcode,
     /// Feishu has code, and StatusCode in older versions.
     /// </summary>
     /// <returns>Null when it did; else the robot's reason.</returns>
-    public static string? Refusal(AlertTarget target, string answer)
+    public static string? Refusal(string answer)
     {
-        if (target.Kind == AlertTargetKind.Webhook) return null;
         try
         {
             var read = JsonSerializer.Deserialize(answer, AlertBodiesJson.Default.ChatAnswer);
@@ -82,7 +81,7 @@ internal static class AlertBodies
             Text = message.Text,
             Problems =
             [
-                .. message.Reports.Select(static report => new WebhookProblem
+                .. message.Reports.Select(report => new WebhookProblem
                 {
                     State = report.Until is null ? "started" : "ended",
                     Cluster = report.Cluster,
@@ -92,6 +91,7 @@ internal static class AlertBodies
                     Values = AlertMessage.Values(report.Problem, static text => text),
                     Since = report.Since,
                     Until = report.Until,
+                    Url = message.Links.PageOf(report),
                 }),
             ],
         };
@@ -142,6 +142,7 @@ internal sealed record FeishuBody
     public FeishuText? Content { get; set; }
 }
 
+[JsonNumberHandling(JsonNumberHandling.AllowReadingFromString)]
 internal sealed record ChatAnswer
 {
     [JsonPropertyName("errcode")]
@@ -189,6 +190,9 @@ internal sealed record WebhookProblem
     public DateTimeOffset Since { get; set; }
 
     public DateTimeOffset? Until { get; set; }
+
+    /// <summary>The page of the console that shows the subject.</summary>
+    public string Url { get; set; } = "";
 }
 
 [JsonSourceGenerationOptions(

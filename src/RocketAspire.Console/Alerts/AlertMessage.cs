@@ -8,12 +8,13 @@ namespace RocketAspire.Console.Alerts;
 /// <param name="Title">One line.</param>
 /// <param name="Text">All lines, the title included. It contains the word RocketMQ, which chat robots may demand as a keyword.</param>
 /// <param name="Reports">What the text tells; empty for a test message.</param>
-public sealed record AlertMessage(string Title, string Text, IReadOnlyList<ProblemReport> Reports)
+/// <param name="Links">Where readers find more.</param>
+public sealed record AlertMessage(string Title, string Text, IReadOnlyList<ProblemReport> Reports, AlertLinks Links)
 {
     /// <summary>WeCom accepts 2,048 bytes of text, less than the other receivers.</summary>
     public const int MaxBytes = 2048;
 
-    public static AlertMessage Of(IReadOnlyList<ProblemReport> reports, AlertRules rules)
+    public static AlertMessage Of(IReadOnlyList<ProblemReport> reports, AlertRules rules, AlertLinks links)
     {
         var l = new Phrases(rules.Language);
         var begun = reports.Count(static report => report.Until is null);
@@ -23,22 +24,24 @@ public sealed record AlertMessage(string Title, string Text, IReadOnlyList<Probl
         var text = new StringBuilder(title);
         var zone = ReaderZone.Find(rules.TimeZone) ?? ReaderZone.Utc;
         var left = reports.Count;
-        foreach (var line in reports.Select(report => Line(report, l, zone)))
+        var room = MaxBytes - 100 - Encoding.UTF8.GetByteCount(links.AlertsPage);
+        foreach (var line in reports.Select(report => $"{Line(report, l, zone)}\n{links.PageOf(report)}"))
         {
-            // Keeps room for the last line.
-            if (Encoding.UTF8.GetByteCount(text.ToString()) + Encoding.UTF8.GetByteCount(line) > MaxBytes - 100) break;
+            // Keeps room for the last lines.
+            if (Encoding.UTF8.GetByteCount(text.ToString()) + Encoding.UTF8.GetByteCount(line) > room) break;
             text.Append("\n\n").Append(line);
             left--;
         }
 
-        if (left > 0) text.Append("\n\n").Append(l["More on the console's page Alerts"]).Append(": ").Append(left);
-        return new AlertMessage(title, text.ToString(), reports);
+        if (left > 0) text.Append("\n\n").Append(l["More on the console's page Alerts"]).Append($": {left}\n{links.AlertsPage}");
+        return new AlertMessage(title, text.ToString(), reports, links);
     }
 
-    public static AlertMessage Test(AlertRules rules, DateTimeOffset now)
+    public static AlertMessage Test(AlertRules rules, DateTimeOffset now, AlertLinks links)
     {
         var title = $"RocketMQ: {new Phrases(rules.Language)["Test message of the console"]}";
-        return new AlertMessage(title, $"{title}\n\n{(ReaderZone.Find(rules.TimeZone) ?? ReaderZone.Utc).ShowNamed(now)}", []);
+        var time = (ReaderZone.Find(rules.TimeZone) ?? ReaderZone.Utc).ShowNamed(now);
+        return new AlertMessage(title, $"{title}\n\n{time}\n{links.AlertsPage}", [], links);
     }
 
     /// <summary>The values of a problem in one line.</summary>

@@ -42,7 +42,7 @@ internal sealed class AlertOutbox(Dictionary<string, Delivery> deliveries, Alert
 
     /// <summary>Sends what is due.</summary>
     /// <returns>Whether anything was tried.</returns>
-    public async Task<bool> SendDueAsync(AlertSettings settings, CancellationToken cancellationToken)
+    public async Task<bool> SendDueAsync(AlertSettings settings, AlertLinks links, CancellationToken cancellationToken)
     {
         List<AlertTarget> due;
         lock (_lock)
@@ -58,7 +58,7 @@ internal sealed class AlertOutbox(Dictionary<string, Delivery> deliveries, Alert
             ];
         }
 
-        await Task.WhenAll(due.Select(target => SendAsync(target, settings.Rules, cancellationToken))).ConfigureAwait(false);
+        await Task.WhenAll(due.Select(target => SendAsync(target, settings.Rules, links, cancellationToken))).ConfigureAwait(false);
         return due.Count > 0;
     }
 
@@ -71,17 +71,18 @@ internal sealed class AlertOutbox(Dictionary<string, Delivery> deliveries, Alert
         }
     }
 
-    private async Task SendAsync(AlertTarget target, AlertRules rules, CancellationToken cancellationToken)
+    private async Task SendAsync(AlertTarget target, AlertRules rules, AlertLinks links, CancellationToken cancellationToken)
     {
         IReadOnlyList<ProblemReport> reports;
         lock (_lock) reports = deliveries[target.Name].Pending;
-        string? problem = null;
+        string? problem = null, refused = null;
         try
         {
-            await sender.SendAsync(target, AlertMessage.Of(reports, rules), cancellationToken).ConfigureAwait(false);
+            refused = await sender.SendAsync(target, AlertMessage.Of(reports, rules, links), cancellationToken).ConfigureAwait(false);
         }
-        catch (AlertNotSentException e)
+        catch (Exception e) when (!cancellationToken.IsCancellationRequested)
         {
+            // A failure that isn't recorded would be repeated every second.
             problem = e.Message;
         }
 
@@ -96,6 +97,7 @@ internal sealed class AlertOutbox(Dictionary<string, Delivery> deliveries, Alert
                 {
                     Pending = [.. delivery.Pending.Where(report => !sent.Contains(report))],
                     DeliveredAt = now,
+                    Refused = refused,
                     NextAt = now + Gap,
                 };
                 return;

@@ -1,10 +1,7 @@
-using System.Net.Mail;
-using System.Net.Sockets;
-using MailKit;
-using MailKit.Security;
-using MimeKit;
+using System.Security.Authentication;
 using RocketAspire.Client;
 using RocketAspire.Console.Settings;
+using RocketAspire.Protocol.Input;
 
 namespace RocketAspire.Console.Alerts;
 
@@ -15,90 +12,85 @@ public sealed class AlertNotSentException(string reason, Exception? inner = null
 }
 
 /// <summary>Sends notifications to targets. Thread-safe.</summary>
-public sealed class AlertSender(TimeProvider time) : IDisposable
+public sealed class AlertSender(TimeProvider time, ILogger<AlertSender> logger)
 {
     private const int MaxAnswerBytes = 64 * 1024;
+    private const int MaxReasonLength = 500;
+
+    /// <summary>Shorter parts of an address are words such as "send", and no secrets.</summary>
+    private const int MinSecretLength = 6;
 
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(10);
 
-    // A redirect would carry the message, and its signature, to an address that no administrator has entered.
-    private readonly HttpClient _http = new(new SocketsHttpHandler
-    {
-        AllowAutoRedirect = false,
-        PooledConnectionIdleTimeout = TimeSpan.FromSeconds(5),
-    })
-    {
-        Timeout = Timeout,
-        MaxResponseContentBufferSize = MaxAnswerBytes,
-    };
-
+    /// <returns>The receivers of a mail that the server refused while it took others, with its reasons; null when there are none.</returns>
     /// <exception cref="AlertNotSentException">The target doesn't answer or refuses. The message has no secret of the target.</exception>
-    public async Task SendAsync(AlertTarget target, AlertMessage message, CancellationToken cancellationToken)
+    public async Task<string?> SendAsync(AlertTarget target, AlertMessage message, CancellationToken cancellationToken)
     {
-        try
-        {
-            if (target.Kind == AlertTargetKind.Mail) await MailAsync(target, message, cancellationToken).ConfigureAwait(false);
-            else await PostAsync(target, message, cancellationToken).ConfigureAwait(false);
-        }
-        catch (OperationCanceledException e) when (!cancellationToken.IsCancellationRequested)
-        {
-            throw new AlertNotSentException($"no answer within {Timeout.TotalSeconds:0} s", e);
-        }
-        catch (Exception e)
-            when (e
-                    is HttpRequestException
-                        or IOException
-                        or SocketException
-                        or AuthenticationException
-                        or ProtocolException
-                        or SslHandshakeException
-                        or CommandException
-                        // The server offers no TLS, or demands an account.
-                        or NotSupportedException
-                        or ServiceNotAuthenticatedException
-            )
-        {
-            throw new AlertNotSentException(e.Message.ReplaceLineEndings(" "), e);
-        }
-    }
-
-    public void Dispose() => _http.Dispose();
-
-    private async Task PostAsync(AlertTarget target, AlertMessage message, CancellationToken cancellationToken)
-    {
-        using var request = AlertBodies.Create(target, message, time.GetUtcNow());
-        using var answer = await _http.SendAsync(request, cancellationToken).ConfigureAwait(false);
-        if (!answer.IsSuccessStatusCode) throw new AlertNotSentException($"HTTP {answer.StatusCode:D} {answer.ReasonPhrase}");
-        var text = await answer.Content.ReadAsStringAsync(cancellationToken).ConfigureAwait(false);
-        if (AlertBodies.Refusal(target, text) is { } refusal) throw new AlertNotSentException(refusal);
-    }
-
-    private static async Task MailAsync(AlertTarget target, AlertMessage message, CancellationToken cancellationToken)
-    {
-        using var mail = new MimeMessage();
-        mail.From.Add((MailboxAddress)new MailAddress(target.From!));
-        foreach (var receiver in SettingsValidation.Receivers(target)) mail.To.Add((MailboxAddress)new MailAddress(receiver));
-        mail.Subject = message.Title;
-        mail.Body = new TextPart("plain") { Text = message.Text };
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         limit.CancelAfter(Timeout);
-        using var client = new MailKit.Net.Smtp.SmtpClient();
-        var server = new Uri(target.Url);
-        var isEncrypted = server.Scheme == "smtps";
-        await client
-            .ConnectAsync(
-                server.Host,
-                server.Port > 0 ? server.Port : isEncrypted ? 465 : 587,
-                // A password is never sent in clear text: a server that offers no TLS then refuses the connection.
-                isEncrypted ? SecureSocketOptions.SslOnConnect
-                    : string.IsNullOrEmpty(target.User) ? SecureSocketOptions.StartTlsWhenAvailable
-                    : SecureSocketOptions.StartTls,
-                limit.Token
-            )
-            .ConfigureAwait(false);
-        if (!string.IsNullOrEmpty(target.User))
-            await client.AuthenticateAsync(target.User, target.Secret ?? "", limit.Token).ConfigureAwait(false);
-        await client.SendAsync(mail, limit.Token).ConfigureAwait(false);
-        await client.DisconnectAsync(quit: true, limit.Token).ConfigureAwait(false);
+        var trust = new TargetTrust(target.Fingerprint);
+        try
+        {
+            if (target.Kind != AlertTargetKind.Mail)
+            {
+                await PostAsync(target, message, trust, limit.Token).ConfigureAwait(false);
+                return null;
+            }
+
+            if (await AlertMailer.SendAsync(target, message, trust, limit.Token).ConfigureAwait(false) is not { } refused) return null;
+            refused = Shown(refused, target);
+            Log.AlertPartlySent(logger, target.Name, refused);
+            return refused;
+        }
+        catch (Exception e) when (!cancellationToken.IsCancellationRequested)
+        {
+            var reason = trust.Refusal ?? Shown(ReasonOf(e), target);
+            Log.AlertNotSent(logger, target.Name, reason);
+            throw new AlertNotSentException(reason, e);
+        }
+    }
+
+    private static string ReasonOf(Exception e) => e switch
+    {
+        OperationCanceledException => $"no answer within {Timeout.TotalSeconds:0} s",
+        // The outer message only says that the request failed.
+        HttpRequestException { InnerException: AuthenticationException or IOException } => e.InnerException.Message,
+        _ => e.Message,
+    };
+
+    /// <summary>Readers see the reason, and a server may repeat the address or the secret in it.</summary>
+    private static string Shown(string reason, AlertTarget target)
+    {
+        var parts = Uri.TryCreate(target.Url, UriKind.Absolute, out var url)
+            ? url.Query.Split('&').Select(static pair => pair[(pair.IndexOf('=', StringComparison.Ordinal) + 1)..]).Append(url.Segments[^1])
+            : [];
+        foreach (var secret in parts.Append(target.Secret ?? "").Where(static part => part.Length >= MinSecretLength))
+            reason = reason.Replace(secret, "…", StringComparison.Ordinal);
+        return (reason.Length > MaxReasonLength ? reason[..MaxReasonLength] + "…" : reason).ReplaceLineEndings(" ");
+    }
+
+    private async Task PostAsync(AlertTarget target, AlertMessage message, TargetTrust trust, CancellationToken cancellationToken)
+    {
+        // A redirect would carry the message, and its signature, to an address that no administrator has entered.
+        using var http = new HttpClient(
+            new SocketsHttpHandler { AllowAutoRedirect = false, SslOptions = { RemoteCertificateValidationCallback = trust.Accepts } });
+        using var request = AlertBodies.Create(target, message, time.GetUtcNow());
+        using var answer = await http.SendAsync(request, HttpCompletionOption.ResponseHeadersRead, cancellationToken).ConfigureAwait(false);
+        // The status of a webhook says all, so no body makes a delivered message count as failed.
+        var refusal = target.Kind == AlertTargetKind.Webhook
+            ? null
+            : AlertBodies.Refusal(await ReadAsync(answer, cancellationToken).ConfigureAwait(false));
+        if (!answer.IsSuccessStatusCode)
+            throw new AlertNotSentException($"HTTP {answer.StatusCode:D} {answer.ReasonPhrase}{(refusal is null ? "" : $": {refusal}")}");
+        if (refusal is not null) throw new AlertNotSentException(refusal);
+    }
+
+    /// <summary>The bytes tell the encoding, because servers name charsets that are wrong or that .NET doesn't know.</summary>
+    private static async Task<string> ReadAsync(HttpResponseMessage answer, CancellationToken cancellationToken)
+    {
+        var body = await answer.Content.ReadAsStreamAsync(cancellationToken).ConfigureAwait(false);
+        var bytes = new byte[MaxAnswerBytes];
+        var length = await body.ReadAtLeastAsync(bytes, bytes.Length, throwOnEndOfStream: false, cancellationToken).ConfigureAwait(false);
+        return WrittenText.Decode(bytes.AsSpan(0, length)).Text;
     }
 }

@@ -1,3 +1,5 @@
+using Microsoft.AspNetCore.Hosting.Server;
+using Microsoft.AspNetCore.Hosting.Server.Features;
 using RocketAspire.Console.Cluster;
 using RocketAspire.Console.Settings;
 
@@ -20,6 +22,8 @@ public sealed class AlertWatch : BackgroundService
     private readonly AlertState _state;
     private readonly AlertOutbox _outbox;
     private readonly Dictionary<string, ProblemTracker> _trackers = new(StringComparer.Ordinal);
+    private readonly Func<AlertLinks> _links;
+    private bool _hasMuted;
     private byte[] _saved = [];
     private DateTimeOffset _savedAt;
 
@@ -28,6 +32,7 @@ public sealed class AlertWatch : BackgroundService
         ClusterList clusters,
         SettingsStore settings,
         AlertSender sender,
+        IServer server,
         TimeProvider time,
         ILogger<AlertWatch> logger
     )
@@ -36,6 +41,10 @@ public sealed class AlertWatch : BackgroundService
         _state = AlertState.Read(_path, out var problem);
         if (problem is not null) Log.AlertStateDamaged(logger, _path!, problem);
         _outbox = new AlertOutbox(_state.Deliveries, sender, time);
+        _hasMuted = _state.Mutes.Count > 0;
+        // With port 0, only the running server knows its address.
+        _links = () =>
+            AlertLinks.Of(options.Public?.Url, server.Features.Get<IServerAddressesFeature>()?.Addresses.FirstOrDefault() ?? options.Url);
     }
 
     /// <summary>All open problems, the newest first.</summary>
@@ -49,6 +58,36 @@ public sealed class AlertWatch : BackgroundService
 
     /// <summary>The deliveries by name of the target.</summary>
     public IReadOnlyDictionary<string, Delivery> Deliveries => _outbox.Deliveries;
+
+    public AlertLinks Links => _links();
+
+    /// <summary>The mutes that have not ended.</summary>
+    public IReadOnlyList<AlertMute> Mutes
+    {
+        get
+        {
+            lock (_lock) return [.. _state.Mutes];
+        }
+    }
+
+    /// <summary>Adds a mute, in place of an earlier one for the same subjects.</summary>
+    public void Mute(AlertMute mute)
+    {
+        lock (_lock)
+        {
+            _state.Mutes.RemoveAll(other => (other.Cluster, other.Subjects) == (mute.Cluster, mute.Subjects));
+            _state.Mutes.Add(mute);
+            _hasMuted = true;
+        }
+
+        Save(isUrgent: true);
+    }
+
+    public void Unmute(AlertMute mute)
+    {
+        lock (_lock) _state.Mutes.Remove(mute);
+        Save(isUrgent: true);
+    }
 
     /// <summary>Sends the waiting notifications of a target at once.</summary>
     public void RetryNow(string target) => _outbox.RetryNow(target);
@@ -68,6 +107,7 @@ public sealed class AlertWatch : BackgroundService
         var reports = new List<ProblemReport>();
         lock (_lock)
         {
+            _state.Mutes.RemoveAll(mute => mute.Until <= _time.GetUtcNow());
             var now = _clusters.Snapshots;
             foreach (var removed in _trackers.Keys.Except(now.Select(static one => one.Name)).ToList())
             {
@@ -84,14 +124,14 @@ public sealed class AlertWatch : BackgroundService
                     _trackers[name] = tracker = new ProblemTracker(name, memory);
                 }
 
-                reports.AddRange(tracker.Update(snapshot, alerts.Rules));
+                reports.AddRange(tracker.Update(snapshot, alerts.Rules, _state.Mutes));
             }
         }
 
         if (reports.Count > 0) _outbox.Add(reports, alerts.Targets);
         // Before the notifications leave: after a crash in between, a repeated one would be as many as there are problems.
         Save(reports.Count > 0);
-        if (await _outbox.SendDueAsync(alerts, cancellationToken).ConfigureAwait(false)) Save(isUrgent: true);
+        if (await _outbox.SendDueAsync(alerts, Links, cancellationToken).ConfigureAwait(false)) Save(isUrgent: true);
     }
 
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
@@ -121,7 +161,7 @@ public sealed class AlertWatch : BackgroundService
     private void Save(bool isUrgent)
     {
         // Before the first poll there is no state, and without targets there is nothing that a restart could repeat.
-        if (_path is null || _trackers.Count == 0 || _settings.Current.Alerts.Targets.Count == 0) return;
+        if (_path is null || (!_hasMuted && (_trackers.Count == 0 || _settings.Current.Alerts.Targets.Count == 0))) return;
         var now = _time.GetUtcNow();
         lock (_lock)
         {

@@ -26,7 +26,11 @@ public sealed record ProblemValue(string Name, string Value);
 /// <summary>Something that is above a limit or doesn't answer.</summary>
 /// <param name="Subject">The group, broker or name server. Together with kind and cluster, it identifies the problem.</param>
 /// <param name="Text">What is wrong, in English, which pages and notifications translate.</param>
-public sealed record Problem(ProblemKind Kind, string Subject, string Text, IReadOnlyList<ProblemValue> Values);
+public sealed record Problem(ProblemKind Kind, string Subject, string Text, IReadOnlyList<ProblemValue> Values)
+{
+    /// <summary>The subject without the number that a lost slave has behind the name of its group.</summary>
+    internal string Name => Subject.Split(' ')[0];
+}
 
 /// <summary>A problem that has been seen and has not ended. The state file contains it.</summary>
 public sealed class OpenProblem

@@ -11,17 +11,26 @@ internal sealed class ProblemFinder(ClusterMemory memory)
     /// <summary>A problem with dead letters ends when no more have come for this time.</summary>
     public static readonly TimeSpan LettersQuiet = TimeSpan.FromMinutes(10);
 
+    private const string NoMaster = "A broker group has no master and takes no messages";
+
     private readonly Dictionary<string, DateTimeOffset> _behindSince = new(StringComparer.Ordinal);
     private bool _isFirst = true;
 
-    /// <summary>
-    /// Whether the last snapshot tells the end of a kind of problem: a lost broker takes its backlog and its disk out of sight.
-    /// </summary>
-    public bool Knows(ProblemKind kind) => kind == ProblemKind.LostNode ? IsReached : IsWhole;
+    /// <summary>Since when each broker group has a master; null while one has none.</summary>
+    private DateTimeOffset? _mastersSince;
 
     private bool IsReached { get; set; }
 
+    /// <summary>Whether the figures of consumer groups are from all masters. Slaves add nothing to them.</summary>
     private bool IsWhole { get; set; }
+
+    /// <summary>Whether a snapshot tells the end of a problem: a lost broker takes its disk out of sight, a master its backlog.</summary>
+    public bool Knows(Problem problem, ClusterSnapshot now) => IsReached && problem.Kind switch
+    {
+        ProblemKind.LostNode => true,
+        ProblemKind.Disk => SeesDisk(problem, now),
+        _ => IsWhole,
+    };
 
     public IReadOnlyList<Problem> Find(ClusterSnapshot now, AlertRules rules)
     {
@@ -41,8 +50,11 @@ internal sealed class ProblemFinder(ClusterMemory memory)
         }
         // After a failed poll the snapshot has old values.
         if (!IsReached) return problems;
-        var lost = FindLost(now);
-        IsWhole = lost.Count == 0 && now.Gaps.Count == 0 && now.ProgressAt != default;
+        CountBrokers(now, rules);
+        var lost = memory.Brokers.Where(static group => group.Value > 0)
+            .SelectMany(group => FindLost(now, group.Key, group.Value)).ToList();
+        _mastersSince = lost.Exists(static problem => problem.Text == NoMaster) ? null : _mastersSince ?? now.At;
+        IsWhole = now.ProgressAt >= _mastersSince;
         if (rules.LostNodes) problems.AddRange(lost);
         FindFullDisks(now, rules, problems);
         FindBacklog(now, rules, problems);
@@ -51,12 +63,12 @@ internal sealed class ProblemFinder(ClusterMemory memory)
         return problems;
     }
 
-    /// <summary>
-    /// Compares numbers and not addresses, because a broker in Kubernetes comes back with another address. Each further lost broker of a
-    /// group is a problem of its own.
-    /// </summary>
-    private List<Problem> FindLost(ClusterSnapshot now)
+    /// <summary>Remembers numbers and not addresses, because a broker in Kubernetes comes back with another address.</summary>
+    private void CountBrokers(ClusterSnapshot now, AlertRules rules)
     {
+        // Without an alert about a removed group, users couldn't forget it, and it would keep all other problems open.
+        foreach (var name in memory.Brokers.Keys.Except(now.Groups.Select(static group => group.Name)).ToList())
+            if (!rules.LostNodes) memory.Brokers.Remove(name);
         foreach (var group in now.Groups)
         {
             memory.Brokers[group.Name] = Math.Max(
@@ -64,29 +76,34 @@ internal sealed class ProblemFinder(ClusterMemory memory)
                 group.Nodes.Count(static node => node.Health != BrokerHealth.Gone)
             );
         }
-        var problems = new List<Problem>();
-        foreach (var (name, expected) in memory.Brokers)
-        {
-            var nodes = now.Groups.FirstOrDefault(group => group.Name == name)?.Nodes ?? [];
-            var silent = nodes.Where(static node => node.Health is BrokerHealth.Silent or BrokerHealth.Gone).ToList();
-            var up = nodes.Count - silent.Count;
-            for (var i = 1; i <= expected - up; i++)
-            {
-                problems.Add(
-                    new Problem(
-                        ProblemKind.LostNode,
-                        i == 1 ? name : $"{name} ({i})",
-                        "A broker doesn't answer",
-                        [
-                            new("brokers up", string.Create(CultureInfo.InvariantCulture, $"{up} / {expected}")),
-                            .. silent.Select(static node => new ProblemValue("", node.Address)),
-                        ]
-                    )
-                );
-            }
-        }
+    }
 
-        return problems;
+    /// <summary>Each lost broker is a problem. The master has the group's name, and the others a number from 2 behind it.</summary>
+    private static IEnumerable<Problem> FindLost(ClusterSnapshot now, string name, int expected)
+    {
+        var group = now.Groups.FirstOrDefault(group => group.Name == name);
+        var nodes = group?.Nodes ?? [];
+        var silent = nodes.Where(IsLost).ToList();
+        var up = nodes.Count - silent.Count;
+        ProblemValue[] values =
+        [
+            new("brokers up", string.Create(CultureInfo.InvariantCulture, $"{up} / {expected}")),
+            .. silent.Select(static node => new ProblemValue("", node.Address)),
+        ];
+        if (group?.Master is null) yield return new(ProblemKind.LostNode, name, NoMaster, values);
+        var text = nodes.Any(static node => node.Elects) ? "A follower doesn't answer" : "A slave doesn't answer";
+        for (var i = 2; i <= expected - up + (group?.Master is null ? 0 : 1); i++)
+            yield return new(ProblemKind.LostNode, $"{name} ({i})", text, values);
+    }
+
+    private static bool IsLost(BrokerState node) => node.Health is BrokerHealth.Silent or BrokerHealth.Gone;
+
+    /// <summary>The broker with the disk answers, or all of its group do, one of which may be that broker at a new address.</summary>
+    private bool SeesDisk(Problem problem, ClusterSnapshot now)
+    {
+        var up = now.Nodes.Where(node => node.Group == problem.Subject && node.Health == BrokerHealth.Up).ToList();
+        return up.Count >= memory.Brokers.GetValueOrDefault(problem.Subject)
+            || up.Exists(node => problem.Values.Any(value => value.Value == node.Address));
     }
 
     private static void FindFullDisks(ClusterSnapshot now, AlertRules rules, List<Problem> problems)
@@ -173,7 +190,5 @@ internal sealed class ProblemFinder(ClusterMemory memory)
         }
     }
 
-    private static bool IsIgnored(string group, AlertRules rules) =>
-        rules.IgnoredGroups.Split([',', ' '], StringSplitOptions.RemoveEmptyEntries)
-            .Any(name => name[^1] == '*' ? group.StartsWith(name[..^1], StringComparison.Ordinal) : group == name);
+    private static bool IsIgnored(string group, AlertRules rules) => NamePatterns.Match(rules.IgnoredGroups, group);
 }

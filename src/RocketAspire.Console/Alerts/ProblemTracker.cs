@@ -13,8 +13,9 @@ internal sealed class ProblemTracker(string cluster, ClusterMemory memory)
 
     public IReadOnlyList<OpenProblem> Problems => memory.Problems;
 
+    /// <param name="mutes">They hold back only beginnings, because receivers wait for the end of a problem that they know.</param>
     /// <returns>What began or ended, in the order in which it did.</returns>
-    public IReadOnlyList<ProblemReport> Update(ClusterSnapshot now, AlertRules rules)
+    public IReadOnlyList<ProblemReport> Update(ClusterSnapshot now, AlertRules rules, params IReadOnlyList<AlertMute> mutes)
     {
         if (now.At == _seenAt) return [];
         _seenAt = now.At;
@@ -26,13 +27,14 @@ internal sealed class ProblemTracker(string cluster, ClusterMemory memory)
                 memory.Problems.Add(open = new OpenProblem { Cluster = cluster, Problem = problem, Since = now.At });
             (open.Problem, open.GoneSince) = (problem, null);
             if (open.IsReported || now.At - open.Since < TimeSpan.FromSeconds(rules.AfterSeconds)) continue;
+            if (mutes.Any(mute => mute.Covers(open))) continue;
             open.IsReported = true;
             reports.Add(new ProblemReport(cluster, problem, open.Since, null));
         }
 
         foreach (var open in memory.Problems.ToList())
         {
-            if (found.Any(problem => IsSame(problem, open.Problem)) || !_finder.Knows(open.Problem.Kind)) continue;
+            if (found.Any(problem => IsSame(problem, open.Problem)) || !_finder.Knows(open.Problem, now)) continue;
             open.GoneSince ??= now.At;
             if (open.IsReported && now.At - open.GoneSince < TimeSpan.FromSeconds(rules.AfterSeconds)) continue;
             memory.Problems.Remove(open);
@@ -46,9 +48,7 @@ internal sealed class ProblemTracker(string cluster, ClusterMemory memory)
     public void Forget(Problem problem)
     {
         memory.Problems.RemoveAll(open => IsSame(open.Problem, problem));
-        if (problem.Kind != ProblemKind.LostNode) return;
-        // A further lost broker of a group has its number behind the name.
-        memory.Brokers.Remove(problem.Subject.Split(' ')[0]);
+        if (problem.Kind == ProblemKind.LostNode) memory.Brokers.Remove(problem.Name);
     }
 
     private OpenProblem? Find(Problem problem) => memory.Problems.Find(open => IsSame(open.Problem, problem));

@@ -97,8 +97,8 @@ public sealed class AuditLog(ConsoleOptions options, TimeProvider time, ILogger<
         {
             try
             {
-                if (JsonSerializer.Deserialize(line, AuditJson.Readable.AuditEntry) is { Action: not null, Subject: not null } entry)
-                    entries.Add(entry);
+                var entry = JsonSerializer.Deserialize(line, AuditJson.Readable.AuditEntry);
+                if (entry is { Action: not null, Subject: not null, Cluster: not null }) entries.Add(entry);
             }
             catch (JsonException)
             {
@@ -118,7 +118,10 @@ public sealed class AuditLog(ConsoleOptions options, TimeProvider time, ILogger<
             try
             {
                 Directory.CreateDirectory(Path.GetDirectoryName(path)!);
-                using var file = new FileStream(path, FileMode.Append, FileAccess.Write, FileShare.None);
+                using var file = new FileStream(path, FileMode.OpenOrCreate, FileAccess.ReadWrite, FileShare.None);
+                file.Seek(-Math.Min(file.Length, 1), SeekOrigin.End);
+                // A line that a full disk has cut must not take the new one with it.
+                if (file.ReadByte() is >= 0 and not '\n') file.WriteByte((byte)'\n');
                 file.Write(line);
                 return;
             }

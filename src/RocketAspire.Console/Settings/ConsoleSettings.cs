@@ -123,6 +123,9 @@ public sealed record AlertTarget
     /// <summary>The receivers of mails, separated by commas.</summary>
     public string? To { get; set; }
 
+    /// <summary>The SHA-256 of a server certificate that the console trusts although this machine doesn't; null: none.</summary>
+    public string? Fingerprint { get; set; }
+
     /// <summary>The address without its secret parts, for pages.</summary>
     [JsonIgnore]
     public string ShownUrl =>
@@ -132,7 +135,8 @@ public sealed record AlertTarget
         : $"{uri.Scheme}://{uri.Authority}/…{(uri.PathAndQuery.Length > 16 ? uri.PathAndQuery[^4..] : "")}";
 
     /// <summary>Logs may contain this text, so it has no secret.</summary>
-    public override string ToString() => $"{Name} ({Kind}, {ShownUrl})";
+    public override string ToString() =>
+        $"{Name} ({Kind}, {ShownUrl}{(string.IsNullOrEmpty(Fingerprint) ? "" : $", trusts {Fingerprint}")})";
 }
 
 [JsonSourceGenerationOptions(

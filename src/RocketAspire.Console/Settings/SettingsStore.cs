@@ -1,4 +1,3 @@
-using System.Text.Json;
 using RocketAspire.Client;
 using RocketAspire.Protocol.Input;
 
@@ -10,22 +9,25 @@ public sealed class SettingsNotSavedException(string reason) : RocketMQException
 /// <summary>Reads the settings file, and again when it changes; writes it when a page changes a setting. Thread-safe.</summary>
 public sealed class SettingsStore : IAsyncDisposable
 {
-    private const int MaxBytes = 1024 * 1024;
-
     private static readonly TimeSpan CheckInterval = TimeSpan.FromSeconds(1);
 
     private readonly Lock _lock = new();
     private readonly ILogger _logger;
     private readonly ITimer? _watch;
     private volatile ConsoleSettings _current = new();
+    private volatile string? _problem;
+    private WrittenJson _file = WrittenJson.None;
     private (DateTime At, long Length) _seen;
+
+    /// <summary>Whether the file has content that the console can't read, and that saving would destroy.</summary>
+    private bool _isUnread;
 
     private SettingsStore(string? path, TimeProvider time, ILogger logger)
     {
         (Path, _logger) = (path, logger);
         if (path is null) return;
         _seen = Stamp(path);
-        if (_seen != default) _current = Read(path);
+        if (_seen != default) (_file, _current) = Read(path);
         _watch = time.CreateTimer(static self => ((SettingsStore)self!).ReadIfChanged(), this, CheckInterval, CheckInterval);
     }
 
@@ -37,6 +39,9 @@ public sealed class SettingsStore : IAsyncDisposable
 
     public ConsoleSettings Current => _current;
 
+    /// <summary>Why <see cref="Current"/> is not what the file says, in one line; null when it is.</summary>
+    public string? Problem => _problem;
+
     /// <param name="path">The file, which need not exist yet; null for none.</param>
     /// <param name="time">Times the checks for changes.</param>
     /// <param name="logger">Logs changes by other programs.</param>
@@ -45,13 +50,14 @@ public sealed class SettingsStore : IAsyncDisposable
 
     /// <summary>Changes the settings, and the file when there is one.</summary>
     /// <exception cref="ArgumentException">The new settings are invalid. The message is one line.</exception>
-    /// <exception cref="SettingsNotSavedException">The file can't be written.</exception>
+    /// <exception cref="SettingsNotSavedException">The file can't be written, or has a mistake.</exception>
     public void Change(Func<ConsoleSettings, ConsoleSettings> change)
     {
         lock (_lock)
         {
             // Includes what an editor wrote since the last check.
             ReadIfChanged();
+            if (_isUnread) throw new SettingsNotSavedException($"saving would overwrite a file that needs a correction first: {_problem}");
             var next = change(_current);
             if (SettingsValidation.WhyInvalid(next) is { } why) throw new ArgumentException(why);
             if (Path is not null) Write(Path, next);
@@ -65,37 +71,58 @@ public sealed class SettingsStore : IAsyncDisposable
     public void ReadIfChanged()
     {
         if (Path is null) return;
-        lock (_lock)
+        try
         {
-            var stamp = Stamp(Path);
-            if (stamp == _seen) return;
-            _seen = stamp;
-            try
-            {
-                // A removed file may come back in a moment: some editors replace it in two steps.
-                if (stamp == default) return;
-                _current = Read(Path);
-                Log.SettingsRead(_logger, Path);
-            }
-            catch (InvalidDataException e)
-            {
-                // The previous settings stay valid, because an editor may not have finished writing the file.
-                Log.SettingsWrong(_logger, e.Message);
-                return;
-            }
+            lock (_lock)
+                if (!TakeChange(Path)) return;
+            Changed?.Invoke();
         }
-
-        Changed?.Invoke();
+        catch (Exception e)
+        {
+            // An exception in a timer would end the console, and with it all alerts.
+            Log.SettingsFailed(_logger, e);
+        }
     }
 
     public ValueTask DisposeAsync() => _watch?.DisposeAsync() ?? ValueTask.CompletedTask;
+
+    /// <returns>Whether there are new settings.</returns>
+    private bool TakeChange(string path)
+    {
+        var stamp = Stamp(path);
+        // A file that was locked or forbidden becomes readable without a new stamp.
+        if (stamp == _seen && !_isUnread) return false;
+        (_seen, _isUnread) = (stamp, stamp != default);
+        try
+        {
+            // Some editors remove or empty a file before they write it.
+            if (stamp == default) return Keep($"{path}: the file is missing; write {{}} into it to remove all settings");
+            var (file, settings) = Read(path);
+            (_file, _isUnread) = (file, false);
+            if (file.IsEmpty) return Keep($"{path}: the file is empty; write {{}} into it to remove all settings");
+            (_current, _problem) = (settings, null);
+            Log.SettingsRead(_logger, path);
+            return true;
+        }
+        catch (InvalidDataException e)
+        {
+            return Keep(e.Message);
+        }
+    }
+
+    private bool Keep(string problem)
+    {
+        if (problem != _problem) Log.SettingsWrong(_logger, problem);
+        _problem = problem;
+        return false;
+    }
 
     private void Write(string path, ConsoleSettings settings)
     {
         try
         {
-            PrivateFile.Write(path, JsonSerializer.SerializeToUtf8Bytes(settings, ConsoleSettingsJson.Default.ConsoleSettings));
-            _seen = Stamp(path);
+            PrivateFile.Write(path, _file.With(settings, ConsoleSettingsJson.Default.ConsoleSettings));
+            (_seen, _problem) = (Stamp(path), null);
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
@@ -103,23 +130,20 @@ public sealed class SettingsStore : IAsyncDisposable
         }
     }
 
-    private static ConsoleSettings Read(string path)
+    private static (WrittenJson File, ConsoleSettings Settings) Read(string path)
     {
         try
         {
-            if (new FileInfo(path).Length > MaxBytes) throw new InvalidDataException($"{path}: it is larger than {MaxBytes} bytes");
-            var text = WrittenText.Decode(File.ReadAllBytes(path)).Text;
-            var settings = JsonSerializer.Deserialize(text, ConsoleSettingsJson.Default.ConsoleSettings) ?? new ConsoleSettings();
-            return SettingsValidation.WhyInvalid(settings) is { } why ? throw new InvalidDataException($"{path}: {why}") : settings;
+            using var stream = File.OpenRead(path);
+            var file = WrittenJson.Parse(stream);
+            var settings = file.Read(ConsoleSettingsJson.Default.ConsoleSettings) ?? new ConsoleSettings();
+            if (SettingsValidation.Mistakes(settings).FirstOrDefault() is ({ } place, { } why))
+                throw WrittenJson.Mistake(file.LineOf(place), why);
+            return (file, settings);
         }
-        catch (JsonException e)
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException or InvalidDataException)
         {
-            // The parser's own message names types of this program and may repeat a secret.
-            throw new InvalidDataException($"{path}: line {e.LineNumber + 1}: {e.Path} is unknown or has a wrong value");
-        }
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
-        {
-            throw new InvalidDataException(e.Message.ReplaceLineEndings(" "));
+            throw new InvalidDataException($"{path}: {e.Message.ReplaceLineEndings(" ")}");
         }
     }
 

@@ -1,6 +1,7 @@
 using System.Net.Mail;
 using RocketAspire.Client;
 using RocketAspire.Console.Text;
+using RocketAspire.Protocol.Input;
 
 namespace RocketAspire.Console.Settings;
 
@@ -8,15 +9,25 @@ namespace RocketAspire.Console.Settings;
 public static class SettingsValidation
 {
     /// <summary>One line with the first wrong value and the allowed ones; null when all are right.</summary>
-    public static string? WhyInvalid(ConsoleSettings settings)
+    public static string? WhyInvalid(ConsoleSettings settings) => Mistakes(settings).FirstOrDefault().Why;
+
+    /// <summary>The wrong values, each with its path in the file.</summary>
+    internal static IEnumerable<(string Place, string Why)> Mistakes(ConsoleSettings settings)
     {
-        foreach (var cluster in settings.Clusters)
-            if (WhyInvalid(cluster) is { } why) return $"cluster '{cluster.Name}': {why}";
-        if (Twice(settings.Clusters.Select(static cluster => cluster.Name)) is { } twice) return $"cluster '{twice}' occurs twice";
-        if (WhyInvalid(settings.Alerts.Rules) is { } wrong) return wrong;
-        foreach (var target in settings.Alerts.Targets)
-            if (WhyInvalid(target) is { } why) return $"target '{target.Name}': {why}";
-        return Twice(settings.Alerts.Targets.Select(static target => target.Name)) is { } name ? $"target '{name}' occurs twice" : null;
+        var names = new HashSet<string>(StringComparer.OrdinalIgnoreCase);
+        foreach (var (i, cluster) in settings.Clusters.Index())
+        {
+            if (WhyInvalid(cluster) is { } why) yield return ($"clusters[{i}]", $"cluster '{cluster.Name}': {why}");
+            if (!names.Add(cluster.Name)) yield return ($"clusters[{i}].name", $"cluster '{cluster.Name}' occurs twice; rename one");
+        }
+
+        if (Mistake(settings.Alerts.Rules) is var (key, wrong)) yield return ($"alerts.rules.{key}", wrong);
+        names.Clear();
+        foreach (var (i, target) in settings.Alerts.Targets.Index())
+        {
+            if (WhyInvalid(target) is { } why) yield return ($"alerts.targets[{i}]", $"target '{target.Name}': {why}");
+            if (!names.Add(target.Name)) yield return ($"alerts.targets[{i}].name", $"target '{target.Name}' occurs twice; rename one");
+        }
     }
 
     public static string? WhyInvalid(ClusterSettings cluster)
@@ -29,17 +40,6 @@ public static class SettingsValidation
         return string.IsNullOrEmpty(cluster.AccessKey) != string.IsNullOrEmpty(cluster.SecretKey) ? "accessKey and secretKey belong together" : null;
     }
 
-    public static string? WhyInvalid(AlertRules rules) => rules switch
-    {
-        { BacklogMessages: < 0 } or { BacklogMinutes: < 0 } or { DeadLetters: < 0 } => "a limit is negative; 0 turns it off",
-        { DiskPercent: < 0 or > 100 } => "diskPercent is not from 0 to 100",
-        { AfterSeconds: < 0 or > 86_400 } => "afterSeconds is not from 0 to 86400",
-        { Language: not ("en" or "zh") } => "language is neither en nor zh",
-        _ when ReaderZone.Find(rules.TimeZone) is null =>
-            $"this machine doesn't know the time zone '{rules.TimeZone}'; write it like Asia/Shanghai or UTC",
-        _ => null,
-    };
-
     public static string? WhyInvalid(AlertTarget target)
     {
         if (string.IsNullOrWhiteSpace(target.Name) || target.Name.Length > 64) return "its name has not 1 to 64 characters";
@@ -49,6 +49,13 @@ public static class SettingsValidation
         if (!Uri.TryCreate(target.Url, UriKind.Absolute, out var url) || !schemes.Contains(url.Scheme) || url.Host.Length == 0)
             return isMail ? "its address is not like smtp://mail.example.com:587" : "its address is not a URL that begins with https:// or http://";
         if (url.UserInfo.Length > 0) return "its address contains a user or password; write them into their own fields";
+        if (target.Fingerprint is { Length: > 0 } fingerprint)
+        {
+            if (Digits(fingerprint) is not { Length: 64 } digits || !digits.All(char.IsAsciiHexDigit))
+                return "its fingerprint is not the SHA-256 of a certificate; write its 64 hexadecimal digits";
+            if (url.Scheme == Uri.UriSchemeHttp) return "its fingerprint has no effect with http://; write https:// or remove it";
+        }
+
         if (!isMail) return null;
         if (!MailAddress.TryCreate(target.From, out _)) return "its sender is no mail address";
         var receivers = Receivers(target);
@@ -60,6 +67,20 @@ public static class SettingsValidation
     public static IReadOnlyList<string> Receivers(AlertTarget target) =>
         (target.To ?? "").Split([',', ';'], StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries);
 
-    private static string? Twice(IEnumerable<string> names) =>
-        names.CountBy(static name => name, StringComparer.OrdinalIgnoreCase).FirstOrDefault(static name => name.Value > 1).Key;
+    /// <summary>The hexadecimal digits of a fingerprint, without the colons and blanks that tools put between them.</summary>
+    public static string Digits(string fingerprint) =>
+        string.Concat(fingerprint.Where(static c => c != ':' && !TypedCharacters.IsBlank(c)));
+
+    private static (string Key, string Why)? Mistake(AlertRules rules) => rules switch
+    {
+        { BacklogMessages: < 0 } => ("backlogMessages", "backlogMessages is negative; 0 turns it off"),
+        { BacklogMinutes: < 0 } => ("backlogMinutes", "backlogMinutes is negative; 0 turns it off"),
+        { DeadLetters: < 0 } => ("deadLetters", "deadLetters is negative; 0 turns it off"),
+        { DiskPercent: < 0 or > 100 } => ("diskPercent", "diskPercent is not from 0 to 100"),
+        { AfterSeconds: < 0 or > 86_400 } => ("afterSeconds", "afterSeconds is not from 0 to 86400"),
+        { Language: not ("en" or "zh") } => ("language", "language is neither en nor zh"),
+        _ when ReaderZone.Find(rules.TimeZone) is null =>
+            ("timeZone", $"this machine doesn't know the time zone '{rules.TimeZone}'; write it like Asia/Shanghai or UTC"),
+        _ => null,
+    };
 }

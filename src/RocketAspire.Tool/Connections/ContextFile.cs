@@ -1,5 +1,5 @@
-using System.Text.Json;
 using RocketAspire.Platform;
+using RocketAspire.Protocol.Input;
 
 namespace RocketAspire.Tool.Connections;
 
@@ -13,17 +13,17 @@ internal sealed class ContextFile(string folder)
     {
         try
         {
-            if (!File.Exists(_path)) return new SavedContexts();
-            using var file = File.OpenRead(_path);
-            return JsonSerializer.Deserialize(file, SavedContextsJson.Default.SavedContexts) ?? new SavedContexts();
+            var read = Parse().Read(SavedContextsJson.Default.SavedContexts);
+            // The generated reader leaves null for a key that the file doesn't have.
+            return new SavedContexts { Current = read?.Current, Contexts = new(read?.Contexts ?? [], StringComparer.Ordinal) };
         }
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException or JsonException)
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException or InvalidDataException)
         {
             throw Unusable(e);
         }
     }
 
-    /// <summary>Replaces the file in one step, so that a command beside this one never reads half of it.</summary>
+    /// <summary>Replaces the file in one step, so that a command beside this one never reads half of it. Comments stay.</summary>
     /// <exception cref="ToolException">The file can't be written.</exception>
     public void Write(SavedContexts contexts)
     {
@@ -31,16 +31,26 @@ internal sealed class ContextFile(string folder)
         try
         {
             Directory.CreateDirectory(folder);
-            using (var file = SystemFiles.Current.CreatePrivateFile(next))
-                JsonSerializer.Serialize(file, contexts, SavedContextsJson.Default.SavedContexts);
+            var content = Parse().With(contexts, SavedContextsJson.Default.SavedContexts);
+            using (var file = SystemFiles.Current.CreatePrivateFile(next)) file.Write(content);
             SystemFiles.Current.Replace(next, _path);
         }
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException or InvalidDataException)
         {
             throw Unusable(e);
         }
     }
 
-    private ToolException Unusable(Exception e) =>
-        new(ToolExit.WrongArguments, $"the contexts in {_path} can't be used: {e.Message.ReplaceLineEndings(" ")}; repair or delete the file", e);
+    private WrittenJson Parse()
+    {
+        if (!File.Exists(_path)) return WrittenJson.None;
+        using var file = File.OpenRead(_path);
+        return WrittenJson.Parse(file);
+    }
+
+    private ToolException Unusable(Exception e)
+    {
+        var why = e is InvalidDataException ? e.Message : $"{e.Message.ReplaceLineEndings(" ")}; repair or delete the file";
+        return new(ToolExit.WrongArguments, $"the contexts in {_path} can't be used: {why}", e);
+    }
 }

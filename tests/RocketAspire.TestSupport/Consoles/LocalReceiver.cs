@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using System.Text;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.Logging;
@@ -23,6 +24,12 @@ public sealed class LocalReceiver : IAsyncDisposable
 
     public string Answer { get; set; } = "{}";
 
+    /// <summary>The header Content-Type of answers; null: none.</summary>
+    public string? ContentType { get; set; }
+
+    /// <summary>The encoding of <see cref="Answer"/>, whatever the header says.</summary>
+    public Encoding Encoding { get; set; } = Encoding.UTF8;
+
     public static async Task<LocalReceiver> StartAsync()
     {
         var builder = WebApplication.CreateSlimBuilder();
@@ -41,7 +48,8 @@ public sealed class LocalReceiver : IAsyncDisposable
                 )
             );
             context.Response.StatusCode = receiver.Status;
-            await context.Response.WriteAsync(receiver.Answer, context.RequestAborted);
+            context.Response.ContentType = receiver.ContentType;
+            await context.Response.Body.WriteAsync(receiver.Encoding.GetBytes(receiver.Answer), context.RequestAborted);
         });
         await receiver._app.StartAsync();
         return receiver;
