@@ -1,5 +1,6 @@
 using RocketAspire.Hosting.Doctor;
 using RocketAspire.Hosting.Lint;
+using RocketAspire.Testing;
 using RocketAspire.TestSupport;
 
 namespace RocketAspire.Tool.Tests;
@@ -36,6 +37,16 @@ public sealed class CheckTests(SharedCluster cluster)
         Assert.Equal(expected.ToString().Split('\n').Length, run.Output.Split('\n').Length);
         Assert.Equal(1, (await ToolRun.OfAsync("doctor", "-n", "127.0.0.1:1")).ExitCode);
         (await ToolRun.OfAsync("doctor", "-n", "nowhere")).Failed(2, "the port is missing");
+    }
+
+    [Fact]
+    public async Task The_doctor_reports_stopped_writes()
+    {
+        await using var server = await RocketMQTestServer.StartAsync(cancellationToken: TestContext.Current.CancellationToken);
+        await ToolRun.DoneAsync(server, "broker", "writable", "broker-a", "off");
+        var run = await ToolRun.OfAsync(server, "doctor");
+        Assert.Equal(1, run.ExitCode);
+        Assert.Contains("writes to broker-a are stopped", run.Output, StringComparison.Ordinal);
     }
 
     [Theory]

@@ -27,6 +27,9 @@ internal sealed record NameServerFacts(string Name, string Address, string? Unre
 {
     /// <summary>Whether a node that can't be asked takes connections all the same.</summary>
     public bool IsListening { get; init; }
+
+    /// <summary>The broker groups that have a master, and to which its routes allow no writes.</summary>
+    public ImmutableArray<string> Closed { get; init; } = [];
 }
 
 /// <summary>What a broker says and what is found at its place.</summary>

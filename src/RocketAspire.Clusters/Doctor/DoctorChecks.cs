@@ -12,6 +12,7 @@ internal static class DoctorChecks
         ListenPortCheck.Examine,
         SidePortCheck.Examine,
         RegistrationCheck.Examine,
+        WriteCheck.Examine,
         SettingsCheck.Examine,
         StoreCheck.Examine,
         MemoryCheck.Examine,

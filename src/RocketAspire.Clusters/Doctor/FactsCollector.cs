@@ -40,17 +40,24 @@ internal sealed class FactsCollector(RocketMQConnection connection, TimeProvider
     {
         try
         {
-            return new(
-                node.Name,
-                node.Address,
-                null,
-                await _admin.GetClusterInfoAsync(node.Address, cancellationToken).ConfigureAwait(false)
-            );
+            var sees = await _admin.GetClusterInfoAsync(node.Address, cancellationToken).ConfigureAwait(false);
+            var closed = new List<string>();
+            foreach (var (name, _) in sees.BrokerAddrTable.Where(static group => group.Value.BrokerAddrs.ContainsKey(0)))
+                if (await IsClosedAsync(node, name, cancellationToken).ConfigureAwait(false)) closed.Add(name);
+            return new(node.Name, node.Address, null, sees) { Closed = [.. closed] };
         }
         catch (Exception e) when (IsSilence(e) || e is RocketMQException)
         {
             return new(node.Name, node.Address, e.Message, null) { IsListening = IsListening(e) };
         }
+    }
+
+    /// <summary>Each broker has a topic of its name. With brokerTopicEnable=false it allows no reads either, and tells nothing.</summary>
+    private async Task<bool> IsClosedAsync(NameServerNode node, string brokerName, CancellationToken cancellationToken)
+    {
+        var route = await _admin.GetRouteAsync(node.Address, brokerName, cancellationToken).ConfigureAwait(false);
+        var queues = route?.QueueDatas.FirstOrDefault(queues => queues.BrokerName == brokerName);
+        return queues is not null && (queues.Perm & (PermName.Read | PermName.Write)) == PermName.Read;
     }
 
     private async Task<BrokerFacts> AskAsync(BrokerNode node, bool storeIsHere, CancellationToken cancellationToken)

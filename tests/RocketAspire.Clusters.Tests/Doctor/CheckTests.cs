@@ -305,6 +305,33 @@ public sealed class CheckTests
         Fails("groups", "consumer group billing contradicts itself: c1 (10.0.0.1:1) wants this and c2 (10.0.0.2:1) that", facts);
     }
 
+    [Fact]
+    public void Stopped_writes_fail_with_their_cause()
+    {
+        var facts = SoundFacts.Of();
+        var first = facts.NameServers[0];
+        facts = facts with { NameServers = facts.NameServers.SetItem(0, first with { Closed = ["broker-b"] }) };
+        Fails("writes", $"writes to broker-b are stopped at {first.Name}: producers that ask there send it no messages", facts);
+        foreach (var name in (string[])["broker-b", facts.Brokers.First(b => !b.Node.IsMaster).Name])
+            facts = facts.With(name, b => b with { InForce = SoundFacts.Set(b.InForce!, "brokerPermission", "4") });
+        Fails("writes", "broker-b takes no messages: its brokerPermission is 4", facts);
+    }
+
+    [Theory]
+    [InlineData("2m-2s-sync", "broker-a has no master")]
+    [InlineData("dledger", "sees no leader of")]
+    [InlineData("controller", "sees no leader of")]
+    public void A_running_group_without_a_master_fails(string topology, string expected)
+    {
+        var facts = SoundFacts.Of(topology);
+        var master = facts.Brokers[0];
+        facts = facts with { Brokers = facts.Brokers.Remove(master), IsGenerated = false };
+        foreach (var server in facts.NameServers)
+            facts = facts.Seeing(server.Name, seen => seen.BrokerAddrTable[master.Node.BrokerName].BrokerAddrs.Remove(0));
+        Assert.Contains(
+            DoctorChecks.Examine(facts), f => f.Severity == DoctorSeverity.Fail && f.Message.Contains(expected, StringComparison.Ordinal));
+    }
+
     private static void Fails(string check, string message, ClusterFacts facts, string? also = null) =>
         Finds(DoctorSeverity.Fail, check, message, facts, also);
 
