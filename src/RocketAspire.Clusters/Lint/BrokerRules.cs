@@ -12,6 +12,9 @@ internal static class BrokerRules
 
     private const int QueueEntryBytes = 20;
 
+    private static readonly string[] ControllerSwitches = ["allAckInSyncStateSet", "asyncLearner", "syncFromLastFile"];
+    private static readonly string[] SlaveSwitches = ["enableSlaveActingMaster", "enableAutoInSyncReplicas"];
+
     public static IEnumerable<ConfProblem> Check(PropertiesFile file)
     {
         var settings = BrokerSettings.Read(file, out _);
@@ -20,8 +23,8 @@ internal static class BrokerRules
             .. settings.Get(BrokerConf.EnableDLegerCommitLog) ? DLedger(file, settings)
                 : settings.IsControlled ? Controlled(file, settings)
                 : MasterSlave(file, settings),
+            .. OtherModes(file, settings),
             .. Sizes(file, settings),
-            .. Addresses(file, settings),
             .. Times(file, settings),
             .. settings.ReleaseProblems(),
         ];
@@ -70,9 +73,35 @@ internal static class BrokerRules
         {
             if (settings.IsSet(key)) yield return Warn(file, key, "has no effect without enableDLegerCommitLog=true");
         }
-        if (settings.IsSet(BrokerConf.ControllerAddr))
-            yield return Warn(file, BrokerConf.ControllerAddr, "has no effect without enableControllerMode=true");
     }
+
+    /// <summary>Settings that only another mode reads.</summary>
+    private static IEnumerable<ConfProblem> OtherModes(PropertiesFile file, BrokerSettings settings)
+    {
+        if (settings.Get(BrokerConf.EnableControllerMode))
+        {
+            if (settings.Get(BrokerConf.HaMasterAddress).Length > 0)
+                yield return Warn(file, BrokerConf.HaMasterAddress, "contradicts enableControllerMode: the controllers name the master");
+            yield break;
+        }
+
+        const string withoutControllers = "has no effect without enableControllerMode=true";
+        if (settings.IsSet(BrokerConf.ControllerAddr)) yield return Warn(file, BrokerConf.ControllerAddr, withoutControllers);
+        foreach (var key in ControllerSwitches.Select(BrokerConf.Find).OfType<BrokerConfKey>().Where(key => IsOn(file, key)))
+            yield return Warn(file, key, withoutControllers);
+        if (!settings.Get(BrokerConf.EnableDLegerCommitLog))
+        {
+            var least = settings.Get(BrokerConf.MinInSyncReplicas);
+            if (least > settings.Get(BrokerConf.InSyncReplicas))
+                yield return Warn(file, BrokerConf.MinInSyncReplicas, $"only lowers inSyncReplicas; for {least} copies, raise that");
+            yield break;
+        }
+
+        foreach (var key in SlaveSwitches.Select(BrokerConf.Find).OfType<BrokerConfKey>().Where(key => IsOn(file, key)))
+            yield return Warn(file, key, "is for masters with slaves, and a DLedger group elects its leader; leave the line out");
+    }
+
+    private static bool IsOn(PropertiesFile file, BrokerConfKey key) => bool.TryParse(file.Get(key.Name), out var isOn) && isOn;
 
     private static IEnumerable<ConfProblem> Controlled(PropertiesFile file, BrokerSettings settings)
     {
@@ -130,13 +159,10 @@ internal static class BrokerRules
             );
         }
         var text = settings.Get(BrokerConf.DLegerPeers);
-        if (text.Length == 0) yield break;
         var peers = NodeView.Peers(text).ToList();
-        if (peers.Count != text.Split(';', StringSplitOptions.RemoveEmptyEntries).Length)
-        {
-            yield return Error(file, BrokerConf.DLegerPeers, "can't be read; write n0-ip:port;n1-ip:port;n2-ip:port");
-        }
-        else if (peers.Count < 3)
+        // The rules for addresses report a list that can't be read.
+        if (peers.Count == 0 || peers.Count != text.Split(';', StringSplitOptions.RemoveEmptyEntries).Length) yield break;
+        if (peers.Count < 3)
         {
             yield return Warn(
                 file,
@@ -148,8 +174,12 @@ internal static class BrokerRules
         {
             yield return Warn(file, BrokerConf.DLegerPeers, $"{peers.Count} nodes outlive no more losses than {peers.Count - 1} would");
         }
-        if (settings.Get(BrokerConf.DLegerSelfId) is { Length: > 0 } self && peers.Count > 0 && peers.TrueForAll(p => p.Id != self))
-            yield return Error(file, BrokerConf.DLegerSelfId, $"{self} is not among dLegerPeers");
+        foreach (var key in (BrokerConfKey<string>[])[BrokerConf.DLegerSelfId, BrokerConf.PreferredLeaderId])
+        {
+            if (settings.Get(key) is not { Length: > 0 } id || AddressRules.IsPlaceholder(id) || peers.Exists(p => p.Id == id)) continue;
+            var message = $"{id} is not among dLegerPeers";
+            yield return key == BrokerConf.DLegerSelfId ? Error(file, key, message) : Warn(file, key, message);
+        }
     }
 
     private static IEnumerable<ConfProblem> Sizes(PropertiesFile file, BrokerSettings settings)
@@ -183,29 +213,6 @@ internal static class BrokerRules
                 $"a message of {settings.Get(BrokerConf.MaxMessageSize)} bytes fits in no log file of "
                     + $"{settings.Get(BrokerConf.MappedFileSizeCommitLog)}"
             );
-        }
-    }
-
-    private static IEnumerable<ConfProblem> Addresses(PropertiesFile file, BrokerSettings settings)
-    {
-        if (!settings.IsSet(BrokerConf.NamesrvAddr)) yield break;
-        var list = settings.Get(BrokerConf.NamesrvAddr);
-        if (list.Contains(',', StringComparison.Ordinal))
-        {
-            yield return Error(file, BrokerConf.NamesrvAddr, $"name servers are parted by semicolons; write {list.Replace(',', ';')}");
-            yield break;
-        }
-        foreach (var address in list.Split(';', StringSplitOptions.RemoveEmptyEntries))
-        {
-            var colon = address.LastIndexOf(':');
-            if (
-                colon < 1
-                || !int.TryParse(address.AsSpan(colon + 1), NumberStyles.None, CultureInfo.InvariantCulture, out var port)
-                || port is < 1 or > 65535
-            )
-            {
-                yield return Error(file, BrokerConf.NamesrvAddr, $"'{address}' is not ip:port");
-            }
         }
     }
 

@@ -1,34 +1,40 @@
-using RocketAspire.Hosting.Topology;
 using RocketAspire.Protocol.Config;
 
 namespace RocketAspire.Hosting.Lint;
 
-/// <summary>The rules for a name server's whole file.</summary>
+/// <summary>The rules for the whole file of a name server or controller.</summary>
 internal static class NameServerRules
 {
-    private const string JRaft = "jRaft";
+    private static readonly string[] DLedgerKeys =
+        [NameServerConf.ControllerDLegerGroup.Name, NameServerConf.ControllerDLegerPeers.Name, NameServerConf.ControllerDLegerSelfId.Name];
 
-    public static IEnumerable<ConfProblem> Check(PropertiesFile file)
+    private static readonly string[] JRaftKeys = ["jRaftGroupId", "jRaftServerId", "jRaftInitConf", "jRaftControllerRPCAddr"];
+
+    public static IEnumerable<ConfProblem> Check(LintFile file)
     {
-        var isController = NameServerConf.EnableControllerInNamesrv.Parse(file.Get(NameServerConf.EnableControllerInNamesrv.Name));
-        if (!isController || file.Get("controllerType")?.Trim() == JRaft) yield break;
-        BrokerConfKey<string>[] needed =
-            [NameServerConf.ControllerDLegerGroup, NameServerConf.ControllerDLegerPeers, NameServerConf.ControllerDLegerSelfId];
-        foreach (var key in needed)
-        {
-            if (string.IsNullOrWhiteSpace(file.Get(key.Name)))
-                yield return Error(file, NameServerConf.EnableControllerInNamesrv, $"a controller needs {key.Name} too");
-        }
-        if (Array.TrueForAll(needed, key => !string.IsNullOrWhiteSpace(file.Get(key.Name))) && ControllerRules.AddressOf(file) is null)
-        {
-            yield return Error(
-                file,
-                NameServerConf.ControllerDLegerSelfId,
-                $"{file.Get(NameServerConf.ControllerDLegerSelfId.Name)} is not among controllerDLegerPeers"
-            );
-        }
+        var enable = NameServerConf.EnableControllerInNamesrv;
+        if (file.Kind == LintFileKind.NameServer && !enable.Parse(file.Content.Get(enable.Name)))
+            return Unused(file, [.. DLedgerKeys, .. JRaftKeys], $"without {enable.Name}=true");
+        return file.IsJRaft
+            ? Unused(file, DLedgerKeys, "with controllerType=jRaft")
+            : Unused(file, JRaftKeys, "without controllerType=jRaft").Concat(DLedger(file));
     }
 
-    private static ConfProblem Error(PropertiesFile file, BrokerConfKey key, string message) =>
-        new(file.TryGet(key.Name, out var line) ? line.Line : 1, ConfSeverity.Error, key.Name, message);
+    private static IEnumerable<ConfProblem> DLedger(LintFile file)
+    {
+        foreach (var key in DLedgerKeys.Where(key => file.Get(key).Length == 0))
+        {
+            var cause = file.Kind == LintFileKind.Controller ? key : NameServerConf.EnableControllerInNamesrv.Name;
+            yield return file.Problem(ConfSeverity.Error, cause, $"a controller needs {key} too");
+        }
+
+        var selfKey = NameServerConf.ControllerDLegerSelfId.Name;
+        var (self, peers) = (file.Get(selfKey), file.Get(NameServerConf.ControllerDLegerPeers.Name));
+        if (self.Length == 0 || peers.Length == 0 || AddressRules.IsPlaceholder(self + peers)) yield break;
+        if (PeerList.Read(peers).All(peer => peer.Id != self))
+            yield return file.Problem(ConfSeverity.Error, selfKey, $"{self} is not among controllerDLegerPeers");
+    }
+
+    private static IEnumerable<ConfProblem> Unused(LintFile file, string[] keys, string when) =>
+        keys.Where(key => file.Get(key).Length > 0).Select(key => file.Problem(ConfSeverity.Warning, key, $"has no effect {when}"));
 }

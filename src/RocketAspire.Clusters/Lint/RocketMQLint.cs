@@ -1,4 +1,3 @@
-using RocketAspire.Hosting.Topology;
 using RocketAspire.Protocol.Config;
 
 namespace RocketAspire.Hosting.Lint;
@@ -18,30 +17,15 @@ public sealed record LintRemark(string File, int Line, ConfSeverity Severity, st
 public static class RocketMQLint
 {
     /// <summary>Checks files, each alone and all together.</summary>
-    /// <param name="files">Names and contents. Files that set no <c>brokerIP1</c> count as being on one host when they lie in one
-    /// folder.</param>
+    /// <param name="files">Names and contents. Files count as one cluster when they lie in one folder or name the same address, and as
+    /// one machine when they have the same <c>brokerIP1</c> or the same host among their peers.</param>
     /// <returns>The remarks in the files' and lines' order.</returns>
     public static IReadOnlyList<LintRemark> Check(IReadOnlyList<(string Name, PropertiesFile Content)> files)
     {
-        var remarks = new List<LintRemark>();
-        var views = new List<NodeView>();
-        foreach (var (name, content) in files)
-        {
-            var isNameServer = IsNameServer(name, content);
-            var problems = isNameServer ? NameServerRules.Check(content) : BrokerRules.Check(content);
-            remarks.AddRange(KeyRules.Check(content, isNameServer).Concat(problems)
-                .Select(p => new LintRemark(name, Math.Max(1, p.Line), p.Severity, p.Key, p.Message)));
-            var folder = Path.GetDirectoryName(name) ?? "";
-            views.Add(isNameServer
-                ? NodeView.OfNameServer(name, folder, content)
-                : NodeView.OfBroker(name, content.Get(BrokerConf.BrokerIP1.Name)?.Trim() ?? folder, content));
-        }
-        remarks.AddRange(
-            NodeRules.Check(views).Select(f => new LintRemark(f.Node.Label, LineOf(f.Node.File, f.Key), f.Severity, f.Key, f.Message))
-        );
-
-        var order = files.Select((f, i) => (f.Name, i)).ToDictionary(f => f.Name, f => f.i, StringComparer.Ordinal);
-        return [.. remarks.OrderBy(r => order[r.File]).ThenBy(r => r.Line)];
+        var known = files.Select(static file => new LintFile(file.Name, file.Content)).ToList();
+        var remarks = known.SelectMany(static file => Remarks(file.Name, CheckAlone(file)))
+            .Concat(FileClusters.Of(known).SelectMany(ClusterRules.Check));
+        return Sort(remarks, files.Select(static file => file.Name));
     }
 
     /// <summary>Parses files as nodes do and checks them. It also reports lines that Apache's nodes would parse differently.</summary>
@@ -52,27 +36,47 @@ public static class RocketMQLint
         var readable = new List<(string, PropertiesFile)>();
         foreach (var (name, content) in files)
         {
+            if (LintFile.IsOtherFormat(name))
+            {
+                remarks.Add(NotChecked(name, "the linter reads only the properties files of brokers, name servers and controllers"));
+                continue;
+            }
+
             var file = SettingsFile.Read(content, SettingsCatalogue.NameServer);
-            if (!IsNameServer(name, file.Pairs)) file = SettingsFile.Read(content, SettingsCatalogue.Broker);
-            IEnumerable<ConfProblem> problems = file.Failure is { } failure ? [failure] : file.Remarks;
-            remarks.AddRange(problems.Select(p => new LintRemark(name, Math.Max(1, p.Line), p.Severity, p.Key, p.Message)));
-            if (file.Failure is null) readable.Add((name, file.Pairs));
+            if (!new LintFile(name, file.Pairs).HasNameServerKeys) file = SettingsFile.Read(content, SettingsCatalogue.Broker);
+            if (file.Failure is null)
+            {
+                remarks.AddRange(Remarks(name, file.Remarks));
+                readable.Add((name, file.Pairs));
+            }
+            else if (file.Pairs.Lines.Any() && LintFile.MayBeOtherProgram(name))
+            {
+                remarks.Add(NotChecked(name, "it has no setting of a broker, and no broker would start with it"));
+            }
+            else
+            {
+                remarks.AddRange(Remarks(name, [file.Failure]));
+            }
         }
 
-        var order = files.Select((f, i) => (f.Name, i)).ToDictionary(f => f.Name, f => f.i, StringComparer.Ordinal);
-        return [.. remarks.Concat(Check(readable)).OrderBy(r => order[r.File]).ThenBy(r => r.Line)];
+        return Sort(remarks.Concat(Check(readable)), files.Select(static file => file.Name));
     }
 
-    private static int LineOf(PropertiesFile file, string key) => file.TryGet(key, out var line) ? line.Line : 1;
+    private static IEnumerable<ConfProblem> CheckAlone(LintFile file) =>
+    [
+        .. KeyRules.Check(file.Content, file.HasNameServerKeys).Where(static problem => problem.Key != LintFile.ContainerKey),
+        .. file.HasNameServerKeys ? NameServerRules.Check(file) : BrokerRules.Check(file.Content),
+        .. AddressRules.Check(file),
+    ];
 
-    /// <summary>The two kinds of file share no marker: the name decides, or a key that only a name server reads.</summary>
-    private static bool IsNameServer(string name, PropertiesFile content)
+    private static LintRemark NotChecked(string name, string why) => new(name, 1, ConfSeverity.Warning, "file", $"is not checked: {why}");
+
+    private static IEnumerable<LintRemark> Remarks(string name, IEnumerable<ConfProblem> problems) =>
+        problems.Select(problem => new LintRemark(name, Math.Max(1, problem.Line), problem.Severity, problem.Key, problem.Message));
+
+    private static List<LintRemark> Sort(IEnumerable<LintRemark> remarks, IEnumerable<string> names)
     {
-        var file = Path.GetFileName(name);
-        return file.Contains("namesrv", StringComparison.OrdinalIgnoreCase)
-            || file.Contains("nameserver", StringComparison.OrdinalIgnoreCase)
-            || content.Get(NameServerConf.KvConfigPath.Name) is not null
-            || content.Get(NameServerConf.ConfigStorePath.Name) is not null
-            || content.Get(NameServerConf.EnableControllerInNamesrv.Name) is not null;
+        var order = names.Index().ToDictionary(static name => name.Item, static name => name.Index, StringComparer.Ordinal);
+        return [.. remarks.OrderBy(remark => order[remark.File]).ThenBy(static remark => remark.Line)];
     }
 }
