@@ -90,7 +90,7 @@ public sealed class SettingsStoreTests
         File.WriteAllText(path, """
             { /* the team's
                  alerts */
-              "Alerts"： { "rules": { "diskPercent": "70", }, "targets": [
+              "Alerts"： { "rules": { "diskPercent": "70.0", }, "targets": [
                 { "name": "old", "url": "http://127.0.0.1:1/" }, // first
                 # 值班人员
                 { "name": "值班", kind: 'WeCom', "url": “http://127.0.0.1:1/#a”, "secret": 123456 },

@@ -64,6 +64,8 @@ internal static class JsonShape
         var text = TypedCharacters.Fold(value.Text).Trim();
         if (type.Type == typeof(bool))
             return bool.TryParse(text, out var flag) ? JsonValue.Create(flag) : throw Wrong(value, path, "true or false");
+        // Programs write 12 as 12.0, but people may mean thousands with 12.000.
+        if (text.EndsWith(".0", StringComparison.Ordinal)) text = text[..^2];
         var isNumber = long.TryParse(text, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out var number);
         if (!type.Type.IsEnum)
         {
