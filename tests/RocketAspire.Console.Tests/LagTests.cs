@@ -1,6 +1,7 @@
 using System.Net;
 using RocketAspire.Client;
-using RocketAspire.Console.Lag;
+using RocketAspire.Operations;
+using RocketAspire.Operations.Lag;
 using RocketAspire.Protocol.Bodies;
 using RocketAspire.TestSupport;
 using RocketAspire.TestSupport.Consoles;
@@ -20,41 +21,114 @@ public sealed class LagTests
     public void The_first_cause_that_explains_the_others_is_named()
     {
         var behind = Lag(Queue(100, 40, "a"));
-        SubscriptionGroupConfig allowed = new(), forbidden = new() { ConsumeEnable = false };
-        Assert.True(LagCause.Of(Lag(Queue(40, 40, "a")), Connected, [allowed]).IsGood);
-        Assert.Contains("anything yet", LagCause.Of(behind with { Queues = [] }, null, []).Text, StringComparison.Ordinal);
+        var forbidden = behind with { Settings = [new(), new() { ConsumeEnable = false }] };
+        Assert.Equal(LagState.Healthy, LagCause.Of(Lag(Queue(40, 40, "a"))).State);
+        Assert.Contains("anything yet", LagCause.Of(behind with { Queues = [], Clients = new() }).Text, StringComparison.Ordinal);
         var broadcast = Connected with { MessageModel = "BROADCASTING" };
-        Assert.Contains("each client", LagCause.Of(behind with { Queues = [] }, broadcast, []).Text, StringComparison.Ordinal);
-        Assert.Equal("no client of the group is connected", LagCause.Of(behind, null, [allowed]).Text);
-        Assert.Equal("the group's settings forbid it to consume", LagCause.Of(behind, null, [allowed, forbidden]).Text);
-        Assert.Equal("a", LagCause.Of(behind with { DuplicateIds = ["a"] }, Connected, [forbidden]).Subject);
-        var orphan = LagCause.Of(Lag(Queue(100, 100, "a"), Queue(100, 40, null, 1)), Connected, [allowed]);
+        Assert.Contains("each client", LagCause.Of(behind with { Clients = broadcast }).Text, StringComparison.Ordinal);
+        Assert.Equal("no client of the group is connected", LagCause.Of(behind with { Clients = new() }).Text);
+        Assert.Equal("the group's settings forbid it to consume", LagCause.Of(forbidden with { Clients = new() }).Text);
+        Assert.Equal("a", LagCause.Of(forbidden with { DuplicateIds = ["a"] }).Subject);
+        var orphan = LagCause.Of(Lag(Queue(100, 100, "a"), Queue(100, 40, null, 1)));
         Assert.Equal(("no client holds these queues:", "orders broker-a:1"), (orphan.Text, orphan.Subject));
+    }
+
+    [Fact]
+    public void What_is_unknown_is_neither_healthy_nor_a_reason()
+    {
+        Assert.Equal(LagState.Unclear, LagCause.Of(Lag(Queue(40, 40, "a")) with { Missing = ["broker-b"] }).State);
+        Assert.Equal(LagState.Unclear, LagCause.Of(Lag(Queue(100, 40, "a")) with { Clients = null }).State);
+        Assert.Null(Lag(Queue(100, 40, "a"), Queue(9, 0, "a", 1) with { WaitsSince = null }).Delay);
     }
 
     [Fact]
     public void Rates_tell_whether_a_group_catches_up()
     {
         var behind = Lag(Queue(100, 40, "a"));
-        var catching = LagCause.Of(behind with { ArrivalRate = 2, ConsumeRate = 3 }, Connected, []);
-        Assert.Equal((true, "the group is catching up and needs about", "1 min"), (catching.IsGood, catching.Text, catching.Subject));
-        var slow = LagCause.Of(behind with { ArrivalRate = 30, ConsumeRate = 3 }, Connected, []);
-        Assert.Equal((false, "messages arrive faster than the group consumes them:", "30 / s > 3 / s"), (slow.IsGood, slow.Text, slow.Subject));
+        var catching = LagCause.Of(behind with { ArrivalRate = 2, ConsumeRate = 3 });
+        Assert.Equal((LagState.CatchingUp, "1 min"), (catching.State, catching.Subject));
+        var slow = LagCause.Of(behind with { ArrivalRate = 30, ConsumeRate = 3 });
+        Assert.Equal((LagState.Slow, "30 / s > 3 / s"), (slow.State, slow.Subject));
         Assert.Equal(
-            "the group's clients are connected and consume nothing",
-            LagCause.Of(behind with { ArrivalRate = 30, ConsumeRate = 0 }, Connected, []).Text
-        );
+            "the group's clients are connected and consume nothing", LagCause.Of(behind with { ArrivalRate = 30, ConsumeRate = 0 }).Text);
+        // Clients that pop through Apache's proxy are connected to no broker.
+        var popping = behind with { Clients = new(), Members = [], ArrivalRate = 2, ConsumeRate = 3 };
+        Assert.Equal(LagState.CatchingUp, LagCause.Of(popping).State);
     }
 
     [Fact]
     public void A_client_that_works_on_the_same_messages_for_minutes_is_stuck()
     {
-        var held = new ProcessQueueInfo { CachedMsgCount = 3, LastConsumeTimestamp = Now.AddMinutes(-12).ToUnixTimeMilliseconds() };
-        var queue = Queue(100, 40, "a") with { AtHolder = held };
+        var info = new ProcessQueueInfo { CachedMsgCount = 3, LastConsumeTimestamp = Now.AddMinutes(-12).ToUnixTimeMilliseconds() };
+        var held = new HeldQueue("a", info, Now, Now, TimeSpan.Zero);
+        var queue = Queue(100, 40, "a") with { Held = held };
 
         Assert.Equal(TimeSpan.FromMinutes(12), queue.Stuck(Now));
-        Assert.Equal("a, orders broker-a:0, 12 min", LagCause.Of(Lag(queue), Connected, []).Subject);
-        Assert.Null((queue with { AtHolder = held with { CachedMsgCount = 0 } }).Stuck(Now));
+        Assert.Equal("a, orders broker-a:0, 12 min", LagCause.Of(Lag(queue)).Subject);
+        Assert.Null((queue with { Held = held with { Info = info with { CachedMsgCount = 0 } } }).Stuck(Now));
+    }
+
+    [Theory]
+    [InlineData(1, 10, 5, true)]
+    [InlineData(1000, 10, 5, false)]
+    [InlineData(10, 10, 8000, false)]
+    [InlineData(1000, 70, 5, true)]
+    public void An_offset_that_stands_still_is_stuck_unless_the_handler_is_merely_slow(int held, int seconds, int handlerMs, bool isStuck)
+    {
+        var info = new ProcessQueueInfo { CachedMsgCount = held, LastConsumeTimestamp = Now.ToUnixTimeMilliseconds() };
+        var queue = Queue(5000, 40, "a") with { Held = new("a", info, Now, Now.AddSeconds(-seconds), TimeSpan.FromMilliseconds(handlerMs)) };
+
+        Assert.Equal(isStuck ? LagState.Stuck : LagState.Slow, LagCause.Of(Lag(queue) with { ArrivalRate = 30, ConsumeRate = 20 }).State);
+    }
+
+    [Fact]
+    public async Task A_handler_that_hangs_on_one_message_of_a_busy_topic_is_stuck()
+    {
+        await using var cluster = await EmbeddedCluster.StartAsync();
+        var topic = await cluster.TopicAsync(queues: 1);
+        await using var producer = await RocketMQProducer.StartAsync(cluster.Producer(), Ct);
+        for (var i = 0; i < 20; i++) await producer.SendAsync(new RocketMQMessage(topic, "x"u8.ToArray()), Ct);
+        var (release, done) = (new TaskCompletionSource(), 0);
+        await using var consumer = await RocketMQConsumer.StartAsync(cluster.Consumer(topic, "busy"), async (message, stop) =>
+        {
+            if (message.QueueOffset == 0) await release.Task.WaitAsync(stop);
+            Interlocked.Increment(ref done);
+            return ConsumeResult.Success;
+        }, Ct);
+        await Eventually.TrueAsync("all other messages are consumed", () => Volatile.Read(ref done) == 19);
+        var time = new ManualTimeProvider(TimeProvider.System.GetUtcNow());
+        var reader = new LagReader("busy", time) { IsDetailed = true };
+
+        Assert.False(LagCause.Of(await ReadAsync(cluster, reader)).IsTrouble);
+        time.Advance(TimeSpan.FromSeconds(35));
+        var lag = await ReadAsync(cluster, reader);
+
+        release.SetResult();
+        Assert.Equal((LagState.Stuck, 20), (LagCause.Of(lag).State, lag.Backlog));
+    }
+
+    [Fact]
+    public async Task The_delay_is_the_wait_of_the_first_message_that_is_not_consumed()
+    {
+        await using var cluster = await EmbeddedCluster.StartAsync();
+        var topic = await cluster.TopicAsync(queues: 1);
+        await using var producer = await RocketMQProducer.StartAsync(cluster.Producer(), Ct);
+        await cluster.Admin.Groups.CreateOrUpdateAsync(new() { GroupName = "late" }, cancellationToken: Ct);
+        await producer.SendAsync(new RocketMQMessage(topic, "x"u8.ToArray()), Ct);
+        var first = (await cluster.ReadAsync(topic, 1))[0].StoredAt;
+        await Eventually.TrueAsync("a pause", () => TimeProvider.System.GetUtcNow() - first > TimeSpan.FromSeconds(1));
+        await producer.SendAsync(new RocketMQMessage(topic, "y"u8.ToArray()), Ct);
+        var stored = await cluster.ReadAsync(topic, 2);
+
+        foreach (var offset in (int[])[0, 1])
+        {
+            await cluster.Admin.Groups.SetOffsetAsync(cluster.Address(), topic, 0, "late", offset, Ct);
+            var before = TimeProvider.System.GetUtcNow();
+            var lag = await ReadAsync(cluster, new("late", TimeProvider.System));
+            // The answer's way from the broker blurs the time.
+            var blur = lag.At - before + TimeSpan.FromMilliseconds(5);
+            Assert.InRange(Assert.Single(lag.Queues).WaitsSince ?? default, stored[offset].StoredAt - blur, stored[offset].StoredAt + blur);
+        }
     }
 
     [Fact]
@@ -108,7 +182,8 @@ public sealed class LagTests
         await Eventually.TrueAsync("the page shows the holder and a cause", async () =>
         {
             page = WebUtility.HtmlDecode(await console.Http.GetStringAsync("/consumers/hanging", Ct));
-            return page.Contains("id=\"lag-cause\"", StringComparison.Ordinal) && page.Contains("the group is consuming; its speed is being measured", StringComparison.Ordinal);
+            return page.Contains("id=\"lag-cause\"", StringComparison.Ordinal)
+                && page.Contains("the group consumes messages soon after they arrive", StringComparison.Ordinal);
         });
         var holder = (await data.Cluster.Admin.Groups.GetConnectionsAsync("hanging", Ct))!.Connections.Single().ClientId;
         Assert.Contains(holder, page, StringComparison.Ordinal);
@@ -117,12 +192,21 @@ public sealed class LagTests
         await end.CancelAsync();
     }
 
+    private static async Task<GroupLag> ReadAsync(EmbeddedCluster cluster, LagReader reader)
+    {
+        var source = new LagSource(new Dictionary<string, string> { ["broker-a"] = cluster.Address() }, [], [], null);
+        reader.Observe((await cluster.Admin.Groups.GetProgressAsync(reader.Group, null, Ct)).Queues);
+        await reader.AskAsync(new OperationContext(cluster.Connection, cluster.Admin, cluster.Admin, "tests", Ct), source);
+        return reader.Explain(source);
+    }
+
     private static GroupLag Lag(params QueueLag[] queues) =>
-        new() { At = Now, Queues = queues, Members = [new("a", new() { Queues = [new(queues[0].Queue, new())] })] };
+        new() { At = Now, Clients = Connected, Queues = queues, Members = [new("a", new() { Queues = [new(queues[0].Queue, new())] })] };
 
     private static QueueLag Queue(long stored, long consumed, string? holder, int id = 0) =>
         new(new WireQueue("orders", "broker-a", id), new(stored, consumed, Now.AddMinutes(-9).ToUnixTimeMilliseconds()))
         {
+            WaitsSince = Now.AddMinutes(-9),
             Holders = holder is null ? [] : [holder],
         };
 }

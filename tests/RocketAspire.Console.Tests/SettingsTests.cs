@@ -17,6 +17,8 @@ namespace RocketAspire.Console.Tests;
 
 public sealed partial class SettingsTests
 {
+    private const string LagCauses = "../RocketAspire.Operations/Lag/LagCause.cs";
+
     [Theory]
     [InlineData("--namesrv", "nonsense", "name server 'nonsense'")]
     [InlineData("--urls", "ftp://127.0.0.1", "not one address")]
@@ -79,7 +81,7 @@ public sealed partial class SettingsTests
     public void Each_finding_of_the_status_check_has_a_Chinese_translation()
     {
         var source = string.Concat(
-            ((string[])["Cluster/StatusCheck.cs", "Cluster/AclRefusal.cs", "Lag/LagCause.cs"]).Select(static file =>
+            ((string[])["Cluster/StatusCheck.cs", "Cluster/AclRefusal.cs", "Cluster/ClusterCondition.cs", LagCauses]).Select(static file =>
                 File.ReadAllText(Path.Combine(ConsoleProcess.Sources, file))
             )
         );
@@ -121,6 +123,7 @@ public sealed partial class SettingsTests
                 .EnumerateDirectories(folder)
                 .Where(static part => Path.GetFileName(part) is not ("bin" or "obj" or "Text"))
                 .SelectMany(static part => Directory.EnumerateFiles(part, "*", SearchOption.AllDirectories))
+                .Append(Path.Combine(folder, LagCauses))
                 .Select(File.ReadAllText)
         );
         // Names of members, and the message models that Apache's clients send.

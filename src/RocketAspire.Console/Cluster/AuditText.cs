@@ -1,3 +1,4 @@
+using RocketAspire.Operations;
 using RocketAspire.Protocol.Bodies;
 using RocketAspire.Protocol.Headers;
 
@@ -6,9 +7,6 @@ namespace RocketAspire.Console.Cluster;
 /// <summary>Describes accounts, users and settings for the audit log, without their passwords.</summary>
 internal static class AuditText
 {
-    private const string Hidden = "***";
-    private static readonly string[] SecretParts = ["password", "secret", "credential", "authenticationuser"];
-
     public static string Describe(CreateAccessConfigRequestHeader account) =>
         Describe(
             account.Admin,
@@ -40,9 +38,7 @@ internal static class AuditText
         ) + (string.IsNullOrEmpty(edit.User.Password) ? "" : ", with a new password");
 
     public static string Describe(IEnumerable<KeyValuePair<string, string>> settings) =>
-        string.Join(", ", settings.Select(static pair => $"{pair.Key}={(IsSecret(pair.Key) ? Hidden : pair.Value)}"));
-
-    private static bool IsSecret(string name) => SecretParts.Any(part => name.Contains(part, StringComparison.OrdinalIgnoreCase));
+        string.Join(", ", settings.Select(static pair => $"{pair.Key}={SecretSettings.Mask(pair.Key, pair.Value)}"));
 
     private static string Describe(
         bool isAdmin,

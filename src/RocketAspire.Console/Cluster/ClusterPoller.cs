@@ -5,7 +5,7 @@ namespace RocketAspire.Console.Cluster;
 /// <summary>An administrator has removed the cluster while its pages were open.</summary>
 public sealed class ClusterRemovedException() : RocketMQException("this cluster was removed from the console")
 {
-    public override string Advice => "choose another one on the page Clusters";
+    public override string Advice => "choose another one on the page All clusters";
 }
 
 /// <summary>Reads the state of the cluster every few seconds. All pages of all users share the result.</summary>
@@ -35,6 +35,10 @@ public sealed class ClusterPoller(
     public event Action? Changed;
 
     public ClusterSnapshot Current => _current;
+
+    internal GroupRowReader Groups => reader.Groups;
+
+    internal TopicRowReader Topics => reader.Topics;
 
     /// <summary>Starts the next poll immediately and includes all tables and lists.</summary>
     public void PollNow()

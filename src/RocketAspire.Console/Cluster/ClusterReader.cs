@@ -17,7 +17,13 @@ public sealed class ClusterReader(ClusterGateway gateway, TimeProvider time)
     // By address, whether a broker takes part in elections. This setting changes only with a restart.
     private readonly Dictionary<string, bool> _elects = new(StringComparer.Ordinal);
     private readonly DeadLetterReader _deadLetters = new();
+    private readonly ProgressReader _progress = new(time);
+    private readonly ControllerReader _controllers = new();
     private RocketMQConnection? _connection;
+
+    internal GroupRowReader Groups { get; } = new(gateway, time);
+
+    internal TopicRowReader Topics { get; } = new(gateway, time);
 
     /// <summary>Reads name servers and brokers, which each poll refreshes.</summary>
     public async Task<ClusterSnapshot> ReadNodesAsync(ClusterSnapshot last, CancellationToken cancellationToken)
@@ -88,7 +94,7 @@ public sealed class ClusterReader(ClusterGateway gateway, TimeProvider time)
         }
     }
 
-    /// <summary>Reads topics, groups, backlog and producers. Parts that fail keep their last value and appear in the gaps.</summary>
+    /// <summary>Reads topics, groups, backlog and producers. Parts that fail appear in the gaps; lists keep their last value.</summary>
     /// <param name="last">The snapshot to update.</param>
     /// <param name="lists">Includes the lists of topics and groups, which are long and rarely change.</param>
     public async Task<ClusterSnapshot> ReadTablesAsync(ClusterSnapshot last, bool lists, CancellationToken cancellationToken)
@@ -116,15 +122,17 @@ public sealed class ClusterReader(ClusterGateway gateway, TimeProvider time)
                 .ConfigureAwait(false);
         }
 
-        await TryAsync(async () => next = await ReadProgressAsync(next, cancellationToken).ConfigureAwait(false), gaps)
-            .ConfigureAwait(false);
+        (next, var offsets) = await _progress.ReadAsync(gateway.Admin, next, gaps, cancellationToken).ConfigureAwait(false);
         await TryAsync(
                 async () => next = next with { Producers = await ReadProducersAsync(next.Nodes, cancellationToken).ConfigureAwait(false) },
                 gaps
             )
             .ConfigureAwait(false);
         var deadLetters = await _deadLetters.ReadAsync(gateway.Admin, next, cancellationToken).ConfigureAwait(false);
-        return next with { Gaps = gaps, DeadLetters = deadLetters };
+        next = next with { Gaps = gaps, DeadLetters = deadLetters, KeptDeadLetters = _deadLetters.Kept };
+        var (groupRows, topicRows) = (Groups.ReadAsync(next, offsets, cancellationToken), Topics.ReadAsync(next, cancellationToken));
+        next = await _controllers.ReadAsync(gateway.Admin, next, cancellationToken).ConfigureAwait(false);
+        return next with { GroupRows = await groupRows.ConfigureAwait(false), TopicRows = await topicRows.ConfigureAwait(false) };
     }
 
     /// <summary>Whether the cluster or the network caused an exception, and not a defect of the console.</summary>
@@ -166,6 +174,10 @@ public sealed class ClusterReader(ClusterGateway gateway, TimeProvider time)
         _seen.Clear();
         _elects.Clear();
         _deadLetters.Clear();
+        _progress.Clear();
+        _controllers.Clear();
+        Groups.Clear();
+        Topics.Clear();
     }
 
     private async Task<(NameServerState State, ClusterInfo? Info, Exception? Failure)> ReadNameServerAsync(
@@ -237,50 +249,6 @@ public sealed class ClusterReader(ClusterGateway gateway, TimeProvider time)
             .. nodes,
             .. gone.Select(static node => node with { Health = BrokerHealth.Gone, Runtime = new Dictionary<string, string>() }),
         ];
-    }
-
-    /// <summary>Sends one request per broker group. A request per consumer group could mean hundreds.</summary>
-    private async Task<ClusterSnapshot> ReadProgressAsync(ClusterSnapshot next, CancellationToken cancellationToken)
-    {
-        var rows = new List<TopicProgress>();
-        foreach (var node in next.Groups.Select(static group => group.Master).OfType<BrokerState>())
-        {
-            var all = await gateway.Admin.Groups.GetAllProgressAsync(node.Address, cancellationToken).ConfigureAwait(false);
-            foreach (var (group, stats) in all.Groups)
-            {
-                rows.AddRange(
-                    stats
-                        .SelectMany(static s => s.Queues)
-                        .GroupBy(static queue => queue.Key.Topic)
-                        .Select(topic => Of(group, topic.Key, [.. topic.Select(static queue => queue.Value)]))
-                );
-            }
-        }
-
-        var progress = rows.GroupBy(static row => (row.Group, row.Topic))
-            .Select(static pair => new TopicProgress(
-                pair.Key.Group,
-                pair.Key.Topic,
-                pair.Sum(static row => row.Stored),
-                pair.Sum(static row => row.Consumed),
-                pair.Min(static row => row.LastConsumed)
-            ))
-            .ToList();
-        var backlog = new SortedDictionary<string, long>(StringComparer.Ordinal);
-        foreach (var row in progress) backlog[row.Group] = backlog.GetValueOrDefault(row.Group) + Math.Max(0, row.Stored - row.Consumed);
-        return next with { Progress = progress, ProgressAt = time.GetUtcNow(), Backlog = backlog };
-    }
-
-    private static TopicProgress Of(string group, string topic, IReadOnlyList<ConsumeOffset> queues)
-    {
-        var waiting = queues.Where(static queue => queue.BrokerOffset > queue.ConsumerOffset && queue.LastTimestamp > 0).ToList();
-        return new(
-            group,
-            topic,
-            queues.Sum(static queue => queue.BrokerOffset),
-            queues.Sum(static queue => Math.Min(queue.ConsumerOffset, queue.BrokerOffset)),
-            waiting.Count == 0 ? null : DateTimeOffset.FromUnixTimeMilliseconds(waiting.Min(static queue => queue.LastTimestamp))
-        );
     }
 
     private async Task<IReadOnlyList<ProducerClient>> ReadProducersAsync(

@@ -1,6 +1,7 @@
 using System.Globalization;
 using RocketAspire.Client;
 using RocketAspire.Operations;
+using RocketAspire.Operations.Lag;
 using RocketAspire.Protocol.Bodies;
 using RocketAspire.Protocol.Messages;
 
@@ -172,6 +173,24 @@ public sealed record ClusterSnapshot
     /// <summary>When the reader read <see cref="Progress"/>.</summary>
     public DateTimeOffset ProgressAt { get; init; }
 
+    /// <summary>The broker groups that are missing in <see cref="Progress"/>, because no master of theirs answered.</summary>
+    public IReadOnlyList<string> Unread { get; init; } = [];
+
+    /// <summary>By consumer group, those of <see cref="Unread"/> that may have offsets of it.</summary>
+    public IReadOnlyDictionary<string, IReadOnlyList<string>> UnreadOf { get; init; } = new Dictionary<string, IReadOnlyList<string>>();
+
+    public IReadOnlyDictionary<string, GroupRow> GroupRows { get; init; } = new Dictionary<string, GroupRow>();
+
+    /// <summary>Only the topics that pages show, or will show first.</summary>
+    public IReadOnlyDictionary<string, TopicRow> TopicRows { get; init; } = new Dictionary<string, TopicRow>();
+
+    public IReadOnlyDictionary<string, DeadLetterStock> KeptDeadLetters { get; init; } = new Dictionary<string, DeadLetterStock>();
+
+    public IReadOnlyList<ControllerState> Controllers { get; init; } = [];
+
+    /// <summary>The replicas of each broker group as the leading controller knows them; empty without one.</summary>
+    public IReadOnlyDictionary<string, GroupReplicas> Replicas { get; init; } = new Dictionary<string, GroupReplicas>();
+
     public IReadOnlyList<ProducerClient> Producers { get; init; } = [];
 
     /// <summary>The number of dead letters that each consumer group has ever had; null until those of all groups were counted.</summary>
@@ -194,7 +213,22 @@ public sealed record ClusterSnapshot
             .DistinctBy(static conflict => conflict.Key)
             .ToDictionary(StringComparer.Ordinal);
 
-    public double PutRate => Nodes.Where(static node => node.IsMaster).Sum(static node => node.PutRate);
+    /// <summary>The addresses of the masters that answer, by the names of their groups.</summary>
+    public IReadOnlyDictionary<string, string> Masters =>
+        Groups.Where(static group => group.Master is not null).DistinctBy(static group => group.Name)
+            .ToDictionary(static group => group.Name, static group => group.Master!.Address, StringComparer.Ordinal);
 
-    public double GetRate => Nodes.Sum(static node => node.GetRate);
+    public bool LacksLeadingController => Controllers.Count > 0 && !Controllers.Any(static controller => controller.IsLeader);
+
+    /// <summary>Whether the figures come from the last poll. Else they are old or missing, and pages show them as unknown.</summary>
+    public bool IsCurrent => Problem is null && ProgressAt != default && Groups.Count > 0 && Refusal is null;
+
+    /// <summary>Whether sums over the cluster lack a part of it.</summary>
+    public bool IsPartial => !IsCurrent || Unread.Count > 0;
+
+    public long? TotalBacklog => IsCurrent ? Backlog.Values.Sum() : null;
+
+    public double? PutRate => IsCurrent ? Nodes.Where(static node => node.IsMaster).Sum(static node => node.PutRate) : null;
+
+    public double? GetRate => IsCurrent ? Nodes.Sum(static node => node.GetRate) : null;
 }

@@ -1,4 +1,5 @@
 using RocketAspire.Client;
+using RocketAspire.Operations.Lag;
 using RocketAspire.Protocol.Messages;
 
 namespace RocketAspire.Console.Cluster;
@@ -12,12 +13,17 @@ internal sealed class DeadLetterReader
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(10);
 
     private readonly Dictionary<string, long> _counts = new(StringComparer.Ordinal);
+    private readonly Dictionary<string, DeadLetterStock> _kept = new(StringComparer.Ordinal);
     private DateTimeOffset _readAt;
     private int _turn;
     private bool _hasAll;
 
+    /// <summary>What the brokers still keep, of the groups that were read so far.</summary>
+    public IReadOnlyDictionary<string, DeadLetterStock> Kept => new Dictionary<string, DeadLetterStock>(_kept, StringComparer.Ordinal);
+
     public void Clear()
     {
+        _kept.Clear();
         _counts.Clear();
         (_readAt, _turn, _hasAll) = (default, 0, false);
     }
@@ -36,7 +42,12 @@ internal sealed class DeadLetterReader
         if (now.Topics.Count == 0 || now.At - _readAt < Interval) return now.DeadLetters;
         _readAt = now.At;
         var groups = now.Topics.Where(static topic => topic.Kind == TopicKind.DeadLetter).Select(static topic => topic.Name).ToList();
-        foreach (var gone in _counts.Keys.Except(groups.Select(GroupOf)).ToList()) _counts.Remove(gone);
+        foreach (var gone in _counts.Keys.Except(groups.Select(GroupOf)).ToList())
+        {
+            _counts.Remove(gone);
+            _kept.Remove(gone);
+        }
+
         var isWhole = true;
         foreach (var topic in Enumerable.Range(_turn, Math.Min(GroupsPerTurn, groups.Count)).Select(i => groups[i % groups.Count]))
         {
@@ -44,6 +55,7 @@ internal sealed class DeadLetterReader
             {
                 var queues = await admin.Topics.GetStatusAsync(topic, cancellationToken).ConfigureAwait(false);
                 _counts[GroupOf(topic)] = queues.Sum(static queue => queue.Value.MaxOffset);
+                _kept[GroupOf(topic)] = DeadLetterStock.Of(queues);
             }
             catch (Exception e) when (ClusterReader.IsClusterFault(e))
             {

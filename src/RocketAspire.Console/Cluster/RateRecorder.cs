@@ -71,17 +71,18 @@ public sealed class RateRecorder(ClusterGateway gateway, RateHistory history, Hi
     {
         if (snapshot.ProgressAt == _progressAt) return;
         _progressAt = snapshot.ProgressAt;
-        foreach (var (group, backlog) in snapshot.Backlog.Where(static pair => !ClusterSnapshot.IsSystemGroup(pair.Key)))
-            AddUnlessAlwaysZero(SeriesPrefix.Backlog + group, snapshot.At, backlog);
-        foreach (
-            var group in snapshot.Progress.Where(static row => !ClusterSnapshot.IsSystemGroup(row.Group)).GroupBy(static row => row.Group)
-        )
+        // A figure that is unknown or lacks a broker leaves a gap in its chart.
+        foreach (var (group, row) in snapshot.GroupRows)
         {
-            AddUnlessAlwaysZero(
-                SeriesPrefix.Delay + group.Key,
-                snapshot.At,
-                group.Max(row => row.LastConsumed is { } last ? Math.Max(0, (snapshot.ProgressAt - last).TotalSeconds) : 0)
-            );
+            if (row.IsPartial || ClusterSnapshot.IsSystemGroup(group)) continue;
+            if (row.Backlog is { } backlog) AddUnlessAlwaysZero(SeriesPrefix.Backlog + group, snapshot.At, backlog);
+            if (row.Delay is { } delay) AddUnlessAlwaysZero(SeriesPrefix.Delay + group, snapshot.At, delay.TotalSeconds);
+        }
+
+        if (snapshot.Unread.Count > 0)
+        {
+            _consumed.Clear();
+            return;
         }
         foreach (
             var topic in snapshot.Progress.Where(static row => !ClusterSnapshot.IsSystemGroup(row.Group)).GroupBy(static row => row.Topic)
@@ -161,6 +162,6 @@ public static class SeriesPrefix
     public const string PutMean = "put-mean/";
     public const string PutSlow = "put-slow/";
 
-    /// <summary>The age in seconds of the last message that a group with backlog consumed.</summary>
+    /// <summary>The age in seconds of the oldest message that a group has not consumed.</summary>
     public const string Delay = "delay/";
 }

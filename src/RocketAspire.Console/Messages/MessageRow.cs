@@ -23,6 +23,8 @@ public sealed record MessageRow
         StoredAt = record.StoreTimestamp;
         Tag = Cut(message.Received.Tag ?? "");
         Keys = Cut(message.Received.Property(MessageProperties.Keys) ?? "");
+        Priority = message.Received.Priority;
+        LiteTopic = Cut(message.Received.Property(MessageProperties.LiteTopic) ?? "");
         Size = record.Body.Length;
         Start = ReadStart(record.Body);
         Retries = record.ReconsumeTimes;
@@ -55,6 +57,11 @@ public sealed record MessageRow
     public string Tag { get; }
 
     public string Keys { get; }
+
+    public int? Priority { get; }
+
+    /// <summary>Empty for a message that belongs to none.</summary>
+    public string LiteTopic { get; }
 
     /// <summary>The size of the stored, possibly compressed body in bytes.</summary>
     public int Size { get; }

@@ -1,4 +1,5 @@
 using RocketAspire.Console.Cluster;
+using RocketAspire.Operations;
 
 namespace RocketAspire.Console.Metrics;
 
@@ -13,6 +14,8 @@ internal static class ClusterMetrics
         var text = new MetricsText();
         text.Metric(Prefix + "cluster_up", "1 when a name server answered the last poll, else 0.");
         foreach (var (name, now) in clusters) text.Add(now.At != default && now.Problem is null ? 1 : 0, ("cluster", name));
+        text.Metric(Prefix + "cluster_healthy", "1 when all nodes answer and each broker group has a master that takes messages, else 0.");
+        foreach (var (name, now) in clusters) text.Add(ClusterCondition.Of(now).IsGood ? 1 : 0, ("cluster", name));
         text.Metric(Prefix + "poll_timestamp_seconds", "When the console last polled the cluster.");
         foreach (var (name, now) in clusters.Where(static one => one.Now.At != default))
             text.Add(now.At.ToUnixTimeMilliseconds() / 1000.0, ("cluster", name));
@@ -23,7 +26,8 @@ internal static class ClusterMetrics
         // After a failed poll the snapshot has old values, which would look like a healthy cluster.
         var answering = clusters.Where(static one => one.Now.Problem is null).ToList();
         AddBrokers(text, answering);
-        AddGroups(text, answering);
+        AddWriters(text, answering);
+        AddGroups(text, [.. answering.Where(static one => one.Now.IsCurrent)]);
         return text.ToString();
     }
 
@@ -45,8 +49,8 @@ internal static class ClusterMetrics
 
         Add("broker_up", "1 when the broker answered the last poll, else 0.", static (_, node) => node.Health == BrokerHealth.Up ? 1 : 0);
         nodes.RemoveAll(static one => one.node.Health != BrokerHealth.Up);
-        Add("broker_messages_in_per_second", "Messages that the broker stored, over its last ten seconds.", static (_, node) => node.PutRate);
-        Add("broker_messages_out_per_second", "Messages that consumers received, over the broker's last ten seconds.", static (_, node) => node.GetRate);
+        Add("broker_messages_in_per_second", "Messages that the broker stored, over its last ten seconds.", static (_, node) => node.Runtime.PutRate);
+        Add("broker_messages_out_per_second", "Messages that consumers received, over the broker's last ten seconds.", static (_, node) => node.Runtime.GetRate);
         Add("broker_disk_used_ratio", "The used part of the commit log's disk, 0 to 1.", static (_, node) => node.DiskUsed);
         Add(
             "broker_replica_lag_bytes",
@@ -55,28 +59,34 @@ internal static class ClusterMetrics
         );
     }
 
+    private static void AddWriters(MetricsText text, IReadOnlyList<(string Name, ClusterSnapshot Now)> clusters)
+    {
+        text.Metric(Prefix + "broker_writable", "1 when the broker group has a master that takes messages, else 0.");
+        foreach (var (name, now) in clusters)
+        {
+            foreach (var group in now.Groups)
+                text.Add(group is { IsClosed: false, Master.StoreProblem: null } ? 1 : 0, ("cluster", name), ("broker", group.Name));
+        }
+        text.Metric(Prefix + "controller_up", "1 when the controller answered the last poll, else 0.");
+        foreach (var (name, now) in clusters)
+            foreach (var one in now.Controllers) text.Add(one.Problem is null ? 1 : 0, ("cluster", name), ("address", one.Address));
+    }
+
+    /// <summary>A figure that is unknown or lacks a broker has no sample, because a lower one would end an alert.</summary>
     private static void AddGroups(MetricsText text, IReadOnlyList<(string Name, ClusterSnapshot Now)> clusters)
     {
         var rows = clusters
-            .SelectMany(static one =>
-                one.Now.Progress.Where(static row => !ClusterSnapshot.IsSystemGroup(row.Group)).Select(row => (one.Name, one.Now, row))
-            )
+            .SelectMany(static one => one.Now.GroupRows
+                .Where(static group => !group.Value.IsPartial && !ClusterSnapshot.IsSystemGroup(group.Key))
+                .SelectMany(group => group.Value.Topics.Select(row => (one.Name, Group: group.Key, row))))
             .ToList();
         text.Metric(Prefix + "group_backlog_messages", "Messages of the topic that the consumer group has not consumed.");
-        foreach (var (name, _, row) in rows)
-            text.Add(Math.Max(0, row.Stored - row.Consumed), ("cluster", name), ("group", row.Group), ("topic", row.Topic));
-        text.Metric(Prefix + "group_delay_seconds", "The age of the last message that the group consumed; 0 without backlog.");
-        foreach (var (name, now, row) in rows)
-        {
-            text.Add(
-                row.LastConsumed is { } last ? Math.Max(0, (now.ProgressAt - last).TotalSeconds) : 0,
-                ("cluster", name),
-                ("group", row.Group),
-                ("topic", row.Topic)
-            );
-        }
+        foreach (var (name, group, row) in rows) text.Add(row.Backlog, ("cluster", name), ("group", group), ("topic", row.Topic));
+        text.Metric(Prefix + "group_delay_seconds", "How long the group's oldest unconsumed message has waited; 0 without backlog.");
+        foreach (var (name, group, row) in rows)
+            if (row.Delay is { } delay) text.Add(delay.TotalSeconds, ("cluster", name), ("group", group), ("topic", row.Topic));
         text.Metric(Prefix + "dead_letters_total", "Dead letters of the consumer group since its first one.");
-        foreach (var (name, now) in clusters)
+        foreach (var (name, now) in clusters.Where(static one => !one.Now.IsPartial))
         {
             foreach (var (group, count) in now.DeadLetters ?? new Dictionary<string, long>())
                 text.Add(count, ("cluster", name), ("group", group));

@@ -1,19 +1,21 @@
 using System.Globalization;
+using RocketAspire.Operations.Lag;
 
 namespace RocketAspire.Console.Text;
 
 /// <summary>Formats numbers and durations for pages.</summary>
 public static class Format
 {
-    public static string Count(long? value) => value is { } number ? number.ToString("#,0", CultureInfo.InvariantCulture) : "–";
+    public static string Count(long? value) => Figures.Count(value);
 
-    /// <summary>Formats a number of events per second.</summary>
-    public static string Rate(double value) => value switch
-    {
-        >= 100_000 => (value / 1000).ToString("#,0", CultureInfo.InvariantCulture) + " k",
-        >= 100 => value.ToString("#,0", CultureInfo.InvariantCulture),
-        _ => value.ToString("0.#", CultureInfo.InvariantCulture),
-    };
+    /// <summary>Formats a count to which a part of the cluster may be missing: as a lower limit, and 0 as unknown.</summary>
+    public static string Count(long? value, bool isPartial) => !isPartial ? Count(value) : value > 0 ? "≥ " + Count(value) : "?";
+
+    /// <inheritdoc cref="Figures.Rate"/>
+    public static string Rate(double? value) => value is { } rate ? Figures.Rate(rate) : "–";
+
+    /// <summary>Formats a rate to which a part of the cluster may be missing: as a lower limit, and 0 as unknown.</summary>
+    public static string Rate(double? value, bool isPartial) => !isPartial ? Rate(value) : value > 0 ? "≥ " + Rate(value) : "?";
 
     public static string Bytes(long? value)
     {
@@ -23,22 +25,13 @@ public static class Format
         return (bytes / Math.Pow(1024, exponent)).ToString("0.#", CultureInfo.InvariantCulture) + " " + "KMGTPE"[exponent - 1] + "iB";
     }
 
-    /// <summary>Formats a duration in its two largest units: 7 ms, 1.3 s, 2 min 5 s, 3 h 20 min.</summary>
-    public static string Span(TimeSpan span) =>
-        span switch
-        {
-            { TotalMilliseconds: < 1000 } => span.TotalMilliseconds.ToString("0", CultureInfo.InvariantCulture) + " ms",
-            { TotalSeconds: < 60 } => span.TotalSeconds.ToString("0.#", CultureInfo.InvariantCulture) + " s",
-            { TotalMinutes: < 60 } => string.Create(
-                CultureInfo.InvariantCulture,
-                $"{(int)span.TotalMinutes} min{(span.Seconds > 0 ? $" {span.Seconds} s" : "")}"
-            ),
-            { TotalHours: < 24 } => string.Create(
-                CultureInfo.InvariantCulture,
-                $"{(int)span.TotalHours} h{(span.Minutes > 0 ? $" {span.Minutes} min" : "")}"
-            ),
-            _ => string.Create(CultureInfo.InvariantCulture, $"{(int)span.TotalDays} d{(span.Hours > 0 ? $" {span.Hours} h" : "")}"),
-        };
+    /// <inheritdoc cref="Figures.Span"/>
+    public static string Span(TimeSpan span) => Figures.Span(span);
+
+    /// <summary>Formats how long a message has waited, in whole seconds and like a count that may be partial.</summary>
+    public static string Delay(TimeSpan? delay, bool isPartial) =>
+        delay is { TotalSeconds: >= 1 and var seconds } ? (isPartial ? "≥ " : "") + Span(TimeSpan.FromSeconds((long)seconds))
+        : Count(delay is null ? null : 0, isPartial);
 
     public static string Percent(double? value) =>
         value is { } ratio ? (ratio * 100).ToString("0", CultureInfo.InvariantCulture) + " %" : "–";

@@ -6,7 +6,7 @@ internal static class OperationCatalogue
     public static IReadOnlyList<(string Noun, string Summary, IReadOnlyList<Operation> Operations)> Nouns { get; } =
     [
         ("topic", "Topics: list, create, change, delete", TopicOperations.Operations),
-        ("group", "Consumer groups: backlog, clients, settings", GroupOperations.Operations),
+        ("group", "Consumer groups: backlog, clients, settings", [.. GroupOperations.Operations, .. LagOperations.Operations]),
         ("offset", "Offsets of consumer groups: list, reset, copy", OffsetOperations.Operations),
         ("message", "Messages: send, follow, find, trace, resend", [.. MessageOperations.Operations, .. ResendOperations.Operations]),
         ("broker", "Brokers: state, settings, producers", BrokerOperations.Operations),

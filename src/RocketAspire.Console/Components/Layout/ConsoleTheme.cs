@@ -23,7 +23,7 @@ internal static class ConsoleTheme
         {
             PaletteLight = new PaletteLight
             {
-                Primary = "#a83608",
+                Primary = "#1d5bb8",
                 Error = "#b3261e",
                 Secondary = "#2f5f9e",
                 Background = "#f7f8fa",
@@ -36,8 +36,8 @@ internal static class ConsoleTheme
             },
             PaletteDark = new PaletteDark
             {
-                Primary = "#ff8a57",
-                PrimaryContrastText = "#20110a",
+                Primary = "#8ab8ff",
+                PrimaryContrastText = "#0b1a30",
                 Error = "#ff8a80",
                 ErrorContrastText = "#250806",
                 Secondary = "#7fb2f0",

@@ -100,17 +100,16 @@ public abstract class LivePage : ComponentBase, IDisposable
         return moves;
     }
 
-    /// <summary>Asks the user to type a name as confirmation.</summary>
-    protected async Task<bool> ConfirmAsync(string title, string name, string explanation, RenderFragment? effect = null)
-    {
-        var parameters = new DialogParameters
+    /// <summary>Asks the user to type a name as confirmation of a change in the console's own settings.</summary>
+    protected Task<bool> ConfirmAsync(string title, string name, string explanation) => ConfirmAsync(title, name, explanation, []);
+
+    /// <summary>Asks the user to type a name as confirmation of a change in the page's cluster, which the dialog names.</summary>
+    protected Task<bool> ConfirmChangeAsync(string title, string name, string explanation, RenderFragment? effect = null) =>
+        ConfirmAsync(title, name, explanation, new()
         {
-            [nameof(ConfirmDialog.Name)] = name,
-            [nameof(ConfirmDialog.Explanation)] = explanation,
             [nameof(ConfirmDialog.Effect)] = effect,
-        };
-        return await ShowDialogAsync<ConfirmDialog>(title, parameters) is { Canceled: false };
-    }
+            [nameof(ConfirmDialog.ChangesCluster)] = true,
+        });
 
     /// <summary>Opens a dialog and waits for its result. Returns null when one is open already, as after a double click.</summary>
     protected async Task<DialogResult?> ShowDialogAsync<TDialog>(string title, DialogParameters? parameters = null)
@@ -161,6 +160,13 @@ public abstract class LivePage : ComponentBase, IDisposable
             ? $"{(e is TargetTestException ? $"{L["nothing was changed, because"]} " : "")}{L[refusal.Reason]} {refusal.Subject} → {L[refusal.Advice]}"
         : e is RocketMQException { Advice: { } advice } ? $"{e.Message}. → {advice}"
         : L.Message(e);
+
+    private async Task<bool> ConfirmAsync(string title, string name, string explanation, DialogParameters parameters)
+    {
+        parameters[nameof(ConfirmDialog.Name)] = name;
+        parameters[nameof(ConfirmDialog.Explanation)] = explanation;
+        return await ShowDialogAsync<ConfirmDialog>(title, parameters) is { Canceled: false };
+    }
 
     private void Redraw() => _ = InvokeAsync(StateHasChanged);
 

@@ -1,4 +1,4 @@
-namespace RocketAspire.Console.Lag;
+namespace RocketAspire.Operations.Lag;
 
 /// <summary>A thread that runs a message handler.</summary>
 /// <param name="Name">The name of the thread.</param>

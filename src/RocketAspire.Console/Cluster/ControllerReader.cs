@@ -1,0 +1,57 @@
+using RocketAspire.Client;
+using RocketAspire.Protocol.Bodies;
+
+namespace RocketAspire.Console.Cluster;
+
+/// <summary>A controller as it was at the last poll.</summary>
+/// <param name="Problem">Why the controller didn't answer; null when it did.</param>
+public sealed record ControllerState(string Address, bool IsLeader, string? Problem);
+
+/// <summary>Reads the controllers and what their leader knows about the replicas. Only the reader calls it.</summary>
+internal sealed class ControllerReader
+{
+    /// <summary>The addresses come from the settings of the nodes, which rarely change.</summary>
+    private static readonly TimeSpan FindInterval = TimeSpan.FromMinutes(5);
+
+    private IReadOnlyList<string> _addresses = [];
+    private DateTimeOffset _foundAt;
+    private int _masters;
+
+    public void Clear() => (_addresses, _foundAt) = ([], default);
+
+    public async Task<ClusterSnapshot> ReadAsync(RocketMQAdmin admin, ClusterSnapshot now, CancellationToken cancellationToken)
+    {
+        if (now.At - _foundAt > FindInterval || now.Masters.Count > _masters)
+        {
+            _foundAt = now.At;
+            var (found, _) = await TryAsync(() => admin.Controllers.FindAsync(cancellationToken)).ConfigureAwait(false);
+            // While no broker answers, no setting names the controllers, and their state matters most.
+            if (found is { Count: > 0 } || now.Masters.Count > 0) _addresses = found ?? _addresses;
+        }
+
+        _masters = now.Masters.Count;
+        var controllers = await Task.WhenAll(_addresses.Select(async address =>
+        {
+            var (status, problem) = await TryAsync(() => admin.Controllers.GetStatusAsync(address, cancellationToken))
+                .ConfigureAwait(false);
+            return new ControllerState(address, status?.IsLeader ?? false, problem);
+        })).ConfigureAwait(false);
+        var (replicas, _) = Array.Find(controllers, static one => one.IsLeader) is { Address: var leader }
+            ? await TryAsync(() => admin.Controllers.GetReplicasAsync(leader, now.Groups.Select(static one => one.Name), cancellationToken))
+                .ConfigureAwait(false)
+            : default;
+        return now with { Controllers = controllers, Replicas = replicas ?? new Dictionary<string, GroupReplicas>() };
+    }
+
+    private static async Task<(T? Answer, string? Problem)> TryAsync<T>(Func<Task<T>> ask) where T : class
+    {
+        try
+        {
+            return (await ask().ConfigureAwait(false), null);
+        }
+        catch (Exception e) when (ClusterReader.IsClusterFault(e))
+        {
+            return (null, e.Message);
+        }
+    }
+}

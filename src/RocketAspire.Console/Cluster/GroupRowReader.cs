@@ -1,0 +1,70 @@
+using System.Collections.Concurrent;
+using RocketAspire.Operations.Lag;
+using RocketAspire.Protocol.Bodies;
+
+namespace RocketAspire.Console.Cluster;
+
+/// <summary>The backlog of a consumer group in a topic.</summary>
+/// <param name="Delay">How long the oldest message that the group has not consumed has been waiting; null when unknown.</param>
+public sealed record TopicBacklog(string Topic, long Backlog, TimeSpan? Delay);
+
+/// <summary>A consumer group as the list shows it. A figure is null when it is unknown.</summary>
+/// <param name="IsPartial">Whether the figures lack a broker.</param>
+/// <param name="Rate">Consumed messages per second.</param>
+public sealed record GroupRow(
+    LagFinding Finding, bool IsPartial, int? Clients, long? Backlog, TimeSpan? Delay, double? Rate, IReadOnlyList<TopicBacklog> Topics);
+
+/// <summary>Keeps the state of all consumer groups. Their offsets come with the poll, and all else is read in turns.</summary>
+internal sealed class GroupRowReader(ClusterGateway gateway, TimeProvider time)
+{
+    private const int RequestsPerSecond = 10;
+
+    private readonly ConcurrentDictionary<string, LagReader> _readers = new(StringComparer.Ordinal);
+
+    public RequestTurns Turns { get; } = new(RequestsPerSecond, time);
+
+    public static LagSource SourceOf(ClusterSnapshot now, string group, IEnumerable<SubscriptionGroupConfig>? settings) =>
+        new(now.Masters, now.UnreadOf.GetValueOrDefault(group) ?? [], [.. settings ?? []], now.KeptDeadLetters.GetValueOrDefault(group));
+
+    public void Clear() => _readers.Clear();
+
+    /// <summary>Creates a reader for the page of a group, which begins with what the list knows.</summary>
+    public LagReader Open(string group)
+    {
+        var reader = new LagReader(group, time) { IsDetailed = true };
+        if (_readers.TryGetValue(group, out var known)) reader.Continue(known);
+        return reader;
+    }
+
+    public async Task<IReadOnlyDictionary<string, GroupRow>> ReadAsync(
+        ClusterSnapshot now, ILookup<string, KeyValuePair<MessageQueue, ConsumeOffset>> offsets, CancellationToken cancellationToken)
+    {
+        var settings = now.ConsumerGroups.ToDictionary(static one => one.Name, static one => one.Configs.Values, StringComparer.Ordinal);
+        var sources = settings.Keys.Union(offsets.Select(static group => group.Key))
+            .ToDictionary(static name => name, name => SourceOf(now, name, settings.GetValueOrDefault(name)), StringComparer.Ordinal);
+        foreach (var gone in _readers.Keys.Except(sources.Keys)) _readers.TryRemove(gone, out _);
+        var readers = sources.Keys.ToDictionary(static name => name, name => _readers.GetOrAdd(name, _ => new(name, time)));
+        foreach (var (name, reader) in readers) reader.Observe([.. offsets[name]]);
+
+        var call = gateway.Context with { Token = cancellationToken };
+        bool IsUrgent(string name) =>
+            Turns.IsShown(name) || now.Backlog.GetValueOrDefault(name) > 0 || now.GroupRows.GetValueOrDefault(name)?.Backlog > 0;
+        var wanted = sources.Keys.Where(name => Turns.IsShown(name) || !ClusterSnapshot.IsSystemGroup(name))
+            .Select(name => (name, IsUrgent(name) ? RequestTurns.Often : RequestTurns.Seldom));
+        await Turns.RunAsync(wanted, name => readers[name].AskAsync(call, sources[name])).ConfigureAwait(false);
+        return sources.ToDictionary(static one => one.Key, one => RowOf(readers[one.Key].Explain(one.Value)), StringComparer.Ordinal);
+    }
+
+    private static GroupRow RowOf(GroupLag lag)
+    {
+        IEnumerable<TopicBacklog> topics = lag switch
+        {
+            { Backlog: null } => [],
+            { Queues: [], LiteParent: { } parent, Backlog: { } backlog } => [new(parent, backlog, lag.Delay)],
+            _ => lag.Queues.GroupBy(static queue => queue.Queue.Topic)
+                .Select(topic => new TopicBacklog(topic.Key, topic.Sum(static queue => queue.Backlog), lag.DelayOf(topic))),
+        };
+        var clients = lag.Clients?.Connections.Count;
+        return new(LagCause.Of(lag), lag.Missing.Count > 0, clients, lag.Backlog, lag.Delay, lag.ConsumeRate, [.. topics]);
+    }
+}

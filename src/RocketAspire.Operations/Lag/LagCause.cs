@@ -1,0 +1,154 @@
+using System.Globalization;
+using RocketAspire.Protocol.Bodies;
+
+namespace RocketAspire.Operations.Lag;
+
+/// <summary>Finds the state of a consumer group, and the most likely reason for its backlog.</summary>
+public static class LagCause
+{
+    /// <summary>For this time a dead letter counts as trouble.</summary>
+    private static readonly TimeSpan NewDeadLetter = TimeSpan.FromMinutes(10);
+
+    /// <returns>The cause that explains the others comes first, so that its advice helps at once.</returns>
+    public static LagFinding Of(GroupLag lag)
+    {
+        var found = OfMembers(lag) ?? OfBacklog(lag);
+        if (found.IsTrouble) return found;
+        if (lag.DeadLetters is { Count: > 0 } letters && lag.At - letters.Last < NewDeadLetter)
+        {
+            return new(
+                LagState.Failing,
+                "messages have become dead letters in the last ten minutes",
+                Advice: "see the exceptions in the log of the application");
+        }
+        return lag.Missing.Count == 0
+            ? found
+            : new(LagState.Unclear, "the figures lack these brokers, which have no master that answers:", string.Join(", ", lag.Missing));
+    }
+
+    private static LagFinding? OfMembers(GroupLag lag) => lag switch
+    {
+        { DuplicateIds: [var id, ..] } => new(
+            LagState.Losing,
+            "several clients use the same id, so they share queues and skip others:",
+            id,
+            "give each process its own InstanceName"),
+        { Differences: [var difference, ..] } => new(
+            LagState.Losing,
+            "the group's clients subscribe to different messages, so no client receives some of them:",
+            difference.Topic,
+            "give all clients of the group the same subscriptions, or use several groups"),
+        _ => null,
+    };
+
+    private static LagFinding OfBacklog(GroupLag lag)
+    {
+        var hasClients = lag.Clients is { Connections.Count: > 0 };
+        if (lag.Settings.Any(static group => !group.ConsumeEnable) && (lag.Backlog > 0 || hasClients))
+            return new(LagState.Stopped, "the group's settings forbid it to consume", Advice: "allow it in the group's settings");
+        if (lag.Clients is null) return new(LagState.Unclear, "the group's clients are not known yet");
+        if (lag.IsBroadcast)
+            return new(LagState.Unclear, "each client of the group receives all messages, and brokers don't know how far it is");
+        if (lag.Backlog is null) return new(LagState.Idle, "the group has not consumed anything yet");
+        // Brokers don't list the clients that pop through Apache's proxy, but the offsets show that they work.
+        var isAlive = hasClients || lag.ConsumeRate > 0;
+        if (lag.Backlog == 0)
+        {
+            return isAlive
+                ? new(LagState.Healthy, "the group has consumed all messages")
+                : new(LagState.Idle, "no client is connected, and no message waits");
+        }
+        return isAlive ? OfQueues(lag) ?? OfHandlers(lag) ?? OfRates(lag) : OfAbsence(lag);
+    }
+
+    private static LagFinding OfAbsence(GroupLag lag)
+    {
+        const string Start = "start the group's application, and check that it uses this group's name";
+        var topics = lag.Queues.Where(static queue => queue.Backlog > 0).Select(static queue => queue.Queue.Topic).Distinct();
+        return lag.HasOffsets
+            ? new(LagState.Stopped, "no client of the group is connected", Advice: Start)
+            : new(LagState.Stopped, "the group has never run, and its topics have messages:", string.Join(", ", topics), Start);
+    }
+
+    private static LagFinding? OfQueues(GroupLag lag)
+    {
+        if (lag.Queues.Where(static queue => queue.Lost > 0).ToList() is [var lost, ..] all)
+        {
+            return new(
+                LagState.Losing,
+                "brokers deleted messages before the group consumed them:",
+                $"{lost.Queue.Topic} {Figures.Count(all.Sum(static queue => queue.Lost))}",
+                "keep messages for longer (fileReservedTime), or consume faster"
+            );
+        }
+        // Consumers that pop messages hold no queues, and a client without a report may hold any.
+        if (lag.Members.All(static member => member.Info is not { Queues.Count: > 0 })) return null;
+        if (lag.Members.Count(static member => member.Info is not null) < lag.Clients!.Connections.Count) return null;
+        var orphans = lag.Queues.Where(queue => queue.Holders.Count == 0 && queue.Delay(lag.At) > QueueLag.ShortDelay).ToList();
+        return orphans.Count == 0
+            ? null
+            : new(
+                LagState.Stopped,
+                "no client holds these queues:",
+                string.Join(", ", orphans.Take(4).Select(static queue => NameOf(queue.Queue)))
+                    + (orphans.Count > 4 ? $" +{orphans.Count - 4}" : ""),
+                "wait half a minute if clients have just started or stopped; else check that a client subscribes to the topic and reaches the broker"
+            );
+    }
+
+    private static LagFinding? OfHandlers(GroupLag lag)
+    {
+        var stuck = lag.Queues.Count == 0 ? null : lag.Queues.MaxBy(queue => queue.Stuck(lag.At));
+        if (stuck?.Stuck(lag.At) is { } since)
+        {
+            return new(
+                LagState.Stuck,
+                "a client has been working on the same messages for a long time:",
+                $"{stuck.Held!.ClientId}, {NameOf(stuck.Queue)}, {Figures.Span(since)}",
+                "its handler probably waits for a database, a lock or another service; give such calls a time limit"
+            );
+        }
+        var (failed, done) = (StatusOf(lag).Sum(static one => one.ConsumeFailedTPS), StatusOf(lag).Sum(static one => one.ConsumeOKTPS));
+        return failed > done
+            ? new(
+                LagState.Failing,
+                "the group's handlers fail for most messages, which are delivered again later:",
+                $"{Figures.Rate(failed)} / s",
+                "see the exceptions in the log of the application")
+            : null;
+    }
+
+    private static LagFinding OfRates(GroupLag lag)
+    {
+        if (lag.Delay < QueueLag.ShortDelay) return new(LagState.Healthy, "the group consumes messages soon after they arrive");
+        // One report can't tell a handler that hangs from a slow one, and the advice for them differs.
+        if (lag.HasOneReport || lag is not { ArrivalRate: { } arriving, ConsumeRate: { } consumed, Delay: not null })
+            return new(LagState.Unclear, "the group is consuming; its speed is being measured");
+        if (consumed > arriving)
+        {
+            var left = Math.Min(lag.Backlog.GetValueOrDefault() / (consumed - arriving), TimeSpan.FromDays(365).TotalSeconds);
+            return new(LagState.CatchingUp, "the group is catching up and needs about", Figures.Span(TimeSpan.FromSeconds(left)));
+        }
+
+        if (consumed == 0)
+        {
+            return new(
+                LagState.Stopped,
+                "the group's clients are connected and consume nothing",
+                Advice: "check their log; they may be paused, or the account may lack the permission SUB");
+        }
+        var slowest = StatusOf(lag).Select(static one => one.ConsumeRT).DefaultIfEmpty().Max();
+        var rates = $"{Figures.Rate(arriving)} / s > {Figures.Rate(consumed)} / s";
+        return new(
+            LagState.Slow,
+            "messages arrive faster than the group consumes them:",
+            slowest > 0 ? $"{rates}, {Figures.Rate(slowest)} ms" : rates,
+            "make the handler faster, or add threads or clients; more clients than queues don't help"
+        );
+    }
+
+    private static IEnumerable<ConsumeStatus> StatusOf(GroupLag lag) => lag.Members.SelectMany(static one => one.Info?.Status.Values ?? []);
+
+    private static string NameOf(MessageQueue queue) =>
+        string.Create(CultureInfo.InvariantCulture, $"{queue.Topic} {queue.BrokerName}:{queue.QueueId}");
+}

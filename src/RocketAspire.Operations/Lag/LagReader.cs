@@ -1,0 +1,297 @@
+using RocketAspire.Protocol.Bodies;
+using RocketAspire.Protocol.Messages;
+
+namespace RocketAspire.Operations.Lag;
+
+/// <summary>What the caller of a <see cref="LagReader"/> already knows about the cluster and the group.</summary>
+/// <param name="Masters">The addresses of the masters that answer, by the names of their groups.</param>
+/// <param name="Missing">The broker groups that have no such master.</param>
+/// <param name="Settings">The group's settings at each broker.</param>
+internal sealed record LagSource(
+    IReadOnlyDictionary<string, string> Masters,
+    IReadOnlyList<string> Missing,
+    IReadOnlyList<SubscriptionGroupConfig> Settings,
+    DeadLetterStock? DeadLetters);
+
+/// <summary>Collects what explains the backlog of a consumer group. Rates and a handler that hangs show after several readings.</summary>
+/// <remarks>One <see cref="AskAsync"/> may run beside the other methods, because it replaces all that it has learned at once.</remarks>
+internal sealed class LagReader(string group, TimeProvider time)
+{
+    private const int MaxMembers = 100;
+    private const int MaxQueues = 256;
+    private const int MaxTopics = 32;
+
+    /// <summary>The next message of a queue that moves needn't be read at each poll.</summary>
+    private static readonly TimeSpan NextInterval = TimeSpan.FromSeconds(10);
+
+    /// <summary>The clients of a group that keeps up are asked only to compare their subscriptions.</summary>
+    private static readonly TimeSpan CompareInterval = TimeSpan.FromMinutes(5);
+
+    private volatile Facts _facts = new();
+    private volatile OffsetTrail _trail = OffsetTrail.Empty;
+    private volatile IReadOnlyList<KeyValuePair<MessageQueue, ConsumeOffset>> _offsets = [];
+    private bool _hadClients;
+
+    public string Group { get; } = group;
+
+    /// <summary>Also asks the clients of a group that keeps up, and reads messages and stacks. Stacks stop a Java client briefly.</summary>
+    public bool IsDetailed { get; init; }
+
+    /// <summary>The least time between two reports of a client, each of which costs it some work.</summary>
+    public TimeSpan MembersInterval { get; init; } = TimeSpan.FromSeconds(10);
+
+    /// <summary>Continues the measurements of another reader of the group.</summary>
+    public void Continue(LagReader other) => (_facts, _trail) = (other._facts, other._trail);
+
+    /// <summary>Takes the group's current offsets. It sends no request.</summary>
+    public void Observe(IReadOnlyList<KeyValuePair<MessageQueue, ConsumeOffset>> offsets)
+    {
+        var facts = _facts;
+        _offsets = offsets;
+        _trail = _trail.With(time.GetUtcNow(), WithUnstarted(facts));
+        // What the last client consumed before it left doesn't show that the group still consumes.
+        var hasClients = facts.Clients is { Connections.Count: > 0 };
+        if (_hadClients && !hasClients) _trail = _trail.WithoutRates();
+        _hadClients = hasClients;
+    }
+
+    /// <summary>Asks brokers and clients about the offsets that were observed last.</summary>
+    /// <returns>The number of requests.</returns>
+    public async Task<int> AskAsync(OperationContext call, LagSource source)
+    {
+        var ask = new LagRequests(call, Group, source.Masters);
+        var lists = await ask.ConnectionsAsync().ConfigureAwait(false);
+        var facts = WithClients(_facts, lists, isWhole: lists.Count > 0 && lists.Count == source.Masters.Count);
+        var parent = Explain(source, facts).LiteParent;
+        var unstarted = await LagRequests.MapAsync(NamedTopics(source, facts).Where(topic => topic != parent), ask.UnstartedAsync)
+            .ConfigureAwait(false);
+        facts = facts with
+        {
+            Unstarted = [.. unstarted.SelectMany(static queues => queues)],
+            Lite = parent is null ? null : await ask.LiteAsync().ConfigureAwait(false),
+        };
+        facts = await WithWaitsAsync(ask, facts).ConfigureAwait(false);
+        if (IsDetailed) facts = await WithNextAsync(ask, facts, parent).ConfigureAwait(false);
+        _facts = await WithMembersAsync(ask, source, facts).ConfigureAwait(false);
+        return ask.Count;
+    }
+
+    /// <summary>Combines the last offsets with the last answers. It sends no request.</summary>
+    public GroupLag Explain(LagSource source) => Explain(source, _facts);
+
+    /// <summary>Compares the subscriptions of clients that reported theirs.</summary>
+    public static IReadOnlyList<SubscriptionDifference> DifferencesOf(IEnumerable<GroupClient> members)
+    {
+        var known = members.Where(static member => member.Info is { Subscriptions.Count: > 0 }).ToList();
+        var differences = new List<SubscriptionDifference>();
+        var topics = known.SelectMany(static member => member.Info!.Subscriptions).GroupBy(static one => one.Topic);
+        foreach (var topic in topics.OrderBy(static one => one.Key, StringComparer.Ordinal))
+        {
+            var first = topic.First();
+            if (topic.Count() == known.Count && topic.All(first.SelectsSame)) continue;
+            differences.Add(new(
+                topic.Key,
+                [
+                    .. known.Select(member => KeyValuePair.Create(
+                        member.ClientId,
+                        member.Info!.Subscriptions.FirstOrDefault(one => one.Topic == topic.Key)?.SubString
+                    )),
+                ]
+            ));
+        }
+
+        return differences;
+    }
+
+    private static Facts WithClients(Facts facts, List<ConsumerConnections> lists, bool isWhole)
+    {
+        var connected = lists.FindAll(static list => list.Connections.Count > 0);
+        var all = connected.SelectMany(static list => list.Connections).DistinctBy(static client => client.ClientId);
+        return facts with
+        {
+            // A broker that didn't answer may have the only client.
+            Clients = connected is [var first, ..]
+                ? first with { Connections = [.. all.OrderBy(static client => client.ClientId, StringComparer.Ordinal)] }
+                : isWhole ? new() : null,
+            // A client has one connection to each broker, so an id that a broker lists twice belongs to two clients.
+            DuplicateIds =
+            [
+                .. connected.SelectMany(static list => list.Connections.CountBy(static client => client.ClientId))
+                    .Where(static same => same.Value > 1).Select(static same => same.Key).Distinct(StringComparer.Ordinal),
+            ],
+        };
+    }
+
+    private GroupLag Explain(LagSource source, Facts facts)
+    {
+        var trail = _trail;
+        var (arriving, consumed) = trail.Rates;
+        List<QueueLag> queues = [.. WithUnstarted(facts).Select(queue => Describe(queue.Key, queue.Value, facts, trail))];
+        return new()
+        {
+            At = time.GetUtcNow(),
+            Settings = source.Settings,
+            Missing = source.Missing,
+            DeadLetters = source.DeadLetters,
+            Clients = facts.Clients,
+            Members = facts.Members,
+            DuplicateIds = facts.DuplicateIds,
+            Differences = facts.Differences,
+            Lite = facts.Lite,
+            HasOneReport = facts.IsFirstReport && queues.Exists(static queue => queue.Held is { Info.CachedMsgCount: > 0 }),
+            HasOffsets = facts.Lite is not null || _offsets.Count > 0,
+            ArrivalRate = queues.Count > 0 ? arriving : null,
+            ConsumeRate = queues.Count > 0 ? consumed : null,
+            Queues = queues,
+        };
+    }
+
+    private static QueueLag Describe(MessageQueue queue, ConsumeOffset place, Facts facts, OffsetTrail trail)
+    {
+        var since = trail.NotBefore(queue);
+        var isRead = facts.Waits.TryGetValue(queue, out var read) && read.Offset <= place.ConsumerOffset;
+        if (isRead && read.Offset == place.ConsumerOffset)
+        {
+            since = read.Since;
+        }
+        else if (isRead || since is not null)
+        {
+            // The offset has moved on since the broker was asked. The next message is not older than any of these times.
+            DateTimeOffset?[] limits = [since, isRead ? read.Since : null, DateTimeOffset.FromUnixTimeMilliseconds(place.LastTimestamp)];
+            since = limits.Max();
+        }
+
+        var holders = facts.Held.GetValueOrDefault(queue) ?? [];
+        return new(queue, place)
+        {
+            WaitsSince = since,
+            Holders = [.. holders.Select(static held => held.ClientId)],
+            // A report is outdated when the offset has passed its first message.
+            Held = holders.FirstOrDefault(held => held.Info.CachedMsgMinOffset >= place.ConsumerOffset),
+            Next = facts.Next.TryGetValue(queue, out var next) && next.Offset == place.ConsumerOffset ? next.Message : null,
+        };
+    }
+
+    /// <summary>The topics that the group's clients or settings name, and in which it has no offsets.</summary>
+    private IEnumerable<string> NamedTopics(LagSource source, Facts facts) =>
+        facts.Clients?.MessageModel == "BROADCASTING"
+            ? []
+            : (facts.Clients is { Subscriptions.Count: > 0 } clients
+                    ? clients.Subscriptions.Select(static one => one.Topic)
+                    : source.Settings.SelectMany(static one => one.SubscriptionDataSet ?? []).Select(static one => one.Topic ?? ""))
+                .Where(static topic => topic.Length > 0 && !topic.StartsWith(TopicNames.RetryPrefix, StringComparison.Ordinal))
+                .Except(_offsets.Select(static queue => queue.Key.Topic))
+                .Take(MaxTopics);
+
+    private IEnumerable<KeyValuePair<MessageQueue, ConsumeOffset>> WithUnstarted(Facts facts) =>
+        _offsets.UnionBy(facts.Unstarted, static queue => queue.Key);
+
+    private List<KeyValuePair<MessageQueue, ConsumeOffset>> Behind(Facts facts) =>
+        [.. WithUnstarted(facts).Where(static queue => queue.Value.ConsumerOffset < queue.Value.BrokerOffset)];
+
+    /// <summary>A message's store time doesn't change, so brokers are asked only about topics in which an offset has moved.</summary>
+    private async Task<Facts> WithWaitsAsync(LagRequests ask, Facts facts)
+    {
+        var behind = Behind(facts);
+        var waits = behind.Where(queue => facts.Waits.ContainsKey(queue.Key))
+            .ToDictionary(static one => one.Key, one => facts.Waits[one.Key]);
+        var due = behind
+            .Where(queue => !waits.TryGetValue(queue.Key, out var known) || known.Offset != queue.Value.ConsumerOffset)
+            .Select(static queue => (queue.Key.BrokerName, queue.Key.Topic))
+            .Distinct()
+            .Take(MaxQueues);
+        var answers = await LagRequests.MapAsync(due, one => ask.WaitsSinceAsync(one.BrokerName, one.Topic, time.GetUtcNow()))
+            .ConfigureAwait(false);
+        var times = answers.SelectMany(static answer => answer).DistinctBy(static one => one.Key).ToDictionary();
+        foreach (var (queue, place) in behind)
+            if (times.TryGetValue(queue, out var since)) waits[queue] = (place.ConsumerOffset, since);
+        return facts with { Waits = waits };
+    }
+
+    /// <param name="liteParent">The offsets in this topic only stand for a backlog, and point to no message.</param>
+    private async Task<Facts> WithNextAsync(LagRequests ask, Facts facts, string? liteParent)
+    {
+        var now = time.GetUtcNow();
+        var behind = Behind(facts).Where(queue => queue.Key.Topic != liteParent)
+            .OrderByDescending(static queue => queue.Value.BrokerOffset - queue.Value.ConsumerOffset)
+            .Take(MaxQueues);
+        var read = await LagRequests.MapAsync(behind, async queue =>
+        {
+            var at = queue.Value.ConsumerOffset;
+            var isKnown = facts.Next.TryGetValue(queue.Key, out var known) && (known.Offset == at || now - known.ReadAt < NextInterval);
+            return KeyValuePair.Create(queue.Key, isKnown ? known : (at, now, await ask.NextAsync(queue.Key, at).ConfigureAwait(false)));
+        }).ConfigureAwait(false);
+        return facts with { Next = read.ToDictionary() };
+    }
+
+    private async Task<Facts> WithMembersAsync(LagRequests ask, LagSource source, Facts facts)
+    {
+        var now = time.GetUtcNow();
+        List<string> ids = [.. (facts.Clients?.Connections ?? []).Select(static client => client.ClientId).Take(MaxMembers)];
+        var isSame = ids.SequenceEqual(facts.MemberIds);
+        var isNeeded = IsDetailed || Explain(source, facts).Delay > QueueLag.ShortDelay / 2;
+        if (isNeeded && isSame && facts.Members.Count == ids.Count && now - facts.MembersAt < MembersInterval) return facts;
+        if (!isNeeded && (ids.Count < 2 || (isSame && now - facts.MembersAt < CompareInterval)))
+            return facts with { Members = [], Held = [], Differences = isSame ? facts.Differences : [] };
+
+        var members = await LagRequests.MapAsync(ids, id => ask.MemberAsync(id, withStacks: false)).ConfigureAwait(false);
+        var held = members.SelectMany(member => (member.Info?.Queues ?? []).Select(queue => (queue.Key, Held: Hold(member, queue))))
+            .GroupBy(static one => one.Key, static one => one.Held)
+            .ToDictionary(static same => same.Key, static same => same.ToArray());
+        var next = facts with
+        {
+            MemberIds = ids,
+            Members = members,
+            MembersAt = now,
+            IsFirstReport = facts.Held.Count == 0,
+            Held = held,
+            Differences = DifferencesOf(members),
+        };
+        if (!IsDetailed) return next;
+        var stuck = Explain(source, next).Queues.Where(queue => queue.Stuck(now) is not null)
+            .Select(static one => one.Held!.ClientId).ToList();
+        return next with
+        {
+            Members = await LagRequests.MapAsync(members, async member => stuck.Contains(member.ClientId)
+                ? member with { Handlers = (await ask.MemberAsync(member.ClientId, withStacks: true).ConfigureAwait(false)).Handlers }
+                : member).ConfigureAwait(false),
+        };
+
+        HeldQueue Hold(GroupClient member, KeyValuePair<MessageQueue, ProcessQueueInfo> queue)
+        {
+            var before = facts.Held.GetValueOrDefault(queue.Key)?.FirstOrDefault(one => one.ClientId == member.ClientId
+                && one.Info.CachedMsgCount > 0 && one.Info.CachedMsgMinOffset == queue.Value.CachedMsgMinOffset);
+            var handlerMs = member.Info!.Status.GetValueOrDefault(queue.Key.Topic)?.ConsumeRT is > 0 and < int.MaxValue and var ms ? ms : 0;
+            return new(member.ClientId, queue.Value, now, before?.Since ?? now, TimeSpan.FromMilliseconds(handlerMs));
+        }
+    }
+
+    /// <summary>The answers of brokers and clients. An offset tells for which position of the group an answer holds.</summary>
+    private sealed record Facts
+    {
+        public ConsumerConnections? Clients { get; init; }
+
+        public IReadOnlyList<string> DuplicateIds { get; init; } = [];
+
+        public IReadOnlyList<KeyValuePair<MessageQueue, ConsumeOffset>> Unstarted { get; init; } = [];
+
+        public LiteLag? Lite { get; init; }
+
+        public Dictionary<MessageQueue, (long Offset, DateTimeOffset Since)> Waits { get; init; } = [];
+
+        public Dictionary<MessageQueue, (long Offset, DateTimeOffset ReadAt, NextMessage? Message)> Next { get; init; } = [];
+
+        /// <summary>The clients that were asked at <see cref="MembersAt"/>.</summary>
+        public IReadOnlyList<string> MemberIds { get; init; } = [];
+
+        public DateTimeOffset MembersAt { get; init; }
+
+        public bool IsFirstReport { get; init; }
+
+        public IReadOnlyList<GroupClient> Members { get; init; } = [];
+
+        public Dictionary<MessageQueue, HeldQueue[]> Held { get; init; } = [];
+
+        public IReadOnlyList<SubscriptionDifference> Differences { get; init; } = [];
+    }
+}

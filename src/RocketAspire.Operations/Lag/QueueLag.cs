@@ -1,0 +1,61 @@
+using RocketAspire.Protocol.Bodies;
+
+namespace RocketAspire.Operations.Lag;
+
+/// <summary>The first message of a queue that a group has not consumed.</summary>
+/// <param name="OffsetId">The id that its broker created.</param>
+public sealed record NextMessage(string OffsetId, long QueueOffset);
+
+/// <summary>A queue as the client that holds it has reported it.</summary>
+/// <param name="At">The time of the report.</param>
+/// <param name="Since">The time of the first report in which the client had the same first unfinished message.</param>
+/// <param name="HandlerTime">How long the client's handler usually takes.</param>
+public sealed record HeldQueue(string ClientId, ProcessQueueInfo Info, DateTimeOffset At, DateTimeOffset Since, TimeSpan HandlerTime);
+
+/// <summary>A queue with the client that holds it.</summary>
+/// <param name="Place">The group's offset in the queue.</param>
+public sealed record QueueLag(MessageQueue Queue, ConsumeOffset Place)
+{
+    /// <summary>How long a client may work on a message before it counts as stuck.</summary>
+    public static readonly TimeSpan StuckAfter = TimeSpan.FromMinutes(1);
+
+    /// <summary>Below this delay a backlog is normal work.</summary>
+    public static readonly TimeSpan ShortDelay = TimeSpan.FromSeconds(30);
+
+    /// <summary>A client that is merely slow fills its buffer, which has room for far more messages.</summary>
+    private const int FewMessages = 64;
+
+    /// <summary>The clients to which the queue is assigned: one, except during a change of the group and with duplicate ids.</summary>
+    public IReadOnlyList<string> Holders { get; init; } = [];
+
+    /// <summary>The queue as its first holder sees it.</summary>
+    public HeldQueue? Held { get; init; }
+
+    /// <summary>Null without backlog, and when the message wasn't read.</summary>
+    public NextMessage? Next { get; init; }
+
+    /// <summary>When the broker stored the first message that the group has not consumed; null when unknown.</summary>
+    public DateTimeOffset? WaitsSince { get; init; }
+
+    public long Backlog => Math.Max(0, Place.BrokerOffset - Place.ConsumerOffset);
+
+    /// <summary>How many messages the broker deleted before the group consumed them.</summary>
+    public long Lost => Next is null ? 0 : Math.Max(0, Next.QueueOffset - Place.ConsumerOffset);
+
+    /// <summary>How long the first message has been waiting: zero without backlog, null when unknown.</summary>
+    public TimeSpan? Delay(DateTimeOffset now) => Backlog == 0 || WaitsSince > now ? TimeSpan.Zero : now - WaitsSince;
+
+    /// <summary>For how long the holder hasn't finished its first message; null when it makes progress.</summary>
+    public TimeSpan? Stuck(DateTimeOffset now)
+    {
+        if (Held is not { Info: { CachedMsgCount: > 0, Droped: false } info } held || Backlog == 0) return null;
+        var lastStart = DateTimeOffset.FromUnixTimeMilliseconds(info.LastConsumeTimestamp);
+        if (info.LastConsumeTimestamp > 0 && held.At - lastStart > StuckAfter) return now - lastStart;
+        // On a busy topic other threads go on with later messages, so only the offset that stands still shows a handler that hangs.
+        var stands = held.At - held.Since;
+        var isOvertaken = info.CachedMsgCount <= FewMessages && Backlog > 2L * info.CachedMsgCount;
+        if (isOvertaken && Delay(now) > ShortDelay && stands >= OffsetTrail.ShortestMeasurement && stands > 3 * held.HandlerTime)
+            return Delay(now);
+        return stands > StuckAfter ? now - held.Since : null;
+    }
+}

@@ -1,0 +1,28 @@
+namespace RocketAspire.Tool.Tests;
+
+public sealed class GroupWhyTests(SharedCluster cluster)
+{
+    [Fact]
+    public async Task A_backlog_is_explained_with_its_queues_and_advice()
+    {
+        var server = cluster.Server;
+        await ToolRun.DoneAsync(server, "topic", "create", "Unread", "--queues", "1", "--broker", "broker-a");
+        await ToolRun.DoneAsync(server, "group", "create", "absent");
+        var idle = (await ToolRun.DoneAsync(server, "group", "why", "absent", "-o", "json")).Json;
+        Assert.Equal(("idle", false), (idle.GetProperty("state").GetString(), idle.GetProperty("inTrouble").GetBoolean()));
+
+        await ToolRun.DoneAsync(server, "message", "send", "Unread", "hello");
+        await ToolRun.DoneAsync(server, "offset", "set", "absent", "Unread", "--broker", "broker-a", "--queue", "0", "--offset", "0");
+        var why = (await ToolRun.DoneAsync(server, "group", "why", "absent", "--watch", "5", "-o", "json")).Json;
+
+        Assert.Equal("no client of the group is connected", why.GetProperty("message").GetString());
+        Assert.Equal(("stopped", true), (why.GetProperty("state").GetString(), why.GetProperty("inTrouble").GetBoolean()));
+        Assert.Contains("start the group's application", why.GetProperty("advice").GetString(), StringComparison.Ordinal);
+        Assert.InRange(why.GetProperty("delaySeconds").GetInt64(), 4, 120);
+        Assert.Equal(1, Assert.Single(why.GetProperty("queues").EnumerateArray()).GetProperty("backlog").GetInt64());
+    }
+
+    [Fact]
+    public async Task An_unknown_group_is_not_idle() =>
+        (await ToolRun.OfAsync(cluster.Server, "group", "why", "no-such-group")).Failed(4, "no-such-group");
+}
