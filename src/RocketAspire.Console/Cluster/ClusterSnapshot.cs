@@ -226,7 +226,7 @@ public sealed record ClusterSnapshot
     /// <summary>Whether sums over the cluster lack a part of it.</summary>
     public bool IsPartial => !IsCurrent || Unread.Count > 0;
 
-    public long? TotalBacklog => IsCurrent ? Backlog.Values.Sum() : null;
+    public long? TotalBacklog => IsCurrent ? GroupRows.Values.Sum(static row => row.Backlog) : null;
 
     public double? PutRate => IsCurrent ? Nodes.Where(static node => node.IsMaster).Sum(static node => node.PutRate) : null;
 

@@ -44,7 +44,9 @@ internal sealed class ProgressReader(TimeProvider time)
         var affected = unread.Count == 0 ? [] : now.ConsumerGroups.Select(static group => group.Name).Union(backlog.Keys);
         var unreadOf = affected.ToDictionary(
             static group => group,
-            IReadOnlyList<string> (group) => [.. unread.Where(broker => _groupsAt.GetValueOrDefault(broker)?.Contains(group) ?? true)],
+            // A group without offsets may name a topic of any broker.
+            IReadOnlyList<string> (group) =>
+                [.. unread.Where(broker => !backlog.ContainsKey(group) || (_groupsAt.GetValueOrDefault(broker)?.Contains(group) ?? true))],
             StringComparer.Ordinal);
         return (
             now with { Progress = progress, ProgressAt = time.GetUtcNow(), Backlog = backlog, Unread = unread, UnreadOf = unreadOf },
