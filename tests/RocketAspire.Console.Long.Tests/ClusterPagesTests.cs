@@ -78,6 +78,7 @@ public sealed class ClusterPagesTests
         await Assertions.Expect(page.Locator("#problems tbody")).ToContainTextAsync("broker-b", new() { Timeout = 20_000 });
         await Assertions.Expect(page.Locator("#targets tbody")).ToContainTextAsync("HTTP 500", new() { Timeout = 20_000 });
         await page.Locator("#problems").GetByRole(AriaRole.Button, new() { Name = "Mute" }).First.ClickAsync();
+        await Assertions.Expect(page.Locator("#mute-subjects")).ToHaveValueAsync("broker-b");
         await BrowserSession.ScreenshotAsync(page, "mute-1280", fullPage: false);
         await page.Locator("#mute-save").ClickAsync();
         await Assertions.Expect(page.Locator("#problems tbody")).ToContainTextAsync("Muted");
