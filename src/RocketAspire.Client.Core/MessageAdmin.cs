@@ -27,6 +27,12 @@ public enum TrackState
 
     /// <summary>Each client of the group receives all messages, and brokers don't know the clients' progress.</summary>
     Broadcast,
+
+    /// <summary>The group has given the message up.</summary>
+    DeadLetter,
+
+    /// <summary>The group has failed at least once. Its offsets don't show whether a retry succeeded.</summary>
+    Retried,
 }
 
 /// <summary>Messages: search, tracking and delivery to a chosen client.</summary>
@@ -209,31 +215,37 @@ public sealed class MessageAdmin
     )
     {
         var nodes = await _calls.HoldersAsync(topic, forChange: false, cancellationToken).ConfigureAwait(false);
-        var found = await _calls
-            .FromEachAsync(nodes, async node =>
-            {
-                var fields = new QueryMessageRequestHeader
-                {
-                    Topic = topic,
-                    Key = key,
-                    MaxNum = max,
-                    BeginTimestamp = from?.ToUnixTimeMilliseconds() ?? 0,
-                    EndTimestamp = to?.ToUnixTimeMilliseconds() ?? long.MaxValue,
-                    IsUniqueKey = isUnique,
-                }.ToExtFields();
-                var answer = await _calls
-                    .Connection.AskAsync(node.Address, RemotingCommand.CreateRequest(RequestCode.QueryMessage, fields), cancellationToken)
-                    .ConfigureAwait(false);
-                return answer.Code switch
-                {
-                    ResponseCode.Success => Records(node.Address, RequestCode.QueryMessage, answer),
-                    ResponseCode.QueryNotFound => [],
-                    _ => throw new RocketMQResponseException(node.Address, RequestCode.QueryMessage, answer.Code, answer.Remark),
-                };
-            })
-            .ConfigureAwait(false);
-        // The index stores hashes, so other keys may match.
-        return [.. found.SelectMany(static f => f).Where(m => Bears(m, key, isUnique)).OrderByDescending(static m => m.StoreTimestamp)];
+        var query = new QueryMessageRequestHeader
+        {
+            Topic = topic,
+            Key = key,
+            MaxNum = max,
+            BeginTimestamp = from?.ToUnixTimeMilliseconds() ?? 0,
+            EndTimestamp = to?.ToUnixTimeMilliseconds() ?? long.MaxValue,
+            IsUniqueKey = isUnique,
+        };
+        var found = await _calls.FromEachAsync(nodes, node => QueryAsync(node.Address, query, cancellationToken)).ConfigureAwait(false);
+        return [.. found.SelectMany(static f => f).OrderByDescending(static m => m.StoreTimestamp)];
+    }
+
+    /// <summary>Returns one broker's messages with a producer's id. The topic needs no route, which internal topics may lack.</summary>
+    internal Task<List<MessageRecord>> FindAtAsync(string address, string topic, string uniqueId, CancellationToken cancellationToken) =>
+        QueryAsync(
+            address,
+            new() { Topic = topic, Key = uniqueId, MaxNum = 32, BeginTimestamp = 0, EndTimestamp = long.MaxValue, IsUniqueKey = true },
+            cancellationToken);
+
+    private async Task<List<MessageRecord>> QueryAsync(string address, QueryMessageRequestHeader query, CancellationToken cancellationToken)
+    {
+        var request = RemotingCommand.CreateRequest(RequestCode.QueryMessage, query.ToExtFields());
+        var answer = await _calls.Connection.AskAsync(address, request, cancellationToken).ConfigureAwait(false);
+        return answer.Code switch
+        {
+            // The index stores hashes, so other keys may match.
+            ResponseCode.Success => Records(address, request.Code, answer).FindAll(one => Bears(one, query.Key, query.IsUniqueKey)),
+            ResponseCode.QueryNotFound => [],
+            _ => throw new RocketMQResponseException(address, request.Code, answer.Code, answer.Remark),
+        };
     }
 
     private static bool Bears(MessageRecord message, string key, bool isUnique)
@@ -247,8 +259,9 @@ public sealed class MessageAdmin
     {
         var clients = await _groups.GetConnectionsAsync(group, cancellationToken).ConfigureAwait(false);
         if (clients?.MessageModel == "BROADCASTING") return TrackState.Broadcast;
-        if (clients?.ConsumeType == "CONSUME_ACTIVELY") return TrackState.Unknown;
         var holder = await HolderOfAsync(message, cancellationToken).ConfigureAwait(false);
+        if (await FailureOfAsync(holder.Address, message, group, cancellationToken).ConfigureAwait(false) is { } failure) return failure;
+        if (clients?.ConsumeType == "CONSUME_ACTIVELY") return TrackState.Unknown;
         var progress = await _groups.GetProgressAsync(group, message.Topic, cancellationToken).ConfigureAwait(false);
         var place = progress.Queues.FirstOrDefault(q => q.Key.BrokerName == holder.BrokerName && q.Key.QueueId == message.QueueId).Value;
         if (place is null) return clients is null ? TrackState.NotOnline : TrackState.NotConsumed;
@@ -260,6 +273,31 @@ public sealed class MessageAdmin
             && !subscription.Tags.Contains(tag ?? "", StringComparer.Ordinal)
             ? TrackState.FilteredOut
             : TrackState.Consumed;
+    }
+
+    /// <summary>A group's offset also passes a message that has failed. Only the copies of the message show the failure.</summary>
+    private async Task<TrackState?> FailureOfAsync(string address, MessageRecord message, string group, CancellationToken cancellationToken)
+    {
+        if (MessageProperties.Get(message.Properties.Span, MessageProperties.UniqKey) is not { } id) return null;
+        var retry = TopicNames.Retry(group);
+        try
+        {
+            var letters = await FindByUniqueIdAsync(TopicNames.Dlq(group), id, cancellationToken).ConfigureAwait(false);
+            if (letters.Count > 0 || await HasAsync(TopicNames.Dlq(group)).ConfigureAwait(false)) return TrackState.DeadLetter;
+            string[] topics =
+                [retry, PopTopics.Retry(message.Topic, group, v2: false), PopTopics.Retry(message.Topic, group, v2: true),
+                    TopicNames.Schedule];
+            return (await Task.WhenAll(topics.Select(HasAsync)).ConfigureAwait(false)).Contains(true) ? TrackState.Retried : null;
+        }
+        catch (RocketMQResponseException)
+        {
+            // The account may not search these topics.
+            return TrackState.Unknown;
+        }
+
+        async Task<bool> HasAsync(string topic) => (await FindAtAsync(address, topic, id, cancellationToken).ConfigureAwait(false))
+            .Exists(copy => topic != TopicNames.Schedule
+            || MessageProperties.Get(copy.Properties.Span, MessageProperties.RealTopic) == retry);
     }
 
     private async Task<BrokerEndpoint> HolderOfAsync(MessageRecord message, CancellationToken cancellationToken)

@@ -154,25 +154,42 @@ public sealed class TopicAdmin
         CancellationToken cancellationToken = default
     )
     {
-        var nodes = await _calls.HoldersAsync(topic, forChange: false, cancellationToken).ConfigureAwait(false);
+        var route = await _calls.RouteAsync(topic, cancellationToken).ConfigureAwait(false);
         var tables = await _calls
-            .FromEachAsync(nodes, node =>
-                _calls.ReadAsync(
-                    node.Address,
-                    RequestCode.GetTopicStatsInfo,
-                    new TopicRequestHeader(topic).ToExtFields(),
-                    TopicStatsTable.Decode,
-                    cancellationToken
-                )
-            )
+            .FromEachAsync(_calls.HoldersOf(route, forChange: false), node => StatusAtAsync(
+                node, topic, route!.QueueDatas.FirstOrDefault(one => one.BrokerName == node.BrokerName)?.ReadQueueNums
+                    ?? 0, cancellationToken))
             .ConfigureAwait(false);
         return
         [
             .. tables
-                .SelectMany(static table => table.Queues)
+                .SelectMany(static table => table)
                 .OrderBy(static pair => pair.Key.BrokerName, StringComparer.Ordinal)
                 .ThenBy(static pair => pair.Key.QueueId),
         ];
+    }
+
+    /// <summary>
+    /// Most brokers list only the write queues, although a topic that has shrunk keeps messages in its further read queues.
+    /// </summary>
+    private async Task<List<KeyValuePair<Protocol.Bodies.MessageQueue, TopicOffset>>> StatusAtAsync(
+        BrokerEndpoint node, string topic, int readQueues, CancellationToken cancellationToken)
+    {
+        var fields = new TopicRequestHeader(topic).ToExtFields();
+        var queues = (await _calls.ReadAsync(node.Address, RequestCode.GetTopicStatsInfo, fields, TopicStatsTable.Decode, cancellationToken)
+            .ConfigureAwait(false)).Queues.ToList();
+        for (var id = queues.Count; id < readQueues; id++)
+        {
+            var first = await OffsetAsync(RequestCode.GetMinOffset, id).ConfigureAwait(false);
+            var end = await OffsetAsync(RequestCode.GetMaxOffset, id).ConfigureAwait(false);
+            queues.Add(new(new(topic, node.BrokerName, id), new(Math.Max(0, first), Math.Max(0, end), LastUpdateTimestamp: 0)));
+        }
+
+        return queues;
+
+        async Task<long> OffsetAsync(int code, int id) => AdminCalls.Offset(node.Address, code, await _calls
+            .DemandAsync(node.Address, code, new TopicQueueRequestHeader(topic, id).ToExtFields(), cancellationToken)
+            .ConfigureAwait(false));
     }
 
     /// <summary>Returns the groups that consume the topic or have consumed it.</summary>

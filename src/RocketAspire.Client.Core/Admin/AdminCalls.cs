@@ -104,14 +104,16 @@ internal sealed class AdminCalls(RocketMQConnection connection, SilentNodes sile
 
     /// <summary>Returns the serving broker of each group that holds the topic. The list is empty when no name server has a route.</summary>
     /// <param name="forChange">Selects the master even when it recently failed to answer, because slaves accept no changes.</param>
-    public async Task<IReadOnlyList<BrokerEndpoint>> HoldersAsync(string topic, bool forChange, CancellationToken cancellationToken)
-    {
-        var answer = await connection.AskNameServersAsync(() => RouteCache.RouteRequest(topic), cancellationToken).ConfigureAwait(false);
-        var route = RouteCache.ReadRoute(answer, "a name server");
-        return route is null
-            ? []
-            : [.. route.BrokerDatas.Where(static group => group.BrokerAddrs.Count > 0).Select(group => Serving(group, forChange))];
-    }
+    public async Task<IReadOnlyList<BrokerEndpoint>> HoldersAsync(string topic, bool forChange, CancellationToken cancellationToken) =>
+        HoldersOf(await RouteAsync(topic, cancellationToken).ConfigureAwait(false), forChange);
+
+    public async Task<TopicRouteData?> RouteAsync(string topic, CancellationToken cancellationToken) => RouteCache.ReadRoute(
+        await connection.AskNameServersAsync(() => RouteCache.RouteRequest(topic), cancellationToken).ConfigureAwait(false),
+            "a name server");
+
+    public IReadOnlyList<BrokerEndpoint> HoldersOf(TopicRouteData? route, bool forChange) => route is null
+        ? []
+        : [.. route.BrokerDatas.Where(static group => group.BrokerAddrs.Count > 0).Select(group => Serving(group, forChange))];
 
     /// <summary>Makes a change on each broker. A refusal doesn't stop the change on the other brokers.</summary>
     /// <exception cref="RocketMQPartialChangeException">A broker refused the change or didn't answer.</exception>

@@ -65,6 +65,13 @@ internal sealed class BrokerFeatures(
                 "use DelayLevel");
     }
 
+    /// <summary>Whether the broker is of 5.0 or later, and of 5.4 or later. Null: the broker doesn't tell.</summary>
+    public async ValueTask<(bool Is50, bool Is54)?> ReleaseAsync(
+        string address, MessageQueue queue, TimeSpan limit, CancellationToken cancellationToken) =>
+        await AskAsync(address, queue, limit, cancellationToken).ConfigureAwait(false) is { } known
+            ? (known.HasFlag(Features.Timers), known.HasFlag(Features.Priorities))
+            : null;
+
     private static Features Needs(RocketMQMessage? message) =>
         (message is { DeliverAt: not null } or { DeliverAfter: not null } ? Features.Timers : Features.None)
         | (message is { Priority: not null } ? Features.Priorities : Features.None);
