@@ -16,6 +16,16 @@ internal abstract partial class UnixProcesses(int stopSignal, int continueSignal
 
     public override int? ParentId => GetParent();
 
+    public override bool IsOutputClosed
+    {
+        get
+        {
+            // struct pollfd for descriptor 1. POLLERR and POLLHUP are 8 and 16 on both systems; macOS reports them only beside POLLOUT (4).
+            Span<int> request = [1, 4];
+            return Poll(request, 1, 0) > 0 && ((request[1] >> 16) & (8 | 16)) != 0;
+        }
+    }
+
     public override void Kill(int processId) => Send(processId, KillSignal);
 
     public override void Pause(int processId) => Send(processId, stopSignal);
@@ -35,6 +45,9 @@ internal abstract partial class UnixProcesses(int stopSignal, int continueSignal
 
     [LibraryImport("libc", EntryPoint = "kill", SetLastError = true)]
     private static partial int SendSignal(int processId, int signal);
+
+    [LibraryImport("libc", EntryPoint = "poll")]
+    private static partial int Poll(Span<int> requests, nuint count, int timeoutMs);
 
     [LibraryImport("libc", EntryPoint = "getppid")]
     private static partial int GetParent();

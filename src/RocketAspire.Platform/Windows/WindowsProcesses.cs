@@ -28,6 +28,17 @@ internal sealed partial class WindowsProcesses : SystemProcesses
 
     public override int? ParentId => null;
 
+    public override bool IsOutputClosed
+    {
+        get
+        {
+            // FILE_PIPE_LOCAL_INFORMATION (class 24) has ten numbers. The ninth is the state, and 4 means closing.
+            const int StandardOutput = -11;
+            Span<uint> pipe = stackalloc uint[10];
+            return QueryFile(GetStandardHandle(StandardOutput), stackalloc nint[2], pipe, sizeof(uint) * 10, 24) == 0 && pipe[8] == 4;
+        }
+    }
+
     public override void Kill(int processId) => Use(processId, static process =>
     {
         if (TerminateProcess(process.SafeHandle, KilledExitCode) == 0) throw new Win32Exception();
@@ -149,6 +160,12 @@ internal sealed partial class WindowsProcesses : SystemProcesses
 
     [LibraryImport("kernel32.dll", EntryPoint = "WaitForSingleObject")]
     private static partial int Wait(SafeWaitHandle handle, int milliseconds);
+
+    [LibraryImport("kernel32.dll", EntryPoint = "GetStdHandle")]
+    private static partial nint GetStandardHandle(int which);
+
+    [LibraryImport("ntdll.dll", EntryPoint = "NtQueryInformationFile")]
+    private static partial int QueryFile(nint file, Span<nint> status, Span<uint> information, uint length, int informationClass);
 
     [LibraryImport("kernel32.dll", EntryPoint = "GetConsoleOutputCP")]
     private static partial uint GetOutputCodePage();
