@@ -81,8 +81,16 @@ public static class ConsoleApp
         var url = app.Services.GetRequiredService<IServer>().Features.Get<IServerAddressesFeature>()?.Addresses.FirstOrDefault()
             ?? options.Url;
         await System.Console.Out.WriteLineAsync($"console: {url}").ConfigureAwait(false);
+        if (builder.Configuration["ends-with-input"] == "true")
+            new Thread(() => EndWithInput(app.Lifetime)) { IsBackground = true }.Start();
         await app.WaitForShutdownAsync().ConfigureAwait(false);
         return 0;
+    }
+
+    private static void EndWithInput(IHostApplicationLifetime lifetime)
+    {
+        System.Console.OpenStandardInput().CopyTo(Stream.Null);
+        lifetime.StopApplication();
     }
 
     private static WebApplicationBuilder CreateBuilder(string[] args)

@@ -7,6 +7,7 @@ using RocketAspire.Console.Access;
 using RocketAspire.Console.Cluster;
 using RocketAspire.Protocol.Config;
 using RocketAspire.Protocol.Remoting;
+using RocketAspire.Remoting.Tls;
 
 namespace RocketAspire.Console;
 
@@ -36,8 +37,11 @@ public sealed record ConsoleOptions
     /// <summary>The account that signs requests to the cluster; null: requests are not signed.</summary>
     public AclCredentials? Credentials { get; init; }
 
-    /// <summary>TLS towards name servers and brokers. The console verifies no certificates, like Apache's default.</summary>
+    /// <summary>TLS towards name servers and brokers. Without <see cref="Trust"/> the console verifies no certificates.</summary>
     public bool Tls { get; init; }
+
+    /// <summary>Checks the certificates of the first cluster's nodes; null: all are accepted, as by Apache's default.</summary>
+    public TlsClient? Trust { get; init; }
 
     /// <summary>The console connects to the VIP port of brokers (listen port − 2).</summary>
     public bool VipChannel { get; init; }
@@ -99,6 +103,8 @@ public sealed record ConsoleOptions
         if (problem is not null) return null;
         var credentials = ReadAccount(configuration, out problem);
         if (problem is not null) return null;
+        var trust = ReadTrust(configuration["trust"], out problem);
+        if (problem is not null) return null;
         var options = new ConsoleOptions
         {
             NameServers = nameServers,
@@ -106,7 +112,8 @@ public sealed record ConsoleOptions
             Url = url,
             Public = address,
             ReadOnly = configuration["read-only"] == "true",
-            Tls = configuration["tls"] == "true",
+            Tls = configuration["tls"] == "true" || trust is not null,
+            Trust = trust,
             VipChannel = configuration["vip"] == "true",
             Credentials = credentials,
             PollInterval = TimeSpan.FromSeconds(seconds),
@@ -129,6 +136,20 @@ public sealed record ConsoleOptions
             return Auth is null
                 ? $"warning: {Url} can be reached from other machines, and there is no login, so each visitor may change everything; add --auth FILE or --read-only true"
                 : $"warning: {Url} can be reached from other machines, and browsers send passwords in clear text; let it listen on a loopback address, with a proxy with TLS in front of it (--public-url)";
+        }
+    }
+
+    private static TlsClient? ReadTrust(string? file, out string? problem)
+    {
+        problem = null;
+        try
+        {
+            return string.IsNullOrEmpty(file) ? null : TlsClient.Checking(file);
+        }
+        catch (InvalidDataException e)
+        {
+            problem = $"--trust: {e.Message}";
+            return null;
         }
     }
 

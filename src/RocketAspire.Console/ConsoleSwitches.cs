@@ -16,6 +16,8 @@ internal static class ConsoleSwitches
           --proxies A,B        addresses of proxies on other machines
           --account FILE       account for the cluster, like tools.yml; or --access-key and --secret-key
           --tls, --vip         connect to brokers with TLS, at their VIP port
+          --trust FILE         accept only certificates that lead to the roots in this PEM file; includes --tls
+          --ends-with-input    ends when standard input closes, as it does when the starting program ends
           --data DIR           folder for charts, alerts, audit log and sessions; off: store none
           --settings FILE      further clusters and alerts, which pages change too (default: a file in the folder of --data)
           --poll SECONDS       time between two polls of the cluster, 0.2 to 60 (default 2)
@@ -23,11 +25,11 @@ internal static class ConsoleSwitches
 
     private static readonly string[] WithValue =
     [
-        "namesrv", "urls", "auth", "public-url", "proxies", "account", "access-key", "secret-key", "data", "settings", "poll",
+        "namesrv", "urls", "auth", "public-url", "proxies", "account", "access-key", "secret-key", "data", "settings", "poll", "trust",
     ];
 
     /// <summary>Switches that need no value.</summary>
-    private static readonly string[] Flags = ["read-only", "tls", "vip"];
+    private static readonly string[] Flags = ["read-only", "tls", "vip", "ends-with-input"];
 
     /// <summary>Switches that .NET's host reads.</summary>
     private static readonly string[] HostSwitches = ["environment", "contentRoot", "applicationName"];

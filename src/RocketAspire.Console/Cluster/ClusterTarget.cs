@@ -23,7 +23,10 @@ public sealed record ClusterTarget(
     private const int MaxMessageBytes = (16 * 1024 * 1024) - (256 * 1024);
 
     public static ClusterTarget Of(ConsoleOptions options) =>
-        new(options.NameServers, options.Credentials, options.Tls, options.VipChannel);
+        new(options.NameServers, options.Credentials, options.Tls, options.VipChannel) { Trust = options.Trust };
+
+    /// <inheritdoc cref="ConsoleOptions.Trust"/>
+    public TlsClient? Trust { get; init; }
 
     /// <summary>Compares the addresses too, which equality of records doesn't.</summary>
     public bool IsSame(ClusterTarget other) =>
@@ -41,7 +44,7 @@ public sealed record ClusterTarget(
             ConnectTimeout = Timeout,
             MaxMessageBytes = MaxMessageBytes,
             Credentials = Credentials,
-            Tls = Tls ? TlsClient.TrustingAll : null,
+            Tls = Tls ? Trust ?? TlsClient.TrustingAll : null,
             VipChannel = VipChannel,
         },
         loggers);
