@@ -85,6 +85,9 @@ internal sealed class ClusterBuilder : IResourceAnnotation
 
     public string Name => _cluster.Resource.Name;
 
+    /// <summary>The topics file that the settings name; null: none.</summary>
+    public string? TopicsPath => _settings.Get(ClusterOptions.Topics);
+
     public TimeSpan ReadyLimit => _settings.ReadyLimit ?? Engine.ReadyLimit;
 
     /// <summary>What keeps the cluster as it is planned from starting; null when nothing does.</summary>
@@ -350,7 +353,7 @@ internal sealed class ClusterBuilder : IResourceAnnotation
     }
 
     /// <summary>In an application, a wrong setting fails only its cluster. An AppHost for clusters ends with its exit code.</summary>
-    private void Try(Action change)
+    public void Try(Action change)
     {
         try
         {

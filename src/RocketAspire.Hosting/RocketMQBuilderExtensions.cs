@@ -23,7 +23,10 @@ public static class RocketMQBuilderExtensions
     )
     {
         ArgumentNullException.ThrowIfNull(builder);
-        return ClusterBuilder.Add(builder, name);
+        var cluster = ClusterBuilder.Add(builder, name);
+        return ClusterBuilder.Of(cluster).TopicsPath is { } path
+            ? RocketMQTopicsFileExtensions.Load(cluster, Settings.DataFolder.Resolve(path, builder.AppHostAssembly), path)
+            : cluster;
     }
 
     /// <summary>

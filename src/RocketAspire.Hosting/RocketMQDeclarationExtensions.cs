@@ -22,7 +22,7 @@ public static class RocketMQDeclarationExtensions
     [AspireExport]
     public static IResourceBuilder<RocketMQTopicResource> AddTopic(
         this IResourceBuilder<RocketMQClusterResource> builder, [ResourceName] string name, string? topicName = null) =>
-        Add(builder, new RocketMQTopicResource(name, topicName ?? name, builder.Resource), "Topic", "ChatMultiple");
+        Add(builder, new RocketMQTopicResource(name, topicName ?? name, builder.Resource));
 
     /// <summary>The number of queues on each master, 1 to 1024. When it shrinks, consumers still read the former queues.</summary>
     [AspireExport]
@@ -40,7 +40,7 @@ public static class RocketMQDeclarationExtensions
     [AspireExport]
     public static IResourceBuilder<RocketMQConsumerGroupResource> AddConsumerGroup(
         this IResourceBuilder<RocketMQClusterResource> builder, [ResourceName] string name, string? groupName = null) =>
-        Add(builder, new RocketMQConsumerGroupResource(name, groupName ?? name, builder.Resource), "Consumer group", "PeopleTeam");
+        Add(builder, new RocketMQConsumerGroupResource(name, groupName ?? name, builder.Resource));
 
     /// <summary>The group consumes this topic.</summary>
     /// <param name="tags">One tag, several joined by <c>||</c>, or <c>*</c> for all messages.</param>
@@ -70,14 +70,21 @@ public static class RocketMQDeclarationExtensions
         this IResourceBuilder<RocketMQConsumerGroupResource> builder, int count) =>
         Change(builder, builder.Resource.Declaration with { MaxRetries = count });
 
-    private static IResourceBuilder<T> Add<T>(IResourceBuilder<RocketMQClusterResource> cluster, T resource, string type, string icon)
-        where T : IResource
+    /// <summary>Adds a topic or group to the model. The caller then updates the cluster's plan.</summary>
+    internal static IResourceBuilder<T> Declare<T>(this IResourceBuilder<RocketMQClusterResource> cluster, T resource) where T : IResource
     {
+        var (type, icon) = resource is RocketMQTopicResource ? ("Topic", "ChatMultiple") : ("Consumer group", "PeopleTeam");
         var child = cluster.ApplicationBuilder.AddResource(resource).WithIconName(icon).WithTypeLabel(type)
             .WithInitialState(new() { ResourceType = type, Properties = [] });
         cluster.Resource.Declared.Add(resource);
-        ClusterBuilder.Of(cluster).Plan();
         return cluster.Resource.HasAnnotationOfType<ClusterReadiness>() ? child.WithHealthCheck(ClusterReadiness.KeyOf(resource)) : child;
+    }
+
+    private static IResourceBuilder<T> Add<T>(IResourceBuilder<RocketMQClusterResource> cluster, T resource) where T : IResource
+    {
+        var child = cluster.Declare(resource);
+        ClusterBuilder.Of(cluster).Plan();
+        return child;
     }
 
     private static IResourceBuilder<RocketMQTopicResource> Change(IResourceBuilder<RocketMQTopicResource> builder, DeclaredTopic topic)

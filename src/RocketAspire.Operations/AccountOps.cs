@@ -1,5 +1,7 @@
+using RocketAspire.Client;
 using RocketAspire.Protocol.Bodies;
 using RocketAspire.Protocol.Headers;
+using RocketAspire.Protocol.Remoting;
 
 namespace RocketAspire.Operations;
 
@@ -15,40 +17,167 @@ internal static class AccountOps
         bool IsOn(string key) => settings.GetValueOrDefault(key) == "true";
     }
 
-    /// <param name="edit">
-    /// Receives the account as it is; null for a new one, and when the brokers list no accounts. Such brokers allow no check of the name.
+    /// <param name="edit">Receives the account as it is; null for a new one, and when the brokers list no accounts.</param>
+    /// <param name="mayReplace">
+    /// Whether the change may go on although the brokers list no accounts, and it could replace settings that nobody has seen.
     /// </param>
     public static async Task<PlannedChange> SaveAccountAsync(
-        OperationContext call, string name, bool isNew, Func<AclAccountInfo?, CreateAccessConfigRequestHeader> edit)
+        OperationContext call, string name, bool isNew, Func<AclAccountInfo?, CreateAccessConfigRequestHeader> edit, bool mayReplace = true)
     {
         var lists = await FromMastersAsync(call, broker => call.Admin.Acl.GetAsync(broker, call.Token)).ConfigureAwait(false);
         var before = lists.SelectMany(static list => list?.Accounts ?? []).FirstOrDefault(one => one.AccessKey == name);
+        var account = edit(before);
+        AccountRules.Check(account);
+        var exists = before is not null ? true : lists.Contains(null) ? await ExistsAsync(call, name).ConfigureAwait(false) : false;
         // Brokers would overwrite an existing account, and create a missing one.
-        if (isNew && before is not null) throw new OperationException(Refusals.AccountExists, name);
-        if (!isNew && before is null && !lists.Contains(null)) throw new OperationException(Refusals.NoAccount, name);
-        return new(() => call.Admin.Acl.CreateOrUpdateAccountAsync(edit(before), call.Token));
+        if (isNew && exists == true) throw new OperationException(Refusals.AccountExists, name);
+        if (!isNew && exists == false) throw new OperationException(Refusals.NoAccount, name);
+        if (before is null && exists != false && !mayReplace)
+            throw new OperationException(Refusals.HiddenAccount, (await Lookup.MastersAsync(call, []).ConfigureAwait(false))[0].BrokerName,
+                name);
+        return OnAllNodes(call, name, () => call.Admin.Acl.CreateOrUpdateAccountAsync(account, call.Token), async node =>
+        {
+            if (await call.Admin.Acl.GetAsync(node, call.Token).ConfigureAwait(false) is { } list)
+            {
+                return list.Accounts.FirstOrDefault(one => one.AccessKey == name) is { } shown
+                    ? ReadBack.FirstDifference(
+                    node, ("admin", account.Admin, shown.Admin), Same("topicPerms", account.TopicPerms, shown.TopicPerms),
+                        Same("groupPerms", account.GroupPerms, shown.GroupPerms))
+                    : new(Refusals.NotThere, node, name);
+            }
+
+            return account.SecretKey is not { Length: > 0 } secret
+                || await SignIn.TryAsync(call, node, name, secret).ConfigureAwait(false) == SignInAnswer.Accepted
+                ? null
+                : new(Refusals.NotThere, node, name);
+        });
+
+        // A request without a list leaves the list as it is.
+        static (string, object?, object?) Same(string key, string? wanted, IEnumerable<string> shown) =>
+            string.IsNullOrEmpty(wanted) ? (key, null, null) : (key, Sorted(wanted.Split(',')), Sorted(shown));
     }
 
-    public static PlannedChange DeleteAccount(OperationContext call, string name) =>
-        new(() => call.Admin.Acl.DeleteAccountAsync(name, call.Token));
+    public static async Task<PlannedChange> DeleteAccountAsync(OperationContext call, string name)
+    {
+        if (!(await FromMastersAsync(call, HasAsync).ConfigureAwait(false)).Any(static has => has != false))
+            throw new OperationException(Refusals.NoAccount, name);
+        // Brokers refuse the reading of the result when they have just deleted the account that asks.
+        return OnAllNodes(call, name, () => call.Admin.Acl.DeleteAccountAsync(name, call.Token), async node =>
+            await (IsOwn(call, name) ? KnowsAsync(call, node, name) : HasAsync(node)).ConfigureAwait(false) == true
+                ? new(Refusals.StillThere, node, name)
+                : null, readsAsOther: true);
 
-    public static async Task<PlannedChange> SaveUserAsync(OperationContext call, UserInfo user, bool isNew) => isNew
-        ? new(() => call.Admin.Users.CreateAsync(user, call.Token))
-        : await OfUserAsync(call, user.Username!, () => call.Admin.Users.UpdateAsync(user, call.Token)).ConfigureAwait(false);
+        async Task<bool?> HasAsync(string node) => await call.Admin.Acl.GetAsync(node, call.Token).ConfigureAwait(false) is { } list
+            ? list.Accounts.Any(one => one.AccessKey == name)
+            : await KnowsAsync(call, node, name).ConfigureAwait(false);
+    }
 
-    public static Task<PlannedChange> DeleteUserAsync(OperationContext call, string name) =>
-        OfUserAsync(call, name, () => call.Admin.Users.DeleteAsync(name, call.Token));
+    public static async Task<PlannedChange> SaveUserAsync(OperationContext call, UserInfo user, bool isNew)
+    {
+        var name = user.Username!;
+        if (await HasUserAsync(call, name).ConfigureAwait(false) == isNew)
+            throw new OperationException(isNew ? Refusals.AccountExists : Refusals.NoAccount, name);
+        return OnAllNodes(call, name,
+            () => isNew ? call.Admin.Users.CreateAsync(user, call.Token) : call.Admin.Users.UpdateAsync(user, call.Token),
+            async node => await call.Admin.Users.GetAsync(node, name, call.Token).ConfigureAwait(false) is { } shown
+                ? ReadBack.FirstDifference(node, Same("userType", user.UserType, shown.UserType),
+                    Same("userStatus", user.UserStatus, shown.UserStatus ?? UserInfo.Enable))
+                : new(Refusals.NotThere, node, name));
 
-    public static Task<PlannedChange> PutPoliciesAsync(OperationContext call, string name, params PolicyInfo[] policies) =>
-        OfUserAsync(call, name, () => call.Admin.Users.PutPoliciesAsync(new(AclInfo.UserPrefix + name, policies), call.Token));
+        static (string, object?, object?) Same(string key, string? wanted, string? shown) =>
+            (key, (wanted ?? shown)?.ToLowerInvariant(), shown?.ToLowerInvariant());
+    }
+
+    /// <summary>Creates a user on one node, for a node that has missed it.</summary>
+    public static async Task CreateUserAtAsync(OperationContext call, string node, UserInfo user) => await call.Connection.DemandAsync(
+        node, RemotingCommand.CreateRequest(RequestCode.AuthCreateUser, new() { { "username", user.Username } }, user.Encode()), call.Token)
+        .ConfigureAwait(false);
+
+    public static async Task<PlannedChange> DeleteUserAsync(OperationContext call, string name)
+    {
+        await DemandUserAsync(call, name).ConfigureAwait(false);
+        return OnAllNodes(call, name, () => call.Admin.Users.DeleteAsync(name, call.Token), async node =>
+            await call.Admin.Users.GetAsync(node, name, call.Token).ConfigureAwait(false) is null ? null
+                : new(Refusals.StillThere, node, name));
+    }
+
+    public static async Task<PlannedChange> PutPoliciesAsync(OperationContext call, string name, params PolicyInfo[] policies)
+    {
+        var wanted = policies.SelectMany(static policy => policy.Entries).ToList();
+        foreach (var entry in wanted) AccountRules.Check(entry);
+        await DemandUserAsync(call, name).ConfigureAwait(false);
+        return OnAllNodes(call, name, () => call.Admin.Users.PutPoliciesAsync(new(AclInfo.UserPrefix + name, policies), call.Token),
+            async node =>
+        {
+            var shown = await RulesAsync(call, node, name, null).ConfigureAwait(false);
+            return wanted.Find(entry => !shown.Exists(one => AccountRules.AreSame(one, entry))) is { } missing
+                ? new(Refusals.NotThere, node, missing.Resource!)
+                : null;
+        });
+    }
 
     /// <summary>Deletes the policy for one resource, or all policies of the user.</summary>
-    public static Task<PlannedChange> RevokeAsync(OperationContext call, string name, string? resource, string? policyType = null) =>
-        OfUserAsync(call, name, () => call.Admin.Users.DeletePoliciesAsync(name, resource, policyType, call.Token));
+    public static async Task<PlannedChange> RevokeAsync(OperationContext call, string name, string? resource, string? policyType = null)
+    {
+        await DemandUserAsync(call, name).ConfigureAwait(false);
+        if (resource is not null && !(await FromMastersAsync(call, HasAsync).ConfigureAwait(false)).Contains(true))
+            throw new OperationException(Refusals.NoRule, name, resource);
+        return OnAllNodes(call, name, () => call.Admin.Users.DeletePoliciesAsync(name, resource, policyType, call.Token),
+            async node => await HasAsync(node).ConfigureAwait(false) ? new(Refusals.StillThere, node, resource ?? name) : null);
 
-    private static async Task<PlannedChange> OfUserAsync(OperationContext call, string name, Func<Task> apply) =>
+        async Task<bool> HasAsync(string node) =>
+            (await RulesAsync(call, node, name, resource is null ? null : policyType ?? AclInfo.Custom).ConfigureAwait(false))
+                .Exists(one => resource is null || AccountRules.IsSameResource(one.Resource, resource));
+    }
+
+    /// <summary>The change goes on while a master is down, because a leaked account must be closed where that is possible.</summary>
+    /// <param name="readsAsOther">The check works without the account of this connection.</param>
+    private static PlannedChange OnAllNodes(
+        OperationContext call, string name, Func<Task> apply, Func<string, Task<OperationException?>> check, bool readsAsOther = false) =>
+        new(async () =>
+        {
+            var nodes = await call.Admin.Brokers.ListAsync(call.Token).ConfigureAwait(false);
+            var (addresses, failure) = (nodes.Select(static one => one.Address).ToList(), $"account {name} was not changed on all brokers");
+            await apply().ConfigureAwait(false);
+            if (IsOwn(call, name) && !readsAsOther) call.Note($"account {name} has changed itself, so it didn't read the result back");
+            else await ReadBack.CheckEachAsync(call, failure, addresses, check).ConfigureAwait(false);
+            if (Lookup.WithoutMaster(nodes).Select(static one => (one, (Exception)new OperationException(Refusals.NoMaster, one))).ToList()
+                is [_, ..] missing)
+            {
+                throw new RocketMQPartialChangeException(failure, addresses, missing);
+            }
+        });
+
+    private static bool IsOwn(OperationContext call, string name) => call.Connection.Options.Credentials?.AccessKey == name;
+
+    /// <summary>Null: the brokers accept each account from this address.</summary>
+    private static async Task<bool?> ExistsAsync(OperationContext call, string name) =>
+        (await FromMastersAsync(call, node => KnowsAsync(call, node, name)).ConfigureAwait(false)).Max();
+
+    private static async Task<bool?> KnowsAsync(OperationContext call, string node, string name) =>
+        await SignIn.TryAsync(call, node, name, Guid.NewGuid().ToString("N")).ConfigureAwait(false) switch
+        {
+            SignInAnswer.NoAccount => false,
+            SignInAnswer.WrongSecret => true,
+            _ => null,
+        };
+
+    private static async Task<List<PolicyEntryInfo>> RulesAsync(OperationContext call, string node, string name, string? type) =>
+        [.. ((await call.Admin.Users.GetPoliciesAsync(node, name, call.Token).ConfigureAwait(false))?.Policies ?? [])
+            .Where(policy => type is null || type.Equals(policy.PolicyType ?? AclInfo.Custom, StringComparison.OrdinalIgnoreCase))
+            .SelectMany(static policy => policy.Entries)];
+
+    private static async Task<bool> HasUserAsync(OperationContext call, string name) =>
         (await FromMastersAsync(call, broker => call.Admin.Users.GetAsync(broker, name, call.Token)).ConfigureAwait(false))
-            .Any(static user => user is not null) ? new(apply) : throw new OperationException(Refusals.NoAccount, name);
+            .Any(static user => user is not null);
+
+    private static async Task DemandUserAsync(OperationContext call, string name)
+    {
+        if (!await HasUserAsync(call, name).ConfigureAwait(false)) throw new OperationException(Refusals.NoAccount, name);
+    }
+
+    private static string Sorted(IEnumerable<string> texts) =>
+        string.Join(',', texts.Select(static one => one.Trim()).Order(StringComparer.Ordinal));
 
     /// <summary>Each broker stores its own accounts. A master that fails is left out here; the change itself then reports it.</summary>
     private static async Task<List<T>> FromMastersAsync<T>(OperationContext call, Func<string, Task<T>> read)

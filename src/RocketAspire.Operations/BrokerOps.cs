@@ -1,22 +1,49 @@
-using RocketAspire.Protocol.Config;
+using System.Globalization;
+using RocketAspire.Client;
+using RocketAspire.Protocol.Bodies;
+using RocketAspire.Protocol.Messages;
 
 namespace RocketAspire.Operations;
 
-/// <summary>Plans changes of brokers.</summary>
+/// <summary>Whether producers may write to a broker group.</summary>
 internal static class BrokerOps
 {
-    /// <summary>Changes settings of a running broker. The preview is what the broker uses now.</summary>
-    public static async Task<PlannedChange<IReadOnlyDictionary<string, string>>> ConfigureAsync(
-        OperationContext call, string brokerName, string address, IReadOnlyDictionary<string, string> settings)
+    /// <summary>Takes a broker group out of producers' routes, or back in.</summary>
+    public static async Task<PlannedChange> SetWritableAsync(OperationContext call, string brokerName, bool mayWrite)
     {
-        var now = await call.Admin.Brokers.GetConfigAsync(address, call.Token).ConfigureAwait(false);
-        // Apache's brokers accept any name, and an unknown one changes nothing.
-        if (settings.Keys.Except(now.Keys).FirstOrDefault() is { } name)
-            throw new OperationException(Refusals.NoSetting, brokerName, name) { Nearest = UnknownKeys.Nearest(name, now.Keys) };
-        return new(() => Task.FromResult(now), () => call.Admin.Brokers.UpdateConfigAsync(address, settings, call.Token));
+        var master = (await Lookup.AllMastersAsync(call, [brokerName]).ConfigureAwait(false))[0];
+        // Each name server must answer before the first one changes.
+        await Task.WhenAll(call.Connection.NameServers.Select(one => call.Admin.GetClusterInfoAsync(one, call.Token)))
+            .ConfigureAwait(false);
+        if (mayWrite)
+        {
+            var settings = await call.Admin.Brokers.GetConfigAsync(master.Address, call.Token).ConfigureAwait(false);
+            if (int.TryParse(settings.GetValueOrDefault("brokerPermission"), CultureInfo.InvariantCulture, out var bits)
+                && (bits & PermName.Write) == 0)
+            {
+                throw new OperationException(Refusals.ReadOnlyBroker, brokerName);
+            }
+        }
+
+        return new(async () =>
+        {
+            await call.Admin.Brokers.SetWritableAsync(brokerName, mayWrite, call.Token).ConfigureAwait(false);
+            await ReadBack.CheckEachAsync(call, $"writes to {brokerName} were not changed on all name servers", call.Connection.NameServers,
+                async nameServer => await IsWritableAsync(call, master, nameServer).ConfigureAwait(false) == !mayWrite
+                    ? new(Refusals.NotInForce, nameServer, "writable", $"{!mayWrite}")
+                    : null).ConfigureAwait(false);
+        });
     }
 
-    /// <summary>Takes a broker group out of producers' routes, or back in.</summary>
-    public static PlannedChange SetWritable(OperationContext call, string brokerName, bool mayWrite) =>
-        new(() => call.Admin.Brokers.SetWritableAsync(brokerName, mayWrite, call.Token));
+    /// <summary>Reads the permission from the route of a topic that each broker has. Null: the route doesn't name the broker.</summary>
+    /// <param name="nameServer">Null: the first that answers.</param>
+    public static async Task<bool?> IsWritableAsync(OperationContext call, BrokerEndpoint broker, string? nameServer = null)
+    {
+        var route = await (nameServer is null
+            ? call.Admin.GetRouteAsync(TopicNames.SelfTest, call.Token)
+            : call.Admin.GetRouteAsync(nameServer, TopicNames.SelfTest, call.Token)).ConfigureAwait(false);
+        return route?.QueueDatas.FirstOrDefault(one => one.BrokerName == broker.BrokerName) is { } queues
+            ? (queues.Perm & PermName.Write) != 0
+            : null;
+    }
 }

@@ -1,4 +1,3 @@
-using RocketAspire.Client;
 using RocketAspire.Protocol.Messages;
 
 namespace RocketAspire.Operations;
@@ -10,56 +9,94 @@ namespace RocketAspire.Operations;
 internal static class DeadLetterOps
 {
     private const int Batch = 32;
-    private const string OnlyThroughTopic = "so copies reach this group only through their topic";
+
+    /// <summary>So many requests for a popping group wait for one confirmation.</summary>
+    private const int MostOpen = 1000;
 
     /// <summary>Counts the dead letters that <see cref="ResendAsync"/> has not resent.</summary>
     public static async Task<long> CountAsync(OperationContext call, string group) =>
         (await QueuesAsync(call, group).ConfigureAwait(false)).Sum(static queue => queue.End - queue.Next);
 
+    /// <summary>Makes the checks of <see cref="ResendAsync"/> for the first dead letter, and returns how many there are.</summary>
+    public static async Task<long> PreviewAsync(OperationContext call, string group, bool toTopic)
+    {
+        var queues = (await QueuesAsync(call, group).ConfigureAwait(false)).FindAll(static queue => queue.Next < queue.End);
+        if (queues is [var (master, id, next, _), ..]
+            && await MessageFinder.ReadQueueAsync(call, master, (TopicNames.Dlq(group), id), next, 1)
+            .Select(static one => new StoredMessage(one))
+                .FirstOrDefaultAsync(static one => one.Problem is null, call.Token).ConfigureAwait(false) is { } first)
+        {
+            await MessageOps.ResendAsync(call, first, toTopic ? null : group).ConfigureAwait(false);
+        }
+
+        return queues.Sum(static queue => queue.End - queue.Next);
+    }
+
     /// <summary>Resends the dead letters that exist now, the oldest first. After a failure, the next call continues there.</summary>
     /// <param name="toTopic">Sends to the original topics, and so to all their groups, instead of to this group alone.</param>
+    /// <param name="beforeEach">May wait. When it throws, the letters so far are confirmed and marked.</param>
     /// <returns>How many were resent, and how many were left out because their bodies are damaged.</returns>
-    public static async Task<(int Resent, int Damaged)> ResendAsync(OperationContext call, string group, bool toTopic)
+    public static async Task<(int Resent, int Damaged)> ResendAsync(
+        OperationContext call, string group, bool toTopic, Func<Task>? beforeEach = null)
     {
         var (topic, resent, damaged) = (TopicNames.Dlq(group), 0, 0);
         var queues = (await QueuesAsync(call, group).ConfigureAwait(false)).FindAll(static queue => queue.Next < queue.End);
-        if (!toTopic && queues.Count > 0)
-        {
-            // Clients that pop don't read the retry topic of clients that pull.
-            var clients = await call.Admin.Groups.GetConnectionsAsync(group, call.Token).ConfigureAwait(false)
-                ?? throw new InvalidOperationException($"{group} has no client that would take a copy; start one, or resend to the topic");
-            if (clients.ConsumeType == "CONSUME_POP") throw new InvalidOperationException($"its clients pop, {OnlyThroughTopic}");
-        }
-
+        var inbox = toTopic || queues.Count == 0 ? null : await GroupInbox.OpenAsync(call, group).ConfigureAwait(false);
+        var revival = new PopRevival(call, group);
         foreach (var (master, id, next, end) in queues)
         {
-            await foreach (var record in MessageFinder.ReadQueueAsync(call, master, (topic, id), next, Batch).ConfigureAwait(false))
+            var (marked, done) = (next, next);
+            try
             {
-                // A copy that fails again becomes a new dead letter.
-                if (record.QueueOffset >= end) break;
-                var letter = new StoredMessage(record);
-                var isDelivered = letter.Problem is null && await SendAsync(call, letter, toTopic ? null : group).ConfigureAwait(false);
-                await call.Admin.Groups.SetOffsetAsync(master, topic, id, GroupNames.Tools, record.QueueOffset + 1, call.Token)
-                    .ConfigureAwait(false);
-                if (isDelivered) resent++;
-                else if (letter.Problem is not null) damaged++;
-                else throw new InvalidOperationException($"the broker made the copy a dead letter at once, {OnlyThroughTopic}");
+                await foreach (var record in MessageFinder.ReadQueueAsync(call, master, (topic, id), next, Batch).ConfigureAwait(false))
+                {
+                    // A copy that fails again becomes a new dead letter.
+                    if (record.QueueOffset >= end) break;
+                    if (beforeEach is not null) await beforeEach().ConfigureAwait(false);
+                    var letter = new StoredMessage(record);
+                    if (letter.Problem is null) await SendAsync(call, letter, inbox, revival).ConfigureAwait(false);
+                    (resent, damaged) = letter.Problem is null ? (resent + 1, damaged) : (resent, damaged + 1);
+                    done = record.QueueOffset + 1;
+                    if (revival.OpenCount is 0 or >= MostOpen) await MarkAsync().ConfigureAwait(false);
+                }
+            }
+            catch (OperationException e) when (e.Refusal == Refusals.NotRevived)
+            {
+                // Unconfirmed letters stay unmarked, so that the next call repeats them.
+                done = marked;
+                throw;
+            }
+            finally
+            {
+                await MarkAsync().ConfigureAwait(false);
+            }
+
+            async Task MarkAsync()
+            {
+                if (done == marked) return;
+                await revival.ConfirmAsync().ConfigureAwait(false);
+                await call.Admin.Groups.SetOffsetAsync(master, topic, id, GroupNames.Tools, done, call.Token).ConfigureAwait(false);
+                marked = done;
             }
         }
 
         return (resent, damaged);
     }
 
-    /// <returns>False when the broker made the copy a dead letter, as it does for a group that keeps order or has no retries.</returns>
-    private static async Task<bool> SendAsync(OperationContext call, StoredMessage letter, string? group)
+    /// <param name="inbox">Null: the copy goes to the original topic.</param>
+    private static async Task SendAsync(OperationContext call, StoredMessage letter, GroupInbox? inbox, PopRevival revival)
     {
-        var sent = await MessageOps.ResendAsync(call, letter, group).ApplyAsync().ConfigureAwait(false);
-        if (!sent.IsAcknowledged)
+        if (inbox is not null && await inbox.PopsAsync(letter).ConfigureAwait(false))
+        {
+            await revival.RequestAsync(await revival.FindAsync(letter).ConfigureAwait(false)).ConfigureAwait(false);
+            return;
+        }
+
+        var send = inbox is null
+            ? (await MessageOps.ResendAsync(call, letter, null).ConfigureAwait(false)).ApplyAsync
+            : await inbox.PlanCopyAsync(letter).ConfigureAwait(false);
+        if (await send().ConfigureAwait(false) is { IsAcknowledged: false } sent)
             throw new OperationException(Refusals.MayBeStored, letter.OriginalTopic, $"the broker said {sent.Status}");
-        if (group is null || !MessageId.TryParse(sent.OffsetMessageId, out _, out var offset)) return true;
-        var master = await Lookup.BrokerAsync(call, sent.Queue.BrokerName).ConfigureAwait(false);
-        var stored = await call.Admin.Messages.GetAtAsync(master.Address, offset, call.Token).ConfigureAwait(false);
-        return stored?.Topic != TopicNames.Dlq(group);
     }
 
     private static async Task<List<(string Master, int Id, long Next, long End)>> QueuesAsync(OperationContext call, string group)
@@ -69,8 +106,7 @@ internal static class DeadLetterOps
         if (await call.Admin.GetRouteAsync(topic, call.Token).ConfigureAwait(false) is not { } route) return queues;
         foreach (var data in route.QueueDatas)
         {
-            var master = route.BrokerDatas.FirstOrDefault(broker => broker.BrokerName == data.BrokerName)?.MasterAddress
-                ?? throw new RocketMQBrokerNotFoundException(data.BrokerName);
+            var master = Lookup.MasterOf(route, data.BrokerName);
             for (var id = 0; id < data.ReadQueueNums; id++)
             {
                 var first = await call.Admin.GetMinOffsetAsync(master, topic, id, call.Token).ConfigureAwait(false);

@@ -1,3 +1,4 @@
+using RocketAspire.Client;
 using RocketAspire.Protocol.Bodies;
 using RocketAspire.Protocol.Messages;
 
@@ -6,44 +7,90 @@ namespace RocketAspire.Operations;
 /// <summary>Plans changes of consumer groups. An empty list of brokers means all.</summary>
 internal static class GroupOps
 {
-    public static async Task<PlannedChange> CreateAsync(
+    /// <summary>The preview is what each master gets. An existing group may be put on named brokers that lack it.</summary>
+    public static async Task<PlannedChange<IReadOnlyList<GroupWrite>>> CreateAsync(
         OperationContext call, SubscriptionGroupConfig group, IReadOnlyCollection<string> brokers)
     {
         var name = group.GroupName;
         if (TopicNames.WhyInvalidGroup(name) is { } problem) throw new OperationException(Refusals.InvalidName, name, problem);
-        if ((await call.Admin.Groups.ListAsync(call.Token).ConfigureAwait(false)).Any(one => one.Name == name))
-            throw new OperationException(Refusals.GroupExists, name);
-        return new(() => call.Admin.Groups.CreateOrUpdateAsync(group, brokers.Count == 0 ? null : brokers, call.Token));
+        var masters = await HoldersAsync(call, name, brokers).ConfigureAwait(false);
+        if (masters.Any(static one => one.Group is not null)) throw new OperationException(Refusals.GroupExists, name);
+        IReadOnlyList<GroupWrite> writes = await Task.WhenAll(masters.Select(async one =>
+            GroupWrite.Of(await BrokerRelease.OfAsync(call, one.Master).ConfigureAwait(false), null, group))).ConfigureAwait(false);
+        return new(() => Task.FromResult(writes), () => WriteAsync(call, $"group {name} was not created on all brokers", writes));
     }
 
     /// <summary>Changes the settings that each broker has.</summary>
-    /// <param name="addsBrokers">Changes the running masters only. One that lacks the group gets the first broker's settings.</param>
-    public static async Task<(IReadOnlyCollection<string> Brokers, PlannedChange Change)> UpdateAsync(
+    /// <param name="addsBrokers">A master that lacks the group gets it, starting from the settings of another. Named ones always
+    /// do.</param>
+    public static async Task<(IReadOnlyList<GroupWrite> Writes, PlannedChange Change)> UpdateAsync(
         OperationContext call, string name, IReadOnlyCollection<string> brokers,
         Func<SubscriptionGroupConfig, SubscriptionGroupConfig> edit, bool addsBrokers = false)
     {
-        var edited = (await Lookup.GroupAsync(call, name).ConfigureAwait(false)).Configs
-            .Where(pair => brokers.Count == 0 || brokers.Contains(pair.Key))
-            .ToDictionary(static pair => pair.Key, pair => edit(pair.Value));
-        if (edited.Count == 0) throw new OperationException(Refusals.NoGroupSettings, name);
-        if (addsBrokers)
-        {
-            var (known, first) = (edited, edited.Values.First());
-            edited = (await Lookup.MastersAsync(call, brokers).ConfigureAwait(false))
-                .ToDictionary(static master => master.BrokerName, master => known.GetValueOrDefault(master.BrokerName, first));
-        }
+        var model = (await Lookup.GroupAsync(call, name).ConfigureAwait(false)).Configs.Values.FirstOrDefault()
+            ?? throw new OperationException(Refusals.NoGroupSettings, name);
+        var writes = await Task.WhenAll((await HoldersAsync(call, name, brokers).ConfigureAwait(false))
+            .Where(one => one.Group is not null || addsBrokers || brokers.Count > 0)
+            .Select(async one => GroupWrite.Of(
+                await BrokerRelease.OfAsync(call, one.Master).ConfigureAwait(false), one.Group, edit(one.Group ?? model))))
+            .ConfigureAwait(false);
+        if (writes.Length == 0) throw new OperationException(Refusals.NoGroupSettings, name);
+        return (writes, new(() => WriteAsync(call, $"group {name} was not changed on all brokers", writes)));
+    }
 
-        return (edited.Keys, new(async () =>
-        {
-            foreach (var same in edited.GroupBy(static pair => pair.Value, static pair => pair.Key))
-                await call.Admin.Groups.CreateOrUpdateAsync(same.Key, [.. same], call.Token).ConfigureAwait(false);
-        }));
+    /// <summary>
+    /// Sets whether the brokers assign queues to the group's clients or hand out messages. The preview lists the masters.
+    /// </summary>
+    public static async Task<PlannedChange<IReadOnlyList<BrokerEndpoint>>> SetModeAsync(
+        OperationContext call, MessageRequestMode mode, IReadOnlyCollection<string> brokers)
+    {
+        await Lookup.TopicAsync(call, mode.Topic).ConfigureAwait(false);
+        await Lookup.GroupAsync(call, mode.ConsumerGroup).ConfigureAwait(false);
+        if (PopTopics.IsRetry(mode.Topic)) throw new OperationException(Refusals.InvalidName, mode.Topic, "a retry topic has no mode");
+        var masters = await Lookup.AllMastersAsync(call, brokers).ConfigureAwait(false);
+        foreach (var master in masters) (await BrokerRelease.OfAsync(call, master).ConfigureAwait(false)).Demand50(mode.Mode);
+        return new(() => Task.FromResult(masters), () => ReadBack.OnEachAsync(
+            call, $"the mode of group {mode.ConsumerGroup} was not changed on all brokers", masters.Select(static one => one.Address),
+            address => call.Admin.Groups.SetRequestModeAsync(address, mode, call.Token),
+            async address => ReadBack.FirstDifference(address, ("mode", mode.Mode, (await MasterTables.ModesAsync(call, address)
+                .ConfigureAwait(false)).Find(one => (one.Topic, one.ConsumerGroup) == (mode.Topic, mode.ConsumerGroup))?.Mode))));
     }
 
     /// <summary>The preview lists the messages that the group has not consumed.</summary>
     public static async Task<PlannedChange<IReadOnlyList<OffsetMove>>> DeleteAsync(OperationContext call, string name, bool withOffsets)
     {
         await Lookup.GroupAsync(call, name).ConfigureAwait(false);
-        return new(() => OffsetOps.BacklogAsync(call, name, null), () => call.Admin.Groups.DeleteAsync(name, withOffsets, call.Token));
+        var masters = await HoldersAsync(call, name, []).ConfigureAwait(false);
+        if (await call.Admin.Groups.GetConnectionsAsync(name, call.Token).ConfigureAwait(false) is { Connections.Count: > 0 })
+            call.Note($"group {name} has connected clients; brokers that create groups on first use will create it again");
+        return new(() => OffsetOps.BacklogAsync(call, name, null), async () =>
+        {
+            await call.Admin.Groups.DeleteAsync(name, withOffsets, call.Token).ConfigureAwait(false);
+            await ReadBack.CheckEachAsync(call, $"group {name} was not deleted on all brokers",
+                masters.Select(static one => one.Master.Address),
+                async address => (await MasterTables.GroupsAsync(call, address).ConfigureAwait(false)).ContainsKey(name)
+                    ? new(Refusals.StillThere, address, name)
+                    : null).ConfigureAwait(false);
+        });
     }
+
+    /// <summary>Sends the writes and reads each master's table back.</summary>
+    public static Task WriteAsync(OperationContext call, string failure, IReadOnlyList<GroupWrite> writes)
+    {
+        var byMaster = writes.ToLookup(static one => one.Master.Address);
+        return ReadBack.OnEachAsync(call, failure, byMaster.Select(static one => one.Key), async address =>
+        {
+            foreach (var write in byMaster[address]) await MasterTables.WriteAsync(call, address, write.After).ConfigureAwait(false);
+        }, async address =>
+        {
+            var table = await MasterTables.GroupsAsync(call, address).ConfigureAwait(false);
+            return byMaster[address].Select(one => one.Missing(table)).FirstOrDefault(static problem => problem is not null);
+        });
+    }
+
+    private static async Task<(BrokerEndpoint Master, SubscriptionGroupConfig? Group)[]> HoldersAsync(
+        OperationContext call, string name, IEnumerable<string> brokers) =>
+        await Task.WhenAll((await Lookup.AllMastersAsync(call, brokers).ConfigureAwait(false)).Select(async master =>
+            (master, (await MasterTables.GroupsAsync(call, master.Address).ConfigureAwait(false)).GetValueOrDefault(name))))
+            .ConfigureAwait(false);
 }

@@ -39,6 +39,29 @@ internal static class Lookup
         return masters.Count > 0 ? masters : throw new RocketMQBrokerNotFoundException(null);
     }
 
+    /// <summary>Returns the masters of the named broker groups, or of all. A change that misses a group would be undone by it.</summary>
+    /// <exception cref="OperationException">One of these groups has only slaves.</exception>
+    public static async Task<IReadOnlyList<BrokerEndpoint>> AllMastersAsync(OperationContext call, IEnumerable<string> names)
+    {
+        var brokers = await call.Admin.Brokers.ListAsync(call.Token).ConfigureAwait(false);
+        if (brokers.Count == 0) throw new RocketMQBrokerNotFoundException(null);
+        var groups = brokers.Select(static one => one.BrokerName).Distinct().Order(StringComparer.Ordinal).ToList();
+        var wanted = names.Select(name => brokers.FirstOrDefault(one => one.BrokerName == name || one.Address == name)?.BrokerName
+            ?? throw Missing(Refusals.NoBroker, name, groups)).ToList();
+        return [.. groups.Where(name => wanted.Count == 0 || wanted.Contains(name)).Select(name =>
+            brokers.FirstOrDefault(one => one.BrokerName == name && one.IsMaster)
+                ?? throw new OperationException(Refusals.NoMaster, name))];
+    }
+
+    /// <summary>Returns the broker groups of which only slaves are registered.</summary>
+    public static IEnumerable<string> WithoutMaster(IEnumerable<BrokerEndpoint> brokers) => brokers.GroupBy(static one => one.BrokerName)
+        .Where(static group => !group.Any(static one => one.IsMaster)).Select(static group => group.Key);
+
+    /// <summary>Returns the address of a broker group's master in a route.</summary>
+    public static string MasterOf(TopicRouteData route, string brokerName) =>
+        route.BrokerDatas.FirstOrDefault(broker => broker.BrokerName == brokerName)?.MasterAddress
+        ?? throw new OperationException(Refusals.NoMaster, brokerName);
+
     /// <summary>The topics that a broker creates for itself. Only their names identify them.</summary>
     public static string[] OwnTopics(string cluster, string broker) => [broker, cluster, $"{cluster}_{TopicNames.ReplyPostfix}"];
 

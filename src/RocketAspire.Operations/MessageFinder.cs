@@ -23,6 +23,8 @@ internal static class MessageFinder
         {
             return copies;
         }
+        if (!string.IsNullOrEmpty(topic) && await WaitingAsync(call, topic, id).ConfigureAwait(false) is { Count: > 0 } waiting)
+            return waiting;
         if (!MessageId.TryParse(id, out var host, out var offset)) return [];
         Exception? failure = null;
         foreach (var address in replicasOf(host.ToString()).OrderByDescending(address => address == host.ToString()))
@@ -41,6 +43,27 @@ internal static class MessageFinder
         // The broker that didn't answer may have the message.
         if (failure is not null) ExceptionDispatchInfo.Throw(failure);
         return [];
+    }
+
+    /// <summary>A delayed or timed message waits in an internal topic, and is indexed under that topic's name.</summary>
+    private static async Task<List<MessageRecord>> WaitingAsync(OperationContext call, string topic, string id)
+    {
+        var route = await call.Admin.GetRouteAsync(topic, call.Token).ConfigureAwait(false);
+        var found = new List<MessageRecord>();
+        foreach (var master in route?.BrokerDatas.Select(static one => one.MasterAddress).OfType<string>() ?? [])
+        {
+            try
+            {
+                foreach (var inner in (string[])[TopicNames.Timer, TopicNames.Schedule])
+                    found.AddRange(await call.Admin.Messages.FindAtAsync(master, inner, id, call.Token).ConfigureAwait(false));
+            }
+            catch (RocketMQResponseException)
+            {
+                // The account may not read internal topics.
+            }
+        }
+
+        return [.. found.Where(one => new StoredMessage(one).OriginalTopic == topic).OrderByDescending(static one => one.StoreTimestamp)];
     }
 
     /// <summary>Reads a queue from an offset on. When the broker has deleted that message, reading begins with the oldest one.</summary>

@@ -16,6 +16,7 @@ internal static class MessageOps
         var route = await Lookup.TopicAsync(call, message.Topic).ConfigureAwait(false);
         var queues = WritableQueues(message.Topic, route);
         if (queues.Count == 0) throw new OperationException(Refusals.NotWritable, message.Topic);
+        await SendRules.CheckAsync(call, message, route, queues).ConfigureAwait(false);
         var (sender, turn) = (new MessageSender(call.Connection, call.ProducerGroup), Random.Shared.Next(queues.Count));
         return new(() => call.Admin.Topics.GetConsumerGroupsAsync(message.Topic, call.Token), SendOnceAsync);
 
@@ -40,37 +41,37 @@ internal static class MessageOps
         }
     }
 
-    /// <summary>Sends a copy with a new id to the message's original topic, or only to a group through the group's retry topic.</summary>
+    /// <summary>Sends a copy with a new id to the message's original topic, or hands the message to one group again.</summary>
     /// <remarks>The preview lists the groups that would receive it, with the state of the original where that is known.</remarks>
     public static async Task<PlannedChange<IEnumerable<(string Group, TrackState? State)>, SendResult>> ResendAsync(
         OperationContext call, StoredMessage message, string? group)
     {
+        var send = group is null
+            ? await SendAsync(call, CopyOf(message, message.OriginalTopic)).ConfigureAwait(false)
+            : new(() => Task.FromResult<IReadOnlyCollection<string>>([group]),
+                await (await GroupInbox.OpenAsync(call, group).ConfigureAwait(false)).PlanAsync(message).ConfigureAwait(false));
+        return new(async () =>
+        {
+            // The groups of an internal topic, such as that of dead letters, are not those that receive the copy.
+            var states = message.OriginalTopic != message.Record.Topic ? null
+                : await call.Admin.Messages.TrackAsync(message.Record, call.Token).ConfigureAwait(false);
+            return (await send.PreviewAsync().ConfigureAwait(false))
+                .Select(one => (one, states?.TryGetValue(one, out var state) == true ? state : (TrackState?)null));
+        }, send.ApplyAsync);
+    }
+
+    /// <summary>Returns a copy for the message's original topic or for a retry topic.</summary>
+    public static RocketMQMessage CopyOf(StoredMessage message, string topic)
+    {
         // The stored bytes would reach consumers without the flag that marks them as compressed.
         if (message.Problem is { } problem) throw new OperationException(Refusals.DamagedBody, message.Id, problem);
-        var copy = message.Received.ToMessage(group is null ? message.OriginalTopic : TopicNames.Retry(group));
+        var copy = message.Received.ToMessage(topic);
         var properties = copy.Properties.ToDictionary();
         // The priority travels as a plain property: for brokers before 5.4 it is the application's, and the client would refuse Priority.
         if (message.Received.Property(MessageProperties.Priority) is { } priority) properties[MessageProperties.Priority] = priority;
         // Clients read the original topic of a retry from this property.
-        if (group is not null) properties[MessageProperties.RetryTopic] = message.OriginalTopic;
-        try
-        {
-            var send = await SendAsync(call, copy with { Priority = null, Properties = properties }).ConfigureAwait(false);
-            return new(async () =>
-            {
-                // The groups of an internal topic, such as that of dead letters, are not those that receive the copy.
-                var states = message.OriginalTopic != message.Record.Topic ? null
-                    : await call.Admin.Messages.TrackAsync(message.Record, call.Token).ConfigureAwait(false);
-                return (group is null ? await send.PreviewAsync().ConfigureAwait(false) : [group])
-                    .Select(one => (one, states?.TryGetValue(one, out var state) == true ? state : (TrackState?)null));
-            }, send.ApplyAsync);
-        }
-        catch (OperationException e) when (e.Refusal == Refusals.NoTopic && group is not null)
-        {
-            // The list of groups is long, so only a failure reads it.
-            await Lookup.GroupAsync(call, group).ConfigureAwait(false);
-            throw;
-        }
+        if (topic != message.OriginalTopic) properties[MessageProperties.RetryTopic] = message.OriginalTopic;
+        return copy with { Priority = null, Properties = properties };
     }
 
     /// <summary>Makes a connected client consume the message. The preview lists the clients; the result is the answer as JSON.</summary>
@@ -78,8 +79,11 @@ internal static class MessageOps
         OperationContext call, MessageRecord message, string group, string? client)
     {
         await Lookup.GroupAsync(call, group).ConfigureAwait(false);
+        var clients = await call.Admin.Groups.GetConnectionsAsync(group, call.Token).ConfigureAwait(false);
+        if (clients?.Connections.Any(one => client is null || one.ClientId == client) != true)
+            throw new OperationException(Refusals.NoClient, group, client ?? "");
         return new(
-            () => call.Admin.Groups.GetConnectionsAsync(group, call.Token),
+            () => Task.FromResult<ConsumerConnections?>(clients),
             () => call.Admin.Messages.ConsumeDirectlyAsync(message, group, client, call.Token));
     }
 

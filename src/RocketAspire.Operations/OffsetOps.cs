@@ -1,4 +1,8 @@
+using RocketAspire.Client.Admin;
 using RocketAspire.Protocol.Bodies;
+using RocketAspire.Protocol.Headers;
+using RocketAspire.Protocol.Messages;
+using RocketAspire.Protocol.Remoting;
 
 namespace RocketAspire.Operations;
 
@@ -17,17 +21,46 @@ internal static class OffsetOps
         OperationContext call, string topic, string group, DateTimeOffset? time)
     {
         var route = await Lookup.TopicAsync(call, topic).ConfigureAwait(false);
-        await Lookup.GroupAsync(call, group).ConfigureAwait(false);
-        return new(
-            async () => await Task.WhenAll((await BacklogAsync(call, group, topic).ConfigureAwait(false)).Select(SearchAsync))
-                .ConfigureAwait(false),
-            () => call.Admin.Groups.ResetOffsetsAsync(topic, group, time, maySkip: true, call.Token));
+        var isLite = IsLite(await Lookup.GroupAsync(call, group).ConfigureAwait(false), topic);
+        // A slave would accept the request and change nothing. Each master must answer before the first one changes.
+        foreach (var master in route.QueueDatas.Select(queues => Lookup.MasterOf(route, queues.BrokerName)).ToList())
+        {
+            var request = RemotingCommand.CreateRequest(
+                RequestCode.GetConsumeStats, new GetConsumeStatsRequestHeader(group, topic).ToExtFields());
+            var stats = await call.Connection.AskAsync(master, request, call.Token).ConfigureAwait(false);
+            // Only a broker that names the parent moves the offsets of its lite topics.
+            if (isLite && stats.ExtFields["liteParent"] != topic) throw new OperationException(Refusals.LiteOffsets, group);
+        }
+
+        var isOnline = await IsOnlineAsync(call, group).ConfigureAwait(false);
+        return new(MovesAsync, ApplyAsync);
+
+        async Task<IReadOnlyList<OffsetMove>> MovesAsync() =>
+            await Task.WhenAll((await BacklogAsync(call, group, topic).ConfigureAwait(false)).Select(SearchAsync)).ConfigureAwait(false);
 
         async Task<OffsetMove> SearchAsync(OffsetMove move) => time is not { } at ? move : move with
         {
             To = await call.Admin.Topics.SearchOffsetAsync(MasterOf(route, move.Queue), topic, move.Queue.QueueId, at, call.Token)
                 .ConfigureAwait(false),
         };
+
+        async Task<IReadOnlyDictionary<MessageQueue, long>> ApplyAsync()
+        {
+            var moves = await MovesAsync().ConfigureAwait(false);
+            var offsets = new Dictionary<MessageQueue, long>();
+            await AdminCalls.OnEachAsync($"group {group} was not moved on all brokers",
+                [.. route.QueueDatas.Select(queues => Lookup.MasterOf(route, queues.BrokerName))], async master =>
+                {
+                    var own = moves.Where(move => MasterOf(route, move.Queue) == master).ToList();
+                    var moved = await ResetAtAsync(call, master, (topic, group, time), own, isOnline).ConfigureAwait(false);
+                    lock (offsets)
+                        foreach (var (queue, offset) in moved) offsets[queue] = offset;
+                }).ConfigureAwait(false);
+            await ConfirmAsync(call, group, [.. moves.Select(move => move with { To = offsets.GetValueOrDefault(move.Queue, move.To) })],
+                isOnline)
+                .ConfigureAwait(false);
+            return offsets.Count > 0 ? offsets : throw new OperationException(Refusals.NoOffsets, group);
+        }
     }
 
     /// <summary>Sets the offsets of single queues.</summary>
@@ -36,31 +69,128 @@ internal static class OffsetOps
         OperationContext call, string topic, string group, IReadOnlyDictionary<MessageQueue, long> offsets, bool movesClients)
     {
         var route = await Lookup.TopicAsync(call, topic).ConfigureAwait(false);
-        await Lookup.GroupAsync(call, group).ConfigureAwait(false);
-        var queues = await call.Admin.Topics.GetStatusAsync(topic, call.Token).ConfigureAwait(false);
-        if (offsets.Keys.Except(queues.Select(static one => one.Key)).ToList() is [var absent, ..])
-            throw new OperationException(Refusals.NoQueue, topic, $"{absent.QueueId}", absent.BrokerName);
-        var isOnline = await call.Admin.Groups.GetConnectionsAsync(group, call.Token).ConfigureAwait(false) is { Connections.Count: > 0 };
+        if (IsLite(await Lookup.GroupAsync(call, group).ConfigureAwait(false), topic))
+            throw new OperationException(Refusals.LiteOffsets, group);
+        var queues = (await call.Admin.Topics.GetStatusAsync(topic, call.Token).ConfigureAwait(false)).ToDictionary();
+        foreach (var (queue, offset) in offsets)
+        {
+            if (!queues.TryGetValue(queue, out var bounds))
+                throw new OperationException(Refusals.NoQueue, topic, $"{queue.QueueId}", queue.BrokerName);
+            if (offset > bounds.MaxOffset)
+                throw new OperationException(Refusals.BeyondQueue, $"{queue.QueueId}", queue.BrokerName, $"{bounds.MaxOffset}");
+        }
+
+        var isOnline = await IsOnlineAsync(call, group).ConfigureAwait(false);
         if (isOnline && !movesClients) throw new OperationException(Refusals.HasClients, group);
         foreach (var queue in isOnline ? offsets.Keys.DistinctBy(static one => one.BrokerName) : [])
         {
             if (!await ResetsSingleQueuesAsync(call, MasterOf(route, queue)).ConfigureAwait(false))
                 throw new OperationException(Refusals.ResetsOnlyByTime, queue.BrokerName, group);
         }
-        return new(async () => await Task.WhenAll(offsets.Keys.Select(MoveAsync)).ConfigureAwait(false), async () =>
+
+        IReadOnlyList<OffsetMove> moves = await Task.WhenAll(offsets.Keys.Select(MoveAsync)).ConfigureAwait(false);
+        var byMaster = moves.ToLookup(move => MasterOf(route, move.Queue));
+        return new(() => Task.FromResult(moves), async () =>
         {
-            foreach (var (queue, offset) in offsets)
-            {
-                await (isOnline
-                    ? call.Admin.Groups.ResetQueueAsync(MasterOf(route, queue), queue, group, offset, call.Token)
-                    : call.Admin.Groups.SetOffsetAsync(MasterOf(route, queue), topic, queue.QueueId, group, offset, call.Token))
-                    .ConfigureAwait(false);
-            }
+            await AdminCalls.OnEachAsync($"group {group} was not moved on all brokers", [.. byMaster.Select(static one => one.Key)],
+                SetAtAsync)
+                .ConfigureAwait(false);
+            await ConfirmAsync(call, group, moves, isOnline).ConfigureAwait(false);
         });
+
+        async Task SetAtAsync(string master)
+        {
+            foreach (var (queue, _, offset) in byMaster[master])
+            {
+                if (!isOnline)
+                    await call.Admin.Groups.SetOffsetAsync(master, topic, queue.QueueId, group, offset, call.Token).ConfigureAwait(false);
+                // A broker that resets by itself keeps an earlier reset until a client fetches it, and that wins over a stored offset.
+                if (isOnline || ((await MoveAsync(queue).ConfigureAwait(false)).From != offset
+                    && await ResetsSingleQueuesAsync(call, master).ConfigureAwait(false)))
+                {
+                    await call.Admin.Groups.ResetQueueAsync(master, queue, group, offset, call.Token).ConfigureAwait(false);
+                }
+            }
+        }
 
         async Task<OffsetMove> MoveAsync(MessageQueue queue) => new(queue, await call.Admin.Groups
             .GetOffsetAsync(MasterOf(route, queue), topic, queue.QueueId, group, call.Token).ConfigureAwait(false) ?? 0, offsets[queue]);
     }
+
+    /// <summary>Gives a group without clients the offsets of another one, in one topic or in all but the retry topics.</summary>
+    /// <remarks>It sets each queue, because Apache's request for this copies nothing without a topic and says success.</remarks>
+    public static async Task<PlannedChange<IReadOnlyList<OffsetMove>>> CloneAsync(
+        OperationContext call, string from, string to, string? topic)
+    {
+        var source = await Lookup.GroupAsync(call, from).ConfigureAwait(false);
+        await Lookup.GroupAsync(call, to).ConfigureAwait(false);
+        await Lookup.AllMastersAsync(call, []).ConfigureAwait(false);
+        if (topic is not null)
+        {
+            await Lookup.TopicAsync(call, topic).ConfigureAwait(false);
+            // Brokers report offset 0 for a topic that the group has never consumed.
+            if (!(await call.Admin.Topics.GetConsumerGroupsAsync(topic, call.Token).ConfigureAwait(false)).Contains(from))
+                throw new OperationException(Refusals.NoOffsets, from);
+        }
+
+        var changes = new List<PlannedChange<IReadOnlyList<OffsetMove>>>();
+        foreach (var queues in (await BacklogAsync(call, from, topic).ConfigureAwait(false))
+            .Where(static one => !PopTopics.IsRetry(one.Queue.Topic)).GroupBy(static one => one.Queue.Topic))
+        {
+            if (IsLite(source, queues.Key)) throw new OperationException(Refusals.LiteOffsets, from);
+            var offsets = queues.ToDictionary(static one => one.Queue, static one => Math.Min(one.From, one.To));
+            changes.Add(await SetAsync(call, queues.Key, to, offsets, movesClients: false).ConfigureAwait(false));
+        }
+
+        if (changes.Count == 0) throw new OperationException(Refusals.NoOffsets, from);
+        return new(
+            async () => [.. (await Task.WhenAll(changes.Select(static one => one.PreviewAsync())).ConfigureAwait(false))
+                .SelectMany(static moves => moves)],
+            () => Task.WhenAll(changes.Select(static one => one.ApplyAsync())));
+    }
+
+    private static async Task<IReadOnlyDictionary<MessageQueue, long>> ResetAtAsync(
+        OperationContext call, string master, (string Topic, string Group, DateTimeOffset? Time) what, List<OffsetMove> moves,
+            bool isOnline)
+    {
+        try
+        {
+            var reset = new OffsetReset(new(call.Connection, new(call.Connection.Options.Time)), what.Topic, what.Group, what.Time, true);
+            await reset.RunAsync(master, call.Token).ConfigureAwait(false);
+            return reset.Offsets;
+        }
+        catch (Client.RocketMQResponseException e) when (!isOnline && e.Remark?.EndsWith("> not exist", StringComparison.Ordinal) == true)
+        {
+            // Brokers of 4.9 refuse a group that has no offsets yet.
+            foreach (var (queue, _, offset) in moves)
+                await call.Admin.Groups.SetOffsetAsync(master, what.Topic, queue.QueueId, what.Group, offset, call.Token)
+                    .ConfigureAwait(false);
+            return moves.ToDictionary(static one => one.Queue, static one => one.To);
+        }
+    }
+
+    /// <summary>An offset counts as moved when it is no longer the old one, because a consumer may already have gone on.</summary>
+    private static async Task ConfirmAsync(OperationContext call, string group, IReadOnlyList<OffsetMove> moves, bool isOnline)
+    {
+        var open = moves.Where(static one => one.From != one.To).ToList();
+        if (open.Count == 0 || await ReadBack.UntilAsync(call, FirstUnmovedAsync).ConfigureAwait(false) is not { } stays) return;
+        if (!isOnline)
+            throw new OperationException(Refusals.NotInForce, stays.Queue.BrokerName, $"offset[{stays.Queue.QueueId}]", $"{stays.From}");
+        call.Note($"the clients of group {group} got the new offsets, but the brokers don't show them yet; Java's clients take 10 seconds");
+
+        async Task<OffsetMove?> FirstUnmovedAsync()
+        {
+            var now = await BacklogAsync(call, group, open[0].Queue.Topic).ConfigureAwait(false);
+            open.RemoveAll(move => now.Any(one => one.Queue == move.Queue && one.From != move.From));
+            return open.FirstOrDefault();
+        }
+    }
+
+    private static bool IsLite(Client.GroupSummary group, string topic) =>
+        group.Configs.Values.Any(config => GroupAttributes.LiteTopicOf(config) == topic);
+
+    private static async Task<bool> IsOnlineAsync(OperationContext call, string group) =>
+        await call.Admin.Groups.GetConnectionsAsync(group, call.Token).ConfigureAwait(false) is { Connections.Count: > 0 };
 
     /// <summary>Other brokers ignore the queue and the offset of such a request, and would move all queues by its time.</summary>
     private static async Task<bool> ResetsSingleQueuesAsync(OperationContext call, string broker) =>
@@ -68,7 +198,5 @@ internal static class OffsetOps
             .GetValueOrDefault("useServerSideResetOffset") == "true"
         || (await call.Admin.Brokers.GetRuntimeInfoAsync(broker, call.Token).ConfigureAwait(false)).ResetsSingleQueues;
 
-    private static string MasterOf(TopicRouteData route, MessageQueue queue) =>
-        route.BrokerDatas.FirstOrDefault(broker => broker.BrokerName == queue.BrokerName)?.MasterAddress
-        ?? throw new Client.RocketMQBrokerNotFoundException(queue.BrokerName);
+    private static string MasterOf(TopicRouteData route, MessageQueue queue) => Lookup.MasterOf(route, queue.BrokerName);
 }

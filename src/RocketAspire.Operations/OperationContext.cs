@@ -7,4 +7,8 @@ namespace RocketAspire.Operations;
 /// <param name="Reader">For queries: it skips silent brokers.</param>
 /// <param name="ProducerGroup">The group under which brokers see the messages that operations send.</param>
 internal record OperationContext(
-    RocketMQConnection Connection, RocketMQAdmin Admin, RocketMQAdmin Reader, string ProducerGroup, CancellationToken Token);
+    RocketMQConnection Connection, RocketMQAdmin Admin, RocketMQAdmin Reader, string ProducerGroup, CancellationToken Token)
+{
+    /// <summary>Receives what a user should know about a change that succeeds. It is called on any thread.</summary>
+    public Action<string> Note { get; init; } = static _ => { };
+}

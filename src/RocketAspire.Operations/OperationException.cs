@@ -15,7 +15,7 @@ internal sealed class OperationException(string refusal, params string[] values)
 
     public override string Message => Fill(Refusal);
 
-    public override bool MayBeStored => Refusal == Refusals.MayBeStored;
+    public override bool MayBeStored => Refusal is Refusals.MayBeStored or Refusals.NotRevived;
 
     /// <summary>Puts the values into a text with the same placeholders, such as a translation.</summary>
     public string Fill(string text) => string.Format(CultureInfo.InvariantCulture, text, values);
@@ -32,7 +32,27 @@ internal static class Refusals
     public const string NoSetting = "{0} has no setting {1}";
     public const string NoQueue = "topic {0} has no queue {1} on {2}";
     public const string NoGroupSettings = "group {0} has no settings there";
-    public const string NotOnBroker = "topic {0} is not on broker {1}";
+    public const string NoMaster = "{0} has no master, so the change can't reach it";
+    public const string NotInForce = "{0} accepted the change, but {1} is {2}";
+    public const string StillThere = "{0} accepted the change, but still has {1}";
+    public const string NotThere = "{0} accepted the change, but lacks {1}";
+    public const string NeedsRelease = "{0} is older than RocketMQ {1} and would ignore {2}";
+    public const string WrongValue = "{0}: {1}";
+    public const string FixedSetting = "{0} can't be changed while {1} runs";
+    public const string HidesMessages = "consumers would no longer read {1} messages of topic {0}; first lower only the write queues";
+    public const string UnreadQueues = "producers would write to queues of topic {0} that no consumer reads";
+    public const string BeyondQueue = "queue {0} of {1} ends at offset {2}";
+    public const string LiteOffsets = "group {0} reads lite topics, whose offsets this change can't move";
+    public const string NoOffsets = "group {0} has no offsets there";
+    public const string NoClient = "group {0} has no connected client {1}";
+    public const string NoRule = "account {0} has no rule for {1}";
+    public const string HiddenAccount = "{0} lists no accounts, so the change could replace settings of account {1}";
+    public const string ReadOnlyBroker = "the setting brokerPermission of {0} forbids writes";
+    public const string NoPriorities = "topic {0} is not of the kind priority, so brokers would ignore the priority";
+    public const string NoRetries = "group {0} reads no retries, so a copy reaches it only through its topic";
+    public const string UnknownClients = "group {0} has no client that shows whether it pulls or pops; start one, or resend to the topic";
+    public const string NoOriginal = "group {0} pops, and topic {1} no longer has the original of message {2}; resend it to the topic";
+    public const string NotRevived = "{0} has not yet handed {1} messages to group {2}; it may still do so";
     public const string TopicExists = "topic {0} exists";
     public const string GroupExists = "group {0} exists";
     public const string AccountExists = "account {0} exists";

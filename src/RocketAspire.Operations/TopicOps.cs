@@ -1,3 +1,4 @@
+using RocketAspire.Client;
 using RocketAspire.Protocol.Bodies;
 using RocketAspire.Protocol.Messages;
 
@@ -6,34 +7,53 @@ namespace RocketAspire.Operations;
 /// <summary>Plans changes of topics. An empty list of brokers means all.</summary>
 internal static class TopicOps
 {
-    public static async Task<PlannedChange> CreateAsync(OperationContext call, TopicConfig topic, IReadOnlyCollection<string> brokers)
+    /// <summary>The preview is what each master gets. An existing topic may be put on named brokers that lack it.</summary>
+    public static async Task<PlannedChange<IReadOnlyList<TopicWrite>>> CreateAsync(
+        OperationContext call, TopicConfig topic, IReadOnlyCollection<string> brokers)
     {
         var name = topic.TopicName;
         if (TopicNames.WhyInvalidTopic(name) is { } problem) throw new OperationException(Refusals.InvalidName, name, problem);
-        if (await call.Admin.GetRouteAsync(name, call.Token).ConfigureAwait(false) is not null)
-            throw new OperationException(Refusals.TopicExists, name);
-        return new(() => call.Admin.Topics.CreateOrUpdateAsync(topic, brokers.Count == 0 ? null : brokers, call.Token));
+        if (IsReserved(name)) throw new OperationException(Refusals.InvalidName, name, "it belongs to RocketMQ itself");
+        var masters = await HoldersAsync(call, name, await Lookup.AllMastersAsync(call, brokers).ConfigureAwait(false))
+            .ConfigureAwait(false);
+        if (masters.Any(static one => one.Topic is not null)) throw new OperationException(Refusals.TopicExists, name);
+        if (topic.WriteQueueNums > topic.ReadQueueNums) throw new OperationException(Refusals.UnreadQueues, name);
+        IReadOnlyList<TopicWrite> writes = await Task.WhenAll(masters.Select(async one =>
+            TopicWrite.Of(call, await BrokerRelease.OfAsync(call, one.Master).ConfigureAwait(false), null, topic))).ConfigureAwait(false);
+        await NoteSlavesAsync(call, writes).ConfigureAwait(false);
+        return new(() => Task.FromResult(writes), () => WriteAsync(call, $"topic {name} was not created on all brokers", writes));
     }
 
     /// <summary>Changes the settings that each broker has. The preview lists the queues that consumers would no longer read.</summary>
-    public static async Task<(IReadOnlyCollection<string> Brokers, PlannedChange<IEnumerable<OffsetMove>> Change)> UpdateAsync(
-        OperationContext call, string name, IReadOnlyCollection<string> brokers, Func<TopicConfig, TopicConfig> edit)
+    /// <param name="brokers">A named broker that lacks the topic gets it, starting from the settings of another broker.</param>
+    /// <param name="edit">Receives a broker's settings, and the least number of read queues that hides no unread message there.</param>
+    /// <param name="isForced">The change may hide unread messages.</param>
+    public static async Task<(IReadOnlyList<TopicWrite> Writes, PlannedChange<IEnumerable<OffsetMove>> Change)> UpdateAsync(
+        OperationContext call, string name, IReadOnlyCollection<string> brokers, Func<TopicConfig, int, TopicConfig> edit,
+        bool isForced = false)
     {
-        var topics = await call.Admin.Topics.ListAsync(call.Token).ConfigureAwait(false);
-        var topic = topics.FirstOrDefault(one => one.Name == name)
-            ?? throw Lookup.Missing(Refusals.NoTopic, name, topics.Select(static one => one.Name));
-        if (brokers.Except(topic.Configs.Keys).FirstOrDefault() is { } absent)
-            throw new OperationException(Refusals.NotOnBroker, name, absent);
-        var edited = topic.Configs.Where(pair => brokers.Count == 0 || brokers.Contains(pair.Key))
-            .ToDictionary(static pair => pair.Key, pair => WithNewAttributes(pair.Value, edit(pair.Value)));
-        return (edited.Keys, new(
-            async () => (await QueuesAsync(call, name).ConfigureAwait(false))
-                .Where(lost => lost.Queue.QueueId >= edited.GetValueOrDefault(lost.Queue.BrokerName)?.ReadQueueNums),
-            async () =>
-            {
-                foreach (var same in edited.GroupBy(static pair => pair.Value, static pair => pair.Key))
-                    await call.Admin.Topics.CreateOrUpdateAsync(same.Key, [.. same], call.Token).ConfigureAwait(false);
-            }));
+        var route = await Lookup.TopicAsync(call, name).ConfigureAwait(false);
+        var chosen = await Lookup.AllMastersAsync(call, brokers.Count > 0 ? brokers : route.QueueDatas.Select(static one => one.BrokerName))
+            .ConfigureAwait(false);
+        var masters = await HoldersAsync(call, name, chosen).ConfigureAwait(false);
+        var model = masters.FirstOrDefault(static one => one.Topic is not null).Topic
+            ?? await SettingsAsync(call, name).ConfigureAwait(false);
+        var shrinks = masters.Any(one => one.Topic is { } old && edit(old, 0).ReadQueueNums < old.ReadQueueNums);
+        var unread = shrinks ? await UnreadAsync(call, name).ConfigureAwait(false) : [];
+        var writes = await Task.WhenAll(masters.Select(async one => TopicWrite.Of(
+            call, await BrokerRelease.OfAsync(call, one.Master).ConfigureAwait(false), one.Topic,
+            edit(one.Topic ?? model, LeastQueues(unread, one.Master.BrokerName))))).ConfigureAwait(false);
+        var lost = unread.Where(queue => writes.Any(one =>
+            one.Master.BrokerName == queue.Queue.BrokerName && queue.Queue.QueueId >= one.After.ReadQueueNums)).ToList();
+        if (!isForced && lost.Sum(static queue => queue.Skipped) is > 0 and var hidden)
+            throw new OperationException(Refusals.HidesMessages, name, $"{hidden}");
+        if (!isForced && writes.Any(static one => Surplus(one.After) > Math.Max(0, Surplus(one.Before))))
+            throw new OperationException(Refusals.UnreadQueues, name);
+        await NoteSlavesAsync(call, writes).ConfigureAwait(false);
+        return (writes, new(() => Task.FromResult<IEnumerable<OffsetMove>>(lost),
+            () => WriteAsync(call, $"topic {name} was not changed on all brokers", writes)));
+
+        static int Surplus(TopicConfig? topic) => topic is null ? 0 : topic.WriteQueueNums - topic.ReadQueueNums;
     }
 
     /// <summary>The preview lists the topic's groups and the messages that each queue loses.</summary>
@@ -41,15 +61,100 @@ internal static class TopicOps
         OperationContext call, string name)
     {
         await Lookup.TopicAsync(call, name).ConfigureAwait(false);
+        if (IsReserved(name)) throw new OperationException(Refusals.InvalidName, name, "it belongs to RocketMQ itself");
+        // A node that misses the deletion brings the topic back, so all must answer before the first one deletes.
+        var masters = await Lookup.AllMastersAsync(call, []).ConfigureAwait(false);
+        await HoldersAsync(call, name, masters).ConfigureAwait(false);
         return new(
             async () => (await call.Admin.Topics.GetConsumerGroupsAsync(name, call.Token).ConfigureAwait(false),
                 await QueuesAsync(call, name).ConfigureAwait(false)),
-            () => call.Admin.Topics.DeleteAsync(name, call.Token));
+            async () =>
+            {
+                await call.Admin.Topics.DeleteAsync(name, call.Token).ConfigureAwait(false);
+                await ReadBack.CheckEachAsync(
+                    call, $"topic {name} was not deleted on all brokers", masters.Select(static one => one.Address),
+                    async address => (await MasterTables.TopicsAsync(call, address).ConfigureAwait(false)).ContainsKey(name)
+                        ? new(Refusals.StillThere, address, name)
+                        : null).ConfigureAwait(false);
+            });
     }
 
-    /// <summary>Brokers keep the attributes that a request omits, and refuse a request that repeats an unchangeable one.</summary>
-    private static TopicConfig WithNewAttributes(TopicConfig before, TopicConfig after) =>
-        after with { Attributes = new((after.Attributes ?? []).Except(before.Attributes ?? []).ToDictionary(), StringComparer.Ordinal) };
+    /// <summary>Returns the settings that the first broker with the topic has.</summary>
+    public static async Task<TopicConfig> SettingsAsync(OperationContext call, string name)
+    {
+        var topics = await call.Reader.Topics.ListAsync(call.Token).ConfigureAwait(false);
+        return topics.FirstOrDefault(one => one.Name == name)?.Configs.Values.First()
+            ?? throw Lookup.Missing(Refusals.NoTopic, name, topics.Select(static one => one.Name));
+    }
+
+    /// <summary>Returns for each queue the messages that the slowest group has yet to read; all, when the topic has no group.</summary>
+    public static async Task<IReadOnlyList<OffsetMove>> UnreadAsync(OperationContext call, string name)
+    {
+        var groups = await call.Admin.Topics.GetConsumerGroupsAsync(name, call.Token).ConfigureAwait(false);
+        var backlogs = await Task.WhenAll(groups.Select(group => OffsetOps.BacklogAsync(call, group, name))).ConfigureAwait(false);
+        return [.. (await QueuesAsync(call, name).ConfigureAwait(false)).Select(queue => queue with
+        {
+            From = Math.Max(queue.From, backlogs
+                .Select(moves => moves.FirstOrDefault(one => one.Queue == queue.Queue)?.From ?? 0).DefaultIfEmpty().Min()),
+        })];
+    }
+
+    /// <summary>Returns the least number of read queues on a broker that hides none of these messages.</summary>
+    public static int LeastQueues(IEnumerable<OffsetMove> unread, string brokerName) => unread
+        .Where(one => one.Queue.BrokerName == brokerName && one.Skipped > 0).Select(static one => one.Queue.QueueId + 1).DefaultIfEmpty()
+        .Max();
+
+    /// <summary>Sends the writes, reads each master's table back, and waits a moment for the routes.</summary>
+    public static async Task WriteAsync(OperationContext call, string failure, IReadOnlyList<TopicWrite> writes)
+    {
+        var byMaster = writes.ToLookup(static one => one.Master.Address);
+        await ReadBack.OnEachAsync(call, failure, byMaster.Select(static one => one.Key), async address =>
+        {
+            foreach (var write in byMaster[address]) await write.SendAsync(call).ConfigureAwait(false);
+        }, async address =>
+        {
+            var table = await MasterTables.TopicsAsync(call, address).ConfigureAwait(false);
+            return byMaster[address].Select(one => one.Missing(table)).FirstOrDefault(static problem => problem is not null);
+        }).ConfigureAwait(false);
+        var late = writes.ToList();
+        if (await ReadBack.UntilAsync(call, FirstLateAsync).ConfigureAwait(false) is { } first)
+            call.Note($"the name servers don't show the change of topic {first.After.TopicName} yet; brokers tell them within 30 seconds");
+
+        async Task<TopicWrite?> FirstLateAsync()
+        {
+            for (; late is [.., var write]; late.RemoveAt(late.Count - 1))
+            {
+                var route = await call.Admin.GetRouteAsync(write.After.TopicName, call.Token).ConfigureAwait(false);
+                var queues = route?.QueueDatas.FirstOrDefault(one => one.BrokerName == write.Master.BrokerName);
+                if ((queues?.ReadQueueNums, queues?.WriteQueueNums) != (write.After.ReadQueueNums, write.After.WriteQueueNums))
+                    return write;
+            }
+
+            return null;
+        }
+    }
+
+    /// <summary>Warns of a defect of two releases: their slaves stop copying topics when one has an attribute.</summary>
+    public static async Task NoteSlavesAsync(OperationContext call, IEnumerable<TopicWrite> writes)
+    {
+        foreach (var master in writes.Where(static one => one.After.Attributes is not null).Select(static one => one.Master).Distinct())
+        {
+            var nodes = await call.Admin.Brokers.ListAsync(call.Token).ConfigureAwait(false);
+            if (!nodes.Any(node => node.BrokerName == master.BrokerName && !node.IsMaster)) continue;
+            var runtime = await call.Admin.Brokers.GetRuntimeInfoAsync(master.Address, call.Token).ConfigureAwait(false);
+            if (runtime.GetValueOrDefault("brokerVersionDesc") is "V5_3_2" or "V5_3_3")
+                call.Note(
+                    $"slaves of RocketMQ 5.3.2 and 5.3.3, as those of {master.BrokerName}, lose topics when one has a kind or attribute");
+        }
+    }
+
+    /// <summary>Brokers refuse to create or delete their internal topics.</summary>
+    private static bool IsReserved(string name) => TopicNames.IsSendForbidden(name);
+
+    private static async Task<(BrokerEndpoint Master, TopicConfig? Topic)[]> HoldersAsync(
+        OperationContext call, string name, IEnumerable<BrokerEndpoint> masters) => await Task.WhenAll(masters.Select(async master =>
+        (master, (await MasterTables.TopicsAsync(call, master.Address).ConfigureAwait(false)).GetValueOrDefault(name))))
+            .ConfigureAwait(false);
 
     private static async Task<IReadOnlyList<OffsetMove>> QueuesAsync(OperationContext call, string name) =>
         [.. (await call.Admin.Topics.GetStatusAsync(name, call.Token).ConfigureAwait(false))

@@ -75,11 +75,14 @@ public sealed class RocketMQTestServer : IAsyncDisposable
         if (options.WaitTimeout != Timeout.InfiniteTimeSpan)
             ArgumentOutOfRangeException.ThrowIfLessThan(options.WaitTimeout, TimeSpan.Zero);
         ArgumentOutOfRangeException.ThrowIfLessThan(options.PopHandlerTime, TimeSpan.Zero);
+        var declared = TestDeclarations.Read(options);
         var server = new RocketMQTestServer(
             await TestCluster.StartAsync(options, PortRange.Default, cancellationToken).ConfigureAwait(false), options);
         try
         {
             if (server._cluster.Access is { } access) await access.CompleteAsync(server.Admin, cancellationToken).ConfigureAwait(false);
+            if (declared is not null)
+                await TestDeclarations.ApplyAsync(server, declared, options.Namespace, cancellationToken).ConfigureAwait(false);
             return server;
         }
         catch

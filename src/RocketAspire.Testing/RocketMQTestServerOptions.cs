@@ -58,6 +58,12 @@ public sealed record RocketMQTestServerOptions
     /// </summary>
     public bool AutoCreation { get; init; } = true;
 
+    /// <summary>
+    /// A YAML file as <c>rocketmq export</c> writes it, whose topics and groups each master gets. Its accounts are left out; see
+    /// <see cref="Accounts"/>. A relative path begins in the current folder.
+    /// </summary>
+    public string? TopicsFile { get; init; }
+
     /// <summary>The namespace of the service's clients. The server's helpers put it before the names of topics and groups.</summary>
     public string? Namespace { get; init; }
 

@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using System.Text;
+using RocketAspire.Platform;
 
 namespace RocketAspire.Tool;
 
@@ -7,8 +8,6 @@ namespace RocketAspire.Tool;
 internal sealed record ToolHost
 {
     private static readonly UTF8Encoding Utf8 = new(encoderShouldEmitUTF8Identifier: false);
-
-    public required TextReader Input { get; init; }
 
     public required TextWriter Output { get; init; }
 
@@ -33,6 +32,15 @@ internal sealed record ToolHost
     public Func<(Stream Input, Stream Output)> OpenStreams { get; init; } = static () =>
         (Console.OpenStandardInput(), Console.OpenStandardOutput());
 
+    /// <summary>Returns what the user types, up to the end of the input. Pipes and files are read as bytes.</summary>
+    public Func<string> ReadKeyboard { get; init; } = static () => Console.In.ReadToEnd();
+
+    /// <summary>Whether the program that reads the output has ended, as <c>head</c> does.</summary>
+    public Func<bool> IsOutputClosed { get; init; } = static () => false;
+
+    /// <summary>The clock by which previews expire.</summary>
+    public TimeProvider Time { get; init; } = TimeProvider.System;
+
     /// <summary>Ends the command as Ctrl+C does.</summary>
     public CancellationToken Stop { get; init; }
 
@@ -42,17 +50,23 @@ internal sealed record ToolHost
     public static ToolHost OfProcess() => new()
     {
         // Files and pipes have UTF-8. The console's own streams would use its code page, which on Windows lacks most characters.
-        Input = Console.IsInputRedirected ? new StreamReader(Console.OpenStandardInput(), Utf8) : Console.In,
         Output = Console.IsOutputRedirected ? WriterOf(Console.OpenStandardOutput()) : Console.Out,
         Errors = Console.IsErrorRedirected ? WriterOf(Console.OpenStandardError()) : Console.Error,
         IsTerminal = !Console.IsOutputRedirected,
         IsInputRedirected = Console.IsInputRedirected,
+        IsOutputClosed = static () => SystemProcesses.Current.IsOutputClosed,
         SettingsFolder = Path.Combine(
             Environment.GetFolderPath(Environment.SpecialFolder.ApplicationData, Environment.SpecialFolderOption.DoNotVerify), "rocketmq"),
         Variable = Environment.GetEnvironmentVariable,
         StartedAt =
             Stopwatch.GetTimestamp() - (long)((DateTime.Now - Process.GetCurrentProcess().StartTime).TotalSeconds * Stopwatch.Frequency),
     };
+
+    /// <summary>Opens a file, or standard input when the path is null.</summary>
+    /// <exception cref="ToolException">There is no such file.</exception>
+    public Stream OpenInput(string? path) => path is null ? OpenStreams().Input
+        : File.Exists(path) ? new FileStream(path, FileMode.Open, FileAccess.Read, FileShare.ReadWrite | FileShare.Delete)
+        : throw ToolException.WrongArgument($"there is no file {path}");
 
     private static TextWriter WriterOf(Stream stream) => TextWriter.Synchronized(new StreamWriter(stream, Utf8) { AutoFlush = true });
 }

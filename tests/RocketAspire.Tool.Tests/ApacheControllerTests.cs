@@ -9,7 +9,7 @@ namespace RocketAspire.Tool.Tests;
 public sealed class ApacheControllerTests : IAsyncLifetime
 {
     // Replica 1 was the master of both groups, and broker-b has no master since.
-    private static readonly SortedDictionary<string, GroupReplicas> Groups = new(StringComparer.Ordinal)
+    private readonly SortedDictionary<string, GroupReplicas> _groups = new(StringComparer.Ordinal)
     {
         ["broker-a"] = new()
         {
@@ -37,7 +37,7 @@ public sealed class ApacheControllerTests : IAsyncLifetime
                 { "isLeader", true },
                 { "peers", $"n0:{_controller};" },
             })),
-            (RequestCode.ControllerGetSyncStateData, request => request.CreateResponse(0, body: new BrokerReplicasInfo(Groups).Encode())),
+            (RequestCode.ControllerGetSyncStateData, request => request.CreateResponse(0, body: new BrokerReplicasInfo(_groups).Encode())),
             (RequestCode.CleanBrokerData, Forget));
         var cluster = new ClusterInfo();
         cluster.BrokerAddrTable["broker-a"] = new() { Cluster = "c", BrokerName = "broker-a", BrokerAddrs = new() { [0] = "127.0.0.1:2" } };
@@ -66,12 +66,22 @@ public sealed class ApacheControllerTests : IAsyncLifetime
         Assert.Equal(["c broker-b 1;2 false"], _forgotten);
     }
 
+    [Fact]
+    public async Task A_dry_run_refuses_the_election_of_a_dead_replica() =>
+        (await RunAsync("elect", "broker-a", "1", "--dry-run")).Failed(1, "replica 1 of broker-a doesn't run");
+
     private Task<ToolRun> RunAsync(params string[] args) => ToolRun.OfAsync(["controller", .. args, "-n", _nameServer]);
 
     private RemotingCommand Forget(RemotingCommand request)
     {
         string[] names = ["clusterName", "brokerName", "brokerControllerIdsToClean", "isCleanLivingBroker"];
         _forgotten.Add(string.Join(' ', names.Select(name => request.ExtFields[name])));
+        var (name, ids) = (request.ExtFields[names[1]]!, request.ExtFields[names[2]]!.Split(';').Select(long.Parse).ToList());
+        _groups[name] = _groups[name] with
+        {
+            InSync = [.. _groups[name].InSync.Where(one => !ids.Contains(one.BrokerId))],
+            NotInSync = [.. _groups[name].NotInSync.Where(one => !ids.Contains(one.BrokerId))],
+        };
         return request.CreateResponse(0);
     }
 

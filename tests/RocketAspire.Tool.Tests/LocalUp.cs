@@ -12,7 +12,8 @@ internal sealed class LocalUp : IAsyncDisposable
     private readonly Task<ToolRun> _run;
 
     private LocalUp(string[] args) =>
-        _run = ToolRun.OfAsync(host => host with { Output = _output, Stop = _stop.Token }, ["up", "-o", "json", .. args]);
+        _run = ToolRun.OfAsync(host => host with { Output = _output, Stop = _stop.Token },
+            ["up", "-o", "json", .. args.Contains("--console") ? args : [.. args, "--console", "false"]]);
 
     public Task<ToolRun> Run => _run;
 

@@ -1,7 +1,10 @@
 using System.IO.Pipelines;
+using System.Text.Json;
+using ModelContextProtocol;
 using ModelContextProtocol.Client;
 using ModelContextProtocol.Protocol;
 using RocketAspire.Testing;
+using RocketAspire.TestSupport;
 
 namespace RocketAspire.Tool.Tests;
 
@@ -20,7 +23,7 @@ public sealed class McpTests(SharedCluster cluster)
         var tools = await assistant.Client.ListToolsAsync(cancellationToken: Ct);
         Assert.All(tools, static tool => Assert.True(tool.ProtocolTool.Annotations!.ReadOnlyHint));
         Assert.Equal(
-            Operations.OperationCatalogue.All.Where(static one => !one.IsChange && !one.IsEndless)
+            OperationCatalogue.All.Where(static one => !one.IsChange && !one.IsEndless && !one.IsLocal)
                 .Select(static one => $"{one.Noun}_{one.Verb}".Replace('-', '_')),
             tools.Select(static tool => tool.Name).Where(static name => name != "cluster_doctor"));
         Assert.Contains("\"Read\"", await assistant.DoneAsync("topic_show", new() { ["topic"] = "Read" }), StringComparison.Ordinal);
@@ -28,7 +31,10 @@ public sealed class McpTests(SharedCluster cluster)
         Assert.Contains("did you mean Read?", await assistant.FailedAsync("topic_show", new() { ["topic"] = "Raed" }), StringComparison.Ordinal);
         Assert.Contains("topic is missing", await assistant.FailedAsync("topic_show", []), StringComparison.Ordinal);
         Assert.Contains("it knows topic", await assistant.FailedAsync("topic_show", new() { ["name"] = "Read" }), StringComparison.Ordinal);
-        Assert.Contains("--allow-changes", await assistant.FailedAsync("topic_delete", new() { ["topic"] = "Read" }), StringComparison.Ordinal);
+        var unknown =
+            await Assert.ThrowsAsync<McpProtocolException>(() => assistant.FailedAsync("topic_delete", new() { ["topic"] = "Read" }));
+        Assert.Equal(McpErrorCode.InvalidParams, unknown.ErrorCode);
+        Assert.Contains("--allow-changes", unknown.Message, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -51,19 +57,48 @@ public sealed class McpTests(SharedCluster cluster)
         await assistant.DoneAsync("topic_delete", new() { ["topic"] = "Changed", ["confirm"] = true });
     }
 
+    [Fact]
+    public async Task A_preview_holds_only_while_it_is_recent_and_true()
+    {
+        await Server.CreateTopicAsync("Grown", queues: 1, cancellationToken: Ct);
+        await using var assistant = await Assistant.StartAsync(Server, "--allow-changes");
+        Dictionary<string, object?> confirmed = new() { ["topic"] = "Grown", ["confirm"] = true };
+        Assert.Contains("with 0 messages", await assistant.DoneAsync("topic_delete", new() { ["topic"] = "Grown" }),
+            StringComparison.Ordinal);
+        await ToolRun.DoneAsync(Server, "message", "send", "Grown", "x", "--count", "50");
+        Assert.Matches("(?s)effect has changed.*with 50 messages", await assistant.FailedAsync("topic_delete", confirmed));
+        assistant.Time.Advance(TimeSpan.FromMinutes(6));
+        Assert.Contains("expired", await assistant.FailedAsync("topic_delete", confirmed), StringComparison.Ordinal);
+        Assert.Equal(50, (await Server.GetMessagesAsync("Grown", Ct)).Count);
+        Assert.Contains(Server.ConnectionString, await assistant.DoneAsync("topic_delete", confirmed), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_long_answer_is_cut_between_rows()
+    {
+        await Server.CreateTopicAsync("Cut", queues: 1, cancellationToken: Ct);
+        await ToolRun.DoneAsync(Server, "message", "send", "Cut", new string('x', 20_000), "--count", "20");
+        await using var assistant = await Assistant.StartAsync(Server);
+        var text = await assistant.DoneAsync("message_find", new() { ["topic"] = "Cut" });
+        Assert.Equal(8, JsonElement.Parse(text[..text.LastIndexOf('\n')]).GetArrayLength());
+        Assert.Contains("cut after 8 rows", text, StringComparison.Ordinal);
+    }
+
     /// <summary>The command with a client on its standard input and output.</summary>
-    private sealed class Assistant(McpClient client, Task<ToolRun> run, Pipe toTool) : IAsyncDisposable
+    private sealed class Assistant(McpClient client, Task<ToolRun> run, Pipe toTool, ManualTimeProvider time) : IAsyncDisposable
     {
         public McpClient Client { get; } = client;
 
+        public ManualTimeProvider Time { get; } = time;
+
         public static async Task<Assistant> StartAsync(RocketMQTestServer server, params string[] args)
         {
-            var (toTool, fromTool) = (new Pipe(), new Pipe());
+            var (toTool, fromTool, time) = (new Pipe(), new Pipe(), new ManualTimeProvider());
             var run = ToolRun.OfAsync(
-                host => host with { OpenStreams = () => (toTool.Reader.AsStream(), fromTool.Writer.AsStream()) },
+                host => host with { OpenStreams = () => (toTool.Reader.AsStream(), fromTool.Writer.AsStream()), Time = time },
                     ["mcp", "-n", server.ConnectionString, .. args]);
             var transport = new StreamClientTransport(toTool.Writer.AsStream(), fromTool.Reader.AsStream());
-            return new Assistant(await McpClient.CreateAsync(transport, cancellationToken: Ct), run, toTool);
+            return new Assistant(await McpClient.CreateAsync(transport, cancellationToken: Ct), run, toTool, time);
         }
 
         public Task<string> DoneAsync(string tool, Dictionary<string, object?> values) => CallAsync(tool, values, isError: false);
@@ -74,7 +109,7 @@ public sealed class McpTests(SharedCluster cluster)
         {
             await Client.DisposeAsync();
             await toTool.Writer.CompleteAsync();
-            var ended = await run.WaitAsync(TestSupport.Eventually.Limit);
+            var ended = await run.WaitAsync(Eventually.Limit);
             Assert.Equal((0, "", ""), (ended.ExitCode, ended.Output, ended.Errors));
         }
 

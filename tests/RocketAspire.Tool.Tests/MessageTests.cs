@@ -33,12 +33,7 @@ public sealed class MessageTests(SharedCluster cluster)
     public async Task A_body_comes_from_standard_input_without_its_last_line_break()
     {
         await Server.CreateTopicAsync("Piped", cancellationToken: Ct);
-        var run = await ToolRun.OfAsync(host => host with
-        {
-            Input = new StringReader("first\nsecond\n"),
-            IsInputRedirected = true,
-            Variable = name => name == "NAMESRV_ADDR" ? Server.ConnectionString : null,
-        }, "message", "send", "Piped");
+        var run = await ToolRun.PipedAsync(Server, "first\nsecond\n"u8.ToArray(), "message", "send", "Piped");
         Assert.Equal(0, run.ExitCode);
         var message = Assert.Single(await Server.GetMessagesAsync("Piped", Ct));
         Assert.Equal("first\nsecond"u8.ToArray(), message.Body.ToArray());

@@ -58,7 +58,7 @@ public sealed class OutputTests(SharedCluster cluster)
         var incomplete = await ToolRun.OfAsync("topic");
         Assert.Equal(2, incomplete.ExitCode);
         Assert.Contains("create", incomplete.Errors, StringComparison.Ordinal);
-        foreach (var operation in Operations.OperationCatalogue.All)
+        foreach (var operation in OperationCatalogue.All)
         {
             var help = await ToolRun.OfAsync(operation.Noun, operation.Verb, "--help");
             Assert.Equal(0, help.ExitCode);

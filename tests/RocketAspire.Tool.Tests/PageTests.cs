@@ -1,6 +1,5 @@
 using System.Runtime.CompilerServices;
 using System.Text.RegularExpressions;
-using RocketAspire.Tool.Operations;
 
 namespace RocketAspire.Tool.Tests;
 

@@ -24,6 +24,18 @@ public sealed class ProcessTests(SharedCluster cluster)
     }
 
     [Fact]
+    public async Task Tail_ends_with_its_reader()
+    {
+        await cluster.Server.CreateTopicAsync("Headed", cancellationToken: Ct);
+        await ToolRun.DoneAsync(cluster.Server, "message", "send", "Headed", "x");
+        using var tool = Start("message", "tail", "Headed", "--since", "1h", "-n", cluster.Server.ConnectionString, "--timeout", "20");
+        await tool.StandardOutput.ReadLineAsync(Ct).AsTask().WaitAsync(Limit, Ct);
+        tool.StandardOutput.Close();
+        await tool.EndedAsync();
+        Assert.Equal(0, tool.ExitCode);
+    }
+
+    [Fact]
     public async Task A_reader_that_has_seen_enough_causes_no_error()
     {
         await cluster.Server.CreateTopicAsync("Long", cancellationToken: Ct);

@@ -1,3 +1,4 @@
+using System.Text;
 using System.Text.Json;
 using RocketAspire.Testing;
 using RocketAspire.TestSupport;
@@ -21,6 +22,15 @@ internal sealed record ToolRun(int ExitCode, string Output, string Errors)
     public static Task<ToolRun> OfAsync(RocketMQTestServer server, params string[] args) =>
         OfAsync(host => host with { Variable = name => name == "NAMESRV_ADDR" ? server.ConnectionString : null }, args);
 
+    /// <summary>Runs a command with these bytes on standard input. What it writes as bytes becomes its output.</summary>
+    public static async Task<ToolRun> PipedAsync(RocketMQTestServer server, byte[] input, params string[] args)
+    {
+        var written = new MemoryStream();
+        var run = await OfAsync(host => host with { IsInputRedirected = true, OpenStreams = () => (new MemoryStream(input), written) },
+            [.. args, "-n", server.ConnectionString]);
+        return run with { Output = run.Output + Encoding.UTF8.GetString(written.ToArray()) };
+    }
+
     public static Task<ToolRun> OfAsync(params string[] args) => OfAsync(static host => host, args);
 
     public static async Task<ToolRun> OfAsync(Func<ToolHost, ToolHost> change, params string[] args)
@@ -29,7 +39,7 @@ internal sealed record ToolRun(int ExitCode, string Output, string Errors)
         var (output, errors) = (new StringWriter(), new StringWriter());
         var host = new ToolHost
         {
-            Input = TextReader.Null,
+            OpenStreams = () => (Stream.Null, Stream.Null),
             Output = output,
             Errors = errors,
             SettingsFolder = settings.Path,

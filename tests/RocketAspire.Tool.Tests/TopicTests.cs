@@ -52,9 +52,50 @@ public sealed class TopicTests(SharedCluster cluster)
         await ToolRun.DoneAsync(Server, "message", "send", "Kept", "one", "--count", "4");
         var effect = (await ToolRun.DoneAsync(Server, "topic", "delete", "Kept", "--dry-run", "-o", "json")).Json;
         Assert.Equal([1, 1, 1, 1], effect.GetProperty("queues").EnumerateArray().Select(static queue => queue.GetProperty("lostMessages").GetInt32()));
-        effect = (await ToolRun.DoneAsync(Server, "topic", "update", "Kept", "--queues", "1", "--dry-run", "-o", "json")).Json;
+        effect = (await ToolRun.DoneAsync(Server, "topic", "update", "Kept", "--queues", "1", "--force", "--dry-run", "-o", "json")).Json;
         Assert.Equal([1, 1], effect.GetProperty("lostQueues").EnumerateArray().Select(static queue => queue.GetProperty("unreadableMessages").GetInt32()));
         Assert.Equal(4, (await Server.GetMessagesAsync("Kept", TestContext.Current.CancellationToken)).Count);
+    }
+
+    [Fact]
+    public async Task Fewer_queues_hide_no_unread_message()
+    {
+        await ToolRun.DoneAsync(Server, "topic", "create", "Shrunk", "--queues", "4");
+        await ToolRun.DoneAsync(Server, "message", "send", "Shrunk", "x", "--count", "8");
+        (await ToolRun.OfAsync(Server, "topic", "update", "Shrunk", "--read-queues", "2", "--write-queues", "2"))
+            .Failed(1, "no longer read 4 messages", "--force");
+        (await ToolRun.OfAsync(Server, "topic", "update", "Shrunk", "--write-queues", "5")).Failed(1, "that no consumer reads");
+        var run = await ToolRun.DoneAsync(Server, "topic", "update", "Shrunk", "--queues", "2");
+        Assert.Contains("keep reading", run.Errors, StringComparison.Ordinal);
+        Assert.Equal(["4 2", "4 2"], await QueuesAsync("Shrunk"));
+
+        await ToolRun.DoneAsync(Server, "group", "create", "shrinkers");
+        await ToolRun.DoneAsync(Server, "offset", "reset", "shrinkers", "Shrunk", "--to", "end");
+        await ToolRun.DoneAsync(Server, "topic", "update", "Shrunk", "--queues", "2");
+        Assert.Equal(["2 2", "2 2"], await QueuesAsync("Shrunk"));
+    }
+
+    [Theory]
+    [InlineData("create")]
+    [InlineData("update")]
+    public async Task A_topic_comes_to_a_further_broker_with_its_settings(string verb)
+    {
+        await ToolRun.DoneAsync(Server, "topic", "create", "Spread-" + verb, "--queues", "3", "--kind", "delay", "--broker", "broker-a");
+        await ToolRun.DoneAsync(Server, "topic", verb, "Spread-" + verb, "--broker", "broker-b");
+        Assert.Equal(["3 3", "3 3"], await QueuesAsync("Spread-" + verb));
+        var topic = (await Server.Admin.Topics.ListAsync(TestContext.Current.CancellationToken))
+            .Single(one => one.Name == "Spread-" + verb);
+        Assert.Equal("DELAY", topic.Configs["broker-b"].Attributes!["message.type"]);
+    }
+
+    [Fact]
+    public async Task A_namespace_stands_before_names_and_limits_lists()
+    {
+        await ToolRun.DoneAsync(Server, "topic", "create", "Spaced", "--namespace", "north");
+        await ToolRun.DoneAsync(Server, "message", "send", "Spaced", "x", "--namespace", "north");
+        Assert.Single(await Server.GetMessagesAsync("north%Spaced", TestContext.Current.CancellationToken));
+        var listed = (await ToolRun.DoneAsync(Server, "topic", "list", "--namespace", "north", "-o", "json")).Json;
+        Assert.Equal("north%Spaced", Assert.Single(listed.EnumerateArray()).GetProperty("topic").GetString());
     }
 
     [Fact]
@@ -72,4 +113,8 @@ public sealed class TopicTests(SharedCluster cluster)
         (await ToolRun.OfAsync(Server, "topic", "show")).Failed(2, "topic show --help");
         (await ToolRun.OfAsync(Server, "topic", "show", "Orders", "--al")).Failed(2, "'--al'");
     }
+
+    private async Task<IEnumerable<string>> QueuesAsync(string topic) =>
+        (await ToolRun.DoneAsync(Server, "topic", "route", topic, "-o", "json"))
+        .Json.EnumerateArray().Select(static one => $"{one.GetProperty("readQueues")} {one.GetProperty("writeQueues")}");
 }

@@ -27,6 +27,13 @@ internal static class PublishReview
     public static IEnumerable<string> Notes(Publication cluster)
     {
         foreach (var line in Access(cluster)) yield return line;
+        var plan = cluster.Plan;
+        if (plan.Topics.Any(static one => one.Permission is not null || !one.Attributes.IsEmpty)
+            || plan.ConsumerGroups.Any(static one => one.MayConsume is not null || !one.Attributes.IsEmpty))
+        {
+            yield return $"setup.sh sets no permission, consume or attributes; run rocketmq apply {DeclarationsFile.Name} after it";
+        }
+
         foreach (var line in Differences(cluster)) yield return "unlike in development: " + line;
         var given = cluster.Request.Given.Where(static one => one.Name != ClusterOptions.OutputPath.Name).ToList();
         if (given.Count > 0)

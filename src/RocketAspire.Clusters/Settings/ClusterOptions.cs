@@ -43,6 +43,9 @@ internal static class ClusterOptions
     public static readonly ClusterOption<int?> NameServers = Add("name-servers", Number(1, 9),
         "How many name servers, 1 to 9", InUp | InPublish, toolName: "name-server-count");
 
+    public static readonly ClusterOption<string?> Topics = Add("topics", Text("FILE", "a file", static text => text.Length > 0),
+        "A YAML file of topics and groups that the cluster gets, as rocketmq export writes it", InUp | InPublish);
+
     public static readonly ClusterOption<string?> Publish = Add("publish", OneOf(RocketMQSettings.PublishTargets),
         "Writes the cluster for production instead of running it");
 
@@ -63,7 +66,7 @@ internal static class ClusterOptions
     public static readonly ClusterOption<bool?> Sample = Add("sample", Flag, "Runs an order service of three parts on the cluster");
 
     public static readonly ClusterOption<bool?> Console = Add("console", TrueOrFalse,
-        "The web console, at http://127.0.0.1:8082 plus the port offset", byDefault: "true");
+        "The web console, at http://127.0.0.1:8082 plus the port offset", InUp, byDefault: "true");
 
     public static readonly ClusterOption<bool?> Dashboard = Add("dashboard", TrueOrFalse,
         "Aspire's dashboard, at http://127.0.0.1:18888 plus the port offset; in containers also Apache's");

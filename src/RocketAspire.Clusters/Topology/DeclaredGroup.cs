@@ -14,6 +14,11 @@ internal sealed record DeclaredGroup(string Name)
 
     public int? MaxRetries { get; init; }
 
+    public bool? MayConsume { get; init; }
+
+    /// <summary>Attributes of RocketMQ 5.4.</summary>
+    public ImmutableSortedDictionary<string, string> Attributes { get; init; } = ImmutableSortedDictionary<string, string>.Empty;
+
     public string? Problem =>
         TopicNames.WhyInvalidGroup(Name) is { } why ? $"group '{Name}': {why}"
         : MaxRetries < 0 ? $"group {Name}: {MaxRetries} retries asked for; allowed are 0 and more"
@@ -33,8 +38,12 @@ internal sealed record DeclaredGroup(string Name)
         {
             ConsumeMessageOrderly = IsOrdered ?? group.ConsumeMessageOrderly,
             RetryMaxTimes = MaxRetries ?? group.RetryMaxTimes,
+            ConsumeEnable = MayConsume ?? group.ConsumeEnable,
         };
         // A request lists changes of attributes, not the attributes.
-        return group.Equals(existing) ? null : group with { Attributes = null };
+        var changes = Attributes.Except(group.Attributes ?? []).ToDictionary(static one => "+" + one.Key, static one => one.Value);
+        return group.Equals(existing) && changes.Count == 0
+            ? null
+            : group with { Attributes = changes.Count == 0 ? null : new(changes, StringComparer.Ordinal) };
     }
 }

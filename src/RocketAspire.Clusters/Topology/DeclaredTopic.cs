@@ -1,3 +1,4 @@
+using System.Collections.Immutable;
 using RocketAspire.Client;
 using RocketAspire.Protocol.Bodies;
 using RocketAspire.Protocol.Messages;
@@ -9,12 +10,21 @@ internal sealed record DeclaredTopic(string Name)
 {
     public const int DefaultQueues = 4;
 
-    private const int MaxQueues = 1024;
+    public const int MaxQueues = 1024;
 
     /// <summary>The number of queues on each master.</summary>
     public int? Queues { get; init; }
 
     public TopicKind? Kind { get; init; }
+
+    /// <summary>Bits of <see cref="PermName"/>.</summary>
+    public int? Permission { get; init; }
+
+    /// <summary>Attributes of RocketMQ 5 beside the kind.</summary>
+    public ImmutableSortedDictionary<string, string> Attributes { get; init; } = ImmutableSortedDictionary<string, string>.Empty;
+
+    /// <summary>The broker groups that have the topic; empty: all. Only <c>rocketmq apply</c> reads it.</summary>
+    public IReadOnlyList<string> Brokers { get; init; } = Array.Empty<string>();
 
     public string? Problem =>
         TopicNames.WhyInvalidTopic(Name) is { } why ? $"topic '{Name}': {why}"
@@ -33,13 +43,19 @@ internal sealed record DeclaredTopic(string Name)
         // A topic without the attribute is normal, and slaves of RocketMQ 5.3.2 and 5.3.3 fail to copy a topic that has one.
         var type = Kind?.ToString().ToUpperInvariant();
         var changesType = type is not null && type != (topic.Attributes?.GetValueOrDefault(TopicAttributes.MessageType) ?? "NORMAL");
-        if (!changesType && queues == topic.WriteQueueNums && queues <= topic.ReadQueueNums) return null;
+        var attributes =
+            new SortedDictionary<string, string>(Attributes.Except(topic.Attributes ?? []).ToDictionary(), StringComparer.Ordinal);
+        if (changesType) attributes[TopicAttributes.MessageType] = type!;
+        var permission = (topic.Perm & ~PermName.ReadWrite) | (Permission ?? topic.Perm);
+        if (attributes.Count == 0 && permission == topic.Perm && queues == topic.WriteQueueNums && queues <= topic.ReadQueueNums)
+            return null;
         return topic with
         {
             WriteQueueNums = queues,
             // Consumers must still read the messages of queues that producers no longer use.
             ReadQueueNums = Math.Max(queues, topic.ReadQueueNums),
-            Attributes = changesType ? new(StringComparer.Ordinal) { [TopicAttributes.MessageType] = type! } : null,
+            Perm = permission,
+            Attributes = attributes.Count > 0 ? attributes : null,
         };
     }
 

@@ -48,7 +48,7 @@ public sealed class ClusterActions(
             new("Topic saved", topic.TopicName, EditGuard.DescribeFirst(opened, EditGuard.Describe), EditGuard.Describe(topic)),
             () => EditGuard.SaveTopicAsync(gateway.Admin, topic.TopicName, opened, async () => opened.Count == 0
                 ? await TopicOps.CreateAsync(Call, topic, brokers ?? []).ConfigureAwait(false)
-                : (await TopicOps.UpdateAsync(Call, topic.TopicName, brokers ?? [], _ => topic).ConfigureAwait(false)).Change));
+                : (await TopicOps.UpdateAsync(Call, topic.TopicName, brokers ?? [], (_, _) => topic).ConfigureAwait(false)).Change));
 
     public Task DeleteTopicAsync(string topic) => ApplyAsync(
         new("Topic deleted", topic,
@@ -71,13 +71,16 @@ public sealed class ClusterActions(
         () => GroupOps.DeleteAsync(Call, group, withOffsets: true));
 
     /// <param name="before">The values that the page showed.</param>
-    public Task SaveBrokerConfigAsync(
-        string address, IReadOnlyDictionary<string, string> settings, IReadOnlyDictionary<string, string>? before = null) => ApplyAsync(
+    /// <returns>What the broker says of settings that are not in force yet.</returns>
+    public async Task<IReadOnlyList<string>> SaveBrokerConfigAsync(
+        string address, IReadOnlyDictionary<string, string> settings, IReadOnlyDictionary<string, string>? before = null) =>
+            [.. (await ApplyAsync(
         new("Broker settings changed", address, before is null ? null : AuditText.Describe(before), AuditText.Describe(settings)),
-        () => BrokerOps.ConfigureAsync(Call, poller.Current.GroupOf(address), address, settings));
+        () => SettingOps.OfBrokerAsync(Call, poller.Current.GroupOf(address), address, settings), after: null).ConfigureAwait(false))
+        .Where(static one => one.Remark is not null).Select(static one => $"{one.Key}: {one.Remark}")];
 
-    public Task SetWritableAsync(string brokerName, bool mayWrite) => ChangeAsync(
-        new(mayWrite ? "Writes resumed" : "Writes stopped", brokerName), BrokerOps.SetWritable(Call, brokerName, mayWrite).ApplyAsync);
+    public Task SetWritableAsync(string brokerName, bool mayWrite) => ApplyAsync(
+        new(mayWrite ? "Writes resumed" : "Writes stopped", brokerName), () => BrokerOps.SetWritableAsync(Call, brokerName, mayWrite));
 
     public Task<SendResult> SendAsync(RocketMQMessage message) =>
         ApplyAsync(new("Message sent", message.Topic), () => MessageOps.SendAsync(Call, message), static sent => sent.MessageId);
@@ -113,7 +116,7 @@ public sealed class ClusterActions(
         );
 
     public Task DeleteAccountAsync(string accessKey) =>
-        ChangeAsync(new("Account deleted", accessKey), AccountOps.DeleteAccount(Call, accessKey).ApplyAsync);
+        ApplyAsync(new("Account deleted", accessKey), () => AccountOps.DeleteAccountAsync(Call, accessKey));
 
     /// <param name="addresses">The new list.</param>
     /// <param name="before">The list that the page showed.</param>

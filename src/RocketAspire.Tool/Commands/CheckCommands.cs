@@ -54,7 +54,11 @@ internal static class CheckCommands
         {
             var given = settings.Read(line, new GivenSetting("publish", "publish", line.GetValue(kind)!));
             var request = PublishRequest.From(given)!;
-            var content = PublishedCluster.Make(request, LocalPlan.Of(given, ClusterPlan.DefaultTopology));
+            var file = LocalPlan.TopicsOf(given);
+            if (file?.Accounts is [_, ..]) host.Errors.WriteLine("--topics: the published cluster lacks the accounts of the file");
+            var content = PublishedCluster.Make(request,
+                LocalPlan.Of(given, ClusterPlan.DefaultTopology) with { Topics = [.. file?.Topics ?? []],
+                    ConsumerGroups = [.. file?.Groups ?? []] });
             PublishedOutput.Write(request.OutputPath, Path.GetFullPath(request.OutputPath), [(LocalPlan.ClusterName, content)],
                 host.Output);
             return ToolExit.Success;

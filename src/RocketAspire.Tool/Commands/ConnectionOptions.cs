@@ -1,6 +1,8 @@
 using System.CommandLine;
 using System.CommandLine.Completions;
+using System.Globalization;
 using RocketAspire.Tool.Connections;
+using RocketAspire.Tool.Operations;
 
 namespace RocketAspire.Tool.Commands;
 
@@ -40,9 +42,9 @@ internal sealed class ConnectionOptions
         Recursive = true,
     };
 
-    private readonly Option<double?> _timeout = new("--timeout")
+    private readonly Option<string?> _timeout = new("--timeout")
     {
-        Description = "How long each request may take, in seconds (2)",
+        Description = "How long each request may take: seconds, or a time such as 20s (2)",
         HelpName = "SECONDS",
         Recursive = true,
     };
@@ -75,8 +77,13 @@ internal sealed class ConnectionOptions
         SecretKey = line.GetValue(_secretKey),
         Tls = line.GetValue(_tls),
         TrustedRoots = line.GetValue(_trust),
-        Timeout = line.GetValue(_timeout) is not { } seconds ? null
-            : seconds is > 0 and <= 3600 ? TimeSpan.FromSeconds(seconds)
-            : throw ToolException.WrongArgument("--timeout: allowed are up to 3600 seconds"),
+        Timeout = line.GetValue(_timeout) is { } text ? ParseTimeout(text) : null,
     };
+
+    private static TimeSpan ParseTimeout(string text) =>
+        (double.TryParse(text, NumberStyles.AllowDecimalPoint, CultureInfo.InvariantCulture, out var seconds)
+            ? seconds
+            : TimeText.TryDuration(text)?.TotalSeconds) is > 0 and <= 3600 and var allowed
+            ? TimeSpan.FromSeconds(allowed)
+            : throw ToolException.WrongArgument($"--timeout: '{text}' is not allowed; allowed are up to 3600 seconds, such as 20 or 20s");
 }

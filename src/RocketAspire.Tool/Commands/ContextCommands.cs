@@ -51,6 +51,8 @@ internal static class ContextCommands
         {
             var choice = connection.Read(line);
             if (choice.NameServers is null) throw ToolException.WrongArgument("--name-servers is missing");
+            if (choice.Timeout is not null)
+                throw ToolException.WrongArgument("--timeout: a context doesn't keep it; give it to each command");
             if (!NameServerList.TryParse(choice.NameServers, out _, out var problem)) throw ToolException.WrongArgument(problem);
             // Also finds keys and certificates that don't go together.
             choice.ToOptions(host);
@@ -83,6 +85,7 @@ internal static class ContextCommands
             if (!saved.Contexts.ContainsKey(context)) throw ToolException.NotFound($"there is no context {context}; see rocketmq context list");
             file.Write(change(saved, context));
             host.Output.WriteLine($"rocketmq {did} context {context}");
+            if (ConnectionChoice.OverriddenContext(host) is { } warning) host.Errors.WriteLine("rocketmq: " + warning);
             return ToolExit.Success;
         });
         return command;

@@ -15,7 +15,8 @@ internal static class McpCommand
         connection.AddTo(command);
         command.SetAction(async (line, cancellationToken) =>
         {
-            var tools = new ClusterTools(connection.Read(line).ToOptions(host), line.GetValue(allowChanges));
+            var (options, name, _) = connection.Read(line).Resolve(host);
+            var tools = new ClusterTools(options, name, line.GetValue(allowChanges), host.Time);
             var version = Assembly.GetExecutingAssembly().GetCustomAttribute<AssemblyInformationalVersionAttribute>()!.InformationalVersion;
             var (input, output) = host.OpenStreams();
             var transport = new StreamServerTransport(input, output, "rocketmq");

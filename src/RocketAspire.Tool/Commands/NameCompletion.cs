@@ -35,7 +35,7 @@ internal static class NameCompletion
     private static async Task<IReadOnlyList<string>> FindAsync(RocketMQClientOptions options, InputSubject subject)
     {
         using var limit = new CancellationTokenSource(LookupTimeout);
-        var session = new ClusterSession(options);
+        var session = new ClusterSession(options) { Name = "" };
         await using (session.ConfigureAwait(false))
         {
             return subject switch

@@ -9,6 +9,8 @@ namespace RocketAspire.Tool.Commands;
 /// <summary>Makes a command of an operation: its inputs become arguments and options.</summary>
 internal sealed class OperationCommand
 {
+    private static readonly TimeSpan ReaderInterval = TimeSpan.FromMilliseconds(200);
+
     private readonly ToolHost _host;
     private readonly Operation _operation;
     private readonly ConnectionOptions _connection;
@@ -63,7 +65,8 @@ internal sealed class OperationCommand
         }
         else
         {
-            var one = new Argument<string?>(input.Name) { Arity = input.TakesInput ? ArgumentArity.ZeroOrOne : ArgumentArity.ExactlyOne };
+            var one = new Argument<string?>(input.Name) { Arity = input.IsRequired && !input.TakesInput ? ArgumentArity.ExactlyOne
+                : ArgumentArity.ZeroOrOne };
             _values.Add((input, line => line.GetValue(one) is { } text ? [text] : []));
             argument = one;
         }
@@ -99,43 +102,51 @@ internal sealed class OperationCommand
     private void Complete(List<Func<CompletionContext, IEnumerable<CompletionItem>>> sources, Input input)
     {
         if (input.Choices.Count > 0) sources.Add(_ => input.Choices.Select(static choice => new CompletionItem(choice)));
-        else if (input.Subject != InputSubject.Other) sources.Add(NameCompletion.Of(_host, _connection, input.Subject));
+        else if (input.Subject != InputSubject.Other && !input.IsNew) sources.Add(NameCompletion.Of(_host, _connection, input.Subject));
     }
 
     private async Task<int> RunAsync(ParseResult line, CancellationToken cancellationToken)
     {
-        var values = new Dictionary<string, IReadOnlyList<string>>(StringComparer.Ordinal);
-        foreach (var (input, read) in _values) values[input.Name] = FromInput(input, read(line));
-        var given = new InputValues(values);
-        given.Check(_operation.Inputs, static input => input.IsPositional ? input.Name : "--" + input.Name);
-        var session = new ClusterSession(_connection.Read(line).ToOptions(_host));
+        var given = new InputValues(_values.ToDictionary(static one => one.Input.Name, one => one.Read(line), StringComparer.Ordinal));
+        given.Check(_operation.Inputs, static input => input.IsPositional ? input.Name : "--" + input.Name, readsInput: true);
+        var (options, name, _) = _connection.Read(line).Resolve(_host);
+        var session = new ClusterSession(options) { Name = name };
         await using (session.ConfigureAwait(false))
         {
-            session.GapFound += (node, reason) => _host.Errors.WriteLine($"rocketmq: {node} doesn't answer, so its part is missing: {reason}");
-            var call = new OperationCall(session, given, cancellationToken);
+            session.GapFound += (node, reason) => Warn($"{node} doesn't answer, so its part is missing: {reason}");
+            session.NoteFound += Warn;
+            using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+            if (_operation.IsEndless) _ = EndWithReaderAsync(stop);
+            var call = new OperationCall(session, given, _host, stop.Token);
             var isDry = _operation.IsChange && line.GetValue(_dryRun);
             try
             {
                 var answer = await (isDry ? _operation.PreviewAsync!(call) : _operation.RunAsync(call)).ConfigureAwait(false);
-                await new AnswerWriter(_host, asJson: line.GetValue(_output) == RootCommands.Json).WriteAsync(answer, cancellationToken)
+                if (_operation.IsChange && answer is AnswerFacts facts) facts.With("cluster", name);
+                await new AnswerWriter(_host, asJson: line.GetValue(_output) == RootCommands.Json).WriteAsync(answer, stop.Token)
                     .ConfigureAwait(false);
             }
-            catch (OperationCanceledException) when (_operation.IsEndless && cancellationToken.IsCancellationRequested)
+            catch (OperationCanceledException) when (_operation.IsEndless && stop.IsCancellationRequested)
             {
                 return ToolExit.Success;
             }
+            finally
+            {
+                await stop.CancelAsync().ConfigureAwait(false);
+            }
 
-            return session.Gaps.Count == 0 ? ToolExit.Success : ToolExit.Unreachable;
+            return call.IsComplete ? session.ExitCode : ToolExit.Unreachable;
         }
     }
 
-    private IReadOnlyList<string> FromInput(Input input, IReadOnlyList<string> texts)
+    private void Warn(string text) => _host.Errors.WriteLine("rocketmq: " + CellText.OneLine(text));
+
+    /// <summary>Ends the command when the reader of its output has ended, also while there is nothing to write.</summary>
+    private async Task EndWithReaderAsync(CancellationTokenSource stop)
     {
-        if (!input.TakesInput || texts is not ([] or ["-"])) return texts;
-        if (texts.Count == 0 && !_host.IsInputRedirected) return texts;
-        // echo and editors end a text with a line break, which isn't part of the message.
-        var text = _host.Input.ReadToEnd();
-        return [text.EndsWith("\r\n", StringComparison.Ordinal) ? text[..^2] : text.EndsWith('\n') ? text[..^1] : text];
+        var token = stop.Token;
+        while (!_host.IsOutputClosed()) await Task.Delay(ReaderInterval, token).ConfigureAwait(false);
+        await stop.CancelAsync().ConfigureAwait(false);
     }
 
     private static string Sentence(Input input) => char.ToUpperInvariant(input.Description[0]) + input.Description[1..];

@@ -1,5 +1,5 @@
 using System.CommandLine;
-using RocketAspire.Tool.Operations;
+using RocketAspire.Tool.Declarations;
 
 namespace RocketAspire.Tool.Commands;
 
@@ -29,7 +29,17 @@ internal static class RootCommands
             root.Subcommands.Add(command);
         }
 
+        foreach (var operation in DeclarationOperations.Operations)
+        {
+            var command = OperationCommand.Create(host, operation, connection, output);
+            connection.AddTo(command);
+            // An export is always YAML.
+            if (operation.Verb != "export") command.Options.Add(output);
+            root.Subcommands.Add(command);
+        }
+
         root.Subcommands.Add(UpCommand.Create(host, output));
+        root.Subcommands.Add(ConsoleCommand.Create(host, connection));
         root.Subcommands.Add(CheckCommands.Lint(host, output));
         root.Subcommands.Add(CheckCommands.Doctor(host, connection, output));
         root.Subcommands.Add(CheckCommands.Publish(host));

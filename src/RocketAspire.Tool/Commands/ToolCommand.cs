@@ -3,6 +3,7 @@ using System.CommandLine.Invocation;
 using RocketAspire.Platform;
 using RocketAspire.Protocol.Config;
 using RocketAspire.Tool.Connections;
+using RocketAspire.Tool.Output;
 
 namespace RocketAspire.Tool.Commands;
 
@@ -22,7 +23,8 @@ internal static class ToolCommand
                 return ToolExit.Success;
             }
 
-            var line = root.Parse(args);
+            // A body or a secret may begin with @, which would otherwise name a file of arguments.
+            var line = root.Parse(args, new ParserConfiguration { ResponseFileTokenReplacer = null });
             if (line.Action is ParseErrorAction) return await ExplainAsync(line, host).ConfigureAwait(false);
             var settings = new InvocationConfiguration
             {
@@ -40,7 +42,7 @@ internal static class ToolCommand
         catch (Exception e) when (FailureText.Of(e) is not null)
         {
             var failure = FailureText.Of(e)!;
-            await host.Errors.WriteLineAsync("rocketmq: " + failure.Message).ConfigureAwait(false);
+            await host.Errors.WriteLineAsync("rocketmq: " + CellText.OneLine(failure.Message)).ConfigureAwait(false);
             return failure.ExitCode;
         }
     }

@@ -1,11 +1,15 @@
 using System.CommandLine;
 using System.Diagnostics;
+using RocketAspire.Client;
 using RocketAspire.Hosting.Settings;
 using RocketAspire.Hosting.Topology;
 using RocketAspire.Local;
 using RocketAspire.Remoting;
 using RocketAspire.Store;
+using RocketAspire.Tool.Connections;
+using RocketAspire.Tool.Declarations;
 using RocketAspire.Tool.Local;
+using RocketAspire.Tool.Operations;
 using RocketAspire.Tool.Output;
 
 namespace RocketAspire.Tool.Commands;
@@ -38,20 +42,23 @@ internal sealed class UpCommand
     private async Task<int> RunAsync(ParseResult line, CancellationToken cancellationToken)
     {
         var settings = _settings.Read(line);
+        var topics = LocalPlan.TopicsOf(settings);
         using var folder = LocalFolder.Open(settings.DataPath);
         using var warnings = new NodeWarnings(_host.Errors, line.GetValue(_verbose));
         try
         {
-            await using var cluster = new InProcessCluster(LocalPlan.Place(settings, folder.Path), new() { Logs = _ => warnings });
+            await using var cluster =
+                new InProcessCluster(LocalPlan.Place(settings, folder.Path, out var offset), new() { Logs = _ => warnings });
             foreach (var dropped in cluster.DroppedChanges) await _host.Errors.WriteLineAsync(dropped).ConfigureAwait(false);
             await cluster.StartAsync(Timeout.InfiniteTimeSpan, cancellationToken).ConfigureAwait(false);
             await using var proxy = await LocalProxy.StartAsync(cluster, warnings, _host.Errors, cancellationToken).ConfigureAwait(false);
+            var options = LocalPlan.ClientOf(cluster);
+            if (topics is not null) await LoadAsync(options, topics, cancellationToken).ConfigureAwait(false);
             warnings.Started(isReady: true);
+            await using var console = settings.Console ? StartConsole(options, folder, offset) : null;
             // Users feel the time since the start of the process.
             var answer = Describe(cluster.Topology, folder, proxy is not null, Stopwatch.GetElapsedTime(_host.StartedAt));
-            await new AnswerWriter(_host, line.GetValue(_output) == RootCommands.Json).WriteAsync(answer, cancellationToken)
-                .ConfigureAwait(false);
-            await _host.Output.FlushAsync(cancellationToken).ConfigureAwait(false);
+            await AnswerAsync(answer, console, line.GetValue(_output) == RootCommands.Json, cancellationToken).ConfigureAwait(false);
             var failed = await Task.WhenAny(cluster.Brokers.Select(static node => node.Broker!.Failed)).WaitAsync(cancellationToken)
                 .ConfigureAwait(false);
             throw new ToolException(ToolExit.Failed, $"a node has stopped: {await failed.ConfigureAwait(false)}");
@@ -65,6 +72,48 @@ internal sealed class UpCommand
             warnings.Started(isReady: false);
             throw new ToolException(ToolExit.Failed, e.Message.ReplaceLineEndings(" "), e);
         }
+    }
+
+    private async Task LoadAsync(RocketMQClientOptions options, DeclarationSet topics, CancellationToken cancellationToken)
+    {
+        await using var session = new ClusterSession(options) { Name = LocalPlan.ClusterName };
+        session.NoteFound += text => _host.Errors.WriteLine("--topics: " + text);
+        var call = new OperationCall(session, new(new Dictionary<string, IReadOnlyList<string>>()), _host, cancellationToken);
+        await DeclarationOperations.LoadAsync(call, topics).ConfigureAwait(false);
+    }
+
+    /// <summary>Null when the console can't start. The cluster runs without it then, and a line says why.</summary>
+    private ConsoleProcess? StartConsole(RocketMQClientOptions options, LocalFolder folder, int portOffset)
+    {
+        var port = ConsoleProcess.UsualPort + portOffset;
+        try
+        {
+            return PortCheck.OptionalPortTaken(RocketMQSettings.Loopback, port, "console", "web console") is { } taken
+                ? throw new ToolException(ToolExit.Failed, taken)
+                : ConsoleProcess.Start(options,
+                    [$"--urls=http://{RocketMQSettings.Loopback}:{port}", "--data="
+                        + (folder.IsKept ? Path.Combine(folder.Path, "console") : "off")],
+                    _host.Errors);
+        }
+        catch (ToolException e)
+        {
+            _host.Errors.WriteLine(e.Message);
+            return null;
+        }
+    }
+
+    /// <summary>
+    /// People see the cluster's addresses at once and the console's when it answers. JSON is one object, which waits for both.
+    /// </summary>
+    private async Task AnswerAsync(AnswerFacts answer, ConsoleProcess? console, bool asJson, CancellationToken cancellationToken)
+    {
+        var writer = new AnswerWriter(_host, asJson);
+        if (!asJson) await writer.WriteAsync(answer, cancellationToken).ConfigureAwait(false);
+        var url = console is null ? null : await console.WaitAsync(cancellationToken).ConfigureAwait(false);
+        if (console is not null && url is null) _host.Errors.WriteLine("console: it has not started, so the cluster runs without it");
+        if (asJson) await writer.WriteAsync(answer.With("console", url), cancellationToken).ConfigureAwait(false);
+        else if (url is not null) _host.Output.WriteLine("console: " + url);
+        await _host.Output.FlushAsync(cancellationToken).ConfigureAwait(false);
     }
 
     private static AnswerFacts Describe(ClusterTopology topology, LocalFolder folder, bool hasProxy, TimeSpan took)

@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using RocketAspire.Client;
 
 namespace RocketAspire.Tool.Connections;
@@ -6,6 +7,7 @@ namespace RocketAspire.Tool.Connections;
 internal sealed class ClusterSession : IAsyncDisposable
 {
     private readonly SortedDictionary<string, string> _gaps = new(StringComparer.Ordinal);
+    private readonly ConcurrentDictionary<string, bool> _notes = new(StringComparer.Ordinal);
 
     public ClusterSession(RocketMQClientOptions options)
     {
@@ -16,6 +18,18 @@ internal sealed class ClusterSession : IAsyncDisposable
 
     /// <summary>Raised on any thread when a node is first found silent, with its name and the reason.</summary>
     public event Action<string, string>? GapFound;
+
+    /// <summary>Raised on any thread, once for each text.</summary>
+    public event Action<string>? NoteFound;
+
+    /// <summary>How answers name the cluster.</summary>
+    public required string Name { get; init; }
+
+    /// <summary>The exit code of a command that ends with an answer; a gap has its own.</summary>
+    public int ExitCode { get; set; }
+
+    /// <summary>What the user should know beside the answer.</summary>
+    public IReadOnlyList<string> Notes => [.. _notes.Keys.Order(StringComparer.Ordinal)];
 
     public RocketMQConnection Connection { get; }
 
@@ -40,6 +54,11 @@ internal sealed class ClusterSession : IAsyncDisposable
         lock (_gaps)
             if (!_gaps.TryAdd(node, reason.Message)) return;
         GapFound?.Invoke(node, reason.Message);
+    }
+
+    public void AddNote(string text)
+    {
+        if (_notes.TryAdd(text, true)) NoteFound?.Invoke(text);
     }
 
     public ValueTask DisposeAsync() => Connection.DisposeAsync();

@@ -36,9 +36,13 @@ internal sealed record ConnectionChoice
     public TimeSpan? Timeout { get; init; }
 
     /// <exception cref="ToolException">The settings are wrong or don't go together.</exception>
-    public RocketMQClientOptions ToOptions(ToolHost host)
+    public RocketMQClientOptions ToOptions(ToolHost host) => Resolve(host).Options;
+
+    /// <returns>Also the cluster's name for answers, and the file of roots that certificates must lead to.</returns>
+    /// <exception cref="ToolException">The settings are wrong or don't go together.</exception>
+    public (RocketMQClientOptions Options, string Name, string? Roots) Resolve(ToolHost host)
     {
-        var saved = Find(host);
+        var (saved, context) = Find(host);
         var accessKey = AccessKey ?? host.Variable(AccessKeyVariable) ?? saved.AccessKey;
         var secretKey = SecretKey ?? host.Variable(SecretKeyVariable) ?? saved.SecretKey;
         if (string.IsNullOrEmpty(accessKey) != string.IsNullOrEmpty(secretKey))
@@ -48,7 +52,7 @@ internal sealed record ConnectionChoice
         }
         if (!NameServerList.TryParse(saved.NameServers, out var nameServers, out var problem)) throw ToolException.WrongArgument(problem);
         var timeout = Timeout ?? TimeSpan.FromTicks(Math.Min(LongestTimeout.Ticks, AllNameServers.Ticks / nameServers.Count));
-        return new RocketMQClientOptions
+        var options = new RocketMQClientOptions
         {
             NameServers = nameServers,
             RequestTimeout = timeout,
@@ -56,19 +60,43 @@ internal sealed record ConnectionChoice
             Credentials = string.IsNullOrEmpty(accessKey) ? null : new AclCredentials(accessKey, secretKey!),
             Tls = Tls || saved.Tls || TrustedRoots is not null ? OpenTls(TrustedRoots ?? saved.TrustedRoots) : null,
         };
+        var addresses = string.Join(';', nameServers);
+        return (options, context is null ? addresses : $"{context} ({addresses})", TrustedRoots ?? saved.TrustedRoots);
+    }
+
+    /// <summary>Returns a warning when the environment names another cluster than the current context; else null.</summary>
+    public static string? OverriddenContext(ToolHost host)
+    {
+        if (host.Variable(NameServersVariable) is not { Length: > 0 } variable) return null;
+        try
+        {
+            var all = new ContextFile(host.SettingsFolder).Read();
+            return all.Current is { } name && all.Contexts.TryGetValue(name, out var saved) && saved.NameServers != variable
+                ? $"{NameServersVariable}={variable} wins over the current context {name}; unset it, or add --context {name}"
+                : null;
+        }
+        catch (ToolException)
+        {
+            // The command needs no context, so a damaged file must not stop it.
+            return null;
+        }
     }
 
     /// <summary>An option wins over the environment, and the environment over the current context.</summary>
-    private SavedContext Find(ToolHost host)
+    private (SavedContext Saved, string? Context) Find(ToolHost host)
     {
         if (NameServers is not null && Context is not null)
             throw ToolException.WrongArgument("--name-servers and --context both name a cluster: leave one out");
-        if (NameServers is not null) return new SavedContext { NameServers = NameServers };
+        if (NameServers is not null) return (new() { NameServers = NameServers }, null);
         if (Context is null && host.Variable(NameServersVariable) is { Length: > 0 } variable)
-            return new SavedContext { NameServers = variable };
+        {
+            if (OverriddenContext(host) is { } line) host.Errors.WriteLine("rocketmq: " + line);
+            return (new() { NameServers = variable }, null);
+        }
+
         var contexts = new ContextFile(host.SettingsFolder).Read();
-        if ((Context ?? contexts.Current) is not { } name) return new SavedContext { NameServers = Local };
-        if (contexts.Contexts.TryGetValue(name, out var saved)) return saved;
+        if ((Context ?? contexts.Current) is not { } name) return (new() { NameServers = Local }, null);
+        if (contexts.Contexts.TryGetValue(name, out var saved)) return (saved, name);
         var near = UnknownKeys.Nearest(name, contexts.Contexts.Keys);
         throw ToolException.NotFound($"there is no context {name}; {(near is null ? "see rocketmq context list" : $"did you mean {near}?")}");
     }

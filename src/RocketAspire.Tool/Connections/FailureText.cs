@@ -1,3 +1,4 @@
+using System.Text.RegularExpressions;
 using RocketAspire.Client;
 using RocketAspire.Hosting;
 using RocketAspire.Operations;
@@ -7,7 +8,7 @@ using RocketAspire.Remoting;
 namespace RocketAspire.Tool.Connections;
 
 /// <summary>Turns a failure into one line, the cause and the next step, with an exit code.</summary>
-internal static class FailureText
+internal static partial class FailureText
 {
     private const string UsualPort = "use the name server's port, 9876 by default";
 
@@ -20,12 +21,14 @@ internal static class FailureText
         OperationException refused => Of(refused),
         RocketMQNameServersUnavailableException none => NoNameServer(none),
         RocketMQPartialChangeException partial =>
-            new(CodeOf(partial.Failed[0].Reason), Line(partial.Message, AdviceOf(partial.Failed[0].Reason))),
+            new(CodeOf(partial.Failed[0].Reason), Line(MessageOf(partial), AdviceOf(partial.Failed[0].Reason))),
         RocketMQException known => new(CodeOf(known), Line(MessageOf(known), AdviceOf(known))),
         RemotingConnectException or RemotingTimeoutException or RemotingSendException =>
             new(ToolExit.Unreachable, Line(failure.Message, AdviceOf(failure))),
-        FormatException or ArgumentException => new(ToolExit.WrongArguments, failure.Message),
-        IOException or UnauthorizedAccessException => new(ToolExit.Failed, failure.Message),
+        FormatException or ArgumentException => new(ToolExit.WrongArguments, Line(failure.Message, null)),
+        IOException or UnauthorizedAccessException or InvalidDataException => new(ToolExit.Failed, Line(failure.Message, null)),
+        System.Text.Json.JsonException or Protocol.Bodies.FastJsonException =>
+            new(ToolExit.Failed, "the answer of a node or client can't be read"),
         _ => null,
     };
 
@@ -38,10 +41,24 @@ internal static class FailureText
             Refusals.NoGroup => (ToolExit.NotFound, "see rocketmq group list"),
             Refusals.NoBroker => (ToolExit.NotFound, "see rocketmq broker list"),
             Refusals.NoAccount => (ToolExit.NotFound, "see rocketmq account list"),
+            Refusals.NoSetting when refused.Fill("{0}") is "controller" or "name-server" => (ToolExit.NotFound, "see rocketmq {0} config"),
             Refusals.NoSetting => (ToolExit.NotFound, "see rocketmq broker config {0}"),
             Refusals.NoQueue => (ToolExit.NotFound, "see rocketmq topic show"),
             Refusals.NoGroupSettings => (ToolExit.NotFound, "create them with rocketmq group create"),
-            Refusals.NotOnBroker => (ToolExit.NotFound, "see rocketmq topic route {0}"),
+            Refusals.NoClient => (ToolExit.NotFound, "see rocketmq group clients {0}"),
+            Refusals.NoRule => (ToolExit.NotFound, "see rocketmq account list"),
+            Refusals.NoOffsets => (ToolExit.NotFound, "see rocketmq offset list {0}"),
+            Refusals.NoMaster => (ToolExit.Unreachable, "start it, and see rocketmq broker list"),
+            Refusals.WrongValue => (ToolExit.WrongArguments, null),
+            Refusals.BeyondQueue => (ToolExit.WrongArguments, "see rocketmq topic show"),
+            Refusals.NeedsRelease => (ToolExit.Failed, "leave that out"),
+            Refusals.FixedSetting => (ToolExit.Failed, "change the node's file and restart it"),
+            Refusals.HidesMessages => (ToolExit.Failed, "use --write-queues, or --force to lose them"),
+            Refusals.UnreadQueues => (ToolExit.Failed, "give at least as many read queues"),
+            Refusals.HiddenAccount => (ToolExit.Failed, "give all its settings and permissions, and --force"),
+            Refusals.ReadOnlyBroker => (ToolExit.Failed, "use rocketmq broker set {0} brokerPermission=6"),
+            Refusals.NoPriorities => (ToolExit.Failed, "create such a topic with rocketmq topic create --kind priority"),
+            Refusals.NotRevived => (ToolExit.Unreachable, "look at the group before you resend again"),
             Refusals.TopicExists => (ToolExit.Failed, "change it with rocketmq topic update"),
             Refusals.GroupExists => (ToolExit.Failed, "change it with rocketmq group update"),
             Refusals.AccountExists => (ToolExit.Failed, "change it with rocketmq account update"),
@@ -67,7 +84,7 @@ internal static class FailureText
 
     private static string Line(string message, string? advice)
     {
-        var line = message.ReplaceLineEndings(" ").TrimEnd('.', ' ');
+        var line = ForDevelopers().Replace(message.ReplaceLineEndings(" "), "").TrimEnd('.', ' ');
         return advice is null || line.Contains(advice, StringComparison.Ordinal) ? line : $"{line}; {advice}";
     }
 
@@ -76,6 +93,7 @@ internal static class FailureText
         RocketMQResponseException { IsFromProxy: true } refused => $"{refused.Address}: {refused.Remark}",
         RocketMQResponseException refused when IsNoNameServer(refused) => "the node at the name servers' address is no name server",
         RocketMQResponseException { Remark: { Length: > 0 } remark } refused => $"{refused.Address} refused: {remark}",
+        RocketMQPartialChangeException { Done.Count: 0 } partial => $"{partial.Message} (done on none)",
         _ => failure.Message,
     };
 
@@ -97,6 +115,7 @@ internal static class FailureText
         RocketMQResponseException refused when IsNoNameServer(refused) => ToolExit.Unreachable,
         RocketMQResponseException refused when IsAboutAccount(refused) => ToolExit.NotPermitted,
         RocketMQResponseException { Code: ResponseCode.TopicNotExist or ResponseCode.SubscriptionGroupNotExist } => ToolExit.NotFound,
+        OperationException refused => Of(refused).ExitCode,
         RocketMQTopicNotFoundException or RocketMQBrokerNotFoundException => ToolExit.NotFound,
         RemotingConnectException or RemotingTimeoutException or RemotingSendException => ToolExit.Unreachable,
         _ => ToolExit.Failed,
@@ -124,4 +143,8 @@ internal static class FailureText
             && (refused.Remark?.Contains("acl", StringComparison.OrdinalIgnoreCase) == true
                 || refused.Remark?.Contains("signature", StringComparison.OrdinalIgnoreCase) == true
                 || refused.Remark?.Contains("accessKey", StringComparison.OrdinalIgnoreCase) == true));
+
+    /// <summary>The parameter in a text of .NET, and the class and the line of code in a text of Java.</summary>
+    [GeneratedRegex(@" \(Parameter '\w+'\)|\b(?:[a-z]+\.)+\w+(?:Exception|Error): |, (?:[\w$<>]+\.)+[\w$<>]+\(\w+\.java:\d+\)")]
+    private static partial Regex ForDevelopers();
 }

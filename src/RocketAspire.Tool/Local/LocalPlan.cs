@@ -1,5 +1,7 @@
 using System.Globalization;
+using RocketAspire.Client;
 using RocketAspire.Hosting;
+using RocketAspire.Hosting.Readiness;
 using RocketAspire.Hosting.Settings;
 using RocketAspire.Hosting.Topology;
 using RocketAspire.Local;
@@ -20,17 +22,17 @@ internal static class LocalPlan
 
     /// <summary>Places the cluster at its usual ports, or at free ones when the user leaves the choice.</summary>
     /// <exception cref="RocketMQSettingException">The ports are taken, or the plan can't work.</exception>
-    public static PlacedCluster Place(RocketMQSettings settings, string folder)
+    public static PlacedCluster Place(RocketMQSettings settings, string folder, out int portOffset)
     {
         var plan = Of(settings, DefaultTopology);
         var bind = Placement(0).BindAddress ?? "0.0.0.0";
         if (settings.PortOffset is not { } offset)
         {
             var block = PortBlock.Reserve(free => PortCheck.AllFree(At(free), bind));
-            return new PlacedCluster(At(block.Offset), folder, block);
+            return new PlacedCluster(At(portOffset = block.Offset), folder, block);
         }
 
-        var topology = At(offset);
+        var topology = At(portOffset = offset);
         return PortCheck.FirstTaken(topology, bind) is { } taken
             ? throw new RocketMQSettingException(taken, RocketMQSettingException.Machine)
             : new PlacedCluster(topology, folder, settings.HasPortOffset ? null : PortBlock.TryUsual());
@@ -41,6 +43,19 @@ internal static class LocalPlan
         ClusterTopology At(int at) =>
             TopologyPlanner.Place(plan, Placement(at), out var problems) ?? throw new RocketMQSettingException(problems[0]);
     }
+
+    /// <summary>Reads the file of <c>--topics</c>; null without that option.</summary>
+    public static DeclarationSet? TopicsOf(RocketMQSettings settings) =>
+        settings.Get(ClusterOptions.Topics) is { } path ? TopicsFile.Read(Path.GetFullPath(path), path) : null;
+
+    /// <summary>How the tool and the console reach the cluster. Kept settings of its brokers may demand an account or TLS.</summary>
+    public static RocketMQClientOptions ClientOf(InProcessCluster cluster) => new()
+    {
+        NameServers = [.. cluster.NameServers.Select(static node => node.Address)],
+        RequestTimeout = TimeSpan.FromSeconds(30),
+        Credentials = ProbeAccount.Of(cluster.Topology, cluster.Folder)?.Credentials,
+        Tls = ProbeTls.Of(cluster.Topology),
+    };
 
     /// <summary>How many nodes of a kind, as people say it.</summary>
     public static string Count(int number, string what) => string.Create(CultureInfo.InvariantCulture, $"{number} {what}{(number == 1 ? "" : "s")}");

@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using System.Text.Json;
+using ModelContextProtocol;
 using ModelContextProtocol.Protocol;
 using ModelContextProtocol.Server;
 using RocketAspire.Client;
@@ -11,22 +12,26 @@ namespace RocketAspire.Tool.Mcp;
 
 /// <summary>Offers the operations to assistants. Reading works at once; a change is made only after its preview.</summary>
 /// <param name="allowsChanges">Whether operations that change something are offered.</param>
-internal sealed class ClusterTools(RocketMQClientOptions options, bool allowsChanges)
+internal sealed class ClusterTools(RocketMQClientOptions options, string cluster, bool allowsChanges, TimeProvider time)
 {
     /// <summary>A longer answer would fill an assistant's memory with one call.</summary>
     private const int MostCharacters = 100_000;
 
+    private const int MostOfBody = 10_000;
+
+    private static readonly TimeSpan PreviewLife = TimeSpan.FromMinutes(5);
+
     private readonly Dictionary<string, Operation> _operations = OperationCatalogue.All.Append(DoctorOperation.Instance)
-        .Where(operation => !operation.IsEndless && (allowsChanges || !operation.IsChange))
+        .Where(operation => !operation.IsEndless && !operation.IsLocal && (allowsChanges || !operation.IsChange))
         .ToDictionary(ToolSchema.NameOf, StringComparer.Ordinal);
 
     // The previewed changes, by tool and values.
-    private readonly ConcurrentDictionary<string, bool> _previewed = new(StringComparer.Ordinal);
+    private readonly ConcurrentDictionary<string, Preview> _previewed = new(StringComparer.Ordinal);
 
     public McpServerOptions ToServerOptions(string version) => new()
     {
         ServerInfo = new Implementation { Name = "rocketmq", Version = version },
-        ServerInstructions = "Inspects the RocketMQ cluster at " + string.Join(';', options.NameServers) + ". " + (allowsChanges
+        ServerInstructions = $"Inspects the RocketMQ cluster {cluster}. " + (allowsChanges
             ? "Each tool that changes something first tells its effect; tell the user before you repeat the call with confirm=true."
             : "It can't change anything; for that its user starts it with --allow-changes."),
         Capabilities = new ServerCapabilities { Tools = new ToolsCapability() },
@@ -48,12 +53,23 @@ internal sealed class ClusterTools(RocketMQClientOptions options, bool allowsCha
 
     private async ValueTask<CallToolResult> CallAsync(CallToolRequestParams request, CancellationToken cancellationToken)
     {
+        if (!_operations.TryGetValue(request.Name, out var operation))
+        {
+            var advice = allowsChanges ? "" : "; tools that change something need --allow-changes";
+            throw new McpProtocolException($"there is no tool {request.Name}{advice}", McpErrorCode.InvalidParams);
+        }
+
         try
         {
-            if (!_operations.TryGetValue(request.Name, out var operation))
-                throw ToolException.NotFound($"there is no tool {request.Name}{(allowsChanges ? "" : "; tools that change something need --allow-changes")}");
             var values = ToolSchema.Read(operation, request.Arguments);
-            return await CallAsync(operation, values, request, cancellationToken).ConfigureAwait(false);
+            var session = new ClusterSession(options) { Name = cluster };
+            await using (session.ConfigureAwait(false))
+            {
+                var call = new OperationCall(session, values, null, cancellationToken);
+                return operation.IsChange
+                    ? await ChangeAsync(operation, call, request).ConfigureAwait(false)
+                    : Result(Text(await operation.RunAsync(call).ConfigureAwait(false), session));
+            }
         }
         catch (Exception e) when (FailureText.Of(e) is not null)
         {
@@ -61,27 +77,31 @@ internal sealed class ClusterTools(RocketMQClientOptions options, bool allowsCha
         }
     }
 
-    private async Task<CallToolResult> CallAsync(
-        Operation operation, InputValues values, CallToolRequestParams request, CancellationToken cancellationToken)
+    private async Task<CallToolResult> ChangeAsync(Operation operation, OperationCall call, CallToolRequestParams request)
     {
-        var session = new ClusterSession(options);
-        await using (session.ConfigureAwait(false))
+        var key = KeyOf(request);
+        var isConfirmed = request.Arguments?.TryGetValue(ToolSchema.Confirm, out var confirm) == true
+            && confirm.ValueKind == JsonValueKind.True;
+        // Each preview allows one change, so that a repeated call doesn't send or delete twice unnoticed.
+        if (!_previewed.TryRemove(key, out var before) && isConfirmed)
+            throw ToolException.WrongArgument("this change's effect wasn't told yet: first call without confirm and with the same values");
+        var effect = await operation.PreviewAsync!(call).ConfigureAwait(false);
+        var now = new Preview(time.GetUtcNow(), (effect as AnswerFacts)?.Stake, JsonText.Of(effect));
+        var reason = !isConfirmed ? null
+            : now.At - before!.At > PreviewLife ? "The preview has expired. "
+            : !before.Covers(now) ? "The effect has changed since the preview. "
+            : null;
+        if (isConfirmed && reason is null)
         {
-            var call = new OperationCall(session, values, cancellationToken);
-            if (!operation.IsChange) return Result(Text(await operation.RunAsync(call).ConfigureAwait(false), session));
-            var key = KeyOf(request);
-            if (request.Arguments?.TryGetValue(ToolSchema.Confirm, out var confirm) != true || confirm.ValueKind != JsonValueKind.True)
-            {
-                var effect = Text(await operation.PreviewAsync!(call).ConfigureAwait(false), session);
-                _previewed[key] = true;
-                return Result($"Nothing has changed yet. Effect:\n{effect}\nTo make this change, repeat the call with confirm=true.");
-            }
-
-            // Each preview allows one change, so that a repeated call doesn't send or delete twice unnoticed.
-            if (!_previewed.TryRemove(key, out _))
-                throw ToolException.WrongArgument("this change's effect wasn't told yet: first call without confirm and with the same values");
-            return Result(Text(await operation.RunAsync(call).ConfigureAwait(false), session));
+            var result = await operation.RunAsync(call).ConfigureAwait(false);
+            return Result(Text(result, call.Session, isChange: true), isError: call.Session.ExitCode != ToolExit.Success);
         }
+
+        _previewed[key] = now;
+        return Result(
+            $"{reason}Nothing has changed yet. Effect:\n{Text(effect, call.Session, isChange: true)}\n"
+                + "To make this change, repeat the call with confirm=true.",
+            isError: isConfirmed);
     }
 
     private static string KeyOf(CallToolRequestParams request) =>
@@ -89,14 +109,28 @@ internal sealed class ClusterTools(RocketMQClientOptions options, bool allowsCha
             .Where(static pair => pair.Key != ToolSchema.Confirm).OrderBy(static pair => pair.Key, StringComparer.Ordinal)
             .Select(static pair => $"\n{pair.Key}={pair.Value.GetRawText()}"));
 
-    private static string Text(IAnswer answer, ClusterSession session)
+    /// <summary>Leaves out rows until the answer is short enough, so that it stays valid JSON.</summary>
+    private static string Text(IAnswer answer, ClusterSession session, bool isChange = false)
     {
-        var text = JsonText.Of(answer);
-        if (text.Length > MostCharacters) text = text[..MostCharacters] + "\n… the rest is left out: ask for less, such as by filter or max";
-        return session.Gaps.Count == 0 ? text
-            : $"{text}\nIncomplete, because these nodes don't answer: {string.Join("; ", session.Gaps.Select(static gap => $"{gap.Key}: {gap.Value}"))}";
+        if (isChange && answer is AnswerFacts facts) facts.With("cluster", session.Name);
+        var limits = new JsonLimits(int.MaxValue, MostOfBody);
+        var text = JsonText.Of(answer, limits);
+        for (var rows = 4096; text.Length > MostCharacters && rows > 0; rows /= 2)
+            text = JsonText.Of(answer, limits = limits with { Rows = rows });
+        List<string> lines = [text, .. session.Notes.Select(static note => "Note: " + note)];
+        if (limits.Rows != int.MaxValue) lines.Add($"Each list is cut after {limits.Rows} rows: ask for less, such as by filter or max.");
+        if (session.Gaps.Select(static gap => $"{gap.Key}: {gap.Value}").ToList() is [_, ..] gaps)
+            lines.Add($"Incomplete, because these nodes don't answer: {string.Join("; ", gaps)}");
+        return string.Join('\n', lines);
     }
 
     private static CallToolResult Result(string text, bool isError = false) =>
         new() { Content = [new TextContentBlock { Text = text }], IsError = isError };
+
+    /// <param name="Stake">See <see cref="AnswerFacts.Stake"/>.</param>
+    private sealed record Preview(DateTimeOffset At, long? Stake, string Text)
+    {
+        /// <summary>The figures of a busy topic never stand still, so a tenth more lost or repeated messages is the same effect.</summary>
+        public bool Covers(Preview now) => Stake is { } stake ? now.Stake <= stake + (stake / 10) : now.Text == Text;
+    }
 }

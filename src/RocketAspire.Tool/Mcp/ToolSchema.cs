@@ -19,7 +19,7 @@ internal static class ToolSchema
     {
         var properties = new JsonObject();
         var required = new JsonArray();
-        foreach (var input in operation.Inputs)
+        foreach (var input in InputsOf(operation))
         {
             var value = new JsonObject { ["type"] = input.IsFlag ? "boolean" : input.IsNumber ? "integer" : "string" };
             if (input.Choices.Count > 0) value["enum"] = new JsonArray([.. input.Choices.Select(static choice => JsonValue.Create(choice))]);
@@ -49,12 +49,15 @@ internal static class ToolSchema
         foreach (var (name, value) in arguments ?? new Dictionary<string, JsonElement>())
         {
             if (name == Confirm && operation.IsChange) continue;
-            var input = operation.Inputs.FirstOrDefault(one => NameOf(one) == name)
-                ?? throw ToolException.WrongArgument($"{NameOf(operation)} knows no {name}; it knows {string.Join(", ", operation.Inputs.Select(NameOf))}");
+            var input = InputsOf(operation).FirstOrDefault(one => NameOf(one) == name)
+                ?? throw ToolException.WrongArgument(
+                $"{NameOf(operation)} knows no {name}; it knows {string.Join(", ", InputsOf(operation).Select(NameOf))}");
+            if (value.ValueKind == JsonValueKind.Array && !input.IsList && !input.TakesInput)
+                throw ToolException.WrongArgument($"{name} takes one value");
             values[input.Name] = value.ValueKind switch
             {
                 JsonValueKind.Null => [],
-                JsonValueKind.Array => [.. value.EnumerateArray().Select(Text)],
+                JsonValueKind.Array when input.IsList => [.. value.EnumerateArray().Select(Text)],
                 _ => [Text(value)],
             };
         }
@@ -63,6 +66,8 @@ internal static class ToolSchema
         read.Check(operation.Inputs, NameOf);
         return read;
     }
+
+    private static IEnumerable<Input> InputsOf(Operation operation) => operation.Inputs.Where(static input => !input.IsLocal);
 
     private static string Text(JsonElement value) => value.ValueKind switch
     {

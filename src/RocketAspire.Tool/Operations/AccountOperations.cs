@@ -17,6 +17,8 @@ internal static class AccountOperations
     private static readonly Input<string> Enabled = Inputs.Choice("enabled", "whether brokers accept it; only ACL 2.0", "on", "off");
     private static readonly Input<string> TopicPermissions = Inputs.Many("topic", "only ACL 1.0: topic=PUB, SUB, PUB|SUB or DENY; repeat it for several");
     private static readonly Input<string> GroupPermissions = Inputs.Many("group", "only ACL 1.0: group=SUB or DENY; repeat it for several");
+    private static readonly Input<bool> Force =
+        Inputs.Flag("force", "only ACL 1.0: also when brokers list no accounts, so that it may replace unseen settings");
     private static readonly Input<string> Resource = Inputs.Target("resource", "Topic:orders*, Group:billing, Cluster:name or *");
     private static readonly Input<string> Actions = Inputs.Many("action", "Pub, Sub, Create, Update, Delete, Get, List or All, the default; repeat it for several");
     private static readonly Input<string> Sources = Inputs.Many("from", "only clients at this address or network; repeat it for several");
@@ -26,11 +28,11 @@ internal static class AccountOperations
         new(Noun, "list", "Lists accounts and their permissions.", ListAsync),
         new(Noun, "create", "Creates an account on all brokers.", CreateAsync)
         {
-            Inputs = [Account, Secret, Admin, TopicPermissions, GroupPermissions],
+            Inputs = [Account, Secret, Admin, TopicPermissions, GroupPermissions, Force],
         },
         new(Noun, "update", "Changes an account on all brokers; what isn't given stays.", UpdateAsync)
         {
-            Inputs = [Account, Secret, Admin, Enabled, TopicPermissions, GroupPermissions],
+            Inputs = [Account, Secret, Admin, Enabled, TopicPermissions, GroupPermissions, Force],
         },
         new(Noun, "delete", "Deletes an account with its permissions on all brokers.", DeleteAsync) { Inputs = [Account] },
         new(Noun, "allow", "Lets an account use a resource; only ACL 2.0.", static call => PutAsync(call, AclInfo.Allow))
@@ -87,7 +89,10 @@ internal static class AccountOperations
         {
             if (call.Has(Enabled)) throw ToolException.WrongArgument("--enabled: only ACL 2.0 has it; delete the account instead");
             if (!call.Has(Secret)) throw ToolException.WrongArgument("--secret is missing: brokers with ACL 1.0 want it with each change");
-            return await AccountOps.SaveAccountAsync(call, call.Need(Account), isNew, old => Edit(call, old)).ConfigureAwait(false);
+            // Brokers keep the lists that a request omits, but not the flag of an administrator.
+            var keepsAll = !isNew && call.Has(Admin) && !call.Has(TopicPermissions) && !call.Has(GroupPermissions);
+            return await AccountOps.SaveAccountAsync(call, call.Need(Account), isNew, old => Edit(call, old), keepsAll || call.Get(Force))
+                .ConfigureAwait(false);
         }
 
         if (call.Has(TopicPermissions) || call.Has(GroupPermissions))
@@ -104,7 +109,7 @@ internal static class AccountOperations
     {
         var name = call.Need(Account);
         var change = (await FindAclAsync(call).ConfigureAwait(false)).Version == 1
-            ? AccountOps.DeleteAccount(call, name)
+            ? await AccountOps.DeleteAccountAsync(call, name).ConfigureAwait(false)
             : await AccountOps.DeleteUserAsync(call, name).ConfigureAwait(false);
         return change.Present($"would delete account {name} on all brokers; its clients are refused then",
             new AnswerFacts($"deleted account {name}").With("account", name));
@@ -132,16 +137,26 @@ internal static class AccountOperations
             "this cluster uses ACL 1.0, where permissions belong to the account; use rocketmq account update --topic --group");
 
     /// <summary>Finds out by its settings which access control the cluster uses.</summary>
-    private static async Task<(BrokerEndpoint Broker, int Version)> FindAclAsync(OperationCall call)
+    /// <exception cref="ToolException">The cluster has no accounts.</exception>
+    private static async Task<(BrokerEndpoint Broker, int Version)> FindAclAsync(OperationCall call) =>
+        await AclOfAsync(call).ConfigureAwait(false) is { Version: > 0 } found ? found
+        : throw new ToolException(ToolExit.Failed, "the brokers have no accounts: all clients may do everything; "
+            + "set authenticationEnabled=true (RocketMQ 5.3) or aclEnable=true in their broker.conf");
+
+    /// <summary>Returns a master and the version of its access control; 0 for none.</summary>
+    public static async Task<(BrokerEndpoint Broker, int Version)> AclOfAsync(OperationCall call)
     {
+        await call.CheckMastersAsync().ConfigureAwait(false);
         var broker = (await Lookup.MastersAsync(call, []).ConfigureAwait(false))[0];
         if (await AccountOps.AclVersionAsync(call, broker.Address).ConfigureAwait(false) is > 0 and var version) return (broker, version);
         // A broker inside a test has accounts without these settings.
         var users = call.Admin.Users.ListAsync(broker.Address, cancellationToken: call.Token);
         if (await AnswersAsync(users).ConfigureAwait(false)) return (broker, 2);
         if (await AnswersAsync(call.Admin.Acl.GetAsync(broker.Address, call.Token)).ConfigureAwait(false)) return (broker, 1);
-        throw new ToolException(ToolExit.Failed, $"{broker.BrokerName} has no accounts: all clients may do everything; "
-            + "set authenticationEnabled=true (RocketMQ 5.3) or aclEnable=true in its broker.conf");
+        var refusesStrangers = call.Connection.Options.Credentials is not null
+            && await SignIn.TryAsync(call, broker.Address, "rocketmq-no-such-account", "no-secret")
+            .ConfigureAwait(false) == SignInAnswer.NoAccount;
+        return (broker, refusesStrangers ? 1 : 0);
     }
 
     private static async Task<bool> AnswersAsync<T>(Task<T> request)
@@ -170,7 +185,8 @@ internal static class AccountOperations
 
     private static string? Joined(IReadOnlyList<string> given, IReadOnlyList<string>? before)
     {
-        var permissions = given.Count > 0 ? given : before ?? [];
+        // A given permission replaces only the one of the same name.
+        var permissions = given.Concat(before ?? []).DistinctBy(static one => one.Split('=')[0].Trim()).ToList();
         return permissions.Count == 0 ? null : string.Join(',', permissions);
     }
 

@@ -1,4 +1,4 @@
-using RocketAspire.Client;
+using RocketAspire.Client.Admin;
 using RocketAspire.Operations;
 using RocketAspire.Tool.Output;
 
@@ -31,28 +31,23 @@ internal static class BrokerOperations
         new(Noun, "config", "Shows the settings that a broker uses.", ConfigAsync) { Inputs = [Broker, Filter] },
         new(Noun, "set", "Changes settings of a running broker.", SetAsync) { Inputs = [Broker, Settings] },
         new(Noun, "writable", "Takes a broker group out of producers' routes, or back in.", WritableAsync) { Inputs = [Broker, Writable] },
-        new(Noun, "clean", "Deletes what a broker would delete later anyway.", CleanAsync)
-        {
-            Inputs = [What, Brokers],
-            PreviewAsync = static call => Task.FromResult<IAnswer>(new AnswerFacts(call.Need(What) == "log"
-                ? "would delete log files whose retention time (fileReservedTime) has passed, with the messages in them"
-                : "would delete queue files whose messages are gone; no message is lost")),
-        },
+        new(Noun, "clean", "Deletes what a broker would delete later anyway.", CleanAsync) { Inputs = [What, Brokers] },
         new(Noun, "producers", "Lists connected producers by group.", ProducersAsync) { Inputs = [Brokers] },
-        new(Noun, "stats", "Shows how many messages each topic received and each group consumed.", StatsAsync),
+        new(Noun, "stats", "Shows how many messages each topic received and each group consumed.", TopicRates.ReadAsync),
     ];
 
     private static async Task<IAnswer> ListAsync(OperationCall call)
     {
-        var brokers = await call.Admin.Brokers.ListAsync(call.Token).ConfigureAwait(false);
+        var brokers = await call.CheckMastersAsync().ConfigureAwait(false);
         var table = new AnswerTable("no broker is registered; check that brokers run and know this name server",
-            "broker", "id", "role", "address", "cluster", "version", "inPerSecond", "outPerSecond", "disk");
+            "broker", "id", "role", "address", "cluster", "version", "inPerSecond", "outPerSecond", "disk", "writable");
         foreach (var (broker, info) in await call
             .FromEachAsync(brokers, one => call.Admin.Brokers.GetRuntimeInfoAsync(one.Address, call.Token)).ConfigureAwait(false))
         {
             table.Add(broker.BrokerName, broker.BrokerId, broker.IsMaster ? "master" : "slave", broker.Address, broker.Cluster,
                 info?.GetValueOrDefault("brokerVersionDesc"), Rounded(info?.PutRate), Rounded(info?.GetRate),
-                info?.DiskUsed is { } used ? FormattableString.Invariant($"{used * 100:0}%") : null);
+                info?.DiskUsed is { } used ? FormattableString.Invariant($"{used * 100:0}%") : null,
+                info is null ? null : broker.IsMaster ? await BrokerOps.IsWritableAsync(call, broker).ConfigureAwait(false) : false);
         }
 
         return table;
@@ -105,43 +100,63 @@ internal static class BrokerOperations
     {
         var table = new AnswerTable("there is no such setting", "setting", "value");
         foreach (var (name, value) in settings)
-            if (filter is null || name.Contains(filter, StringComparison.OrdinalIgnoreCase)) table.Add(name, value);
+            if (filter is null || name.Contains(filter, StringComparison.OrdinalIgnoreCase))
+                table.Add(name, SecretSettings.Mask(name, value));
         return table;
     }
 
     private static async Task<Proposal> SetAsync(OperationCall call)
     {
         var broker = await Lookup.BrokerAsync(call, call.Need(Broker)).ConfigureAwait(false);
+        // The group's name means its master, not a slave that stands in for it.
+        if (broker.Address != call.Need(Broker)) await Lookup.AllMastersAsync(call, [broker.BrokerName]).ConfigureAwait(false);
+        var change = await SettingOps.OfBrokerAsync(call, broker.BrokerName, broker.Address, call.Table(Settings)).ConfigureAwait(false);
+        var others = (await call.Admin.Brokers.ListAsync(call.Token).ConfigureAwait(false))
+            .Where(one => one.BrokerName == broker.BrokerName && one.Address != broker.Address).Select(static one => one.Address).ToList();
+        if (others.Count > 0)
+            call.Note(
+                $"the other nodes of {broker.BrokerName} keep their settings; change each by its address: {string.Join(", ", others)}");
         var settings = $"settings of {broker.BrokerName} ({broker.Address})";
-        var values = call.All(Settings).ToDictionary();
-        return (await BrokerOps.ConfigureAsync(call, broker.BrokerName, broker.Address, values).ConfigureAwait(false)).Present(
-            now => new AnswerFacts($"would change {settings}").With("settings", ChangesTable(call.All(Settings), now)),
-            new AnswerFacts($"changed {settings}"));
+        return change.Present(
+            rows => new AnswerFacts($"would change {settings}").With("settings", PreviewTable(rows)),
+            rows => new AnswerFacts($"changed {settings}").With("settings", ResultTable(rows)));
     }
 
-    public static AnswerTable ChangesTable(IEnumerable<KeyValuePair<string, string>> changes, IReadOnlyDictionary<string, string> now) =>
-        new AnswerTable("nothing changes", "setting", "now", "then")
-            .With(changes, one => [one.Key, now.GetValueOrDefault(one.Key), one.Value]);
+    public static AnswerTable PreviewTable(IEnumerable<SettingChange> changes) =>
+        new AnswerTable("nothing changes", "setting", "now", "then", "node", "remark")
+            .With(changes, static one => [one.Key, one.Before, one.After, one.Node, one.Remark]);
+
+    public static AnswerTable ResultTable(IEnumerable<SettingChange> changes) =>
+        new AnswerTable("nothing has changed", "setting", "before", "value", "node", "remark")
+            .With(changes, static one => [one.Key, one.Before, one.After, one.Node, one.Remark]);
 
     private static async Task<Proposal> WritableAsync(OperationCall call)
     {
         var broker = await Lookup.BrokerAsync(call, call.Need(Broker)).ConfigureAwait(false);
         var isOn = call.Need(Writable) == "on";
-        return BrokerOps.SetWritable(call, broker.BrokerName, isOn).Present(
+        var until = isOn ? "" : ", and send again when it restarts or its topics change";
+        return (await BrokerOps.SetWritableAsync(call, broker.BrokerName, isOn).ConfigureAwait(false)).Present(
             $"would {(isOn ? "let producers send to" : "keep producers from sending to")} {broker.BrokerName}; its messages stay readable",
-            new AnswerFacts($"producers {(isOn ? "may send" : "no longer send")} to {broker.BrokerName}; they learn it within 30 seconds"));
+            new AnswerFacts(
+                $"producers {(isOn ? "may send" : "no longer send")} to {broker.BrokerName}; they learn it within 30 seconds{until}")
+                .With("nameServers", call.Connection.NameServers));
     }
 
-    private static async Task<IAnswer> CleanAsync(OperationCall call)
+    private static async Task<Proposal> CleanAsync(OperationCall call)
     {
-        var brokers = await Lookup.MastersAsync(call, call.All(Brokers)).ConfigureAwait(false);
-        foreach (var broker in brokers)
-        {
-            await (call.Need(What) == "log"
-                ? call.Admin.Brokers.DeleteExpiredLogAsync(broker.Address, call.Token)
-                : call.Admin.Brokers.CleanExpiredQueuesAsync(broker.Address, call.Token)).ConfigureAwait(false);
-        }
-        return new AnswerFacts("cleaned").With("brokers", brokers.Select(static broker => broker.BrokerName));
+        var brokers = await (call.Has(Brokers) ? Lookup.MastersAsync(call, call.All(Brokers)) : Lookup.AllMastersAsync(call, []))
+            .ConfigureAwait(false);
+        var isLog = call.Need(What) == "log";
+        var files = isLog
+            ? "log files whose retention time (fileReservedTime) has passed, with the messages in them"
+            : "queue files whose messages are gone; no message is lost";
+        // Brokers delete in the background, and their answer names no file.
+        return new PlannedChange(
+            () => AdminCalls.OnEachAsync("not all brokers clean", [.. brokers.Select(static one => one.Address)], address =>
+            isLog ? call.Admin.Brokers.DeleteExpiredLogAsync(address, call.Token)
+                : call.Admin.Brokers.CleanExpiredQueuesAsync(address, call.Token)))
+            .Present($"would delete {files}",
+                new AnswerFacts($"the brokers now look for {files}").With("brokers", brokers.Select(static broker => broker.BrokerName)));
     }
 
     private static async Task<IAnswer> ProducersAsync(OperationCall call)
@@ -155,29 +170,6 @@ internal static class BrokerOperations
                 foreach (var client in clients) table.Add(group, client.ClientId, client.RemoteIp, client.Language, broker.BrokerName);
         }
         return table;
-    }
-
-    private static async Task<IAnswer> StatsAsync(OperationCall call)
-    {
-        var brokers = await Lookup.MastersAsync(call, []).ConfigureAwait(false);
-        var table = new AnswerTable("there is no topic", "topic", "group", "perSecond", "today");
-        var own = await TopicOperations.OwnTopicsAsync(call.Admin, call.Token).ConfigureAwait(false);
-        foreach (var topic in (await call.Admin.GetTopicsAsync(call.Token).ConfigureAwait(false)).Except(own).Order(StringComparer.Ordinal))
-        {
-            if (topic.StartsWith('%') || Protocol.Messages.TopicNames.IsSystem(topic)) continue;
-            table.Add([topic, null, .. await SumAsync(call, brokers, "TOPIC_PUT_NUMS", topic).ConfigureAwait(false)]);
-            foreach (var group in await call.Reader.Topics.GetConsumerGroupsAsync(topic, call.Token).ConfigureAwait(false))
-                table.Add([topic, group, .. await SumAsync(call, brokers, "GROUP_GET_NUMS", $"{topic}@{group}").ConfigureAwait(false)]);
-        }
-
-        return table;
-    }
-
-    private static async Task<object?[]> SumAsync(OperationCall call, IReadOnlyList<BrokerEndpoint> brokers, string counter, string key)
-    {
-        var found = await call.FromEachAsync(brokers, one => call.Admin.Brokers.GetStatsAsync(one.Address, counter, key, call.Token))
-            .ConfigureAwait(false);
-        return [found.Sum(static one => one.Answer?.Minute.Tps ?? 0), found.Sum(static one => one.Answer?.Day.Sum ?? 0)];
     }
 
     private static double? Rounded(double? rate) => rate is { } known ? Math.Round(known, 2) : null;

@@ -26,12 +26,13 @@ internal static class ControllerLookup
     public static async Task<string> LeaderAsync(OperationCall call)
     {
         var addresses = await AllAsync(call).ConfigureAwait(false);
-        Exception? failure = null;
+        var (failure, isAnyUp) = ((Exception?)null, false);
         await foreach (var answer in Task.WhenEach(addresses.Select(one => call.Admin.Controllers.GetStatusAsync(one, call.Token))))
         {
             try
             {
                 if ((await answer.ConfigureAwait(false)).LeaderAddress is { } leader) return leader;
+                isAnyUp = true;
             }
             catch (Exception e) when (e is RocketMQException
                 or RemotingConnectException or RemotingSendException or RemotingTimeoutException)
@@ -40,7 +41,8 @@ internal static class ControllerLookup
             }
         }
 
-        throw failure
+        // A silent controller is the cause only when no other one has answered.
+        throw (isAnyUp ? null : failure)
             ?? new ToolException(ToolExit.Failed, "the controllers have no leader; start more of them: see rocketmq controller list");
     }
 }

@@ -1,6 +1,6 @@
 using System.Runtime.ExceptionServices;
 using RocketAspire.Client;
-using RocketAspire.Protocol.Config;
+using RocketAspire.Operations;
 using RocketAspire.Remoting;
 using RocketAspire.Tool.Output;
 
@@ -22,11 +22,7 @@ internal static class ControllerOperations
     [
         new(Noun, "list", "Lists the controllers, and which of them leads.", ListAsync) { Inputs = [ControllerLookup.Addresses] },
         new(Noun, "config", "Shows the settings of each controller.", ConfigAsync) { Inputs = [ControllerLookup.Addresses] },
-        new(Noun, "set", "Changes settings of all controllers.", SetAsync)
-        {
-            Inputs = [Settings, ControllerLookup.Addresses],
-            PreviewAsync = PreviewSetAsync,
-        },
+        new(Noun, "set", "Changes settings of all controllers.", SetAsync) { Inputs = [Settings, ControllerLookup.Addresses] },
     ];
 
     private static async Task<IAnswer> ListAsync(OperationCall call)
@@ -62,45 +58,22 @@ internal static class ControllerOperations
     private static async Task<IAnswer> ConfigAsync(OperationCall call)
     {
         var table = new AnswerTable("none", "controller", "setting", "value");
-        foreach (var address in await ControllerLookup.AllAsync(call).ConfigureAwait(false))
+        var addresses = await ControllerLookup.AllAsync(call).ConfigureAwait(false);
+        foreach (var (address, settings) in await call
+            .FromEachAsync(addresses, one => call.Admin.Controllers.GetConfigAsync(one, call.Token)).ConfigureAwait(false))
         {
-            foreach (var (name, value) in await call.Admin.Controllers.GetConfigAsync(address, call.Token).ConfigureAwait(false))
-                table.Add(address, name, value);
+            foreach (var (name, value) in settings) table.Add(address, name, SecretSettings.Mask(name, value));
         }
+
         return table;
     }
 
-    private static async Task<IAnswer> SetAsync(OperationCall call)
-    {
-        var (addresses, _) = await SettingsAsync(call).ConfigureAwait(false);
-        var settings = call.All(Settings).ToDictionary(StringComparer.Ordinal);
-        foreach (var address in addresses)
-            await call.Admin.Controllers.UpdateConfigAsync(address, settings, call.Token).ConfigureAwait(false);
-        return new AnswerFacts("changed settings").With("controllers", addresses);
-    }
-
-    private static async Task<IAnswer> PreviewSetAsync(OperationCall call)
-    {
-        var (_, now) = await SettingsAsync(call).ConfigureAwait(false);
-        return new AnswerFacts("would change settings of all controllers")
-            .With("settings", BrokerOperations.ChangesTable(call.All(Settings), now));
-    }
-
-    /// <summary>Returns all controllers, and what the first of them uses now.</summary>
-    /// <exception cref="ToolException">
-    /// It has no such setting. Apache's controllers accept any name, and an unknown one changes nothing.
-    /// </exception>
-    private static async Task<(IReadOnlyList<string> Addresses, IReadOnlyDictionary<string, string> Now)> SettingsAsync(OperationCall call)
+    private static async Task<Proposal> SetAsync(OperationCall call)
     {
         var addresses = await ControllerLookup.AllAsync(call).ConfigureAwait(false);
-        var now = await call.Admin.Controllers.GetConfigAsync(addresses[0], call.Token).ConfigureAwait(false);
-        foreach (var (name, _) in call.All(Settings))
-        {
-            if (now.ContainsKey(name)) continue;
-            var advice = UnknownKeys.Nearest(name, now.Keys) is { } near ? $"did you mean {near}?" : "see rocketmq controller config";
-            throw ToolException.NotFound($"controllers have no setting {name}; {advice}");
-        }
-
-        return (addresses, now);
+        return (await SettingOps.OfControllersAsync(call, addresses, call.Table(Settings)).ConfigureAwait(false)).Present(
+            rows => new AnswerFacts("would change settings of all controllers").With("settings", BrokerOperations.PreviewTable(rows)),
+            rows => new AnswerFacts("changed settings").With("controllers", addresses)
+                .With("settings", BrokerOperations.ResultTable(rows)));
     }
 }

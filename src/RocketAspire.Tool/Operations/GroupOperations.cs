@@ -1,3 +1,4 @@
+using RocketAspire.Client;
 using RocketAspire.Operations;
 using RocketAspire.Protocol.Bodies;
 using RocketAspire.Protocol.Messages;
@@ -11,7 +12,8 @@ internal static class GroupOperations
     private const string Noun = "group";
 
     private static readonly Input<string> Group = Inputs.Target("group", "the consumer group", InputSubject.Group);
-    private static readonly Input<string> NewGroup = Inputs.Target("group", "the name of the new group");
+    private static readonly Input<string> NewGroup =
+        Inputs.Target("group", "the name of the new group", InputSubject.Group) with { IsNew = true };
     private static readonly Input<string> Client = Inputs.Target("client", "the client's id, as rocketmq group clients shows it");
     private static readonly Input<bool> Stacks = Inputs.Flag("stacks", "also the stacks of the client's threads, which only Java clients have");
     private static readonly Input<bool> All = Inputs.Flag("all", "also RocketMQ's own groups");
@@ -20,6 +22,9 @@ internal static class GroupOperations
     private static readonly Input<long?> Retries = Inputs.Number("max-retries", "how often a message is retried before it becomes a dead letter");
     private static readonly Input<string> Enabled = Inputs.Choice("consume", "whether the group may consume", "on", "off");
     private static readonly Input<string> Order = Inputs.Choice("order", "whether RocketMQ 5's pop consumers get messages in order", "on", "off");
+    private static readonly Input<KeyValuePair<string, string>> Attributes =
+        Inputs.Pairs("attribute", "an attribute of RocketMQ 5.4, such as lite.bind.topic=Chat; repeat it for several");
+
     private static readonly Input<bool> KeepOffsets =
         Inputs.Flag("keep-offsets", "keep offsets, retries and dead letters for a group of the same name");
 
@@ -28,33 +33,32 @@ internal static class GroupOperations
 
     public static IReadOnlyList<Operation> Operations { get; } =
     [
-        new(Noun, "list", "Lists consumer groups with their clients and backlog.", ListAsync) { Inputs = [All, Filter] },
+        new(Noun, "list", "Lists consumer groups with their clients and backlog.", ListAsync) { Inputs = [All, Filter, Inputs.Namespace] },
         new(Noun, "show", "Shows a group's settings and its backlog in each topic.", ShowAsync) { Inputs = [Group] },
         new(Noun, "clients", "Shows a group's connected clients and their subscriptions.", ClientsAsync) { Inputs = [Group] },
         new(Noun, "client", "Shows what a connected client tells of itself: queues, rates, settings.", ClientAsync)
         {
             Inputs = [Group, Client, Stacks],
         },
-        new(Noun, "create", "Creates a consumer group.", CreateAsync) { Inputs = [NewGroup, Retries, Enabled, Order, Brokers] },
+        new(Noun, "create", "Creates a consumer group.", CreateAsync) { Inputs = [NewGroup, Retries, Enabled, Order, Attributes, Brokers] },
         new(Noun, "update", "Changes a group's settings; what isn't given stays.", UpdateAsync)
         {
-            Inputs = [Group, Retries, Enabled, Order, Brokers],
+            Inputs = [Group, Retries, Enabled, Order, Attributes, Brokers],
         },
         new(Noun, "mode", "Sets whether the group's clients pull a topic's messages or brokers hand them out (pop); needs RocketMQ 5.", ModeAsync)
         {
             Inputs = [Group, Topic, Mode, Brokers],
-            PreviewAsync = static call => Task.FromResult<IAnswer>(new AnswerFacts(
-                $"would set the mode of group {call.Need(Group)} for topic {call.Need(Topic)} to {call.Need(Mode)}; its messages may be delivered twice meanwhile")),
         },
         new(Noun, "delete", "Deletes a group with its offsets, retries and dead letters.", DeleteAsync) { Inputs = [Group, KeepOffsets] },
     ];
 
     private static async Task<IAnswer> ListAsync(OperationCall call)
     {
+        await call.CheckMastersAsync().ConfigureAwait(false);
         var groups = await call.Reader.Groups.ListAsync(call.Token).ConfigureAwait(false);
         var table = new AnswerTable("there is no consumer group", "group", "clients", "type", "backlog", "consumedPerSecond");
         var rows = await Task.WhenAll(groups
-            .Where(group => call.Get(All) || !GroupNames.IsSystem(group.Name))
+            .Where(group => (call.Get(All) || !GroupNames.IsSystem(group.Name)) && call.IsInNamespace(group.Name))
             .Where(group => call.Get(Filter) is not { } text || group.Name.Contains(text, StringComparison.OrdinalIgnoreCase))
             .Select(async group => (
                 group.Name,
@@ -62,7 +66,7 @@ internal static class GroupOperations
                 Progress: await call.Reader.Groups.GetProgressAsync(group.Name, null, call.Token).ConfigureAwait(false))))
                     .ConfigureAwait(false);
         foreach (var (name, clients, progress) in rows)
-            table.Add(name, clients?.Connections.Count ?? 0, TypeOf(clients), progress.Backlog, progress.ConsumeTps);
+            table.Add(name, CountOf(call, clients), TypeOf(clients), BacklogOf(call, clients, progress.Backlog), RateOf(call, progress));
         return table;
     }
 
@@ -70,14 +74,15 @@ internal static class GroupOperations
     {
         var name = call.Need(Group);
         var group = await Lookup.GroupAsync(call, name).ConfigureAwait(false);
+        await call.CheckMastersAsync().ConfigureAwait(false);
         var clients = await call.Reader.Groups.GetConnectionsAsync(name, call.Token).ConfigureAwait(false);
         var progress = await call.Reader.Groups.GetProgressAsync(name, null, call.Token).ConfigureAwait(false);
         var facts = new AnswerFacts()
             .With("group", name)
-            .With("clients", clients?.Connections.Count ?? 0)
+            .With("clients", CountOf(call, clients))
             .With("type", TypeOf(clients))
-            .With("backlog", progress.Backlog)
-            .With("consumedPerSecond", progress.ConsumeTps);
+            .With("backlog", BacklogOf(call, clients, progress.Backlog))
+            .With("consumedPerSecond", RateOf(call, progress));
         if (group.Configs.Count > 0)
         {
             var config = group.Configs.Values.First();
@@ -85,12 +90,16 @@ internal static class GroupOperations
                 .With("inOrder", config.ConsumeMessageOrderly)
                 .With("maxRetries", config.RetryMaxTimes)
                 .With("brokers", group.Configs.Keys.Order(StringComparer.Ordinal));
+            foreach (var (key, value) in config.Attributes ?? []) facts.With(key, value);
+            if (group.Configs.Values.Distinct().Count() > 1)
+                call.Note($"the brokers have different settings for group {name}; these are those of {group.Configs.Keys.First()}");
         }
 
         var topics = new AnswerTable("it has consumed nothing yet", "topic", "backlog", "lastConsumed");
         foreach (var topic in progress.Queues.GroupBy(static queue => queue.Key.Topic, static queue => queue.Value))
         {
-            topics.Add(topic.Key, topic.Sum(static place => Math.Max(0, place.BrokerOffset - place.ConsumerOffset)),
+            topics.Add(
+                topic.Key, BacklogOf(call, clients, topic.Sum(static place => Math.Max(0, place.BrokerOffset - place.ConsumerOffset))),
                 topic.Max(static place => place.LastTimestamp) is > 0 and var last ? DateTimeOffset.FromUnixTimeMilliseconds(last) : null);
         }
         return facts.With("topics", topics);
@@ -122,38 +131,53 @@ internal static class GroupOperations
     private static async Task<Proposal> CreateAsync(OperationCall call)
     {
         var name = call.Need(NewGroup);
-        return (await GroupOps.CreateAsync(call, Edit(call, new() { GroupName = name }), call.All(Brokers)).ConfigureAwait(false))
-            .Present($"would create group {name}", new AnswerFacts($"created group {name}").With("group", name));
+        var existing = !call.Has(Brokers) ? null
+            : (await call.Reader.Groups.ListAsync(call.Token).ConfigureAwait(false)).FirstOrDefault(one => one.Name == name);
+        var group = Edit(call, existing?.Configs.Values.First() ?? new() { GroupName = name });
+        return (await GroupOps.CreateAsync(call, group, call.All(Brokers)).ConfigureAwait(false)).PresentBoth(
+            writes => new AnswerFacts($"would create group {name}").With("settings", SettingsTable(writes)),
+            writes => new AnswerFacts($"created group {name}").With("group", name).With("settings", SettingsTable(writes)));
     }
 
     private static async Task<Proposal> UpdateAsync(OperationCall call)
     {
         var name = call.Need(Group);
-        if (!call.Has(Retries) && !call.Has(Enabled) && !call.Has(Order))
-            throw ToolException.WrongArgument("nothing to change: give --max-retries, --consume or --order");
-        var (brokers, change) = await GroupOps.UpdateAsync(call, name, call.All(Brokers), old => Edit(call, old)).ConfigureAwait(false);
+        if (!((Input[])[Retries, Enabled, Order, Attributes, Brokers]).Any(call.Has))
+            throw ToolException.WrongArgument("nothing to change: give --max-retries, --consume, --order or --attribute");
+        var (writes, change) = await GroupOps.UpdateAsync(call, name, call.All(Brokers), old => Edit(call, old)).ConfigureAwait(false);
+        var brokers = writes.Select(static one => one.Master.BrokerName).ToList();
         return change.Present(
-            $"would change group {name} on {string.Join(", ", brokers)}",
-            new AnswerFacts($"changed group {name}").With("brokers", brokers));
+            new AnswerFacts($"would change group {name} on {string.Join(", ", brokers)}").With("settings", SettingsTable(writes)),
+            new AnswerFacts($"changed group {name}").With("brokers", brokers).With("settings", SettingsTable(writes)));
     }
 
-    private static async Task<IAnswer> ModeAsync(OperationCall call)
+    private static async Task<Proposal> ModeAsync(OperationCall call)
     {
         var (group, topic, mode) = (call.Need(Group), call.Need(Topic), call.Need(Mode));
-        await Lookup.TopicAsync(call, topic).ConfigureAwait(false);
-        await Lookup.GroupAsync(call, group).ConfigureAwait(false);
         var request = new MessageRequestMode(topic, group, mode.ToUpperInvariant(), PopShareQueueNum: 0);
-        foreach (var broker in await Lookup.MastersAsync(call, call.All(Brokers)).ConfigureAwait(false))
-            await call.Admin.Groups.SetRequestModeAsync(broker.Address, request, call.Token).ConfigureAwait(false);
-        return new AnswerFacts($"group {group} uses {mode} for topic {topic}");
+        return (await GroupOps.SetModeAsync(call, request, call.All(Brokers)).ConfigureAwait(false)).PresentBoth(
+            _ => new AnswerFacts(
+                $"would set the mode of group {group} for topic {topic} to {mode}; its messages may be delivered twice meanwhile"),
+            masters => new AnswerFacts($"group {group} uses {mode} for topic {topic}, with clients that let brokers assign their queues")
+                .With("brokers", masters.Select(static one => one.BrokerName)));
     }
 
-    private static SubscriptionGroupConfig Edit(OperationCall call, SubscriptionGroupConfig before) => before with
+    private static SubscriptionGroupConfig Edit(OperationCall call, SubscriptionGroupConfig before)
     {
-        RetryMaxTimes = (int)(call.Get(Retries) ?? before.RetryMaxTimes),
-        ConsumeEnable = call.Get(Enabled) is { } enabled ? enabled == "on" : before.ConsumeEnable,
-        ConsumeMessageOrderly = call.Get(Order) is { } order ? order == "on" : before.ConsumeMessageOrderly,
-    };
+        var attributes = new SortedDictionary<string, string>(before.Attributes ?? [], StringComparer.Ordinal);
+        foreach (var (name, value) in call.Table(Attributes)) attributes[name.TrimStart('+')] = value;
+        return before with
+        {
+            RetryMaxTimes = (int)(call.Get(Retries) ?? before.RetryMaxTimes),
+            ConsumeEnable = call.Get(Enabled) is { } enabled ? enabled == "on" : before.ConsumeEnable,
+            ConsumeMessageOrderly = call.Get(Order) is { } order ? order == "on" : before.ConsumeMessageOrderly,
+            Attributes = attributes,
+        };
+    }
+
+    private static AnswerTable SettingsTable(IEnumerable<GroupWrite> writes) =>
+        new AnswerTable("none", "broker", "mayConsume", "inOrder", "maxRetries").With(writes, static one =>
+            [one.Master.BrokerName, one.After.ConsumeEnable, one.After.ConsumeMessageOrderly, one.After.RetryMaxTimes]);
 
     private static async Task<Proposal> DeleteAsync(OperationCall call)
     {
@@ -164,10 +188,20 @@ internal static class GroupOperations
                 + "and its retries and dead letters are lost";
         var table = new AnswerTable("it has consumed nothing yet", "topic", "broker", "queue", "offset", "notConsumed");
         return (await GroupOps.DeleteAsync(call, name, withOffsets: !keeps).ConfigureAwait(false)).Present(
-            backlog => new AnswerFacts(effect).With("queues",
+            backlog => new AnswerFacts(effect) { Stake = backlog.Sum(static one => one.Skipped) }.With("queues",
                 table.With(backlog, static one => [one.Queue.Topic, one.Queue.BrokerName, one.Queue.QueueId, one.From, one.Skipped])),
             new AnswerFacts($"deleted group {name}").With("group", name));
     }
+
+    /// <summary>Clients connect to all brokers, so only a zero can be the result of a gap.</summary>
+    private static int? CountOf(OperationCall call, ConsumerConnections? clients) => clients?.Connections.Count
+        ?? (call.IsComplete ? 0 : null);
+
+    /// <summary>Brokers don't know the progress of clients that each receive all messages.</summary>
+    private static object? BacklogOf(OperationCall call, ConsumerConnections? clients, long backlog) =>
+        clients?.MessageModel == "BROADCASTING" ? null : AtLeast.Of(backlog, call.IsComplete);
+
+    private static double? RateOf(OperationCall call, GroupProgress progress) => call.IsComplete ? progress.ConsumeTps : null;
 
     private static string? TypeOf(ConsumerConnections? clients) => clients is null ? null
         : (clients.MessageModel == "BROADCASTING" ? "broadcast, " : "") + (clients.ConsumeType == "CONSUME_ACTIVELY" ? "pull" : "push");

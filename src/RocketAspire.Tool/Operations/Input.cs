@@ -33,6 +33,12 @@ internal abstract record Input(string Name, string Description)
     /// <summary>The command line reads it from standard input when it is missing or <c>-</c>.</summary>
     public bool TakesInput { get; init; }
 
+    /// <summary>It names a topic or group that doesn't exist yet, so shells offer no names.</summary>
+    public bool IsNew { get; init; }
+
+    /// <summary>It concerns the command line's own process, so assistants don't get it.</summary>
+    public bool IsLocal { get; init; }
+
     /// <summary>The only values; empty: any.</summary>
     public IReadOnlyList<string> Choices { get; init; } = [];
 
@@ -52,6 +58,10 @@ internal sealed record Input<T>(string Name, string Description, Func<string, T>
 /// <summary>Makes inputs.</summary>
 internal static class Inputs
 {
+    /// <summary>What each operation with topics or groups takes.</summary>
+    public static Input<string> Namespace { get; } =
+        Text("namespace", "the clients' namespace; it is put before the names of topics and groups, and lists show only its own");
+
     /// <summary>A value that must be there and stands behind the command.</summary>
     public static Input<string> Target(string name, string description, InputSubject subject = InputSubject.Other) =>
         Text(name, description, subject) with { IsPositional = true, IsRequired = true };

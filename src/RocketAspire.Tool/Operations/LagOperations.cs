@@ -36,7 +36,7 @@ internal static class LagOperations
             lag = await ReadAsync(call, group, reader).ConfigureAwait(false);
         }
 
-        return Present(group.Name, lag);
+        return Present(group.Name, lag, call.IsComplete);
     }
 
     private static async Task<GroupLag> ReadAsync(OperationCall call, Client.GroupSummary group, LagReader reader)
@@ -57,7 +57,7 @@ internal static class LagOperations
         return reader.Explain(source);
     }
 
-    private static AnswerFacts Present(string group, GroupLag lag)
+    private static AnswerFacts Present(string group, GroupLag lag, bool isComplete)
     {
         var cause = LagCause.Of(lag);
         var behind = lag.Queues.Where(static queue => queue.Backlog > 0)
@@ -73,7 +73,7 @@ internal static class LagOperations
             .With("inTrouble", cause.IsTrouble)
             .With("advice", cause.Advice)
             .With("clients", lag.Clients?.Connections.Count)
-            .With("backlog", lag.Backlog)
+            .With("backlog", lag.Backlog is { } backlog ? AtLeast.Of(backlog, isComplete) : null)
             .With("delaySeconds", Seconds(lag.Delay))
             .With("arrivingPerSecond", lag.ArrivalRate)
             .With("consumedPerSecond", lag.ConsumeRate)

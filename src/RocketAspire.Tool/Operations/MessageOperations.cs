@@ -1,5 +1,3 @@
-using System.Diagnostics;
-using System.Text;
 using RocketAspire.Client;
 using RocketAspire.Operations;
 using RocketAspire.Protocol.Messages;
@@ -7,31 +5,15 @@ using RocketAspire.Tool.Output;
 
 namespace RocketAspire.Tool.Operations;
 
-/// <summary>Messages: send, follow, find, show, trace.</summary>
+/// <summary>Messages: follow, find, show, trace.</summary>
 internal static class MessageOperations
 {
     private const string Noun = "message";
     private const int MostFound = 10_000;
     private const int UsuallyFound = 20;
+    private const int IndexLimit = 64;
 
     private static readonly Input<string> Topic = Inputs.Target("topic", "the topic", InputSubject.Topic);
-    private static readonly Input<string> Body = Inputs.Text("body", "the body as text; - or nothing reads standard input") with
-    {
-        IsPositional = true,
-        IsRequired = true,
-        TakesInput = true,
-    };
-
-    private static readonly Input<string> Tag = Inputs.Text("tag", "the tag");
-    private static readonly Input<string> Keys = Inputs.Many("key", "a key for searching the message; repeat it for several");
-    private static readonly Input<KeyValuePair<string, string>> Properties =
-        Inputs.Pairs("property", "a property of the application, name=value; repeat it for several");
-
-    private static readonly Input<string> ShardingKey = Inputs.Text("sharding-key", "messages with the same one stay in order");
-    private static readonly Input<TimeSpan?> Delay = new("delay", "deliver it after this time, such as 30s, 10m or 2h; needs RocketMQ 5", static text =>
-        TimeText.TryDuration(text) ?? throw new FormatException($"'{text}' is not allowed; allowed: a number with s, m, h or d, such as 30s"));
-
-    private static readonly Input<long?> Count = Inputs.Number("count", "send it so many times and show how long each send took", 1, MostFound);
     private static readonly Input<DateTimeOffset?> Since = Inputs.Time("since", "begin at this time instead of now");
     private static readonly Input<string> OnlyTag = Inputs.Text("tag", "only messages with this tag");
     private static readonly Input<string> Key = Inputs.Text("key", "only messages with this key");
@@ -48,7 +30,6 @@ internal static class MessageOperations
 
     public static IReadOnlyList<Operation> Operations { get; } =
     [
-        new(Noun, "send", "Sends a message.", SendAsync) { Inputs = [Topic, Body, Tag, Keys, Properties, ShardingKey, Delay, Count] },
         new(Noun, "tail", "Follows a topic until Ctrl+C, without a consumer group.", TailAsync) { Inputs = [Topic, Since, OnlyTag], IsEndless = true },
         new(Noun, "find", "Finds a topic's messages by key, time or queue, the newest first.", FindAsync)
         {
@@ -57,42 +38,6 @@ internal static class MessageOperations
         new(Noun, "show", "Shows a message with its properties, and which groups have consumed it.", ShowAsync) { Inputs = [Id, OfTopic] },
         new(Noun, "trace", "Shows who sent and consumed a message, as its clients recorded it.", TraceAsync) { Inputs = [IdOrKey, From, Until, TraceTopic] },
     ];
-
-    private static async Task<Proposal> SendAsync(OperationCall call)
-    {
-        var topic = call.Need(Topic);
-        var message = new RocketMQMessage(topic, Encoding.UTF8.GetBytes(call.Need(Body)))
-        {
-            Tag = call.Get(Tag),
-            Keys = call.All(Keys),
-            Properties = call.All(Properties).ToDictionary(StringComparer.Ordinal),
-            ShardingKey = call.Get(ShardingKey),
-            DeliverAfter = call.Get(Delay),
-        };
-        var send = await MessageOps.SendAsync(call, message).ConfigureAwait(false);
-        var proposal = send.Present(
-            groups => new AnswerFacts($"would send {call.Get(Count) ?? 1} message(s) of {message.Body.Length} bytes to topic {topic}")
-                .With("groups", groups),
-            sent => Sent(sent.IsAcknowledged ? $"sent to topic {topic}" : $"stored in topic {topic}, but not safely: {sent.Status}", sent));
-        return call.Get(Count) is { } count ? proposal with { ApplyAsync = () => SendManyAsync(send.ApplyAsync, count) } : proposal;
-    }
-
-    public static AnswerFacts Sent(string headline, SendResult sent) => new AnswerFacts(headline).With("id", sent.MessageId)
-        .With("broker", sent.Queue.BrokerName).With("queue", sent.Queue.QueueId).With("offset", sent.QueueOffset);
-
-    private static async Task<IAnswer> SendManyAsync(Func<Task<SendResult>> send, long count)
-    {
-        var table = new AnswerTable("nothing was sent", "id", "broker", "queue", "offset", "status", "milliseconds");
-        for (var i = 0; i < count; i++)
-        {
-            var begin = Stopwatch.GetTimestamp();
-            var sent = await send().ConfigureAwait(false);
-            table.Add(sent.MessageId, sent.Queue.BrokerName, sent.Queue.QueueId, sent.QueueOffset, sent.Status.ToString(),
-                Math.Round(Stopwatch.GetElapsedTime(begin).TotalMilliseconds, 2));
-        }
-
-        return table;
-    }
 
     private static Task<IAnswer> TailAsync(OperationCall call)
     {
@@ -113,14 +58,25 @@ internal static class MessageOperations
     {
         var topic = call.Need(Topic);
         await Lookup.TopicAsync(call, topic).ConfigureAwait(false);
-        var (max, tag) = ((int)(call.Get(Max) ?? UsuallyFound), call.Get(OnlyTag));
+        var (max, tag, key) = ((int)(call.Get(Max) ?? UsuallyFound), call.Get(OnlyTag), call.Get(Key));
+        var (from, to) = (call.Get(From) ?? DateTimeOffset.MinValue, call.Get(Until) ?? DateTimeOffset.MaxValue);
+        if (from > to) throw ToolException.WrongArgument("--from lies after --to");
         var table = new AnswerTable("there is no such message", MessageText.Columns);
         await foreach (var record in (await SearchAsync(call, topic, max).ConfigureAwait(false)).ConfigureAwait(false))
         {
             var message = new MessageText(record);
-            if (tag is not null && message.Received.Tag != tag) continue;
-            table.Add(message.Row());
-            if (table.Rows.Count == max) break;
+            // A queue is read in ascending order.
+            if (message.Received.StoredAt > to && call.Has(OnlyQueue)) break;
+            if (message.Received.StoredAt < from || message.Received.StoredAt > to) continue;
+            if ((tag is not null && message.Received.Tag != tag) || (key is not null && !message.Received.Keys.Contains(key))) continue;
+            if (table.Rows.Count < max)
+            {
+                table.Add(message.Row());
+                continue;
+            }
+
+            if (!call.Has(Max)) call.Note($"more than {max} messages match; raise --max, or use rocketmq message export");
+            break;
         }
 
         return table;
@@ -128,20 +84,28 @@ internal static class MessageOperations
 
     private static async Task<IAsyncEnumerable<MessageRecord>> SearchAsync(OperationCall call, string topic, int max)
     {
+        var (from, to) = (call.Get(From), call.Get(Until));
         if (call.Has(OnlyQueue) || call.Has(OnlyBroker) || call.Has(AtOffset))
         {
-            if (call.Get(OnlyQueue) is not { } queue || call.Get(OnlyBroker) is not { } name)
+            if ((int?)call.Get(OnlyQueue) is not { } queue || call.Get(OnlyBroker) is not { } name)
                 throw ToolException.WrongArgument("a queue needs both --broker and --queue; rocketmq topic show lists them");
             var broker = await Lookup.BrokerAsync(call, name).ConfigureAwait(false);
-            var at = call.Get(AtOffset) ?? await call.Admin.GetMinOffsetAsync(broker.Address, topic, (int)queue, call.Token)
-                .ConfigureAwait(false);
-            return MessageFinder.ReadQueueAsync(call, broker.Address, (topic, (int)queue), at, Math.Min(max, 32));
+            var queues = await call.Reader.Topics.GetStatusAsync(topic, call.Token).ConfigureAwait(false);
+            var bounds = queues.FirstOrDefault(one => (one.Key.BrokerName, one.Key.QueueId) == (broker.BrokerName, queue)).Value
+                ?? throw new OperationException(Refusals.NoQueue, topic, $"{queue}", broker.BrokerName);
+            var at = call.Get(AtOffset) ?? (from is { } time
+                ? await call.Admin.Topics.SearchOffsetAsync(broker.Address, topic, queue, time, call.Token).ConfigureAwait(false)
+                : bounds.MinOffset);
+            return MessageFinder.ReadQueueAsync(call, broker.Address, (topic, queue), at, Math.Min(max + 1, 32));
         }
 
-        var (from, to) = (call.Get(From), call.Get(Until));
-        return call.Get(Key) is { } key
-            ? (await call.Reader.Messages.FindByKeyAsync(topic, key, from, to, max, call.Token).ConfigureAwait(false)).ToAsyncEnumerable()
-            : call.Reader.Messages.ScanAsync(new TopicScan { Topic = topic, From = from, To = to, NewestFirst = true }, call.Token);
+        if (call.Get(Key) is not { } key)
+            return call.Reader.Messages.ScanAsync(new TopicScan { Topic = topic, From = from, To = to, NewestFirst = true }, call.Token);
+        var found = await call.Reader.Messages.FindByKeyAsync(topic, key, from, to, Math.Max(max + 1, IndexLimit), call.Token)
+            .ConfigureAwait(false);
+        if (found.CountBy(static one => one.StoreHost).Any(static one => one.Value == IndexLimit))
+            call.Note($"a broker's index returns at most {IndexLimit} messages of a key; rocketmq message export --key finds all");
+        return found.ToAsyncEnumerable();
     }
 
     private static async Task<IAnswer> ShowAsync(OperationCall call)
@@ -162,7 +126,11 @@ internal static class MessageOperations
             .With("storedOn", record.StoreHost.ToString())
             .With("retries", record.ReconsumeTimes)
             .With("body", message.Text)
+            .With("bodyEncoding", message.IsText ? "utf-8" : "base64")
             .With("properties", received.Properties);
+        if (message.IsWaiting)
+            return facts.With("waitsFor", message.OriginalTopic)
+                .With("groups", new AnswerTable("none has it before its time", "group", "state"));
         var groups = new AnswerTable("no group has consumed its topic", "group", "state");
         foreach (var (group, state) in await call.Reader.Messages.TrackAsync(record, call.Token).ConfigureAwait(false))
             groups.Add(group, StateText(state));
@@ -176,6 +144,8 @@ internal static class MessageOperations
         TrackState.NotConsumed => "not consumed",
         TrackState.NotOnline => "not consumed, no client is connected",
         TrackState.Broadcast => "unknown: each client receives all messages",
+        TrackState.DeadLetter => "given up: it is a dead letter",
+        TrackState.Retried => "failed and was retried; rocketmq message trace shows the result",
         _ => "unknown: it pulls or pops messages",
     };
 

@@ -2,18 +2,26 @@ using System.Text;
 using System.Text.Unicode;
 using RocketAspire.Operations;
 using RocketAspire.Protocol.Messages;
+using RocketAspire.Tool.Output;
 
 namespace RocketAspire.Tool.Operations;
 
 /// <summary>A stored message as the tool prints it.</summary>
 internal sealed class MessageText(MessageRecord record) : StoredMessage(record)
 {
+    public const string DataPrefix = "data:;base64,";
+
     /// <summary>The columns of <see cref="Row"/>.</summary>
     public static readonly string[] Columns = ["storedAt", "queue", "offset", "tag", "keys", "id", "body"];
 
     /// <summary>The body as text; one that isn't UTF-8 as a data URI.</summary>
-    public string Text =>
-        Utf8.IsValid(Body.Span) ? Encoding.UTF8.GetString(Body.Span) : "data:;base64," + Convert.ToBase64String(Body.Span);
+    public LongText Text =>
+        new(IsText ? Encoding.UTF8.GetString(Body.Span) : DataPrefix + Convert.ToBase64String(Body.Span), Body.Length);
+
+    public bool IsText => Utf8.IsValid(Body.Span);
+
+    /// <summary>Whether it is a delayed or timed message in the topic where it waits.</summary>
+    public bool IsWaiting => Record.Topic is TopicNames.Timer or TopicNames.Schedule;
 
     public object?[] Row() => [Received.StoredAt, Record.QueueId, Record.QueueOffset, Received.Tag, Received.Keys, Id, Text];
 

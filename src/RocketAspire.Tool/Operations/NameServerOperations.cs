@@ -1,3 +1,6 @@
+using RocketAspire.Client;
+using RocketAspire.Operations;
+using RocketAspire.Protocol.Remoting;
 using RocketAspire.Remoting;
 using RocketAspire.Tool.Output;
 
@@ -19,21 +22,10 @@ internal static class NameServerOperations
     [
         new(Noun, "list", "Lists the name servers, and how many brokers each of them knows.", ListAsync),
         new(Noun, "config", "Shows the settings of each name server.", ConfigAsync),
-        new(Noun, "set", "Changes settings of all name servers.", SetAsync) { Inputs = [Settings], PreviewAsync = PreviewSetAsync },
+        new(Noun, "set", "Changes settings of all name servers.", SetAsync) { Inputs = [Settings] },
         new(Noun, "values", "Lists the values of a namespace.", ValuesAsync) { Inputs = [Space] },
-        new(Noun, "put-value", "Sets a value on all name servers.", PutAsync)
-        {
-            Inputs = [Space, Key, Value],
-            PreviewAsync = static async call => new AnswerFacts("would set a value on all name servers").With("values", BrokerOperations.ChangesTable(
-                [new(call.Need(Key), call.Need(Value))], await call.Admin.NameServers.GetValuesAsync(call.Need(Space), call.Token)
-                    .ConfigureAwait(false))),
-        },
-        new(Noun, "delete-value", "Deletes a value on all name servers.", DeleteAsync)
-        {
-            Inputs = [Space, Key],
-            PreviewAsync = static async call => new AnswerFacts("would delete a value on all name servers").With("key", call.Need(Key))
-                .With("value", await FindAsync(call).ConfigureAwait(false)),
-        },
+        new(Noun, "put-value", "Sets a value on all name servers.", PutAsync) { Inputs = [Space, Key, Value] },
+        new(Noun, "delete-value", "Deletes a value on all name servers.", DeleteAsync) { Inputs = [Space, Key] },
     ];
 
     private static async Task<IAnswer> ListAsync(OperationCall call)
@@ -64,28 +56,21 @@ internal static class NameServerOperations
     private static async Task<IAnswer> ConfigAsync(OperationCall call)
     {
         var table = new AnswerTable("none", "nameServer", "setting", "value");
-        foreach (var address in call.Session.Connection.NameServers)
+        foreach (var (address, settings) in await call
+            .FromEachAsync(call.Connection.NameServers, one => call.Admin.NameServers.GetConfigAsync(one, call.Token))
+            .ConfigureAwait(false))
         {
-            var settings = await call.Admin.NameServers.GetConfigAsync(address, call.Token).ConfigureAwait(false);
-            foreach (var (name, value) in settings) table.Add(address, name, value);
+            foreach (var (name, value) in settings) table.Add(address, name, SecretSettings.Mask(name, value));
         }
 
         return table;
     }
 
-    private static async Task<IAnswer> SetAsync(OperationCall call)
-    {
-        var settings = call.All(Settings).ToDictionary(StringComparer.Ordinal);
-        foreach (var address in call.Session.Connection.NameServers)
-            await call.Admin.NameServers.UpdateConfigAsync(address, settings, call.Token).ConfigureAwait(false);
-        return new AnswerFacts("changed settings").With("nameServers", call.Session.Connection.NameServers);
-    }
-
-    private static async Task<IAnswer> PreviewSetAsync(OperationCall call)
-    {
-        var now = await call.Admin.NameServers.GetConfigAsync(call.Session.Connection.NameServers[0], call.Token).ConfigureAwait(false);
-        return new AnswerFacts("would change settings of all name servers").With("settings", BrokerOperations.ChangesTable(call.All(Settings), now));
-    }
+    private static async Task<Proposal> SetAsync(OperationCall call) =>
+        (await SettingOps.OfNameServersAsync(call, call.Table(Settings)).ConfigureAwait(false)).Present(
+            rows => new AnswerFacts("would change settings of all name servers").With("settings", BrokerOperations.PreviewTable(rows)),
+            rows => new AnswerFacts("changed settings").With("nameServers", call.Connection.NameServers)
+                .With("settings", BrokerOperations.ResultTable(rows)));
 
     private static async Task<IAnswer> ValuesAsync(OperationCall call)
     {
@@ -95,20 +80,47 @@ internal static class NameServerOperations
         return table;
     }
 
-    private static async Task<IAnswer> PutAsync(OperationCall call)
+    private static async Task<Proposal> PutAsync(OperationCall call)
     {
-        await call.Admin.NameServers.SetValueAsync(call.Need(Space), call.Need(Key), call.Need(Value), call.Token).ConfigureAwait(false);
-        return new AnswerFacts($"set {call.Need(Key)}");
+        var (key, value) = (call.Need(Key), call.Need(Value));
+        var table = new AnswerTable("nothing changes", "setting", "now", "then", "node")
+            .With(call.Connection.NameServers.Zip(await ReadAllAsync(call).ConfigureAwait(false)), one =>
+            [key, one.Second, value, one.First]);
+        return Change(call, value, () => call.Admin.NameServers.SetValueAsync(call.Need(Space), key, value, call.Token)).Present(
+            new AnswerFacts("would set a value on all name servers").With("values", table),
+            new AnswerFacts($"set {key}").With("nameServers", call.Connection.NameServers));
     }
 
-    private static async Task<IAnswer> DeleteAsync(OperationCall call)
+    private static async Task<Proposal> DeleteAsync(OperationCall call)
     {
-        await FindAsync(call).ConfigureAwait(false);
-        await call.Admin.NameServers.DeleteValueAsync(call.Need(Space), call.Need(Key), call.Token).ConfigureAwait(false);
-        return new AnswerFacts($"deleted {call.Need(Key)}");
+        var (space, key) = (call.Need(Space), call.Need(Key));
+        var value = (await ReadAllAsync(call).ConfigureAwait(false)).FirstOrDefault(static one => one is not null)
+            ?? throw ToolException.NotFound($"{space} has no value {key}; see rocketmq name-server values {space}");
+        return Change(call, null, () => call.Admin.NameServers.DeleteValueAsync(space, key, call.Token)).Present(
+            new AnswerFacts("would delete a value on all name servers").With("key", key).With("value", value),
+            new AnswerFacts($"deleted {key}").With("nameServers", call.Connection.NameServers));
     }
 
-    private static async Task<string> FindAsync(OperationCall call) =>
-        await call.Admin.NameServers.GetValueAsync(call.Need(Space), call.Need(Key), call.Token).ConfigureAwait(false)
-        ?? throw ToolException.NotFound($"{call.Need(Space)} has no value {call.Need(Key)}; see rocketmq name-server values {call.Need(Space)}");
+    private static PlannedChange Change(OperationCall call, string? wanted, Func<Task> make) => new(async () =>
+    {
+        await make().ConfigureAwait(false);
+        await ReadBack.CheckEachAsync(call, $"{call.Need(Key)} was not changed on all name servers", call.Connection.NameServers,
+            async address =>
+            ReadBack.FirstDifference(address, (call.Need(Key), wanted, await ReadAsync(call, address).ConfigureAwait(false))))
+                .ConfigureAwait(false);
+    });
+
+    /// <summary>Name servers don't copy values from each other, so each must answer before the first one changes.</summary>
+    private static Task<string?[]> ReadAllAsync(OperationCall call) =>
+        Task.WhenAll(call.Connection.NameServers.Select(address => ReadAsync(call, address)));
+
+    private static async Task<string?> ReadAsync(OperationCall call, string address)
+    {
+        var request =
+            RemotingCommand.CreateRequest(RequestCode.GetKvConfig, new() { { "namespace", call.Need(Space) }, { "key", call.Need(Key) } });
+        var answer = await call.Connection.AskAsync(address, request, call.Token).ConfigureAwait(false);
+        return answer.Code is ResponseCode.Success or ResponseCode.QueryNotFound
+            ? answer.ExtFields["value"]
+            : throw new RocketMQResponseException(address, request.Code, answer.Code, answer.Remark);
+    }
 }

@@ -14,7 +14,8 @@ internal static class OffsetOperations
     private static readonly Input<string> Group = Inputs.Target("group", "the consumer group", InputSubject.Group);
     private static readonly Input<string> Topic = Inputs.Target("topic", "the topic", InputSubject.Topic);
     private static readonly Input<string> OfTopic = Inputs.Text("topic", "only this topic", InputSubject.Topic);
-    private static readonly Input<string> Target = Inputs.Target("new-group", "the group that gets the offsets", InputSubject.Group);
+    private static readonly Input<string> Target =
+        Inputs.Target("new-group", "the group that gets the offsets; it must exist and have no connected clients", InputSubject.Group);
     private static readonly Input<string> Broker = Inputs.Text("broker", "the broker group", InputSubject.Broker) with { IsRequired = true };
     private static readonly Input<long?> Queue = Inputs.Number("queue", "the queue's number") with { IsRequired = true };
     private static readonly Input<long?> Offset =
@@ -41,8 +42,10 @@ internal static class OffsetOperations
     private static async Task<IAnswer> ListAsync(OperationCall call)
     {
         var group = call.Need(Group);
+        if (call.Get(OfTopic) is { } topic) await Lookup.TopicAsync(call, topic).ConfigureAwait(false);
+        await Lookup.GroupAsync(call, group).ConfigureAwait(false);
+        await call.CheckMastersAsync().ConfigureAwait(false);
         var progress = await call.Reader.Groups.GetProgressAsync(group, call.Get(OfTopic), call.Token).ConfigureAwait(false);
-        if (progress.Queues.Count == 0) await Lookup.GroupAsync(call, group).ConfigureAwait(false);
         var table = new AnswerTable($"group {group} has consumed nothing there", "topic", "broker", "queue", "offset", "nextOffset", "backlog", "lastConsumed");
         foreach (var (queue, place) in progress.Queues)
         {
@@ -77,19 +80,10 @@ internal static class OffsetOperations
     private static async Task<Proposal> CloneAsync(OperationCall call)
     {
         var (from, to, topic) = (call.Need(Group), call.Need(Target), call.Get(OfTopic));
-        await Lookup.GroupAsync(call, from).ConfigureAwait(false);
-        var clone = () => call.Admin.Groups.CloneOffsetsAsync(from, to, topic, call.Token);
-        return new PlannedChange<IEnumerable<OffsetMove>>(MovesAsync, clone).Present(
-            moves => Moves($"would give group {to} the offsets of group {from}", [.. moves]),
-            new AnswerFacts($"group {to} has the offsets of group {from}"));
-
-        async Task<IEnumerable<OffsetMove>> MovesAsync()
-        {
-            var now = (await OffsetOps.BacklogAsync(call, to, topic).ConfigureAwait(false))
-                .ToDictionary(static one => one.Queue, static one => one.From);
-            return (await OffsetOps.BacklogAsync(call, from, topic).ConfigureAwait(false))
-                .Select(source => new OffsetMove(source.Queue, now.GetValueOrDefault(source.Queue), source.From));
-        }
+        if (from == to) throw ToolException.WrongArgument("both groups are the same");
+        return (await OffsetOps.CloneAsync(call, from, to, topic).ConfigureAwait(false)).PresentBoth(
+            moves => Moves($"would give group {to} the offsets of group {from}", moves),
+            moves => Moves($"group {to} has the offsets of group {from}", moves));
     }
 
     /// <summary>Lists for each queue how many messages the group receives again and how many it never receives.</summary>
@@ -100,7 +94,8 @@ internal static class OffsetOperations
         foreach (var one in moves)
             table.Add(one.Queue.Topic, one.Queue.BrokerName, one.Queue.QueueId, one.From, one.To, one.Repeated, one.Skipped);
         var (repeated, skipped) = (moves.Sum(static one => one.Repeated), moves.Sum(static one => one.Skipped));
-        return new AnswerFacts($"{headline}: {repeated} messages repeated, {skipped} skipped").With("queues", table);
+        return new AnswerFacts($"{headline}: {repeated} messages repeated, {skipped} skipped") { Stake = repeated + skipped }
+            .With("queues", table);
     }
 
     private static string CheckTarget(string text)

@@ -14,7 +14,14 @@ internal sealed record Operation(string Noun, string Verb, string Summary, Func<
         : this(noun, verb, summary, call => plan(call).ApplyAsync()) =>
         PreviewAsync = async call => await (await plan(call).ConfigureAwait(false)).PreviewAsync().ConfigureAwait(false);
 
-    public IReadOnlyList<Input> Inputs { get; init; } = [];
+    /// <summary>An operation that names a topic or a group also takes a namespace.</summary>
+    public IReadOnlyList<Input> Inputs
+    {
+        get;
+        init => field = value.Any(static one => one.Subject is InputSubject.Topic or InputSubject.Group)
+            ? [.. value, Operations.Inputs.Namespace]
+            : value;
+    } = [];
 
     /// <summary>
     /// Tells what the operation would change, per queue where it loses or repeats messages, and changes nothing. Null: it only reads.
@@ -23,6 +30,9 @@ internal sealed record Operation(string Noun, string Verb, string Summary, Func<
 
     /// <summary>Goes on until the user stops it, which only a terminal can.</summary>
     public bool IsEndless { get; init; }
+
+    /// <summary>It uses files or standard streams of the command line's process, so assistants don't get it.</summary>
+    public bool IsLocal { get; init; }
 
     public bool IsChange => PreviewAsync is not null;
 }

@@ -1,4 +1,5 @@
 using RocketAspire.Client;
+using RocketAspire.Client.Messages;
 using RocketAspire.Operations;
 using RocketAspire.Remoting;
 using RocketAspire.Tool.Connections;
@@ -6,18 +7,69 @@ using RocketAspire.Tool.Connections;
 namespace RocketAspire.Tool.Operations;
 
 /// <summary>One use of an operation: its cluster and its values.</summary>
-internal sealed record OperationCall(ClusterSession Session, InputValues Values, CancellationToken Token)
-    : OperationContext(Session.Connection, Session.Admin, Session.Reader, "ROCKETMQ_TOOL", Token)
+internal sealed record OperationCall : OperationContext
 {
+    /// <param name="host">Null for an assistant, whose standard streams belong to its protocol.</param>
+    public OperationCall(ClusterSession session, InputValues values, ToolHost? host, CancellationToken token)
+        : base(session.Connection, session.Admin, session.Reader, "ROCKETMQ_TOOL", token) =>
+        (Session, Values, Host, Note) = (session, values, host, session.AddNote);
+
+    public ClusterSession Session { get; }
+
+    public InputValues Values { get; }
+
+    public ToolHost? Host { get; }
+
+    /// <summary>Whether each node has answered so far, and each broker group has a master.</summary>
+    public bool IsComplete => Session.Gaps.Count == 0;
+
     /// <summary>Returns the default of the type when the value isn't given.</summary>
-    public T? Get<T>(Input<T> input) => Values.Find(input.Name) is [var text, ..] ? input.Parse(text) : default;
+    public T? Get<T>(Input<T> input) => All(input) is [var value, ..] ? value : default;
 
     /// <summary>Returns a required value.</summary>
-    public T Need<T>(Input<T> input) => input.Parse(Values.Find(input.Name)[0]);
+    public T Need<T>(Input<T> input) => All(input)[0];
 
-    public IReadOnlyList<T> All<T>(Input<T> input) => [.. Values.Find(input.Name).Select(input.Parse)];
+    public IReadOnlyList<T> All<T>(Input<T> input) => [.. Values.Find(input.Name)
+        .Select(text => input.Subject is InputSubject.Topic or InputSubject.Group ? Namespaces.Wrap(Get(Inputs.Namespace), text) : text)
+        .Select(input.Parse)];
+
+    /// <summary>Returns the pairs of an input by their names.</summary>
+    /// <exception cref="ToolException">A name stands there twice.</exception>
+    public Dictionary<string, string> Table(Input<KeyValuePair<string, string>> input) =>
+        All(input).CountBy(static pair => pair.Key).FirstOrDefault(static name => name.Value > 1).Key is { } twice
+            ? throw ToolException.WrongArgument($"{input.Name}: {twice} is given twice")
+            : All(input).ToDictionary(StringComparer.Ordinal);
 
     public bool Has(Input input) => Values.Find(input.Name).Count > 0;
+
+    /// <summary>Whether a list shows this name; false for a name outside of the given namespace.</summary>
+    public bool IsInNamespace(string name) => Get(Inputs.Namespace) is not { } space || Namespaces.Unwrap(space, name) != name;
+
+    /// <summary>Makes each broker group without a master a gap, because a slave may lack the newest messages and offsets.</summary>
+    public async Task<IReadOnlyList<BrokerEndpoint>> CheckMastersAsync()
+    {
+        var brokers = await Admin.Brokers.ListAsync(Token).ConfigureAwait(false);
+        foreach (var name in Lookup.WithoutMaster(brokers))
+            Session.AddGap(
+                $"the master of {name}", new ToolException(ToolExit.Unreachable, "only slaves are registered, which may be behind"));
+        return brokers;
+    }
+
+    /// <summary>
+    /// Asks each address separately. A silent node becomes a gap; when all are silent, the first failure ends the command.
+    /// </summary>
+    public async Task<IReadOnlyList<(string Address, T Answer)>> FromEachAsync<T>(IReadOnlyList<string> addresses,
+        Func<string, Task<T>> askAsync)
+    {
+        var answers = addresses.Select(address => (Address: address, Task: askAsync(address))).ToList();
+        await ((Task)Task.WhenAll(answers.Select(static one => one.Task))).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        var silent = answers.FindAll(static one => one.Task.Exception?.InnerException
+            is RemotingConnectException or RemotingSendException or RemotingTimeoutException);
+        if (silent.Count == answers.Count) silent.Clear();
+        foreach (var (address, task) in silent) Session.AddGap(address, task.Exception!.InnerException!);
+        return await Task.WhenAll(answers.Except(silent).Select(static async one => (one.Address, await one.Task.ConfigureAwait(false))))
+            .ConfigureAwait(false);
+    }
 
     /// <summary>Asks each broker separately. A silent broker becomes a gap of the result and doesn't end the command.</summary>
     public async Task<IReadOnlyList<(BrokerEndpoint Broker, T? Answer)>> FromEachAsync<T>(
@@ -42,15 +94,17 @@ internal sealed class InputValues(IReadOnlyDictionary<string, IReadOnlyList<stri
     public IReadOnlyList<string> Find(string name) => values.GetValueOrDefault(name) ?? [];
 
     /// <summary>Finds wrong and missing values before anything is sent.</summary>
+    /// <param name="readsInput">Standard input or a file can supply a missing value.</param>
     /// <exception cref="ToolException">One line names the value and what is allowed.</exception>
-    public void Check(IEnumerable<Input> inputs, Func<Input, string> shown)
+    public void Check(IEnumerable<Input> inputs, Func<Input, string> shown, bool readsInput = false)
     {
         foreach (var input in inputs)
         {
             var texts = Find(input.Name);
             // A message's body may consist of spaces.
             var isMissing = texts.All(text => input.TakesInput ? text.Length == 0 : string.IsNullOrWhiteSpace(text));
-            if (input.IsRequired && isMissing) throw ToolException.WrongArgument($"{shown(input)} is missing");
+            if (input.IsRequired && isMissing && !(input.TakesInput && readsInput))
+                throw ToolException.WrongArgument($"{shown(input)} is missing");
             foreach (var text in texts)
             {
                 try

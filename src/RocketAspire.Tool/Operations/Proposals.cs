@@ -8,10 +8,18 @@ namespace RocketAspire.Tool.Operations;
 internal static class Proposals
 {
     public static Proposal Present(this PlannedChange change, string preview, IAnswer result) =>
-        new(() => Task.FromResult<IAnswer>(new AnswerFacts(preview)), () => ApplyAsync(change, result));
+        change.Present(new AnswerFacts(preview), result);
+
+    public static Proposal Present(this PlannedChange change, IAnswer preview, IAnswer result) =>
+        new(() => Task.FromResult(preview), () => ApplyAsync(change, result));
 
     public static Proposal Present<T>(this PlannedChange<T> change, Func<T, IAnswer> preview, IAnswer result) =>
         new(async () => preview(await change.PreviewAsync().ConfigureAwait(false)), () => ApplyAsync(change, result));
+
+    /// <summary>For a change whose result is its preview, confirmed by the nodes.</summary>
+    public static Proposal PresentBoth<T>(this PlannedChange<T> change, Func<T, IAnswer> preview, Func<T, IAnswer> result) =>
+        new(async () => preview(await change.PreviewAsync().ConfigureAwait(false)),
+            async () => await ApplyAsync(change, result(await change.PreviewAsync().ConfigureAwait(false))).ConfigureAwait(false));
 
     public static Proposal Present<T, TResult>(
         this PlannedChange<T, TResult> change, Func<T, IAnswer> preview, Func<TResult, IAnswer> result) =>

@@ -1,3 +1,4 @@
+using RocketAspire.Operations;
 using RocketAspire.Protocol.Bodies;
 using RocketAspire.Tool.Output;
 
@@ -70,6 +71,8 @@ internal static class ReplicaOperations
         var (led, next) = await NextMasterAsync(call).ConfigureAwait(false);
         await call.Admin.Controllers
             .ElectMasterAsync(led.Controller, led.Cluster, next.BrokerName, next.BrokerId, call.Token).ConfigureAwait(false);
+        await ConfirmAsync(call, led, now => ReadBack.FirstDifference(led.Controller, ("the master", next.BrokerId, now?.MasterBrokerId)))
+            .ConfigureAwait(false);
         return new AnswerFacts($"made replica {next.BrokerId} the master of {next.BrokerName}").With("address", next.Address);
     }
 
@@ -83,14 +86,30 @@ internal static class ReplicaOperations
             .With("change", table);
     }
 
-    /// <exception cref="ToolException">There is no such replica, or it is the master.</exception>
+    /// <exception cref="ToolException">There is no such replica, or it can't become the master.</exception>
     private static async Task<(LedGroup Group, ReplicaIdentity Next)> NextMasterAsync(OperationCall call)
     {
         var led = await GroupAsync(call).ConfigureAwait(false);
         var next = Find(call, led.Replicas, call.Need(Replica)!.Value);
-        return next.BrokerId != led.Replicas.MasterBrokerId
-            ? (led, next)
-            : throw new ToolException(ToolExit.Failed, $"replica {next.BrokerId} is the master of {next.BrokerName} already; {See}");
+        var problem = next.BrokerId == led.Replicas.MasterBrokerId ? $"is the master of {next.BrokerName} already"
+            : !next.IsAlive ? $"of {next.BrokerName} doesn't run"
+            : !led.Replicas.InSync.Contains(next) && !await ElectsUncleanAsync(call, led).ConfigureAwait(false)
+                ? $"of {next.BrokerName} lacks acknowledged messages"
+            : null;
+        return problem is null ? (led, next) : throw new ToolException(ToolExit.Failed, $"replica {next.BrokerId} {problem}; {See}");
+    }
+
+    private static async Task<bool> ElectsUncleanAsync(OperationCall call, LedGroup led) =>
+        (await call.Admin.Controllers.GetConfigAsync(led.Controller, call.Token).ConfigureAwait(false))
+            .GetValueOrDefault("enableElectUncleanMaster") == "true";
+
+    /// <param name="check">Receives the group as the controllers know it now; null when they have forgotten it.</param>
+    private static async Task ConfirmAsync(OperationCall call, LedGroup led, Func<GroupReplicas?, OperationException?> check)
+    {
+        var name = call.Need(Broker);
+        var problem = await ReadBack.UntilAsync(call, async () => check((await call.Admin.Controllers
+            .GetReplicasAsync(led.Controller, [name], call.Token).ConfigureAwait(false)).GetValueOrDefault(name))).ConfigureAwait(false);
+        if (problem is not null) throw problem;
     }
 
     private static async Task<IAnswer> ForgetAsync(OperationCall call)
@@ -99,6 +118,10 @@ internal static class ReplicaOperations
         await call.Admin.Controllers
             .ForgetReplicasAsync(led.Controller, led.Cluster, call.Need(Broker), [.. gone.Select(static one => one.BrokerId)], call.Token)
             .ConfigureAwait(false);
+        await ConfirmAsync(call, led, now => now is not null
+            && All(now).FirstOrDefault(one => gone.Any(old => old.BrokerId == one.BrokerId)) is { } kept
+            ? new(Refusals.StillThere, led.Controller, $"replica {kept.BrokerId}")
+            : null).ConfigureAwait(false);
         return new AnswerFacts($"the controllers have forgotten replicas of {call.Need(Broker)}")
             .With("addresses", gone.Select(static one => one.Address));
     }

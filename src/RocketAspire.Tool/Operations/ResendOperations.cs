@@ -10,6 +10,9 @@ internal static class ResendOperations
     private const string Noun = "message";
 
     private static readonly Input<string> Id = Inputs.Target("id", "the message's id");
+    private static readonly Input<string> AnyId = Id with { Description = "the message's id; not with --all", IsRequired = false };
+    private static readonly Input<bool> All = Inputs.Flag("all", "all dead letters of --group that this command has not resent yet");
+    private static readonly Input<bool> ToTopic = Inputs.Flag("to-topic", "with --all: to their topics, and so to all groups of those");
     private static readonly Input<string> Topic = Inputs.Text("topic", "the message's topic, which a producer's id needs", InputSubject.Topic);
     private static readonly Input<string> OnlyGroup = Inputs.Text("group", "only this consumer group gets it again", InputSubject.Group);
     private static readonly Input<string> Group = Inputs.Text("group", "the consumer group", InputSubject.Group) with { IsRequired = true };
@@ -19,7 +22,7 @@ internal static class ResendOperations
     [
         new(Noun, "resend", "Sends a copy of a message, such as a dead letter, to its topic or to one group.", ResendAsync)
         {
-            Inputs = [Id, Topic, OnlyGroup],
+            Inputs = [AnyId, Topic, OnlyGroup, All, ToTopic, Pace.Rate],
         },
         new(Noun, "deliver", "Makes one connected client consume a message now and shows its result.", DeliverAsync)
         {
@@ -29,17 +32,48 @@ internal static class ResendOperations
 
     private static async Task<Proposal> ResendAsync(OperationCall call)
     {
+        if (call.Get(All)) return await ResendAllAsync(call).ConfigureAwait(false);
+        if (!call.Has(AnyId)) throw ToolException.WrongArgument("id is missing; for all dead letters of a group give --all and --group");
+        if (call.Get(ToTopic) || call.Has(Pace.Rate)) throw ToolException.WrongArgument("--to-topic and --rate need --all");
         var message = await MessageText.FindAsync(call, call.Need(Id), call.Get(Topic)).ConfigureAwait(false);
         var (only, topic) = (call.Get(OnlyGroup), message.OriginalTopic);
-        // A deleted group can still have its retry topic.
-        if (only is not null) await Lookup.GroupAsync(call, only).ConfigureAwait(false);
         var target = only is null ? $"one queue of topic {topic}" : $"the retry queue of group {only}";
         return (await MessageOps.ResendAsync(call, message, only).ConfigureAwait(false)).Present(
             groups => new AnswerFacts(
                     $"would send a copy of message {message.Id} to {target}; these groups would get it, again if they have consumed it")
                 .With("groups", new AnswerTable("no group has consumed the topic", "group", "stateOfTheMessage")
                     .With(groups, static one => [one.Group, one.State is { } state ? MessageOperations.StateText(state) : "unknown"])),
-            sent => MessageOperations.Sent($"sent a copy to {(only is null ? $"topic {topic}" : $"group {only}")}", sent));
+            sent => SendOperation.Sent($"sent a copy to {(only is null ? $"topic {topic}" : $"group {only}")}", sent));
+    }
+
+    private static async Task<Proposal> ResendAllAsync(OperationCall call)
+    {
+        if (call.Has(AnyId) || call.Has(Topic)) throw ToolException.WrongArgument("--all takes neither an id nor --topic");
+        var group = call.Get(OnlyGroup) ?? throw ToolException.WrongArgument("--all needs --group");
+        await Lookup.GroupAsync(call, group).ConfigureAwait(false);
+        var toTopic = call.Get(ToTopic);
+        var (total, target) =
+            (await DeadLetterOps.PreviewAsync(call, group, toTopic).ConfigureAwait(false), toTopic ? "their topics" : "it");
+        var preview =
+            new AnswerFacts($"would resend {total} dead letters of group {group} to {target}") { Stake = total }.With("deadLetters", total);
+        return new(() => Task.FromResult<IAnswer>(preview), async () =>
+        {
+            var pace = new Pace(call, "resent") { Total = total };
+            try
+            {
+                // Ctrl+C ends the work between two letters, so that each copy is marked.
+                var (resent, damaged) = await DeadLetterOps
+                    .ResendAsync(call with { Token = CancellationToken.None }, group, toTopic, () => pace.AdvanceAsync(1))
+                    .ConfigureAwait(false);
+                if (damaged > 0) call.Session.ExitCode = ToolExit.Failed;
+                return new AnswerFacts($"resent {resent} dead letters of group {group} to {target}").With("resent", resent)
+                    .With("leftOutAsDamaged", damaged);
+            }
+            catch (Exception e) when (Pace.Explains(e))
+            {
+                throw Pace.Stopped(e, "the same command continues with the first dead letter that is not marked as resent");
+            }
+        });
     }
 
     private static async Task<Proposal> DeliverAsync(OperationCall call)
@@ -49,8 +83,15 @@ internal static class ResendOperations
         return (await MessageOps.DeliverAsync(call, message.Record, group, client).ConfigureAwait(false)).Present(
             _ => new AnswerFacts($"would make {client ?? "a client"} of group {group} consume message {message.Id} now, "
                 + "again if it has consumed it; the group's offsets stay"),
-            answer => JsonElement.Parse(answer).EnumerateObject().Aggregate(
-                new AnswerFacts($"a client of group {group} consumed message {message.Id}"),
-                static (facts, part) => facts.With(part.Name, part.Value.ToString())));
+            answer => Delivered(JsonElement.Parse(answer)));
+
+        AnswerFacts Delivered(JsonElement answer)
+        {
+            var succeeded = answer.TryGetProperty("consumeResult", out var result) && result.ToString() is "CR_SUCCESS" or "CR_COMMIT";
+            if (!succeeded) call.Session.ExitCode = ToolExit.Failed;
+            return answer.EnumerateObject().Aggregate(
+                new AnswerFacts($"a client of group {group} {(succeeded ? "consumed" : "failed to consume")} message {message.Id}"),
+                static (facts, part) => facts.With(part.Name, part.Value.ToString()));
+        }
     }
 }

@@ -1,37 +1,48 @@
 using System.Globalization;
+using System.Text.RegularExpressions;
 
 namespace RocketAspire.Tool.Operations;
 
 /// <summary>Reads times as people write them.</summary>
-internal static class TimeText
+internal static partial class TimeText
 {
-    /// <summary>A time without a zone is local.</summary>
+    /// <summary>
+    /// A time without a zone is local. mqadmin's forms work too: <c>now</c>, milliseconds, <c>2026-01-31#12:00:00:000</c>.
+    /// </summary>
     /// <exception cref="FormatException">The text is neither a time nor a duration.</exception>
     public static DateTimeOffset Parse(string text, TimeProvider? clock = null)
     {
-        if (TryDuration(text) is { } ago) return (clock ?? TimeProvider.System).GetUtcNow() - ago;
-        return DateTimeOffset.TryParse(text, CultureInfo.InvariantCulture, DateTimeStyles.AssumeLocal, out var time)
+        const DateTimeStyles Local = DateTimeStyles.AssumeLocal;
+        var culture = CultureInfo.InvariantCulture;
+        if ((text == "now" ? TimeSpan.Zero : TryDuration(text)) is { } ago) return (clock ?? TimeProvider.System).GetUtcNow() - ago;
+        if (text.Length == 13 && long.TryParse(text, NumberStyles.None, culture, out var ms))
+            return DateTimeOffset.FromUnixTimeMilliseconds(ms);
+        if (DateTimeOffset.TryParseExact(text, "yyyy-MM-dd#HH:mm:ss:fff", culture, Local, out var time)) return time;
+        // .NET also reads 1.5 as a date, and guesses the order of day and month in 1/5/2026.
+        return Unambiguous().IsMatch(text) && DateTimeOffset.TryParse(text, culture, Local, out time)
             ? time
             : throw new FormatException($"'{text}' is no time; write 2026-01-31T12:00, or how long ago, such as 30m, 2h or 7d");
     }
 
-    /// <summary>Reads a whole number with a unit: <c>s</c>, <c>m</c>, <c>h</c> or <c>d</c>.</summary>
+    /// <summary>Reads a whole number with a unit: <c>ms</c>, <c>s</c>, <c>m</c>, <c>h</c> or <c>d</c>.</summary>
     public static TimeSpan? TryDuration(string text)
     {
         const int Longest = 100_000;
-        if (text.Length < 2
-            || !int.TryParse(text.AsSpan(0, text.Length - 1), NumberStyles.None, CultureInfo.InvariantCulture, out var number)
-            || number > Longest)
-        {
+        var digits = text.AsSpan().IndexOfAnyExceptInRange('0', '9');
+        if (digits < 1 || !int.TryParse(text.AsSpan(0, digits), CultureInfo.InvariantCulture, out var number) || number > Longest)
             return null;
-        }
-        return text[^1] switch
+        return text[digits..] switch
         {
-            's' => TimeSpan.FromSeconds(number),
-            'm' => TimeSpan.FromMinutes(number),
-            'h' => TimeSpan.FromHours(number),
-            'd' => TimeSpan.FromDays(number),
+            "ms" => TimeSpan.FromMilliseconds(number),
+            "s" => TimeSpan.FromSeconds(number),
+            "m" => TimeSpan.FromMinutes(number),
+            "h" => TimeSpan.FromHours(number),
+            "d" => TimeSpan.FromDays(number),
             _ => null,
         };
     }
+
+    /// <summary>A date that begins with its year or names its month, or a time of today.</summary>
+    [GeneratedRegex(@"^\s*(\d{4}[-/.]\d\d?[-/.]\d|\d\d?:\d\d)|[A-Za-z]{3}.*\d{4}")]
+    private static partial Regex Unambiguous();
 }

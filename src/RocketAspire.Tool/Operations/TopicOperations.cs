@@ -1,4 +1,5 @@
 using RocketAspire.Client;
+using RocketAspire.Client.Admin;
 using RocketAspire.Operations;
 using RocketAspire.Protocol.Bodies;
 using RocketAspire.Tool.Output;
@@ -11,10 +12,14 @@ internal static class TopicOperations
     private const string Noun = "topic";
 
     private static readonly Input<string> Topic = Inputs.Target("topic", "the topic", InputSubject.Topic);
-    private static readonly Input<string> NewTopic = Inputs.Target("topic", "the name of the new topic");
+    private static readonly Input<string> NewTopic =
+        Inputs.Target("topic", "the name of the new topic", InputSubject.Topic) with { IsNew = true };
     private static readonly Input<bool> All = Inputs.Flag("all", "also retry topics, dead letters and RocketMQ's own topics");
     private static readonly Input<string> Filter = Inputs.Text("filter", "only topics whose name contains this text");
     private static readonly Input<long?> Queues = Inputs.Number("queues", "queues on each broker", 1, 65_536);
+    private static readonly Input<long?> ReadQueues = Inputs.Number("read-queues", "queues that consumers read on each broker", 1, 65_536);
+    private static readonly Input<long?> WriteQueues = Inputs.Number("write-queues", "queues that producers use on each broker", 1, 65_536);
+    private static readonly Input<bool> Force = Inputs.Flag("force", "also when consumers can then no longer read some messages");
     private static readonly Input<string> Kind =
         Inputs.Choice("kind", "what RocketMQ 5 accepts in it", "normal", "fifo", "delay", "transaction", "priority", "lite");
 
@@ -27,21 +32,20 @@ internal static class TopicOperations
 
     public static IReadOnlyList<Operation> Operations { get; } =
     [
-        new(Noun, "list", "Lists topics with their kind, queues and brokers.", ListAsync) { Inputs = [All, Filter] },
+        new(Noun, "list", "Lists topics with their kind, queues and brokers.", ListAsync) { Inputs = [All, Filter, Inputs.Namespace] },
         new(Noun, "show", "Shows a topic's settings, queues and consumer groups.", ShowAsync) { Inputs = [Topic] },
         new(Noun, "route", "Shows which brokers and queues clients use for a topic.", RouteAsync) { Inputs = [Topic] },
-        new(Noun, "create", "Creates a topic.", CreateAsync) { Inputs = [NewTopic, Queues, Kind, Permission, Attributes, Brokers] },
+        new(Noun, "create", "Creates a topic, or puts it on further brokers.", CreateAsync)
+        {
+            Inputs = [NewTopic, Queues, ReadQueues, WriteQueues, Kind, Permission, Attributes, Brokers],
+        },
         new(Noun, "update", "Changes a topic's settings; what isn't given stays.", UpdateAsync)
         {
-            Inputs = [Topic, Queues, Permission, Attributes, Brokers],
+            Inputs = [Topic, Queues, ReadQueues, WriteQueues, Permission, Attributes, Brokers, Force],
         },
         new(Noun, "delete", "Deletes a topic with its messages.", DeleteAsync) { Inputs = [Topic] },
-        new(Noun, "clean", "Deletes topics that have neither messages nor consumer groups.", CleanAsync)
-        {
-            Inputs = [Brokers],
-            PreviewAsync = static call => Task.FromResult<IAnswer>(new AnswerFacts(
-                "would delete all topics that have neither messages nor consumer groups; no message is lost")),
-        },
+        new(Noun, "clean", "Removes the queue files that deleted topics have left, and lists unused topics.",
+            CleanAsync) { Inputs = [Brokers] },
     ];
 
     private const int DefaultQueues = 8;
@@ -54,7 +58,7 @@ internal static class TopicOperations
         foreach (var topic in topics)
         {
             var isInternal = topic.Kind is TopicKind.System or TopicKind.Retry or TopicKind.DeadLetter || own.Contains(topic.Name);
-            if (isInternal && !call.Get(All)) continue;
+            if ((isInternal && !call.Get(All)) || !call.IsInNamespace(topic.Name)) continue;
             if (call.Get(Filter) is { } text && !topic.Name.Contains(text, StringComparison.OrdinalIgnoreCase)) continue;
             table.Add(topic.Name, KindText(topic.Kind), topic.Configs.Values.Sum(static one => one.ReadQueueNums),
                 topic.Configs.Keys.Order(StringComparer.Ordinal), string.Join("/", topic.Configs.Values.Select(PermissionText).Distinct()));
@@ -71,6 +75,7 @@ internal static class TopicOperations
     {
         var name = call.Need(Topic);
         await Lookup.TopicAsync(call, name).ConfigureAwait(false);
+        await call.CheckMastersAsync().ConfigureAwait(false);
         var summary = (await call.Reader.Topics.ListAsync(call.Token).ConfigureAwait(false)).FirstOrDefault(one => one.Name == name);
         var facts = new AnswerFacts().With("topic", name);
         if (summary is not null)
@@ -108,52 +113,103 @@ internal static class TopicOperations
     private static async Task<Proposal> CreateAsync(OperationCall call)
     {
         var name = call.Need(NewTopic);
-        var blank = new TopicConfig { TopicName = name, ReadQueueNums = DefaultQueues, WriteQueueNums = DefaultQueues };
-        var config = Edit(call, blank with { Perm = PermName.ReadWrite, Order = call.Get(Kind) == "fifo" });
-        if (call.Get(Kind) is { } kind and not "normal") config.Attributes!.Add(TopicAttributes.MessageType, kind.ToUpperInvariant());
-        return (await TopicOps.CreateAsync(call, config, call.All(Brokers)).ConfigureAwait(false)).Present(
-            $"would create topic {name} with {config.ReadQueueNums} queues on each broker",
-            new AnswerFacts($"created topic {name}").With("topic", name).With("queuesPerBroker", config.ReadQueueNums));
+        var blank = call.Has(Brokers) && await call.Admin.GetRouteAsync(name, call.Token).ConfigureAwait(false) is not null
+            ? await TopicOps.SettingsAsync(call, name).ConfigureAwait(false)
+            : new() { TopicName = name, ReadQueueNums = DefaultQueues, WriteQueueNums = DefaultQueues, Order = call.Get(Kind) == "fifo" };
+        var config = Edit(call, blank, 0);
+        if (call.Get(Kind) is { } kind and not "normal") config.Attributes![TopicAttributes.MessageType] = kind.ToUpperInvariant();
+        return (await TopicOps.CreateAsync(call, config, call.All(Brokers)).ConfigureAwait(false)).PresentBoth(
+            writes => new AnswerFacts($"would create topic {name} with {config.ReadQueueNums} queues on each broker")
+                .With("settings", SettingsTable(writes)),
+            writes => new AnswerFacts($"created topic {name}").With("topic", name).With("queuesPerBroker", config.ReadQueueNums)
+                .With("settings", SettingsTable(writes)));
     }
 
     private static async Task<Proposal> UpdateAsync(OperationCall call)
     {
         var name = call.Need(Topic);
-        if (!call.Has(Queues) && !call.Has(Permission) && !call.Has(Attributes))
-            throw ToolException.WrongArgument("nothing to change: give --queues, --permission or --attribute");
-        var (brokers, change) = await TopicOps.UpdateAsync(call, name, call.All(Brokers), old => Edit(call, old)).ConfigureAwait(false);
+        var changes = ((Input[])[Queues, ReadQueues, WriteQueues, Permission, Attributes]).Any(call.Has);
+        var nothing =
+            ToolException.WrongArgument("nothing to change: give --queues, --permission, --attribute, or a --broker that lacks it");
+        if (!changes && !call.Has(Brokers)) throw nothing;
+        var (writes, change) = await TopicOps
+            .UpdateAsync(call, name, call.All(Brokers), (old, least) => Edit(call, old, least), call.Get(Force)).ConfigureAwait(false);
+        if (!changes && writes.All(static one => one.Before is not null)) throw nothing;
+        if (!call.Has(ReadQueues) && writes.Any(one => one.After.ReadQueueNums > call.Get(Queues)))
+            call.Note($"consumers keep reading the queues of topic {name} that hold unread messages; repeat the command when they have "
+                + $"caught up");
+        var brokers = writes.Select(static one => one.Master.BrokerName).ToList();
         return change.Present(
-            lost => new AnswerFacts($"would change topic {name} on {string.Join(", ", brokers)}")
-                .With("lostQueues", LossTable("no message is lost", "unreadableMessages", lost)),
-            new AnswerFacts($"changed topic {name}").With("brokers", brokers));
+            lost => new AnswerFacts(
+                $"would change topic {name} on {string.Join(", ", brokers)}") { Stake = lost.Sum(static one => one.Skipped) }
+                .With("settings", SettingsTable(writes)).With("lostQueues", LossTable("no message is lost", "unreadableMessages", lost)),
+            new AnswerFacts($"changed topic {name}").With("brokers", brokers).With("settings", SettingsTable(writes)));
     }
 
-    private static TopicConfig Edit(OperationCall call, TopicConfig before) => before with
+    /// <param name="least">The least number of read queues that hides no unread message.</param>
+    private static TopicConfig Edit(OperationCall call, TopicConfig before, int least)
     {
-        ReadQueueNums = (int)(call.Get(Queues) ?? before.ReadQueueNums),
-        WriteQueueNums = (int)(call.Get(Queues) ?? before.WriteQueueNums),
-        Perm = call.Get(Permission) switch { "rw" => PermName.ReadWrite, "r" => PermName.Read, "w" => PermName.Write, _ => before.Perm },
-        Attributes = new(call.All(Attributes).ToDictionary(), StringComparer.Ordinal),
-    };
+        var attributes = new SortedDictionary<string, string>(before.Attributes ?? [], StringComparer.Ordinal);
+        foreach (var (name, value) in call.Table(Attributes)) attributes[name.TrimStart('+')] = value;
+        var queues = (int?)call.Get(Queues);
+        return before with
+        {
+            ReadQueueNums = (int?)call.Get(ReadQueues)
+                ?? (queues is null ? before.ReadQueueNums : Math.Max(queues.Value, call.Get(Force) ? 0 : least)),
+            WriteQueueNums = (int?)call.Get(WriteQueues) ?? queues ?? before.WriteQueueNums,
+            Perm = call.Get(Permission) switch { "rw" => PermName.ReadWrite, "r" => PermName.Read, "w" => PermName.Write, _ =>
+                before.Perm },
+            Attributes = attributes,
+        };
+    }
+
+    private static AnswerTable SettingsTable(IEnumerable<TopicWrite> writes) =>
+        new AnswerTable("none", "broker", "readQueues", "writeQueues", "permission").With(writes, static one =>
+            [one.Master.BrokerName, one.After.ReadQueueNums, one.After.WriteQueueNums, PermissionText(one.After)]);
 
     private static async Task<Proposal> DeleteAsync(OperationCall call)
     {
         var name = call.Need(Topic);
-        return (await TopicOps.DeleteAsync(call, name).ConfigureAwait(false)).Present(
+        var change = await TopicOps.DeleteAsync(call, name).ConfigureAwait(false);
+        var masters = await Lookup.AllMastersAsync(call, []).ConfigureAwait(false);
+        return change.Present(
             lost => new AnswerFacts($"would delete topic {name} with {lost.Queues.Sum(static queue => queue.Skipped)} messages")
+            {
+                Stake = lost.Queues.Sum(static queue => queue.Skipped),
+            }
                 .With("groups", lost.Groups).With("queues", LossTable("it has no queues", "lostMessages", lost.Queues)),
-            new AnswerFacts($"deleted topic {name}").With("topic", name));
+            new AnswerFacts($"deleted topic {name}").With("topic", name).With("brokers", masters.Select(static one => one.BrokerName)));
     }
 
     private static AnswerTable LossTable(string whenEmpty, string column, IEnumerable<OffsetMove> queues) =>
         new AnswerTable(whenEmpty, "broker", "queue", column)
             .With(queues, static one => [one.Queue.BrokerName, one.Queue.QueueId, one.Skipped]);
 
-    private static async Task<IAnswer> CleanAsync(OperationCall call)
+    /// <summary>RocketMQ's request removes no topic, whatever its name says.</summary>
+    private static async Task<Proposal> CleanAsync(OperationCall call)
     {
-        var brokers = await Lookup.MastersAsync(call, call.All(Brokers)).ConfigureAwait(false);
-        foreach (var broker in brokers) await call.Admin.Topics.CleanUnusedAsync(broker.Address, call.Token).ConfigureAwait(false);
-        return new AnswerFacts("deleted unused topics").With("brokers", brokers.Select(static broker => broker.BrokerName));
+        var masters = await Lookup.AllMastersAsync(call, call.All(Brokers)).ConfigureAwait(false);
+        var own = await OwnTopicsAsync(call.Admin, call.Token).ConfigureAwait(false);
+        var unused = new List<string>();
+        foreach (var topic in await call.Admin.Topics.ListAsync(call.Token).ConfigureAwait(false))
+        {
+            if (topic.Kind is TopicKind.System or TopicKind.Retry or TopicKind.DeadLetter || own.Contains(topic.Name)) continue;
+            var queues = await call.Admin.Topics.GetStatusAsync(topic.Name, call.Token).ConfigureAwait(false);
+            if (queues.Any(static queue => queue.Value.MaxOffset > queue.Value.MinOffset)) continue;
+            if ((await call.Admin.Topics.GetConsumerGroupsAsync(topic.Name, call.Token).ConfigureAwait(false)).Count == 0)
+                unused.Add(topic.Name);
+        }
+
+        const string Rest = "queue files of deleted topics; topics without messages and groups stay until rocketmq topic delete";
+        return new(() => Task.FromResult(Facts("would remove the " + Rest)), async () =>
+        {
+            await AdminCalls.OnEachAsync("not all brokers have cleaned", [.. masters.Select(static one => one.Address)],
+                address => call.Admin.Topics.CleanUnusedAsync(address, call.Token)).ConfigureAwait(false);
+            return Facts("removed the " + Rest);
+        });
+
+        IAnswer Facts(string headline) =>
+            new AnswerFacts(headline).With("brokers", masters.Select(static one => one.BrokerName)).With("unusedTopics", unused);
     }
 
     private static string KindText(TopicKind kind) => kind == TopicKind.DeadLetter ? "dead letter" : kind.ToString().ToLowerInvariant();

@@ -8,6 +8,9 @@ internal sealed class AnswerFacts(string? headline = null) : IAnswer
 
     public string? Headline { get; } = headline;
 
+    /// <summary>In a preview, the number of messages that the change loses or repeats; null: it concerns no stored message.</summary>
+    public long? Stake { get; init; }
+
     public IReadOnlyList<KeyValuePair<string, object?>> Values => _values;
 
     /// <param name="name">As JSON has it, such as <c>lastUpdate</c>.</param>

@@ -7,6 +7,7 @@ internal sealed class AnswerWriter(ToolHost host, bool asJson)
 {
     public async Task WriteAsync(IAnswer answer, CancellationToken cancellationToken)
     {
+        if (answer is WrittenAnswer) return;
         if (answer is AnswerStream stream) await WriteAsync(stream, cancellationToken).ConfigureAwait(false);
         else if (asJson) host.Output.WriteLine(JsonText.Of(answer));
         else if (answer is AnswerTable table) Write(table);
@@ -25,7 +26,7 @@ internal sealed class AnswerWriter(ToolHost host, bool asJson)
 
     private void Write(AnswerFacts facts)
     {
-        if (facts.Headline is { } headline) host.Output.WriteLine(headline);
+        if (facts.Headline is { } headline) host.Output.WriteLine(CellText.OneLine(headline));
         var values = facts.Values.Where(static pair => pair.Value is not AnswerTable and not IReadOnlyDictionary<string, string>).ToList();
         var width = values.Count == 0 ? 0 : values.Max(static pair => CellText.Heading(pair.Key).Length);
         foreach (var (name, value) in values) host.Output.WriteLine($"{CellText.Heading(name).PadRight(width)}  {CellText.Of(value)}");
@@ -49,7 +50,7 @@ internal sealed class AnswerWriter(ToolHost host, bool asJson)
         if (table.Rows.Count == 0)
         {
             // Scripts that count the lines of a list find none for an empty one.
-            if (host.IsTerminal || isPart) host.Output.WriteLine(table.WhenEmpty);
+            if (host.IsTerminal || isPart) host.Output.WriteLine(CellText.OneLine(table.WhenEmpty));
             return;
         }
 

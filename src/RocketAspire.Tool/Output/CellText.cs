@@ -9,9 +9,14 @@ internal static class CellText
     /// <summary>Stands for a missing value, so that each row of a pipe has all of its columns.</summary>
     private const string Missing = "-";
 
+    /// <summary>So much of a long text fills a screen.</summary>
+    private const int MostCharacters = 4096;
+
     public static string Of(object? value) => value switch
     {
         null => Missing,
+        AtLeast sum => sum.Value == 0 ? "unknown" : Of(sum.Value) + "+",
+        LongText text => OneLine(Cut(text, MostCharacters).Text),
         bool truth => truth ? "yes" : "no",
         DateTimeOffset time => time.ToLocalTime().ToString("yyyy-MM-dd HH:mm:ss.fff", CultureInfo.InvariantCulture),
         double number => number.ToString("0.##", CultureInfo.InvariantCulture),
@@ -22,10 +27,17 @@ internal static class CellText
 
     /// <summary><c>lastUpdate</c> becomes "last update".</summary>
     public static string Heading(string name) =>
-        string.Concat(name.Select(static letter => char.IsUpper(letter) ? " " + char.ToLowerInvariant(letter) : letter.ToString()));
+        OneLine(
+            string.Concat(name.Select(static letter => char.IsUpper(letter) ? " " + char.ToLowerInvariant(letter) : letter.ToString())));
+
+    /// <summary>Keeps the beginning of a long text, and says what is left out.</summary>
+    public static LongText Cut(LongText text, int most) => text.Text.Length <= most ? text : text with
+    {
+        Text = $"{text.Text.AsSpan(0, char.IsHighSurrogate(text.Text[most - 1]) ? most - 1 : most)}… ({text.Bytes} bytes; -o json has all)",
+    };
 
     /// <summary>Messages come from anybody: a control character in one could break rows or command the terminal.</summary>
-    private static string OneLine(string text)
+    public static string OneLine(string text)
     {
         if (text.Length == 0) return Missing;
         if (!text.Any(char.IsControl)) return text;

@@ -5,18 +5,22 @@ using System.Text.Json;
 
 namespace RocketAspire.Tool.Output;
 
+/// <summary>How many rows of each table and how many characters of each long text are written.</summary>
+internal sealed record JsonLimits(int Rows, int Characters);
+
 /// <summary>Answers as JSON, for scripts and assistants.</summary>
 internal static class JsonText
 {
-    public static string Of(IAnswer answer) => Write(isIndented: true, writer =>
+    /// <param name="limits">Null: nothing is left out.</param>
+    public static string Of(IAnswer answer, JsonLimits? limits = null) => Write(isIndented: true, writer =>
     {
-        if (answer is AnswerTable table) Rows(writer, table);
-        else Facts(writer, (AnswerFacts)answer);
+        if (answer is AnswerTable table) Rows(writer, table, limits);
+        else Facts(writer, (AnswerFacts)answer, limits);
     });
 
     /// <summary>One row of a stream, without line breaks.</summary>
     public static string Of(IReadOnlyList<string> columns, IReadOnlyList<object?> cells) =>
-        Write(isIndented: false, writer => Row(writer, columns, cells));
+        Write(isIndented: false, writer => Row(writer, columns, cells, null));
 
     private static string Write(bool isIndented, Action<Utf8JsonWriter> write)
     {
@@ -27,39 +31,39 @@ internal static class JsonText
         return Encoding.UTF8.GetString(buffer.WrittenSpan);
     }
 
-    private static void Facts(Utf8JsonWriter writer, AnswerFacts facts)
+    private static void Facts(Utf8JsonWriter writer, AnswerFacts facts, JsonLimits? limits)
     {
         writer.WriteStartObject();
         if (facts.Headline is { } headline) writer.WriteString("message", headline);
         foreach (var (name, value) in facts.Values)
         {
             writer.WritePropertyName(name);
-            Value(writer, value);
+            Value(writer, value, limits);
         }
 
         writer.WriteEndObject();
     }
 
-    private static void Rows(Utf8JsonWriter writer, AnswerTable table)
+    private static void Rows(Utf8JsonWriter writer, AnswerTable table, JsonLimits? limits)
     {
         writer.WriteStartArray();
-        foreach (var row in table.Rows) Row(writer, table.Columns, row);
+        foreach (var row in table.Rows.Take(limits?.Rows ?? int.MaxValue)) Row(writer, table.Columns, row, limits);
         writer.WriteEndArray();
     }
 
-    private static void Row(Utf8JsonWriter writer, IReadOnlyList<string> columns, IReadOnlyList<object?> cells)
+    private static void Row(Utf8JsonWriter writer, IReadOnlyList<string> columns, IReadOnlyList<object?> cells, JsonLimits? limits)
     {
         writer.WriteStartObject();
         for (var i = 0; i < columns.Count; i++)
         {
             writer.WritePropertyName(columns[i]);
-            Value(writer, cells[i]);
+            Value(writer, cells[i], limits);
         }
 
         writer.WriteEndObject();
     }
 
-    private static void Value(Utf8JsonWriter writer, object? value)
+    private static void Value(Utf8JsonWriter writer, object? value, JsonLimits? limits)
     {
         switch (value)
         {
@@ -69,7 +73,9 @@ internal static class JsonText
             case long number: writer.WriteNumberValue(number); break;
             case double number: writer.WriteNumberValue(number); break;
             case DateTimeOffset time: writer.WriteStringValue(time); break;
-            case AnswerTable table: Rows(writer, table); break;
+            case AtLeast sum: Value(writer, sum.Value == 0 ? null : sum.Value, limits); break;
+            case LongText text: writer.WriteStringValue(CellText.Cut(text, limits?.Characters ?? int.MaxValue).Text); break;
+            case AnswerTable table: Rows(writer, table, limits); break;
             case IReadOnlyDictionary<string, string> pairs:
                 writer.WriteStartObject();
                 foreach (var (name, text) in pairs) writer.WriteString(name, text);

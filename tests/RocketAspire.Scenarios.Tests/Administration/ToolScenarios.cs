@@ -52,7 +52,6 @@ internal static class ToolScenarios
         var account = scenario.Cluster.Options.Credentials;
         var host = new ToolHost
         {
-            Input = TextReader.Null,
             Output = output,
             Errors = errors,
             SettingsFolder = folder.Path,

@@ -1,4 +1,7 @@
-namespace RocketAspire.Tool.Operations;
+using RocketAspire.Tool.Moving;
+using RocketAspire.Tool.Operations;
+
+namespace RocketAspire.Tool;
 
 /// <summary>All operations, in the order in which help texts show them.</summary>
 internal static class OperationCatalogue
@@ -8,7 +11,8 @@ internal static class OperationCatalogue
         ("topic", "Topics: list, create, change, delete", TopicOperations.Operations),
         ("group", "Consumer groups: backlog, clients, settings", [.. GroupOperations.Operations, .. LagOperations.Operations]),
         ("offset", "Offsets of consumer groups: list, reset, copy", OffsetOperations.Operations),
-        ("message", "Messages: send, follow, find, trace, resend", [.. MessageOperations.Operations, .. ResendOperations.Operations]),
+        ("message", "Messages: send, follow, find, trace, resend, export, import, copy",
+            [SendOperation.Instance, .. MessageOperations.Operations, .. ResendOperations.Operations, .. MoveOperations.Operations]),
         ("broker", "Brokers: state, settings, producers", BrokerOperations.Operations),
         ("name-server", "Name servers: state, settings, values", NameServerOperations.Operations),
         ("controller", "Controllers: state, settings, replicas and masters of broker groups",

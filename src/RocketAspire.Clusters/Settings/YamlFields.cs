@@ -1,0 +1,93 @@
+using System.Collections.Immutable;
+using System.Globalization;
+using RocketAspire.Protocol.Config;
+using YamlDotNet.RepresentationModel;
+
+namespace RocketAspire.Hosting.Settings;
+
+/// <summary>A map in a YAML file that a user wrote. Each mistake causes an exception that names file and line.</summary>
+internal sealed class YamlFields
+{
+    private readonly string _file;
+    private readonly YamlNode _node;
+    private readonly Dictionary<string, YamlNode> _values = new(StringComparer.Ordinal);
+
+    /// <param name="keys">The allowed keys; empty: any.</param>
+    public YamlFields(string file, YamlNode node, params string[] keys)
+    {
+        (_file, _node) = (file, node);
+        var map = node as YamlMappingNode
+            ?? throw Wrong(node, $"expected lines of the form key: value{(keys is [var first, ..] ? $", such as {first}: …" : "")}");
+        foreach (var (key, value) in map.Children)
+        {
+            var name = TextOf(key, "a key");
+            // A merge brings the keys of an anchor, and the map's own ones win.
+            if (name == "<<")
+            {
+                foreach (var (merged, inherited) in new YamlFields(file, value, keys)._values) _values.TryAdd(merged, inherited);
+                continue;
+            }
+
+            if (keys.Length > 0 && !keys.Contains(name))
+            {
+                var advice = UnknownKeys.Nearest(name, keys) is { } near ? $"did you mean {near}?" : "allowed: " + string.Join(", ", keys);
+                throw Wrong(key, $"unknown key {name}; {advice}");
+            }
+
+            if (value is not YamlScalarNode { Style: YamlDotNet.Core.ScalarStyle.Plain, Value: "" or "~" or "null" }) _values[name] = value;
+        }
+    }
+
+    /// <param name="key">The key whose line is named; null: the first line of the map.</param>
+    public RocketMQSettingException Wrong(string? key, string problem) =>
+        Wrong(key is null ? _node : _values.GetValueOrDefault(key, _node), problem);
+
+    public string? Text(string key) => _values.TryGetValue(key, out var node) ? TextOf(node, key) : null;
+
+    public string Required(string key) => Text(key) ?? throw Wrong(_node, $"{key} is missing");
+
+    public int? Number(string key, int min, int max) => Text(key) is not { } text ? null
+        : int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var number) && number >= min && number <= max ? number
+        : throw Wrong(key, $"{key}: '{text}' is not allowed; allowed: a whole number from {min} to {max}");
+
+    public bool? Truth(string key) => Choice(key, "true", "false") is { } text ? text == "true" : null;
+
+    /// <summary>Returns the choice as this call spells it.</summary>
+    public string? Choice(string key, params string[] choices) => Text(key) is { } text ? OneOf(key, text, choices) : null;
+
+    public string OneOf(string key, string text, string[] choices) =>
+        Array.Find(choices, one => one.Equals(text, StringComparison.OrdinalIgnoreCase))
+        ?? throw Wrong(key, $"{key}: '{text}' is not allowed; allowed: {string.Join(", ", choices)}");
+
+    /// <summary>One text counts as a list of one.</summary>
+    public IReadOnlyList<string> Texts(string key) => _values.GetValueOrDefault(key) switch
+    {
+        null => Array.Empty<string>(),
+        YamlSequenceNode list => [.. list.Select(item => TextOf(item, key))],
+        var one => [TextOf(one, key)],
+    };
+
+    public ImmutableSortedDictionary<string, string> Pairs(string key) => _values.TryGetValue(key, out var node)
+        ? new YamlFields(_file, node)._values
+            .ToImmutableSortedDictionary(static one => one.Key, one => TextOf(one.Value, one.Key), StringComparer.Ordinal)
+        : ImmutableSortedDictionary<string, string>.Empty;
+
+    /// <summary>Reads a list of maps; null when the key is missing. The first of the allowed keys names each item, once.</summary>
+    public List<T>? Items<T>(string key, string[] keys, Func<YamlFields, T> read)
+    {
+        if (!_values.TryGetValue(key, out var node)) return null;
+        var list = node as YamlSequenceNode ?? throw Wrong(node, $"{key}: expected a list, whose items begin with - {keys[0]}:");
+        var lines = new Dictionary<string, long>(StringComparer.Ordinal);
+        return [.. list.Select(item =>
+        {
+            var fields = new YamlFields(_file, item, keys);
+            var name = fields.Required(keys[0]);
+            return lines.TryAdd(name, item.Start.Line) ? read(fields) : throw Wrong(item, $"{name} is already in line {lines[name]}");
+        })];
+    }
+
+    private string TextOf(YamlNode node, string what) => (node as YamlScalarNode)?.Value
+        ?? throw Wrong(node, $"{what}: expected one value");
+
+    private RocketMQSettingException Wrong(YamlNode node, string problem) => new($"{_file}:{node.Start.Line}: {problem}");
+}

@@ -1,0 +1,78 @@
+using System.Text.RegularExpressions;
+using Aspire.Hosting;
+using Aspire.Hosting.ApplicationModel;
+using RocketAspire.Hosting.Settings;
+
+namespace RocketAspire.Hosting;
+
+/// <summary>Declares the topics and consumer groups of a YAML file, as <c>rocketmq export</c> writes it.</summary>
+public static partial class RocketMQTopicsFileExtensions
+{
+    private const int LongestName = 58;
+
+    /// <summary>Adds each topic and group of the file as a resource, named <c>topic-orders</c> or <c>group-parcels</c>.</summary>
+    /// <remarks>A mistake in the file keeps the cluster from starting. The file's accounts and broker names are left out.</remarks>
+    /// <param name="path">Relative to the AppHost's folder.</param>
+    [AspireExport]
+    public static IResourceBuilder<RocketMQClusterResource> WithTopicsFile(
+        this IResourceBuilder<RocketMQClusterResource> builder, string path)
+    {
+        ArgumentException.ThrowIfNullOrEmpty(path);
+        return Load(builder, Path.GetFullPath(path, builder.ApplicationBuilder.AppHostDirectory), path);
+    }
+
+    /// <summary>Returns a declared topic by the name that clients use, for <c>WithReference</c> and <c>WaitFor</c>.</summary>
+    /// <exception cref="ArgumentException">The cluster declares no such topic.</exception>
+    [AspireExport]
+    public static IResourceBuilder<RocketMQTopicResource> GetTopic(
+        this IResourceBuilder<RocketMQClusterResource> builder, string topicName) =>
+        Find<RocketMQTopicResource>(builder, "topic", topicName, static one => one.TopicName);
+
+    /// <summary>Returns a declared consumer group by the name that clients use, for <c>WithReference</c> and <c>WaitFor</c>.</summary>
+    /// <exception cref="ArgumentException">The cluster declares no such group.</exception>
+    [AspireExport]
+    public static IResourceBuilder<RocketMQConsumerGroupResource> GetConsumerGroup(
+        this IResourceBuilder<RocketMQClusterResource> builder, string groupName) =>
+        Find<RocketMQConsumerGroupResource>(builder, "group", groupName, static one => one.GroupName);
+
+    internal static IResourceBuilder<RocketMQClusterResource> Load(
+        IResourceBuilder<RocketMQClusterResource> builder, string path, string shown)
+    {
+        var cluster = ClusterBuilder.Of(builder);
+        var taken = builder.ApplicationBuilder.Resources.Select(static one => one.Name).ToHashSet(StringComparer.OrdinalIgnoreCase);
+        cluster.Try(() =>
+        {
+            var file = TopicsFile.Read(path, shown);
+            if (file.Accounts is [_, ..])
+                builder.Resource.Notices.Say($"{shown}: the AppHost leaves out the accounts; WithAuthentication makes its own");
+            foreach (var topic in file.Topics ?? [])
+                builder.Declare(
+                    new RocketMQTopicResource(NameOf("topic", topic.Name), topic.Name, builder.Resource) { Declaration = topic });
+            foreach (var group in file.Groups ?? [])
+                builder.Declare(
+                    new RocketMQConsumerGroupResource(NameOf("group", group.Name), group.Name, builder.Resource) { Declaration = group });
+        });
+        cluster.Plan();
+        return builder;
+
+        // Aspire allows only letters, digits and single hyphens, and ignores case.
+        string NameOf(string kind, string name)
+        {
+            var plain = NoName().Replace($"{kind}-{name}", "-").ToLowerInvariant();
+            plain = plain[..Math.Min(plain.Length, LongestName)].TrimEnd('-');
+            return Enumerable.Range(1, int.MaxValue).Select(number => number == 1 ? plain : $"{plain}-{number}").First(taken.Add);
+        }
+    }
+
+    private static IResourceBuilder<T> Find<T>(
+        IResourceBuilder<RocketMQClusterResource> builder, string kind, string name, Func<T, string> nameOf) where T : IResource
+    {
+        if (builder.Resource.Declared.OfType<T>().FirstOrDefault(one => nameOf(one) == name) is { } found)
+            return builder.ApplicationBuilder.CreateResourceBuilder(found);
+        var reason = ClusterBuilder.Of(builder).Problem is { } problem ? ": " + problem.Message : "";
+        throw new ArgumentException($"{builder.Resource.Name} declares no {kind} {name}{reason}", nameof(name));
+    }
+
+    [GeneratedRegex("[^A-Za-z0-9]+")]
+    private static partial Regex NoName();
+}

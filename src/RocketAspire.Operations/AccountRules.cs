@@ -1,0 +1,52 @@
+using RocketAspire.Protocol.Bodies;
+using RocketAspire.Protocol.Headers;
+
+namespace RocketAspire.Operations;
+
+/// <summary>What brokers demand of accounts and policies, so that a preview refuses the same.</summary>
+internal static class AccountRules
+{
+    private const int ShortestKey = 7;
+
+    private static readonly string[] Permissions = ["PUB", "SUB", "PUB|SUB", "SUB|PUB", "DENY"];
+    private static readonly string[] Actions = ["Pub", "Sub", "Create", "Update", "Delete", "Get", "List", "All"];
+    private static readonly string[] Types = ["Topic", "Group", "Cluster", "Namespace"];
+
+    /// <exception cref="OperationException">Brokers with ACL 1.0 would refuse the account.</exception>
+    public static void Check(CreateAccessConfigRequestHeader account)
+    {
+        if (account.AccessKey.Length < ShortestKey || account.SecretKey is { Length: > 0 and < ShortestKey })
+            throw Wrong(account.AccessKey, $"with ACL 1.0, name and secret need {ShortestKey} characters or more");
+        foreach (var rule in $"{account.TopicPerms},{account.GroupPerms}".Split(',', StringSplitOptions.RemoveEmptyEntries))
+        {
+            if (rule.Split('=', StringSplitOptions.TrimEntries) is not [{ Length: > 0 }, var permission]
+                || !Permissions.Contains(permission))
+                throw Wrong(rule, "write name=PUB, SUB, PUB|SUB or DENY");
+        }
+    }
+
+    /// <exception cref="OperationException">Brokers with ACL 2.0 would refuse the policy.</exception>
+    public static void Check(PolicyEntryInfo rule)
+    {
+        var resource = rule.Resource ?? "";
+        if (resource != "*"
+            && !(resource.Split(':', 2) is [var type, { Length: > 0 }] && Types.Contains(type, StringComparer.OrdinalIgnoreCase)))
+            throw Wrong(resource, "write Topic:name, Group:name, Cluster:name or *; a name may end with *");
+        if (rule.Actions.Except(Actions, StringComparer.OrdinalIgnoreCase).FirstOrDefault() is { } action)
+            throw Wrong(action, $"allowed are {string.Join(", ", Actions)}");
+        if (rule.SourceIps.FirstOrDefault(static one => !System.Net.IPAddress.TryParse(one.Split('/')[0], out _)) is { } source)
+            throw Wrong(source, "write an address such as 10.0.0.1, or a network such as 10.0.0.0/24");
+    }
+
+    public static bool AreSame(PolicyEntryInfo one, PolicyEntryInfo other) =>
+        IsSameResource(one.Resource, other.Resource)
+        && string.Equals(one.Decision ?? AclInfo.Allow, other.Decision ?? AclInfo.Allow, StringComparison.OrdinalIgnoreCase)
+        && one.Actions.ToHashSet(StringComparer.OrdinalIgnoreCase).SetEquals(other.Actions)
+        && one.SourceIps.ToHashSet().SetEquals(other.SourceIps);
+
+    /// <summary>Brokers read the type in any case, and the name exactly.</summary>
+    public static bool IsSameResource(string? one, string? other) =>
+        string.Equals(one, other, StringComparison.OrdinalIgnoreCase) && one?.Split(':', 2)[^1] == other?.Split(':', 2)[^1];
+
+    private static OperationException Wrong(string value, string advice) => new(Refusals.WrongValue, value, advice);
+}

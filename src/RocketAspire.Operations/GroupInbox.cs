@@ -1,0 +1,118 @@
+using RocketAspire.Client;
+using RocketAspire.Protocol.Bodies;
+using RocketAspire.Protocol.Messages;
+
+namespace RocketAspire.Operations;
+
+/// <summary>Hands messages to one group alone. Clients that pull and clients that pop read different retry topics.</summary>
+internal sealed class GroupInbox
+{
+    private readonly OperationContext _call;
+    private readonly GroupSummary _group;
+    private readonly ConsumerConnections? _clients;
+    private readonly Dictionary<string, bool?> _popsByTopic = [];
+
+    private GroupInbox(OperationContext call, GroupSummary group, ConsumerConnections? clients) =>
+        (_call, _group, _clients) = (call, group, clients);
+
+    private string Name => _group.Name;
+
+    /// <exception cref="OperationException">The group doesn't exist, or reads no retry topic.</exception>
+    public static async Task<GroupInbox> OpenAsync(OperationContext call, string name)
+    {
+        var group = await Lookup.GroupAsync(call, name).ConfigureAwait(false);
+        var clients = await call.Reader.Groups.GetConnectionsAsync(name, call.Token).ConfigureAwait(false);
+        return clients?.MessageModel == "BROADCASTING"
+            || group.Configs.Values.Any(static one => GroupAttributes.LiteTopicOf(one) is not null)
+            ? throw new OperationException(Refusals.NoRetries, name)
+            : new(call, group, clients is { Connections.Count: > 0 } ? clients : null);
+    }
+
+    /// <summary>Makes all checks, and returns the function that delivers the message and confirms that.</summary>
+    public async Task<Func<Task<SendResult>>> PlanAsync(StoredMessage message)
+    {
+        if (!await PopsAsync(message).ConfigureAwait(false)) return await PlanCopyAsync(message).ConfigureAwait(false);
+        var revival = new PopRevival(_call, Name);
+        var original = await revival.FindAsync(message).ConfigureAwait(false);
+        return async () =>
+        {
+            await revival.RequestAsync(original).ConfigureAwait(false);
+            return (await revival.ConfirmAsync().ConfigureAwait(false))[0];
+        };
+    }
+
+    /// <summary>Plans a copy in the retry topic that pulling clients read.</summary>
+    public async Task<Func<Task<SendResult>>> PlanCopyAsync(StoredMessage message)
+    {
+        var send = await MessageOps.SendAsync(_call, MessageOps.CopyOf(message, TopicNames.Retry(Name))).ConfigureAwait(false);
+        return async () =>
+        {
+            var sent = await send.ApplyAsync().ConfigureAwait(false);
+            if (!MessageId.TryParse(sent.OffsetMessageId, out _, out var offset)) return sent;
+            // For a group that keeps order or has no retries, the broker makes the copy a dead letter and answers with success.
+            var master = await Lookup.BrokerAsync(_call, sent.Queue.BrokerName).ConfigureAwait(false);
+            var stored = await _call.Admin.Messages.GetAtAsync(master.Address, offset, _call.Token).ConfigureAwait(false);
+            return stored?.Topic == TopicNames.Dlq(Name) ? throw new OperationException(Refusals.NoRetries, Name) : sent;
+        };
+    }
+
+    /// <summary>Whether the group's clients pop the message's topic.</summary>
+    /// <exception cref="OperationException">Nothing shows it, or the clients read no retry topic.</exception>
+    public async Task<bool> PopsAsync(StoredMessage message)
+    {
+        var topic = message.OriginalTopic;
+        if (!_popsByTopic.TryGetValue(topic, out var pops)) _popsByTopic[topic] = pops = await ReadPopsAsync(topic).ConfigureAwait(false);
+        if (_clients is null && message.DeadLetterGroup == Name)
+        {
+            // A dead letter of a popping group has passed its retry topic, unless the group has no retries.
+            if (message.Received.Property(MessageProperties.FirstPopTime) is not null) pops = true;
+            else if (_group.Configs.Values.All(static one => one is { RetryMaxTimes: > 0, ConsumeMessageOrderly: false })) pops ??= false;
+        }
+
+        return pops switch
+        {
+            null => throw new OperationException(Refusals.UnknownClients, Name),
+            true when _group.Configs.Values.Any(static one => one.ConsumeMessageOrderly) =>
+                throw new OperationException(Refusals.NoRetries, Name),
+            _ => pops.Value,
+        };
+    }
+
+    private async Task<bool?> ReadPopsAsync(string topic)
+    {
+        // The proxy reports its popping clients with the types of pulling ones, but without this subscription.
+        var retry = TopicNames.Retry(Name);
+        if (_clients?.Subscriptions.Any(one => one.Topic == retry) == true) return false;
+        var master = (await Lookup.MastersAsync(_call, []).ConfigureAwait(false))[0];
+        var hasPop = (await BrokerRelease.OfAsync(_call, master).ConfigureAwait(false)).Is50;
+        // Clients that poll their queues read no retry topic.
+        if (_clients is not null)
+        {
+            return hasPop && !await PollsAsync().ConfigureAwait(false) ? true : throw new OperationException(Refusals.NoRetries, Name);
+        }
+
+        if (!hasPop) return false;
+        var topics = (await _call.Reader.Groups.GetProgressAsync(Name, null, _call.Token).ConfigureAwait(false)).Queues
+            .Select(static one => one.Key.Topic).ToHashSet();
+        return topics.Contains(retry) ? false
+            : topics.Contains(PopTopics.Retry(topic, Name, v2: false)) || topics.Contains(PopTopics.Retry(topic, Name, v2: true)) ? true
+            : null;
+    }
+
+    /// <summary>The proxy's simple consumers have the same type as polling clients, but only those report that type themselves.</summary>
+    private async Task<bool> PollsAsync()
+    {
+        if (_clients!.ConsumeType != "CONSUME_ACTIVELY") return false;
+        try
+        {
+            var report =
+                await _call.Admin.Groups.GetRunningInfoAsync(Name, _clients.Connections[0].ClientId, cancellationToken: _call.Token)
+                .ConfigureAwait(false);
+            return report.Contains("PROP_CONSUME_TYPE", StringComparison.Ordinal);
+        }
+        catch (Exception e) when (Client.Admin.AdminCalls.IsRefusal(e))
+        {
+            return false;
+        }
+    }
+}

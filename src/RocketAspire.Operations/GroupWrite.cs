@@ -1,0 +1,34 @@
+using RocketAspire.Client;
+using RocketAspire.Protocol.Bodies;
+
+namespace RocketAspire.Operations;
+
+/// <summary>The checked settings that one master gets for a consumer group.</summary>
+/// <param name="After">Its attributes are only those that change, each with the sign that a request needs.</param>
+internal sealed record GroupWrite(BrokerEndpoint Master, SubscriptionGroupConfig After)
+{
+    /// <exception cref="OperationException">The broker would refuse or ignore a setting.</exception>
+    public static GroupWrite Of(BrokerRelease release, SubscriptionGroupConfig? before, SubscriptionGroupConfig wanted)
+    {
+        var changed = (wanted.Attributes ?? []).Except(before?.Attributes ?? [])
+            .ToDictionary(static one => "+" + one.Key.TrimStart('+'), static one => one.Value, StringComparer.Ordinal);
+        if (TopicAttributes.TryChangeGroup(before?.Attributes, changed, isNew: before is null, out _) is { } problem)
+            throw new OperationException(Refusals.WrongValue, string.Join(", ", changed.Keys.Select(static key => key[1..])), problem);
+        foreach (var (name, value) in changed) release.Demand54($"{name[1..]}={value}");
+        if (wanted.ConsumeMessageOrderly) release.Demand50("consumeMessageOrderly");
+        return new(release.Broker, wanted with { Attributes = changed.Count == 0 ? null : new(changed, StringComparer.Ordinal) });
+    }
+
+    /// <summary>Returns what the master's table doesn't show of this write; null when it shows all.</summary>
+    public OperationException? Missing(IReadOnlyDictionary<string, SubscriptionGroupConfig> table) =>
+        table.GetValueOrDefault(After.GroupName) is not { } shown ? new(Refusals.NotThere, Master.BrokerName, After.GroupName)
+        : ReadBack.FirstDifference(Master.BrokerName, [
+            ("consumeEnable", After.ConsumeEnable, shown.ConsumeEnable),
+            ("consumeBroadcastEnable", After.ConsumeBroadcastEnable, shown.ConsumeBroadcastEnable),
+            ("consumeMessageOrderly", After.ConsumeMessageOrderly, shown.ConsumeMessageOrderly),
+            ("retryMaxTimes", After.RetryMaxTimes, shown.RetryMaxTimes),
+            ("retryQueueNums", After.RetryQueueNums, shown.RetryQueueNums),
+            .. (After.Attributes ?? [])
+                .Select(one => (one.Key[1..], (object?)one.Value, (object?)shown.Attributes?.GetValueOrDefault(one.Key[1..]))),
+        ]);
+}

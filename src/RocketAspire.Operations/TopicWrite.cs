@@ -1,0 +1,43 @@
+using RocketAspire.Client;
+using RocketAspire.Protocol.Bodies;
+
+namespace RocketAspire.Operations;
+
+/// <summary>The checked settings that one master gets for a topic.</summary>
+/// <param name="Before">Null: the master lacks the topic.</param>
+/// <param name="After">Its attributes are only those that change, because brokers refuse a repeated unchangeable one.</param>
+internal sealed record TopicWrite(BrokerEndpoint Master, TopicConfig? Before, TopicConfig After)
+{
+    /// <exception cref="OperationException">The broker would refuse or ignore a setting.</exception>
+    public static TopicWrite Of(OperationContext call, BrokerRelease release, TopicConfig? before, TopicConfig wanted)
+    {
+        var changed = (wanted.Attributes ?? []).Except(before?.Attributes ?? []).ToDictionary(static one => one.Key.TrimStart('+'),
+            static one => one.Value, StringComparer.Ordinal);
+        var signed = changed.ToDictionary(static one => "+" + one.Key, static one => one.Value);
+        if (TopicAttributes.TryChange(before?.Attributes, signed, isNew: before is null, out _) is { } problem)
+            throw new OperationException(Refusals.WrongValue, string.Join(", ", changed.Keys), problem);
+        foreach (var (name, value) in changed.ToList())
+        {
+            var isKind = name == TopicAttributes.MessageType;
+            if (name == TopicAttributes.LiteExpiration || (isKind && value is TopicAttributes.PriorityType or TopicAttributes.LiteType))
+                release.Demand54($"{name}={value}");
+            if (!isKind) release.Demand50($"{name}={value}");
+            if (release.Is50 || !changed.Remove(name) || value == "NORMAL") continue;
+            call.Note($"{release.Broker.BrokerName} is older than RocketMQ 5.0 and stores no kind; its topics take messages of each kind");
+        }
+
+        return new(release.Broker, before, wanted with { Attributes = changed.Count == 0 ? null : new(changed, StringComparer.Ordinal) });
+    }
+
+    public Task SendAsync(OperationContext call) => call.Admin.Topics.CreateOrUpdateAsync(Master.Address, After, call.Token);
+
+    /// <summary>Returns what the master's table doesn't show of this write; null when it shows all.</summary>
+    public OperationException? Missing(IReadOnlyDictionary<string, TopicConfig> table) =>
+        table.GetValueOrDefault(After.TopicName) is not { } shown ? new(Refusals.NotThere, Master.BrokerName, After.TopicName)
+        : ReadBack.FirstDifference(Master.BrokerName, [
+            ("readQueueNums", After.ReadQueueNums, shown.ReadQueueNums),
+            ("writeQueueNums", After.WriteQueueNums, shown.WriteQueueNums),
+            ("perm", After.Perm, shown.Perm),
+            .. (After.Attributes ?? []).Select(one => (one.Key, (object?)one.Value, (object?)shown.Attributes?.GetValueOrDefault(one.Key))),
+        ]);
+}

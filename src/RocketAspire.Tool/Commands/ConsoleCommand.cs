@@ -1,0 +1,67 @@
+using System.CommandLine;
+using System.ComponentModel;
+using System.Diagnostics;
+using RocketAspire.Client;
+using RocketAspire.Hosting.Settings;
+using RocketAspire.Tool.Local;
+
+namespace RocketAspire.Tool.Commands;
+
+/// <summary><c>rocketmq console</c>: the web console for any cluster, on this machine's loopback address.</summary>
+internal static class ConsoleCommand
+{
+    public static Command Create(ToolHost host, ConnectionOptions connection)
+    {
+        var port = new Option<string?>("--port") { Description = $"The console's port ({ConsoleProcess.UsualPort}, or else a free one)",
+            HelpName = "N" };
+        var readOnly = new Option<bool>("--read-only") { Description = "Hide and refuse changes" };
+        var noBrowser = new Option<bool>("--no-browser") { Description = "Only print the address" };
+        var data = new Option<string?>("--data") { Description = "The folder for charts, alerts and the audit log; off stores none",
+            HelpName = "DIR" };
+        var command =
+            new Command("console", "Opens the web console for a cluster and runs it until Ctrl+C") { port, readOnly, data, noBrowser };
+        connection.AddTo(command);
+        command.SetAction(async (line, cancellationToken) =>
+        {
+            var (options, name, roots) = connection.Read(line).Resolve(host);
+            var url = $"--urls=http://{RocketMQSettings.Loopback}:{PortOf(line.GetValue(port))}";
+            // A wrong address gets the tool's usual error instead of an empty page.
+            await using (var probe = new RocketMQConnection(options))
+                await new RocketMQAdmin(probe).GetClusterInfoAsync(cancellationToken).ConfigureAwait(false);
+            string[] switches =
+                [url, "--read-only=" + (line.GetValue(readOnly) ? "true" : "false"), "--trust=" + roots, "--data=" + line.GetValue(data)];
+            await using var console = ConsoleProcess.Start(options, switches, host.Errors);
+            var address = await console.WaitAsync(cancellationToken).ConfigureAwait(false)
+                ?? throw new ToolException(ToolExit.Failed, "the console has not started");
+            host.Output.WriteLine($"the console of {name} is at {address}; Ctrl+C ends it");
+            if (host.IsTerminal && !line.GetValue(noBrowser)) Open(address);
+            await console.Exited.WaitAsync(cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            // Ctrl+C reaches both processes, and the console may end first.
+            await Task.Delay(TimeSpan.FromSeconds(1), cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            return cancellationToken.IsCancellationRequested ? ToolExit.Success
+                : throw new ToolException(ToolExit.Failed, "the console has stopped");
+        });
+        return command;
+    }
+
+    private static int PortOf(string? text)
+    {
+        if (text is null) return PortCheck.IsFree(ConsoleProcess.UsualPort) ? ConsoleProcess.UsualPort : 0;
+        var port = OptionTypes.Number(0, 65_535).Parse(new("port", "--port", text))!.Value;
+        return port == 0 || PortCheck.WhyTaken(System.Net.IPAddress.Loopback, port) is not { } reason
+            ? port
+            : throw new ToolException(ToolExit.Failed, $"port {port} {reason}; choose another one, or leave --port out");
+    }
+
+    private static void Open(string address)
+    {
+        try
+        {
+            Process.Start(new ProcessStartInfo(address) { UseShellExecute = true })?.Dispose();
+        }
+        catch (Win32Exception)
+        {
+            // The machine has no browser, and the address is printed.
+        }
+    }
+}

@@ -1,0 +1,122 @@
+using RocketAspire.Hosting.Topology;
+using RocketAspire.Operations;
+using RocketAspire.Protocol.Bodies;
+using RocketAspire.Tool.Operations;
+
+namespace RocketAspire.Tool.Declarations;
+
+/// <summary>
+/// Compares the accounts of a file with each node. No account is ever deleted, because that could lock the operators out.
+/// </summary>
+/// <param name="prunes">Permissions that the file lacks are deleted.</param>
+internal sealed class AccountDrift(OperationCall call, LiveAccounts live, Drift drift, bool prunes)
+{
+    private const string Subject = "account";
+
+    public void Add(IReadOnlyList<ListedAccount> accounts)
+    {
+        if (live.Version == 0 && accounts.Count > 0) call.Note("the cluster has no accounts, so those of the file are left out");
+        if (live.Version == 0) return;
+        if (live.Nodes.Count == 0)
+            throw new ToolException(
+                ToolExit.Failed, "these brokers list no accounts, so the file's can't be compared; add --without-accounts");
+        foreach (var account in accounts)
+        {
+            try
+            {
+                Add(live.Version == 2 || account.Permissions is null ? account
+                    : account with { Permissions = LiveAccounts.WithoutRepeats([.. account.Permissions.Select(LiveAccounts.AsVersion1)]) });
+            }
+            catch (Exception e) when (e is OperationException or ToolException)
+            {
+                drift.Obstacles.Add(e);
+            }
+        }
+
+        foreach (var name in live.All.Select(static one => one.Name).Except(accounts.Select(static one => one.Name)))
+            drift.Add(DriftAction.Keep, Subject, name, null);
+    }
+
+    private void Add(ListedAccount account)
+    {
+        var copies = live.Nodes.Select(node => (node.Address, Account: node.Accounts.FirstOrDefault(one => one.Name == account.Name)))
+            .ToList();
+        var (rules, differs, extra) = (account.Permissions ?? [], false, new List<PolicyEntryInfo>());
+        foreach (var (node, now) in copies)
+        {
+            if (now is null) Differs(DriftAction.Create, node);
+            else if (account.IsAdministrator is { } wanted && wanted != now.IsAdministrator)
+                Differs(DriftAction.Change, node, "administrator", !wanted, wanted);
+            foreach (var rule in now is null ? [] : rules.Where(rule => !now.Permissions!.Any(one => AccountRules.AreSame(one, rule))))
+                Differs(DriftAction.Change, node, rule.Resource, Text(Find(now!.Permissions!, rule)), Text(rule));
+            foreach (var rule in (account.Permissions is null ? null : now?.Permissions)?.Where(one => Find(rules, one) is null) ?? [])
+            {
+                drift.Add(prunes ? DriftAction.Delete : DriftAction.Keep, Subject, account.Name, node, rule.Resource, Text(rule));
+                differs |= prunes;
+                if (Find(extra, rule) is null) extra.Add(rule);
+            }
+        }
+
+        if (!differs) return;
+        foreach (var rule in rules) AccountRules.Check(rule);
+        var before = copies.Select(static one => one.Account).FirstOrDefault(static one => one is not null);
+        if (live.Version == 2)
+            PlanUser(account, [.. copies.Where(static one => one.Account is null).Select(static one => one.Address)], extra);
+        else PlanFileAccount(account, before, extra);
+
+        void Differs(DriftAction action, string node, string? setting = null, object? now = null, object? wanted = null)
+        {
+            drift.Add(action, Subject, account.Name, node, setting, now, wanted);
+            differs = true;
+        }
+    }
+
+    private void PlanUser(ListedAccount account, List<string> lacking, List<PolicyEntryInfo> extra)
+    {
+        var (name, type) =
+            (account.Name, account.IsAdministrator switch { true => UserInfo.Super, false => UserInfo.Normal, null => null });
+        var user = lacking.Count == 0 ? null : new UserInfo(name, SecretOf(name), type ?? UserInfo.Normal);
+        drift.Steps.Add(async () =>
+        {
+            // A node that has the user refuses its creation.
+            await ReadBack.OnEachAsync(call, $"account {name} was not created on all brokers", lacking,
+                node => AccountOps.CreateUserAtAsync(call, node, user!),
+                async node => await call.Admin.Users.GetAsync(node, name, call.Token).ConfigureAwait(false) is null
+                    ? new(Refusals.NotThere, node, name)
+                    : null).ConfigureAwait(false);
+            if (type is not null)
+                await AccountOps.SaveUserAsync(call, new(name, UserType: type), isNew: false).ApplyAsync().ConfigureAwait(false);
+            if (account.Permissions is [_, ..] rules)
+                await AccountOps.PutPoliciesAsync(call, name, new PolicyInfo(AclInfo.Custom, rules)).ApplyAsync().ConfigureAwait(false);
+            foreach (var rule in prunes ? extra : [])
+                await AccountOps.RevokeAsync(call, name, rule.Resource).ApplyAsync().ConfigureAwait(false);
+        });
+    }
+
+    /// <summary>Brokers with ACL 1.0 want the secret with each change, and take the whole account.</summary>
+    private void PlanFileAccount(ListedAccount account, ListedAccount? before, List<PolicyEntryInfo> extra)
+    {
+        var secret = SecretOf(account.Name);
+        var whole = new ListedAccount(account.Name, account.IsAdministrator ?? before?.IsAdministrator,
+            [.. account.Permissions ?? before?.Permissions ?? [], .. prunes ? [] : extra]);
+        AccountRules.Check(LiveAccounts.RequestOf(whole, secret, null));
+        drift.Steps.Add(() =>
+            AccountOps.SaveAccountAsync(call, account.Name, isNew: before is null, old => LiveAccounts.RequestOf(whole, secret, old))
+                .ApplyAsync());
+    }
+
+    private string SecretOf(string name)
+    {
+        var plain = name.Select(static sign => char.IsAsciiLetterOrDigit(sign) ? char.ToUpperInvariant(sign) : '_');
+        var variable = "ROCKETMQ_SECRET_OF_" + string.Concat(plain);
+        return call.Host!.Variable(variable) is { Length: > 0 } secret ? secret
+            : throw ToolException.WrongArgument(
+            $"the brokers need the secret of account {name}; set {variable}, or add --without-accounts");
+    }
+
+    private static PolicyEntryInfo? Find(IEnumerable<PolicyEntryInfo> rules, PolicyEntryInfo like) =>
+        rules.FirstOrDefault(one => AccountRules.IsSameResource(one.Resource, like.Resource));
+
+    private static string? Text(PolicyEntryInfo? rule) => rule is null ? null
+        : $"{rule.Decision} {string.Join('|', rule.Actions)}{(rule.SourceIps.Count == 0 ? "" : " from " + string.Join(',', rule.SourceIps))}";
+}

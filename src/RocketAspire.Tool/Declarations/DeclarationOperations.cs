@@ -1,0 +1,117 @@
+using System.Runtime.ExceptionServices;
+using RocketAspire.Hosting.Publishing;
+using RocketAspire.Hosting.Settings;
+using RocketAspire.Hosting.Topology;
+using RocketAspire.Tool.Operations;
+using RocketAspire.Tool.Output;
+
+namespace RocketAspire.Tool.Declarations;
+
+/// <summary><c>export</c>, <c>diff</c> and <c>apply</c>: a cluster's topics, groups and permissions as a file.</summary>
+internal static class DeclarationOperations
+{
+    private static readonly Input<string> File = Inputs.Target("file", "a YAML file as rocketmq export writes it; - reads standard input");
+    private static readonly Input<bool> Schema = Inputs.Flag("schema", "write the file's JSON schema instead, for editors");
+    private static readonly Input<bool> Shrink = Inputs.Flag("shrink", "topics may lose queues; consumers keep those with unread messages");
+    private static readonly Input<bool> Prune =
+        Inputs.Flag("prune", "topics, groups and permissions that the file's lists lack are deleted, with their messages and offsets");
+
+    private static readonly Input<bool> WithoutAccounts = Inputs.Flag("without-accounts", "leave accounts and permissions out");
+
+    public static IReadOnlyList<Operation> Operations { get; } =
+    [
+        new("", "export", "Writes topics, groups and permissions as YAML, without secrets.", ExportAsync)
+        {
+            Inputs = [WithoutAccounts, Schema],
+            IsLocal = true,
+        },
+        new("", "diff", "Compares the cluster with such a file; exit code 1 when apply would change something.", DiffAsync)
+        {
+            Inputs = [File, Shrink, Prune, WithoutAccounts],
+            IsLocal = true,
+        },
+        new("", "apply", "Gives the cluster what such a file declares; it deletes and shrinks only with a switch.", ApplyAsync)
+        {
+            Inputs = [File, Shrink, Prune, WithoutAccounts],
+            IsLocal = true,
+        },
+    ];
+
+    /// <summary>Gives a local cluster the topics and groups of a file. Its brokers have other names, and it has no accounts.</summary>
+    public static async Task LoadAsync(OperationCall call, DeclarationSet file)
+    {
+        if (file.Accounts is [_, ..]) call.Note("a local cluster leaves out the accounts of the file");
+        var drift = await CompareAsync(
+            call, new([.. file.Topics?.Select(static one => one with { Brokers = [] }) ?? []], file.Groups, null), mayShrink: true)
+                .ConfigureAwait(false);
+        if (drift.Obstacles is [var first, ..]) ExceptionDispatchInfo.Throw(first);
+        foreach (var step in drift.Steps) await step().ConfigureAwait(false);
+    }
+
+    private static async Task<IAnswer> ExportAsync(OperationCall call)
+    {
+        call.Host!.Output.Write(call.Get(Schema) ? TopicsFile.Schema
+            : DeclarationsFile.Of(await DescribeAsync(call).ConfigureAwait(false)));
+        return new WrittenAnswer();
+    }
+
+    private static async Task<DeclarationSet> DescribeAsync(OperationCall call)
+    {
+        var live = await LiveTables.ReadAsync(call).ConfigureAwait(false);
+        var accounts = call.Get(WithoutAccounts) ? null : await LiveAccounts.ReadAsync(call).ConfigureAwait(false);
+        if (accounts is { Version: > 0, Nodes: [] }) call.Note("these brokers list no accounts, so the file has none");
+        return new([.. live.TopicNames.Select(name => live.DescribeTopic(name, call.Note))],
+            [.. live.Groups.Select(name => live.DescribeGroup(name, call.Note))], accounts?.All.ToList());
+    }
+
+    private static async Task<IAnswer> DiffAsync(OperationCall call)
+    {
+        var drift = await CompareAsync(call, Read(call), call.Get(Shrink)).ConfigureAwait(false);
+        foreach (var obstacle in drift.Obstacles) call.Note("apply would refuse: " + obstacle.Message);
+        if (drift.Count > 0 || drift.Obstacles.Count > 0) call.Session.ExitCode = ToolExit.Failed;
+        return Answer(drift, "differ from the file").With("cluster", call.Session.Name);
+    }
+
+    private static async Task<Proposal> ApplyAsync(OperationCall call)
+    {
+        var drift = await CompareAsync(call, Read(call), call.Get(Shrink)).ConfigureAwait(false);
+        if (drift.Obstacles is [var first, ..]) ExceptionDispatchInfo.Throw(first);
+        return new(() => Task.FromResult<IAnswer>(Answer(drift, "would change")), async () =>
+        {
+            try
+            {
+                foreach (var step in drift.Steps) await step().ConfigureAwait(false);
+            }
+            catch (Exception e) when (Pace.Explains(e))
+            {
+                throw Pace.Stopped(e, "a part of the file may be applied: rocketmq diff shows the rest, and apply can run again");
+            }
+
+            return Answer(drift, "have changed");
+        });
+    }
+
+    private static AnswerFacts Answer(Drift drift, string verb) =>
+        new AnswerFacts(drift.Count == 0 ? "the cluster has all that the file declares"
+            : $"{drift.Count} of the topics, groups and accounts {verb}")
+            .With("differences", drift.ToTable());
+
+    private static DeclarationSet Read(OperationCall call)
+    {
+        var path = call.Need(File);
+        var file = path == "-" ? TopicsFile.Read(call.Host!.OpenStreams().Input, "standard input")
+            : TopicsFile.Read(Path.GetFullPath(path), path);
+        return call.Get(WithoutAccounts) ? file with { Accounts = null } : file;
+    }
+
+    private static async Task<Drift> CompareAsync(OperationCall call, DeclarationSet file, bool mayShrink)
+    {
+        var drift = new Drift();
+        var tables = new TableDrift(call, await LiveTables.ReadAsync(call).ConfigureAwait(false), drift, mayShrink, call.Get(Prune));
+        if (file.Topics is { } topics) await tables.AddTopicsAsync(topics).ConfigureAwait(false);
+        if (file.Groups is { } groups) await tables.AddGroupsAsync(groups).ConfigureAwait(false);
+        if (file.Accounts is { } accounts)
+            new AccountDrift(call, await LiveAccounts.ReadAsync(call).ConfigureAwait(false), drift, call.Get(Prune)).Add(accounts);
+        return drift;
+    }
+}

@@ -1,0 +1,53 @@
+using RocketAspire.Tool.Output;
+
+namespace RocketAspire.Tool.Declarations;
+
+/// <summary>What <c>apply</c> does about a difference.</summary>
+internal enum DriftAction
+{
+    Create,
+    Change,
+
+    /// <summary>Needs <c>--shrink</c>.</summary>
+    Shrink,
+
+    /// <summary>The file lacks it, and <c>--prune</c> is given.</summary>
+    Delete,
+
+    /// <summary>The file lacks it, and it stays.</summary>
+    Keep,
+}
+
+/// <summary>The differences between a file and a cluster, and the checked changes that remove them.</summary>
+internal sealed class Drift
+{
+    private readonly List<Difference> _differences = [];
+
+    /// <summary>In the order in which they must run.</summary>
+    public List<Func<Task>> Steps { get; } = [];
+
+    /// <summary>Why <c>apply</c> can't begin. <c>diff</c> shows the differences nevertheless.</summary>
+    public List<Exception> Obstacles { get; } = [];
+
+    /// <summary>The number of topics, groups and accounts that would change.</summary>
+    public int Count => _differences.Where(static one => one.Action != DriftAction.Keep).DistinctBy(static one => (one.Subject, one.Name))
+        .Count();
+
+    /// <param name="subject">topic, group or account.</param>
+    /// <param name="broker">Null: all.</param>
+    public void Add(DriftAction action, string subject, string name, string? broker, string? setting = null, object? now = null,
+        object? wanted = null) =>
+        _differences.Add(new(action, subject, name, broker, setting, now is null ? null : CellText.Of(now), wanted is null ? null
+            : CellText.Of(wanted)));
+
+    /// <summary>The same difference on several brokers is one row.</summary>
+    public AnswerTable ToTable() => new AnswerTable("none", "action", "subject", "name", "setting", "cluster", "file", "brokers").With(
+        _differences.GroupBy(static one => one with { Broker = null }, static one => one.Broker), static same =>
+        [
+            same.Key.Action.ToString().ToLowerInvariant(), same.Key.Subject, same.Key.Name, same.Key.Setting, same.Key.Now, same.Key.Wanted,
+            same.OfType<string>().ToList(),
+        ]);
+
+    private sealed record Difference(DriftAction Action, string Subject, string Name, string? Broker, string? Setting, string? Now,
+        string? Wanted);
+}

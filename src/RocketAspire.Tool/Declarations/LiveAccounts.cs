@@ -1,0 +1,108 @@
+using RocketAspire.Hosting.Access;
+using RocketAspire.Hosting.Topology;
+using RocketAspire.Operations;
+using RocketAspire.Protocol.Bodies;
+using RocketAspire.Protocol.Headers;
+using RocketAspire.Tool.Operations;
+
+namespace RocketAspire.Tool.Declarations;
+
+/// <summary>The accounts on each node of a cluster. Permissions of ACL 1.0 appear as the policies of ACL 2.0 that say the same.</summary>
+/// <param name="Version">Of the access control; 0: none.</param>
+/// <param name="Nodes">Empty when the brokers have or list no accounts.</param>
+internal sealed record LiveAccounts(int Version, IReadOnlyList<(string Address, IReadOnlyList<ListedAccount> Accounts)> Nodes)
+{
+    /// <summary>Without the accounts with which an AppHost's nodes sign, whose names change with their secret.</summary>
+    public IEnumerable<ListedAccount> All => Nodes.SelectMany(static one => one.Accounts).DistinctBy(static one => one.Name)
+        .Where(static one => !one.Name.StartsWith(ClusterAccess.NodesPrefix, StringComparison.Ordinal))
+        .OrderBy(static one => one.Name, StringComparer.Ordinal);
+
+    public static async Task<LiveAccounts> ReadAsync(OperationCall call)
+    {
+        var (_, version) = await AccountOperations.AclOfAsync(call).ConfigureAwait(false);
+        var nodes = new List<(string, IReadOnlyList<ListedAccount>)>();
+        foreach (var node in version == 0 ? [] : await call.Admin.Brokers.ListAsync(call.Token).ConfigureAwait(false))
+        {
+            if (version == 2)
+            {
+                nodes.Add((node.Address, [.. (await BrokerUser.ListAsync(call, node.Address).ConfigureAwait(false))
+                    .Select(static user => new ListedAccount(user.Info.Username!, user.IsSuper, Sorted(user.Custom)))]));
+            }
+            else if (await call.Admin.Acl.GetAsync(node.Address, call.Token).ConfigureAwait(false) is { } list)
+            {
+                nodes.Add(
+                    (node.Address, [.. list.Accounts.Select(static one => new ListedAccount(one.AccessKey, one.Admin, RulesOf(one)))]));
+            }
+        }
+
+        return new(version, nodes);
+    }
+
+    /// <summary>Returns the rule as ACL 1.0 stores it, which knows only the actions Pub and Sub.</summary>
+    /// <exception cref="OperationException">ACL 1.0 can't express it.</exception>
+    public static PolicyEntryInfo AsVersion1(PolicyEntryInfo rule) =>
+        rule.Resource!.Split(':', 2) is [("Topic" or "Group") and var type, var name] && (name == "*" || !name.EndsWith('*'))
+            && rule.SourceIps is []
+            ? RuleOf(type, name, PermissionOf(rule))
+            : throw new OperationException(
+            Refusals.WrongValue, rule.Resource, "ACL 1.0 has rules only for whole names of topics and groups, from all addresses");
+
+    /// <summary>Returns the request that gives an account of ACL 1.0 these rules and no others.</summary>
+    public static CreateAccessConfigRequestHeader RequestOf(ListedAccount account, string secret, AclAccountInfo? before)
+    {
+        return new()
+        {
+            AccessKey = account.Name,
+            SecretKey = secret,
+            Admin = account.IsAdministrator == true,
+            WhiteRemoteAddress = before?.WhiteRemoteAddress,
+            DefaultTopicPerm = DefaultOf("Topic"),
+            DefaultGroupPerm = DefaultOf("Group"),
+            TopicPerms = ListOf("Topic", before?.TopicPerms),
+            GroupPerms = ListOf("Group", before?.GroupPerms),
+        };
+
+        string DefaultOf(string type) => account.Permissions!.FirstOrDefault(one => one.Resource == type + ":*") is { } rule
+            ? PermissionOf(rule) : "DENY";
+
+        // Brokers keep the old list for an empty one, so its last rules become what the default says.
+        string? ListOf(string type, IReadOnlyList<string>? old) => string.Join(',', account.Permissions!
+            .Where(one => one.Resource!.StartsWith(type + ":", StringComparison.Ordinal) && one.Resource != type + ":*")
+            .Select(one => $"{one.Resource![(type.Length + 1)..]}={PermissionOf(one)}")
+            .DefaultIfEmpty(
+            string.Join(',', (old ?? []).Select(one => $"{one.Split('=')[0].Trim()}={DefaultOf(type)}")))) is { Length: > 0 } list
+            ? list
+            : null;
+    }
+
+    /// <summary>Leaves out the rules of ACL 1.0 that only repeat the default.</summary>
+    public static List<PolicyEntryInfo> WithoutRepeats(IReadOnlyList<PolicyEntryInfo> rules) => Sorted(rules.Where(rule =>
+    {
+        var all = rule.Resource!.Split(':')[0] + ":*";
+        var usual = rule.Resource != all && rules.FirstOrDefault(one => one.Resource == all) is { } other ? PermissionOf(other) : "DENY";
+        return PermissionOf(rule) != usual;
+    }));
+
+    private static List<PolicyEntryInfo> RulesOf(AclAccountInfo account) => WithoutRepeats(
+    [
+        RuleOf("Topic", "*", account.DefaultTopicPerm), .. account.TopicPerms.Select(static one => RuleOf("Topic", one)),
+        RuleOf("Group", "*", account.DefaultGroupPerm), .. account.GroupPerms.Select(static one => RuleOf("Group", one)),
+    ]);
+
+    private static PolicyEntryInfo RuleOf(string type, string pair) => RuleOf(type, pair.Split('=')[0].Trim(), pair.Split('=')[^1].Trim());
+
+    private static PolicyEntryInfo RuleOf(string type, string name, string? permission) =>
+        ((string[])["Pub", "Sub"]).Where(action => permission?.Contains(action, StringComparison.OrdinalIgnoreCase) == true)
+            .ToList() is [_, ..] actions
+            ? new($"{type}:{name}", actions, [], AclInfo.Allow)
+            : new($"{type}:{name}", ["All"], [], AclInfo.Deny);
+
+    private static string PermissionOf(PolicyEntryInfo rule) => rule.Decision != AclInfo.Deny
+        && string.Join('|', ((string[])["Pub", "Sub"])
+        .Where(action => rule.Actions.Contains(action) || rule.Actions.Contains("All"))) is { Length: > 0 } text
+            ? text.ToUpperInvariant()
+            : "DENY";
+
+    private static List<PolicyEntryInfo> Sorted(IEnumerable<PolicyEntryInfo> rules) =>
+        [.. rules.OrderBy(static one => one.Resource, StringComparer.Ordinal)];
+}

@@ -1,0 +1,85 @@
+using System.Collections.Immutable;
+using RocketAspire.Client;
+using RocketAspire.Hosting.Topology;
+using RocketAspire.Operations;
+using RocketAspire.Protocol.Bodies;
+using RocketAspire.Protocol.Messages;
+
+namespace RocketAspire.Tool.Declarations;
+
+/// <summary>The applications' topics and groups on each master of a cluster.</summary>
+internal sealed record LiveTables(IReadOnlyList<(BrokerRelease Release, MasterTables Tables)> Masters)
+{
+    /// <summary>Apache's proxies and clients create these for themselves.</summary>
+    private static readonly string[] OfApache =
+        ["DefaultHeartBeatSyncerTopic", "CID_DefaultHeartBeatSyncerTopic", "CLIENT_INNER_PRODUCER", "CID_SYS_RMQ_TRANS",
+            MessagePuller.DefaultGroup];
+
+    public IEnumerable<string> TopicNames => Masters.SelectMany(static one => one.Tables.Topics.Values)
+        .Where(static one => TopicSummary.KindOf(one) is not (TopicKind.System or TopicKind.Retry or TopicKind.DeadLetter))
+        .Select(static one => one.TopicName).Where(static name => !name.StartsWith("RMQ_SYS_", StringComparison.Ordinal))
+        .Except(Masters.SelectMany(static one => Lookup.OwnTopics(one.Release.Broker.Cluster, one.Release.Broker.BrokerName)))
+        .Except(OfApache).Order(StringComparer.Ordinal);
+
+    public IEnumerable<string> Groups => Masters.SelectMany(static one => one.Tables.Groups.Keys)
+        .Where(static name => !GroupNames.IsSystem(name) && !name.StartsWith("RocketAspire", StringComparison.Ordinal))
+        .Except(OfApache).Order(StringComparer.Ordinal);
+
+    /// <summary>Each master must answer, because a missing one would look like drift or hide it.</summary>
+    public static async Task<LiveTables> ReadAsync(OperationContext call) => new(await Task.WhenAll(
+        (await Lookup.AllMastersAsync(call, []).ConfigureAwait(false)).Select(async master => (
+            await BrokerRelease.OfAsync(call, master).ConfigureAwait(false),
+            await MasterTables.ReadAsync(call, master.Address).ConfigureAwait(false)))).ConfigureAwait(false));
+
+    /// <summary>Leaves out a setting on which the brokers disagree, so that applying the result changes nothing.</summary>
+    public DeclaredTopic DescribeTopic(string name, Action<string> note)
+    {
+        var holders = Masters.Where(one => one.Tables.Topics.ContainsKey(name)).ToList();
+        var configs = holders.ConvertAll(one => one.Tables.Topics[name]);
+        var kinds = configs.ConvertAll(TopicSummary.KindOf);
+        var attributes = Common(configs.Select(static one => one.Attributes));
+        // A kind can't express the types MIXED and UNSPECIFIED, so these stay attributes.
+        var isMixed = attributes.GetValueOrDefault(TopicAttributes.MessageType) is "MIXED" or "UNSPECIFIED";
+        return new(name)
+        {
+            Queues = Agreed(configs.Select(static one => one.WriteQueueNums), "queues") is >= 1 and <= DeclaredTopic.MaxQueues and var count
+                ? count : null,
+            Kind = Agreed(kinds, "kind") is { } kind and not TopicKind.Normal && !isMixed ? kind : null,
+            Permission =
+                Agreed(configs.Select(static one => one.Perm & PermName.ReadWrite), "permission") is { } bits and not PermName.ReadWrite
+                ? bits
+                : null,
+            Brokers = holders.Count == Masters.Count ? [] : holders.ConvertAll(static one => one.Release.Broker.BrokerName),
+            Attributes = isMixed ? attributes : attributes.Remove(TopicAttributes.MessageType),
+        };
+
+        T? Agreed<T>(IEnumerable<T> values, string setting) where T : struct => OneValue(values, $"{setting} of topic {name}", note);
+    }
+
+    /// <inheritdoc cref="DescribeTopic"/>
+    public DeclaredGroup DescribeGroup(string name, Action<string> note)
+    {
+        var configs = Masters.Select(one => one.Tables.Groups.GetValueOrDefault(name)).OfType<SubscriptionGroupConfig>().ToList();
+        if (configs.Count < Masters.Count) note($"group {name} is only on some brokers; apply puts it on all");
+        return new(name)
+        {
+            IsOrdered = Agreed(configs.Select(static one => one.ConsumeMessageOrderly), "ordered") == true ? true : null,
+            MaxRetries = Agreed(configs.Select(static one => one.RetryMaxTimes), "maxRetries") is >= 0 and var retries ? retries : null,
+            MayConsume = Agreed(configs.Select(static one => one.ConsumeEnable), "consume") == false ? false : null,
+            Attributes = Common(configs.Select(static one => one.Attributes)),
+        };
+
+        T? Agreed<T>(IEnumerable<T> values, string setting) where T : struct => OneValue(values, $"{setting} of group {name}", note);
+    }
+
+    private static T? OneValue<T>(IEnumerable<T> values, string what, Action<string> note) where T : struct
+    {
+        if (values.Distinct().ToList() is [var only]) return only;
+        note($"the brokers disagree on {what}, so the file leaves that out");
+        return null;
+    }
+
+    private static ImmutableSortedDictionary<string, string> Common(IEnumerable<SortedDictionary<string, string>?> tables) =>
+        tables.Select(static one => (one ?? []).AsEnumerable()).Aggregate(Enumerable.Intersect)
+            .ToImmutableSortedDictionary(StringComparer.Ordinal);
+}

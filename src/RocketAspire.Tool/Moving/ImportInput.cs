@@ -1,0 +1,80 @@
+using System.Buffers;
+using System.IO.Pipelines;
+using System.Runtime.CompilerServices;
+using System.Text;
+using System.Text.Json;
+
+namespace RocketAspire.Tool.Moving;
+
+/// <summary>Reads messages from a stream: one JSON object after the other, a JSON array, or the console's CSV.</summary>
+internal static class ImportInput
+{
+    /// <param name="skip">So many messages at the beginning are passed over.</param>
+    /// <exception cref="FormatException">A message is wrong; the text says which.</exception>
+    public static async IAsyncEnumerable<MovedMessage> ReadAsync(Stream input, long skip, [EnumeratorCancellation] CancellationToken stop)
+    {
+        var (stream, first) = await OpenAsync(input, stop).ConfigureAwait(false);
+        var rows = first switch
+        {
+            null => AsyncEnumerable.Empty<ImportedRow?>(),
+            'm' => CsvRows.ReadAsync(stream, stop),
+            _ => JsonSerializer.DeserializeAsyncEnumerable(stream, ImportedRowJson.Default.ImportedRow, topLevelValues: first != '[', stop),
+        };
+        var number = 0L;
+        await using var reader = rows.GetAsyncEnumerator(stop);
+        while (await NextAsync().ConfigureAwait(false) is { } message)
+        {
+            yield return message;
+        }
+
+        if (number < skip) throw new FormatException($"--skip {skip}: the input has only {number} messages");
+
+        async ValueTask<MovedMessage?> NextAsync()
+        {
+            try
+            {
+                while (await reader.MoveNextAsync().ConfigureAwait(false))
+                {
+                    var message = number < skip ? null : (reader.Current ?? throw new FormatException("it is null")).ToMessage(number + 1);
+                    number++;
+                    if (message is not null) return message;
+                }
+
+                return null;
+            }
+            catch (JsonException e)
+            {
+                var what = e.Path?.Split('.', 2) is [_, var field] && e.InnerException is not JsonException
+                    ? $"its {field} has the wrong type" : "no JSON";
+                throw new FormatException($"line {e.LineNumber + 1} of the input is no message: {what}, or not in UTF-8", e);
+            }
+            catch (Exception e) when (e is FormatException or DecoderFallbackException)
+            {
+                throw new FormatException($"message {number + 1} of the input is wrong: {e.Message}", e);
+            }
+        }
+    }
+
+    /// <summary>Returns the input as UTF-8 without a mark, and its first character. Windows PowerShell saves output as UTF-16.</summary>
+    private static async Task<(Stream Utf8, char? First)> OpenAsync(Stream input, CancellationToken stop)
+    {
+        var pipe = PipeReader.Create(input, new(bufferSize: 64 * 1024));
+        var read = await pipe.ReadAtLeastAsync(3, stop).ConfigureAwait(false);
+        var head = read.Buffer.Slice(0, Math.Min(3, read.Buffer.Length)).ToArray();
+        if (head is [0xFF, 0xFE, ..] or [0xFE, 0xFF, ..])
+        {
+            pipe.AdvanceTo(read.Buffer.GetPosition(2));
+            var utf16 = new UnicodeEncoding(bigEndian: head[0] == 0xFE, byteOrderMark: false, throwOnInvalidBytes: true);
+            return await OpenAsync(Encoding.CreateTranscodingStream(pipe.AsStream(), utf16, Encoding.UTF8), stop).ConfigureAwait(false);
+        }
+
+        pipe.AdvanceTo(read.Buffer.GetPosition(head is [0xEF, 0xBB, 0xBF] ? 3 : 0));
+        for (var seen = 0; ; seen = (int)read.Buffer.Length)
+        {
+            read = await pipe.ReadAtLeastAsync(seen + 1, stop).ConfigureAwait(false);
+            var first = read.Buffer.ToArray().Select(static one => (char?)one).FirstOrDefault(static one => !char.IsWhiteSpace(one!.Value));
+            pipe.AdvanceTo(read.Buffer.Start);
+            if (first is not null || read.IsCompleted) return (pipe.AsStream(), first);
+        }
+    }
+}

@@ -1,0 +1,102 @@
+using RocketAspire.Tool.Operations;
+using RocketAspire.Tool.Output;
+
+namespace RocketAspire.Tool.Moving;
+
+/// <summary>Stores a stream of messages in rounds, and knows after which message a later command continues.</summary>
+/// <remarks>One round is on its way while the next one is read, so two rounds are in memory.</remarks>
+/// <param name="start">The options by which a later command continues before the first message; null: none.</param>
+internal sealed class MessageMove(OperationCall call, TopicWriter writer, Pace pace, string? start)
+{
+    private const int RoundMessages = 1024;
+    private const int RoundBytes = 2 * 1024 * 1024;
+
+    /// <summary>A slow source's messages wait no longer for the rest of their round.</summary>
+    private static readonly TimeSpan Linger = TimeSpan.FromMilliseconds(200);
+
+    private readonly long _roundSize = Math.Clamp(pace.PerSecond / 10 ?? RoundMessages, 1, RoundMessages);
+    private List<MovedMessage> _round = [];
+    private int _roundBytes;
+    private Task _writing = Task.CompletedTask;
+    private int _inFlight;
+    private long _stored;
+    private long _damaged;
+    private string? _next = start;
+
+    /// <exception cref="ToolException">The move has stopped; the text says how to continue.</exception>
+    public async Task<AnswerFacts> RunAsync(IAsyncEnumerable<MovedMessage> messages, Func<long, string> headline)
+    {
+        try
+        {
+            await MoveAsync(messages).ConfigureAwait(false);
+        }
+        catch (Exception e) when (Pace.Explains(e))
+        {
+            // Exit code 2 would say that nothing has changed.
+            var cause = e is FormatException && _stored > 0 ? new ToolException(ToolExit.Failed, e.Message) : e;
+            var twice = _inFlight + writer.Uncertain is > 0 and var count ? $", which may store up to {count} of them twice" : "";
+            throw Pace.Stopped(
+                cause, $"{_stored} messages are stored; {(_next is null ? "repeat the command" : "continue with " + _next)}{twice}");
+        }
+
+        if (_damaged > 0) call.Session.ExitCode = ToolExit.Failed;
+        if (_damaged > 0) call.Note($"{_damaged} messages are left out, because their compressed bodies are damaged");
+        if (writer.Uncertain > 0) call.Note($"{writer.Uncertain} messages were sent again after a lost answer, and may be stored twice");
+        if (writer.Unsafe > 0) call.Note($"{writer.Unsafe} messages are stored, but a disk or a slave has not confirmed them");
+        return new AnswerFacts(headline(_stored)).With("messages", _stored).With("seconds", Math.Round(pace.Elapsed.TotalSeconds, 1));
+    }
+
+    private async Task MoveAsync(IAsyncEnumerable<MovedMessage> messages)
+    {
+        // A read from standard input can't be cancelled, so the enumerator may never be ready for its disposal.
+        var source = messages.GetAsyncEnumerator(call.Token);
+        try
+        {
+            while (await NextAsync(source).ConfigureAwait(false))
+            {
+                _round.Add(source.Current);
+                _roundBytes += source.Current.Body.Length;
+                if (_round.Count >= _roundSize || _roundBytes >= RoundBytes) await SendRoundAsync().ConfigureAwait(false);
+            }
+
+            await SendRoundAsync().ConfigureAwait(false);
+        }
+        catch (FormatException) when (!_writing.IsFaulted)
+        {
+            // The messages before a wrong one are stored, so that the user can mend it and continue exactly there.
+            await SendRoundAsync().ConfigureAwait(false);
+            throw;
+        }
+        finally
+        {
+            await _writing.ConfigureAwait(false);
+        }
+    }
+
+    private async ValueTask<bool> NextAsync(IAsyncEnumerator<MovedMessage> source)
+    {
+        var next = source.MoveNextAsync();
+        if (next.IsCompleted) return await next.ConfigureAwait(false);
+        var waiting = next.AsTask();
+        await ((Task)waiting).WaitAsync(Linger, call.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        if (waiting.IsCompleted) return await waiting.ConfigureAwait(false);
+        await SendRoundAsync().ConfigureAwait(false);
+        await _writing.ConfigureAwait(false);
+        return await waiting.WaitAsync(call.Token).ConfigureAwait(false);
+    }
+
+    private async Task SendRoundAsync()
+    {
+        await _writing.ConfigureAwait(false);
+        if (_round.Count == 0) return;
+        await pace.AdvanceAsync(_round.Count).ConfigureAwait(false);
+        var round = _round;
+        (_round, _roundBytes, _inFlight) = ([], 0, round.Count);
+        _writing = Task.Run(async () =>
+        {
+            var sound = round.FindAll(static one => one.Problem is null);
+            await writer.WriteAsync(sound, call.Token).ConfigureAwait(false);
+            (_stored, _damaged, _next, _inFlight) = (_stored + sound.Count, _damaged + round.Count - sound.Count, round[^1].After(), 0);
+        });
+    }
+}

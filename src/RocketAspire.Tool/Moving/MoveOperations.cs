@@ -1,0 +1,156 @@
+using RocketAspire.Tool.Connections;
+using RocketAspire.Tool.Operations;
+using RocketAspire.Tool.Output;
+
+namespace RocketAspire.Tool.Moving;
+
+/// <summary>Moves many messages: to standard output, from standard input, and between clusters.</summary>
+internal static class MoveOperations
+{
+    private const string Noun = "message";
+    private const int FlushBytes = 64 * 1024;
+
+    private static readonly Input<string> Topic = Inputs.Target("topic", "the topic", InputSubject.Topic);
+    private static readonly Input<string> FromFile = Inputs.Text("file", "read this file instead of standard input");
+    private static readonly Input<long?> Skip = Inputs.Number("skip", "pass over so many messages of the input", 0, long.MaxValue);
+    private static readonly Input<string> ToContext = Inputs.Text("to-context", "the saved cluster that gets the messages");
+    private static readonly Input<IReadOnlyList<string>?> ToNameServers =
+        Inputs.Addresses("to-name-servers", "the cluster that gets the messages, when it needs no account");
+
+    private static readonly Input<string> ToTopic =
+        Inputs.Text("to-topic", "the topic that gets them, with its namespace; by default the same");
+
+    public static IReadOnlyList<Operation> Operations { get; } =
+    [
+        new(Noun, "export", "Writes a topic's messages to standard output, one JSON object a line.", ExportAsync)
+        {
+            Inputs = [Topic, .. TopicExport.Inputs],
+            IsLocal = true,
+        },
+        new(Noun, "import", "Stores the messages of an export in a topic.", static call => ImportAsync(call, isDry: false))
+        {
+            PreviewAsync = static call => ImportAsync(call, isDry: true),
+            Inputs = [Topic, FromFile, Skip, Pace.Rate],
+            IsLocal = true,
+        },
+        new(Noun, "copy", "Copies a topic's messages to another cluster or topic.", static call => CopyAsync(call, isDry: false))
+        {
+            Inputs = [Topic, ToContext, ToNameServers, ToTopic, .. TopicExport.Inputs],
+            PreviewAsync = static call => CopyAsync(call, isDry: true),
+            IsLocal = true,
+        },
+    ];
+
+    private static async Task<IAnswer> ExportAsync(OperationCall call)
+    {
+        var export = await TopicExport.OpenAsync(call, call.Need(Topic)).ConfigureAwait(false);
+        var (host, pace, output) = (call.Host!, new Pace(call, "exported") { Total = export.Total }, call.Host!.OpenStreams().Output);
+        var (written, buffered, next, last) = (0L, 0, export.Start, (ExportPosition?)null);
+        using var json = new MessageJson();
+        try
+        {
+            await foreach (var read in export.ReadAsync(done => pace.Report(done, export.Total, "read"), call.Token).ConfigureAwait(false))
+            {
+                await pace.AdvanceAsync(1).ConfigureAwait(false);
+                json.Add(read);
+                (buffered, last) = (buffered + 1, read.Next);
+                if (json.Lines.Length >= FlushBytes || pace.PerSecond is not null) Flush();
+            }
+
+            Flush();
+        }
+        catch (Exception e) when (Pace.Explains(e) && e is not ToolException)
+        {
+            // A full disk may have taken a part of the last write.
+            var torn = e is IOException ? $"keep only the first {written} lines, and " : "";
+            throw Pace.Stopped(
+                e, $"{written} messages are written; {torn}{(next is null ? "repeat the command" : "append the rest with " + next)}");
+        }
+
+        host.Errors.WriteLine($"exported {written} messages of topic {call.Need(Topic)}");
+        return new WrittenAnswer();
+
+        // Ctrl+C doesn't interrupt a write, so the output ends with a whole line.
+        void Flush()
+        {
+            if (host.IsOutputClosed()) throw new ToolException(ToolExit.Failed, "the export is incomplete, because its reader has ended");
+            output.Write(json.Lines.Span);
+            output.Flush();
+            json.Clear();
+            (written, buffered, next) = (written + buffered, 0, last?.ToOption() ?? next);
+        }
+    }
+
+    private static async Task<IAnswer> ImportAsync(OperationCall call, bool isDry)
+    {
+        var (topic, skip) = (call.Need(Topic), call.Get(Skip) ?? 0);
+        if (!call.Has(FromFile) && !call.Host!.IsInputRedirected)
+            throw ToolException.WrongArgument("the messages are missing: give --file, or a pipe");
+        using var input = call.Host!.OpenInput(call.Get(FromFile));
+        var writer = await TopicWriter.OpenAsync(call, topic).ConfigureAwait(false);
+        var messages = ImportInput.ReadAsync(input, skip, call.Token);
+        if (!isDry)
+        {
+            return await new MessageMove(call, writer, new Pace(call, "imported"), skip == 0 ? null : $"--skip {skip}")
+                .RunAsync(messages, count => $"imported {count} messages into topic {topic}").ConfigureAwait(false);
+        }
+
+        var found = await messages.LongCountAsync(call.Token).AsTask().WaitAsync(call.Token).ConfigureAwait(false);
+        return new AnswerFacts($"would import {found} messages into topic {topic}").With("messages", found);
+    }
+
+    private static async Task<IAnswer> CopyAsync(OperationCall call, bool isDry)
+    {
+        var (topic, toTopic) = (call.Need(Topic), call.Get(ToTopic) ?? call.Need(Topic));
+        var session = OpenTarget(call);
+        await using (session.ConfigureAwait(false))
+        {
+            var target = new OperationCall(session, call.Values, call.Host, call.Token);
+            var export = await TopicExport.OpenAsync(call, topic).ConfigureAwait(false);
+            var writer = await OpenAsync(target, toTopic).ConfigureAwait(false);
+            // Two lists of name servers may lead to the same brokers.
+            var brokers = await Task.WhenAll(call.Admin.Brokers.ListAsync(call.Token), target.Admin.Brokers.ListAsync(call.Token))
+                .ConfigureAwait(false);
+            if (topic == toTopic && brokers[0].Intersect(brokers[1]).Any())
+                throw ToolException.WrongArgument("source and target are the same; give --to-context, --to-name-servers or --to-topic");
+            var (pace, where) = (new Pace(call, "copied") { Total = export.Total }, $"topic {toTopic} of {session.Name}");
+            var records = export.ReadAsync(done => pace.Report(done, export.Total, "read"), call.Token);
+            if (!isDry)
+            {
+                return await new MessageMove(call, writer, pace, export.Start)
+                    .RunAsync(records.Select(MovedMessage.Of), count => $"copied {count} messages to {where}").ConfigureAwait(false);
+            }
+
+            var selected = await records.LongCountAsync(call.Token).ConfigureAwait(false);
+            return new AnswerFacts($"would copy {selected} messages to {where}").With("messages", selected);
+        }
+    }
+
+    private static ClusterSession OpenTarget(OperationCall call)
+    {
+        if (call.Has(ToContext) && call.Has(ToNameServers))
+            throw ToolException.WrongArgument("give --to-context or --to-name-servers, not both");
+        if (!call.Has(ToContext) && !call.Has(ToNameServers)) return new(call.Connection.Options) { Name = call.Session.Name };
+        var choice = new ConnectionChoice
+        {
+            Context = call.Get(ToContext),
+            NameServers = call.Get(ToNameServers) is { } addresses ? string.Join(';', addresses) : null,
+            Timeout = call.Connection.Options.RequestTimeout,
+        };
+        // The account in the environment belongs to the source, and must not be sent to another cluster.
+        var (options, name, _) = choice.Resolve(call.Host! with { Variable = static _ => null });
+        return new(options) { Name = name };
+    }
+
+    private static async Task<TopicWriter> OpenAsync(OperationCall target, string topic)
+    {
+        try
+        {
+            return await TopicWriter.OpenAsync(target, topic).ConfigureAwait(false);
+        }
+        catch (Exception e) when (FailureText.Of(e) is { } failure)
+        {
+            throw new ToolException(failure.ExitCode, $"in the target {target.Session.Name}: {failure.Message}", e);
+        }
+    }
+}

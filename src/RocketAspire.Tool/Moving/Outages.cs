@@ -1,0 +1,38 @@
+using System.Diagnostics;
+using RocketAspire.Client;
+using RocketAspire.Protocol.Remoting;
+using RocketAspire.Remoting;
+
+namespace RocketAspire.Tool.Moving;
+
+/// <summary>Repeats a request while its broker is away, long enough for an election.</summary>
+internal static class Outages
+{
+    /// <summary>The limit is so many request timeouts: 16 seconds by default.</summary>
+    private const int Timeouts = 8;
+
+    private static readonly TimeSpan Longest = TimeSpan.FromMinutes(1);
+    private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(250);
+
+    /// <param name="attempt">Receives the failure of the attempt before; null for the first.</param>
+    public static async Task<T> OutlastAsync<T>(RocketMQConnection connection, Func<Exception?, Task<T>> attempt, CancellationToken stop)
+    {
+        var limit = TimeSpan.FromTicks(Math.Min(Longest.Ticks, connection.Options.RequestTimeout.Ticks * Timeouts));
+        Exception? last = null;
+        for (var begin = Stopwatch.GetTimestamp(); ; await Task.Delay(Pause, stop).ConfigureAwait(false))
+        {
+            try
+            {
+                return await attempt(last).ConfigureAwait(false);
+            }
+            catch (Exception e) when (IsOutage(e) && Stopwatch.GetElapsedTime(begin) < limit)
+            {
+                last = e;
+            }
+        }
+    }
+
+    private static bool IsOutage(Exception e) => e is RemotingConnectException or RemotingSendException or RemotingTimeoutException
+        or RocketMQException { IsTransient: true }
+        or RocketMQResponseException { Code: ResponseCode.SystemBusy or ResponseCode.ServiceNotAvailable };
+}

@@ -1,0 +1,113 @@
+using System.Collections.Concurrent;
+using System.Text;
+using RocketAspire.Client;
+using RocketAspire.Client.Messages;
+using RocketAspire.Client.Sending;
+using RocketAspire.Operations;
+using RocketAspire.Protocol.Messages;
+using RocketAspire.Remoting;
+
+namespace RocketAspire.Tool.Moving;
+
+/// <summary>Stores many messages in a topic, in batches. Messages with one sharding key, or else of one lane, share a queue.</summary>
+internal sealed class TopicWriter
+{
+    private const int BatchBytes = 256 * 1024;
+
+    /// <summary>Brokers add properties to each message of a batch, and Apache's don't check the sum.</summary>
+    private const int MostPropertiesInBatch = 16 * 1024;
+
+    private static readonly KeyValuePair<string, string> Wait = new(MessageProperties.Wait, "true");
+
+    private readonly OperationContext _call;
+    private readonly string _topic;
+    private readonly List<MessageQueue> _queues;
+    private readonly UniqueKeyGenerator _ids;
+    private readonly ConcurrentDictionary<string, string> _masters = [];
+    private long _uncertain;
+    private long _unsafe;
+
+    private TopicWriter(OperationContext call, string topic, List<MessageQueue> queues) =>
+        (_call, _topic, _queues, _ids) = (call, topic, queues, new(call.Connection.Options.Time));
+
+    /// <summary>The number of messages that were sent again after a lost answer, and so may be stored twice.</summary>
+    public long Uncertain => Interlocked.Read(ref _uncertain);
+
+    /// <summary>The number of messages that a master has stored without the confirmation of its disk or slave.</summary>
+    public long Unsafe => Interlocked.Read(ref _unsafe);
+
+    public static async Task<TopicWriter> OpenAsync(OperationContext call, string topic)
+    {
+        // Brokers treat a message for these topics as a retry or as their own.
+        if (TopicNames.IsSendForbidden(topic) || PopTopics.IsRetry(topic))
+            throw new OperationException(Refusals.InvalidName, topic, "it belongs to RocketMQ itself");
+        var route = await Lookup.TopicAsync(call, topic).ConfigureAwait(false);
+        var writer = new TopicWriter(call, topic, MessageOps.WritableQueues(topic, route));
+        foreach (var queue in writer._queues) writer._masters[queue.BrokerName] = Lookup.MasterOf(route, queue.BrokerName);
+        return writer._queues.Count > 0 ? writer : throw new OperationException(Refusals.NotWritable, topic);
+    }
+
+    /// <summary>Returns when brokers have stored all these messages.</summary>
+    /// <param name="stop">Ends only the wait for an absent broker, so that each request on its way gets its answer.</param>
+    public Task WriteAsync(IReadOnlyList<MovedMessage> messages, CancellationToken stop) => Task.WhenAll(messages
+        .GroupBy(one => MessageOps.QueueOf(_queues, one.Property(MessageProperties.ShardingKey)) ?? _queues[one.Lane % _queues.Count])
+        .Select(async same =>
+        {
+            foreach (var (request, count) in Pack(same)) await SendAsync(same.Key, request, count, stop).ConfigureAwait(false);
+        }));
+
+    private IEnumerable<(OutgoingMessage Request, int Count)> Pack(IEnumerable<MovedMessage> messages)
+    {
+        var (batch, bytes) = (new List<BatchMessage>(), 0);
+        foreach (var message in messages)
+        {
+            if (message.Property(MessageProperties.UniqKey) is null) message.Properties.Add(new(MessageProperties.UniqKey, _ids.Next()));
+            var properties = Encoding.UTF8.GetBytes(MessageRules.Text(message.Properties));
+            var size = properties.Length + message.Body.Length;
+            // Brokers act on a priority and a lite topic only for a message that travels alone.
+            var isAlone = size > BatchBytes || properties.Length > MostPropertiesInBatch
+                || message.Properties.Exists(static one => one.Key is MessageProperties.Priority or MessageProperties.LiteTopic);
+            if (batch.Count > 0 && (isAlone || bytes + size > BatchBytes))
+            {
+                yield return Of(batch);
+                (batch, bytes) = ([], 0);
+            }
+
+            if (isAlone)
+            {
+                yield return (new() { Topic = _topic, Id = "", Body = message.Body, Flag = message.Flag,
+                    Properties = [.. message.Properties, Wait] }, 1);
+                continue;
+            }
+
+            batch.Add(new(message.Flag, message.Body, properties));
+            bytes += size;
+        }
+
+        if (batch.Count > 0) yield return Of(batch);
+
+        (OutgoingMessage, int) Of(List<BatchMessage> all) =>
+            (new() { Topic = _topic, Id = "", Body = BatchMessageCodec.Encode(all), Properties = [Wait], IsBatch = true }, all.Count);
+    }
+
+    private async Task SendAsync(MessageQueue queue, OutgoingMessage message, int count, CancellationToken stop)
+    {
+        var sent = await Outages.OutlastAsync(_call.Connection, async failure =>
+        {
+            if (failure is RemotingTimeoutException or RemotingSendException) Interlocked.Add(ref _uncertain, count);
+            if (failure is not null)
+            {
+                var route = await _call.Admin.GetRouteAsync(_topic, stop).ConfigureAwait(false);
+                _masters[queue.BrokerName] = route?.BrokerDatas.FirstOrDefault(one => one.BrokerName == queue.BrokerName)?.MasterAddress
+                    ?? throw new RocketMQBrokerNotFoundException(queue.BrokerName);
+            }
+
+            var master = _masters[queue.BrokerName];
+            var request = message.ToRequest(_call.ProducerGroup, queue, _queues.Count, _call.Connection.Options);
+            var answer = await _call.Connection.AskAsync(master, request, CancellationToken.None).ConfigureAwait(false);
+            return SendAnswer.Of(answer, queue).ToResult(master, request.Code, message.Id)
+                ?? throw new RocketMQResponseException(master, request.Code, answer.Code, answer.Remark);
+        }, stop).ConfigureAwait(false);
+        if (!sent.IsAcknowledged) Interlocked.Add(ref _unsafe, count);
+    }
+}

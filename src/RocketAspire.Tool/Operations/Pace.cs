@@ -1,0 +1,60 @@
+using System.Diagnostics;
+using RocketAspire.Tool.Connections;
+
+namespace RocketAspire.Tool.Operations;
+
+/// <summary>Limits the rate of work on many messages, and reports its progress on standard error.</summary>
+/// <param name="verb">What happens to the messages, such as "exported".</param>
+internal sealed class Pace(OperationCall call, string verb)
+{
+    public static readonly Input<long?> Rate = Inputs.Number("rate", "at most so many messages a second", 1);
+
+    private static readonly TimeSpan ReportInterval = TimeSpan.FromSeconds(2);
+
+    private readonly long _begin = Stopwatch.GetTimestamp();
+    private TimeSpan _reported;
+    private TimeSpan _due;
+    private long _count;
+
+    /// <summary>Null: no limit.</summary>
+    public long? PerSecond { get; } = call.Get(Rate);
+
+    /// <summary>The number of messages at most; null: unknown.</summary>
+    public long? Total { get; init; }
+
+    public TimeSpan Elapsed => Stopwatch.GetElapsedTime(_begin);
+
+    /// <summary>Whether <see cref="Stopped"/> can explain this failure.</summary>
+    public static bool Explains(Exception failure) => failure is OperationCanceledException || FailureText.Of(failure) is not null;
+
+    /// <summary>Returns the failure with the step by which the user continues.</summary>
+    public static ToolException Stopped(Exception failure, string next) => FailureText.Of(failure) is { } known
+        ? new(known.ExitCode, $"{known.Message}; {next}", failure)
+        : new(ToolExit.Interrupted, $"interrupted; {next}", failure);
+
+    /// <summary>Waits until so many more messages may go.</summary>
+    /// <exception cref="OperationCanceledException">The user has stopped the command.</exception>
+    public async Task AdvanceAsync(int messages)
+    {
+        call.Token.ThrowIfCancellationRequested();
+        if (PerSecond is { } rate)
+        {
+            if (_due - Elapsed is { Ticks: > 0 } wait) await Task.Delay(wait, call.Token).ConfigureAwait(false);
+            // A pause earns no burst beyond the coarseness of timers.
+            _due = TimeSpan.FromTicks(Math.Max(_due.Ticks, Elapsed.Ticks - (TimeSpan.TicksPerSecond / 20)))
+                + TimeSpan.FromSeconds(messages / (double)rate);
+        }
+
+        Report(_count, Total);
+        _count += messages;
+    }
+
+    /// <summary>Reports the progress when the last report is old enough.</summary>
+    public void Report(long done, long? total, string? otherVerb = null)
+    {
+        if (Elapsed - _reported < ReportInterval) return;
+        _reported = Elapsed;
+        call.Host?.Errors.WriteLine(FormattableString.Invariant(
+            $"{otherVerb ?? verb} {done}{(total is null ? "" : $" of {total}")} messages, {done / Elapsed.TotalSeconds:0} a second"));
+    }
+}

@@ -1,0 +1,10 @@
+namespace RocketAspire.Tool.Output;
+
+/// <summary>A sum that lacks the part of a node. JSON has the number, or null instead of a zero that nobody has counted.</summary>
+internal sealed record AtLeast(long Value)
+{
+    public static object Of(long value, bool isComplete) => isComplete ? value : new AtLeast(value);
+}
+
+/// <summary>A text of any size, such as a message's body. Only JSON has all of it.</summary>
+internal sealed record LongText(string Text, int Bytes);

@@ -1,0 +1,170 @@
+using System.Text;
+using System.Text.Json;
+using Aspire.Hosting;
+using NJsonSchema;
+using RocketAspire.Hosting;
+using RocketAspire.Protocol.Bodies;
+using RocketAspire.Testing;
+using RocketAspire.TestSupport;
+using YamlDotNet.Serialization;
+
+namespace RocketAspire.Tool.Tests;
+
+public sealed class DeclarationTests : IDisposable
+{
+    private const string Whole = """
+        version: 1
+        topics:
+          - name: Chat
+            queues: 1
+            kind: lite
+            attributes:
+              lite.topic.expiration: "30"
+          - name: Orders
+            queues: 8
+            kind: fifo
+            permission: r
+        groups:
+          - name: helpdesk
+            maxRetries: 16
+            attributes:
+              lite.bind.topic: Chat
+          - name: parcels
+            ordered: true
+            maxRetries: 5
+            consume: false
+
+        """;
+
+    private readonly TemporaryFolder _folder = new();
+
+    private static CancellationToken Ct => TestContext.Current.CancellationToken;
+
+    public void Dispose() => _folder.Dispose();
+
+    [Fact]
+    public async Task An_applied_file_is_what_the_cluster_exports_and_fits_the_schema()
+    {
+        await using var server = await RocketMQTestServer.StartAsync(new() { Masters = 2 }, Ct);
+        var file = Write(Whole);
+        Assert.Equal(1, (await ToolRun.OfAsync(server, "diff", file)).ExitCode);
+        Assert.Equal(4, (await ToolRun.DoneAsync(server, "apply", file, "-o", "json")).Json.GetProperty("differences").GetArrayLength());
+        Assert.Equal(0, (await ToolRun.DoneAsync(server, "apply", file, "-o", "json")).Json.GetProperty("differences").GetArrayLength());
+        Assert.Equal(Whole, (await ToolRun.DoneAsync(server, "export")).Output);
+
+        var schema = await JsonSchema.FromJsonAsync((await ToolRun.OfAsync("export", "--schema")).Output, Ct);
+        Assert.Empty(schema.Validate(
+            AsJson(Whole + "accounts: [{name: a, permissions: [{resource: '*', actions: [Pub], deny: true, from: ['::1']}]}]")));
+        Assert.NotEmpty(schema.Validate(AsJson(Whole.Replace("queues", "queus", StringComparison.Ordinal))));
+
+        await ToolRun.DoneAsync(server, "group", "update", "parcels", "--max-retries", "1", "--broker", "broker-b");
+        var drift = await ToolRun.OfAsync(server, "diff", file);
+        Assert.Equal(1, drift.ExitCode);
+        Assert.Matches(@"change +group +parcels +maxRetries +1 +5 +broker-b", drift.Output);
+    }
+
+    [Fact]
+    public async Task Nothing_is_deleted_or_shrunk_without_a_switch()
+    {
+        await using var server = await RocketMQTestServer.StartAsync(cancellationToken: Ct);
+        await ToolRun.DoneAsync(server, "apply", Write("topics: [{name: Orders, queues: 4}, {name: Old}]\ngroups: [{name: kept}]"));
+        await ToolRun.DoneAsync(server, "message", "send", "Orders", "x", "--count", "4");
+        var file = Write("topics: [{name: Orders, queues: 2}, {name: New}]");
+        var before = (await ToolRun.DoneAsync(server, "export")).Output;
+        (await ToolRun.OfAsync(server, "apply", file)).Failed(1, "Orders would lose queues", "--shrink");
+        Assert.Equal(before, (await ToolRun.DoneAsync(server, "export")).Output);
+
+        await ToolRun.DoneAsync(server, "apply", file, "--shrink");
+        Assert.Matches("keep +topic +Old", (await ToolRun.DoneAsync(server, "diff", file)).Output);
+        await ToolRun.DoneAsync(server, "apply", file, "--shrink", "--prune");
+        Assert.Equal(4, (await server.GetMessagesAsync("Orders", Ct)).Count);
+        Assert.Equal(4, (await server.Admin.GetRouteAsync("Orders", Ct))!.QueueDatas.Single().ReadQueueNums);
+        Assert.Equal(
+            "version: 1\ntopics:\n  - name: New\n    queues: 4\n  - name: Orders\n    queues: 2\ngroups:\n  - name: kept\n    maxRetries: "
+                + "16\n",
+            (await ToolRun.DoneAsync(server, "export")).Output);
+    }
+
+    [Theory]
+    [InlineData("topics:\n  - name: A\n    queus: 4", ":3: unknown key queus; did you mean queues?")]
+    [InlineData("topics:\n  - name: A\n\n    queues: many", ":4: queues: 'many' is not allowed")]
+    [InlineData("topics:\n  - name: A\n  - name: A", ":3: A is already in line 2")]
+    [InlineData("topics:\n  - queues: 1", ":2: name is missing")]
+    [InlineData("topics:\n  - name: a.b", ":2: topic 'a.b'")]
+    [InlineData("topics:\n  - name: A\n\tqueues: 1", "indent with spaces")]
+    [InlineData("topics:\n  - name: A\n    name: B", ":3: this is no YAML")]
+    [InlineData("topics: A", ":1: topics: expected a list")]
+    [InlineData("version: 2", ":1: version 2 is unknown")]
+    [InlineData("groups:\n  - name: g\n    attributes: {odd: 1}", ":3: attributes: unsupported key: odd")]
+    [InlineData("# nothing", "the file is empty")]
+    public async Task A_mistake_names_its_line(string text, string expected) =>
+        (await ToolRun.OfAsync("apply", Write(text), "-n", "127.0.0.1:1")).Failed(2, expected);
+
+    [Theory]
+    [InlineData(1)]
+    [InlineData(2)]
+    public async Task Permissions_follow_the_file_and_secrets_stay_out_of_it(int version)
+    {
+        await using var server =
+            await RocketMQTestServer.StartAsync(new() { AclVersion = version, Accounts = [new("first-one", "first-secret")] }, Ct);
+        await (version == 2 ? server.Admin.Users.CreateAsync(new("root-account", "root-secret", UserInfo.Super), Ct)
+            : server.Admin.Acl.CreateOrUpdateAccountAsync(new() { AccessKey = "root-account", SecretKey = "root-secret", Admin = true },
+            Ct));
+        string? secret = null;
+        var both = Write(
+            "accounts: [{name: shop-service, permissions: [{resource: 'Topic:A', actions: Pub}, {resource: 'Group:b', actions: Sub}]}]");
+        (await RunAsync("apply", both)).Failed(2, "ROCKETMQ_SECRET_OF_SHOP_SERVICE");
+        secret = "shop-secret";
+        Assert.Equal("", (await RunAsync("apply", both)).Errors);
+        Assert.Equal(0, (await RunAsync("diff", both, "--prune")).ExitCode);
+        var exported = (await RunAsync("export")).Output;
+        Assert.Contains("Group:b", exported, StringComparison.Ordinal);
+        Assert.DoesNotContain("-secret", exported, StringComparison.Ordinal);
+        Assert.Equal(0, (await RunAsync("diff", Write(exported), "--prune")).ExitCode);
+
+        var one = Write("accounts: [{name: shop-service, permissions: [{resource: 'Topic:A', actions: [Pub, Sub]}]}]");
+        Assert.Equal("", (await RunAsync("apply", one)).Errors);
+        Assert.Contains("Group:b", (await RunAsync("export")).Output, StringComparison.Ordinal);
+        Assert.Equal("", (await RunAsync("apply", one, "--prune")).Errors);
+        Assert.DoesNotContain("Group:b", (await RunAsync("export")).Output, StringComparison.Ordinal);
+        Assert.Equal(0, (await RunAsync("diff", one, "--prune")).ExitCode);
+
+        Task<ToolRun> RunAsync(params string[] args) => ToolRun.OfAsync(
+            host => host with { Variable = name => name == "ROCKETMQ_SECRET_OF_SHOP_SERVICE" ? secret : null },
+            [.. args, "-n", server.ConnectionString, "--access-key", "root-account", "--secret-key", "root-secret"]);
+    }
+
+    [Fact]
+    public async Task Up_the_test_server_and_an_AppHost_load_the_file()
+    {
+        var file = _folder["saved.yml"];
+        await File.WriteAllTextAsync(file, Whole.ReplaceLineEndings("\r\n"), Encoding.Unicode, Ct);
+        await using var up = await LocalUp.StartAsync("--port-offset", "auto", "--proxy", "false", "--topics", file);
+        Assert.Equal(Whole, (await up.DoneAsync("export")).Output);
+        await using var server = await RocketMQTestServer.StartAsync(new() { TopicsFile = file }, Ct);
+        Assert.Equal(Whole, (await ToolRun.DoneAsync(server, "export")).Output);
+        var missing = await Assert.ThrowsAsync<RocketMQTestServerException>(() =>
+            RocketMQTestServer.StartAsync(new() { TopicsFile = file + "x" }, Ct));
+        Assert.Contains("there is no file", missing.Message, StringComparison.Ordinal);
+
+        var builder =
+            DistributedApplication.CreateBuilder(["--port-offset", "auto", "--data-path", _folder["data"], "--RocketMQ:Topics", file]);
+        var cluster = builder.AddRocketMQ("rocketmq").WithTopicsFile(Write("topics: [{name: Re_funds}, {name: re-funds}]"));
+        await using var app = builder.Build();
+        Assert.Equal(
+            ["topic-orders", "topic-re-funds-2"], new[] { "Orders", "re-funds" }.Select(name => cluster.GetTopic(name).Resource.Name));
+        Assert.Contains("MaxRetries=5", cluster.GetConsumerGroup("parcels").Resource.ConnectionStringExpression.ValueExpression,
+            StringComparison.Ordinal);
+        Assert.Throws<ArgumentException>(() => cluster.GetTopic("Absent"));
+    }
+
+    private static string AsJson(string yaml) => JsonSerializer.Serialize(
+        new DeserializerBuilder().WithAttemptingUnquotedStringTypeDeserialization().Build().Deserialize<Dictionary<string, object>>(yaml));
+
+    private string Write(string text)
+    {
+        var path = _folder[$"{Guid.NewGuid():N}.yml"];
+        File.WriteAllText(path, text);
+        return path;
+    }
+}
