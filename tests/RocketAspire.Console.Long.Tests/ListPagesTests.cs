@@ -1,4 +1,7 @@
 using Microsoft.Playwright;
+using RocketAspire.Hosting.Topology;
+using RocketAspire.Local;
+using RocketAspire.TestSupport;
 using RocketAspire.TestSupport.Consoles;
 
 namespace RocketAspire.Console.Long.Tests;
@@ -46,6 +49,29 @@ public sealed class ListPagesTests
             ("lost-overview", "/", "#no-master"),
             ("lost-clusters", "/clusters", "#no-master"),
         ]);
+        Assert.Empty(browser.Errors);
+    }
+
+    [Fact]
+    [Trait("Run", "Full")]
+    public async Task The_overview_shows_the_controllers_and_the_master_that_they_chose()
+    {
+        SharedBrowser.SkipWithoutChromium();
+        using var folder = new TemporaryFolder();
+        var plan = ClusterPlan.Named("controller", "Controlled")! with { Settings = TestPlans.Of([]).Settings };
+        await using var cluster = new InProcessCluster(PlacedCluster.InFreeBlock(plan, folder.Path), new());
+        await cluster.StartAsync(Eventually.Limit, TestContext.Current.CancellationToken);
+        await using var console = await ConsoleProcess.StartAsync(cluster.Topology.NameServerList, "--poll", "0.5");
+        await using var browser = await BrowserSession.StartAsync(console);
+        await browser.OpenAsync("/");
+
+        foreach (var (state, count) in ((string, int)[])[("leader", 1), ("follower", 2), ("master", 1), ("in sync", 2)])
+        {
+            await Assertions.Expect(browser.Page.Locator("#controllers .badge", new() { HasText = state }))
+                .ToHaveCountAsync(count, new() { Timeout = 30_000 });
+        }
+
+        await browser.CheckLooksAsync([("controllers", "/", "#controllers")]);
         Assert.Empty(browser.Errors);
     }
 }

@@ -95,10 +95,22 @@ public sealed partial class ListTests
     }
 
     [Fact]
+    public async Task The_settings_of_a_broker_are_shown_and_searched_without_their_secrets()
+    {
+        await using var cluster = await EmbeddedCluster.StartWithAsync("metricsGrpcExporterHeader=token:open-sesame");
+        await using var console = await ConsoleProcess.StartAsync(cluster.NameServers);
+        var path = $"/?node={cluster.Address()}&tab=settings";
+
+        Assert.DoesNotContain("sesame", await ShowsAsync(console, path, @"metricsGrpcExporterHeader \*{6} "), StringComparison.Ordinal);
+        Assert.DoesNotContain("ExporterHeader", await ShowsAsync(console, path + "&search=sesame", "Settings"), StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void The_audit_log_gets_no_password_of_a_broker() =>
         Assert.Equal(
             "innerClientAuthenticationCredentials=******, metricsGrpcExporterHeader=******, fileReservedTime=48",
-            AuditText.Describe([new("innerClientAuthenticationCredentials", "x"), new("metricsGrpcExporterHeader", "y"), new("fileReservedTime", "48")]));
+            AuditText.Describe(
+                [new("innerClientAuthenticationCredentials", "x"), new("metricsGrpcExporterHeader", "y"), new("fileReservedTime", "48")]));
 
     /// <summary>Waits until the text of a page, with single spaces for its tags, matches all patterns.</summary>
     private static async Task<string> ShowsAsync(ConsoleProcess console, string path, params string[] patterns)

@@ -41,7 +41,7 @@ internal sealed class LagReader(string group, TimeProvider time)
     public TimeSpan MembersInterval { get; init; } = TimeSpan.FromSeconds(10);
 
     /// <summary>Continues the measurements of another reader of the group.</summary>
-    public void Continue(LagReader other) => (_facts, _trail) = (other._facts, other._trail);
+    public void Continue(LagReader other) => (_facts, _trail) = (other._facts with { MembersAt = default }, other._trail);
 
     /// <summary>Takes the group's current offsets. It sends no request.</summary>
     public void Observe(IReadOnlyList<KeyValuePair<MessageQueue, ConsumeOffset>> offsets)

@@ -55,7 +55,10 @@ internal sealed class LagRequests(OperationContext call, string group, IReadOnly
         {
             var report = await call.Admin.Groups.GetRunningInfoAsync(group, clientId, withStacks, call.Token).ConfigureAwait(false);
             var info = ConsumerRunningInfo.Decode(Encoding.UTF8.GetBytes(report));
-            return new(clientId, info with { Jstack = null }) { Handlers = ThreadStack.FindHandlers(info.Jstack) };
+            // The stacks are those of the whole process. Newer clients name their threads after their group.
+            var all = ThreadStack.FindHandlers(info.Jstack);
+            var own = all.Where(thread => thread.Name.Contains($"_{group}_", StringComparison.Ordinal)).ToList();
+            return new(clientId, info with { Jstack = null }) { Handlers = own.Count > 0 ? own : all };
         }
         catch (Exception e) when (IsFailure(e))
         {

@@ -59,6 +59,8 @@ internal static class LagOperations
 
     private static AnswerFacts Present(string group, GroupLag lag, bool isComplete)
     {
+        // Without a broker a figure is a lower limit, and 0 tells nothing.
+        long? Known(long? figure) => figure == 0 && lag.Missing.Count > 0 ? null : figure;
         var cause = LagCause.Of(lag);
         var behind = lag.Queues.Where(static queue => queue.Backlog > 0)
             .OrderByDescending(queue => queue.Stuck(lag.At)).ThenByDescending(static queue => queue.Backlog).ToList();
@@ -74,14 +76,18 @@ internal static class LagOperations
             .With("advice", cause.Advice)
             .With("clients", lag.Clients?.Connections.Count)
             .With("backlog", lag.Backlog is { } backlog ? AtLeast.Of(backlog, isComplete) : null)
-            .With("delaySeconds", Seconds(lag.Delay))
+            .With("delaySeconds", Known(Seconds(lag.Delay)))
             .With("arrivingPerSecond", lag.ArrivalRate)
             .With("consumedPerSecond", lag.ConsumeRate)
-            .With("deadLetters", lag.DeadLetters?.Count)
+            .With("deadLetters", Known(lag.DeadLetters?.Count))
             .With("queuesWithBacklog", behind.Count)
             .With("queues", queues);
+        if (lag.Missing.Count > 0) facts.With("missingBrokers", lag.Missing);
         if (lag.Lite is { } lite)
-            facts.With("liteTopics", new AnswerTable("none has a backlog", "liteTopic", "backlog").With(lite.Longest, static one => [one.Key, one.Value]));
+        {
+            var table = new AnswerTable("none has a backlog", "liteTopic", "backlog");
+            facts.With("liteTopics", table.With(lite.Longest, static one => [one.Key, one.Value]));
+        }
         var threads = lag.Members.SelectMany(static member => member.Handlers.Select(thread => (member.ClientId, Thread: thread))).ToList();
         return threads.Count == 0 ? facts : facts.With("threads", new AnswerTable("none", "client", "thread", "state", "stack").With(
             threads, static one => [one.ClientId, one.Thread.Name, one.Thread.State, one.Thread.Frames.Take(8).ToList()]));
