@@ -12,10 +12,13 @@ public sealed class ClusterReader(ClusterGateway gateway, TimeProvider time)
     /// <summary>How long a broker that is no longer registered stays on the pages as gone.</summary>
     private static readonly TimeSpan GoneShownFor = TimeSpan.FromMinutes(10);
 
+    /// <summary>After an election another replica answers at the address of the group's leader.</summary>
+    private static readonly TimeSpan LeaderInterval = TimeSpan.FromSeconds(5);
+
     private readonly Dictionary<string, (BrokerState Node, DateTimeOffset SeenAt)> _seen = new(StringComparer.Ordinal);
 
-    // By address, whether a broker takes part in elections. This setting changes only with a restart.
-    private readonly Dictionary<string, bool> _elects = new(StringComparer.Ordinal);
+    // By address, the settings of a broker that tell its part in elections. They change only with a restart.
+    private readonly Dictionary<string, (bool Elects, string? OwnPort, DateTimeOffset ReadAt)> _elects = new(StringComparer.Ordinal);
     private readonly DeadLetterReader _deadLetters = new();
     private readonly ProgressReader _progress = new(time);
     private readonly ControllerReader _controllers = new();
@@ -213,7 +216,8 @@ public sealed class ClusterReader(ClusterGateway gateway, TimeProvider time)
             var before = time.GetUtcNow();
             var runtime = await gateway.Admin.Brokers.GetRuntimeInfoAsync(node.Address, cancellationToken).ConfigureAwait(false);
             node = node with { ClockAhead = BrokerClock.Ahead(runtime, before, time.GetUtcNow()) };
-            return node with { Runtime = runtime, Elects = await ElectsAsync(node.Address, cancellationToken).ConfigureAwait(false) };
+            var (elects, ownPort, _) = await ElectsAsync(node.Address, cancellationToken).ConfigureAwait(false);
+            return node with { Runtime = runtime, Elects = elects, OwnPort = ownPort };
         }
         catch (Exception e) when (IsClusterFault(e))
         {
@@ -227,14 +231,17 @@ public sealed class ClusterReader(ClusterGateway gateway, TimeProvider time)
         }
     }
 
-    private async Task<bool> ElectsAsync(string address, CancellationToken cancellationToken)
+    private async Task<(bool, string?, DateTimeOffset)> ElectsAsync(string address, CancellationToken cancellationToken)
     {
+        var now = time.GetUtcNow();
         lock (_elects)
-            if (_elects.TryGetValue(address, out var known)) return known;
+            if (_elects.TryGetValue(address, out var known) && (known.OwnPort is null || now - known.ReadAt < LeaderInterval)) return known;
         var settings = await gateway.Admin.Brokers.GetConfigAsync(address, cancellationToken).ConfigureAwait(false);
         // The name is Apache's, spelling error included.
         var elects = settings.GetValueOrDefault("enableDLegerCommitLog") == "true";
-        lock (_elects) return _elects[address] = elects;
+        var port = settings.GetValueOrDefault("listenPort");
+        var isOwn = port is null or "0" || address.EndsWith($":{port}", StringComparison.Ordinal);
+        lock (_elects) return _elects[address] = (elects, isOwn ? null : port, now);
     }
 
     private List<BrokerState> AddGoneNodes(BrokerState[] nodes)

@@ -59,6 +59,9 @@ public sealed record BrokerState
     /// <summary>Whether the group elects its master by Raft.</summary>
     public bool Elects { get; init; }
 
+    /// <summary>The port of the replica that answers at its group's address for the leader; null for a broker at its own address.</summary>
+    public string? OwnPort { get; init; }
+
     /// <summary>The broker's runtime information under Apache's keys; empty without an answer.</summary>
     public IReadOnlyDictionary<string, string> Runtime { get; init; } = new Dictionary<string, string>();
 

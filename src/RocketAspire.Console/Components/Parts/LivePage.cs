@@ -152,6 +152,10 @@ public abstract class LivePage : ComponentBase, IDisposable
         if (Problem is null && !silent.IsEmpty) Problem = DescribeSkipped(silent.Distinct());
     }
 
+    /// <summary>The text for an empty result, with the brokers that it doesn't cover.</summary>
+    protected string NothingFound(string text) =>
+        !Now.IsCurrent ? L["Currently not known"] : Now.Unread.Count > 0 ? $"{text} {DescribeSkipped(Now.Unread)}" : text;
+
     protected string DescribeSkipped(IEnumerable<string> brokers) =>
         $"{L["Not included, because they don't answer:"]} {string.Join(", ", brokers.Order(StringComparer.Ordinal))}";
 
