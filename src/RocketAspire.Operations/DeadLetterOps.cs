@@ -23,10 +23,9 @@ internal static class DeadLetterOps
         var queues = (await QueuesAsync(call, group).ConfigureAwait(false)).FindAll(static queue => queue.Next < queue.End);
         if (queues is [var (master, id, next, _), ..]
             && await MessageFinder.ReadQueueAsync(call, master, (TopicNames.Dlq(group), id), next, 1)
-            .Select(static one => new StoredMessage(one))
-                .FirstOrDefaultAsync(static one => one.Problem is null, call.Token).ConfigureAwait(false) is { } first)
+                .Select(static one => new StoredMessage(one)).FirstOrDefaultAsync(call.Token).ConfigureAwait(false) is { } first)
         {
-            await MessageOps.ResendAsync(call, first, toTopic ? null : group).ConfigureAwait(false);
+            await TryAsync(call, first, () => MessageOps.ResendAsync(call, first, toTopic ? null : group)).ConfigureAwait(false);
         }
 
         return queues.Sum(static queue => queue.End - queue.Next);
@@ -35,11 +34,12 @@ internal static class DeadLetterOps
     /// <summary>Resends the dead letters that exist now, the oldest first. After a failure, the next call continues there.</summary>
     /// <param name="toTopic">Sends to the original topics, and so to all their groups, instead of to this group alone.</param>
     /// <param name="beforeEach">May wait. When it throws, the letters so far are confirmed and marked.</param>
-    /// <returns>How many were resent, and how many were left out because their bodies are damaged.</returns>
-    public static async Task<(int Resent, int Damaged)> ResendAsync(
+    /// <returns>How many were resent, and how many were left out because their body is damaged, or their topic or original is
+    /// gone.</returns>
+    public static async Task<(int Resent, int LeftOut)> ResendAsync(
         OperationContext call, string group, bool toTopic, Func<Task>? beforeEach = null)
     {
-        var (topic, resent, damaged) = (TopicNames.Dlq(group), 0, 0);
+        var (topic, resent, leftOut) = (TopicNames.Dlq(group), 0, 0);
         var queues = (await QueuesAsync(call, group).ConfigureAwait(false)).FindAll(static queue => queue.Next < queue.End);
         var inbox = toTopic || queues.Count == 0 ? null : await GroupInbox.OpenAsync(call, group).ConfigureAwait(false);
         var revival = new PopRevival(call, group);
@@ -54,8 +54,8 @@ internal static class DeadLetterOps
                     if (record.QueueOffset >= end) break;
                     if (beforeEach is not null) await beforeEach().ConfigureAwait(false);
                     var letter = new StoredMessage(record);
-                    if (letter.Problem is null) await SendAsync(call, letter, inbox, revival).ConfigureAwait(false);
-                    (resent, damaged) = letter.Problem is null ? (resent + 1, damaged) : (resent, damaged + 1);
+                    if (await TryAsync(call, letter, () => SendAsync(call, letter, inbox, revival)).ConfigureAwait(false)) resent++;
+                    else leftOut++;
                     done = record.QueueOffset + 1;
                     if (revival.OpenCount is 0 or >= MostOpen) await MarkAsync().ConfigureAwait(false);
                 }
@@ -80,7 +80,23 @@ internal static class DeadLetterOps
             }
         }
 
-        return (resent, damaged);
+        return (resent, leftOut);
+    }
+
+    /// <summary>Returns false for a refusal that concerns only this letter, so that it doesn't block the later ones for good.</summary>
+    private static async Task<bool> TryAsync(OperationContext call, StoredMessage letter, Func<Task> send)
+    {
+        try
+        {
+            await send().ConfigureAwait(false);
+            return true;
+        }
+        catch (OperationException e) when (e.Refusal is Refusals.DamagedBody or Refusals.NoOriginal
+            || (e.Refusal == Refusals.NoTopic && e.Fill("{0}") == letter.OriginalTopic))
+        {
+            call.Note($"dead letter {letter.Id} is left out: {e.Message}");
+            return false;
+        }
     }
 
     /// <param name="inbox">Null: the copy goes to the original topic.</param>

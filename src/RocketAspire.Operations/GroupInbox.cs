@@ -1,4 +1,6 @@
+using System.Text;
 using RocketAspire.Client;
+using RocketAspire.Client.Admin;
 using RocketAspire.Protocol.Bodies;
 using RocketAspire.Protocol.Messages;
 
@@ -11,6 +13,7 @@ internal sealed class GroupInbox
     private readonly GroupSummary _group;
     private readonly ConsumerConnections? _clients;
     private readonly Dictionary<string, bool?> _popsByTopic = [];
+    private bool? _becomesDeadLetter;
 
     private GroupInbox(OperationContext call, GroupSummary group, ConsumerConnections? clients) =>
         (_call, _group, _clients) = (call, group, clients);
@@ -44,12 +47,14 @@ internal sealed class GroupInbox
     /// <summary>Plans a copy in the retry topic that pulling clients read.</summary>
     public async Task<Func<Task<SendResult>>> PlanCopyAsync(StoredMessage message)
     {
+        if (_becomesDeadLetter ??= await BecomesDeadLetterAsync().ConfigureAwait(false))
+            throw new OperationException(Refusals.NoRetries, Name);
         var send = await MessageOps.SendAsync(_call, MessageOps.CopyOf(message, TopicNames.Retry(Name))).ConfigureAwait(false);
         return async () =>
         {
             var sent = await send.ApplyAsync().ConfigureAwait(false);
             if (!MessageId.TryParse(sent.OffsetMessageId, out _, out var offset)) return sent;
-            // For a group that keeps order or has no retries, the broker makes the copy a dead letter and answers with success.
+            // The broker answers with success also when it makes the copy a dead letter, and a client may have locked its queues meanwhile.
             var master = await Lookup.BrokerAsync(_call, sent.Queue.BrokerName).ConfigureAwait(false);
             var stored = await _call.Admin.Messages.GetAtAsync(master.Address, offset, _call.Token).ConfigureAwait(false);
             return stored?.Topic == TopicNames.Dlq(Name) ? throw new OperationException(Refusals.NoRetries, Name) : sent;
@@ -78,6 +83,17 @@ internal sealed class GroupInbox
         };
     }
 
+    /// <summary>
+    /// Brokers of 4.9 make a copy a dead letter when the group has no retries, later ones while a client consumes in order.
+    /// </summary>
+    private async Task<bool> BecomesDeadLetterAsync()
+    {
+        var master = (await Lookup.MastersAsync(_call, []).ConfigureAwait(false))[0];
+        return (await BrokerRelease.OfAsync(_call, master).ConfigureAwait(false)).Is50
+            ? await ClientSettingAsync("PROP_CONSUMEORDERLY").ConfigureAwait(false) == "true"
+            : _group.Configs.Values.Any(static one => one.RetryMaxTimes == 0);
+    }
+
     private async Task<bool?> ReadPopsAsync(string topic)
     {
         // The proxy reports its popping clients with the types of pulling ones, but without this subscription.
@@ -100,19 +116,22 @@ internal sealed class GroupInbox
     }
 
     /// <summary>The proxy's simple consumers have the same type as polling clients, but only those report that type themselves.</summary>
-    private async Task<bool> PollsAsync()
+    private async Task<bool> PollsAsync() =>
+        _clients!.ConsumeType == "CONSUME_ACTIVELY" && await ClientSettingAsync("PROP_CONSUME_TYPE").ConfigureAwait(false) is not null;
+
+    /// <summary>Returns a value from the report of the first client; null when it has none or doesn't answer.</summary>
+    private async Task<string?> ClientSettingAsync(string name)
     {
-        if (_clients!.ConsumeType != "CONSUME_ACTIVELY") return false;
+        if (_clients is null) return null;
         try
         {
-            var report =
-                await _call.Admin.Groups.GetRunningInfoAsync(Name, _clients.Connections[0].ClientId, cancellationToken: _call.Token)
+            var report = await _call.Admin.Groups.GetRunningInfoAsync(Name, _clients.Connections[0].ClientId, false, _call.Token)
                 .ConfigureAwait(false);
-            return report.Contains("PROP_CONSUME_TYPE", StringComparison.Ordinal);
+            return FastJson.Parse(Encoding.UTF8.GetBytes(report))["properties"][name].AsString();
         }
-        catch (Exception e) when (Client.Admin.AdminCalls.IsRefusal(e))
+        catch (Exception e) when (AdminCalls.IsRefusal(e) || e is FastJsonException)
         {
-            return false;
+            return null;
         }
     }
 }

@@ -21,7 +21,8 @@ internal static class OffsetOps
         OperationContext call, string topic, string group, DateTimeOffset? time)
     {
         var route = await Lookup.TopicAsync(call, topic).ConfigureAwait(false);
-        var isLite = IsLite(await Lookup.GroupAsync(call, group).ConfigureAwait(false), topic);
+        var isLite = IsLite(await GroupOnAsync(call, group, route, route.QueueDatas.Select(static one => one.BrokerName))
+            .ConfigureAwait(false), topic);
         // A slave would accept the request and change nothing. Each master must answer before the first one changes.
         foreach (var master in route.QueueDatas.Select(queues => Lookup.MasterOf(route, queues.BrokerName)).ToList())
         {
@@ -33,6 +34,13 @@ internal static class OffsetOps
         }
 
         var isOnline = await IsOnlineAsync(call, group).ConfigureAwait(false);
+        // A reset through the clients reaches only the write queues.
+        foreach (var queues in route.QueueDatas.Where(one => isOnline && !isLite && one.ReadQueueNums > one.WriteQueueNums))
+        {
+            if (!await ResetsInBrokerAsync(call, Lookup.MasterOf(route, queues.BrokerName)).ConfigureAwait(false))
+                throw new OperationException(Refusals.ResetsOnlyWriteQueues, queues.BrokerName, group);
+        }
+
         return new(MovesAsync, ApplyAsync);
 
         async Task<IReadOnlyList<OffsetMove>> MovesAsync() =>
@@ -56,9 +64,8 @@ internal static class OffsetOps
                     lock (offsets)
                         foreach (var (queue, offset) in moved) offsets[queue] = offset;
                 }).ConfigureAwait(false);
-            await ConfirmAsync(call, group, [.. moves.Select(move => move with { To = offsets.GetValueOrDefault(move.Queue, move.To) })],
-                isOnline)
-                .ConfigureAwait(false);
+            var made = moves.Select(move => move with { To = offsets.GetValueOrDefault(move.Queue, move.To) }).ToList();
+            await ConfirmAsync(call, group, made, isOnline).ConfigureAwait(false);
             return offsets.Count > 0 ? offsets : throw new OperationException(Refusals.NoOffsets, group);
         }
     }
@@ -69,7 +76,7 @@ internal static class OffsetOps
         OperationContext call, string topic, string group, IReadOnlyDictionary<MessageQueue, long> offsets, bool movesClients)
     {
         var route = await Lookup.TopicAsync(call, topic).ConfigureAwait(false);
-        if (IsLite(await Lookup.GroupAsync(call, group).ConfigureAwait(false), topic))
+        if (IsLite(await GroupOnAsync(call, group, route, offsets.Keys.Select(static one => one.BrokerName)).ConfigureAwait(false), topic))
             throw new OperationException(Refusals.LiteOffsets, group);
         var queues = (await call.Admin.Topics.GetStatusAsync(topic, call.Token).ConfigureAwait(false)).ToDictionary();
         foreach (var (queue, offset) in offsets)
@@ -186,6 +193,24 @@ internal static class OffsetOps
         }
     }
 
+    /// <summary>A broker that resets by itself refuses the offsets of a group whose settings it lacks.</summary>
+    private static async Task<Client.GroupSummary> GroupOnAsync(
+        OperationContext call, string name, TopicRouteData route, IEnumerable<string> brokers)
+    {
+        var group = await Lookup.GroupAsync(call, name).ConfigureAwait(false);
+        foreach (var broker in brokers.Except(group.Configs.Keys).Intersect(route.BrokerDatas.Select(static one => one.BrokerName)))
+        {
+            if (await ResetsInBrokerAsync(call, Lookup.MasterOf(route, broker)).ConfigureAwait(false))
+                throw new OperationException(Refusals.GroupNotOnBroker, name, broker);
+        }
+
+        return group;
+    }
+
+    private static async Task<bool> ResetsInBrokerAsync(OperationContext call, string broker) =>
+        (await call.Admin.Brokers.GetConfigAsync(broker, call.Token).ConfigureAwait(false))
+            .GetValueOrDefault("useServerSideResetOffset") == "true";
+
     private static bool IsLite(Client.GroupSummary group, string topic) =>
         group.Configs.Values.Any(config => GroupAttributes.LiteTopicOf(config) == topic);
 
@@ -194,8 +219,7 @@ internal static class OffsetOps
 
     /// <summary>Other brokers ignore the queue and the offset of such a request, and would move all queues by its time.</summary>
     private static async Task<bool> ResetsSingleQueuesAsync(OperationContext call, string broker) =>
-        (await call.Admin.Brokers.GetConfigAsync(broker, call.Token).ConfigureAwait(false))
-            .GetValueOrDefault("useServerSideResetOffset") == "true"
+        await ResetsInBrokerAsync(call, broker).ConfigureAwait(false)
         || (await call.Admin.Brokers.GetRuntimeInfoAsync(broker, call.Token).ConfigureAwait(false)).ResetsSingleQueues;
 
     private static string MasterOf(TopicRouteData route, MessageQueue queue) => Lookup.MasterOf(route, queue.BrokerName);

@@ -45,6 +45,8 @@ internal static class Refusals
     public const string LiteOffsets = "group {0} reads lite topics, whose offsets this change can't move";
     public const string NoOffsets = "group {0} has no offsets there";
     public const string NoClient = "group {0} has no connected client {1}";
+    public const string GroupNotOnBroker = "group {0} is not on broker {1}";
+    public const string ResetsOnlyWriteQueues = "{0} moves connected clients only in write queues; stop the clients of group {1} first";
     public const string NoRule = "account {0} has no rule for {1}";
     public const string HiddenAccount = "{0} lists no accounts, so the change could replace settings of account {1}";
     public const string ReadOnlyBroker = "the setting brokerPermission of {0} forbids writes";

@@ -6,7 +6,8 @@ internal static class SecretSettings
     /// <summary>Stands for a secret in each answer.</summary>
     public const string Hidden = "******";
 
-    private static readonly string[] Words = ["password", "passwd", "secret", "credential", "accessKey", "initAuthenticationUser"];
+    private static readonly string[] Words =
+        ["password", "passwd", "secret", "credential", "accessKey", "initAuthenticationUser", "socksProxy"];
 
     /// <summary>Headers of an exporter carry its token.</summary>
     public static bool IsSecret(string key) =>
@@ -15,5 +16,5 @@ internal static class SecretSettings
 
     /// <summary>An empty value stays empty, because it shows that no secret is set.</summary>
     [return: System.Diagnostics.CodeAnalysis.NotNullIfNotNull(nameof(value))]
-    public static string? Mask(string key, string? value) => !string.IsNullOrEmpty(value) && IsSecret(key) ? Hidden : value;
+    public static string? Mask(string key, string? value) => value is not (null or "" or "{}") && IsSecret(key) ? Hidden : value;
 }

@@ -13,7 +13,7 @@ internal static class TopicOps
     {
         var name = topic.TopicName;
         if (TopicNames.WhyInvalidTopic(name) is { } problem) throw new OperationException(Refusals.InvalidName, name, problem);
-        if (IsReserved(name)) throw new OperationException(Refusals.InvalidName, name, "it belongs to RocketMQ itself");
+        await RefuseReservedAsync(call, name).ConfigureAwait(false);
         var masters = await HoldersAsync(call, name, await Lookup.AllMastersAsync(call, brokers).ConfigureAwait(false))
             .ConfigureAwait(false);
         if (masters.Any(static one => one.Topic is not null)) throw new OperationException(Refusals.TopicExists, name);
@@ -33,6 +33,7 @@ internal static class TopicOps
         bool isForced = false)
     {
         var route = await Lookup.TopicAsync(call, name).ConfigureAwait(false);
+        await RefuseReservedAsync(call, name).ConfigureAwait(false);
         var chosen = await Lookup.AllMastersAsync(call, brokers.Count > 0 ? brokers : route.QueueDatas.Select(static one => one.BrokerName))
             .ConfigureAwait(false);
         var masters = await HoldersAsync(call, name, chosen).ConfigureAwait(false);
@@ -42,13 +43,14 @@ internal static class TopicOps
         var unread = shrinks ? await UnreadAsync(call, name).ConfigureAwait(false) : [];
         var writes = await Task.WhenAll(masters.Select(async one => TopicWrite.Of(
             call, await BrokerRelease.OfAsync(call, one.Master).ConfigureAwait(false), one.Topic,
-            edit(one.Topic ?? model, LeastQueues(unread, one.Master.BrokerName))))).ConfigureAwait(false);
+            edit(one.Topic ?? model, LeastQueues(unread, one.Master.BrokerName, one.Topic))))).ConfigureAwait(false);
         var lost = unread.Where(queue => writes.Any(one =>
             one.Master.BrokerName == queue.Queue.BrokerName && queue.Queue.QueueId >= one.After.ReadQueueNums)).ToList();
         if (!isForced && lost.Sum(static queue => queue.Skipped) is > 0 and var hidden)
             throw new OperationException(Refusals.HidesMessages, name, $"{hidden}");
         if (!isForced && writes.Any(static one => Surplus(one.After) > Math.Max(0, Surplus(one.Before))))
             throw new OperationException(Refusals.UnreadQueues, name);
+        NoteFewerQueues(call, writes);
         await NoteSlavesAsync(call, writes).ConfigureAwait(false);
         return (writes, new(() => Task.FromResult<IEnumerable<OffsetMove>>(lost),
             () => WriteAsync(call, $"topic {name} was not changed on all brokers", writes)));
@@ -61,7 +63,7 @@ internal static class TopicOps
         OperationContext call, string name)
     {
         await Lookup.TopicAsync(call, name).ConfigureAwait(false);
-        if (IsReserved(name)) throw new OperationException(Refusals.InvalidName, name, "it belongs to RocketMQ itself");
+        await RefuseReservedAsync(call, name).ConfigureAwait(false);
         // A node that misses the deletion brings the topic back, so all must answer before the first one deletes.
         var masters = await Lookup.AllMastersAsync(call, []).ConfigureAwait(false);
         await HoldersAsync(call, name, masters).ConfigureAwait(false);
@@ -100,9 +102,20 @@ internal static class TopicOps
     }
 
     /// <summary>Returns the least number of read queues on a broker that hides none of these messages.</summary>
-    public static int LeastQueues(IEnumerable<OffsetMove> unread, string brokerName) => unread
-        .Where(one => one.Queue.BrokerName == brokerName && one.Skipped > 0).Select(static one => one.Queue.QueueId + 1).DefaultIfEmpty()
-        .Max();
+    /// <remarks>A delayed or half message keeps its queue while it waits, and no offset shows it. So such topics keep all queues.</remarks>
+    public static int LeastQueues(IEnumerable<OffsetMove> unread, string brokerName, TopicConfig? topic) =>
+        topic is not null && TopicSummary.KindOf(topic) is TopicKind.Delay or TopicKind.Transaction
+            ? topic.ReadQueueNums
+            : unread.Where(one => one.Queue.BrokerName == brokerName && one.Skipped > 0).Select(static one => one.Queue.QueueId + 1)
+                .DefaultIfEmpty().Max();
+
+    /// <summary>Topics without a kind take delayed messages too.</summary>
+    public static void NoteFewerQueues(OperationContext call, IEnumerable<TopicWrite> writes)
+    {
+        foreach (var write in writes.Where(static one => one.After.ReadQueueNums < one.Before?.ReadQueueNums))
+            call.Note(
+                $"delayed messages and open transactions that wait for a removed queue of topic {write.After.TopicName} reach nobody");
+    }
 
     /// <summary>Sends the writes, reads each master's table back, and waits a moment for the routes.</summary>
     public static async Task WriteAsync(OperationContext call, string failure, IReadOnlyList<TopicWrite> writes)
@@ -148,8 +161,15 @@ internal static class TopicOps
         }
     }
 
-    /// <summary>Brokers refuse to create or delete their internal topics.</summary>
-    private static bool IsReserved(string name) => TopicNames.IsSendForbidden(name);
+    /// <summary>Brokers refuse to change their internal topics.</summary>
+    private static async Task RefuseReservedAsync(OperationContext call, string name)
+    {
+        if (!TopicNames.IsSystem(name)) return;
+        var master = (await Lookup.MastersAsync(call, []).ConfigureAwait(false))[0];
+        var settings = await call.Admin.Brokers.GetConfigAsync(master.Address, call.Token).ConfigureAwait(false);
+        if (settings.GetValueOrDefault("validateSystemTopicWhenUpdateTopic") != "false")
+            throw new OperationException(Refusals.InvalidName, name, "it belongs to RocketMQ itself");
+    }
 
     private static async Task<(BrokerEndpoint Master, TopicConfig? Topic)[]> HoldersAsync(
         OperationContext call, string name, IEnumerable<BrokerEndpoint> masters) => await Task.WhenAll(masters.Select(async master =>

@@ -23,7 +23,7 @@ internal sealed record TopicWrite(BrokerEndpoint Master, TopicConfig? Before, To
                 release.Demand54($"{name}={value}");
             if (!isKind) release.Demand50($"{name}={value}");
             if (release.Is50 || !changed.Remove(name) || value == "NORMAL") continue;
-            call.Note($"{release.Broker.BrokerName} is older than RocketMQ 5.0 and stores no kind; its topics take messages of each kind");
+            call.Note($"{release.Broker.BrokerName} is older than RocketMQ 5.0 and stores no kind; its topics take each kind");
         }
 
         return new(release.Broker, before, wanted with { Attributes = changed.Count == 0 ? null : new(changed, StringComparer.Ordinal) });

@@ -31,6 +31,9 @@ internal abstract class SystemProcesses
     /// <summary>The id of this process's parent; null when the system doesn't tell.</summary>
     public abstract int? ParentId { get; }
 
+    /// <summary>Whether the usual shell passes a program's output on as bytes. Windows PowerShell decodes it with a code page.</summary>
+    public virtual bool ShellKeepsBytes => true;
+
     /// <summary>Whether standard output is a pipe whose reader has ended. .NET drops what is written to it without an error.</summary>
     public abstract bool IsOutputClosed { get; }
 

@@ -38,6 +38,9 @@ internal sealed record ToolHost
     /// <summary>Whether the program that reads the output has ended, as <c>head</c> does.</summary>
     public Func<bool> IsOutputClosed { get; init; } = static () => false;
 
+    /// <summary>Whether exports escape all characters outside of ASCII, so that no shell can damage them.</summary>
+    public bool ExportsAscii { get; init; }
+
     /// <summary>The clock by which previews expire.</summary>
     public TimeProvider Time { get; init; } = TimeProvider.System;
 
@@ -53,6 +56,7 @@ internal sealed record ToolHost
         Output = Console.IsOutputRedirected ? WriterOf(Console.OpenStandardOutput()) : Console.Out,
         Errors = Console.IsErrorRedirected ? WriterOf(Console.OpenStandardError()) : Console.Error,
         IsTerminal = !Console.IsOutputRedirected,
+        ExportsAscii = !SystemProcesses.Current.ShellKeepsBytes,
         IsInputRedirected = Console.IsInputRedirected,
         IsOutputClosed = static () => SystemProcesses.Current.IsOutputClosed,
         SettingsFolder = Path.Combine(

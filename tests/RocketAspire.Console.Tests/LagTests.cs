@@ -76,7 +76,8 @@ public sealed class LagTests
     public void An_offset_that_stands_still_is_stuck_unless_the_handler_is_merely_slow(int held, int seconds, int handlerMs, bool isStuck)
     {
         var info = new ProcessQueueInfo { CachedMsgCount = held, LastConsumeTimestamp = Now.ToUnixTimeMilliseconds() };
-        var queue = Queue(5000, 40, "a") with { Held = new("a", info, Now, Now.AddSeconds(-seconds), TimeSpan.FromMilliseconds(handlerMs)) };
+        var queue =
+            Queue(5000, 40, "a") with { Held = new("a", info, Now, Now.AddSeconds(-seconds), TimeSpan.FromMilliseconds(handlerMs)) };
 
         Assert.Equal(isStuck ? LagState.Stuck : LagState.Slow, LagCause.Of(Lag(queue) with { ArrivalRate = 30, ConsumeRate = 20 }).State);
     }

@@ -77,7 +77,8 @@ public sealed partial class ListTests
     {
         var time = new ManualTimeProvider();
         var turns = new RequestTurns(requestsPerSecond: 10, time);
-        var names = Enumerable.Range(0, 1000).Select(static i => ($"group-{i}", i < 50 ? RequestTurns.Often : RequestTurns.Seldom)).ToList();
+        var names = Enumerable.Range(0, 1000).Select(static i => ($"group-{i}", i < 50 ? RequestTurns.Often : RequestTurns.Seldom))
+            .ToList();
         var read = new List<string>();
 
         for (var seconds = 0; seconds < 600; seconds += 6)

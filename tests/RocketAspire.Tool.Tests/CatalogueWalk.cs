@@ -77,7 +77,7 @@ internal sealed class CatalogueWalk(string nameServers) : IAsyncDisposable
         if (isChange && await RunAsync(line + " --dry-run") is var dry)
         {
             if (dry.ExitCode != exitCode) Problems.Add($"{line} --dry-run: exit code {dry.ExitCode} instead of {exitCode}. {dry.Errors}");
-            if (await StateAsync() != before) Problems.Add($"{line} --dry-run has changed the cluster");
+            if (await StateAsync() is var after && after != before) Problems.Add($"{line} --dry-run has changed {Change(before, after)}");
         }
 
         var run = await RunAsync(line);
@@ -86,14 +86,20 @@ internal sealed class CatalogueWalk(string nameServers) : IAsyncDisposable
             Problems.Add($"{line}: no plain error. {run.Errors}");
         if (isChange && run.ExitCode == 0 && changes)
             await Eventually.TrueAsync($"the effect of {line}", async () => await StateAsync() != before);
-        else if (await StateAsync() != before)
-            Problems.Add($"{line} has changed the cluster");
+        else if (await StateAsync() is var now && now != before)
+            Problems.Add($"{line} has changed {Change(before, now)}");
     }
 
     public async ValueTask DisposeAsync()
     {
         await _connection.DisposeAsync();
         _folder.Dispose();
+    }
+
+    private static string Change(string before, string after)
+    {
+        var from = Math.Max(0, before.AsSpan().CommonPrefixLength(after) - 60);
+        return $"'{string.Concat(before.Skip(from).Take(120))}' to '{string.Concat(after.Skip(from).Take(120))}'";
     }
 
     private Task<ToolRun> RunAsync(string line) => ToolRun.OfAsync(

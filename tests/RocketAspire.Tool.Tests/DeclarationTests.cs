@@ -129,6 +129,15 @@ public sealed class DeclarationTests : IDisposable
         Assert.DoesNotContain("Group:b", (await RunAsync("export")).Output, StringComparison.Ordinal);
         Assert.Equal(0, (await RunAsync("diff", one, "--prune")).ExitCode);
 
+        // A denial survives a default that comes later, and holds against one that is there.
+        foreach (var rule in (string[])["'Topic:X', actions: All, deny: true", "'Topic:*', actions: Sub",
+            "'Topic:Y', actions: All, deny: true"])
+            Assert.Equal("", (await RunAsync("apply", Write($"accounts: [{{name: shop-service, permissions: [{{resource: {rule}}}]}}]")))
+                .Errors);
+        Assert.Equal(2, (await RunAsync("export")).Output.Split("deny: true").Length - 1);
+        secret = "stale-secret";
+        Assert.Equal(version == 1 ? 2 : 0, (await RunAsync("apply", both)).ExitCode);
+
         Task<ToolRun> RunAsync(params string[] args) => ToolRun.OfAsync(
             host => host with { Variable = name => name == "ROCKETMQ_SECRET_OF_SHOP_SERVICE" ? secret : null },
             [.. args, "-n", server.ConnectionString, "--access-key", "root-account", "--secret-key", "root-secret"]);

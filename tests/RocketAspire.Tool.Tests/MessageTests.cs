@@ -167,6 +167,19 @@ public sealed class MessageTests(SharedCluster cluster)
     }
 
     [Fact]
+    public async Task A_refused_copy_for_an_ordered_group_adds_no_dead_letter()
+    {
+        await Server.CreateTopicAsync("InOrder", cancellationToken: Ct);
+        await using var consumer = await RocketMQConsumer.StartAsync(Options("orderly", "InOrder") with { Orderly = true },
+            static (_, _) => ValueTask.FromResult(ConsumeResult.DeadLetter), cancellationToken: Ct);
+        await ToolRun.DoneAsync(Server, "message", "send", "InOrder", "x");
+        await Server.WaitForDeadLettersAsync("orderly", cancellationToken: Ct);
+        await Eventually.TrueAsync("the dead letter's route", async () => await Server.Admin.GetRouteAsync("%DLQ%orderly", Ct) is not null);
+        (await ToolRun.OfAsync(Server, "message", "resend", "--all", "--group", "orderly")).Failed(1, "only through its topic");
+        Assert.Single(await Server.GetDeadLettersAsync("orderly", Ct));
+    }
+
+    [Fact]
     public async Task A_copy_for_a_deleted_group_is_refused_although_its_retry_topic_exists()
     {
         await Server.CreateTopicAsync("Orphans", cancellationToken: Ct);

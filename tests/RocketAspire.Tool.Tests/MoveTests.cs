@@ -109,6 +109,17 @@ public sealed class MoveTests(SharedCluster cluster)
     }
 
     [Fact]
+    public async Task A_message_that_no_broker_takes_is_named_and_blocks_no_other()
+    {
+        var (topic, _) = await TopicsAsync("Oversized");
+        var input = Encoding.UTF8.GetBytes($$"""{"messageId":"BIG","body":"{{new string('x', 5_000_000)}}"} {"body":"x"}""");
+        (await ToolRun.PipedAsync(Server, input, "message", "import", topic, "--dry-run")).Failed(1, "message BIG is left out");
+        (await ToolRun.PipedAsync(Server, input, "message", "import", topic, "--target-queues", "12")).Failed(3, "8 writable queues");
+        (await ToolRun.PipedAsync(Server, input, "message", "import", topic)).Failed(1, "message BIG is left out");
+        Assert.Single(await Server.GetMessagesAsync(topic, Ct));
+    }
+
+    [Fact]
     public async Task A_lost_target_ends_an_import_with_its_position()
     {
         await using var target = await RocketMQTestServer.StartAsync(cancellationToken: Ct);

@@ -49,8 +49,10 @@ internal static class ClusterMetrics
 
         Add("broker_up", "1 when the broker answered the last poll, else 0.", static (_, node) => node.Health == BrokerHealth.Up ? 1 : 0);
         nodes.RemoveAll(static one => one.node.Health != BrokerHealth.Up);
-        Add("broker_messages_in_per_second", "Messages that the broker stored, over its last ten seconds.", static (_, node) => node.Runtime.PutRate);
-        Add("broker_messages_out_per_second", "Messages that consumers received, over the broker's last ten seconds.", static (_, node) => node.Runtime.GetRate);
+        Add("broker_messages_in_per_second", "Messages that the broker stored, over its last ten seconds.", static (_, node) =>
+            node.Runtime.PutRate);
+        Add("broker_messages_out_per_second", "Messages that consumers received, over the broker's last ten seconds.", static (_, node) =>
+            node.Runtime.GetRate);
         Add("broker_disk_used_ratio", "The used part of the commit log's disk, 0 to 1.", static (_, node) => node.DiskUsed);
         Add(
             "broker_replica_lag_bytes",

@@ -28,6 +28,8 @@ internal sealed partial class WindowsProcesses : SystemProcesses
 
     public override int? ParentId => null;
 
+    public override bool ShellKeepsBytes => false;
+
     public override bool IsOutputClosed
     {
         get

@@ -46,6 +46,7 @@ internal static partial class FailureText
             Refusals.NoQueue => (ToolExit.NotFound, "see rocketmq topic show"),
             Refusals.NoGroupSettings => (ToolExit.NotFound, "create them with rocketmq group create"),
             Refusals.NoClient => (ToolExit.NotFound, "see rocketmq group clients {0}"),
+            Refusals.GroupNotOnBroker => (ToolExit.NotFound, "use rocketmq group create {0} --broker {1}"),
             Refusals.NoRule => (ToolExit.NotFound, "see rocketmq account list"),
             Refusals.NoOffsets => (ToolExit.NotFound, "see rocketmq offset list {0}"),
             Refusals.NoMaster => (ToolExit.Unreachable, "start it, and see rocketmq broker list"),

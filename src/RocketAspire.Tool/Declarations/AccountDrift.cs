@@ -13,7 +13,7 @@ internal sealed class AccountDrift(OperationCall call, LiveAccounts live, Drift 
 {
     private const string Subject = "account";
 
-    public void Add(IReadOnlyList<ListedAccount> accounts)
+    public async Task AddAsync(IReadOnlyList<ListedAccount> accounts)
     {
         if (live.Version == 0 && accounts.Count > 0) call.Note("the cluster has no accounts, so those of the file are left out");
         if (live.Version == 0) return;
@@ -24,8 +24,8 @@ internal sealed class AccountDrift(OperationCall call, LiveAccounts live, Drift 
         {
             try
             {
-                Add(live.Version == 2 || account.Permissions is null ? account
-                    : account with { Permissions = LiveAccounts.WithoutRepeats([.. account.Permissions.Select(LiveAccounts.AsVersion1)]) });
+                await AddAsync(live.Version == 2 || account.Permissions is null ? account
+                    : account with { Permissions = [.. account.Permissions.Select(LiveAccounts.AsVersion1)] }).ConfigureAwait(false);
             }
             catch (Exception e) when (e is OperationException or ToolException)
             {
@@ -37,7 +37,7 @@ internal sealed class AccountDrift(OperationCall call, LiveAccounts live, Drift 
             drift.Add(DriftAction.Keep, Subject, name, null);
     }
 
-    private void Add(ListedAccount account)
+    private async Task AddAsync(ListedAccount account)
     {
         var copies = live.Nodes.Select(node => (node.Address, Account: node.Accounts.FirstOrDefault(one => one.Name == account.Name)))
             .ToList();
@@ -51,9 +51,10 @@ internal sealed class AccountDrift(OperationCall call, LiveAccounts live, Drift 
                 Differs(DriftAction.Change, node, rule.Resource, Text(Find(now!.Permissions!, rule)), Text(rule));
             foreach (var rule in (account.Permissions is null ? null : now?.Permissions)?.Where(one => Find(rules, one) is null) ?? [])
             {
+                if (Find(extra, rule) is null) extra.Add(rule);
+                if (!live.Effective(now!.Permissions!).Contains(rule)) continue;
                 drift.Add(prunes ? DriftAction.Delete : DriftAction.Keep, Subject, account.Name, node, rule.Resource, Text(rule));
                 differs |= prunes;
-                if (Find(extra, rule) is null) extra.Add(rule);
             }
         }
 
@@ -62,7 +63,9 @@ internal sealed class AccountDrift(OperationCall call, LiveAccounts live, Drift 
         var before = copies.Select(static one => one.Account).FirstOrDefault(static one => one is not null);
         if (live.Version == 2)
             PlanUser(account, [.. copies.Where(static one => one.Account is null).Select(static one => one.Address)], extra);
-        else PlanFileAccount(account, before, extra);
+        else
+            await PlanFileAccountAsync(account, before, extra, copies.Find(static one => one.Account is not null).Address)
+                .ConfigureAwait(false);
 
         void Differs(DriftAction action, string node, string? setting = null, object? now = null, object? wanted = null)
         {
@@ -94,9 +97,13 @@ internal sealed class AccountDrift(OperationCall call, LiveAccounts live, Drift 
     }
 
     /// <summary>Brokers with ACL 1.0 want the secret with each change, and take the whole account.</summary>
-    private void PlanFileAccount(ListedAccount account, ListedAccount? before, List<PolicyEntryInfo> extra)
+    /// <param name="holder">A node that has the account; null for a new one.</param>
+    private async Task PlanFileAccountAsync(ListedAccount account, ListedAccount? before, List<PolicyEntryInfo> extra, string? holder)
     {
         var secret = SecretOf(account.Name);
+        if (holder is not null && await SignIn.TryAsync(call, holder, account.Name, secret)
+            .ConfigureAwait(false) == SignInAnswer.WrongSecret)
+            throw ToolException.WrongArgument($"account {account.Name} has another secret than its variable, and apply would replace it");
         var whole = new ListedAccount(account.Name, account.IsAdministrator ?? before?.IsAdministrator,
             [.. account.Permissions ?? before?.Permissions ?? [], .. prunes ? [] : extra]);
         AccountRules.Check(LiveAccounts.RequestOf(whole, secret, null));
@@ -118,5 +125,6 @@ internal sealed class AccountDrift(OperationCall call, LiveAccounts live, Drift 
         rules.FirstOrDefault(one => AccountRules.IsSameResource(one.Resource, like.Resource));
 
     private static string? Text(PolicyEntryInfo? rule) => rule is null ? null
-        : $"{rule.Decision} {string.Join('|', rule.Actions)}{(rule.SourceIps.Count == 0 ? "" : " from " + string.Join(',', rule.SourceIps))}";
+        : $"{rule.Decision} {string.Join('|', rule.Actions)}"
+        + (rule.SourceIps.Count == 0 ? "" : " from " + string.Join(',', rule.SourceIps));
 }

@@ -110,8 +110,9 @@ internal static class DeclarationOperations
         var tables = new TableDrift(call, await LiveTables.ReadAsync(call).ConfigureAwait(false), drift, mayShrink, call.Get(Prune));
         if (file.Topics is { } topics) await tables.AddTopicsAsync(topics).ConfigureAwait(false);
         if (file.Groups is { } groups) await tables.AddGroupsAsync(groups).ConfigureAwait(false);
-        if (file.Accounts is { } accounts)
-            new AccountDrift(call, await LiveAccounts.ReadAsync(call).ConfigureAwait(false), drift, call.Get(Prune)).Add(accounts);
+        if (file.Accounts is not { } accounts) return drift;
+        var live = await LiveAccounts.ReadAsync(call).ConfigureAwait(false);
+        await new AccountDrift(call, live, drift, call.Get(Prune)).AddAsync(accounts).ConfigureAwait(false);
         return drift;
     }
 }

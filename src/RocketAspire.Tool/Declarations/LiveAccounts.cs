@@ -15,7 +15,7 @@ internal sealed record LiveAccounts(int Version, IReadOnlyList<(string Address, 
     /// <summary>Without the accounts with which an AppHost's nodes sign, whose names change with their secret.</summary>
     public IEnumerable<ListedAccount> All => Nodes.SelectMany(static one => one.Accounts).DistinctBy(static one => one.Name)
         .Where(static one => !one.Name.StartsWith(ClusterAccess.NodesPrefix, StringComparison.Ordinal))
-        .OrderBy(static one => one.Name, StringComparer.Ordinal);
+        .OrderBy(static one => one.Name, StringComparer.Ordinal).Select(one => one with { Permissions = Effective(one.Permissions!) });
 
     public static async Task<LiveAccounts> ReadAsync(OperationCall call)
     {
@@ -75,15 +75,16 @@ internal sealed record LiveAccounts(int Version, IReadOnlyList<(string Address, 
             : null;
     }
 
-    /// <summary>Leaves out the rules of ACL 1.0 that only repeat the default.</summary>
-    public static List<PolicyEntryInfo> WithoutRepeats(IReadOnlyList<PolicyEntryInfo> rules) => Sorted(rules.Where(rule =>
+    /// <summary>Leaves out the rules of ACL 1.0 that only repeat the default. They matter again when the default changes.</summary>
+    public IReadOnlyList<PolicyEntryInfo> Effective(IReadOnlyList<PolicyEntryInfo> rules) => Version == 2 ? rules
+        : Sorted(rules.Where(rule =>
     {
         var all = rule.Resource!.Split(':')[0] + ":*";
         var usual = rule.Resource != all && rules.FirstOrDefault(one => one.Resource == all) is { } other ? PermissionOf(other) : "DENY";
         return PermissionOf(rule) != usual;
     }));
 
-    private static List<PolicyEntryInfo> RulesOf(AclAccountInfo account) => WithoutRepeats(
+    private static List<PolicyEntryInfo> RulesOf(AclAccountInfo account) => Sorted(
     [
         RuleOf("Topic", "*", account.DefaultTopicPerm), .. account.TopicPerms.Select(static one => RuleOf("Topic", one)),
         RuleOf("Group", "*", account.DefaultGroupPerm), .. account.GroupPerms.Select(static one => RuleOf("Group", one)),

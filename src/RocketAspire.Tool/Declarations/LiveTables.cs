@@ -36,7 +36,9 @@ internal sealed record LiveTables(IReadOnlyList<(BrokerRelease Release, MasterTa
     {
         var holders = Masters.Where(one => one.Tables.Topics.ContainsKey(name)).ToList();
         var configs = holders.ConvertAll(one => one.Tables.Topics[name]);
-        var kinds = configs.ConvertAll(TopicSummary.KindOf);
+        // From 5.0 on only the attribute is the kind. Giving it to a topic with the older flag would make a proxy refuse plain messages.
+        var kinds =
+            holders.Zip(configs, static (one, config) => TopicSummary.KindOf(one.Release.Is50 ? config with { Order = false } : config));
         var attributes = Common(configs.Select(static one => one.Attributes));
         // A kind can't express the types MIXED and UNSPECIFIED, so these stay attributes.
         var isMixed = attributes.GetValueOrDefault(TopicAttributes.MessageType) is "MIXED" or "UNSPECIFIED";

@@ -30,6 +30,7 @@ internal sealed class TableDrift(OperationContext call, LiveTables live, Drift d
             }
         }
 
+        TopicOps.NoteFewerQueues(call, writes);
         await TopicOps.NoteSlavesAsync(call, writes).ConfigureAwait(false);
         if (writes.Count > 0) drift.Steps.Add(() => TopicOps.WriteAsync(call, "the topics were not changed on all brokers", writes));
         foreach (var name in live.TopicNames.Except(topics.Select(static one => one.Name)))
@@ -85,15 +86,18 @@ internal sealed class TableDrift(OperationContext call, LiveTables live, Drift d
                 new ToolException(ToolExit.Failed, $"topic {topic.Name} would lose queues; add --shrink, or correct the file"));
         // Producers use a queue for 30 seconds after it has left the route, so consumers lose it only in a later run, when it is read.
         if (mayShrink && queues == topic.Queues && queues == old.WriteQueueNums && queues < reads)
-            reads = Math.Max(queues,
-                TopicOps.LeastQueues(await TopicOps.UnreadAsync(call, topic.Name).ConfigureAwait(false), release.Broker.BrokerName));
+        {
+            var unread = await TopicOps.UnreadAsync(call, topic.Name).ConfigureAwait(false);
+            reads = Math.Max(queues, TopicOps.LeastQueues(unread, release.Broker.BrokerName, before));
+        }
+
         var attributes = Merged(old.Attributes, topic.Attributes);
-        var isStored = release.Is50 || topic.Kind is TopicKind.Priority or TopicKind.Lite;
         if (topic.Kind is { } kind && kind != TopicSummary.KindOf(old with { Order = false }))
         {
-            if (isStored) attributes[TopicAttributes.MessageType] = kind.ToString().ToUpperInvariant();
-            else call.Note(
-                $"{release.Broker.BrokerName} is older than RocketMQ 5.0 and stores no kind; its topics take messages of each kind");
+            if (release.Is50 || kind is TopicKind.Priority or TopicKind.Lite)
+                attributes[TopicAttributes.MessageType] = kind.ToString().ToUpperInvariant();
+            else
+                call.Note($"{release.Broker.BrokerName} is older than RocketMQ 5.0 and stores no kind; its topics take each kind");
         }
 
         return old with

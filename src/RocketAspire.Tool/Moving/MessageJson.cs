@@ -12,7 +12,8 @@ internal sealed class MessageJson : IDisposable
     private readonly ArrayBufferWriter<byte> _buffer = new();
     private readonly Utf8JsonWriter _json;
 
-    public MessageJson() => _json = new(_buffer, new() { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping });
+    public MessageJson(bool onlyAscii) =>
+        _json = new(_buffer, new() { Encoder = onlyAscii ? JavaScriptEncoder.Default : JavaScriptEncoder.UnsafeRelaxedJsonEscaping });
 
     /// <summary>The lines since the last <see cref="Clear"/>.</summary>
     public ReadOnlyMemory<byte> Lines => _buffer.WrittenMemory;

@@ -1,3 +1,4 @@
+using RocketAspire.Protocol.Messages;
 using RocketAspire.Tool.Operations;
 using RocketAspire.Tool.Output;
 
@@ -9,6 +10,7 @@ namespace RocketAspire.Tool.Moving;
 internal sealed class MessageMove(OperationCall call, TopicWriter writer, Pace pace, string? start)
 {
     private const int RoundMessages = 1024;
+    private const int MostNamed = 100;
     private const int RoundBytes = 2 * 1024 * 1024;
 
     /// <summary>A slow source's messages wait no longer for the rest of their round.</summary>
@@ -20,7 +22,7 @@ internal sealed class MessageMove(OperationCall call, TopicWriter writer, Pace p
     private Task _writing = Task.CompletedTask;
     private int _inFlight;
     private long _stored;
-    private long _damaged;
+    private long _leftOut;
     private string? _next = start;
 
     /// <exception cref="ToolException">The move has stopped; the text says how to continue.</exception>
@@ -35,15 +37,30 @@ internal sealed class MessageMove(OperationCall call, TopicWriter writer, Pace p
             // Exit code 2 would say that nothing has changed.
             var cause = e is FormatException && _stored > 0 ? new ToolException(ToolExit.Failed, e.Message) : e;
             var twice = _inFlight + writer.Uncertain is > 0 and var count ? $", which may store up to {count} of them twice" : "";
-            throw Pace.Stopped(
-                cause, $"{_stored} messages are stored; {(_next is null ? "repeat the command" : "continue with " + _next)}{twice}");
+            var next = _next is null ? "repeat the command" : $"continue with {_next} --target-queues {writer.QueueCount}";
+            throw Pace.Stopped(cause, $"{_stored} messages are stored; {next}{twice}");
         }
 
-        if (_damaged > 0) call.Session.ExitCode = ToolExit.Failed;
-        if (_damaged > 0) call.Note($"{_damaged} messages are left out, because their compressed bodies are damaged");
         if (writer.Uncertain > 0) call.Note($"{writer.Uncertain} messages were sent again after a lost answer, and may be stored twice");
         if (writer.Unsafe > 0) call.Note($"{writer.Unsafe} messages are stored, but a disk or a slave has not confirmed them");
-        return new AnswerFacts(headline(_stored)).With("messages", _stored).With("seconds", Math.Round(pace.Elapsed.TotalSeconds, 1));
+        return new AnswerFacts(headline(_stored)).With("messages", _stored).With("leftOut", _leftOut)
+            .With("seconds", Math.Round(pace.Elapsed.TotalSeconds, 1));
+    }
+
+    /// <summary>Makes the checks of a move, and counts the messages that it would store.</summary>
+    public async Task<AnswerFacts> CountAsync(IAsyncEnumerable<MovedMessage> messages, Func<long, string> headline)
+    {
+        var count = await messages.LongCountAsync(IsSound, call.Token).AsTask().WaitAsync(call.Token).ConfigureAwait(false);
+        return new AnswerFacts(headline(count)).With("messages", count).With("leftOut", _leftOut);
+    }
+
+    /// <summary>A message that no broker takes is left out, because stopping at it would block all later ones.</summary>
+    private bool IsSound(MovedMessage message)
+    {
+        if (writer.WhyNot(message) is not { } problem) return true;
+        if (++_leftOut <= MostNamed) call.Note($"message {message.Property(MessageProperties.UniqKey)} is left out: {problem}");
+        call.Session.ExitCode = ToolExit.Failed;
+        return false;
     }
 
     private async Task MoveAsync(IAsyncEnumerable<MovedMessage> messages)
@@ -94,9 +111,9 @@ internal sealed class MessageMove(OperationCall call, TopicWriter writer, Pace p
         (_round, _roundBytes, _inFlight) = ([], 0, round.Count);
         _writing = Task.Run(async () =>
         {
-            var sound = round.FindAll(static one => one.Problem is null);
+            var sound = round.FindAll(IsSound);
             await writer.WriteAsync(sound, call.Token).ConfigureAwait(false);
-            (_stored, _damaged, _next, _inFlight) = (_stored + sound.Count, _damaged + round.Count - sound.Count, round[^1].After(), 0);
+            (_stored, _next, _inFlight) = (_stored + sound.Count, round[^1].After(), 0);
         });
     }
 }

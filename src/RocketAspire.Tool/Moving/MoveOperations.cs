@@ -13,6 +13,9 @@ internal static class MoveOperations
     private static readonly Input<string> Topic = Inputs.Target("topic", "the topic", InputSubject.Topic);
     private static readonly Input<string> FromFile = Inputs.Text("file", "read this file instead of standard input");
     private static readonly Input<long?> Skip = Inputs.Number("skip", "pass over so many messages of the input", 0, long.MaxValue);
+    private static readonly Input<long?> TargetQueues =
+        Inputs.Number("target-queues", "when continuing: refuse another number of queues, which would break the order", 1);
+
     private static readonly Input<string> ToContext = Inputs.Text("to-context", "the saved cluster that gets the messages");
     private static readonly Input<IReadOnlyList<string>?> ToNameServers =
         Inputs.Addresses("to-name-servers", "the cluster that gets the messages, when it needs no account");
@@ -30,12 +33,12 @@ internal static class MoveOperations
         new(Noun, "import", "Stores the messages of an export in a topic.", static call => ImportAsync(call, isDry: false))
         {
             PreviewAsync = static call => ImportAsync(call, isDry: true),
-            Inputs = [Topic, FromFile, Skip, Pace.Rate],
+            Inputs = [Topic, FromFile, Skip, TargetQueues, Pace.Rate],
             IsLocal = true,
         },
         new(Noun, "copy", "Copies a topic's messages to another cluster or topic.", static call => CopyAsync(call, isDry: false))
         {
-            Inputs = [Topic, ToContext, ToNameServers, ToTopic, .. TopicExport.Inputs],
+            Inputs = [Topic, ToContext, ToNameServers, ToTopic, TargetQueues, .. TopicExport.Inputs],
             PreviewAsync = static call => CopyAsync(call, isDry: true),
             IsLocal = true,
         },
@@ -46,7 +49,7 @@ internal static class MoveOperations
         var export = await TopicExport.OpenAsync(call, call.Need(Topic)).ConfigureAwait(false);
         var (host, pace, output) = (call.Host!, new Pace(call, "exported") { Total = export.Total }, call.Host!.OpenStreams().Output);
         var (written, buffered, next, last) = (0L, 0, export.Start, (ExportPosition?)null);
-        using var json = new MessageJson();
+        using var json = new MessageJson(host.ExportsAscii);
         try
         {
             await foreach (var read in export.ReadAsync(done => pace.Report(done, export.Total, "read"), call.Token).ConfigureAwait(false))
@@ -87,16 +90,12 @@ internal static class MoveOperations
         if (!call.Has(FromFile) && !call.Host!.IsInputRedirected)
             throw ToolException.WrongArgument("the messages are missing: give --file, or a pipe");
         using var input = call.Host!.OpenInput(call.Get(FromFile));
-        var writer = await TopicWriter.OpenAsync(call, topic).ConfigureAwait(false);
+        var writer = await TopicWriter.OpenAsync(call, topic, call.Get(TargetQueues)).ConfigureAwait(false);
         var messages = ImportInput.ReadAsync(input, skip, call.Token);
-        if (!isDry)
-        {
-            return await new MessageMove(call, writer, new Pace(call, "imported"), skip == 0 ? null : $"--skip {skip}")
-                .RunAsync(messages, count => $"imported {count} messages into topic {topic}").ConfigureAwait(false);
-        }
-
-        var found = await messages.LongCountAsync(call.Token).AsTask().WaitAsync(call.Token).ConfigureAwait(false);
-        return new AnswerFacts($"would import {found} messages into topic {topic}").With("messages", found);
+        var move = new MessageMove(call, writer, new Pace(call, "imported"), skip == 0 ? null : $"--skip {skip}");
+        return await (isDry
+            ? move.CountAsync(messages, count => $"would import {count} messages into topic {topic}")
+            : move.RunAsync(messages, count => $"imported {count} messages into topic {topic}")).ConfigureAwait(false);
     }
 
     private static async Task<IAnswer> CopyAsync(OperationCall call, bool isDry)
@@ -114,15 +113,11 @@ internal static class MoveOperations
             if (topic == toTopic && brokers[0].Intersect(brokers[1]).Any())
                 throw ToolException.WrongArgument("source and target are the same; give --to-context, --to-name-servers or --to-topic");
             var (pace, where) = (new Pace(call, "copied") { Total = export.Total }, $"topic {toTopic} of {session.Name}");
-            var records = export.ReadAsync(done => pace.Report(done, export.Total, "read"), call.Token);
-            if (!isDry)
-            {
-                return await new MessageMove(call, writer, pace, export.Start)
-                    .RunAsync(records.Select(MovedMessage.Of), count => $"copied {count} messages to {where}").ConfigureAwait(false);
-            }
-
-            var selected = await records.LongCountAsync(call.Token).ConfigureAwait(false);
-            return new AnswerFacts($"would copy {selected} messages to {where}").With("messages", selected);
+            var messages = export.ReadAsync(done => pace.Report(done, export.Total, "read"), call.Token).Select(MovedMessage.Of);
+            var move = new MessageMove(call, writer, pace, export.Start);
+            return await (isDry
+                ? move.CountAsync(messages, count => $"would copy {count} messages to {where}")
+                : move.RunAsync(messages, count => $"copied {count} messages to {where}")).ConfigureAwait(false);
         }
     }
 
@@ -146,7 +141,7 @@ internal static class MoveOperations
     {
         try
         {
-            return await TopicWriter.OpenAsync(target, topic).ConfigureAwait(false);
+            return await TopicWriter.OpenAsync(target, topic, target.Get(TargetQueues)).ConfigureAwait(false);
         }
         catch (Exception e) when (FailureText.Of(e) is { } failure)
         {

@@ -68,9 +68,9 @@ internal sealed class TopicExport
         foreach (var (queue, bounds) in queues.SkipWhile(one => start is not null
             && (one.Key.BrokerName, one.Key.QueueId) != (start.Broker, start.Queue)))
         {
-            // Brokers before 5.0 return the nearest message, so both ends get one more.
-            var begin = export._from == 0 ? bounds.MinOffset : await export.SearchAsync(queue, export._from).ConfigureAwait(false) - 1;
-            var end = export._to == 0 ? bounds.MaxOffset : await export.SearchAsync(queue, export._to + 1).ConfigureAwait(false) + 1;
+            // Brokers before 5.0 return the nearest message, or any of those with that time. So both ends get a margin.
+            var begin = export._from == 0 ? bounds.MinOffset : await export.SearchAsync(queue, export._from - 1).ConfigureAwait(false) - 1;
+            var end = export._to == 0 ? bounds.MaxOffset : await export.SearchAsync(queue, export._to + 2).ConfigureAwait(false) + 1;
             (begin, end) = (Math.Max(begin, bounds.MinOffset), Math.Min(end, bounds.MaxOffset));
             if ((queue.BrokerName, queue.QueueId) == (start?.Broker, start?.Queue)) begin = start!.Offset;
             if (begin < end) export._queues.Add((queue.BrokerName, queue.QueueId, begin, end));

@@ -1,6 +1,8 @@
 using System.Collections.Concurrent;
+using System.Globalization;
 using System.Text;
 using RocketAspire.Client;
+using RocketAspire.Client.Admin;
 using RocketAspire.Client.Messages;
 using RocketAspire.Client.Sending;
 using RocketAspire.Operations;
@@ -17,6 +19,9 @@ internal sealed class TopicWriter
     /// <summary>Brokers add properties to each message of a batch, and Apache's don't check the sum.</summary>
     private const int MostPropertiesInBatch = 16 * 1024;
 
+    /// <summary>Room for an id and for the names of the broker's cluster and region.</summary>
+    private const int AddedPropertiesBytes = 160;
+
     private static readonly KeyValuePair<string, string> Wait = new(MessageProperties.Wait, "true");
 
     private readonly OperationContext _call;
@@ -24,6 +29,7 @@ internal sealed class TopicWriter
     private readonly List<MessageQueue> _queues;
     private readonly UniqueKeyGenerator _ids;
     private readonly ConcurrentDictionary<string, string> _masters = [];
+    private long _mostBytes;
     private long _uncertain;
     private long _unsafe;
 
@@ -36,7 +42,11 @@ internal sealed class TopicWriter
     /// <summary>The number of messages that a master has stored without the confirmation of its disk or slave.</summary>
     public long Unsafe => Interlocked.Read(ref _unsafe);
 
-    public static async Task<TopicWriter> OpenAsync(OperationContext call, string topic)
+    /// <summary>The number of queues decides which one a key gets.</summary>
+    public int QueueCount => _queues.Count;
+
+    /// <param name="queues">The number of queues that an interrupted command has used; null: any.</param>
+    public static async Task<TopicWriter> OpenAsync(OperationContext call, string topic, long? queues)
     {
         // Brokers treat a message for these topics as a retry or as their own.
         if (TopicNames.IsSendForbidden(topic) || PopTopics.IsRetry(topic))
@@ -44,7 +54,37 @@ internal sealed class TopicWriter
         var route = await Lookup.TopicAsync(call, topic).ConfigureAwait(false);
         var writer = new TopicWriter(call, topic, MessageOps.WritableQueues(topic, route));
         foreach (var queue in writer._queues) writer._masters[queue.BrokerName] = Lookup.MasterOf(route, queue.BrokerName);
-        return writer._queues.Count > 0 ? writer : throw new OperationException(Refusals.NotWritable, topic);
+        if (writer.QueueCount == 0) throw new OperationException(Refusals.NotWritable, topic);
+        if (queues is not null && queues != writer.QueueCount)
+        {
+            throw new ToolException(ToolExit.Unreachable, $"topic {topic} now has {writer.QueueCount} writable queues instead of {queues}; "
+                + "wait for its broker, or leave --target-queues out and lose the order");
+        }
+
+        writer._mostBytes = await MostBytesAsync(call, writer._masters.Values.First()).ConfigureAwait(false);
+        return writer;
+    }
+
+    /// <summary>Returns why brokers would refuse the message; null when they take it.</summary>
+    public string? WhyNot(MovedMessage message) => message.Problem
+        ?? (message.Body.Length > _mostBytes ? $"its body has {message.Body.Length} bytes, and the target takes {_mostBytes}"
+        : message.Properties.Sum(static one => Encoding.UTF8.GetByteCount(one.Key) + Encoding.UTF8.GetByteCount(one.Value) + 2)
+            > MessageRecordCodec.MaxPropertiesBytes - AddedPropertiesBytes ? "its properties are too large"
+        : null);
+
+    private static async Task<long> MostBytesAsync(OperationContext call, string master)
+    {
+        try
+        {
+            var settings = await call.Admin.Brokers.GetConfigAsync(master, call.Token).ConfigureAwait(false);
+            if (long.TryParse(settings.GetValueOrDefault("maxMessageSize"), CultureInfo.InvariantCulture, out var bytes)) return bytes;
+        }
+        catch (Exception e) when (AdminCalls.IsRefusal(e))
+        {
+            // An account that may only send can't read settings.
+        }
+
+        return call.Connection.Options.MaxMessageBytes;
     }
 
     /// <summary>Returns when brokers have stored all these messages.</summary>

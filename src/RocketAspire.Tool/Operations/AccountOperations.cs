@@ -97,6 +97,7 @@ internal static class AccountOperations
 
         if (call.Has(TopicPermissions) || call.Has(GroupPermissions))
             throw ToolException.WrongArgument("--topic, --group: this cluster uses ACL 2.0; give permissions with rocketmq account allow");
+        if (call.Get(Force)) throw ToolException.WrongArgument("--force: only ACL 1.0 needs it");
         var type = call.Get(Admin) == "on" ? UserInfo.Super : isNew || call.Has(Admin) ? UserInfo.Normal : null;
         var status = call.Get(Enabled) switch { "on" => UserInfo.Enable, "off" => UserInfo.Disable, _ => null };
         var user = new UserInfo(call.Need(Account), call.Get(Secret), type, status);

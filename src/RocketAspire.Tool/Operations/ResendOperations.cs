@@ -62,12 +62,12 @@ internal static class ResendOperations
             try
             {
                 // Ctrl+C ends the work between two letters, so that each copy is marked.
-                var (resent, damaged) = await DeadLetterOps
+                var (resent, leftOut) = await DeadLetterOps
                     .ResendAsync(call with { Token = CancellationToken.None }, group, toTopic, () => pace.AdvanceAsync(1))
                     .ConfigureAwait(false);
-                if (damaged > 0) call.Session.ExitCode = ToolExit.Failed;
+                if (leftOut > 0) call.Session.ExitCode = ToolExit.Failed;
                 return new AnswerFacts($"resent {resent} dead letters of group {group} to {target}").With("resent", resent)
-                    .With("leftOutAsDamaged", damaged);
+                    .With("leftOut", leftOut);
             }
             catch (Exception e) when (Pace.Explains(e))
             {

@@ -113,9 +113,12 @@ internal static class TopicOperations
     private static async Task<Proposal> CreateAsync(OperationCall call)
     {
         var name = call.Need(NewTopic);
-        var blank = call.Has(Brokers) && await call.Admin.GetRouteAsync(name, call.Token).ConfigureAwait(false) is not null
+        var exists = call.Has(Brokers) && await call.Admin.GetRouteAsync(name, call.Token).ConfigureAwait(false) is not null;
+        var blank = exists
             ? await TopicOps.SettingsAsync(call, name).ConfigureAwait(false)
             : new() { TopicName = name, ReadQueueNums = DefaultQueues, WriteQueueNums = DefaultQueues, Order = call.Get(Kind) == "fifo" };
+        if (call.Get(Kind) is { } asked && exists && KindText(TopicSummary.KindOf(blank)) is var has && has != asked)
+            throw ToolException.WrongArgument($"--kind: topic {name} has the kind {has} on the other brokers");
         var config = Edit(call, blank, 0);
         if (call.Get(Kind) is { } kind and not "normal") config.Attributes![TopicAttributes.MessageType] = kind.ToUpperInvariant();
         return (await TopicOps.CreateAsync(call, config, call.All(Brokers)).ConfigureAwait(false)).PresentBoth(
@@ -136,8 +139,7 @@ internal static class TopicOperations
             .UpdateAsync(call, name, call.All(Brokers), (old, least) => Edit(call, old, least), call.Get(Force)).ConfigureAwait(false);
         if (!changes && writes.All(static one => one.Before is not null)) throw nothing;
         if (!call.Has(ReadQueues) && writes.Any(one => one.After.ReadQueueNums > call.Get(Queues)))
-            call.Note($"consumers keep reading the queues of topic {name} that hold unread messages; repeat the command when they have "
-                + $"caught up");
+            call.Note($"consumers keep reading the queues of topic {name} that may hold unread messages; lower --read-queues later");
         var brokers = writes.Select(static one => one.Master.BrokerName).ToList();
         return change.Present(
             lost => new AnswerFacts(
