@@ -75,10 +75,15 @@ internal static class AccountOps
     public static async Task<PlannedChange> SaveUserAsync(OperationContext call, UserInfo user, bool isNew)
     {
         var name = user.Username!;
-        if (await HasUserAsync(call, name).ConfigureAwait(false) == isNew)
-            throw new OperationException(isNew ? Refusals.AccountExists : Refusals.NoAccount, name);
+        var exists = await HasUserAsync(call, name).ConfigureAwait(false);
+        var lacking = exists ? await LackingAsync(call, name).ConfigureAwait(false) : [];
+        if (exists == isNew && lacking.Count == 0) throw new OperationException(isNew ? Refusals.AccountExists : Refusals.NoAccount, name);
+        if (!isNew && lacking is [var first, ..]) throw new OperationException(Refusals.AccountNotOnNode, name, first);
+        if (lacking.Count > 0) call.Note($"account {name} is new only on {string.Join(", ", lacking)}; the other nodes keep its secret");
         return OnAllNodes(call, name,
-            () => isNew ? call.Admin.Users.CreateAsync(user, call.Token) : call.Admin.Users.UpdateAsync(user, call.Token),
+            () => !isNew ? call.Admin.Users.UpdateAsync(user, call.Token)
+                : lacking.Count > 0 ? Task.WhenAll(lacking.Select(node => CreateUserAtAsync(call, node, user)))
+                : call.Admin.Users.CreateAsync(user, call.Token),
             async node => await call.Admin.Users.GetAsync(node, name, call.Token).ConfigureAwait(false) is { } shown
                 ? ReadBack.FirstDifference(node, Same("userType", user.UserType, shown.UserType),
                     Same("userStatus", user.UserStatus, shown.UserStatus ?? UserInfo.Enable))
@@ -162,10 +167,20 @@ internal static class AccountOps
             _ => null,
         };
 
-    private static async Task<List<PolicyEntryInfo>> RulesAsync(OperationContext call, string node, string name, string? type) =>
+    /// <param name="type">Null: policies of both types.</param>
+    public static async Task<List<PolicyEntryInfo>> RulesAsync(OperationContext call, string node, string name, string? type) =>
         [.. ((await call.Admin.Users.GetPoliciesAsync(node, name, call.Token).ConfigureAwait(false))?.Policies ?? [])
             .Where(policy => type is null || type.Equals(policy.PolicyType ?? AclInfo.Custom, StringComparison.OrdinalIgnoreCase))
             .SelectMany(static policy => policy.Entries)];
+
+    /// <summary>Returns the nodes that answer and lack the user, as one does that was down at its creation.</summary>
+    private static async Task<List<string>> LackingAsync(OperationContext call, string name)
+    {
+        var nodes = await call.Admin.Brokers.ListAsync(call.Token).ConfigureAwait(false);
+        var answers = nodes.ToDictionary(static one => one.Address, one => call.Admin.Users.GetAsync(one.Address, name, call.Token));
+        await ((Task)Task.WhenAll(answers.Values)).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        return [.. answers.Where(static one => one.Value is { IsCompletedSuccessfully: true, Result: null }).Select(static one => one.Key)];
+    }
 
     private static async Task<bool> HasUserAsync(OperationContext call, string name) =>
         (await FromMastersAsync(call, broker => call.Admin.Users.GetAsync(broker, name, call.Token)).ConfigureAwait(false))

@@ -32,14 +32,15 @@ internal static class Refusals
     public const string NoSetting = "{0} has no setting {1}";
     public const string NoQueue = "topic {0} has no queue {1} on {2}";
     public const string NoGroupSettings = "group {0} has no settings there";
-    public const string NoMaster = "{0} has no master, so the change can't reach it";
+    public const string NoMaster = "broker group {0} has no master";
     public const string NotInForce = "{0} accepted the change, but {1} is {2}";
     public const string StillThere = "{0} accepted the change, but still has {1}";
     public const string NotThere = "{0} accepted the change, but lacks {1}";
     public const string NeedsRelease = "{0} is older than RocketMQ {1} and would ignore {2}";
     public const string WrongValue = "{0}: {1}";
     public const string FixedSetting = "{0} can't be changed while {1} runs";
-    public const string HidesMessages = "consumers would no longer read {1} messages of topic {0}; first lower only the write queues";
+    public const string HidesMessages =
+        "consumers would no longer read {1} messages of topic {0}; keep the read queues until they are consumed";
     public const string UnreadQueues = "producers would write to queues of topic {0} that no consumer reads";
     public const string BeyondQueue = "queue {0} of {1} ends at offset {2}";
     public const string LiteOffsets = "group {0} reads lite topics, whose offsets this change can't move";
@@ -47,6 +48,7 @@ internal static class Refusals
     public const string NoClient = "group {0} has no connected client {1}";
     public const string GroupNotOnBroker = "group {0} is not on broker {1}";
     public const string ResetsOnlyWriteQueues = "{0} moves connected clients only in write queues; stop the clients of group {1} first";
+    public const string AccountNotOnNode = "account {0} is missing on {1}";
     public const string NoRule = "account {0} has no rule for {1}";
     public const string HiddenAccount = "{0} lists no accounts, so the change could replace settings of account {1}";
     public const string ReadOnlyBroker = "the setting brokerPermission of {0} forbids writes";

@@ -15,7 +15,7 @@ public sealed class CatalogueTests
     /// </summary>
     private static readonly string[] Lines =
     [
-        "0000 topic list", "0003 topic show Walked", "0000 topic route Walked", "0003 topic create Made --queues 2",
+        "0003 topic list", "0003 topic show Walked", "0003 topic route Walked", "0003 topic create Made --queues 2",
         "1113 topic create Walked", "2222 topic create a.b", "2222 topic create SCHEDULE_TOPIC_XXXX",
             "4444 topic create New --broker broker-x",
         "1103 topic create Urgent --kind priority", "1003 topic create Timed --attribute reserve.time=5",

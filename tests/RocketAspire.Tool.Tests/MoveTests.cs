@@ -73,6 +73,8 @@ public sealed class MoveTests(SharedCluster cluster)
     [Theory]
     [InlineData("{\"body\":\"\"}", "message 3 of the input is wrong: it has no body")]
     [InlineData("{\"body\":\"*\",\"bodyEncoding\":\"base64\"}", "no base64")]
+    [InlineData("{\"body\":\"x\",\"key\":\"k\"}", "its field key is unknown")]
+    [InlineData("{\"body\":\"x\",\"body\":\"y\"}", "its body is repeated")]
     [InlineData("{\"body\":{}}", "line 3")]
     [InlineData("{\"body\":\"cut", "line 3")]
     public async Task A_wrong_line_stops_the_import_where_it_can_continue(string wrong, string text)
@@ -103,7 +105,9 @@ public sealed class MoveTests(SharedCluster cluster)
         await stop.CancelAsync();
         var stopped = await slow;
         Assert.Equal(130, stopped.ExitCode);
-        var rest = await ToolRun.OfAsync([.. copy, "--continue", Regex.Match(stopped.Errors, @"--continue (\S+)").Groups[1].Value]);
+        var position = Regex.Match(stopped.Errors, @"--continue (\S+)").Groups[1].Value;
+        (await ToolRun.OfAsync(Server, "message", "export", topic + "-to", "--continue", position)).Failed(2, "another topic");
+        var rest = await ToolRun.OfAsync([.. copy, "--continue", position]);
         Assert.Equal(0, rest.ExitCode);
         Assert.Equal((await DescribeAsync(Server, topic)).Order(), (await DescribeAsync(target, topic)).Order());
     }

@@ -148,6 +148,26 @@ public sealed class TrueAnswerTests(SharedCluster cluster)
     }
 
     [Fact]
+    public async Task An_account_that_a_node_has_missed_is_shown_and_completed()
+    {
+        await using var server = await RocketMQTestServer.StartAsync(
+            new() { Masters = 2, AclVersion = 2, Accounts = [new("first-one", "first-secret")] }, Ct);
+        await server.Admin.Users.CreateAsync(new("root-account", "root-secret", UserInfo.Super), Ct);
+        await server.Brokers[0].StopAsync();
+        await server.Admin.Users.CreateAsync(new("late", "late-secret", UserInfo.Normal), Ct);
+        await server.Brokers[0].StartAsync(Ct);
+        Assert.Matches($"late .*{server.Brokers[0].Address}", (await RunAsync("list")).Output);
+        (await RunAsync("update late --admin on")).Failed(4, "is missing on", "account create");
+        Assert.Equal(0, (await RunAsync("create late --secret late-secret")).ExitCode);
+        Assert.DoesNotContain(server.Brokers[0].Address, (await RunAsync("list")).Output, StringComparison.Ordinal);
+        await RunAsync("deny late Topic:A");
+        Assert.Contains("replaces 'Deny All Topic:A'", (await RunAsync("allow late Topic:A --dry-run")).Errors, StringComparison.Ordinal);
+
+        Task<ToolRun> RunAsync(string line) =>
+            ToolRun.OfAsync(server, ["account", .. line.Split(' '), "--access-key", "root-account", "--secret-key", "root-secret"]);
+    }
+
+    [Fact]
     public async Task A_variable_that_wins_over_the_context_is_named_and_so_is_the_changed_cluster()
     {
         using var settings = new TemporaryFolder();

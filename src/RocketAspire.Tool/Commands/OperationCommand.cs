@@ -121,7 +121,8 @@ internal sealed class OperationCommand
             var isDry = _operation.IsChange && line.GetValue(_dryRun);
             try
             {
-                var answer = await (isDry ? _operation.PreviewAsync!(call) : _operation.RunAsync(call)).ConfigureAwait(false);
+                var answer = await call.ExplainAsync(() => isDry ? _operation.PreviewAsync!(call) : _operation.RunAsync(call))
+                    .ConfigureAwait(false);
                 if (_operation.IsChange && answer is AnswerFacts facts) facts.With("cluster", name);
                 await new AnswerWriter(_host, asJson: line.GetValue(_output) == RootCommands.Json).WriteAsync(answer, stop.Token)
                     .ConfigureAwait(false);

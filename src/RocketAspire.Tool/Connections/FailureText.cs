@@ -47,6 +47,7 @@ internal static partial class FailureText
             Refusals.NoGroupSettings => (ToolExit.NotFound, "create them with rocketmq group create"),
             Refusals.NoClient => (ToolExit.NotFound, "see rocketmq group clients {0}"),
             Refusals.GroupNotOnBroker => (ToolExit.NotFound, "use rocketmq group create {0} --broker {1}"),
+            Refusals.AccountNotOnNode => (ToolExit.NotFound, "add it there with rocketmq account create"),
             Refusals.NoRule => (ToolExit.NotFound, "see rocketmq account list"),
             Refusals.NoOffsets => (ToolExit.NotFound, "see rocketmq offset list {0}"),
             Refusals.NoMaster => (ToolExit.Unreachable, "start it, and see rocketmq broker list"),
@@ -54,7 +55,7 @@ internal static partial class FailureText
             Refusals.BeyondQueue => (ToolExit.WrongArguments, "see rocketmq topic show"),
             Refusals.NeedsRelease => (ToolExit.Failed, "leave that out"),
             Refusals.FixedSetting => (ToolExit.Failed, "change the node's file and restart it"),
-            Refusals.HidesMessages => (ToolExit.Failed, "use --write-queues, or --force to lose them"),
+            Refusals.HidesMessages => (ToolExit.Failed, "or add --force to lose them"),
             Refusals.UnreadQueues => (ToolExit.Failed, "give at least as many read queues"),
             Refusals.HiddenAccount => (ToolExit.Failed, "give all its settings and permissions, and --force"),
             Refusals.ReadOnlyBroker => (ToolExit.Failed, "use rocketmq broker set {0} brokerPermission=6"),
@@ -128,7 +129,7 @@ internal static partial class FailureText
         && refused.RequestCode is RequestCode.GetBrokerClusterInfo or RequestCode.GetAllTopicListFromNameserver;
 
     /// <summary>Refusals of ACL 1.0 and 2.0 for requests without an account.</summary>
-    private static bool IsUnsigned(string remark) =>
+    public static bool IsUnsigned(string remark) =>
         remark.Contains("No accessKey is configured", StringComparison.Ordinal)
         || remark.Contains("username cannot be null", StringComparison.OrdinalIgnoreCase);
 

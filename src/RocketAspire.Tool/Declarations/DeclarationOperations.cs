@@ -91,10 +91,10 @@ internal static class DeclarationOperations
         });
     }
 
-    private static AnswerFacts Answer(Drift drift, string verb) =>
-        new AnswerFacts(drift.Count == 0 ? "the cluster has all that the file declares"
-            : $"{drift.Count} of the topics, groups and accounts {verb}")
-            .With("differences", drift.ToTable());
+    private static AnswerFacts Answer(Drift drift, string verb) => new AnswerFacts(
+        drift.Count > 0 ? $"{drift.Count} of the topics, groups and accounts {verb}"
+        : drift.Obstacles.Count > 0 ? "the file doesn't fit this cluster"
+        : "the cluster has all that the file declares").With("differences", drift.ToTable());
 
     private static DeclarationSet Read(OperationCall call)
     {

@@ -18,7 +18,7 @@ internal sealed class TableDrift(OperationContext call, LiveTables live, Drift d
         foreach (var topic in topics)
         {
             if (topic.Brokers.Except(brokers).FirstOrDefault() is { } unknown)
-                drift.Obstacles.Add(Lookup.Missing(Refusals.NoBroker, unknown, brokers));
+                drift.Obstacles.Add(ToolException.NotFound($"topic {topic.Name} names the broker {unknown}, which this cluster lacks"));
             var model = live.Masters.Select(one => one.Tables.Topics.GetValueOrDefault(topic.Name))
                 .FirstOrDefault(static one => one is not null);
             foreach (var (release, tables) in live.Masters.Where(one => topic.Brokers is []
@@ -91,6 +91,8 @@ internal sealed class TableDrift(OperationContext call, LiveTables live, Drift d
             reads = Math.Max(queues, TopicOps.LeastQueues(unread, release.Broker.BrokerName, before));
         }
 
+        if (reads > topic.Queues && (mayShrink || queues == old.WriteQueueNums))
+            call.Note($"consumers still read {reads} queues of topic {topic.Name}; a later --shrink removes those without unread messages");
         var attributes = Merged(old.Attributes, topic.Attributes);
         if (topic.Kind is { } kind && kind != TopicSummary.KindOf(old with { Order = false }))
         {

@@ -68,7 +68,7 @@ internal sealed class ClusterTools(RocketMQClientOptions options, string cluster
                 var call = new OperationCall(session, values, null, cancellationToken);
                 return operation.IsChange
                     ? await ChangeAsync(operation, call, request).ConfigureAwait(false)
-                    : Result(Text(await operation.RunAsync(call).ConfigureAwait(false), session));
+                    : Result(Text(await call.ExplainAsync(() => operation.RunAsync(call)).ConfigureAwait(false), session));
             }
         }
         catch (Exception e) when (FailureText.Of(e) is not null)

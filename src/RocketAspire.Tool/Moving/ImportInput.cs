@@ -27,7 +27,7 @@ internal static class ImportInput
             yield return message;
         }
 
-        if (number < skip) throw new FormatException($"--skip {skip}: the input has only {number} messages");
+        if (number < skip) throw ToolException.WrongArgument($"--skip {skip}: the input has only {number} messages");
 
         async ValueTask<MovedMessage?> NextAsync()
         {
@@ -44,9 +44,12 @@ internal static class ImportInput
             }
             catch (JsonException e)
             {
-                var what = e.Path?.Split('.', 2) is [_, var field] && e.InnerException is not JsonException
-                    ? $"its {field} has the wrong type" : "no JSON";
-                throw new FormatException($"line {e.LineNumber + 1} of the input is no message: {what}, or not in UTF-8", e);
+                var field = e.Path?.Split('.') is [_, var name, ..] ? name.Split('[')[0] : null;
+                var what = field is null || e.InnerException is JsonException ? "it is no JSON object in UTF-8"
+                    : ImportedRowJson.Default.ImportedRow.Properties.Any(one => one.Name.Equals(field, StringComparison.OrdinalIgnoreCase))
+                    ? $"its {field} is repeated, not in UTF-8, or of another type than in an export"
+                    : $"its field {field} is unknown; messages have body, bodyEncoding, tags, keys and properties";
+                throw new FormatException($"line {e.LineNumber + 1} of the input is no message: {what}", e);
             }
             catch (Exception e) when (e is FormatException or DecoderFallbackException)
             {

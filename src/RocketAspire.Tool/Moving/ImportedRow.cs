@@ -39,6 +39,23 @@ internal sealed record ImportedRow
 
     public string? Body { get; init; }
 
+    /// <inheritdoc cref="Tag"/>
+    public string? Id { get; init; }
+
+    // Exports also say where and when a message was stored. The reader knows these fields, so that it can refuse a mistyped one.
+    public string? Topic { get; init; }
+    public string? OriginalTopic { get; init; }
+    public string? OffsetMessageId { get; init; }
+    public string? BornTime { get; init; }
+    public string? BornHost { get; init; }
+    public string? StoreTime { get; init; }
+    public string? StoredAt { get; init; }
+    public long? Queue { get; init; }
+    public long? Offset { get; init; }
+    public long? QueueOffset { get; init; }
+    public long? ReconsumeTimes { get; init; }
+    public long? BodyBytes { get; init; }
+
     /// <param name="number">Its place in the input, from 1.</param>
     /// <exception cref="FormatException">No broker would accept it.</exception>
     public MovedMessage ToMessage(long number)
@@ -55,7 +72,7 @@ internal sealed record ImportedRow
         var properties = Properties ?? [];
         if ((Tags ?? Tag) is { } tag) properties[MessageProperties.Tags] = tag;
         if (Keys is not null) properties[MessageProperties.Keys] = string.Join(' ', Keys);
-        if (MessageId is not null) properties[MessageProperties.UniqKey] = MessageId;
+        if ((MessageId ?? Id) is { } id) properties[MessageProperties.UniqKey] = id;
         var own = MovedMessage.Own(properties.Select(static one => KeyValuePair.Create(one.Key, one.Value ?? "")));
         if (own.Find(static one => one.Key.Length == 0 || $"{one.Key}{one.Value}".AsSpan().ContainsAny('\u0001', '\u0002')).Key is { } name)
             throw new FormatException($"its property '{name}' is empty or contains a separator (U+0001, U+0002)");
@@ -68,6 +85,7 @@ internal sealed record ImportedRow
         System.Buffers.Text.Base64.IsValid(text) ? Convert.FromBase64String(text) : throw new FormatException("its body is no base64");
 }
 
-[JsonSourceGenerationOptions(JsonSerializerDefaults.Web, DefaultBufferSize = 256 * 1024)]
+[JsonSourceGenerationOptions(JsonSerializerDefaults.Web, DefaultBufferSize = 256 * 1024, AllowDuplicateProperties = false,
+    UnmappedMemberHandling = JsonUnmappedMemberHandling.Disallow)]
 [JsonSerializable(typeof(ImportedRow))]
 internal sealed partial class ImportedRowJson : JsonSerializerContext;

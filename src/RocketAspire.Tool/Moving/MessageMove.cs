@@ -20,7 +20,6 @@ internal sealed class MessageMove(OperationCall call, TopicWriter writer, Pace p
     private List<MovedMessage> _round = [];
     private int _roundBytes;
     private Task _writing = Task.CompletedTask;
-    private int _inFlight;
     private long _stored;
     private long _leftOut;
     private string? _next = start;
@@ -32,11 +31,12 @@ internal sealed class MessageMove(OperationCall call, TopicWriter writer, Pace p
         {
             await MoveAsync(messages).ConfigureAwait(false);
         }
-        catch (Exception e) when (Pace.Explains(e))
+        catch (Exception e) when (Pace.Explains(e) && e is not ToolException)
         {
             // Exit code 2 would say that nothing has changed.
             var cause = e is FormatException && _stored > 0 ? new ToolException(ToolExit.Failed, e.Message) : e;
-            var twice = _inFlight + writer.Uncertain is > 0 and var count ? $", which may store up to {count} of them twice" : "";
+            var twice = writer.Stored - _stored + writer.Uncertain is > 0 and var count ? $", which may store up to {count} messages twice"
+                : "";
             var next = _next is null ? "repeat the command" : $"continue with {_next} --target-queues {writer.QueueCount}";
             throw Pace.Stopped(cause, $"{_stored} messages are stored; {next}{twice}");
         }
@@ -108,12 +108,12 @@ internal sealed class MessageMove(OperationCall call, TopicWriter writer, Pace p
         if (_round.Count == 0) return;
         await pace.AdvanceAsync(_round.Count).ConfigureAwait(false);
         var round = _round;
-        (_round, _roundBytes, _inFlight) = ([], 0, round.Count);
+        (_round, _roundBytes) = ([], 0);
         _writing = Task.Run(async () =>
         {
             var sound = round.FindAll(IsSound);
             await writer.WriteAsync(sound, call.Token).ConfigureAwait(false);
-            (_stored, _next, _inFlight) = (_stored + sound.Count, round[^1].After(), 0);
+            (_stored, _next) = (_stored + sound.Count, round[^1].After());
         });
     }
 }

@@ -62,6 +62,8 @@ internal sealed class TopicExport
             call.Session.AddGap($"the master of {name}", new ToolException(ToolExit.Unreachable, "its slave may lack the newest messages"));
         foreach (var broker in route.BrokerDatas) export._addresses[broker.BrokerName] = broker.BrokerAddrs.Values.First();
         var start = call.Get(Continue);
+        if (start is not null && start.Topic != ExportPosition.MarkOf(topic))
+            throw ToolException.WrongArgument("--continue: the position belongs to another topic");
         var queues = await call.Admin.Topics.GetStatusAsync(topic, call.Token).ConfigureAwait(false);
         if (start is not null && !queues.Any(one => (one.Key.BrokerName, one.Key.QueueId) == (start.Broker, start.Queue)))
             throw new OperationException(Refusals.NoQueue, topic, $"{start.Queue}", start.Broker);
@@ -83,7 +85,7 @@ internal sealed class TopicExport
     public async IAsyncEnumerable<ExportedRecord> ReadAsync(
         Action<long> progress, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
-        var (puller, before) = (new MessagePuller(_call.Connection, GroupNames.Tools), 0L);
+        var (puller, before, mark) = (new MessagePuller(_call.Connection, GroupNames.Tools), 0L, ExportPosition.MarkOf(_topic));
         foreach (var (broker, id, begin, end) in _queues)
         {
             var at = begin;
@@ -97,7 +99,7 @@ internal sealed class TopicExport
                 if (at < end) pulling = PullAsync(puller, broker, id, at, cancellationToken);
                 progress(before + Math.Min(at, end) - begin);
                 foreach (var record in pulled.Messages.Where(one => one.QueueOffset < end && IsWanted(one)))
-                    yield return new(broker, record, new(broker, id, record.QueueOffset + 1, _from, _to));
+                    yield return new(broker, record, new(mark, broker, id, record.QueueOffset + 1, _from, _to));
             }
 
             before += end - begin;

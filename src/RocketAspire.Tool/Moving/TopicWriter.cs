@@ -7,7 +7,9 @@ using RocketAspire.Client.Messages;
 using RocketAspire.Client.Sending;
 using RocketAspire.Operations;
 using RocketAspire.Protocol.Messages;
+using RocketAspire.Protocol.Remoting;
 using RocketAspire.Remoting;
+using RocketAspire.Tool.Connections;
 
 namespace RocketAspire.Tool.Moving;
 
@@ -30,13 +32,17 @@ internal sealed class TopicWriter
     private readonly UniqueKeyGenerator _ids;
     private readonly ConcurrentDictionary<string, string> _masters = [];
     private long _mostBytes;
+    private long _stored;
     private long _uncertain;
     private long _unsafe;
 
     private TopicWriter(OperationContext call, string topic, List<MessageQueue> queues) =>
         (_call, _topic, _queues, _ids) = (call, topic, queues, new(call.Connection.Options.Time));
 
-    /// <summary>The number of messages that were sent again after a lost answer, and so may be stored twice.</summary>
+    /// <summary>The number of messages that brokers have answered for, also in a round that has failed.</summary>
+    public long Stored => Interlocked.Read(ref _stored);
+
+    /// <summary>The number of messages whose answer was lost, and which therefore may be stored twice.</summary>
     public long Uncertain => Interlocked.Read(ref _uncertain);
 
     /// <summary>The number of messages that a master has stored without the confirmation of its disk or slave.</summary>
@@ -79,7 +85,7 @@ internal sealed class TopicWriter
             var settings = await call.Admin.Brokers.GetConfigAsync(master, call.Token).ConfigureAwait(false);
             if (long.TryParse(settings.GetValueOrDefault("maxMessageSize"), CultureInfo.InvariantCulture, out var bytes)) return bytes;
         }
-        catch (Exception e) when (AdminCalls.IsRefusal(e))
+        catch (Exception e) when (AdminCalls.IsRefusal(e) && !FailureText.IsUnsigned(e.Message))
         {
             // An account that may only send can't read settings.
         }
@@ -134,7 +140,6 @@ internal sealed class TopicWriter
     {
         var sent = await Outages.OutlastAsync(_call.Connection, async failure =>
         {
-            if (failure is RemotingTimeoutException or RemotingSendException) Interlocked.Add(ref _uncertain, count);
             if (failure is not null)
             {
                 var route = await _call.Admin.GetRouteAsync(_topic, stop).ConfigureAwait(false);
@@ -144,10 +149,24 @@ internal sealed class TopicWriter
 
             var master = _masters[queue.BrokerName];
             var request = message.ToRequest(_call.ProducerGroup, queue, _queues.Count, _call.Connection.Options);
-            var answer = await _call.Connection.AskAsync(master, request, CancellationToken.None).ConfigureAwait(false);
+            var answer = await AskAsync(master, request, count).ConfigureAwait(false);
             return SendAnswer.Of(answer, queue).ToResult(master, request.Code, message.Id)
                 ?? throw new RocketMQResponseException(master, request.Code, answer.Code, answer.Remark);
         }, stop).ConfigureAwait(false);
+        Interlocked.Add(ref _stored, count);
         if (!sent.IsAcknowledged) Interlocked.Add(ref _unsafe, count);
+    }
+
+    private async Task<RemotingCommand> AskAsync(string master, RemotingCommand request, int count)
+    {
+        try
+        {
+            return await _call.Connection.AskAsync(master, request, CancellationToken.None).ConfigureAwait(false);
+        }
+        catch (Exception e) when (e is RemotingTimeoutException or RemotingSendException)
+        {
+            Interlocked.Add(ref _uncertain, count);
+            throw;
+        }
     }
 }

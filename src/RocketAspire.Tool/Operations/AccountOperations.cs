@@ -35,11 +35,13 @@ internal static class AccountOperations
             Inputs = [Account, Secret, Admin, Enabled, TopicPermissions, GroupPermissions, Force],
         },
         new(Noun, "delete", "Deletes an account with its permissions on all brokers.", DeleteAsync) { Inputs = [Account] },
-        new(Noun, "allow", "Lets an account use a resource; only ACL 2.0.", static call => PutAsync(call, AclInfo.Allow))
+        new(Noun, "allow", "Lets an account use a resource, in place of its rule for it; only ACL 2.0.", static call =>
+            PutAsync(call, AclInfo.Allow))
         {
             Inputs = [Account, Resource, Actions, Sources],
         },
-        new(Noun, "deny", "Keeps an account from using a resource; only ACL 2.0.", static call => PutAsync(call, AclInfo.Deny))
+        new(Noun, "deny", "Keeps an account from using a resource, in place of its rule for it; only ACL 2.0.", static call =>
+            PutAsync(call, AclInfo.Deny))
         {
             Inputs = [Account, Resource, Actions, Sources],
         },
@@ -49,23 +51,39 @@ internal static class AccountOperations
         },
     ];
 
+    /// <summary>Each node stores its own accounts, so all are asked.</summary>
     private static async Task<IAnswer> ListAsync(OperationCall call)
     {
-        var table = new AnswerTable("there is no account", "account", "admin", "enabled", "permissions");
-        var (broker, version) = await FindAclAsync(call).ConfigureAwait(false);
+        var (_, version) = await FindAclAsync(call).ConfigureAwait(false);
+        var nodes = (await call.Admin.Brokers.ListAsync(call.Token).ConfigureAwait(false)).Select(static one => one.Address).ToList();
+        var lists = await call.FromEachAsync(nodes, node => RowsAsync(call, node, version)).ConfigureAwait(false);
+        var table = new AnswerTable("there is no account", "account", "admin", "enabled", "permissions", "missingOn");
+        foreach (var same in lists.SelectMany(static list => list.Answer).GroupBy(static row => row[0]))
+        {
+            var missing = lists.Where(list => !list.Answer.Exists(row => Equals(row[0], same.Key)));
+            table.Add([.. same.First(), missing.Select(static list => list.Address).ToList()]);
+            if (same.DistinctBy(static row => PlainText.Line(row)).Count() > 1)
+                call.Note($"the nodes differ in account {same.Key}; this is that of the first one that has it");
+        }
+
+        return table;
+    }
+
+    private static async Task<List<object?[]>> RowsAsync(OperationCall call, string node, int version)
+    {
         if (version == 2)
         {
-            return table.With(await BrokerUser.ListAsync(call, broker.Address).ConfigureAwait(false), static user =>
-                [user.Info.Username, user.IsSuper, !user.IsDisabled, user.Custom.Concat(user.Default).Select(Text)]);
+            return [.. (await BrokerUser.ListAsync(call, node).ConfigureAwait(false)).Select(static user =>
+                new object?[] { user.Info.Username, user.IsSuper, !user.IsDisabled, user.Custom.Concat(user.Default).Select(Text) })];
         }
-        var config = await call.Admin.Acl.GetAsync(broker.Address, call.Token).ConfigureAwait(false)
-            ?? throw new ToolException(ToolExit.Failed, $"{broker.BrokerName} lists no accounts in this release; read its file plain_acl.yml");
-        foreach (var account in config.Accounts)
+
+        var config = await call.Admin.Acl.GetAsync(node, call.Token).ConfigureAwait(false)
+            ?? throw new ToolException(ToolExit.Failed, $"{node} lists no accounts in this release; read its file plain_acl.yml");
+        return [.. config.Accounts.Select(static account => new object?[]
         {
-            table.Add(account.AccessKey, account.Admin, true, account.TopicPerms.Concat(account.GroupPerms)
-                .Prepend($"topics={account.DefaultTopicPerm ?? "DENY"}").Prepend($"groups={account.DefaultGroupPerm ?? "DENY"}"));
-        }
-        return table;
+            account.AccessKey, account.Admin, true, account.TopicPerms.Concat(account.GroupPerms)
+                .Prepend($"topics={account.DefaultTopicPerm ?? "DENY"}").Prepend($"groups={account.DefaultGroupPerm ?? "DENY"}"),
+        })];
     }
 
     private static async Task<Proposal> CreateAsync(OperationCall call)
@@ -79,6 +97,7 @@ internal static class AccountOperations
     private static async Task<Proposal> UpdateAsync(OperationCall call)
     {
         var name = call.Need(Account);
+        NoteOwn(call);
         return (await SaveAsync(call, isNew: false).ConfigureAwait(false))
             .Present($"would change account {name} on all brokers", new AnswerFacts($"changed account {name}").With("account", name));
     }
@@ -109,6 +128,7 @@ internal static class AccountOperations
     private static async Task<Proposal> DeleteAsync(OperationCall call)
     {
         var name = call.Need(Account);
+        NoteOwn(call);
         var change = (await FindAclAsync(call).ConfigureAwait(false)).Version == 1
             ? await AccountOps.DeleteAccountAsync(call, name).ConfigureAwait(false)
             : await AccountOps.DeleteUserAsync(call, name).ConfigureAwait(false);
@@ -120,7 +140,12 @@ internal static class AccountOperations
     {
         var (name, resource) = await RuleAsync(call).ConfigureAwait(false);
         var entry = new PolicyEntryInfo(resource, call.Has(Actions) ? call.All(Actions) : ["All"], call.All(Sources), decision);
-        return (await AccountOps.PutPoliciesAsync(call, name, new PolicyInfo(AclInfo.Custom, [entry])).ConfigureAwait(false)).Present(
+        var change = await AccountOps.PutPoliciesAsync(call, name, new PolicyInfo(AclInfo.Custom, [entry])).ConfigureAwait(false);
+        var master = (await Lookup.MastersAsync(call, []).ConfigureAwait(false))[0];
+        var rules = await AccountOps.RulesAsync(call, master.Address, name, AclInfo.Custom).ConfigureAwait(false);
+        if (rules.Find(one => AccountRules.IsSameResource(one.Resource, resource) && !AccountRules.AreSame(one, entry)) is { } old)
+            call.Note($"a resource has one rule, so '{Text(entry)}' replaces '{Text(old)}'");
+        return change.Present(
             decision == AclInfo.Allow ? $"would let account {name} use {resource}" : $"would keep account {name} from using {resource}",
             new AnswerFacts($"account {name} has a rule for {resource}").With("rule", Text(entry)));
     }
@@ -130,6 +155,12 @@ internal static class AccountOperations
         var (name, resource) = await RuleAsync(call).ConfigureAwait(false);
         return (await AccountOps.RevokeAsync(call, name, resource).ConfigureAwait(false)).Present(
             $"would delete the rule of account {name} for {resource}", new AnswerFacts($"account {name} has no rule for {resource}"));
+    }
+
+    private static void NoteOwn(OperationCall call)
+    {
+        if (call.Connection.Options.Credentials?.AccessKey == call.Need(Account))
+            call.Note($"{call.Need(Account)} is the account of this command; make sure that another administrator remains");
     }
 
     private static async Task<(string Account, string Resource)> RuleAsync(OperationCall call) =>

@@ -45,6 +45,32 @@ internal sealed record OperationCall : OperationContext
     /// <summary>Whether a list shows this name; false for a name outside of the given namespace.</summary>
     public bool IsInNamespace(string name) => Get(Inputs.Namespace) is not { } space || Namespaces.Unwrap(space, name) != name;
 
+    /// <summary>
+    /// Runs the operation. A slave that stands in for its master refuses with misleading reasons, so a failure names that.
+    /// </summary>
+    public async Task<T> ExplainAsync<T>(Func<Task<T>> run)
+    {
+        try
+        {
+            return await run().ConfigureAwait(false);
+        }
+        catch (Exception e) when ((e as RocketMQResponseException ?? e.InnerException as RocketMQResponseException) is { } refused)
+        {
+            var asking = Admin.Brokers.ListAsync(Token);
+            await ((Task)asking).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            var brokers = asking.IsCompletedSuccessfully ? await asking.ConfigureAwait(false) : [];
+            if (brokers.FirstOrDefault(one => one.Address == refused.Address)?.BrokerName is not { } name
+                || !Lookup.WithoutMaster(brokers).Contains(name) || FailureText.Of(refused)!.ExitCode == ToolExit.NotPermitted)
+            {
+                throw;
+            }
+
+            var cause = $"broker group {name} has no master, and its slave can't stand in; start the master";
+            throw new ToolException(
+                ToolExit.Unreachable, e is ToolException ? e.Message.Replace(FailureText.Of(refused)!.Message, cause) : cause, e);
+        }
+    }
+
     /// <summary>Makes each broker group without a master a gap, because a slave may lack the newest messages and offsets.</summary>
     public async Task<IReadOnlyList<BrokerEndpoint>> CheckMastersAsync()
     {

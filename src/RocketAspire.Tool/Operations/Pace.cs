@@ -29,7 +29,8 @@ internal sealed class Pace(OperationCall call, string verb)
 
     /// <summary>Returns the failure with the step by which the user continues.</summary>
     public static ToolException Stopped(Exception failure, string next) => FailureText.Of(failure) is { } known
-        ? new(known.ExitCode, $"{known.Message}; {next}", failure)
+        ? new(failure is Client.RocketMQBrokerNotFoundException ? ToolExit.Unreachable
+        : known.ExitCode, $"{known.Message}; {next}", failure)
         : new(ToolExit.Interrupted, $"interrupted; {next}", failure);
 
     /// <summary>Waits until so many more messages may go.</summary>

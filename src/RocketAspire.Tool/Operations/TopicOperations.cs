@@ -52,6 +52,7 @@ internal static class TopicOperations
 
     private static async Task<IAnswer> ListAsync(OperationCall call)
     {
+        await call.CheckMastersAsync().ConfigureAwait(false);
         var topics = await call.Reader.Topics.ListAsync(call.Token).ConfigureAwait(false);
         var table = new AnswerTable("there is no topic; create one with rocketmq topic create", "topic", "kind", "queues", "brokers", "permission");
         var own = await OwnTopicsAsync(call.Admin, call.Token).ConfigureAwait(false);
@@ -99,6 +100,7 @@ internal static class TopicOperations
     private static async Task<IAnswer> RouteAsync(OperationCall call)
     {
         var route = await Lookup.TopicAsync(call, call.Need(Topic)).ConfigureAwait(false);
+        await call.CheckMastersAsync().ConfigureAwait(false);
         var table = new AnswerTable("no broker holds it", "broker", "cluster", "addresses", "readQueues", "writeQueues", "permission");
         foreach (var queue in route.QueueDatas.OrderBy(static one => one.BrokerName, StringComparer.Ordinal))
         {
