@@ -46,11 +46,16 @@ public static partial class RocketMQTopicsFileExtensions
             if (file.Accounts is [_, ..])
                 builder.Resource.Notices.Say($"{shown}: the AppHost leaves out the accounts; WithAuthentication makes its own");
             foreach (var topic in file.Topics ?? [])
+            {
                 builder.Declare(
                     new RocketMQTopicResource(NameOf("topic", topic.Name), topic.Name, builder.Resource) { Declaration = topic });
+            }
+
             foreach (var group in file.Groups ?? [])
+            {
                 builder.Declare(
                     new RocketMQConsumerGroupResource(NameOf("group", group.Name), group.Name, builder.Resource) { Declaration = group });
+            }
         });
         cluster.Plan();
         return builder;

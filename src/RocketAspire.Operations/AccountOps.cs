@@ -33,8 +33,11 @@ internal static class AccountOps
         if (isNew && exists == true) throw new OperationException(Refusals.AccountExists, name);
         if (!isNew && exists == false) throw new OperationException(Refusals.NoAccount, name);
         if (before is null && exists != false && !mayReplace)
+        {
             throw new OperationException(Refusals.HiddenAccount, (await Lookup.MastersAsync(call, []).ConfigureAwait(false))[0].BrokerName,
                 name);
+        }
+
         return OnAllNodes(call, name, () => call.Admin.Acl.CreateOrUpdateAccountAsync(account, call.Token), async node =>
         {
             if (await call.Admin.Acl.GetAsync(node, call.Token).ConfigureAwait(false) is { } list)

@@ -21,7 +21,9 @@ internal static class AccountRules
         {
             if (rule.Split('=', StringSplitOptions.TrimEntries) is not [{ Length: > 0 }, var permission]
                 || !Permissions.Contains(permission))
+            {
                 throw Wrong(rule, "write name=PUB, SUB, PUB|SUB or DENY");
+            }
         }
     }
 
@@ -31,7 +33,10 @@ internal static class AccountRules
         var resource = rule.Resource ?? "";
         if (resource != "*"
             && !(resource.Split(':', 2) is [var type, { Length: > 0 }] && Types.Contains(type, StringComparer.OrdinalIgnoreCase)))
+        {
             throw Wrong(resource, "write Topic:name, Group:name, Cluster:name or *; a name may end with *");
+        }
+
         if (rule.Actions.Except(Actions, StringComparer.OrdinalIgnoreCase).FirstOrDefault() is { } action)
             throw Wrong(action, $"allowed are {string.Join(", ", Actions)}");
         if (rule.SourceIps.FirstOrDefault(static one => !System.Net.IPAddress.TryParse(one.Split('/')[0], out _)) is { } source)

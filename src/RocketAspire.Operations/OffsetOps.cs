@@ -170,8 +170,11 @@ internal static class OffsetOps
         {
             // Brokers of 4.9 refuse a group that has no offsets yet.
             foreach (var (queue, _, offset) in moves)
+            {
                 await call.Admin.Groups.SetOffsetAsync(master, what.Topic, queue.QueueId, what.Group, offset, call.Token)
                     .ConfigureAwait(false);
+            }
+
             return moves.ToDictionary(static one => one.Queue, static one => one.To);
         }
     }

@@ -58,8 +58,10 @@ internal sealed class PopRevival(OperationContext call, string group)
         {
             // With useSeparateRetryQueue a retry keeps the number of its queue.
             foreach (var queue in ((int[])[0, record.QueueId]).Where(queue => !_next.ContainsKey((master, topic, queue))))
+            {
                 _next[(master, topic, queue)] = await call.Admin.GetMaxOffsetAsync(master.Address, topic, queue, call.Token)
                     .ConfigureAwait(false);
+            }
         }
 
         var now = call.Connection.Options.Time.GetUtcNow().ToUnixTimeMilliseconds();

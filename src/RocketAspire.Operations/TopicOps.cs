@@ -113,8 +113,10 @@ internal static class TopicOps
     public static void NoteFewerQueues(OperationContext call, IEnumerable<TopicWrite> writes)
     {
         foreach (var write in writes.Where(static one => one.After.ReadQueueNums < one.Before?.ReadQueueNums))
+        {
             call.Note(
                 $"delayed messages and open transactions that wait for a removed queue of topic {write.After.TopicName} reach nobody");
+        }
     }
 
     /// <summary>Sends the writes, reads each master's table back, and waits a moment for the routes.</summary>
@@ -156,8 +158,10 @@ internal static class TopicOps
             if (!nodes.Any(node => node.BrokerName == master.BrokerName && !node.IsMaster)) continue;
             var runtime = await call.Admin.Brokers.GetRuntimeInfoAsync(master.Address, call.Token).ConfigureAwait(false);
             if (runtime.GetValueOrDefault("brokerVersionDesc") is "V5_3_2" or "V5_3_3")
+            {
                 call.Note(
                     $"slaves of RocketMQ 5.3.2 and 5.3.3, as those of {master.BrokerName}, lose topics when one has a kind or attribute");
+            }
         }
     }
 

@@ -121,17 +121,25 @@ internal sealed class CatalogueWalk(string nameServers) : IAsyncDisposable
             var tables =
                 new[] { RequestCode.GetAllTopicConfig, RequestCode.GetAllSubscriptiongroupConfig, RequestCode.GetAllMessageRequestMode };
             foreach (var code in tables.Take(Is50 ? 3 : 2))
+            {
                 state.Append(Encoding.UTF8.GetString(
                     (await _connection.DemandAsync(master.Address, RemotingCommand.CreateRequest(code), Ct)).Body.Span));
+            }
+
             state.Append((await Admin.Brokers.GetConfigAsync(master.Address, Ct))["fileReservedTime"]);
             foreach (var topic in (string[])["Walked", "Copied", "Chat", "%RETRY%pulling", "%RETRY%popping_Walked"])
+            {
                 for (var queue = 0; queue < 3; queue++)
                     state.Append(await Admin.GetMaxOffsetAsync(master.Address, topic, queue, Ct)).Append(' ');
+            }
         }
 
         foreach (var group in Groups.Except(["popping"]))
+        {
             state.AppendJoin(
                 ' ', (await Admin.Groups.GetProgressAsync(group, null, Ct)).Queues.Select(static one => one.Value.ConsumerOffset));
+        }
+
         state.AppendJoin(' ', (await Admin.GetRouteAsync("Walked", Ct))?.QueueDatas.OrderBy(static one => one.BrokerName)
             .Select(static one => one.Perm) ?? []);
         state.Append((await Admin.NameServers.GetConfigAsync(_connection.NameServers[0], Ct))["orderMessageEnable"]);

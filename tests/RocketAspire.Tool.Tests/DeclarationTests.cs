@@ -132,8 +132,11 @@ public sealed class DeclarationTests : IDisposable
         // A denial survives a default that comes later, and holds against one that is there.
         foreach (var rule in (string[])["'Topic:X', actions: All, deny: true", "'Topic:*', actions: Sub",
             "'Topic:Y', actions: All, deny: true"])
+        {
             Assert.Equal("", (await RunAsync("apply", Write($"accounts: [{{name: shop-service, permissions: [{{resource: {rule}}}]}}]")))
                 .Errors);
+        }
+
         Assert.Equal(2, (await RunAsync("export")).Output.Split("deny: true").Length - 1);
         secret = "stale-secret";
         Assert.Equal(version == 1 ? 2 : 0, (await RunAsync("apply", both)).ExitCode);

@@ -24,7 +24,11 @@ public sealed class MoveTests(SharedCluster cluster)
         {
             await Server.SendAsync(new(from, bodies[i % 5])
             {
-                Tag = "t", Keys = ["a", $"k{i}"], Flag = i, ShardingKey = $"s{i % 3}", Properties =
+                Tag = "t",
+                Keys = ["a", $"k{i}"],
+                Flag = i,
+                ShardingKey = $"s{i % 3}",
+                Properties =
                     new Dictionary<string, string> { ["城"] = "市" },
             }, Ct);
         }

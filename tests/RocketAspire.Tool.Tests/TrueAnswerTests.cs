@@ -138,10 +138,14 @@ public sealed class TrueAnswerTests(SharedCluster cluster)
         (await RunAsync("update shop-service --secret shop-secret --topic A=WRITE --dry-run")).Failed(2, "A=WRITE");
         var update = await RunAsync("update shop-service --secret shop-secret --topic B=DENY --topic C=PUB");
         if (await server.Admin.Acl.GetAsync(server.Broker.Address, Ct) is { } list)
+        {
             Assert.Equal(["A=PUB", "B=DENY", "C=PUB"], list.Accounts.Single(static one => one.AccessKey == "shop-service")
                 .TopicPerms.Order());
+        }
         else
+        {
             update.Failed(1, "lists no accounts", "--force");
+        }
 
         Task<ToolRun> RunAsync(string line) =>
             ToolRun.OfAsync(server, ["account", .. line.Split(' '), "--access-key", "root-account", "--secret-key", "root-secret"]);
@@ -177,8 +181,12 @@ public sealed class TrueAnswerTests(SharedCluster cluster)
         Assert.Equal(Server.ConnectionString, created.Json.GetProperty("cluster").GetString());
 
         Task<ToolRun> RunAsync(params string[] args) => ToolRun.OfAsync(
-            host => host with { SettingsFolder = settings.Path, Variable = name => name == "NAMESRV_ADDR" ? Server.ConnectionString
-                : null }, args);
+            host => host with
+            {
+                SettingsFolder = settings.Path,
+                Variable = name => name == "NAMESRV_ADDR" ? Server.ConnectionString
+                : null
+            }, args);
     }
 
     [Fact]

@@ -57,8 +57,11 @@ internal static class CheckCommands
             var file = LocalPlan.TopicsOf(given);
             if (file?.Accounts is [_, ..]) host.Errors.WriteLine("--topics: the published cluster lacks the accounts of the file");
             var content = PublishedCluster.Make(request,
-                LocalPlan.Of(given, ClusterPlan.DefaultTopology) with { Topics = [.. file?.Topics ?? []],
-                    ConsumerGroups = [.. file?.Groups ?? []] });
+                LocalPlan.Of(given, ClusterPlan.DefaultTopology) with
+                {
+                    Topics = [.. file?.Topics ?? []],
+                    ConsumerGroups = [.. file?.Groups ?? []]
+                });
             PublishedOutput.Write(request.OutputPath, Path.GetFullPath(request.OutputPath), [(LocalPlan.ClusterName, content)],
                 host.Output);
             return ToolExit.Success;

@@ -12,12 +12,18 @@ internal static class ConsoleCommand
 {
     public static Command Create(ToolHost host, ConnectionOptions connection)
     {
-        var port = new Option<string?>("--port") { Description = $"The console's port ({ConsoleProcess.UsualPort}, or else a free one)",
-            HelpName = "N" };
+        var port = new Option<string?>("--port")
+        {
+            Description = $"The console's port ({ConsoleProcess.UsualPort}, or else a free one)",
+            HelpName = "N"
+        };
         var readOnly = new Option<bool>("--read-only") { Description = "Hide and refuse changes" };
         var noBrowser = new Option<bool>("--no-browser") { Description = "Only print the address" };
-        var data = new Option<string?>("--data") { Description = "The folder for charts, alerts and the audit log; off stores none",
-            HelpName = "DIR" };
+        var data = new Option<string?>("--data")
+        {
+            Description = "The folder for charts, alerts and the audit log; off stores none",
+            HelpName = "DIR"
+        };
         var command =
             new Command("console", "Opens the web console for a cluster and runs it until Ctrl+C") { port, readOnly, data, noBrowser };
         connection.AddTo(command);

@@ -65,8 +65,11 @@ internal sealed class OperationCommand
         }
         else
         {
-            var one = new Argument<string?>(input.Name) { Arity = input.IsRequired && !input.TakesInput ? ArgumentArity.ExactlyOne
-                : ArgumentArity.ZeroOrOne };
+            var one = new Argument<string?>(input.Name)
+            {
+                Arity = input.IsRequired && !input.TakesInput ? ArgumentArity.ExactlyOne
+                : ArgumentArity.ZeroOrOne
+            };
             _values.Add((input, line => line.GetValue(one) is { } text ? [text] : []));
             argument = one;
         }

@@ -18,8 +18,11 @@ internal sealed class AccountDrift(OperationCall call, LiveAccounts live, Drift 
         if (live.Version == 0 && accounts.Count > 0) call.Note("the cluster has no accounts, so those of the file are left out");
         if (live.Version == 0) return;
         if (live.Nodes.Count == 0)
+        {
             throw new ToolException(
                 ToolExit.Failed, "these brokers list no accounts, so the file's can't be compared; add --without-accounts");
+        }
+
         foreach (var account in accounts)
         {
             try
@@ -62,10 +65,14 @@ internal sealed class AccountDrift(OperationCall call, LiveAccounts live, Drift 
         foreach (var rule in rules) AccountRules.Check(rule);
         var before = copies.Select(static one => one.Account).FirstOrDefault(static one => one is not null);
         if (live.Version == 2)
+        {
             PlanUser(account, [.. copies.Where(static one => one.Account is null).Select(static one => one.Address)], extra);
+        }
         else
+        {
             await PlanFileAccountAsync(account, before, extra, copies.Find(static one => one.Account is not null).Address)
                 .ConfigureAwait(false);
+        }
 
         void Differs(DriftAction action, string node, string? setting = null, object? now = null, object? wanted = null)
         {
@@ -103,7 +110,10 @@ internal sealed class AccountDrift(OperationCall call, LiveAccounts live, Drift 
         var secret = SecretOf(account.Name);
         if (holder is not null && await SignIn.TryAsync(call, holder, account.Name, secret)
             .ConfigureAwait(false) == SignInAnswer.WrongSecret)
+        {
             throw ToolException.WrongArgument($"account {account.Name} has another secret than its variable, and apply would replace it");
+        }
+
         var whole = new ListedAccount(account.Name, account.IsAdministrator ?? before?.IsAdministrator,
             [.. account.Permissions ?? before?.Permissions ?? [], .. prunes ? [] : extra]);
         AccountRules.Check(LiveAccounts.RequestOf(whole, secret, null));

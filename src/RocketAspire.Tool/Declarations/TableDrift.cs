@@ -82,8 +82,10 @@ internal sealed class TableDrift(OperationContext call, LiveTables live, Drift d
         var queues = topic.Queues ?? old.WriteQueueNums;
         var reads = before is null ? queues : topic.Queues is null ? old.ReadQueueNums : Math.Max(queues, old.ReadQueueNums);
         if (before is not null && queues < old.WriteQueueNums && !mayShrink)
+        {
             drift.Obstacles.Add(
                 new ToolException(ToolExit.Failed, $"topic {topic.Name} would lose queues; add --shrink, or correct the file"));
+        }
         // Producers use a queue for 30 seconds after it has left the route, so consumers lose it only in a later run, when it is read.
         if (mayShrink && queues == topic.Queues && queues == old.WriteQueueNums && queues < reads)
         {
@@ -136,11 +138,11 @@ internal sealed class TableDrift(OperationContext call, LiveTables live, Drift d
 
     private static Dictionary<string, object?> Settings(TopicConfig topic) =>
         new(Pairs(topic.Attributes).Where(static one => one.Key != TopicAttributes.MessageType))
-    {
-        ["queues"] = topic.WriteQueueNums,
-        ["kind"] = (topic.Attributes?.GetValueOrDefault(TopicAttributes.MessageType) ?? "normal").ToLowerInvariant(),
-        ["permission"] = TopicsFile.Permissions.First(one => one.Value == (topic.Perm & PermName.ReadWrite)).Key,
-    };
+        {
+            ["queues"] = topic.WriteQueueNums,
+            ["kind"] = (topic.Attributes?.GetValueOrDefault(TopicAttributes.MessageType) ?? "normal").ToLowerInvariant(),
+            ["permission"] = TopicsFile.Permissions.First(one => one.Value == (topic.Perm & PermName.ReadWrite)).Key,
+        };
 
     private static Dictionary<string, object?> Settings(SubscriptionGroupConfig group) => new(Pairs(group.Attributes))
     {

@@ -121,8 +121,14 @@ internal sealed class TopicWriter
 
             if (isAlone)
             {
-                yield return (new() { Topic = _topic, Id = "", Body = message.Body, Flag = message.Flag,
-                    Properties = [.. message.Properties, Wait] }, 1);
+                yield return (new()
+                {
+                    Topic = _topic,
+                    Id = "",
+                    Body = message.Body,
+                    Flag = message.Flag,
+                    Properties = [.. message.Properties, Wait]
+                }, 1);
                 continue;
             }
 

@@ -100,8 +100,11 @@ internal static class BrokerOperations
     {
         var table = new AnswerTable("there is no such setting", "setting", "value");
         foreach (var (name, value) in settings)
+        {
             if (filter is null || name.Contains(filter, StringComparison.OrdinalIgnoreCase))
                 table.Add(name, SecretSettings.Mask(name, value));
+        }
+
         return table;
     }
 
@@ -114,8 +117,11 @@ internal static class BrokerOperations
         var others = (await call.Admin.Brokers.ListAsync(call.Token).ConfigureAwait(false))
             .Where(one => one.BrokerName == broker.BrokerName && one.Address != broker.Address).Select(static one => one.Address).ToList();
         if (others.Count > 0)
+        {
             call.Note(
                 $"the other nodes of {broker.BrokerName} keep their settings; change each by its address: {string.Join(", ", others)}");
+        }
+
         var settings = $"settings of {broker.BrokerName} ({broker.Address})";
         return change.Present(
             rows => new AnswerFacts($"would change {settings}").With("settings", PreviewTable(rows)),

@@ -129,8 +129,11 @@ internal static class MessageOperations
             .With("bodyEncoding", message.IsText ? "utf-8" : "base64")
             .With("properties", received.Properties);
         if (message.IsWaiting)
+        {
             return facts.With("waitsFor", message.OriginalTopic)
                 .With("groups", new AnswerTable("none has it before its time", "group", "state"));
+        }
+
         var groups = new AnswerTable("no group has consumed its topic", "group", "state");
         foreach (var (group, state) in await call.Reader.Messages.TrackAsync(record, call.Token).ConfigureAwait(false))
             groups.Add(group, StateText(state));

@@ -76,8 +76,11 @@ internal sealed record OperationCall : OperationContext
     {
         var brokers = await Admin.Brokers.ListAsync(Token).ConfigureAwait(false);
         foreach (var name in Lookup.WithoutMaster(brokers))
+        {
             Session.AddGap(
                 $"the master of {name}", new ToolException(ToolExit.Unreachable, "only slaves are registered, which may be behind"));
+        }
+
         return brokers;
     }
 

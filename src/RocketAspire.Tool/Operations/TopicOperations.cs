@@ -145,7 +145,8 @@ internal static class TopicOperations
         var brokers = writes.Select(static one => one.Master.BrokerName).ToList();
         return change.Present(
             lost => new AnswerFacts(
-                $"would change topic {name} on {string.Join(", ", brokers)}") { Stake = lost.Sum(static one => one.Skipped) }
+                $"would change topic {name} on {string.Join(", ", brokers)}")
+            { Stake = lost.Sum(static one => one.Skipped) }
                 .With("settings", SettingsTable(writes)).With("lostQueues", LossTable("no message is lost", "unreadableMessages", lost)),
             new AnswerFacts($"changed topic {name}").With("brokers", brokers).With("settings", SettingsTable(writes)));
     }
@@ -161,8 +162,14 @@ internal static class TopicOperations
             ReadQueueNums = (int?)call.Get(ReadQueues)
                 ?? (queues is null ? before.ReadQueueNums : Math.Max(queues.Value, call.Get(Force) ? 0 : least)),
             WriteQueueNums = (int?)call.Get(WriteQueues) ?? queues ?? before.WriteQueueNums,
-            Perm = call.Get(Permission) switch { "rw" => PermName.ReadWrite, "r" => PermName.Read, "w" => PermName.Write, _ =>
-                before.Perm },
+            Perm = call.Get(Permission) switch
+            {
+                "rw" => PermName.ReadWrite,
+                "r" => PermName.Read,
+                "w" => PermName.Write,
+                _ =>
+                before.Perm
+            },
             Attributes = attributes,
         };
     }
