@@ -297,7 +297,7 @@ public sealed class MessageAdmin
 
         async Task<bool> HasAsync(string topic) => (await FindAtAsync(address, topic, id, cancellationToken).ConfigureAwait(false))
             .Exists(copy => topic != TopicNames.Schedule
-            || MessageProperties.Get(copy.Properties.Span, MessageProperties.RealTopic) == retry);
+                || MessageProperties.Get(copy.Properties.Span, MessageProperties.RealTopic) == retry);
     }
 
     private async Task<BrokerEndpoint> HolderOfAsync(MessageRecord message, CancellationToken cancellationToken)

@@ -44,7 +44,7 @@ internal static class AccountOps
             {
                 return list.Accounts.FirstOrDefault(one => one.AccessKey == name) is { } shown
                     ? ReadBack.FirstDifference(
-                    node, ("admin", account.Admin, shown.Admin), Same("topicPerms", account.TopicPerms, shown.TopicPerms),
+                        node, ("admin", account.Admin, shown.Admin), Same("topicPerms", account.TopicPerms, shown.TopicPerms),
                         Same("groupPerms", account.GroupPerms, shown.GroupPerms))
                     : new(Refusals.NotThere, node, name);
             }

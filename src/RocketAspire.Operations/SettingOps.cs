@@ -16,7 +16,7 @@ internal sealed record SettingChange(string Node, string Key, string Before, str
 /// <remarks>Apache's nodes answer with success for an unknown name and for a value that they can't read, and change nothing.</remarks>
 internal static class SettingOps
 {
-    private const string NextStart = "takes effect at the next start";
+    public const string NextStart = "takes effect at the next start";
 
     private static readonly string[] Fixed =
         ["configBlackList", "configStorePath", "kvConfigPath", "rocketmqHome", "brokerConfigPath", "behaveLike"];
@@ -103,7 +103,7 @@ internal static class SettingOps
     private static OperationException? FirstIgnored(string node, Settings wanted, Settings shown) => wanted
         .Where(one => !AreSame(one.Value.Trim(), shown.GetValueOrDefault(one.Key, "").Trim()))
         .Select(one =>
-        new OperationException(Refusals.NotInForce, node, one.Key, SecretSettings.Mask(one.Key, shown.GetValueOrDefault(one.Key, ""))))
+            new OperationException(Refusals.NotInForce, node, one.Key, SecretSettings.Mask(one.Key, shown.GetValueOrDefault(one.Key, ""))))
         .FirstOrDefault();
 
     private static bool AreSame(string wanted, string shown) =>

@@ -56,7 +56,7 @@ public abstract class SystemTests(OtherSystem system, PackedPrograms packed)
         }
 
         Assert.NotEmpty(Directory.GetFileSystemEntries(folder["我的 数据"]));
-        await using var restarted = system.Start(tool, up);
+        await using var restarted = system.Start(tool, [.. up, "--console", "false"]);
         string[] find = ["message", "find", Topic, "--key", "台灯", "--output", "json"];
         var found = await RunAsync(tool, await NameServersAsync(restarted), find);
         Assert.Contains("一盏台灯", found, StringComparison.Ordinal);

@@ -48,7 +48,7 @@ public sealed class CatalogueTests
         "4444 message find Walked --broker broker-a --queue 9", "4444 message trace nothing", "0000 message resend ID --topic Walked",
         "0000 message resend ID --topic Walked --group pulling", "0000 message resend --all --group pulling",
         "0000 ~message resend --all --group pulling", "4411 message resend ID --topic Walked --group reading",
-        "4444 message deliver ID --topic Walked --group pulling", "0003 message export Walked", "0000 message import Copied",
+        "1111 message deliver ID --topic Walked --group pulling", "0003 message export Walked", "0000 message import Copied",
         "000- message copy Walked --to-topic Copied", "2222 message copy Walked", "4444 message copy Walked --to-topic Absent",
 
         "0003 broker list", "0000 broker show broker-a", "1111 broker epochs broker-a", "0000 broker config broker-a",

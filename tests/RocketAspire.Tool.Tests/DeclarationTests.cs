@@ -1,5 +1,6 @@
 using System.Text;
 using System.Text.Json;
+using System.Text.RegularExpressions;
 using Aspire.Hosting;
 using NJsonSchema;
 using RocketAspire.Hosting;
@@ -18,6 +19,7 @@ public sealed class DeclarationTests : IDisposable
           - name: Chat
             queues: 1
             kind: lite
+            permission: rw
             attributes:
               lite.topic.expiration: "30"
           - name: Orders
@@ -26,7 +28,9 @@ public sealed class DeclarationTests : IDisposable
             permission: r
         groups:
           - name: helpdesk
+            ordered: false
             maxRetries: 16
+            consume: true
             attributes:
               lite.bind.topic: Chat
           - name: parcels
@@ -79,10 +83,10 @@ public sealed class DeclarationTests : IDisposable
         await ToolRun.DoneAsync(server, "apply", file, "--shrink", "--prune");
         Assert.Equal(4, (await server.GetMessagesAsync("Orders", Ct)).Count);
         Assert.Equal(4, (await server.Admin.GetRouteAsync("Orders", Ct))!.QueueDatas.Single().ReadQueueNums);
-        Assert.Equal(
-            "version: 1\ntopics:\n  - name: New\n    queues: 4\n  - name: Orders\n    queues: 2\ngroups:\n  - name: kept\n    maxRetries: "
-                + "16\n",
-            (await ToolRun.DoneAsync(server, "export")).Output);
+        var left = (await ToolRun.DoneAsync(server, "export")).Output;
+        Assert.Equal(["New", "Orders", "kept"], Regex.Matches(left, "name: (.+)").Select(static match => match.Groups[1].Value));
+        await ToolRun.DoneAsync(server, "topic", "update", "New", "--permission", "r");
+        Assert.Matches("change +topic +New +permission +r +rw", (await ToolRun.OfAsync(server, "diff", Write(left))).Output);
     }
 
     [Theory]

@@ -2,6 +2,7 @@ using RocketAspire.Client;
 using RocketAspire.Hosting.Engines;
 using RocketAspire.Hosting.Settings;
 using RocketAspire.Hosting.Topology;
+using RocketAspire.Protocol.Bodies;
 using RocketAspire.Protocol.Config;
 
 namespace RocketAspire.Hosting.Publishing;
@@ -28,8 +29,8 @@ internal static class PublishReview
     {
         foreach (var line in Access(cluster)) yield return line;
         var plan = cluster.Plan;
-        if (plan.Topics.Any(static one => one.Permission is not null || !one.Attributes.IsEmpty)
-            || plan.ConsumerGroups.Any(static one => one.MayConsume is not null || !one.Attributes.IsEmpty))
+        if (plan.Topics.Any(static one => one.Permission is not (null or PermName.ReadWrite) || !one.Attributes.IsEmpty)
+            || plan.ConsumerGroups.Any(static one => one.MayConsume == false || !one.Attributes.IsEmpty))
         {
             yield return $"setup.sh sets no permission, consume or attributes; run rocketmq apply {DeclarationsFile.Name} after it";
         }

@@ -71,13 +71,17 @@ public sealed class ClusterActions(
         () => GroupOps.DeleteAsync(Call, group, withOffsets: true));
 
     /// <param name="before">The values that the page showed.</param>
-    /// <returns>What the broker says of settings that are not in force yet.</returns>
-    public async Task<IReadOnlyList<string>> SaveBrokerConfigAsync(
-        string address, IReadOnlyDictionary<string, string> settings, IReadOnlyDictionary<string, string>? before = null) =>
-            [.. (await ApplyAsync(
-        new("Broker settings changed", address, before is null ? null : AuditText.Describe(before), AuditText.Describe(settings)),
-        () => SettingOps.OfBrokerAsync(Call, poller.Current.GroupOf(address), address, settings), after: null).ConfigureAwait(false))
-        .Where(static one => one.Remark is not null).Select(static one => $"{one.Key}: {one.Remark}")];
+    /// <returns>Why a value is not in force yet; null when all are.</returns>
+    public async Task<string?> SaveBrokerConfigAsync(
+        string address, IReadOnlyDictionary<string, string> settings, IReadOnlyDictionary<string, string>? before = null)
+    {
+        var change = new Change(
+            "Broker settings changed", address, before is null ? null : AuditText.Describe(before), AuditText.Describe(settings));
+        var results = await ApplyAsync(
+            change, () => SettingOps.OfBrokerAsync(Call, poller.Current.GroupOf(address), address, settings), after: null)
+                .ConfigureAwait(false);
+        return results.Select(static one => one.Remark).FirstOrDefault(static remark => remark is not null);
+    }
 
     public Task SetWritableAsync(string brokerName, bool mayWrite) => ApplyAsync(
         new(mayWrite ? "Writes resumed" : "Writes stopped", brokerName), () => BrokerOps.SetWritableAsync(Call, brokerName, mayWrite));

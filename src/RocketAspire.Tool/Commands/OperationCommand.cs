@@ -65,11 +65,8 @@ internal sealed class OperationCommand
         }
         else
         {
-            var one = new Argument<string?>(input.Name)
-            {
-                Arity = input.IsRequired && !input.TakesInput ? ArgumentArity.ExactlyOne
-                : ArgumentArity.ZeroOrOne
-            };
+            var arity = input.IsRequired && !input.TakesInput ? ArgumentArity.ExactlyOne : ArgumentArity.ZeroOrOne;
+            var one = new Argument<string?>(input.Name) { Arity = arity };
             _values.Add((input, line => line.GetValue(one) is { } text ? [text] : []));
             argument = one;
         }

@@ -45,7 +45,7 @@ internal static partial class FailureText
             Refusals.NoSetting => (ToolExit.NotFound, "see rocketmq broker config {0}"),
             Refusals.NoQueue => (ToolExit.NotFound, "see rocketmq topic show"),
             Refusals.NoGroupSettings => (ToolExit.NotFound, "create them with rocketmq group create"),
-            Refusals.NoClient => (ToolExit.NotFound, "see rocketmq group clients {0}"),
+            Refusals.NoClient => (ToolExit.Failed, "see rocketmq group clients {0}"),
             Refusals.GroupNotOnBroker => (ToolExit.NotFound, "use rocketmq group create {0} --broker {1}"),
             Refusals.AccountNotOnNode => (ToolExit.NotFound, "add it there with rocketmq account create"),
             Refusals.NoRule => (ToolExit.NotFound, "see rocketmq account list"),

@@ -128,7 +128,7 @@ internal sealed class AccountDrift(OperationCall call, LiveAccounts live, Drift 
         var variable = "ROCKETMQ_SECRET_OF_" + string.Concat(plain);
         return call.Host!.Variable(variable) is { Length: > 0 } secret ? secret
             : throw ToolException.WrongArgument(
-            $"the brokers need the secret of account {name}; set {variable}, or add --without-accounts");
+                $"the brokers need the secret of account {name}; set {variable}, or add --without-accounts");
     }
 
     private static PolicyEntryInfo? Find(IEnumerable<PolicyEntryInfo> rules, PolicyEntryInfo like) =>

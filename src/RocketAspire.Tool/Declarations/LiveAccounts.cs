@@ -45,7 +45,7 @@ internal sealed record LiveAccounts(int Version, IReadOnlyList<(string Address, 
             && rule.SourceIps is []
             ? RuleOf(type, name, PermissionOf(rule))
             : throw new OperationException(
-            Refusals.WrongValue, rule.Resource, "ACL 1.0 has rules only for whole names of topics and groups, from all addresses");
+                Refusals.WrongValue, rule.Resource, "ACL 1.0 has rules only for whole names of topics and groups, from all addresses");
 
     /// <summary>Returns the request that gives an account of ACL 1.0 these rules and no others.</summary>
     public static CreateAccessConfigRequestHeader RequestOf(ListedAccount account, string secret, AclAccountInfo? before)
@@ -70,7 +70,7 @@ internal sealed record LiveAccounts(int Version, IReadOnlyList<(string Address, 
             .Where(one => one.Resource!.StartsWith(type + ":", StringComparison.Ordinal) && one.Resource != type + ":*")
             .Select(one => $"{one.Resource![(type.Length + 1)..]}={PermissionOf(one)}")
             .DefaultIfEmpty(
-            string.Join(',', (old ?? []).Select(one => $"{one.Split('=')[0].Trim()}={DefaultOf(type)}")))) is { Length: > 0 } list
+                string.Join(',', (old ?? []).Select(one => $"{one.Split('=')[0].Trim()}={DefaultOf(type)}")))) is { Length: > 0 } list
             ? list
             : null;
     }

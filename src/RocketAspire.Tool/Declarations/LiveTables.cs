@@ -25,6 +25,9 @@ internal sealed record LiveTables(IReadOnlyList<(BrokerRelease Release, MasterTa
         .Where(static name => !GroupNames.IsSystem(name) && !name.StartsWith("RocketAspire", StringComparison.Ordinal))
         .Except(OfApache).Order(StringComparer.Ordinal);
 
+    /// <summary>Older brokers store no kind and no order, so their export must not claim the defaults.</summary>
+    private bool Is50 => Masters.All(static one => one.Release.Is50);
+
     /// <summary>Each master must answer, because a missing one would look like drift or hide it.</summary>
     public static async Task<LiveTables> ReadAsync(OperationContext call) => new(await Task.WhenAll(
         (await Lookup.AllMastersAsync(call, []).ConfigureAwait(false)).Select(async master => (
@@ -42,15 +45,12 @@ internal sealed record LiveTables(IReadOnlyList<(BrokerRelease Release, MasterTa
         var attributes = Common(configs.Select(static one => one.Attributes));
         // A kind can't express the types MIXED and UNSPECIFIED, so these stay attributes.
         var isMixed = attributes.GetValueOrDefault(TopicAttributes.MessageType) is "MIXED" or "UNSPECIFIED";
+        var (queues, kind) = (Agreed(configs.Select(static one => one.WriteQueueNums), "queues"), Agreed(kinds, "kind"));
         return new(name)
         {
-            Queues = Agreed(configs.Select(static one => one.WriteQueueNums), "queues") is >= 1 and <= DeclaredTopic.MaxQueues and var count
-                ? count : null,
-            Kind = Agreed(kinds, "kind") is { } kind and not TopicKind.Normal && !isMixed ? kind : null,
-            Permission =
-                Agreed(configs.Select(static one => one.Perm & PermName.ReadWrite), "permission") is { } bits and not PermName.ReadWrite
-                ? bits
-                : null,
+            Queues = queues is >= 1 and <= DeclaredTopic.MaxQueues ? queues : null,
+            Kind = isMixed || (kind == TopicKind.Normal && !Is50) ? null : kind,
+            Permission = Agreed(configs.Select(static one => one.Perm & PermName.ReadWrite), "permission"),
             Brokers = holders.Count == Masters.Count ? [] : holders.ConvertAll(static one => one.Release.Broker.BrokerName),
             Attributes = isMixed ? attributes : attributes.Remove(TopicAttributes.MessageType),
         };
@@ -65,9 +65,9 @@ internal sealed record LiveTables(IReadOnlyList<(BrokerRelease Release, MasterTa
         if (configs.Count < Masters.Count) note($"group {name} is only on some brokers; apply puts it on all");
         return new(name)
         {
-            IsOrdered = Agreed(configs.Select(static one => one.ConsumeMessageOrderly), "ordered") == true ? true : null,
+            IsOrdered = Is50 ? Agreed(configs.Select(static one => one.ConsumeMessageOrderly), "ordered") : null,
             MaxRetries = Agreed(configs.Select(static one => one.RetryMaxTimes), "maxRetries") is >= 0 and var retries ? retries : null,
-            MayConsume = Agreed(configs.Select(static one => one.ConsumeEnable), "consume") == false ? false : null,
+            MayConsume = Agreed(configs.Select(static one => one.ConsumeEnable), "consume"),
             Attributes = Common(configs.Select(static one => one.Attributes)),
         };
 

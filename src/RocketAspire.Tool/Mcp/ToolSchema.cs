@@ -51,7 +51,7 @@ internal static class ToolSchema
             if (name == Confirm && operation.IsChange) continue;
             var input = InputsOf(operation).FirstOrDefault(one => NameOf(one) == name)
                 ?? throw ToolException.WrongArgument(
-                $"{NameOf(operation)} knows no {name}; it knows {string.Join(", ", InputsOf(operation).Select(NameOf))}");
+                    $"{NameOf(operation)} knows no {name}; it knows {string.Join(", ", InputsOf(operation).Select(NameOf))}");
             if (value.ValueKind == JsonValueKind.Array && !input.IsList && !input.TakesInput)
                 throw ToolException.WrongArgument($"{name} takes one value");
             values[input.Name] = value.ValueKind switch

@@ -106,7 +106,7 @@ internal static class NameServerOperations
         await make().ConfigureAwait(false);
         await ReadBack.CheckEachAsync(call, $"{call.Need(Key)} was not changed on all name servers", call.Connection.NameServers,
             async address =>
-            ReadBack.FirstDifference(address, (call.Need(Key), wanted, await ReadAsync(call, address).ConfigureAwait(false))))
+                ReadBack.FirstDifference(address, (call.Need(Key), wanted, await ReadAsync(call, address).ConfigureAwait(false))))
                 .ConfigureAwait(false);
     });
 

@@ -12,7 +12,7 @@ internal sealed record OperationCall : OperationContext
     /// <param name="host">Null for an assistant, whose standard streams belong to its protocol.</param>
     public OperationCall(ClusterSession session, InputValues values, ToolHost? host, CancellationToken token)
         : base(session.Connection, session.Admin, session.Reader, "ROCKETMQ_TOOL", token) =>
-        (Session, Values, Host, Note) = (session, values, host, session.AddNote);
+            (Session, Values, Host, Note) = (session, values, host, session.AddNote);
 
     public ClusterSession Session { get; }
 

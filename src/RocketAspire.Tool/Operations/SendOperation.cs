@@ -82,7 +82,7 @@ internal static class SendOperation
         TopicSummary.KindOf(await TopicOps.SettingsAsync(call, call.Need(Topic)).ConfigureAwait(false)) == TopicKind.Lite
             ? lite
             : throw new ToolException(
-            ToolExit.Failed, $"topic {call.Need(Topic)} is not of the kind lite, so brokers would ignore --lite-topic");
+                ToolExit.Failed, $"topic {call.Need(Topic)} is not of the kind lite, so brokers would ignore --lite-topic");
 
     private static async Task<ReadOnlyMemory<byte>> BodyAsync(OperationCall call)
     {

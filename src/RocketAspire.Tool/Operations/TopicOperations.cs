@@ -167,8 +167,7 @@ internal static class TopicOperations
                 "rw" => PermName.ReadWrite,
                 "r" => PermName.Read,
                 "w" => PermName.Write,
-                _ =>
-                before.Perm
+                _ => before.Perm,
             },
             Attributes = attributes,
         };
