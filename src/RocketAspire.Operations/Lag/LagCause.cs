@@ -92,8 +92,7 @@ public static class LagCause
                 "no client holds these queues:",
                 string.Join(", ", orphans.Take(4).Select(static queue => NameOf(queue.Queue)))
                     + (orphans.Count > 4 ? $" +{orphans.Count - 4}" : ""),
-                "wait half a minute if clients have just started or stopped; else check that a client subscribes to the topic and reaches "
-                    + "the broker"
+                "wait 30 seconds if clients just started or stopped; else check that one subscribes to the topic and reaches the broker"
             );
     }
 
