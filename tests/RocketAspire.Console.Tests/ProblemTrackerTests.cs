@@ -4,6 +4,7 @@ using RocketAspire.Console.Alerts;
 using RocketAspire.Console.Cluster;
 using RocketAspire.Console.Settings;
 using RocketAspire.Console.Text;
+using RocketAspire.Operations.Lag;
 using RocketAspire.TestSupport.Consoles;
 
 namespace RocketAspire.Console.Tests;
@@ -191,6 +192,33 @@ public sealed partial class ProblemTrackerTests
         After(600, Late(1, TimeSpan.FromHours(8)));
         var late = Assert.Single(After(60, Late(1, TimeSpan.FromHours(8))));
         Assert.Equal("12 min", late.Problem.Values[1].Value);
+    }
+
+    [Fact]
+    public void A_group_that_never_consumed_becomes_late_when_it_was_behind_before_the_console_started()
+    {
+        After(0, WithBacklog(1));
+        After(600, WithBacklog(1));
+
+        Assert.Equal("11 min", Assert.Single(After(60, WithBacklog(1))).Problem.Values[1].Value);
+    }
+
+    [Fact]
+    public void A_group_is_as_late_as_its_oldest_waiting_message_and_not_as_its_last_consumed_one()
+    {
+        ClusterSnapshot Waiting(int minutes) => Late(1, TimeSpan.FromHours(8)) with
+        {
+            GroupRows = new Dictionary<string, GroupRow>
+            {
+                ["billing"] = new(new(LagState.Unclear, ""), false, 1, 1, TimeSpan.FromMinutes(minutes), 0, []),
+            },
+        };
+
+        After(0, Waiting(2));
+        Assert.Empty(After(60, Waiting(3)));
+
+        After(600, Waiting(13));
+        Assert.Equal("14 min", Assert.Single(After(60, Waiting(14))).Problem.Values[1].Value);
     }
 
     [Fact]

@@ -142,11 +142,12 @@ internal sealed class ProblemFinder(ClusterMemory memory)
         foreach (var (group, backlog) in now.Backlog)
         {
             if (backlog == 0 || ClusterSnapshot.IsSystemGroup(group) || IsIgnored(group, rules)) continue;
-            // The age of the last consumed message alone would be hours for the first message after a quiet night. What was behind when
-            // the console started may have been so for long.
-            _behindSince.TryAdd(group, _isFirst ? default : now.ProgressAt);
-            var since = lastConsumed.TryGetValue(group, out var last) && last > _behindSince[group] ? last : _behindSince[group];
-            var delay = since == default ? TimeSpan.Zero : now.ProgressAt - since;
+            // The age of the last consumed message stands in while that of the next one is unknown.
+            var waitsSince = now.ProgressAt - now.GroupRows.GetValueOrDefault(group)?.Delay ?? lastConsumed.GetValueOrDefault(group);
+            // A replay of old messages is not late from its first moment. What was behind when the console started may have been so for
+            // long.
+            _behindSince.TryAdd(group, _isFirst && waitsSince != default ? waitsSince : now.ProgressAt);
+            var delay = now.ProgressAt - (waitsSince > _behindSince[group] ? waitsSince : _behindSince[group]);
             var isLate = rules.BacklogMinutes > 0 && delay >= TimeSpan.FromMinutes(rules.BacklogMinutes);
             if (!isLate && (rules.BacklogMessages == 0 || backlog < rules.BacklogMessages)) continue;
             var values = new List<ProblemValue> { new("messages in backlog", Format.Count(backlog)) };
