@@ -13,7 +13,6 @@ public sealed class WebConsoleTests(SharedCluster cluster)
     [Fact]
     public async Task Up_has_a_console()
     {
-        Assert.SkipWhen(Wine.IsInUse, "the console's build for Windows is not beside the tests");
         await using var up = await LocalUp.StartAsync("--port-offset", "auto", "--proxy", "false", "--console", "true");
         var url = up.Answer.GetProperty("console").GetString()!;
         using var http = new HttpClient(new SocketsHttpHandler { UseProxy = false });
@@ -26,7 +25,6 @@ public sealed class WebConsoleTests(SharedCluster cluster)
     [Fact]
     public async Task The_console_opens_on_any_cluster()
     {
-        Assert.SkipWhen(Wine.IsInUse, "the console's build for Windows is not beside the tests");
         using var taken = new TcpListener(IPAddress.Loopback, 0);
         taken.Start();
         (await ToolRun.OfAsync(cluster.Server, "console", "--port", $"{((IPEndPoint)taken.LocalEndpoint).Port}"))
