@@ -13,7 +13,7 @@ public sealed class HostsRunTests : IAsyncDisposable
     private readonly List<string> _hosts = [];
 
     [Theory]
-    [InlineData("dledger", 3)]
+    [InlineData("dledger", 3, Traits = ["Run", "Full"])]
     [InlineData("2m-2s-sync", 4, Traits = ["Run", "Full"])]
     [InlineData("2m-2s-sync", 2, Explicit = true)]
     [InlineData("controller", 3, Explicit = true)]
