@@ -88,19 +88,20 @@ public sealed class CatalogueTests
             : null);
     }
 
-    /// <summary>The cluster must be new, and have the masters broker-a and broker-b. The test changes it, settings included.</summary>
+    /// <summary>Needs a new cluster of Apache with the masters broker-a and broker-b. The test changes it, settings included.</summary>
     [Fact(Explicit = true)]
     public Task Each_operation_reports_what_is_in_force_on_another_cluster()
     {
         var nameServers = Environment.GetEnvironmentVariable("ROCKETMQ_THROWAWAY_NAMESRV");
         Assert.SkipWhen(nameServers is null, "ROCKETMQ_THROWAWAY_NAMESRV names no cluster");
-        return WalkAsync(nameServers, null);
+        return WalkAsync(nameServers, null, isApache: true);
     }
 
-    private static async Task WalkAsync(string nameServers, Func<Task>? stopMaster)
+    private static async Task WalkAsync(string nameServers, Func<Task>? stopMaster, bool isApache = false)
     {
         await using var walk = new CatalogueWalk(nameServers);
         await walk.PrepareAsync();
+        if (isApache && !walk.Is50) await walk.WaitForHalfTopicAsync();
         var column = stopMaster is not null ? 3 : walk.Is54 ? 2 : walk.Is50 ? 1 : 0;
         if (column is 1 or 2)
         {

@@ -61,6 +61,12 @@ internal sealed class CatalogueWalk(string nameServers) : IAsyncDisposable
             .Count(static name => name is "%DLQ%pulling" or "%DLQ%popping" or "%RETRY%pulling") == (Is50 ? 3 : 2));
     }
 
+    /// <summary>An Apache 4.9 broker creates this topic a minute after its start, which would look like the effect of a line.</summary>
+    public Task WaitForHalfTopicAsync() => Eventually.TrueAsync(
+        $"{TopicNames.TransHalf} on both masters",
+        async () => await Admin.GetRouteAsync(TopicNames.TransHalf, Ct) is { QueueDatas.Count: 2 },
+        TimeSpan.FromMinutes(2));
+
     /// <summary>Returns the number of messages that the popping group gets now.</summary>
     public async Task<int> PopAsync() => (await _popper.PopAsync()).Count;
 
