@@ -155,10 +155,10 @@ public sealed class TopicAdmin
     )
     {
         var route = await _calls.RouteAsync(topic, cancellationToken).ConfigureAwait(false);
-        var tables = await _calls
-            .FromEachAsync(_calls.HoldersOf(route, forChange: false), node => StatusAtAsync(
-                node, topic, route!.QueueDatas.FirstOrDefault(one => one.BrokerName == node.BrokerName)?.ReadQueueNums
-                    ?? 0, cancellationToken))
+        int ReadQueues(BrokerEndpoint node) =>
+            route!.QueueDatas.FirstOrDefault(one => one.BrokerName == node.BrokerName)?.ReadQueueNums ?? 0;
+        var nodes = _calls.HoldersOf(route, forChange: false);
+        var tables = await _calls.FromEachAsync(nodes, node => StatusAtAsync(node, topic, ReadQueues(node), cancellationToken))
             .ConfigureAwait(false);
         return
         [

@@ -19,7 +19,7 @@ internal static class AccountOps
 
     /// <param name="edit">Receives the account as it is; null for a new one, and when the brokers list no accounts.</param>
     /// <param name="mayReplace">
-    /// Whether the change may go on although the brokers list no accounts, and it could replace settings that nobody has seen.
+    /// Whether the change may go on when the brokers list no accounts. It can then replace settings that it could not read.
     /// </param>
     public static async Task<PlannedChange> SaveAccountAsync(
         OperationContext call, string name, bool isNew, Func<AclAccountInfo?, CreateAccessConfigRequestHeader> edit, bool mayReplace = true)

@@ -115,7 +115,7 @@ internal static class TopicOps
         foreach (var write in writes.Where(static one => one.After.ReadQueueNums < one.Before?.ReadQueueNums))
         {
             call.Note(
-                $"delayed messages and open transactions that wait for a removed queue of topic {write.After.TopicName} reach nobody");
+                $"no consumer gets delayed messages and open transactions that wait for a removed queue of topic {write.After.TopicName}");
         }
     }
 

@@ -107,9 +107,11 @@ internal sealed class AdminCalls(RocketMQConnection connection, SilentNodes sile
     public async Task<IReadOnlyList<BrokerEndpoint>> HoldersAsync(string topic, bool forChange, CancellationToken cancellationToken) =>
         HoldersOf(await RouteAsync(topic, cancellationToken).ConfigureAwait(false), forChange);
 
-    public async Task<TopicRouteData?> RouteAsync(string topic, CancellationToken cancellationToken) => RouteCache.ReadRoute(
-        await connection.AskNameServersAsync(() => RouteCache.RouteRequest(topic), cancellationToken).ConfigureAwait(false),
-            "a name server");
+    public async Task<TopicRouteData?> RouteAsync(string topic, CancellationToken cancellationToken)
+    {
+        var answer = await connection.AskNameServersAsync(() => RouteCache.RouteRequest(topic), cancellationToken).ConfigureAwait(false);
+        return RouteCache.ReadRoute(answer, "a name server");
+    }
 
     public IReadOnlyList<BrokerEndpoint> HoldersOf(TopicRouteData? route, bool forChange) => route is null
         ? []

@@ -1,6 +1,6 @@
 namespace RocketAspire.Tool.Output;
 
-/// <summary>A sum that lacks the part of a node. JSON has the number, or null instead of a zero that nobody has counted.</summary>
+/// <summary>A sum that lacks the part of a node. JSON has the number, or null when the nodes that answered add up to zero.</summary>
 internal sealed record AtLeast(long Value)
 {
     public static object Of(long value, bool isComplete) => isComplete ? value : new AtLeast(value);
