@@ -110,6 +110,24 @@ public sealed class ReceiveMessageTests(SharedCluster shared)
         );
     }
 
+    /// <summary>Apache's broker loses a message whose old and new receipt have the same millisecond.</summary>
+    [Fact]
+    public async Task Changes_in_a_row_get_receipts_of_different_ticks()
+    {
+        using var caller = new Caller(_cluster.Proxy);
+        var topic = await _cluster.TopicAsync();
+        var group = await _cluster.GroupAsync();
+        await caller.SentAsync(Caller.Text(topic, "renewed"));
+        var message = Assert.Single(await caller.ReceivedAsync(topic, group, 1)).SystemProperties;
+
+        for (var change = 0; change < 5; change++)
+        {
+            var before = PopReceipt.Parse(message.ReceiptHandle)!.PopTime;
+            message.ReceiptHandle = (await ChangeAsync(caller, topic, group, message, 60)).ReceiptHandle;
+            Assert.InRange(PopReceipt.Parse(message.ReceiptHandle)!.PopTime - before, 10, long.MaxValue);
+        }
+    }
+
     [Fact]
     public async Task A_message_that_is_given_up_goes_to_the_dead_letters()
     {

@@ -16,9 +16,6 @@ internal sealed class PopLease
     private static readonly TimeSpan RetryDelay = TimeSpan.FromMilliseconds(200);
     private static readonly TimeSpan GiveBackDelay = TimeSpan.FromMilliseconds(100);
 
-    // Longer than a tick of a broker's clock, which can be 16 ms on Windows.
-    private static readonly TimeSpan LeastReceiptAge = TimeSpan.FromMilliseconds(20);
-
     private readonly SemaphoreSlim _turn = new(1, 1);
     private readonly RocketMQClient _client;
     private readonly string _group;
@@ -115,11 +112,10 @@ internal sealed class PopLease
         _isSettled = settles;
     });
 
-    /// <summary>Apache's broker loses a message whose old and new receipt have the same millisecond.</summary>
     private async Task WaitForNextTickAsync()
     {
-        if (Stopwatch.GetElapsedTime(_receiptAt) >= LeastReceiptAge) return;
-        await Task.Delay(LeastReceiptAge, TimeProvider.System).ConfigureAwait(false);
+        if (Stopwatch.GetElapsedTime(_receiptAt) >= ReceiptHandle.LeastAge) return;
+        await Task.Delay(ReceiptHandle.LeastAge, TimeProvider.System).ConfigureAwait(false);
         if (IsExpired) throw new RocketMQReceiptExpiredException(Message.MessageId);
     }
 

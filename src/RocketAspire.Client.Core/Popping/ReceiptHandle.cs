@@ -18,6 +18,12 @@ internal sealed record ReceiptHandle(PopReceipt Receipt, long CommitLogOffset, s
 {
     private const int PartsWithLogOffset = 9;
 
+    /// <summary>
+    /// How old a receipt must be before its invisible time changes. Apache's broker loses a message whose old and new receipt
+    /// have the same millisecond, and its clock can tick every 16 ms on Windows.
+    /// </summary>
+    public static readonly TimeSpan LeastAge = TimeSpan.FromMilliseconds(20);
+
     /// <summary>Unix milliseconds at which another consumer may get the message.</summary>
     public long VisibleAt => Receipt.PopTime + Receipt.InvisibleTime;
 

@@ -16,6 +16,9 @@ internal sealed class PoppedMessages(ClusterKnowledge cluster, ProxyOptions opti
 {
     private const int ToDeadLetters = -1;
 
+    // A handle has the broker's time, and this machine's clock may be ahead of it.
+    private const int YoungReceiptMs = 100;
+
     // Clients wait three seconds for an answer.
     private static readonly TimeSpan FailoverTimeout = TimeSpan.FromSeconds(2);
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(200);
@@ -52,6 +55,8 @@ internal sealed class PoppedMessages(ClusterKnowledge cluster, ProxyOptions opti
         bool isPutOff = false
     )
     {
+        if (options.Time.GetUtcNow().ToUnixTimeMilliseconds() - handle.Receipt.PopTime < YoungReceiptMs)
+            await Task.Delay(ReceiptHandle.LeastAge, TimeProvider.System, cancellationToken).ConfigureAwait(false);
         if (handle.IsExpired(options.Time)) return (Expired, null);
         var header = handle.ToChange(topic, group, invisibleMs, isPutOff);
         if (
