@@ -104,6 +104,9 @@ internal sealed class ClusterBuilder : IResourceAnnotation
     /// <summary>None without the sample.</summary>
     public IEnumerable<int> SamplePorts => SamplePortsAt(_ports.Offset);
 
+    /// <inheritdoc cref="ClusterPorts.IsDisplaced"/>
+    public bool IsDisplaced => _ports.IsDisplaced;
+
     public bool WantsProxyRemoting => _settings.ProxyRemoting ?? _wantsProxyRemoting;
 
     /// <summary>Its place among the AppHost's clusters, from 0.</summary>

@@ -68,6 +68,8 @@ public sealed class LeaderTests
         await Assert.ThrowsAsync<ArgumentException>(() => app.RocketMQ.GetLeaderAsync("broker-x", Ct));
         Assert.Equal("broker-a", (string?)(await app.RunAsync("rocketmq", "kill-leader"))!["node"]);
         Assert.Equal("Unhealthy: broker-a: killed by the command Kill", app.Health("rocketmq"));
+        var again = await app.TryAsync("rocketmq", "kill-leader");
+        Assert.Equal("broker-a has no leader without broker-a; 'start' starts a node", again.Message);
         var refused = await app.TryAsync("broker-a", "pause");
         Assert.Equal("broker-a doesn't run, so 'pause' has no effect; 'start' starts it", refused.Message);
         var limit = app.RocketMQ.WaitTimeout;
@@ -82,6 +84,21 @@ public sealed class LeaderTests
         await app.RunAsync("rocketmq", "stop");
         Assert.All(["rocketmq", "orders", "broker-a", "namesrv-1"], name =>
             Assert.Contains(app.Shown(name).State?.Text, KnownResourceStates.TerminalStates));
+    }
+
+    [Fact]
+    [Trait("Run", "Full")]
+    public async Task A_group_without_a_majority_has_no_leader_to_kill()
+    {
+        await using var app = await RunningApplication.StartAsync(static cluster => cluster.WithTopology("dledger").WithNameServers(1));
+        await app.RocketMQ.WaitUntilHealthyAsync(Ct);
+        var first = (string?)(await app.RunAsync("rocketmq", "kill-leader"))!["node"];
+        var second = (string?)(await app.RunAsync("rocketmq", "kill-leader"))!["node"];
+
+        var third = await app.TryAsync("rocketmq", "kill-leader");
+
+        var killed = string.Join(" or ", ((string?[])[first, second]).Order());
+        Assert.Equal($"broker-a has no leader without {killed}; 'start' starts a node", third.Message);
     }
 
     private static string? RoleInList(RunningApplication app, RocketMQNodeHandle node) =>

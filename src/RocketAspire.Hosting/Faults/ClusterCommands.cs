@@ -30,13 +30,30 @@ internal static class ClusterCommands
         var group = CommandArguments.Choice("group", "Group", "The broker group.", [.. groups.Select(static (one, i) => (one, one, i))]);
         yield return new("kill-leader", "Kill leader", "Kills the leader or the master of a broker group.", async context =>
         {
-            var leader = await cluster.GetLeaderAsync(groups[group.Of(context.Arguments)], context.CancellationToken).ConfigureAwait(false);
+            var chosen = groups[group.Of(context.Arguments)];
+            ThrowIfNoneCanLead(cluster, chosen);
+            var leader = await cluster.GetLeaderAsync(chosen, context.CancellationToken).ConfigureAwait(false);
             await leader.KillAsync(context.CancellationToken).ConfigureAwait(false);
             return new($"{leader} is killed. 'start' starts it with its data.", KeyValuePair.Create("node", (JsonNode?)leader.Name));
         }, NodeStates.IsRunning)
         {
             Arguments = [group],
         };
+    }
+
+    /// <summary>The wait for a leader would last until its limit.</summary>
+    private static void ThrowIfNoneCanLead(RocketMQClusterHandle cluster, string group)
+    {
+        var readiness = ClusterReadiness.Of(cluster.Resource);
+        var candidates = cluster.Resource.Nodes
+            .Where(node => readiness.BrokerOf(node) is ({ IsMaster: true } or { HasElectedMaster: true }) and var broker
+                && broker.BrokerName == group)
+            .ToList();
+        var ended = candidates.FindAll(node => cluster.StateOf(node) is { } state && NodeStates.HasEnded(state));
+        var needed = candidates.Exists(node => readiness.BrokerOf(node)!.IsDLedger) ? (candidates.Count / 2) + 1 : 1;
+        if (ended.Count == 0 || candidates.Count - ended.Count >= needed) return;
+        throw new InvalidOperationException(
+            $"{group} has no leader without {string.Join(" or ", ended.Select(static node => node.Name))}; 'start' starts a node");
     }
 
     private static NodeCommand Command(

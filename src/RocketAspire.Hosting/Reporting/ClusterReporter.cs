@@ -37,6 +37,7 @@ internal sealed partial class ClusterReporter
     private readonly Dictionary<IRocketMQNode, NodeRow> _rows = [];
     private readonly Dictionary<RocketMQClusterResource, bool> _clusters = [];
     private readonly Dictionary<IResource, string> _projects = [];
+    private readonly LeaderLines _leaders = new();
     private readonly Stopwatch _sinceHint = Stopwatch.StartNew();
 
     // Clusters that were ready and have been reported as not ready since.
@@ -88,6 +89,7 @@ internal sealed partial class ClusterReporter
                 {
                     case IRocketMQNode node:
                         await ShowNodeAsync(node, e).ConfigureAwait(false);
+                        if (_clusters.ContainsKey(node.Cluster) && !stopping.IsCancellationRequested) _leaders.Show(node.Cluster);
                         break;
                     case RocketMQClusterResource cluster:
                         await ShowClusterAsync(cluster, e.Snapshot).ConfigureAwait(false);
@@ -121,7 +123,7 @@ internal sealed partial class ClusterReporter
         var state = hasEnded && e.Snapshot.ExitCode is { } code ? string.Create(CultureInfo.InvariantCulture, $"{text} (code {code})")
             : text == KnownResourceStates.Running && e.Snapshot.HealthStatus == HealthStatus.Healthy ? ReadyState
             // A node counts as unhealthy only after it was healthy once. Before that it is starting.
-            : text == KnownResourceStates.Running && WasUp(_rows.GetValueOrDefault(node)) ? "Unhealthy"
+            : text == KnownResourceStates.Running && WasUp(_rows.GetValueOrDefault(node)) ? HealthOf(node)
             : text;
         var isBad = hasEnded || state is "Unhealthy" or NodeStates.Paused or NodeStates.Isolated;
         var row = new NodeRow(node.Name, node.Role, node.Address, state, isBad);
@@ -135,6 +137,10 @@ internal sealed partial class ClusterReporter
             before?.State == KnownResourceStates.Stopping || (e.Snapshot.ExitCode == 0 && _clusters.GetValueOrDefault(node.Cluster));
         if (hasEnded && !wasStopped) await ShowEndAsync(node, e, state).ConfigureAwait(false);
     }
+
+    /// <summary>Asks the probes, because an event can be older than the readiness of the cluster.</summary>
+    private static string HealthOf(IRocketMQNode node) =>
+        ClusterReadiness.Of(node.Cluster).ProblemsOf([node]) is null ? ReadyState : "Unhealthy";
 
     private static bool WasUp(NodeRow? before) => before?.State is ReadyState or "Unhealthy" or NodeStates.Paused or NodeStates.Isolated;
 
@@ -191,6 +197,9 @@ internal sealed partial class ClusterReporter
                         + $"{cluster.DataPath} ({kept})"
                 )
             );
+            if (ClusterBuilder.Of(cluster).IsDisplaced)
+                cluster.Notices.Say($"{cluster.Name} has moved to free ports, because another cluster on this machine has the usual ones");
+            _leaders.Show(cluster);
             if (_outcome.EndsHost && cluster.Topology is { } topology) ShowNextStep(cluster, topology.NameServerList);
         }
         else if (isReady && _lost.Remove(cluster))

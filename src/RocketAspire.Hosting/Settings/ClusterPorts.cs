@@ -18,6 +18,9 @@ internal sealed class ClusterPorts(IDistributedApplicationBuilder app, RocketMQS
 
     public int Offset => _block?.Offset ?? settings.PortOffset ?? 0;
 
+    /// <summary>Whether the cluster has a free block only because another program's cluster has the usual ports.</summary>
+    public bool IsDisplaced { get; private set; }
+
     /// <summary>Chooses once, however often the cluster is planned anew: its nodes keep their ports.</summary>
     /// <param name="place">Places the cluster at an offset; null while its plan can't work.</param>
     /// <param name="isFree">Whether all ports of what stands there are free.</param>
@@ -41,6 +44,6 @@ internal sealed class ClusterPorts(IDistributedApplicationBuilder app, RocketMQS
         // The first cluster has the ports that the user asked for.
         if (app.Resources.OfType<RocketMQClusterResource>().Any(static other => other.Nodes.Count > 0)) return true;
         if (settings.HasPortOffset) return false;
-        return app.Configuration.GetValue<bool>("DcpPublisher:RandomizePorts") || PortBlock.IsUsualTaken();
+        return app.Configuration.GetValue<bool>("DcpPublisher:RandomizePorts") || (IsDisplaced = PortBlock.IsUsualTaken());
     }
 }

@@ -30,7 +30,7 @@ internal sealed class ComposePublisher(Publication cluster)
             [.. publisher.Files()],
             [
                 .. cluster.Nodes.Select(n => $"{n.Name} ({n.Role}) on port {n.Port}"),
-                (cluster.HasProxy ? $"proxy for gRPC clients on {publisher.Proxy}, " : "") + $"dashboard on {publisher.Dashboard}",
+                (cluster.HasProxy ? $"proxy for gRPC clients on {publisher.Proxy}, " : "") + $"Apache's dashboard on {publisher.Dashboard}",
                 host is null ? "ports are open only on 127.0.0.1" : "ports are open on all addresses, except the dashboard's",
             ],
             "docker compose -f {folder}/docker-compose.yml up -d --wait")
