@@ -8,8 +8,11 @@ builder.AddRocketMQProducer("orders");
 builder.AddRocketMQConsumer<ShipmentHandler, OrderShipped>(
     "tracking", consumer => consumer.ConsumeFromWhere = ConsumeFromWhere.FirstOffset);
 builder.Services.AddSingleton<OrderStore>();
+// A wrong request gets a short problem as its response, also during development.
+builder.Services.AddProblemDetails().Configure<RouteHandlerOptions>(routes => routes.ThrowOnBadRequest = false);
 
 var app = builder.Build();
+app.UseStatusCodePages();
 app.MapDefaultEndpoints();
 
 app.MapPost("/orders", async (OrderPlaced order, IRocketMQProducer producer, OrderStore orders, CancellationToken cancellationToken) =>
