@@ -11,6 +11,7 @@ internal static class TestServerSnippets
     public static async Task TryAsync(byte[] order)
     {
         await using var rocketmq = await RocketMQTestServer.StartAsync();
+        // Start your service here, with rocketmq.ConnectionString; its group is "parcels".
         await using var shop = await RocketMQProducer.StartAsync(
             new RocketMQProducerOptions { NameServers = rocketmq.ConnectionString, Group = "shop" }
         );

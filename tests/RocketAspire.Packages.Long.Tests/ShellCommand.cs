@@ -32,6 +32,8 @@ internal sealed class ShellCommand : IAsyncDisposable
 
     public string Output => string.Join('\n', _lines);
 
+    public int Id => _process.Id;
+
     public bool HasExited => _process.HasExited;
 
     public async Task<int> ExitAsync(TimeSpan limit)

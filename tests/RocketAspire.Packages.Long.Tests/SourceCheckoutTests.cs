@@ -1,0 +1,55 @@
+using System.Text.RegularExpressions;
+using RocketAspire.TestSupport;
+
+namespace RocketAspire.Packages.Long.Tests;
+
+/// <summary>The project file of docs/source-checkout.md with the program of docs/apphost.md, beside a clone.</summary>
+public sealed class SourceCheckoutTests
+{
+    private static readonly TimeSpan BuildLimit = TimeSpan.FromMinutes(10);
+
+    private static readonly Dictionary<string, string> Variables = new() { ["MSBUILDDISABLENODEREUSE"] = "1" };
+
+    [Fact]
+    [Trait("Run", "Full")]
+    public async Task An_AppHost_that_imports_the_checkout_starts_a_cluster()
+    {
+        Assert.SkipWhen(OperatingSystem.IsWindows(), "the test ends the AppHost with a signal");
+        using var folder = new TemporaryFolder();
+        Assert.Equal(0, (await Programs.RunAsync(folder.Path, Variables, "git", "clone", "--quiet", Checkout.Root, "RocketAspire")).Code);
+        Write(folder["Shop/Shop.csproj"], """
+            <Project Sdk="Microsoft.NET.Sdk">
+              <PropertyGroup><OutputType>Exe</OutputType><TargetFramework>net10.0</TargetFramework></PropertyGroup>
+            </Project>
+            """);
+        Write(folder["Shop/Program.cs"], "return 0;");
+        Write(folder["Shop.AppHost/Shop.AppHost.csproj"], Block("source-checkout.md", "<Project Sdk="));
+        Write(folder["Shop.AppHost/AppHost.cs"], Block("apphost.md", "var builder = "));
+        Write(folder["Shop.AppHost/Properties/launchSettings.json"], Regex.Replace(
+            Block("apphost.md", "{"), @"(?<=127\.0\.0\.1:)\d+", static _ => $"{FreePorts.Next()}"));
+
+        await using var host = new ShellCommand(
+            "bash", "exec dotnet run --project Shop.AppHost", folder.Path, new(Variables) { ["RocketMQ__PortOffset"] = "auto" });
+
+        await Eventually.TrueAsync(
+            "cluster, console and dashboard",
+            () => host.HasExited || ((string[])["rocketmq is ready in", "console: http", "Login to the dashboard"])
+                .All(line => host.Output.Contains(line, StringComparison.Ordinal)),
+            BuildLimit);
+        Assert.False(host.HasExited, host.Output);
+        Signals.Send(host.Id, Signals.Terminate);
+        Assert.Equal(0, await host.ExitAsync(Eventually.Limit));
+    }
+
+    private static string Block(string page, string start) =>
+        File.ReadAllText(Path.Combine(Checkout.Root, "docs", page)).Split("```")
+            .Where(static (_, index) => index % 2 == 1)
+            .Select(static block => block[(block.IndexOf('\n', StringComparison.Ordinal) + 1)..])
+            .First(block => block.StartsWith(start, StringComparison.Ordinal));
+
+    private static void Write(string path, string text)
+    {
+        Directory.CreateDirectory(Path.GetDirectoryName(path)!);
+        File.WriteAllText(path, text);
+    }
+}
