@@ -44,7 +44,8 @@ public sealed partial class FirstRunTests
 
         Assert.True(first.Code == 0, first.Output);
         Assert.Single(first.Output.Split('\n'), static line => line.Contains("This happens once", StringComparison.Ordinal));
-        Assert.StartsWith("usage: ", second.Output, StringComparison.Ordinal);
+        Assert.Contains("usage: ", second.Output, StringComparison.Ordinal);
+        Assert.DoesNotContain("This happens once", second.Output, StringComparison.Ordinal);
         Assert.False(File.Exists(Path.Combine(clone, "src/RocketAspire.Console/bin/Debug/net10.0/RocketAspire.Console.dll")));
         Assert.False(File.Exists(Path.Combine(clone, "samples/OrderApi/bin/Debug/net10.0/OrderApi.dll")));
 
