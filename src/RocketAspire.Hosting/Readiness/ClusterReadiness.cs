@@ -139,7 +139,7 @@ internal sealed class ClusterReadiness : IResourceAnnotation
         new CurrentHealth(Health, () => !WasReady).AddTo(options, _cluster);
     }
 
-    private HealthCheckResult HealthOf(IRocketMQNode node) => Reason(node, StatusOf(node)) is { } reason
+    public HealthCheckResult HealthOf(IRocketMQNode node) => Reason(node, StatusOf(node)) is { } reason
         ? HealthCheckResult.Unhealthy($"{node.Name}: {reason}")
         : HealthCheckResult.Healthy();
 

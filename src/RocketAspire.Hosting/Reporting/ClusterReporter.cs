@@ -123,7 +123,7 @@ internal sealed partial class ClusterReporter
         var state = hasEnded && e.Snapshot.ExitCode is { } code ? string.Create(CultureInfo.InvariantCulture, $"{text} (code {code})")
             : text == KnownResourceStates.Running && e.Snapshot.HealthStatus == HealthStatus.Healthy ? ReadyState
             // A node counts as unhealthy only after it was healthy once. Before that it is starting.
-            : text == KnownResourceStates.Running && WasUp(_rows.GetValueOrDefault(node)) ? HealthOf(node)
+            : text == KnownResourceStates.Running && WasUp(_rows.GetValueOrDefault(node)) ? HealthOf(node, e.Snapshot)
             : text;
         var isBad = hasEnded || state is "Unhealthy" or NodeStates.Paused or NodeStates.Isolated;
         var row = new NodeRow(node.Name, node.Role, node.Address, state, isBad);
@@ -139,8 +139,14 @@ internal sealed partial class ClusterReporter
     }
 
     /// <summary>Asks the probes, because an event can be older than the readiness of the cluster.</summary>
-    private static string HealthOf(IRocketMQNode node) =>
-        ClusterReadiness.Of(node.Cluster).ProblemsOf([node]) is null ? ReadyState : "Unhealthy";
+    private static string HealthOf(IRocketMQNode node, CustomResourceSnapshot snapshot)
+    {
+        var usersChecks = snapshot.HealthReports.Where(report => report.Name != ClusterReadiness.KeyOf(node));
+        return ClusterReadiness.Of(node.Cluster).HealthOf(node).Status == HealthStatus.Healthy
+            && usersChecks.All(static report => report.Status == HealthStatus.Healthy)
+                ? ReadyState
+                : "Unhealthy";
+    }
 
     private static bool WasUp(NodeRow? before) => before?.State is ReadyState or "Unhealthy" or NodeStates.Paused or NodeStates.Isolated;
 
@@ -197,7 +203,7 @@ internal sealed partial class ClusterReporter
                         + $"{cluster.DataPath} ({kept})"
                 )
             );
-            if (ClusterBuilder.Of(cluster).IsDisplaced)
+            if (cluster.Existing is null && ClusterBuilder.Of(cluster).IsDisplaced)
                 cluster.Notices.Say($"{cluster.Name} has moved to free ports, because another cluster on this machine has the usual ones");
             _leaders.Show(cluster);
             if (_outcome.EndsHost && cluster.Topology is { } topology) ShowNextStep(cluster, topology.NameServerList);
