@@ -32,7 +32,8 @@ internal static class OnDemandBuilds
             // The projects share references, and so do two AppHosts of one checkout.
             using var turn = await TakeTurnAsync(app.AppHostDirectory, cancellationToken).ConfigureAwait(false);
             if (project.IsCurrent) return;
-            notices.SayOfPart($"building {title} before it starts{(project.WasBuilt ? ", because sources have changed" : "; this happens once")}");
+            var reason = project.WasBuilt ? ", because sources have changed" : "; this happens once";
+            notices.SayOfPart($"building {title} before it starts{reason}");
             if (await BuildAsync(project, cancellationToken).ConfigureAwait(false) is not { } output) return;
             var problem = $"{title} doesn't start, because its build failed; try {project.Command}";
             notices.WarnOfPart(problem + Environment.NewLine + output.TrimEnd());
