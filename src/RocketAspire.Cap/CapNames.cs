@@ -55,12 +55,13 @@ internal static class CapNames
             return $"the subscriptions '{first}' and '{second}' would both use the topic '{topic}': rename one of them, or set "
                 + $"{nameof(RocketMQCapOptions.TopicName)} in all applications that publish or subscribe to them";
         }
-        foreach (var one in subscriptions.GroupBy(static one => one.Name, static one => one.Group, StringComparer.Ordinal))
+        foreach (var shared in subscriptions.GroupBy(one => options.GroupName(one.Group, options.TopicName(one.Name))))
         {
-            if (Collision(one.Distinct(StringComparer.Ordinal), group => options.GroupName(group, options.TopicName(one.Key)))
-                is ({ } shared, { } left, { } right))
+            if (shared.DistinctBy(static one => one.Group).OrderBy(static one => one.Group, StringComparer.Ordinal).ToList()
+                is [var left, var right, ..])
             {
-                return $"the groups '{left}' and '{right}' of the subscription '{one.Key}' would both use the consumer group '{shared}', "
+                var of = left.Name == right.Name ? $"subscription '{left.Name}'" : $"subscriptions '{left.Name}' and '{right.Name}'";
+                return $"the groups '{left.Group}' and '{right.Group}' of the {of} would both use the consumer group '{shared.Key}', "
                     + "and each would receive only a part of the messages: rename one of them";
             }
         }

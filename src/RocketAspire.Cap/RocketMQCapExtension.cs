@@ -6,21 +6,23 @@ using RocketAspire.Client.DependencyInjection;
 
 namespace RocketAspire.Cap;
 
-/// <summary>Adds the transport to an application.</summary>
+/// <summary>Adds the transport to an application. The settings of repeated calls merge.</summary>
 /// <param name="connection">A connection string's name, or name servers; null: the settings come from <paramref name="configure"/>.</param>
 /// <param name="configure">Changes the settings last.</param>
 internal sealed class RocketMQCapExtension(string? connection, Action<RocketMQCapOptions>? configure) : ICapOptionsExtension
 {
+    private static readonly CallMerge Merge =
+        new("CAP's only transport", "keep one call, and use AddKeyedRocketMQProducer for another cluster");
+
+    private bool IsAddress => connection?.Contains(':', StringComparison.Ordinal) == true;
+
+    private string? Connection => connection;
+
     public void AddServices(IServiceCollection services)
     {
+        if (!ServiceCalls.Add<SharedProducer, RocketMQCapExtension>(services, null, this)) return;
         services.AddSingleton(new CapMessageQueueMakerService("RocketMQ"));
-        services.AddOptions<RocketMQCapOptions>().Configure<IServiceProvider>((options, provider) =>
-        {
-            if (connection?.Contains(':', StringComparison.Ordinal) == true) options.ConnectionString = connection;
-            else if (connection is not null) options.ReadFrom(provider.GetRequiredService<IConfiguration>(), connection);
-            configure?.Invoke(options);
-            KeyedConnection.Apply(options);
-        });
+        services.AddOptions<RocketMQCapOptions>().Configure<IServiceProvider>(Configure);
         services.AddSingleton<SharedProducer>();
         services.AddSingleton<TopicSetup>();
         services.AddSingleton<ITransport, RocketMQTransport>();
@@ -28,5 +30,43 @@ internal sealed class RocketMQCapExtension(string? connection, Action<RocketMQCa
         services.AddSingleton<IConsumerClientFactory>(static provider => provider.GetRequiredService<RocketMQConsumerClientFactory>());
         services.AddHostedService<TransportService>();
         CheckedPublisher.Register(services);
+    }
+
+    /// <exception cref="InvalidOperationException">Two calls contradict each other.</exception>
+    private static void Configure(RocketMQCapOptions options, IServiceProvider provider)
+    {
+        var calls = provider.GetServices<RocketMQCapExtension>().ToList();
+        if (calls is [var only])
+        {
+            only.Change(only.Read(options, provider));
+            return;
+        }
+
+        var changes = calls.ConvertAll(call => call.ByCode(provider));
+        var named = calls.Zip(changes).Where(static pair => pair.First.Connection is not null)
+            .DistinctBy(static pair => pair.First.Connection).Select(static pair => pair.Second).ToList();
+        if (named.Find(call => !ClusterIdentity.AreSame(named[0].After, call.After)) is { } other)
+            throw ServiceCalls.OtherCluster(Merge, named[0].Call, other.Call);
+        Merge.Settings(options, changes);
+    }
+
+    private CallChange<RocketMQCapOptions> ByCode(IServiceProvider provider)
+    {
+        // A connection string with keys can contain a secret.
+        var argument = connection is null || connection.Contains('=', StringComparison.Ordinal) ? "…" : $"\"{connection}\"";
+        return new($"UseRocketMQ({argument})", configure, Read(new(), provider), Change(Read(new(), provider)));
+    }
+
+    private RocketMQCapOptions Read(RocketMQCapOptions options, IServiceProvider provider)
+    {
+        if (IsAddress) options.ConnectionString = connection;
+        else if (connection is not null) options.ReadFrom(provider.GetRequiredService<IConfiguration>(), connection);
+        return options;
+    }
+
+    private RocketMQCapOptions Change(RocketMQCapOptions options)
+    {
+        configure?.Invoke(options);
+        return options;
     }
 }

@@ -133,19 +133,11 @@ internal sealed class RocketMQConsumerClient(
         catch (Exception e) when (e is InvalidDataException or JsonException)
         {
             Log.MessageUnreadable(_logger, message, group, e);
-            return ConsumeResult.DeadLetter;
+            return ConsumeResult.DeadLetterBecause($"CAP can't read the message: {e.Message}");
         }
 
         foreach (var (header, value) in _options.CustomHeadersBuilder?.Invoke(message, services) ?? []) received.Headers[header] = value;
-        try
-        {
-            return await PassToCapAsync(received, cancellationToken).ConfigureAwait(false);
-        }
-        catch (OperationCanceledException) when (_stopping.Task.IsCompleted)
-        {
-            // The handler ran longer than the consumer waits at its end.
-            return ConsumeResult.Unfinished;
-        }
+        return await PassToCapAsync(received, cancellationToken).ConfigureAwait(false);
     }
 
     private async ValueTask<ConsumeResult> PassToCapAsync(TransportMessage message, CancellationToken cancellationToken)

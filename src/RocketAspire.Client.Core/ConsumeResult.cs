@@ -81,6 +81,9 @@ public readonly record struct ConsumeResult
     public static ConsumeResult SuspendAfter(TimeSpan time) => new(
         ConsumeAction.Suspend, suspendFor: TimeSpan.FromMilliseconds(Math.Clamp(time.TotalMilliseconds, 10, 30_000)));
 
+    /// <summary>Like <see cref="RetryLater"/>, with the reason that the message gets when it has no retry left.</summary>
+    internal static ConsumeResult RetryBecause(string reason) => RetryLater with { DeadLetterReason = DeadLetters.Fit(reason) };
+
     /// <summary>Returns the result for one message of the call.</summary>
     internal ConsumeResult For(RocketMQReceivedMessage message) =>
         Unreadable?.GetValueOrDefault(message) is { } reason ? DeadLetterBecause(reason) : this;

@@ -4,6 +4,7 @@ namespace RocketAspire.Client;
 public interface IPayloadSerializer
 {
     /// <summary>Returns the body for a payload; at least one byte.</summary>
+    /// <typeparam name="T">The type of the sender's variable, which can be a base type of the payload.</typeparam>
     ReadOnlyMemory<byte> Serialize<T>(T payload);
 
     /// <summary>Reads a body.</summary>

@@ -3,6 +3,7 @@ using System.Runtime.CompilerServices;
 using System.Text.Json;
 using System.Text.Json.Serialization;
 using System.Text.Json.Serialization.Metadata;
+using RocketAspire.Client.Messages;
 
 namespace RocketAspire.Client;
 
@@ -33,8 +34,11 @@ public sealed class JsonPayloadSerializer : IPayloadSerializer
     /// <summary>Names in camelCase and numbers also in quotes, as ASP.NET Core reads and writes them.</summary>
     public static JsonPayloadSerializer Default { get; } = new(new JsonSerializerOptions(JsonSerializerDefaults.Web));
 
+    /// <summary>Writes all members of the payload, also when <typeparamref name="T"/> is its base type.</summary>
     /// <exception cref="NotSupportedException">The options don't know the type.</exception>
-    public ReadOnlyMemory<byte> Serialize<T>(T payload) => JsonSerializer.SerializeToUtf8Bytes(payload, TypeInfo<T>(_options.Value.Given));
+    public ReadOnlyMemory<byte> Serialize<T>(T payload) => typeof(T).IsValueType || payload is null
+        ? JsonSerializer.SerializeToUtf8Bytes(payload, TypeInfo<T>(_options.Value.Given))
+        : JsonSerializer.SerializeToUtf8Bytes(payload, WriterOf(typeof(T), payload.GetType(), _options.Value.Given));
 
     /// <exception cref="JsonException">The body is no such JSON, or <c>null</c>.</exception>
     /// <exception cref="NotSupportedException">The options don't know the type.</exception>
@@ -63,6 +67,20 @@ public sealed class JsonPayloadSerializer : IPayloadSerializer
 
     /// <exception cref="NotSupportedException">The options don't know the type.</exception>
     internal void Check<T>() => TypeInfo<T>(_options.Value.Given);
+
+    /// <summary>System.Text.Json by itself writes only the members of the declared type.</summary>
+    private static JsonTypeInfo WriterOf(Type declared, Type actual, JsonSerializerOptions options)
+    {
+        // Handlers read a bound type, whatever the sender's variable is.
+        declared = TypeBinding.Of(actual)?.Type ?? declared;
+        if (declared == actual || !options.TryGetTypeInfo(declared, out var ofDeclared)) return options.GetTypeInfo(actual);
+        // Collections, converters and type discriminators have their own rules, and a generated proxy adds only its machinery.
+        if (ofDeclared is not { Kind: JsonTypeInfoKind.Object, PolymorphismOptions: null } || actual.Assembly.IsDynamic) return ofDeclared;
+        if (!declared.IsInterface || ofDeclared.Properties.Count == 0) return options.GetTypeInfo(actual);
+        // A class can implement the members of an interface explicitly, or under other JSON names.
+        return options.TryGetTypeInfo(actual, out var ofActual)
+            && ofDeclared.Properties.All(member => ofActual.Properties.Any(own => own.Name == member.Name)) ? ofActual : ofDeclared;
+    }
 
     private static T Read<T>(ReadOnlyMemory<byte> body, JsonTypeInfo<T> typeInfo) =>
         JsonSerializer.Deserialize(body.Span, typeInfo) ?? throw new JsonException($"the body is null, not a {typeof(T).Name}");

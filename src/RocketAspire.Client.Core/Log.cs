@@ -44,10 +44,24 @@ internal static partial class Log
     [LoggerMessage(12, LogLevel.Warning, "Broker {Broker} did not store the progress: {Reason}. The consumer tries again")]
     public static partial void ProgressNotStored(ILogger logger, string broker, string reason);
 
-    [LoggerMessage(13, LogLevel.Information, "The consumer starts reading queue {Queue}")]
+    [LoggerMessage(13, LogLevel.Debug, "The consumer starts reading queue {Queue}")]
     public static partial void QueueAdded(ILogger logger, MessageQueue queue);
 
-    [LoggerMessage(14, LogLevel.Information, "The consumer releases queue {Queue}")]
+    [LoggerMessage(200, LogLevel.Information, "The consumer now reads {Count} queues of {Topic}")]
+    public static partial void QueuesChanged(ILogger logger, int count, string topic);
+
+    [LoggerMessage(201, LogLevel.Information,
+        "The consumer's stop ended the handler of message {Message} of {Queue}. The group receives the message again")]
+    public static partial void HandlerStopped(ILogger logger, string message, MessageQueue queue);
+
+    [LoggerMessage(202, LogLevel.Warning, "Consumer {Group} has no handler for message {Message} with topic {Topic} and tag {Tag}. It "
+        + "retries the message, because another instance may have one. If none has, add one with AddRocketMQConsumer")]
+    public static partial void NoHandler(ILogger logger, string group, string message, string topic, string? tag);
+
+    [LoggerMessage(203, LogLevel.Warning, "Consumer {Group} has no handler for {Messages} of its configured subscriptions. {Consequence}")]
+    public static partial void DeclaredWithoutHandler(ILogger logger, string group, string messages, string consequence);
+
+    [LoggerMessage(14, LogLevel.Debug, "The consumer releases queue {Queue}")]
     public static partial void QueueReleased(ILogger logger, MessageQueue queue);
 
     [LoggerMessage(15, LogLevel.Warning, "Broker {Broker} did not change the queue locks: {Reason}")]

@@ -6,6 +6,7 @@ using RocketAspire.Client.Common;
 using RocketAspire.Client.Liveness;
 using RocketAspire.Client.Messages;
 using RocketAspire.Client.Routing;
+using RocketAspire.Protocol.Bodies;
 
 namespace RocketAspire.Client;
 
@@ -73,6 +74,9 @@ public sealed class RocketMQClient : IAsyncDisposable
         await Routes.DisposeAsync().ConfigureAwait(false);
         await Connection.DisposeAsync().ConfigureAwait(false);
     }
+
+    /// <summary>Returns the address at which consumers reach a queue's broker; null: no route contains it.</summary>
+    internal string? AddressOf(MessageQueue queue) => Routes.ReaderOf(queue.BrokerName, BrokerData.MasterId, null)?.Address;
 
     private static string CreateId(string? instanceName)
     {

@@ -17,6 +17,7 @@ public sealed class RocketMQConsumer : IAsyncDisposable
     private readonly ILogger _logger;
     private readonly IConsumption _consumption;
     private readonly GroupSession _session;
+    private readonly MessageHandler _handler;
     private readonly MessageTracer? _tracer;
     private int _disposed;
 
@@ -46,7 +47,7 @@ public sealed class RocketMQConsumer : IAsyncDisposable
 
         _options = options;
         var group = Namespaces.Wrap(options.Namespace, options.Group);
-        var handler = new MessageHandler(client, options, group, handle, _logger);
+        var handler = _handler = new MessageHandler(client, options, group, handle, _logger);
         _consumption = options.Pop
             ? new PopConsumption(client, ownsClient, options, group, handler, OnOverloadChangedAsync, _logger)
             : new QueueConsumption(client, ownsClient, options, group, handler, OnOverloadChangedAsync, _logger);
@@ -130,8 +131,11 @@ public sealed class RocketMQConsumer : IAsyncDisposable
     /// </summary>
     /// <exception cref="RocketMQNameServersUnavailableException">No name server answers.</exception>
     /// <exception cref="RocketMQResponseException">A broker doesn't support the subscription's filter.</exception>
-    public ValueTask SubscribeAsync(TopicSubscription subscription, CancellationToken cancellationToken = default) =>
-        _session.SubscribeAsync(SubscriptionBuilder.Build(subscription, _options.Namespace, Client.Time), cancellationToken);
+    public ValueTask SubscribeAsync(TopicSubscription subscription, CancellationToken cancellationToken = default)
+    {
+        _options.Routes?.Subscribing(subscription);
+        return _session.SubscribeAsync(SubscriptionBuilder.Build(subscription, _options.Namespace, Client.Time), cancellationToken);
+    }
 
     /// <summary>
     /// Ends the subscription to a topic. The group's progress stays at the brokers, so that a later subscription continues there. Retries
@@ -196,12 +200,13 @@ public sealed class RocketMQConsumer : IAsyncDisposable
 
     /// <summary>
     /// Stops fetching, waits for running handlers (up to <see cref="RocketMQEndpointOptions.StopGrace"/>, then one more second with their
-    /// tokens cancelled), stores the progress and leaves the group. Messages whose handlers never end are logged, and the group receives
-    /// them again.
+    /// tokens cancelled), stores the progress and leaves the group. The group receives the messages of cancelled handlers again, and they
+    /// don't become dead letters.
     /// </summary>
     public async ValueTask DisposeAsync()
     {
         if (Interlocked.Exchange(ref _disposed, 1) != 0) return;
+        _handler.IsStopping = true;
         var left = await _consumption.StopAsync().ConfigureAwait(false);
         if (left.Count > 0) Log.HandlersUnfinished(_logger, Group, left.Count, string.Join(", ", left.Take(20)));
         if (_tracer is not null) await _tracer.DisposeAsync().ConfigureAwait(false);

@@ -165,4 +165,11 @@ public sealed record RocketMQConsumerOptions : RocketMQEndpointOptions
     /// Apache uses <c>~/.rocketmq_offsets/CLIENT/GROUP/offsets.json</c>.
     /// </summary>
     public string? OffsetFile { get; init; }
+
+    /// <summary>Reads the payloads of received messages. In an application, the registered one.</summary>
+    public IPayloadSerializer Serializer { get; init => field = value ?? throw new ArgumentNullException(nameof(value)); } =
+        JsonPayloadSerializer.Default;
+
+    /// <summary>Null: one handler gets all messages.</summary>
+    internal IHandlerRoutes? Routes { get; init; }
 }

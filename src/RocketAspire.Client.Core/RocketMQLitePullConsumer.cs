@@ -147,7 +147,7 @@ public sealed class RocketMQLitePullConsumer : IAsyncDisposable
     /// </summary>
     /// <exception cref="InvalidOperationException">Another reader is active.</exception>
     public IAsyncEnumerable<RocketMQReceivedMessage> ReadAllAsync(CancellationToken cancellationToken = default) =>
-        new Turns(this, ReadAsync(cancellationToken));
+        ReaderSpans.Around(new Turns(this, ReadAsync(cancellationToken)));
 
     private async IAsyncEnumerable<RocketMQReceivedMessage> ReadAsync([EnumeratorCancellation] CancellationToken cancellationToken)
     {
@@ -160,6 +160,7 @@ public sealed class RocketMQLitePullConsumer : IAsyncDisposable
             {
                 var messages = queue.Take(_options.PullBatchSize, exclusively: false);
                 if (messages.Count == 0) continue;
+                foreach (var message in messages) message.Serializer = _options.Serializer;
                 var next = 0;
                 var observers = _observers.Now;
                 var receive = observers.Count == 0 ? null : Observe(messages, Client.Time.GetElapsedTime(asked));
@@ -263,7 +264,11 @@ public sealed class RocketMQLitePullConsumer : IAsyncDisposable
     }
 
     private ReceiveObservation Observe(IReadOnlyList<RocketMQReceivedMessage> messages, TimeSpan took) =>
-        new(_session.Settings.Group, Client.ClientId, messages, took) { Namespace = _options.Namespace ?? "" };
+        new(_session.Settings.Group, Client.ClientId, messages, took)
+        {
+            Namespace = _options.Namespace ?? "",
+            BrokerAddress = Client.AddressOf(messages[0].Queue),
+        };
 
     private void Offer(ConsumerQueue queue)
     {

@@ -54,4 +54,8 @@ public sealed record RocketMQLitePullOptions : RocketMQEndpointOptions
 
     /// <summary>The assignment of queues to members; must be the same in all members of a group.</summary>
     public IAllocateStrategy AllocateStrategy { get; init; } = AllocateStrategies.Averagely;
+
+    /// <summary>Reads the payloads of received messages.</summary>
+    public IPayloadSerializer Serializer { get; init => field = value ?? throw new ArgumentNullException(nameof(value)); } =
+        JsonPayloadSerializer.Default;
 }

@@ -2,6 +2,7 @@ using System.Collections.ObjectModel;
 using System.Diagnostics.CodeAnalysis;
 using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
+using RocketAspire.Client.Messages;
 
 namespace RocketAspire.Client;
 
@@ -21,19 +22,19 @@ public sealed record RocketMQMessage
         Body = body;
     }
 
-    /// <summary>A message whose body holds a payload.</summary>
+    /// <summary>A message whose body holds a payload, with the tag of its <see cref="RocketMQTopicAttribute"/>.</summary>
     /// <param name="topic">The topic without its namespace.</param>
     /// <param name="payload">What consumers get by <see cref="RocketMQReceivedMessage.Read{T}(IPayloadSerializer?)"/>.</param>
     /// <param name="serializer">Null: <see cref="JsonPayloadSerializer.Default"/>.</param>
     public static RocketMQMessage Of<T>(string topic, T payload, IPayloadSerializer? serializer = null) =>
-        new(topic, (serializer ?? JsonPayloadSerializer.Default).Serialize(payload));
+        new(topic, (serializer ?? JsonPayloadSerializer.Default).Serialize(payload)) { Tag = TypeBinding.Of(payload?.GetType())?.Tag };
 
     /// <summary>A message whose body holds a payload as JSON; needs no reflection.</summary>
     /// <param name="topic">The topic without its namespace.</param>
     /// <param name="payload">What consumers get by <see cref="RocketMQReceivedMessage.Read{T}(JsonTypeInfo{T})"/>.</param>
     /// <param name="typeInfo">From a generated <see cref="System.Text.Json.Serialization.JsonSerializerContext"/>.</param>
     public static RocketMQMessage Of<T>(string topic, T payload, JsonTypeInfo<T> typeInfo) =>
-        new(topic, JsonSerializer.SerializeToUtf8Bytes(payload, typeInfo));
+        new(topic, JsonSerializer.SerializeToUtf8Bytes(payload, typeInfo)) { Tag = TypeBinding.Of(payload?.GetType())?.Tag };
 
     public required string Topic { get; init; }
 

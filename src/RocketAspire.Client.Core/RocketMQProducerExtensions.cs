@@ -1,9 +1,35 @@
+using RocketAspire.Client.Messages;
+
 namespace RocketAspire.Client;
 
 /// <summary>Sends an application's objects with the producer's <see cref="IRocketMQProducer.Serializer"/>.</summary>
 public static class RocketMQProducerExtensions
 {
-    /// <summary>Sends a payload. For a tag, keys and other options, send a message of <see cref="CreateMessage"/>.</summary>
+    /// <summary>Sends a payload with the topic and tag of its type's <see cref="RocketMQTopicAttribute"/>.</summary>
+    /// <param name="producer">The producer.</param>
+    /// <param name="payload">The object to serialize.</param>
+    /// <param name="cancellationToken">Stops waiting; a broker may store the message nevertheless.</param>
+    /// <inheritdoc cref="RocketMQProducer.SendAsync(RocketMQMessage, CancellationToken)" path="/exception"/>
+    public static ValueTask<SendResult> SendAsync<T>(
+        this IRocketMQProducer producer, T payload, CancellationToken cancellationToken = default) =>
+        producer.SendAsync(producer.CreateMessage(payload), cancellationToken);
+
+    /// <summary>
+    /// Returns a message with the topic and tag of its payload's <see cref="RocketMQTopicAttribute"/>; <c>with</c> sets other options.
+    /// </summary>
+    /// <param name="producer">The producer whose serializer writes the body.</param>
+    /// <param name="payload">The object to serialize.</param>
+    /// <exception cref="ArgumentException">The payload is null, or its type lacks the attribute.</exception>
+    public static RocketMQMessage CreateMessage<T>(this IRocketMQProducer producer, T payload)
+    {
+        var type = payload?.GetType() ?? throw new ArgumentNullException(nameof(payload));
+        var bound = TypeBinding.Of(type) ?? throw new ArgumentException(
+            $"the type {type.Name} has no topic: add [RocketMQTopic(\"TOPIC\", \"TAG\")] to it, or pass a topic and then the payload",
+            nameof(payload));
+        return producer.CreateMessage(bound.Topic, payload);
+    }
+
+    /// <summary>Sends a payload. For a tag, keys and other options, send a message of <c>CreateMessage</c>.</summary>
     /// <param name="producer">The producer.</param>
     /// <param name="topic">The topic without its namespace.</param>
     /// <param name="payload">The object to serialize. An array or memory of bytes becomes the body unchanged.</param>

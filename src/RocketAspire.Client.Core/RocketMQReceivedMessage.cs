@@ -5,6 +5,7 @@ using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
 using RocketAspire.Client.Messages;
 using RocketAspire.Client.Popping;
+using RocketAspire.Client.Telemetry;
 using RocketAspire.Protocol.Messages;
 using WireId = RocketAspire.Protocol.Messages.MessageId;
 
@@ -159,6 +160,11 @@ public sealed class RocketMQReceivedMessage
     /// <summary>Null: the message wasn't popped.</summary>
     internal PopLease? Lease { get; set; }
 
+    internal IPayloadSerializer Serializer { get; set; } = JsonPayloadSerializer.Default;
+
+    /// <summary>The call of a receiver or pulling consumer that returned the message; null: there is none, or it isn't traced.</summary>
+    internal ReceiveObservation? Receive { get; set; }
+
     /// <summary>The consumer has finished the message. Guarded by the queue's lock.</summary>
     internal bool Finished { get; set; }
 
@@ -177,9 +183,10 @@ public sealed class RocketMQReceivedMessage
         _properties is { } parsed ? parsed.GetValueOrDefault(name) : MessageProperties.Get(Record.Properties.Span, name);
 
     /// <summary>Returns the body's payload.</summary>
-    /// <param name="serializer">Null: <see cref="JsonPayloadSerializer.Default"/>.</param>
+    /// <param name="serializer">Null: that of the consumer or producer that got the message; in an application, the registered one.
+    /// </param>
     /// <exception cref="JsonException">The body is no such JSON; other serializers throw their own exceptions.</exception>
-    public T Read<T>(IPayloadSerializer? serializer = null) => (serializer ?? JsonPayloadSerializer.Default).Deserialize<T>(Body);
+    public T Read<T>(IPayloadSerializer? serializer = null) => (serializer ?? Serializer).Deserialize<T>(Body);
 
     /// <summary>Returns the body's payload, which is JSON; needs no reflection.</summary>
     /// <exception cref="JsonException">The body is no such JSON, or <c>null</c>.</exception>
@@ -201,6 +208,13 @@ public sealed class RocketMQReceivedMessage
         Flag = Flag,
         Properties = UserProperties,
     };
+
+    /// <summary>
+    /// For a message of <see cref="RocketMQReceiver.ReceiveAsync"/>: continues its producer's trace and baggage in a span, until the result
+    /// is disposed. Handlers and loops over <c>ReadAllAsync</c> already run in such a span.
+    /// </summary>
+    /// <returns>Null when the message isn't traced, or when a handler got it.</returns>
+    public IDisposable? BeginProcessing() => ReaderSpans.Process(this);
 
     public override string ToString() => $"{MessageId} ({Queue} at {QueueOffset})";
 }

@@ -99,6 +99,7 @@ public sealed class RocketMQReceiver : IAsyncDisposable
             await JoinAsync(ended.Token).ConfigureAwait(false);
             var leases = await _collector.CollectAsync(maxMessages, wait, ended.Token).ConfigureAwait(false);
             List<RocketMQReceivedMessage> messages = [.. leases.Select(static lease => lease.Message)];
+            foreach (var message in messages) message.Serializer = _options.Serializer;
             Observe(messages, Client.Time.GetElapsedTime(started));
             Client.Scope?.Received(_session.Settings.Group, messages);
             return messages;
@@ -118,8 +119,10 @@ public sealed class RocketMQReceiver : IAsyncDisposable
     /// The application settles each message.
     /// </summary>
     /// <exception cref="RocketMQException">All brokers refuse the receiver, for a cause that doesn't pass by itself.</exception>
-    public async IAsyncEnumerable<RocketMQReceivedMessage> ReadAllAsync(
-        [EnumeratorCancellation] CancellationToken cancellationToken = default)
+    public IAsyncEnumerable<RocketMQReceivedMessage> ReadAllAsync(CancellationToken cancellationToken = default) =>
+        ReaderSpans.Around(ReadAsync(cancellationToken));
+
+    private async IAsyncEnumerable<RocketMQReceivedMessage> ReadAsync([EnumeratorCancellation] CancellationToken cancellationToken)
     {
         while (true)
         {
@@ -265,7 +268,7 @@ public sealed class RocketMQReceiver : IAsyncDisposable
         _session.Returns.Track(settling.ContinueWith(static ended => ended.Exception, TaskScheduler.Default));
         try
         {
-            await settling.WaitAsync(cancellationToken).ConfigureAwait(false);
+            await ReaderSpans.SettleAsync(message, call, settling.WaitAsync(cancellationToken)).ConfigureAwait(false);
         }
         catch (Exception e) when (Failures.IsTransport(e))
         {
@@ -289,6 +292,7 @@ public sealed class RocketMQReceiver : IAsyncDisposable
             var receive = new ReceiveObservation(_session.Settings.Group, Client.ClientId, [.. queue], took)
             {
                 Namespace = _options.Namespace ?? "",
+                BrokerAddress = Client.AddressOf(queue.Key),
                 Read = queue.Count(),
             };
             foreach (var observer in observers) observer.Received(receive);

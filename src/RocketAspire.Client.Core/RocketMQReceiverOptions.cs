@@ -8,6 +8,10 @@ public sealed record RocketMQReceiverOptions : RocketMQEndpointOptions
     /// <summary>The topics, each once. All members of a group must have the same subscriptions.</summary>
     public IReadOnlyList<TopicSubscription> Subscriptions { get; init; } = [];
 
+    /// <summary>Reads the payloads of received messages. In an application, the registered one.</summary>
+    public IPayloadSerializer Serializer { get; init => field = value ?? throw new ArgumentNullException(nameof(value)); } =
+        JsonPayloadSerializer.Default;
+
     /// <summary>
     /// The topic whose Lite topics the receiver reads, each in order. It needs the attribute <c>message.type=LITE</c>, and the group the
     /// attribute <c>lite.bind.topic</c> with this name.

@@ -1,4 +1,5 @@
 using System.Diagnostics.CodeAnalysis;
+using System.Runtime.CompilerServices;
 using Microsoft.Extensions.DependencyInjection;
 using RocketAspire.Client;
 using static System.Diagnostics.CodeAnalysis.DynamicallyAccessedMemberTypes;
@@ -116,4 +117,21 @@ public static class AspireRocketMQConsumerExtensions
         where THandler : class, IRocketMQBatchHandler<TPayload> =>
         AspireRocketMQExtensions.ServicesOf(builder).AddRocketMQBatchConsumer<THandler, TPayload>(
             builder.Configuration, connectionName, group, topic, tags, configureSettings, configureOptions);
+
+    /// <summary>Adds a batch handler to a group, for the topic and tag of its payload's <see cref="RocketMQTopicAttribute"/>.</summary>
+    /// <param name="connectionName">The connection string's name, as the AppHost calls the cluster.</param>
+    /// <param name="group">The consumer group.</param>
+    /// <param name="configureSettings">Changes the settings last.</param>
+    /// <param name="configureOptions">Changes options that have no setting.</param>
+    [OverloadResolutionPriority(-1)]
+    public static void AddRocketMQBatchConsumer<[DynamicallyAccessedMembers(PublicConstructors)] THandler, TPayload>(
+        this IHostApplicationBuilder builder,
+        string connectionName,
+        string group,
+        Action<RocketMQConsumerSettings>? configureSettings = null,
+        Func<IServiceProvider, RocketMQConsumerOptions, RocketMQConsumerOptions>? configureOptions = null
+    )
+        where THandler : class, IRocketMQBatchHandler<TPayload> =>
+        AspireRocketMQExtensions.ServicesOf(builder).AddRocketMQBatchConsumer<THandler, TPayload>(
+            builder.Configuration, connectionName, group, configureSettings, configureOptions);
 }

@@ -1,4 +1,5 @@
 using System.Diagnostics.CodeAnalysis;
+using System.Runtime.CompilerServices;
 using Microsoft.Extensions.DependencyInjection;
 using RocketAspire.Client;
 using static System.Diagnostics.CodeAnalysis.DynamicallyAccessedMemberTypes;
@@ -8,7 +9,8 @@ namespace Microsoft.Extensions.Hosting;
 /// <summary>Adds RocketMQ producers, consumers and admin clients with health checks, traces and metrics to an application.</summary>
 /// <remarks>
 /// Later sources override earlier ones: the section <c>Aspire:RocketMQ:Client</c>, the section <c>Aspire:RocketMQ:Client:NAME</c>, the
-/// connection string NAME, then code. The settings are validated when the client is created, not when it is added.
+/// connection string NAME, then code. The settings are validated when the client is created, not when it is added. Calls for
+/// the same producer, admin client or consumer group merge. When they contradict each other, the application doesn't start.
 /// </remarks>
 public static class AspireRocketMQExtensions
 {
@@ -62,6 +64,23 @@ public static class AspireRocketMQExtensions
         where THandler : class, IRocketMQMessageHandler<TPayload> =>
         ServicesOf(builder)
             .AddRocketMQConsumer<THandler, TPayload>(builder.Configuration, connectionName, configureSettings, configureOptions);
+
+    /// <summary>Adds a handler to a group, for the topic and tag of its payload's <see cref="RocketMQTopicAttribute"/>.</summary>
+    /// <param name="connectionName">The connection string's name, as the AppHost calls the cluster.</param>
+    /// <param name="group">The consumer group.</param>
+    /// <param name="configureSettings">Changes the settings last.</param>
+    /// <param name="configureOptions">Changes options that have no setting.</param>
+    [OverloadResolutionPriority(-1)]
+    public static void AddRocketMQConsumer<[DynamicallyAccessedMembers(PublicConstructors)] THandler, TPayload>(
+        this IHostApplicationBuilder builder,
+        string connectionName,
+        string group,
+        Action<RocketMQConsumerSettings>? configureSettings = null,
+        Func<IServiceProvider, RocketMQConsumerOptions, RocketMQConsumerOptions>? configureOptions = null
+    )
+        where THandler : class, IRocketMQMessageHandler<TPayload> =>
+        ServicesOf(builder).AddRocketMQConsumer<THandler, TPayload>(
+            builder.Configuration, connectionName, group, configureSettings, configureOptions);
 
     /// <summary>Adds a <see cref="RocketMQAdmin"/>.</summary>
     /// <inheritdoc cref="AddRocketMQProducer"/>

@@ -1,8 +1,9 @@
 using System.Diagnostics.CodeAnalysis;
+using System.Runtime.CompilerServices;
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection.Extensions;
 using RocketAspire.Client;
-using RocketAspire.Client.DependencyInjection;
+using RocketAspire.Client.Handlers;
 using static System.Diagnostics.CodeAnalysis.DynamicallyAccessedMemberTypes;
 
 namespace Microsoft.Extensions.DependencyInjection;
@@ -11,9 +12,6 @@ namespace Microsoft.Extensions.DependencyInjection;
 /// <remarks>Settings come from the same places as with <see cref="Hosting.AspireRocketMQExtensions"/>.</remarks>
 public static class RocketMQConsumerServiceCollectionExtensions
 {
-    // As many as brokers return for one pull by default.
-    private const int DefaultBatchSize = 32;
-
     /// <summary>Adds a consumer of one topic that passes each message to a new <typeparamref name="THandler"/>.</summary>
     /// <param name="connectionName">The connection string's name, as the AppHost calls the cluster.</param>
     /// <param name="group">The consumer group.</param>
@@ -70,9 +68,8 @@ public static class RocketMQConsumerServiceCollectionExtensions
         where THandler : class, IRocketMQBatchHandler
     {
         services.TryAddScoped<THandler>();
-        Registration.AddConsumer(
-            services, configuration, connectionName, configureSettings, WithBatchSize(configureOptions),
-            ScopedHandlers.StartBatchAsync<THandler>);
+        ConsumerRegistration.Add(
+            services, configuration, connectionName, configureSettings, configureOptions, HandlerType.OfBatches<THandler>());
         return services;
     }
 
@@ -111,10 +108,8 @@ public static class RocketMQConsumerServiceCollectionExtensions
         where THandler : class, IRocketMQBatchHandler<TPayload>
     {
         services.TryAddScoped<THandler>();
-        services.TryAddScoped<PayloadBatchHandler<THandler, TPayload>>();
-        Registration.AddConsumer(
-            services, configuration, connectionName, configureSettings, WithBatchSize(configureOptions),
-            ScopedHandlers.StartBatchAsync<PayloadBatchHandler<THandler, TPayload>>, RegisteredSerializer.Check<THandler, TPayload>);
+        ConsumerRegistration.Add(
+            services, configuration, connectionName, configureSettings, configureOptions, HandlerType.OfBatches<THandler, TPayload>());
         return services;
     }
 
@@ -139,6 +134,24 @@ public static class RocketMQConsumerServiceCollectionExtensions
         services.AddRocketMQBatchConsumer<THandler, TPayload>(
             configuration, connectionName, Subscribe(group, topic, tags) + configureSettings, configureOptions);
 
+    /// <summary>Adds a batch handler to a group, for the topic and tag of its payload's <see cref="RocketMQTopicAttribute"/>.</summary>
+    /// <param name="connectionName">The connection string's name, as the AppHost calls the cluster.</param>
+    /// <param name="group">The consumer group.</param>
+    /// <param name="configureSettings">Changes the settings last.</param>
+    /// <param name="configureOptions">Changes options that have no setting.</param>
+    [OverloadResolutionPriority(-1)]
+    public static IServiceCollection AddRocketMQBatchConsumer<[DynamicallyAccessedMembers(PublicConstructors)] THandler, TPayload>(
+        this IServiceCollection services,
+        IConfiguration configuration,
+        string connectionName,
+        string group,
+        Action<RocketMQConsumerSettings>? configureSettings = null,
+        Func<IServiceProvider, RocketMQConsumerOptions, RocketMQConsumerOptions>? configureOptions = null
+    )
+        where THandler : class, IRocketMQBatchHandler<TPayload> =>
+        services.AddRocketMQBatchConsumer<THandler, TPayload>(
+            configuration, connectionName, Join(group) + configureSettings, configureOptions);
+
     private static Action<RocketMQConsumerSettings> Subscribe(string group, string topic, string tags)
     {
         ArgumentException.ThrowIfNullOrWhiteSpace(group);
@@ -153,10 +166,14 @@ public static class RocketMQConsumerServiceCollectionExtensions
         };
     }
 
-    private static Func<IServiceProvider, RocketMQConsumerOptions, RocketMQConsumerOptions> WithBatchSize(
-        Func<IServiceProvider, RocketMQConsumerOptions, RocketMQConsumerOptions>? configure) => (services, options) =>
+    internal static Action<RocketMQConsumerSettings> Join(string group)
+    {
+        ArgumentException.ThrowIfNullOrWhiteSpace(group);
+        return settings =>
         {
-            var batching = options with { ConsumeBatchSize = DefaultBatchSize };
-            return configure?.Invoke(services, batching) ?? batching;
+            // All consumers of a connection share its section, whose subscriptions may be those of another group.
+            if (settings.Group != group) settings.Subscriptions.Clear();
+            settings.Group = group;
         };
+    }
 }

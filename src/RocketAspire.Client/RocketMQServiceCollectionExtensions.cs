@@ -1,8 +1,10 @@
 using System.Diagnostics.CodeAnalysis;
+using System.Runtime.CompilerServices;
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection.Extensions;
 using RocketAspire.Client;
 using RocketAspire.Client.DependencyInjection;
+using RocketAspire.Client.Handlers;
 using static System.Diagnostics.CodeAnalysis.DynamicallyAccessedMemberTypes;
 
 namespace Microsoft.Extensions.DependencyInjection;
@@ -26,7 +28,7 @@ public static class RocketMQServiceCollectionExtensions
         Func<IServiceProvider, RocketMQProducerOptions, RocketMQProducerOptions>? configureOptions = null
     )
     {
-        Registration.AddProducer(services, configuration, connectionName, null, configureSettings, configureOptions);
+        ProducerRegistration.Add(services, configuration, connectionName, null, configureSettings, configureOptions);
         return services;
     }
 
@@ -40,7 +42,7 @@ public static class RocketMQServiceCollectionExtensions
         Func<IServiceProvider, RocketMQProducerOptions, RocketMQProducerOptions>? configureOptions = null
     )
     {
-        Registration.AddProducer(services, configuration, name, name, configureSettings, configureOptions);
+        ProducerRegistration.Add(services, configuration, name, name, configureSettings, configureOptions);
         return services;
     }
 
@@ -59,8 +61,8 @@ public static class RocketMQServiceCollectionExtensions
         where THandler : class, IRocketMQMessageHandler
     {
         services.TryAddScoped<THandler>();
-        Registration.AddConsumer(
-            services, configuration, connectionName, configureSettings, configureOptions, ScopedHandlers.StartAsync<THandler>);
+        ConsumerRegistration.Add(
+            services, configuration, connectionName, configureSettings, configureOptions, HandlerType.Of<THandler>());
         return services;
     }
 
@@ -81,12 +83,28 @@ public static class RocketMQServiceCollectionExtensions
         where THandler : class, IRocketMQMessageHandler<TPayload>
     {
         services.TryAddScoped<THandler>();
-        services.TryAddScoped<PayloadHandler<THandler, TPayload>>();
-        Registration.AddConsumer(
-            services, configuration, connectionName, configureSettings, configureOptions,
-            ScopedHandlers.StartAsync<PayloadHandler<THandler, TPayload>>, RegisteredSerializer.Check<THandler, TPayload>);
+        ConsumerRegistration.Add(
+            services, configuration, connectionName, configureSettings, configureOptions, HandlerType.Of<THandler, TPayload>());
         return services;
     }
+
+    /// <summary>Adds a handler to a group, for the topic and tag of its payload's <see cref="RocketMQTopicAttribute"/>.</summary>
+    /// <param name="connectionName">The connection string's name, as the AppHost calls the cluster.</param>
+    /// <param name="group">The consumer group.</param>
+    /// <param name="configureSettings">Changes the settings last.</param>
+    /// <param name="configureOptions">Changes options that have no setting.</param>
+    [OverloadResolutionPriority(-1)]
+    public static IServiceCollection AddRocketMQConsumer<[DynamicallyAccessedMembers(PublicConstructors)] THandler, TPayload>(
+        this IServiceCollection services,
+        IConfiguration configuration,
+        string connectionName,
+        string group,
+        Action<RocketMQConsumerSettings>? configureSettings = null,
+        Func<IServiceProvider, RocketMQConsumerOptions, RocketMQConsumerOptions>? configureOptions = null
+    )
+        where THandler : class, IRocketMQMessageHandler<TPayload> =>
+        services.AddRocketMQConsumer<THandler, TPayload>(
+            configuration, connectionName, RocketMQConsumerServiceCollectionExtensions.Join(group) + configureSettings, configureOptions);
 
     /// <summary>Adds a <see cref="RocketMQAdmin"/>.</summary>
     /// <inheritdoc cref="AddRocketMQProducer"/>
@@ -97,7 +115,7 @@ public static class RocketMQServiceCollectionExtensions
         Action<RocketMQClientSettings>? configureSettings = null
     )
     {
-        Registration.AddAdmin(services, configuration, connectionName, null, configureSettings);
+        AdminRegistration.Add(services, configuration, connectionName, null, configureSettings);
         return services;
     }
 
@@ -110,7 +128,7 @@ public static class RocketMQServiceCollectionExtensions
         Action<RocketMQClientSettings>? configureSettings = null
     )
     {
-        Registration.AddAdmin(services, configuration, name, name, configureSettings);
+        AdminRegistration.Add(services, configuration, name, name, configureSettings);
         return services;
     }
 }

@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using Microsoft.Extensions.Logging;
+using RocketAspire.Protocol.Messages;
 
 namespace RocketAspire.Client.Consuming;
 
@@ -17,14 +18,17 @@ internal sealed class AssignedQueues(
     ILogger logger
 )
 {
-    // Longer than a lock's lifetime at the broker (60 s), after which another consumer may take the queue anyway.
-    private static readonly TimeSpan ReleaseLimit = TimeSpan.FromSeconds(60);
-
     private readonly ConcurrentDictionary<MessageQueue, ConsumerQueue> _queues = new();
     private readonly ConcurrentDictionary<MessageQueue, Task> _releasing = new();
     private readonly ConcurrentDictionary<ConsumerQueue, Task> _fetching = new();
 
+    // Removed queues whose lock this consumer keeps until their handler has ended.
+    private readonly ConcurrentDictionary<ConsumerQueue, bool> _finishing = new();
+
     public ICollection<ConsumerQueue> All => _queues.Values;
+
+    /// <summary>The queues whose locks must be renewed.</summary>
+    public IEnumerable<ConsumerQueue> Locked => _queues.Values.Union(_finishing.Keys).Where(static queue => queue.LockedAt != 0);
 
     public ConsumerQueue? Find(MessageQueue queue) => _queues.GetValueOrDefault(queue);
 
@@ -32,10 +36,11 @@ internal sealed class AssignedQueues(
     public async ValueTask<bool> SetAsync(string topic, IReadOnlyCollection<MessageQueue> wanted, CancellationToken cancellationToken)
     {
         var keep = wanted.ToHashSet();
-        Release(_queues.Keys.Where(queue => queue.Topic == topic && !keep.Contains(queue)).ToList());
+        var surplus = _queues.Keys.Where(queue => queue.Topic == topic && !keep.Contains(queue)).ToList();
+        Release(surplus);
         var missing = wanted.Where(queue => !_queues.ContainsKey(queue) && !_releasing.ContainsKey(queue)).ToList();
         var complete = wanted.All(queue => !_releasing.ContainsKey(queue));
-        if (missing.Count == 0) return complete;
+        if (missing.Count == 0 && surplus.Count == 0) return complete;
         var taken = missing.Select(create).ToList();
         if (locks is not null)
         {
@@ -44,6 +49,8 @@ internal sealed class AssignedQueues(
         }
 
         var added = taken.Where(Add).ToList();
+        if (added.Count + surplus.Count > 0 && !PopTopics.IsRetry(topic))
+            Log.QueuesChanged(logger, _queues.Keys.Count(queue => queue.Topic == topic), topic);
         // The application learns about its queues before their first message.
         var told = events.AssignedAsync(added.Select(static queue => queue.Queue));
         foreach (var queue in added) Fetch(queue, told);
@@ -96,7 +103,8 @@ internal sealed class AssignedQueues(
         // Other members get the queues only afterwards.
         await events.RevokedAsync(held.Select(static queue => queue.Queue)).ConfigureAwait(false);
         var rest = _releasing.Values.Concat(_fetching.Values).ToList();
-        if (locks is not null) rest.Add(locks.UnlockAsync(held));
+        // The lock of a handler that still runs expires by itself, so that the next owner doesn't overtake it while its process ends.
+        if (locks is not null) rest.Add(locks.UnlockAsync(held.FindAll(static queue => queue.WhenIdleAsync().IsCompleted)));
         try
         {
             await Task.WhenAll(rest).WaitAsync(limit).ConfigureAwait(false);
@@ -154,7 +162,9 @@ internal sealed class AssignedQueues(
 
     private async Task GiveUpAsync(List<ConsumerQueue> queues, Task idle)
     {
-        await WaitAsync(idle).ConfigureAwait(false);
+        foreach (var queue in queues) _finishing[queue] = true;
+        await idle.ConfigureAwait(false);
+        foreach (var queue in queues) _finishing.TryRemove(queue, out _);
         await offsets.PersistAsync([.. queues.Select(static queue => queue.Queue)], CancellationToken.None).ConfigureAwait(false);
         foreach (var queue in queues) offsets.Forget(queue.Queue);
         await events.RevokedAsync(queues.Select(static queue => queue.Queue)).ConfigureAwait(false);
@@ -179,18 +189,6 @@ internal sealed class AssignedQueues(
             foreach (var queue in queues) _releasing.TryRemove(queue.Queue, out _);
             released.SetResult();
             changed();
-        }
-    }
-
-    private static async Task WaitAsync(Task idle)
-    {
-        try
-        {
-            await idle.WaitAsync(ReleaseLimit).ConfigureAwait(false);
-        }
-        catch (TimeoutException)
-        {
-            // The lock has expired at the broker.
         }
     }
 }

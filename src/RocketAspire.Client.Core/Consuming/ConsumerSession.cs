@@ -136,7 +136,7 @@ internal sealed class ConsumerSession : GroupSession
 
     private async Task<TimeSpan> RenewAsync(CancellationToken cancellationToken)
     {
-        var held = Queues.All.Where(static queue => queue.LockedAt != 0).ToList();
+        var held = Queues.Locked.ToList();
         var began = Client.Time.GetTimestamp();
         foreach (var lost in await Locks!.TryLockAsync(held, cancellationToken).ConfigureAwait(false))
         {
@@ -146,7 +146,7 @@ internal sealed class ConsumerSession : GroupSession
 
         foreach (var queue in Queues.All) _arrived(queue);
         // A lock that wasn't renewed would expire before the regular next round.
-        return held.TrueForAll(queue => queue.IsDropped || queue.LockedAt >= began) ? QueueLocks.RenewInterval : TimeSpan.FromSeconds(1);
+        return Queues.Locked.All(queue => queue.LockedAt >= began) ? QueueLocks.RenewInterval : TimeSpan.FromSeconds(1);
     }
 
     private Task FetchAsync(ConsumerQueue queue)

@@ -103,7 +103,7 @@ internal sealed class DeliveryPool<TQueue>
 
     private async Task WorkAsync(Worker worker)
     {
-        while (await _readyQueues.TakeAsync().ConfigureAwait(false) is { } queue)
+        while (await _readyQueues.TakeAsync().ConfigureAwait(false) is { } queue && !_handler.IsStopping)
         {
             if (!MayDeliver(queue))
             {
@@ -116,6 +116,7 @@ internal sealed class DeliveryPool<TQueue>
 
             var messages = queue.Take(_options.ConsumeBatchSize, _options.Orderly);
             if (messages.Count == 0) continue;
+            if (messages.Count > 1 && _options.Routes is { } routes) messages = OfOneHandler(queue, messages, routes);
             if (!_options.Orderly) Offer(queue);
             bool isReplaced;
             try
@@ -131,6 +132,18 @@ internal sealed class DeliveryPool<TQueue>
             if (_options.Orderly) Offer(queue);
             if (isReplaced) return;
         }
+    }
+
+    /// <summary>Keeps the messages that the first one's handler gets in one call, and returns the others to their queue.</summary>
+    private List<RocketMQReceivedMessage> OfOneHandler(TQueue queue, List<RocketMQReceivedMessage> messages, IHandlerRoutes routes)
+    {
+        var handler = routes.OptionsOf(messages[0]);
+        var own = _options.Orderly ? messages.TakeWhile(IsOwn) : messages.Where(IsOwn);
+        List<RocketMQReceivedMessage> kept = [.. own.Take(handler?.ConsumeBatchSize ?? 1)];
+        if (kept.Count < messages.Count) queue.Return([.. messages.Except(kept)]);
+        return kept;
+
+        bool IsOwn(RocketMQReceivedMessage message) => ReferenceEquals(routes.OptionsOf(message), handler);
     }
 
     private bool MayDeliver(TQueue queue) => !queue.IsPausedByConsumer && (!_options.Orderly || _policy.MayDeliver(queue));
@@ -157,6 +170,9 @@ internal sealed class DeliveryPool<TQueue>
 
     private async ValueTask ApplyResultAsync(Delivery delivery, ConsumeResult result, Exception? error)
     {
+        // The exception becomes the reason of a dead letter.
+        if (delivery.IsOverdue && result.Action != ConsumeAction.Success && error is null or OperationCanceledException)
+            error = new TimeoutException($"the handler exceeded the ConsumeTimeout of {_options.ConsumeTimeout}");
         try
         {
             await _policy.ApplyAsync(delivery.Queue, delivery.Messages, result, error, _time.GetElapsedTime(delivery.Started), this)

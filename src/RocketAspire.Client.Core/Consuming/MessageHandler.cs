@@ -13,12 +13,18 @@ internal sealed class MessageHandler(
 )
 {
     private readonly ObserverSet _observers = new(options, logger);
+    private volatile bool _isStopping;
+
+    /// <summary>The consumer stops. A call that fails because of that leaves its messages unfinished, and uses up no retry.</summary>
+    public bool IsStopping { get => _isStopping; set => _isStopping = value; }
 
     public async ValueTask<(ConsumeResult Result, Exception? Error)> CallAsync(
         IReadOnlyList<RocketMQReceivedMessage> messages,
         CancellationToken cancellationToken
     )
     {
+        var own = options.Routes?.OptionsOf(messages[0]) ?? options;
+        for (var i = 0; i < messages.Count; i++) messages[i].Serializer = own.Serializer;
         var observers = _observers.Now;
         var seen = observers.Count == 0
             ? null
@@ -26,16 +32,25 @@ internal sealed class MessageHandler(
             {
                 Namespace = options.Namespace ?? "",
                 Model = options.MessageModel,
+                BrokerAddress = client.AddressOf(messages[0].Queue),
             };
         var started = seen is null ? 0 : client.Time.GetTimestamp();
         foreach (var observer in observers) observer.BeforeDelivery(seen!);
-        var interception = DeliveryInterception.Begin(options, messages, logger);
+        var interception = DeliveryInterception.Begin(own, messages, logger);
         ConsumeResult result;
         Exception? error = null;
         try
         {
             var call = client.Scope is { } scope ? CallInAsync(scope, messages, cancellationToken) : handle(messages, cancellationToken);
             result = await call.ConfigureAwait(false);
+            if (result.Action != ConsumeAction.Success && IsStopping && cancellationToken.IsCancellationRequested)
+                result = ConsumeResult.Unfinished;
+        }
+        catch (Exception e) when (
+            IsStopping && (cancellationToken.IsCancellationRequested || e is OperationCanceledException or ObjectDisposedException))
+        {
+            Log.HandlerStopped(logger, messages[0].MessageId, messages[0].Queue);
+            (result, error) = (ConsumeResult.Unfinished, e);
         }
         catch (Exception e)
         {

@@ -37,7 +37,9 @@ internal sealed class RequestReply(RocketMQClient client, RocketMQProducerOption
             }
 
             await dispatch.SendAsync(message, QueueChoice.For(request), SendKind.Request, either.Token).ConfigureAwait(false);
-            return await reply.WaitAsync(either.Token).ConfigureAwait(false);
+            var answer = await reply.WaitAsync(either.Token).ConfigureAwait(false);
+            answer.Serializer = options.Serializer;
+            return answer;
         }
         catch (OperationCanceledException) when (limit.IsCancellationRequested && !cancellationToken.IsCancellationRequested)
         {

@@ -111,7 +111,7 @@ internal sealed class TransactionResolver : IAsyncDisposable
     public void EnqueueCheck(TransactionCheck check)
     {
         var brokerAddress = check.Connection.PeerAddress;
-        var half = new RocketMQReceivedMessage(check.Half, check.BrokerName ?? "", _options.Namespace);
+        var half = new RocketMQReceivedMessage(check.Half, check.BrokerName ?? "", _options.Namespace) { Serializer = _options.Serializer };
         // A checker that finds no data yet would return Rollback and defeat the following commit. The broker repeats the check.
         if (_running.ContainsKey(half.MessageId)) return;
         if (_options.TransactionChecker is null)

@@ -13,6 +13,8 @@ internal sealed class DeliveryObservation(string group, string clientId, IReadOn
 
     public string ClientId { get; } = clientId;
 
+    public string? BrokerAddress { get; init; }
+
     /// <summary>At least one message; all come from one queue.</summary>
     public IReadOnlyList<RocketMQReceivedMessage> Messages { get; } = messages;
 

@@ -12,6 +12,8 @@ internal sealed class ReceiveObservation(
 
     public string ClientId { get; } = clientId;
 
+    public string? BrokerAddress { get; init; }
+
     /// <summary>At least one message; all come from one queue.</summary>
     public IReadOnlyList<RocketMQReceivedMessage> Messages { get; } = messages;
 

@@ -16,15 +16,18 @@ internal sealed class SpanTags : IEnumerable<KeyValuePair<string, object?>>
 
     private readonly List<KeyValuePair<string, object?>> _tags = new(20);
 
-    /// <param name="operation">The operation's name, which is also its type.</param>
+    /// <param name="operation">The operation's type.</param>
     /// <param name="ns">The namespace; empty: none. The conventions require this attribute.</param>
     /// <param name="messages">The number of messages.</param>
-    public SpanTags(string operation, string topic, string ns, string clientId, int messages)
+    /// <param name="name">The operation's name; null: its type.</param>
+    public SpanTags(string operation, string topic, string ns, string clientId, int messages, string? name = null)
     {
         Add(System, "rocketmq");
         Add(Destination, topic);
-        Add(Operation, operation);
+        Add(Operation, name ?? operation);
         Add(OperationType, operation);
+        // The conventions' former name of the type, with which Aspire's dashboard labels a span.
+        Add("messaging.operation", operation);
         Add("messaging.rocketmq.namespace", ns);
         Add("messaging.client.id", clientId);
         if (messages > 1) Add("messaging.batch.message_count", messages);
@@ -35,7 +38,23 @@ internal sealed class SpanTags : IEnumerable<KeyValuePair<string, object?>>
         if (value is not null) _tags.Add(new(name, value));
     }
 
-    public void AddQueue(MessageQueue queue) => Add(Partition, $"{queue.BrokerName}:{queue.QueueId}");
+    public static IEnumerable<KeyValuePair<string, object?>> OfServer(string? address)
+    {
+        if (address is null) yield break;
+        var colon = address.LastIndexOf(':');
+        yield return new("server.address", colon < 0 ? address : address[..colon]);
+        if (colon >= 0 && int.TryParse(address.AsSpan(colon + 1), out var port)) yield return new("server.port", port);
+    }
+
+    /// <summary>Describes received messages of one queue, and their consumer.</summary>
+    public void AddConsumed(IReadOnlyList<RocketMQReceivedMessage> messages, string group, MessageModel model, string? address)
+    {
+        Add(ConsumerGroup, group);
+        Add("messaging.rocketmq.consumption_model", model == MessageModel.Clustering ? "clustering" : "broadcasting");
+        Add(Partition, $"{messages[0].Queue.BrokerName}:{messages[0].Queue.QueueId}");
+        _tags.AddRange(OfServer(address));
+        if (messages is [var only]) AddMessage(only);
+    }
 
     /// <summary>Describes a message to send.</summary>
     public void AddMessage(RocketMQMessage message, string id, int bodyBytes, SendKind kind)

@@ -26,13 +26,10 @@ internal sealed class TelemetryObserver : IClientObserver
         var tags = new SpanTags("send", message.Topic, send.Namespace, send.ClientId, message.Messages.Count);
         if (message.Messages is [var only]) tags.AddMessage(only, message.Id, message.Body.Length, send.Kind);
         else tags.Add("messaging.message.body.size", message.Body.Length);
-        if (ClientTelemetry.Source.StartActivity($"send {message.Topic}", ActivityKind.Producer, default(ActivityContext), tags)
-            is not { } span)
-        {
-            return;
-        }
+        var span = ClientTelemetry.Source.StartActivity($"send {message.Topic}", ActivityKind.Producer, default(ActivityContext), tags);
         send.Items[this] = span;
-        if (!message.HasTracedMessage) Inject(span, message.Properties);
+        // A trace that isn't sampled has no span for the send, but its baggage still travels.
+        if (!message.HasTracedMessage) Inject(span ?? Activity.Current, message.Properties);
     }
 
     public void AfterSend(SendObservation send)
@@ -43,7 +40,7 @@ internal sealed class TelemetryObserver : IClientObserver
             : null;
         if (send.Items.TryGetValue(this, out var item) && item is Activity span)
         {
-            if (send.BrokerAddress is { } address) AddServer(span, address);
+            foreach (var (name, value) in SpanTags.OfServer(send.BrokerAddress)) span.SetTag(name, value);
             if (send.Result is { } stored) span.SetTag(SpanTags.Partition, $"{stored.Queue.BrokerName}:{stored.Queue.QueueId}");
             End(span, error, send.Error?.Message);
         }
@@ -67,18 +64,12 @@ internal sealed class TelemetryObserver : IClientObserver
         if (!_traces || !ClientTelemetry.Source.HasListeners()) return;
         var first = delivery.Messages[0];
         var tags = new SpanTags("process", first.Topic, delivery.Namespace, delivery.ClientId, delivery.Messages.Count);
-        tags.Add(SpanTags.ConsumerGroup, delivery.Group);
-        tags.Add("messaging.rocketmq.consumption_model", delivery.Model == MessageModel.Clustering ? "clustering" : "broadcasting");
-        tags.AddQueue(first.Queue);
-        if (delivery.Messages.Count == 1) tags.AddMessage(first);
+        tags.AddConsumed(delivery.Messages, delivery.Group, delivery.Model, delivery.BrokerAddress);
         var parents = delivery.Messages.Select(ContextOf).ToList();
         // One message continues its producer's trace. Several messages have no common parent, so the span links to their traces.
         var parent = parents is [var only] ? only : default;
-        if (ClientTelemetry.Source.StartActivity($"process {first.Topic}", ActivityKind.Consumer, parent, tags, LinksTo(parents))
-            is { } span)
-        {
-            delivery.Items[this] = span;
-        }
+        var span = ClientTelemetry.Source.StartActivity($"process {first.Topic}", ActivityKind.Consumer, parent, tags, LinksTo(parents));
+        delivery.Items[this] = new ProcessSpan(span, parents.Count == 1 ? MessageBaggage.Enter(first, span) : null);
     }
 
     public void AfterDelivery(DeliveryObservation delivery)
@@ -87,7 +78,12 @@ internal sealed class TelemetryObserver : IClientObserver
             delivery.Error is { } failure ? ErrorType(failure)
             : delivery.Result.Action == ConsumeAction.Success ? null
             : delivery.Result.Action.ToString();
-        if (delivery.Items.TryGetValue(this, out var item) && item is Activity span) End(span, error, delivery.Error?.Message);
+        if (delivery.Items.TryGetValue(this, out var item) && item is ProcessSpan process)
+        {
+            if (process.Span is { } span) End(span, error, delivery.Error?.Message);
+            process.Dispose();
+        }
+
         if (!_measures) return;
         var tags = new TagList
         {
@@ -108,11 +104,8 @@ internal sealed class TelemetryObserver : IClientObserver
         var first = receive.Messages[0];
         if (_traces && ClientTelemetry.Source.HasListeners())
         {
-            var tags = new SpanTags("receive", first.Topic, receive.Namespace, receive.ClientId, receive.Messages.Count);
-            tags.Add(SpanTags.ConsumerGroup, receive.Group);
-            tags.Add("messaging.rocketmq.consumption_model", "clustering");
-            tags.AddQueue(first.Queue);
-            if (receive.Messages.Count == 1) tags.AddMessage(first);
+            foreach (var message in receive.Messages) message.Receive = receive;
+            var tags = ReaderSpans.TagsOf("receive", receive, receive.Messages);
             var links = LinksTo(receive.Messages.Select(ContextOf));
             var began = DateTimeOffset.UtcNow - receive.Took;
             // The span belongs to the reader's trace and links to the producers' traces.
@@ -137,25 +130,22 @@ internal sealed class TelemetryObserver : IClientObserver
         { SpanTags.ConsumerGroup, receive.Group },
     };
 
-    private static IEnumerable<ActivityLink> LinksTo(IEnumerable<ActivityContext> contexts) =>
+    public static IEnumerable<ActivityLink> LinksTo(IEnumerable<ActivityContext> contexts) =>
         contexts.Where(static context => context != default).Select(static context => new ActivityLink(context));
 
-    /// <summary>Adds a span's context to a message, unless the application already set one.</summary>
-    public static void Inject(Activity span, List<KeyValuePair<string, string>> properties)
+    /// <summary>Adds a span's context and the baggage to a message, except for what the application has set.</summary>
+    public static void Inject(Activity? span, List<KeyValuePair<string, string>> properties)
     {
-        if (
-            span.Id is not { } id
-            || span.IdFormat != ActivityIdFormat.W3C
-            || properties.Exists(static p => p.Key == ClientTelemetry.TraceParent)
-        )
-        {
-            return;
-        }
+        MessageBaggage.Inject(span, properties);
+        if (span is not { Id: { } id, IdFormat: ActivityIdFormat.W3C } || Has(ClientTelemetry.TraceParent)) return;
         properties.Add(new(ClientTelemetry.TraceParent, id));
-        if (span.TraceStateString is { Length: > 0 } state) properties.Add(new(ClientTelemetry.TraceState, state));
+        if (span.TraceStateString is { Length: > 0 } state && !Has(ClientTelemetry.TraceState))
+            properties.Add(new(ClientTelemetry.TraceState, state));
+
+        bool Has(string name) => properties.Exists(property => property.Key == name);
     }
 
-    private static ActivityContext ContextOf(RocketMQReceivedMessage message) =>
+    public static ActivityContext ContextOf(RocketMQReceivedMessage message) =>
         ActivityContext.TryParse(
             message.Property(ClientTelemetry.TraceParent),
             message.Property(ClientTelemetry.TraceState),
@@ -165,19 +155,12 @@ internal sealed class TelemetryObserver : IClientObserver
             ? context
             : default;
 
-    private static void AddServer(Activity span, string address)
-    {
-        var colon = address.LastIndexOf(':');
-        span.SetTag("server.address", colon < 0 ? address : address[..colon]);
-        if (colon >= 0 && int.TryParse(address.AsSpan(colon + 1), out var port)) span.SetTag("server.port", port);
-    }
-
-    private static string ErrorType(Exception error) =>
+    public static string ErrorType(Exception error) =>
         error is RocketMQResponseException response
             ? response.Code.ToString(System.Globalization.CultureInfo.InvariantCulture)
             : error.GetType().FullName!;
 
-    private static void End(Activity span, string? error, string? reason)
+    public static void End(Activity span, string? error, string? reason)
     {
         if (error is not null)
         {

@@ -1,19 +1,20 @@
 using System.Runtime.ExceptionServices;
-using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 using RocketAspire.Client.Common;
 using RocketAspire.Client.Consuming;
+using RocketAspire.Client.Handlers;
 
 namespace RocketAspire.Client.DependencyInjection;
 
 /// <summary>
 /// Runs a consumer while its application runs. It waits for a cluster that isn't available yet, and finishes running deliveries before the
-/// application stops.
+/// application stops. All consumers begin to stop together, although the host waits for one after the other.
 /// </summary>
+/// <param name="plan">Returns the member to run; null: the service of a later registration runs this one's handler.</param>
 internal sealed class ConsumerService(
-    IServiceScopeFactory scopes, ConsumerStart start, string name, Func<RocketMQConsumerOptions> options, RunningConsumers running,
-    ILogger<RocketMQConsumer> logger, TimeProvider time) : BackgroundService
+    Func<HostedMember?> plan, RunningConsumers running, ILogger<RocketMQConsumer> logger, TimeProvider time)
+    : BackgroundService, IHostedLifecycleService
 {
     private static readonly TimeSpan FirstPause = TimeSpan.FromMilliseconds(200);
     private static readonly TimeSpan LongestPause = TimeSpan.FromSeconds(10);
@@ -22,31 +23,44 @@ internal sealed class ConsumerService(
     private readonly TaskCompletionSource<RocketMQNotSupportedException?> _firstAttempt =
         new(TaskCreationOptions.RunContinuationsAsynchronously);
 
-    private RocketMQConsumerOptions? _options;
+    private HostedMember? _member;
 
     /// <exception cref="InvalidOperationException">A setting is missing or wrong, which stops the application's start.</exception>
     /// <exception cref="RocketMQNotSupportedException">The consumer pops, and the cluster doesn't offer that.</exception>
     public override async Task StartAsync(CancellationToken cancellationToken)
     {
-        _options = options();
-        IgnoredOptions.CheckStart(_options);
-        running.Expect(_options.Group);
+        if ((_member = plan())?.Options is not { } options) return;
+        IgnoredOptions.CheckStart(options);
+        running.Expect(options.Group);
         ClientScope.Current?.ExpectConsumer();
-        if (_options.StartPaused) running.Pause(_options.Group);
+        if (options.StartPaused) running.Pause(options.Group);
         await base.StartAsync(cancellationToken).ConfigureAwait(false);
-        if (_options.Pop && await _firstAttempt.Task.WaitAsync(cancellationToken).ConfigureAwait(false) is { } unsupported)
+        if (options.Pop && await _firstAttempt.Task.WaitAsync(cancellationToken).ConfigureAwait(false) is { } unsupported)
         {
             await StopAsync(cancellationToken).ConfigureAwait(false);
             ExceptionDispatchInfo.Throw(unsupported);
         }
     }
 
+    public Task StoppingAsync(CancellationToken cancellationToken)
+    {
+        // The host's own call of StopAsync waits for the end.
+        _ = StopAsync(cancellationToken);
+        return Task.CompletedTask;
+    }
+
+    public Task StartingAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+
+    public Task StartedAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+
+    public Task StoppedAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
     {
-        var wanted = _options!;
+        var (wanted, name) = (_member!.Options, _member.ConnectionName);
         try
         {
-            var consumer = await JoinAsync(wanted, stoppingToken).ConfigureAwait(false);
+            var consumer = await JoinAsync(name, wanted, stoppingToken).ConfigureAwait(false);
             await using (consumer.ConfigureAwait(false))
             {
                 running.Add(name, consumer);
@@ -71,14 +85,13 @@ internal sealed class ConsumerService(
         }
     }
 
-    private async Task<RocketMQConsumer> JoinAsync(RocketMQConsumerOptions wanted, CancellationToken cancellationToken)
+    private async Task<RocketMQConsumer> JoinAsync(string name, RocketMQConsumerOptions wanted, CancellationToken cancellationToken)
     {
         for (var pause = FirstPause; ; pause = pause * 2 < LongestPause ? pause * 2 : LongestPause)
         {
             try
             {
-                return await start(scopes, wanted with { StartPaused = running.IsPaused(wanted.Group) }, cancellationToken)
-                    .ConfigureAwait(false);
+                return await _member!.StartAsync(running.IsPaused(wanted.Group), cancellationToken).ConfigureAwait(false);
             }
             catch (Exception e) when (Failures.IsCluster(e))
             {

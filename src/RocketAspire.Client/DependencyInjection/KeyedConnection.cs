@@ -34,7 +34,7 @@ internal static class KeyedConnection
             foreach (var one in subscriptions.Split(';', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries))
             {
                 var parts = one.Split(':', 2, StringSplitOptions.TrimEntries);
-                consumer.Subscriptions.Add(new() { Topic = parts[0], Expression = parts is [_, var tags] ? tags : "*" });
+                consumer.Subscriptions.Add(new() { Topic = parts[0], Expression = parts is [_, var tags] ? tags : "*", IsDeclared = true });
             }
         }
 

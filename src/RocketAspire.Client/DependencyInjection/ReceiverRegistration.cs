@@ -14,26 +14,32 @@ internal static class ReceiverRegistration
         Action<RocketMQReceiverSettings>? configureSettings,
         Func<IServiceProvider, RocketMQReceiverOptions, RocketMQReceiverOptions>? configureOptions)
     {
-        if (collection.Any(service => service.ServiceType == typeof(RocketMQReceiver) && Equals(service.ServiceKey, key)))
+        var settings = new SettingsSource<RocketMQReceiverSettings>(
+            key is null ? "AddRocketMQReceiver" : "AddKeyedRocketMQReceiver", configuration, name, configureSettings,
+            static (from, to) => from.Bind(to));
+        if (!ServiceCalls.Add<RocketMQReceiver, SettingsSource<RocketMQReceiverSettings>>(collection, key, settings))
         {
             // The second would hide the first, whose group would then have a member that receives nothing.
+            var earlier = collection.First(service => service.ServiceType == settings.GetType() && Equals(service.ServiceKey, key));
+            var first = key is null ? (SettingsSource<RocketMQReceiverSettings>)earlier.ImplementationInstance! : settings;
             throw new InvalidOperationException(
-                $"the application already has a receiver{(key is null ? "" : $" with the key {key}")}: "
+                $"{settings.Text} fails, because the application already has a receiver from {first.Text}: "
                 + "add each with AddKeyedRocketMQReceiver and a name of its own");
         }
 
-        var settings = Registration.Read(configuration, name, configureSettings, static (from, to) => from.Bind(to));
+        Registration.AddMemberServices(collection);
         Registration.AddObservability(collection, settings, name);
         collection.TryAddSingleton(static services => new RunningConsumers(services.GetService<ILogger<RocketMQConsumer>>()));
-        collection.AddKeyedSingleton(key, (services, _) => RocketMQReceiver.Create(ToOptions(services, settings.Final, configureOptions)));
+        collection.AddKeyedSingleton(key, (services, _) => RocketMQReceiver.Create(ToOptions(services, settings, configureOptions)));
         collection.AddSingleton<IHostedService>(services => new ReceiverStarter(services, name, key));
     }
 
     /// <exception cref="InvalidOperationException">A setting is missing or wrong.</exception>
     private static RocketMQReceiverOptions ToOptions(
-        IServiceProvider services, RocketMQReceiverSettings settings,
+        IServiceProvider services, SettingsSource<RocketMQReceiverSettings> source,
         Func<IServiceProvider, RocketMQReceiverOptions, RocketMQReceiverOptions>? configure)
     {
+        var settings = source.Final;
         if (string.IsNullOrWhiteSpace(settings.Group))
             throw new InvalidOperationException($"a receiver needs a Group ({settings.ConfigurationHint})");
         var made = settings.Apply(
@@ -42,12 +48,15 @@ internal static class ReceiverRegistration
         {
             Subscriptions =
                 [.. settings.Subscriptions.Where(one => one.Topic != settings.LiteParent).Select(static one => one.ToSubscription())],
+            Serializer = RegisteredSerializer.Of(services),
             LiteParent = settings.LiteParent,
             Orderly = settings.Orderly,
             ConsumeFromWhere = settings.ConsumeFromWhere,
             InvisibleTime = settings.InvisibleTime ?? made.InvisibleTime,
             MaxReconsumeTimes = settings.MaxReconsumeTimes,
         };
-        return services.GetRequiredService<SharedClients>().Share(settings, made, configure?.Invoke(services, made) ?? made);
+        var options = configure?.Invoke(services, made) ?? made;
+        services.GetRequiredService<GroupMembers>().Add(source.Text, options);
+        return services.GetRequiredService<SharedClients>().Share(settings, made, options);
     }
 }

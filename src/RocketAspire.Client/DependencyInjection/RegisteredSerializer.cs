@@ -2,40 +2,33 @@ using Microsoft.Extensions.DependencyInjection;
 
 namespace RocketAspire.Client.DependencyInjection;
 
-/// <summary>The application's serializer, or JSON. Each call has a scope, because a producer outlives a scoped serializer.</summary>
-internal sealed class RegisteredSerializer(IServiceScopeFactory scopes) : IPayloadSerializer
+/// <summary>The application's serializer, or JSON. Clients outlive a scoped serializer, so each call of one has its own scope.</summary>
+internal sealed class RegisteredSerializer(IServiceProvider services, IServiceCollection collection) : IPayloadSerializer
 {
-    public static IPayloadSerializer Of(IServiceScope scope) =>
-        scope.ServiceProvider.GetService<IPayloadSerializer>() ?? JsonPayloadSerializer.Default;
+    private readonly bool _needsScope =
+        collection.LastOrDefault(static service => service.ServiceType == typeof(IPayloadSerializer) && !service.IsKeyedService)
+            is { Lifetime: not ServiceLifetime.Singleton };
 
-    /// <exception cref="InvalidOperationException">The serializer can't read the type, so each message would become a dead
-    /// letter.</exception>
-    public static void Check<THandler, TPayload>(IServiceProvider services)
-    {
-        using var scope = services.CreateScope();
-        try
-        {
-            (Of(scope) as JsonPayloadSerializer)?.Check<TPayload>();
-        }
-        catch (NotSupportedException e)
-        {
-            var type = typeof(TPayload).Name;
-            throw new InvalidOperationException(
-                $"the serializer doesn't know the payload of {typeof(THandler).Name}: add [JsonSerializable(typeof({type}))] to a "
-                    + "JsonSerializerContext, and register a JsonPayloadSerializer with this context as IPayloadSerializer",
-                e);
-        }
-    }
+    /// <summary>The serializer for a client's options.</summary>
+    public static IPayloadSerializer Of(IServiceProvider services) =>
+        services.GetRequiredService<RegisteredSerializer>() is { _needsScope: true } scoped ? scoped : Resolve(services);
+
+    /// <summary>The serializer that a client's options mean within a scope.</summary>
+    public static IPayloadSerializer In(IServiceProvider scope, IPayloadSerializer ofOptions) =>
+        ofOptions is RegisteredSerializer ? Resolve(scope) : ofOptions;
 
     public ReadOnlyMemory<byte> Serialize<T>(T payload)
     {
-        using var scope = scopes.CreateScope();
-        return Of(scope).Serialize(payload);
+        using var scope = services.CreateScope();
+        return Resolve(scope.ServiceProvider).Serialize(payload);
     }
 
     public T Deserialize<T>(ReadOnlyMemory<byte> body)
     {
-        using var scope = scopes.CreateScope();
-        return Of(scope).Deserialize<T>(body);
+        using var scope = services.CreateScope();
+        return Resolve(scope.ServiceProvider).Deserialize<T>(body);
     }
+
+    private static IPayloadSerializer Resolve(IServiceProvider scope) =>
+        scope.GetService<IPayloadSerializer>() ?? JsonPayloadSerializer.Default;
 }

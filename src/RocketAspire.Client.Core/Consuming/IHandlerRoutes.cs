@@ -1,0 +1,15 @@
+namespace RocketAspire.Client.Consuming;
+
+/// <summary>Tells a consumer which of an application's handlers gets a message.</summary>
+internal interface IHandlerRoutes
+{
+    /// <summary>
+    /// Returns the options of the message's handler, whose batch size and interceptors apply. Each handler has one instance of its own.
+    /// Null: the message has no handler.
+    /// </summary>
+    RocketMQConsumerOptions? OptionsOf(RocketMQReceivedMessage message);
+
+    /// <summary>Called before the running consumer adds or changes a subscription.</summary>
+    /// <exception cref="InvalidOperationException">The subscription's messages would have no handler.</exception>
+    void Subscribing(TopicSubscription subscription);
+}

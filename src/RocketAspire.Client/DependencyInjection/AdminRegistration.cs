@@ -1,0 +1,48 @@
+using Microsoft.Extensions.Configuration;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Logging;
+
+namespace RocketAspire.Client.DependencyInjection;
+
+/// <summary>Adds an admin client to an application's services. Calls with the same key merge.</summary>
+internal static class AdminRegistration
+{
+    private static readonly CallMerge Merge =
+        new("the same admin client", "add each with AddKeyedRocketMQAdmin and a name of its own");
+
+    public static void Add(
+        IServiceCollection collection, IConfiguration configuration, string name, object? key, Action<RocketMQClientSettings>? configure)
+    {
+        var settings = new SettingsSource<RocketMQClientSettings>(
+            key is null ? "AddRocketMQAdmin" : "AddKeyedRocketMQAdmin", configuration, name, configure, static (from, to) => from.Bind(to));
+        Registration.AddObservability(collection, settings, name);
+        if (!ServiceCalls.Add<RocketMQAdmin, SettingsSource<RocketMQClientSettings>>(collection, key, settings))
+        {
+            StartCheck.Add(collection, services => SettingsOf(services, key));
+            return;
+        }
+
+        collection.AddKeyedSingleton(key, static (services, key) => Connect(SettingsOf(services, key), services));
+        collection.AddKeyedSingleton(
+            key, static (services, key) => new RocketMQAdmin(services.GetRequiredKeyedService<RocketMQConnection>(key)));
+    }
+
+    private static RocketMQClientSettings SettingsOf(IServiceProvider services, object? key) =>
+        ServiceCalls.Merge(Merge, [.. services.GetKeyedServices<SettingsSource<RocketMQClientSettings>>(key)]);
+
+    private static RocketMQConnection Connect(RocketMQClientSettings settings, IServiceProvider services)
+    {
+        var options = new RocketMQClientOptions
+        {
+            NameServers = settings.NameServers(),
+            NamespaceV2 = settings.NamespaceV2,
+            Credentials = settings.Credentials(),
+            CredentialsProvider = settings.CredentialsProvider,
+            Tls = settings.Tls(),
+        };
+        return new RocketMQConnection(
+            settings.RequestTimeout is { } limit ? options with { RequestTimeout = limit } : options,
+            services.GetService<ILoggerFactory>()
+        );
+    }
+}

@@ -1,0 +1,48 @@
+using RocketAspire.Client.Handlers;
+
+namespace RocketAspire.Client.DependencyInjection;
+
+/// <summary>
+/// Refuses members of one group that can't be merged and would take each other's messages or transaction checks, because brokers treat all
+/// members of a group as equal.
+/// </summary>
+internal sealed class GroupMembers
+{
+    private readonly Lock _gate = new();
+    private readonly List<(string Call, RocketMQEndpointOptions Options)> _members = [];
+
+    /// <summary>The last exception of <see cref="Add"/>.</summary>
+    public Exception? Conflict { get; private set; }
+
+    /// <exception cref="InvalidOperationException">The member can't run beside an earlier one.</exception>
+    public void Add(string call, RocketMQEndpointOptions options)
+    {
+        lock (_gate)
+        {
+            foreach (var earlier in _members.Where(member => ClusterIdentity.AreSameGroup(member.Options, options)))
+            {
+                if ((Problem(earlier.Options, options) ?? Problem(options, earlier.Options)) is not { } problem) continue;
+                throw Conflict = new InvalidOperationException(
+                    $"{earlier.Call} and {call} both join the group {options.Group}, but {problem}: give each a Group of its own");
+            }
+
+            _members.Add((call, options));
+        }
+    }
+
+    private static string? Problem(RocketMQEndpointOptions first, RocketMQEndpointOptions second) => (first, second) switch
+    {
+        (RocketMQProducerOptions { TransactionChecker: { } one }, RocketMQProducerOptions { TransactionChecker: { } other })
+            when !one.Equals(other) && one.Method != other.Method =>
+            "each has its own TransactionChecker, and brokers ask any of them about each transaction",
+        (RocketMQConsumerOptions one, RocketMQConsumerOptions other) when one.MessageModel != other.MessageModel =>
+            "only one is Broadcasting, so the other would leave it a share of the queues",
+        (RocketMQConsumerOptions one, RocketMQReceiverOptions other) when !Filters.AreSame(one.Subscriptions, other.Subscriptions) =>
+            "their subscriptions differ, so each would take messages of the other",
+        (RocketMQConsumerOptions { Pop: false }, RocketMQReceiverOptions) => "only the receiver pops, so they would disturb each other",
+        (RocketMQReceiverOptions one, RocketMQReceiverOptions other)
+            when one.Subscriptions.Any(own => other.Subscriptions.Any(its => own.Topic == its.Topic && !Filters.AreSame([own], [its]))) =>
+            "they filter a topic differently, so each would drop messages of the other",
+        _ => null,
+    };
+}

@@ -1,0 +1,146 @@
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Logging;
+using RocketAspire.Client.DependencyInjection;
+using RocketAspire.Client.Messages;
+
+namespace RocketAspire.Client.Handlers;
+
+/// <summary>A handler of the built application: its options, the messages that it takes, and the way to call it.</summary>
+internal sealed class RegisteredHandler
+{
+    // As many as brokers return for one pull by default.
+    private const int DefaultBatchSize = 32;
+
+    private readonly IServiceScopeFactory _scopes;
+    private readonly ILogger _logger;
+
+    /// <exception cref="InvalidOperationException">A setting is missing or wrong.</exception>
+    public RegisteredHandler(ConsumerRegistration call, IServiceProvider services, ILogger logger)
+    {
+        (Call, _scopes, _logger) = (call, services.GetRequiredService<IServiceScopeFactory>(), logger);
+        Made = ConsumerRegistration.Make(services, Settings) with { ConsumeBatchSize = call.Type.TakesBatches ? DefaultBatchSize : 1 };
+        Options = call.Configure?.Invoke(services, Made) ?? Made;
+        CheckSerializer();
+        var taken = Subscriptions = Options.Subscriptions;
+        if (TypeBinding.Of(call.Type.Payload?.Type) is { } bound)
+        {
+            if (ReferenceEquals(taken, Made.Subscriptions) && Settings.Subscriptions.All(static one => one.IsDeclared)) Declared = taken;
+            taken = taken is [] ? [bound.Topic] : Declared is [] ? taken : [DeclaredFor(bound)];
+            Subscriptions = [.. taken.Select(one => one.Expression == "*" ? WithTag(one) : one)];
+            // Only tags that this call names itself replace the type's tag.
+            taken = [.. Subscriptions.Select(one => Declared is [] && !one.IsSql() ? one : WithTag(one))];
+
+            TopicSubscription WithTag(TopicSubscription one) => bound.Tag is { } tag ? TopicSubscription.Tags(one.Topic, tag) : one;
+        }
+
+        Routes = [.. taken.Select(one => new Route(one, Options.Namespace))];
+        if (Routes.Count > 0) return;
+        var attribute = call.Type.Payload is { } payload ? $", or add [RocketMQTopic(\"TOPIC\", \"TAG\")] to {payload.Type.Name}" : "";
+        throw new InvalidOperationException(
+            $"consumer {Options.Group} needs a subscription: pass a topic to {call.Settings.Text}, set its Subscriptions{attribute}");
+    }
+
+    public ConsumerRegistration Call { get; }
+
+    public RocketMQConsumerSettings Settings => Call.Settings.Final;
+
+    /// <summary>The options as they follow from the settings.</summary>
+    public RocketMQConsumerOptions Made { get; }
+
+    /// <summary>The options after the application changed them.</summary>
+    public RocketMQConsumerOptions Options { get; }
+
+    /// <summary>What the member subscribes to for this handler. In a declared group, that includes the tags of other handlers.</summary>
+    public IReadOnlyList<TopicSubscription> Subscriptions { get; }
+
+    /// <summary>The whole group's subscriptions, from which the handler's bound type selects; empty: there are none.</summary>
+    public IReadOnlyList<TopicSubscription> Declared { get; } = [];
+
+    public IReadOnlyList<Route> Routes { get; }
+
+    /// <summary>The call as error messages name it.</summary>
+    public string Text => $"{Call.Settings.Text} for {string.Join(", ", Routes)}";
+
+    public bool IsRepeatOf(RegisteredHandler other) =>
+        Call.Type.IsSame(other.Call.Type) && Filters.AreSame(Subscriptions, other.Subscriptions);
+
+    public async ValueTask<ConsumeResult> HandleAsync(IReadOnlyList<RocketMQReceivedMessage> messages, CancellationToken cancellationToken)
+    {
+        var scope = _scopes.CreateAsyncScope();
+        await using (scope.ConfigureAwait(false))
+        {
+            var context = new RocketMQHandlerContext(Options.Group, messages, scope.ServiceProvider);
+            var handling = Call.Type.Payload is { } payload
+                ? ReadAndRunAsync(context, payload, cancellationToken)
+                : RunAsync(context, static _ => null, cancellationToken);
+            return await handling.ConfigureAwait(false);
+        }
+    }
+
+    /// <summary>Unreadable messages never reach the middleware, whose result could otherwise finish them.</summary>
+    private async ValueTask<ConsumeResult> ReadAndRunAsync(
+        RocketMQHandlerContext context, PayloadType type, CancellationToken cancellationToken)
+    {
+        var serializer = RegisteredSerializer.In(context.Services, Options.Serializer);
+        var payloads = new Dictionary<RocketMQReceivedMessage, object?>(context.Messages.Count);
+        Dictionary<RocketMQReceivedMessage, string>? unreadable = null;
+        foreach (var message in context.Messages)
+        {
+            try
+            {
+                payloads[message] = type.Read(message, serializer);
+            }
+            catch (Exception e)
+            {
+                Log.PayloadUnreadable(_logger, message.MessageId, message.Topic, type.Type.Name, e);
+                (unreadable ??= [])[message] = DeadLetters.Unreadable(type.Type, e);
+            }
+        }
+
+        if (unreadable is not null) context = context with { Messages = [.. context.Messages.Where(payloads.ContainsKey)] };
+        var result = payloads.Count == 0
+            ? ConsumeResult.DeadLetterBecause(unreadable!.Values.First())
+            : await RunAsync(context, PayloadOf, cancellationToken).ConfigureAwait(false);
+        return result with { Unreadable = unreadable };
+
+        // A repeated call gets a new payload, because the handler may have changed the first one.
+        object? PayloadOf(RocketMQReceivedMessage message)
+        {
+            lock (payloads) return payloads.Remove(message, out var payload) ? payload : type.Read(message, serializer);
+        }
+    }
+
+    private ValueTask<ConsumeResult> RunAsync(
+        RocketMQHandlerContext context, Func<RocketMQReceivedMessage, object?> payloadOf, CancellationToken cancellationToken)
+    {
+        RocketMQHandlerDelegate next = (call, token) =>
+            call.Messages.Count == 0 ? new(ConsumeResult.Success) : Call.Type.HandleAsync(call, payloadOf, token);
+        for (var i = Settings.Middleware.Count - 1; i >= 0; i--) next = Settings.Middleware[i](next);
+        return next(context, cancellationToken);
+    }
+
+    private TopicSubscription DeclaredFor(TypeBinding bound) =>
+        Declared.FirstOrDefault(one => one.Topic == bound.Topic && (bound.Tag is null || new Route(one, null).HasTag(bound.Tag)))
+        ?? throw new InvalidOperationException(
+            $"{Call.Settings.Text} handles {bound.Topic}:{bound.Tag ?? "*"}, but the group {Options.Group} is configured with "
+            + $"{string.Join(", ", Declared.Select(static one => new Route(one, null)))}: add the topic and tag to the group's "
+            + "WithSubscription in the AppHost, or to its Subscriptions in the configuration");
+
+    /// <summary>A serializer that can't read the type would make each message a dead letter.</summary>
+    private void CheckSerializer()
+    {
+        if (Call.Type.Payload is not { } payload) return;
+        using var scope = _scopes.CreateScope();
+        try
+        {
+            payload.Check(RegisteredSerializer.In(scope.ServiceProvider, Options.Serializer));
+        }
+        catch (NotSupportedException e)
+        {
+            throw new InvalidOperationException(
+                $"the serializer doesn't know the payload of {Call.Type.Type.Name}: add [JsonSerializable(typeof({payload.Type.Name}))] to "
+                    + "a JsonSerializerContext, and register a JsonPayloadSerializer with this context as IPayloadSerializer",
+                e);
+        }
+    }
+}
