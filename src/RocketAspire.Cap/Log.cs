@@ -11,7 +11,4 @@ internal static partial class Log
 
     [LoggerMessage(2, LogLevel.Error, "Message {Message} can't be read and moves to the dead letters of group {Group}")]
     public static partial void MessageUnreadable(ILogger logger, RocketMQReceivedMessage message, string group, Exception reason);
-
-    [LoggerMessage(3, LogLevel.Warning, "CAP can't consume as group {Group} yet: {Reason}. The transport tries again in {PauseMs} ms")]
-    public static partial void JoinRetried(ILogger logger, string group, long pauseMs, string reason);
 }

@@ -30,6 +30,7 @@ internal sealed class RocketMQCapExtension(string? connection, Action<RocketMQCa
         services.AddSingleton<IConsumerClientFactory>(static provider => provider.GetRequiredService<RocketMQConsumerClientFactory>());
         services.AddHostedService<TransportService>();
         CheckedPublisher.Register(services);
+        TransportHealthCheck.Register(services);
     }
 
     /// <exception cref="InvalidOperationException">Two calls contradict each other.</exception>

@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Text.Json;
 using DotNetCore.CAP;
 using DotNetCore.CAP.Messages;
@@ -6,6 +7,7 @@ using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
 using RocketAspire.Client;
+using RocketAspire.Client.Liveness;
 
 namespace RocketAspire.Cap;
 
@@ -16,15 +18,13 @@ namespace RocketAspire.Cap;
 internal sealed class RocketMQConsumerClient(
     string group, byte limit, IServiceProvider services, CancellationToken applicationStopped) : IConsumerClient
 {
-    private static readonly TimeSpan FirstPause = TimeSpan.FromMilliseconds(200);
-    private static readonly TimeSpan LongestPause = TimeSpan.FromSeconds(5);
-
     // CAP's limit applies to all topics of the group together; 0 means one message after the other.
     private readonly int _concurrency = Math.Max(limit, (byte)1);
     private readonly SemaphoreSlim _places = new(Math.Max(limit, (byte)1));
     private readonly RocketMQCapOptions _options = services.GetRequiredService<IOptions<RocketMQCapOptions>>().Value;
     private readonly ILoggerFactory _logs = services.GetRequiredService<ILoggerFactory>();
-    private readonly List<RocketMQConsumer> _consumers = [];
+    private readonly ConcurrentQueue<(string Group, RocketMQConsumer Consumer)> _consumers = [];
+    private readonly ConcurrentDictionary<string, Exception> _joinFailures = new(StringComparer.Ordinal);
     private readonly TaskCompletionSource _ended = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly TaskCompletionSource _stopping = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly IBootstrapper _cap = services.GetRequiredService<IBootstrapper>();
@@ -44,6 +44,11 @@ internal sealed class RocketMQConsumerClient(
     /// <summary>Completes when the client has been disposed.</summary>
     public Task Ended => _ended.Task;
 
+    /// <summary>The running consumers, by the names that <see cref="RocketMQCapOptions.GroupName"/> gave their groups.</summary>
+    public IEnumerable<(string Group, RocketMQConsumer Consumer)> Joined => _consumers;
+
+    public Exception? JoinFailureOf(string consumerGroup) => _joinFailures.GetValueOrDefault(consumerGroup);
+
     public Task SubscribeAsync(IEnumerable<string> topics)
     {
         foreach (var name in topics) _names[_options.TopicName(name)] = name;
@@ -58,7 +63,7 @@ internal sealed class RocketMQConsumerClient(
         // After CAP has started its clients again, it no longer ends them with the application.
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, applicationStopped);
         foreach (var shared in _names.Keys.GroupBy(topic => _options.GroupName(group, topic), StringComparer.Ordinal))
-            _consumers.Add(await JoinAsync(shared.Key, [.. shared], stop.Token).ConfigureAwait(false));
+            _consumers.Enqueue((shared.Key, await JoinAsync(shared.Key, [.. shared], stop.Token).ConfigureAwait(false)));
         await _stopping.Task.WaitAsync(stop.Token).ConfigureAwait(false);
     }
 
@@ -76,7 +81,7 @@ internal sealed class RocketMQConsumerClient(
         _stopping.TrySetResult();
         try
         {
-            await Task.WhenAll(_consumers.Select(static consumer => consumer.DisposeAsync().AsTask())).ConfigureAwait(false);
+            await Task.WhenAll(_consumers.Select(static one => one.Consumer.DisposeAsync().AsTask())).ConfigureAwait(false);
             if (_client is not null) await _client.DisposeAsync().ConfigureAwait(false);
         }
         finally
@@ -85,26 +90,26 @@ internal sealed class RocketMQConsumerClient(
         }
     }
 
-    private async Task<RocketMQConsumer> JoinAsync(string consumerGroup, string[] topics, CancellationToken cancellationToken)
+    private Task<RocketMQConsumer> JoinAsync(string consumerGroup, string[] topics, CancellationToken cancellationToken)
     {
-        for (var pause = FirstPause; ; pause = pause * 2 < LongestPause ? pause * 2 : LongestPause)
+        return JoinRetries.RunAsync(consumerGroup, AttemptAsync, Retries, TimeProvider.System, _logger, cancellationToken);
+
+        async ValueTask<RocketMQConsumer> AttemptAsync()
         {
-            try
-            {
-                var options = OptionsOf(consumerGroup, topics);
-                var setup = services.GetRequiredService<TopicSetup>();
-                foreach (var topic in _options.CreateTopics ? topics : [])
-                    await setup.CreateAsync(options.Namespace, topic, cancellationToken).ConfigureAwait(false);
-                return await RocketMQConsumer.StartAsync(
-                    options,
-                    (message, token) => HandleAsync(message, _names[message.Topic], token),
-                    cancellationToken).ConfigureAwait(false);
-            }
-            catch (Exception e) when (!cancellationToken.IsCancellationRequested)
-            {
-                Log.JoinRetried(_logger, consumerGroup, (long)pause.TotalMilliseconds, e.Message);
-                await Task.Delay(pause, cancellationToken).ConfigureAwait(false);
-            }
+            var options = OptionsOf(consumerGroup, topics);
+            var setup = services.GetRequiredService<TopicSetup>();
+            foreach (var topic in _options.CreateTopics ? topics : [])
+                await setup.CreateAsync(options.Namespace, topic, cancellationToken).ConfigureAwait(false);
+            return await RocketMQConsumer.StartAsync(
+                options,
+                (message, token) => HandleAsync(message, _names[message.Topic], token),
+                cancellationToken).ConfigureAwait(false);
+        }
+
+        bool Retries(Exception failure)
+        {
+            _joinFailures[consumerGroup] = failure;
+            return !cancellationToken.IsCancellationRequested;
         }
     }
 

@@ -9,6 +9,8 @@ internal sealed class RocketMQConsumerClientFactory(IServiceProvider services) :
     private readonly ConcurrentDictionary<RocketMQConsumerClient, bool> _clients = new();
     private readonly CancellationTokenSource _stop = new();
 
+    public ICollection<RocketMQConsumerClient> All => _clients.Keys;
+
     /// <summary>Ends all clients and waits until CAP has disposed them. CAP doesn't wait for them itself.</summary>
     public async Task StopAsync()
     {

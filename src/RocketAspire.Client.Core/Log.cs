@@ -10,9 +10,6 @@ internal static partial class Log
     [LoggerMessage(2, LogLevel.Warning, "Broker {Address} refused the heartbeat of group {Group} with code {Code}: {Remark}")]
     public static partial void HeartbeatRefused(ILogger logger, string address, string group, int code, string? remark);
 
-    [LoggerMessage(3, LogLevel.Debug, "Broker {Address} did not answer the heartbeat: {Reason}")]
-    public static partial void HeartbeatFailed(ILogger logger, string address, string reason);
-
     [LoggerMessage(4, LogLevel.Debug, "Broker {Broker} did not store a message for {Topic}: {Reason}. The producer tries again")]
     public static partial void SendRetried(ILogger logger, string topic, string broker, string reason);
 
@@ -35,14 +32,8 @@ internal static partial class Log
     [LoggerMessage(9, LogLevel.Warning, "Producer {Group} stops, although {Count} sends did not end within {GraceMs} ms")]
     public static partial void SendsUnfinished(ILogger logger, string group, int count, long graceMs);
 
-    [LoggerMessage(10, LogLevel.Debug, "Fetching from queue {Queue} failed: {Reason}. The consumer tries again")]
-    public static partial void FetchFailed(ILogger logger, MessageQueue queue, string reason);
-
     [LoggerMessage(11, LogLevel.Warning, "Offset {Asked} of queue {Queue} is outside of {Min}..{Max}. The consumer continues at {Next}")]
     public static partial void OffsetCorrected(ILogger logger, MessageQueue queue, long asked, long next, long min, long max);
-
-    [LoggerMessage(12, LogLevel.Warning, "Broker {Broker} did not store the progress: {Reason}. The consumer tries again")]
-    public static partial void ProgressNotStored(ILogger logger, string broker, string reason);
 
     [LoggerMessage(13, LogLevel.Debug, "The consumer starts reading queue {Queue}")]
     public static partial void QueueAdded(ILogger logger, MessageQueue queue);
@@ -63,9 +54,6 @@ internal static partial class Log
 
     [LoggerMessage(14, LogLevel.Debug, "The consumer releases queue {Queue}")]
     public static partial void QueueReleased(ILogger logger, MessageQueue queue);
-
-    [LoggerMessage(15, LogLevel.Warning, "Broker {Broker} did not change the queue locks: {Reason}")]
-    public static partial void LockRequestFailed(ILogger logger, string broker, string reason);
 
     [LoggerMessage(16, LogLevel.Warning, "Another consumer has locked queue {Queue}")]
     public static partial void LockLost(ILogger logger, MessageQueue queue);
@@ -111,7 +99,7 @@ internal static partial class Log
 
     [LoggerMessage(
         25,
-        LogLevel.Warning,
+        LogLevel.Debug,
         "Broker {Address} keeps its connection and doesn't answer. The client moves {Count} sends and pulls to other brokers"
     )]
     public static partial void BrokerSilent(ILogger logger, string address, int count);
@@ -154,18 +142,11 @@ internal static partial class Log
     [LoggerMessage(36, LogLevel.Error, "The interceptor {Interceptor} failed. The client sends or delivers the message nevertheless")]
     public static partial void InterceptorFailed(ILogger logger, string interceptor, Exception exception);
 
-    [LoggerMessage(37, LogLevel.Warning, "The credentials provider failed: {Reason}. The client keeps the old credentials and asks again")]
-    public static partial void CredentialsNotRenewed(ILogger logger, string reason);
-
     [LoggerMessage(40, LogLevel.Warning, "The client could not send {Count} message trace entries: {Reason}")]
     public static partial void TraceNotSent(ILogger logger, int count, string reason);
 
     [LoggerMessage(41, LogLevel.Warning, "The client dropped {Count} message trace entries in total")]
     public static partial void TraceDropped(ILogger logger, long count);
-
-    [LoggerMessage(42, LogLevel.Warning, "Consumer {Group} of {Connection} can't join its group yet and tries again in {DelayMs} ms: "
-        + "{Reason}")]
-    public static partial void JoinRetried(ILogger logger, string group, string connection, long delayMs, string reason);
 
     [LoggerMessage(44, LogLevel.Warning, "Producer {Group} may miss checks of its transactions: {Reason}")]
     public static partial void ChecksAtRisk(ILogger logger, string group, string reason);
@@ -173,9 +154,6 @@ internal static partial class Log
     [LoggerMessage(45, LogLevel.Warning,
         "Queue {Queue} began again, because its topic was deleted and created. The consumer reads it from 0 instead of {Asked}")]
     public static partial void QueueRestarted(ILogger logger, MessageQueue queue, long asked);
-
-    [LoggerMessage(46, LogLevel.Warning, "The consumer gets no messages of queue {Queue} and keeps asking: {Reason}")]
-    public static partial void FetchRefused(ILogger logger, MessageQueue queue, string reason);
 
     [LoggerMessage(47, LogLevel.Warning, "Consumer {Group}: {Option} has no effect. {Alternative}")]
     public static partial void OptionIgnored(ILogger logger, string group, string option, string alternative);

@@ -63,6 +63,8 @@ public sealed class RocketMQClient : IAsyncDisposable
 
     internal UniqueKeyGenerator Ids { get; }
 
+    internal FailureLog FailureLog => Connection.FailureLog;
+
     internal TimeProvider Time => Connection.Options.Time;
 
     /// <summary>Closes the connections. Dispose the client's producers and consumers first.</summary>

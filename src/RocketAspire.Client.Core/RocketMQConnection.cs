@@ -3,6 +3,7 @@ using System.Runtime.CompilerServices;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
 using RocketAspire.Client.Common;
+using RocketAspire.Client.Liveness;
 using RocketAspire.Protocol.Remoting;
 using RocketAspire.Remoting;
 
@@ -31,8 +32,9 @@ public sealed class RocketMQConnection : IAsyncDisposable
         if (options.NameServers.Count == 0) throw new ArgumentException("at least one name server is needed", nameof(options));
         Options = options;
         loggerFactory ??= NullLoggerFactory.Instance;
-        if (options.CredentialsProvider is { } provider)
-            _credentials = new RotatingCredentials(provider, options.Time, loggerFactory.CreateLogger<RocketMQConnection>());
+        var logger = SafeLoggerFactory.Of(loggerFactory).CreateLogger<RocketMQConnection>();
+        FailureLog = new FailureLog(options.Time, logger);
+        if (options.CredentialsProvider is { } provider) _credentials = new RotatingCredentials(provider, options.Time, FailureLog);
         _remoting = new RemotingClient(
             new RemotingClientOptions
             {
@@ -50,6 +52,7 @@ public sealed class RocketMQConnection : IAsyncDisposable
             () => NameServers[Volatile.Read(ref _current)],
             (address, request, token) => AskExactlyAsync(address, request, Options.RequestTimeout, token));
         Features = new BrokerFeatures(Proxies, AskExactlyAsync);
+        Watch = new ConnectionWatch(_remoting, options, InNamespace, logger);
         _remoting.ConnectionClosed += (address, _) =>
         {
             Features.Forget(address);
@@ -60,7 +63,12 @@ public sealed class RocketMQConnection : IAsyncDisposable
     /// <summary>Raised once per closed connection with the address that it was opened for.</summary>
     internal event Action<string>? ConnectionClosed;
 
+    internal ConnectionWatch Watch { get; }
+
     internal ProxyDetector Proxies { get; }
+
+    /// <summary>The failures of the work that producers and consumers repeat in the background.</summary>
+    internal FailureLog FailureLog { get; }
 
     internal BrokerFeatures Features { get; }
 
@@ -94,7 +102,7 @@ public sealed class RocketMQConnection : IAsyncDisposable
         return answer;
     }
 
-    /// <summary>Sends a request that <see cref="Liveness.SilentBrokerWatch"/> may cancel early when its server stays silent.</summary>
+    /// <summary>Sends a request that <see cref="SilentBrokerWatch"/> may cancel early when its server stays silent.</summary>
     internal ValueTask<RemotingCommand> AskAsync(
         string address,
         RemotingCommand request,
@@ -250,5 +258,9 @@ public sealed class RocketMQConnection : IAsyncDisposable
             : address;
     }
 
-    public ValueTask DisposeAsync() => _remoting.DisposeAsync();
+    public async ValueTask DisposeAsync()
+    {
+        await Watch.DisposeAsync().ConfigureAwait(false);
+        await _remoting.DisposeAsync().ConfigureAwait(false);
+    }
 }

@@ -15,6 +15,9 @@ public sealed class RouteCache(RocketMQConnection connection)
     /// <summary>Raised after each query; the route is null when no name server has one.</summary>
     internal event Action<string, TopicRouteData?>? Answered;
 
+    /// <summary>Raised when no name server answers, and the cache returns an old route.</summary>
+    internal event Action<Exception>? Unanswered;
+
     /// <summary>The number of cached topics.</summary>
     internal int Count => _entries.Count;
 
@@ -45,8 +48,9 @@ public sealed class RouteCache(RocketMQConnection connection)
         {
             route = await asking.WaitAsync(cancellationToken).ConfigureAwait(false);
         }
-        catch (RocketMQNameServersUnavailableException) when (entry.Route is not null)
+        catch (RocketMQNameServersUnavailableException e) when (entry.Route is not null)
         {
+            Unanswered?.Invoke(e);
             return entry.Route;
         }
 

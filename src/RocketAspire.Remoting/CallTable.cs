@@ -11,6 +11,7 @@ internal sealed class CallTable : IDisposable
     private readonly string _address;
     private ITimer? _timer;
     private long _armedFor = long.MaxValue;
+    private long _lastUnanswered = long.MinValue;
     private int _lastOpaque;
     private string? _closedReason;
 
@@ -27,6 +28,9 @@ internal sealed class CallTable : IDisposable
             lock (_gate) return _calls.Count;
         }
     }
+
+    /// <summary>The timestamp at which the newest of the calls began that have timed out.</summary>
+    public long LastUnanswered => Volatile.Read(ref _lastUnanswered);
 
     /// <summary>Gives the request its opaque and starts its clock.</summary>
     public Call Add(RemotingCommand request, TimeSpan timeout, CallPatience silenceLimit = default)
@@ -141,7 +145,12 @@ internal sealed class CallTable : IDisposable
                 else next = Math.Min(next, call.Deadline);
             }
 
-            foreach (var call in expired ?? []) _calls.Remove(call.Opaque);
+            foreach (var call in expired ?? [])
+            {
+                _calls.Remove(call.Opaque);
+                Volatile.Write(ref _lastUnanswered, Math.Max(_lastUnanswered, call.Started));
+            }
+
             _armedFor = long.MaxValue;
             if (next != long.MaxValue) Arm(next);
         }

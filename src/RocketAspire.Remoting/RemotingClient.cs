@@ -84,7 +84,7 @@ public sealed class RemotingClient : IAsyncDisposable
     public async ValueTask<RemotingConnection> ConnectAsync(string address, TimeSpan timeout, CancellationToken cancellationToken)
     {
         ObjectDisposedException.ThrowIf(Volatile.Read(ref _disposed) != 0, this);
-        var attempt = Slots(address).Get(() => OpenAsync(address));
+        var attempt = Slots(address).Get(() => OpenAsync(address, isSpare: false));
         try
         {
             return await attempt.WaitAsync(timeout, _options.Time, cancellationToken).ConfigureAwait(false);
@@ -135,9 +135,30 @@ public sealed class RemotingClient : IAsyncDisposable
         _connections.Dispose();
     }
 
-    private Slot Slots(string address) => _slots.GetOrAdd(address, static _ => new Slot());
+    /// <summary>Returns the open connections, and for each whether a caller has used its address since the last call.</summary>
+    internal IEnumerable<(RemotingConnection Connection, bool WasUsed)> TakeUsage()
+    {
+        foreach (var (_, slot) in _slots)
+        {
+            if (slot.Open is not { } connection) continue;
+            var wasUsed = slot.WasUsed;
+            slot.WasUsed = false;
+            yield return (connection, wasUsed);
+        }
+    }
 
-    private async Task<RemotingConnection> OpenAsync(string address)
+    /// <summary>Opens a second connection that only the caller uses and closes. It raises no <see cref="ConnectionClosed"/>.</summary>
+    internal Task<RemotingConnection> OpenSpareAsync(string address) => OpenAsync(address, isSpare: true);
+
+    private Slot Slots(string address)
+    {
+        var slot = _slots.GetOrAdd(address, static _ => new Slot());
+        if (!slot.WasUsed) slot.WasUsed = true;
+        return slot;
+    }
+
+    /// <summary>Each call resolves a host name again, because the name may have moved to another node.</summary>
+    private async Task<RemotingConnection> OpenAsync(string address, bool isSpare)
     {
         var endpoint = ParseAddress(address);
         var socket = endpoint is IPEndPoint ip
@@ -152,7 +173,7 @@ public sealed class RemotingClient : IAsyncDisposable
             if (_options.Tls is { } tls) stream = await tls.ConnectAsync(stream, Host(address), limit.Token).ConfigureAwait(false);
             ObjectDisposedException.ThrowIf(Volatile.Read(ref _disposed) != 0, this);
             var connection = new RemotingConnection(socket, stream, _dispatcher, _options, _logger) { PeerAddress = address };
-            connection.Closed += ended => ConnectionClosed?.Invoke(address, ended);
+            if (!isSpare) connection.Closed += ended => ConnectionClosed?.Invoke(address, ended);
             Log.Connected(_logger, address);
             _connections.Run(connection);
             return connection;
@@ -195,6 +216,8 @@ public sealed class RemotingClient : IAsyncDisposable
     {
         private readonly Lock _gate = new();
         private Task<RemotingConnection>? _attempt;
+
+        public bool WasUsed { get; set; }
 
         public RemotingConnection? Open =>
             Volatile.Read(ref _attempt) is { IsCompletedSuccessfully: true } done && done.Result.IsOpen ? done.Result : null;

@@ -81,6 +81,28 @@ public sealed class RemotingConnection
 
     internal TimeSpan IdleFor => _options.Time.GetElapsedTime(Volatile.Read(ref _lastActivity));
 
+    /// <summary>The timestamp of the last data from the peer, or of the connection's start.</summary>
+    internal long LastHeard => Volatile.Read(ref _lastHeard);
+
+    /// <summary>A call has timed out, and the peer has sent nothing since that call began.</summary>
+    internal bool IsUnanswered => _calls.LastUnanswered >= LastHeard;
+
+    /// <summary>Data has arrived that this process was too busy to read.</summary>
+    internal bool HasUnreadData
+    {
+        get
+        {
+            try
+            {
+                return _socket.Available > 0;
+            }
+            catch (Exception e) when (e is SocketException or ObjectDisposedException)
+            {
+                return false;
+            }
+        }
+    }
+
     /// <summary>What this connection carries of that type, or null.</summary>
     public T? GetTag<T>()
         where T : class => _tags.Get<T>();

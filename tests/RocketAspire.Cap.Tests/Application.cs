@@ -3,6 +3,7 @@ using DotNetCore.CAP;
 using DotNetCore.CAP.Internal;
 using DotNetCore.CAP.Transport;
 using Microsoft.Extensions.Configuration;
+using Microsoft.Extensions.Diagnostics.HealthChecks;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 using RocketAspire.TestSupport;
@@ -28,6 +29,8 @@ internal sealed class Application : IAsyncDisposable
     public MemoryStorage Storage { get; }
 
     public ICapPublisher Publisher => _host.Services.GetRequiredService<ICapPublisher>();
+
+    public HealthCheckService Health => _host.Services.GetRequiredService<HealthCheckService>();
 
     public ITransport Transport => _host.Services.GetRequiredService<ITransport>();
 

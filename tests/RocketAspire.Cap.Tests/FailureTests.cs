@@ -1,5 +1,6 @@
 using DotNetCore.CAP.Internal;
 using DotNetCore.CAP.Messages;
+using Microsoft.Extensions.Diagnostics.HealthChecks;
 using RocketAspire.Testing;
 using RocketAspire.TestSupport;
 
@@ -120,6 +121,27 @@ public sealed class FailureTests
     }
 
     [Fact]
+    public async Task Without_a_reachable_broker_a_subscriber_is_unhealthy_and_a_publisher_degraded()
+    {
+        await using var cluster = await EmbeddedCluster.StartAsync();
+        var relay = cluster.StartRelay();
+        relay.Refuse();
+        await using var subscriber =
+            await Application.StartAsync(relay.NameServers, cap => cap.UseRocketMQ(relay.NameServers), new CreatedOrders());
+        await using var publisher = await Application.StartAsync(relay.NameServers, cap => cap.UseRocketMQ(relay.NameServers));
+
+        await BecomeAsync(HealthStatus.Unhealthy, HealthStatus.Degraded);
+        relay.Restore();
+        await BecomeAsync(HealthStatus.Healthy, HealthStatus.Healthy);
+        relay.Refuse(cluster.Address());
+        await BecomeAsync(HealthStatus.Unhealthy, HealthStatus.Degraded);
+
+        Task BecomeAsync(HealthStatus first, HealthStatus second) => Eventually.TrueAsync($"{first} and {second}", async () =>
+            (await subscriber.Health.CheckHealthAsync(Ct)).Status == first
+            && (await publisher.Health.CheckHealthAsync(Ct)).Status == second);
+    }
+
+    [Fact]
     public async Task Without_a_name_server_the_application_starts_and_says_which_address_does_not_answer()
     {
         var address = $"127.0.0.1:{FreePorts.Next()}";
@@ -128,7 +150,7 @@ public sealed class FailureTests
             cap => cap.UseRocketMQ(address, static options => options.ConfigureProducer = static producer =>
                 producer with { SendTimeout = TimeSpan.FromMilliseconds(100) }),
             new CreatedOrders());
-        await Eventually.TrueAsync("a line about it", () => shop.Log.Contains("CAP can't consume as group cap_queue_shop_v1-order_created yet", StringComparison.Ordinal));
+        await Eventually.TrueAsync("a line about it", () => shop.Log.Contains("fails at joining group cap_queue_shop_v1-order_created", StringComparison.Ordinal));
         Assert.Contains(address, shop.Log, StringComparison.Ordinal);
 
         await shop.Publisher.PublishAsync("order.created", new Order(1, "lamp"), cancellationToken: Ct);

@@ -175,6 +175,7 @@ public sealed class SilentBrokerTests
     private static Task<string> FrozenAsync(StubCluster cluster, Action? onHeartbeat = null) => cluster.ServeAsync(
         (RequestCode.SendMessageV2, static _ => null),
         (RequestCode.PullMessage, static _ => null),
+        (RequestCode.CheckClientConfig, static _ => null),
         (RequestCode.UnregisterClient, static request => request.CreateResponse(0)),
         (RequestCode.HeartBeat, _ =>
         {

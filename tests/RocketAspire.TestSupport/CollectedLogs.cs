@@ -7,10 +7,18 @@ namespace RocketAspire.TestSupport;
 public sealed class CollectedLogs : ILoggerFactory, ILogger
 {
     private readonly ConcurrentQueue<string> _lines = new();
+    private readonly ConcurrentQueue<string> _warnings = new();
+
+    /// <summary>The warnings and errors.</summary>
+    public IReadOnlyList<string> Warnings => [.. _warnings];
 
     public bool Contains(string text) => _lines.Any(line => line.Contains(text, StringComparison.Ordinal));
 
-    public void Clear() => _lines.Clear();
+    public void Clear()
+    {
+        _lines.Clear();
+        _warnings.Clear();
+    }
 
     public void Note(string line) => _lines.Enqueue(line);
 
@@ -33,7 +41,12 @@ public sealed class CollectedLogs : ILoggerFactory, ILogger
         TState state,
         Exception? exception,
         Func<TState, Exception?, string> formatter
-    ) => _lines.Enqueue(formatter(state, exception));
+    )
+    {
+        var line = formatter(state, exception);
+        if (logLevel >= LogLevel.Warning) _warnings.Enqueue(line);
+        _lines.Enqueue(line);
+    }
 
     public void Dispose()
     {

@@ -75,6 +75,9 @@ public sealed class EmbeddedCluster : IAsyncDisposable
 
     public Task StopBrokerAsync(string name) => _nodes[name].StopAsync();
 
+    /// <summary>Puts the name server and the brokers behind a relay, which ends with the cluster.</summary>
+    public NetworkRelay StartRelay() => Own(new NetworkRelay(NameServers, _nodes.Brokers.Select(static broker => broker.Address)));
+
     /// <summary>Ends the part before the nodes.</summary>
     public T Own<T>(T part)
         where T : IAsyncDisposable

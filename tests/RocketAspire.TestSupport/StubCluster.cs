@@ -2,6 +2,7 @@ using System.Net;
 using Microsoft.Extensions.Logging.Abstractions;
 using RocketAspire.Client;
 using RocketAspire.Protocol.Bodies;
+using RocketAspire.Protocol.Messages;
 using RocketAspire.Protocol.Remoting;
 using RocketAspire.Remoting;
 
@@ -39,7 +40,8 @@ public sealed class StubCluster : IAsyncDisposable
     /// <summary>A name server that knows one topic on one broker.</summary>
     public Task<string> ServeRouteAsync(string topic, Action? asked = null) => ServeAsync((RequestCode.GetRouteinfoByTopic, request =>
     {
-        asked?.Invoke();
+        // Clients probe a quiet connection with the template topic.
+        if (request.ExtFields["topic"] != TopicNames.SystemDefault) asked?.Invoke();
         if (request.ExtFields["topic"] != topic) return request.CreateResponse(ResponseCode.TopicNotExist, "No topic route info");
         return request.CreateResponse(0, body: new TopicRouteData
         {

@@ -1,4 +1,4 @@
-using Microsoft.Extensions.Logging;
+using RocketAspire.Client.Liveness;
 using RocketAspire.Protocol.Remoting;
 using RocketAspire.Remoting;
 
@@ -9,8 +9,10 @@ namespace RocketAspire.Client.Common;
 /// first ones and for ended ones.
 /// </summary>
 internal sealed class RotatingCredentials(
-    Func<CancellationToken, ValueTask<AclCredentials>> provider, TimeProvider time, ILogger logger)
+    Func<CancellationToken, ValueTask<AclCredentials>> provider, TimeProvider time, FailureLog failures)
 {
+    private const string Work = "asking the credentials provider";
+
     // The share of their lifetime after which credentials are renewed.
     private const double RenewAfter = 0.8;
 
@@ -87,11 +89,12 @@ internal sealed class RotatingCredentials(
             // Clocks may differ: the broker decides about credentials that seem to have ended.
             if (left < RetryDelay) left = RetryDelay;
             _state = new(credentials, now + (left * RenewAfter ?? UsualInterval), now + left ?? DateTimeOffset.MaxValue);
+            failures.Ended(Work);
             return true;
         }
         catch (Exception e)
         {
-            Log.CredentialsNotRenewed(logger, e.Message);
+            failures.Warn(Work, e);
             lock (_gate)
             {
                 if (_state is { } state) _state = state with { RenewAt = time.GetUtcNow() + RetryDelay };

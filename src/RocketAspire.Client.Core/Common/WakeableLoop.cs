@@ -1,4 +1,5 @@
 using Microsoft.Extensions.Logging;
+using RocketAspire.Client.Liveness;
 
 namespace RocketAspire.Client.Common;
 
@@ -12,7 +13,7 @@ internal sealed class WakeableLoop : IAsyncDisposable
     private readonly string _name;
     private readonly Func<CancellationToken, Task<TimeSpan>> _work;
     private readonly TimeProvider _time;
-    private readonly ILogger _logger;
+    private readonly FailureLog _failures;
     private Task _running = Task.CompletedTask;
     private int _disposed;
 
@@ -23,7 +24,7 @@ internal sealed class WakeableLoop : IAsyncDisposable
         _name = name;
         _work = work;
         _time = time;
-        _logger = logger;
+        _failures = new FailureLog(time, logger);
     }
 
     /// <summary>Starts the loop; the first round runs after this delay or when the loop is woken.</summary>
@@ -58,6 +59,7 @@ internal sealed class WakeableLoop : IAsyncDisposable
             {
                 await WaitAsync(pause).ConfigureAwait(false);
                 pause = await _work(_stop.Token).ConfigureAwait(false);
+                _failures.Ended(_name);
             }
             catch (OperationCanceledException) when (_stop.IsCancellationRequested)
             {
@@ -65,7 +67,7 @@ internal sealed class WakeableLoop : IAsyncDisposable
             }
             catch (Exception e)
             {
-                Log.RoundFailed(_logger, _name, e.Message.ReplaceLineEndings(" "));
+                _failures.Warn(_name, e);
                 pause = TimeSpan.FromSeconds(1);
             }
         }

@@ -32,7 +32,9 @@ internal sealed class ConsumerSession : GroupSession
     {
         _arrived = arrived;
         _logger = logger;
-        Locks = settings is { Orderly: true, Model: MessageModel.Clustering } ? new QueueLocks(Calls, client.Time, logger) : null;
+        Locks = settings is { Orderly: true, Model: MessageModel.Clustering }
+            ? new QueueLocks(Calls, client.Time, client.FailureLog)
+            : null;
         _duplicateIds = new DuplicateIdWatch(client, Calls, logger);
         var buffered = new BufferedBytes();
         var events = new AssignmentEvents(

@@ -25,7 +25,7 @@ internal abstract class GroupSession
         Calls = new ConsumerGroupCalls(client, settings.Group);
         Counters = new ConsumerCounters(client.Time);
         Offsets = settings.Model == MessageModel.Broadcasting ? new LocalOffsetStore(settings.OffsetFile, logger)
-            : new RemoteOffsetStore(Calls, logger);
+            : new RemoteOffsetStore(Calls, client.FailureLog);
         Starts = new QueueStarts(client, settings.Fetch, Offsets, Calls, readsWholeTopics);
     }
 

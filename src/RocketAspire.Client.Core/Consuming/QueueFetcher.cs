@@ -1,5 +1,6 @@
 using Microsoft.Extensions.Logging;
 using RocketAspire.Client.Common;
+using RocketAspire.Client.Liveness;
 using RocketAspire.Protocol.Bodies;
 using RocketAspire.Protocol.Headers;
 using RocketAspire.Protocol.Remoting;
@@ -53,8 +54,17 @@ internal sealed class QueueFetcher(
     private string? _avoided;
     private long _avoidedSince;
     private TimeSpan _avoidance = FirstAvoidance;
+    private bool _hasFailed;
+
+    private string Work => FailureLog.Reading(settings.Group, _name.Topic, _name.BrokerName);
 
     public async Task RunAsync()
+    {
+        await FetchAsync().ConfigureAwait(false);
+        EndFailure();
+    }
+
+    private async Task FetchAsync()
     {
         var stop = _queue.Fetching.Token;
         while (!_queue.IsDropped)
@@ -67,6 +77,7 @@ internal sealed class QueueFetcher(
                 if (mayBegin) _queue.SetStarted();
                 if (!mayBegin || _queue.IsPaused || _queue.IsPausedByConsumer || !_queue.HasShare(settings.MaxTotalBytes))
                 {
+                    if (_queue.Refusal is null) EndFailure();
                     await Task.Delay(PausedDelay, client.Time, stop).ConfigureAwait(false);
                     continue;
                 }
@@ -85,7 +96,7 @@ internal sealed class QueueFetcher(
             }
             catch (Exception e) when (!_queue.IsDropped)
             {
-                Log.FetchFailed(logger, _name, e.Message);
+                NoteFailure(e);
                 await Task.Delay(Jitter.Of(FailureDelay), client.Time, CancellationToken.None).ConfigureAwait(false);
             }
         }
@@ -118,6 +129,7 @@ internal sealed class QueueFetcher(
             .ConfigureAwait(false);
         var result = MessagePuller.Read(node.Address, answer);
         _queue.Refusal = null;
+        EndFailure();
         _brokerId = result.SuggestedBrokerId;
         if (_avoided is null) _avoidance = FirstAvoidance;
         _queue.BrokerEnd = result.MaxOffset;
@@ -155,7 +167,7 @@ internal sealed class QueueFetcher(
             // The request contains the tags, so that a broker without this client's heartbeat can filter. An SQL expression needs the
             // heartbeat, from which the broker compiles it. After a refusal the broker answers at once, which ends the report.
             SysFlag =
-                (_queue.Refusal is null ? PullSysFlag.Suspend : 0)
+                (_hasFailed ? 0 : PullSysFlag.Suspend)
                 | (progress > 0 ? PullSysFlag.CommitOffset : 0)
                 | (subscription.IsTagType ? PullSysFlag.Subscription : 0),
             CommitOffset = Math.Max(0, progress),
@@ -197,11 +209,18 @@ internal sealed class QueueFetcher(
     }
 
     /// <summary>The consumer waits for a missing topic without a report, as it does at its start.</summary>
-    private void NoteRefusal(Exception failure)
+    private void NoteFailure(Exception failure)
     {
-        if (failure is not RocketMQResponseException { IsTransient: false, Code: not ResponseCode.TopicNotExist } refusal) return;
-        if (_queue.Refusal?.Code != refusal.Code) Log.FetchRefused(logger, _name, refusal.Explanation);
-        _queue.Refusal = refusal;
+        if (failure is RocketMQResponseException { Code: ResponseCode.TopicNotExist }) return;
+        _hasFailed |= !Failures.IsTransport(failure);
+        client.FailureLog.RequestFailed(Work, failure);
+        if (failure is RocketMQResponseException { IsTransient: false } refusal) _queue.Refusal = refusal;
+    }
+
+    private void EndFailure()
+    {
+        if (_hasFailed) client.FailureLog.Ended(Work);
+        _hasFailed = false;
     }
 
     private void Avoid(string address)
@@ -215,9 +234,8 @@ internal sealed class QueueFetcher(
     {
         try
         {
-            Log.FetchFailed(logger, _name, failure.Message);
             cursor.Restarts.Interrupted();
-            NoteRefusal(failure);
+            NoteFailure(failure);
             var first = _avoided is null;
             if (Failures.IsTransport(failure)) Avoid(_reading);
             if (

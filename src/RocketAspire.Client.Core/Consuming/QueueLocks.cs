@@ -1,5 +1,5 @@
-using Microsoft.Extensions.Logging;
 using RocketAspire.Client.Common;
+using RocketAspire.Client.Liveness;
 
 namespace RocketAspire.Client.Consuming;
 
@@ -11,7 +11,7 @@ namespace RocketAspire.Client.Consuming;
 /// Source:
 /// https://github.com/apache/rocketmq/blob/rocketmq-all-4.9.8/client/src/main/java/org/apache/rocketmq/client/impl/consumer/RebalanceImpl.java
 /// </remarks>
-internal sealed class QueueLocks(ConsumerGroupCalls calls, TimeProvider time, ILogger logger)
+internal sealed class QueueLocks(ConsumerGroupCalls calls, TimeProvider time, FailureLog failures)
 {
     public static readonly TimeSpan RenewInterval = TimeSpan.FromSeconds(20);
     private static readonly TimeSpan TrustedFor = TimeSpan.FromSeconds(30);
@@ -30,6 +30,7 @@ internal sealed class QueueLocks(ConsumerGroupCalls calls, TimeProvider time, IL
                 var locked = await calls
                     .LockAsync(broker.Key, [.. broker.Select(static queue => queue.Queue)], cancellationToken)
                     .ConfigureAwait(false);
+                failures.Ended(Locking(broker.Key));
                 foreach (var queue in broker)
                 {
                     if (locked.Contains(queue.Queue)) queue.LockedAt = asked;
@@ -39,7 +40,7 @@ internal sealed class QueueLocks(ConsumerGroupCalls calls, TimeProvider time, IL
             catch (Exception e) when (Failures.IsCluster(e))
             {
                 // The state of the locks is unknown. Locks that this client held expire by themselves.
-                Log.LockRequestFailed(logger, broker.Key, e.Message);
+                failures.RequestFailed(Locking(broker.Key), e);
             }
         }
 
@@ -60,8 +61,10 @@ internal sealed class QueueLocks(ConsumerGroupCalls calls, TimeProvider time, IL
             }
             catch (Exception e) when (Failures.IsCluster(e) || e is ObjectDisposedException)
             {
-                Log.LockRequestFailed(logger, broker.Key, e.Message);
+                failures.RequestFailed(Locking(broker.Key), e);
             }
         }
     }
+
+    private string Locking(string brokerName) => $"changing the queue locks of group {calls.Group} at {brokerName}";
 }

@@ -85,7 +85,7 @@ internal sealed class Rebalancer : IAsyncDisposable
             await _subscriptionWatch.CheckAsync(_members, cancellationToken).ConfigureAwait(false);
         }
 
-        _failedRounds = complete ? 0 : Math.Min(_failedRounds + 1, 10);
+        _failedRounds = complete ? 0 : Math.Min(_failedRounds + 1, 5);
         // The delay grows while a topic is missing.
         var pause = RetryDelay * _failedRounds;
         return !complete && pause < _settings.Interval ? pause : _settings.Interval;
@@ -94,6 +94,7 @@ internal sealed class Rebalancer : IAsyncDisposable
     /// <summary>False: the members or some queues aren't available yet.</summary>
     private async ValueTask<bool> RebalanceAsync(string topic, CancellationToken cancellationToken)
     {
+        var work = $"assigning the queues of {topic} in group {_calls.Group}";
         RoutedQueues? queues;
         try
         {
@@ -101,10 +102,11 @@ internal sealed class Rebalancer : IAsyncDisposable
         }
         catch (RocketMQException e)
         {
-            Log.RebalanceFailed(_logger, topic, e.Message);
+            _client.FailureLog.Failed(work, e);
             return false;
         }
 
+        if (queues is null || _settings.Model == MessageModel.Broadcasting) _client.FailureLog.Ended(work);
         if (queues is null)
         {
             // Logs only from the second round on, because the first message may be creating the topic. The broker creates the retry topic
@@ -130,10 +132,12 @@ internal sealed class Rebalancer : IAsyncDisposable
         Refusal = members is null ? await _calls.WhyMissingAsync(queues, cancellationToken).ConfigureAwait(false) : null;
         if (members is null)
         {
-            Log.RebalanceFailed(_logger, topic, Refusal?.Explanation ?? "no broker returned the group's members");
+            if (Refusal is { } refusal) _client.FailureLog.Failed(work, refusal);
+            else _client.FailureLog.Failed(work, "no broker returned the group's members");
             return false;
         }
 
+        _client.FailureLog.Ended(work);
         // A broker may list a member once per connection. Duplicates would assign some queues to no member.
         _members = members = [.. members.Distinct(StringComparer.Ordinal)];
         var mine = members.Contains(_client.ClientId) ? _settings.Strategy.Allocate(_client.ClientId, queues.Readable, members) : [];

@@ -1,11 +1,11 @@
 using System.Collections.Concurrent;
-using Microsoft.Extensions.Logging;
 using RocketAspire.Client.Common;
+using RocketAspire.Client.Liveness;
 
 namespace RocketAspire.Client.Consuming;
 
 /// <summary>Stores the group's progress at the brokers.</summary>
-internal sealed class RemoteOffsetStore(ConsumerGroupCalls calls, ILogger logger) : IOffsetStore
+internal sealed class RemoteOffsetStore(ConsumerGroupCalls calls, FailureLog failures) : IOffsetStore
 {
     private readonly ConcurrentDictionary<MessageQueue, long> _noted = new();
 
@@ -27,6 +27,7 @@ internal sealed class RemoteOffsetStore(ConsumerGroupCalls calls, ILogger logger
 
     private async Task PersistAsync(IGrouping<string, MessageQueue> broker, CancellationToken cancellationToken)
     {
+        Exception? failure = null;
         foreach (var queue in broker)
         {
             if (!_noted.TryGetValue(queue, out var offset)) continue;
@@ -34,16 +35,16 @@ internal sealed class RemoteOffsetStore(ConsumerGroupCalls calls, ILogger logger
             {
                 await calls.UpdateOffsetAsync(queue, offset, cancellationToken).ConfigureAwait(false);
             }
-            catch (Exception e) when (Failures.IsTransport(e))
+            catch (Exception e) when (Failures.IsCluster(e))
             {
-                Log.ProgressNotStored(logger, broker.Key, e.Message);
+                failure = e;
                 // The broker's other queues would each wait for the same timeout.
-                return;
-            }
-            catch (RocketMQException e)
-            {
-                Log.ProgressNotStored(logger, broker.Key, e.Message);
+                if (Failures.IsTransport(e)) break;
             }
         }
+
+        var work = $"storing the progress of group {calls.Group} at {broker.Key}";
+        if (failure is null) failures.Ended(work);
+        else failures.RequestFailed(work, failure);
     }
 }

@@ -40,9 +40,10 @@ internal sealed class Heartbeats : IAsyncDisposable
         _groups = groups;
         _clientId = clientId;
         _logger = logger;
-        _loop = new WakeableLoop("heartbeat", SendAsync, connection.Options.Time, logger);
+        _loop = new WakeableLoop("sending heartbeats", SendAsync, connection.Options.Time, logger);
         routes.Changed += _loop.Wake;
-        connection.ConnectionClosed += OnClosed;
+        connection.ConnectionClosed += OnLost;
+        connection.Watch.NodeSilent += OnLost;
         _loop.Start(connection.Options.HeartbeatInterval);
     }
 
@@ -78,11 +79,12 @@ internal sealed class Heartbeats : IAsyncDisposable
         {
             _silentSince.TryRemove(address, out _);
             _refusals.TryRemove(address, out _);
+            _connection.FailureLog.Ended(Reaching(address));
         }
 
-        if (_silentSince.IsEmpty) return _connection.Options.HeartbeatInterval;
+        if (_silentSince.Values is not { Count: > 0 } silent) return _connection.Options.HeartbeatInterval;
         _routes.RefreshSoon();
-        return _silentSince.Values.Min(NextTry);
+        return silent.Min(NextTry);
     }
 
     /// <summary>The delay grows with the time that a broker has not answered.</summary>
@@ -121,7 +123,8 @@ internal sealed class Heartbeats : IAsyncDisposable
 
     public ValueTask DisposeAsync()
     {
-        _connection.ConnectionClosed -= OnClosed;
+        _connection.ConnectionClosed -= OnLost;
+        _connection.Watch.NodeSilent -= OnLost;
         _routes.Changed -= _loop.Wake;
         return _loop.DisposeAsync();
     }
@@ -144,14 +147,18 @@ internal sealed class Heartbeats : IAsyncDisposable
             var known = _refusals.GetValueOrDefault(address) ?? [];
             foreach (var refusal in refusals.Where(refusal => !known.Exists(refusal.IsSame)))
                 Log.HeartbeatRefused(_logger, address, refusal.Group, refusal.Reason.Code, refusal.Reason.Remark);
+            foreach (var former in known.Where(former => !refusals.Exists(refusal => refusal.Group == former.Group)))
+                LivenessLog.RefusalEnded(_logger, address, former.Group);
             _refusals[address] = refusals;
+            _connection.FailureLog.Ended(Reaching(address));
             _silentSince.TryRemove(address, out _);
             Report(address, answered: true);
         }
         catch (Exception e) when (Failures.IsTransport(e))
         {
-            Log.HeartbeatFailed(_logger, address, e.Message);
-            _silentSince.TryAdd(address, _connection.Options.Time.GetTimestamp());
+            _connection.FailureLog.Failed(Reaching(address), e);
+            // A consumer may have sent this heartbeat, and only the loop repeats it.
+            if (_silentSince.TryAdd(address, _connection.Options.Time.GetTimestamp())) _loop.Wake();
             Report(address, answered: false);
         }
     }
@@ -184,9 +191,12 @@ internal sealed class Heartbeats : IAsyncDisposable
             HeartbeatCompleted?.Invoke(only.BrokerName, answered);
     }
 
-    private void OnClosed(string address)
+    private static string Reaching(string address) => $"reaching broker {address}";
+
+    private void OnLost(string address)
     {
-        if (!Targets(alsoSlaves: true).Contains(address)) return;
+        // Retries keep their delay, because a load balancer without a target closes each connection at once.
+        if (_silentSince.ContainsKey(address) || !Targets(alsoSlaves: true).Contains(address)) return;
         // The broker may be restarting. Its former latency becomes irrelevant once it answers.
         Report(address, answered: false);
         _routes.RefreshSoon();

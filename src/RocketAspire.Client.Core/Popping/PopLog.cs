@@ -25,7 +25,4 @@ internal static partial class PopLog
 
     [LoggerMessage(106, LogLevel.Warning, "Message {Message} has used up its {Retries} retries and goes to the dead letters of its group")]
     public static partial void RetriesUsedUp(ILogger logger, RocketMQReceivedMessage message, int retries);
-
-    [LoggerMessage(107, LogLevel.Warning, "Receiver {Group} of {Connection} can't join its group, and tries again at each use: {Reason}")]
-    public static partial void JoinsLater(ILogger logger, string group, string connection, string reason);
 }

@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using Microsoft.Extensions.Logging;
 using RocketAspire.Client.Common;
+using RocketAspire.Client.Liveness;
 using RocketAspire.Protocol.Bodies;
 using RocketAspire.Protocol.Messages;
 
@@ -13,6 +14,8 @@ namespace RocketAspire.Client.Routing;
 /// </summary>
 internal sealed class TopicRoutes : IAsyncDisposable
 {
+    private const string Work = "querying routes";
+
     // Limits the queries during many simultaneous failures.
     private static readonly TimeSpan MinRefresh = TimeSpan.FromMilliseconds(200);
 
@@ -25,6 +28,7 @@ internal sealed class TopicRoutes : IAsyncDisposable
     private readonly TopicCreator _creator;
     private readonly TimeProvider _time;
     private readonly WakeableLoop _poll;
+    private readonly FailureLog _failures;
 
     // Replaced as a whole under _gate.
     private Dictionary<string, BrokerData> _brokers = new(StringComparer.Ordinal);
@@ -34,15 +38,20 @@ internal sealed class TopicRoutes : IAsyncDisposable
     private int _queryAll;
     private long _allQueriedAt;
 
+    // Since when no name server answers; long.MinValue: one does.
+    private long _unansweredSince = long.MinValue;
+
     public TopicRoutes(RocketMQConnection connection, ILogger logger)
     {
         _cache = new RouteCache(connection);
         _time = connection.Options.Time;
+        _failures = connection.FailureLog;
         _cache.Answered += Learn;
+        _cache.Unanswered += OnUnanswered;
         _creator = new TopicCreator(connection, _cache);
         Interval = connection.Options.RouteMaxAge;
         _allQueriedAt = _time.GetTimestamp();
-        _poll = new WakeableLoop("querying routes", PollAsync, _time, logger);
+        _poll = new WakeableLoop(Work, PollAsync, _time, logger);
         _poll.Start(Interval);
     }
 
@@ -58,7 +67,12 @@ internal sealed class TopicRoutes : IAsyncDisposable
     /// <summary>The queues of all known topics.</summary>
     public IEnumerable<RoutedQueues> All => _topics.Values.Select(static known => known.Queues);
 
+    public IEnumerable<(string Topic, TopicRouteData Route)> ByTopic => _topics.Select(static pair => (pair.Key, pair.Value.Queues.Route));
+
     public bool IsKnown(string topic) => _topics.ContainsKey(topic);
+
+    /// <summary>Whether the name servers have lost the topic, whose last route stays in use.</summary>
+    public bool IsGone(string topic) => _topics.GetValueOrDefault(topic)?.GoneSince is not null;
 
     /// <summary>
     /// Returns the topic's queues, or null when no name server knows the topic. Completes synchronously when the route is known.
@@ -146,18 +160,34 @@ internal sealed class TopicRoutes : IAsyncDisposable
             try
             {
                 await _cache.RefreshAsync(topic, cancellationToken).ConfigureAwait(false);
+                _failures.Ended($"querying the route of {topic}");
             }
-            catch (RocketMQException)
+            catch (RocketMQException e)
             {
                 // The last known route stays in use until the next round.
+                _failures.Failed($"querying the route of {topic}", e);
             }
+        }
+
+        if (Volatile.Read(ref _unansweredSince) is not long.MinValue and var since)
+        {
+            Volatile.Write(ref _queryAll, 1);
+            return AbsentBrokerGroups.RetryDelay(_time.GetElapsedTime(since), Interval);
         }
 
         return _topics.Values.Select(known => known.NextQueryDelay(_time, Interval)).DefaultIfEmpty(Interval).Min();
     }
 
+    private void OnUnanswered(Exception error)
+    {
+        _failures.Failed(Work, error.Message);
+        if (Interlocked.CompareExchange(ref _unansweredSince, _time.GetTimestamp(), long.MinValue) == long.MinValue) _poll.Wake();
+    }
+
     private void Learn(string topic, TopicRouteData? route)
     {
+        Volatile.Write(ref _unansweredSince, long.MinValue);
+        _failures.Ended(Work);
         bool changed;
         bool isIncomplete;
         lock (_gate)

@@ -20,6 +20,7 @@ internal sealed class TransactionRegistration : IAsyncDisposable
 
     // A proxy remembers the group while the connection lasts, and its broker logs each announcement.
     private static readonly TimeSpan AnnouncementInterval = TimeSpan.FromMinutes(10);
+    private static readonly TimeSpan RecentLoss = TimeSpan.FromSeconds(2);
 
     private readonly RocketMQClient _client;
     private readonly string _group;
@@ -166,7 +167,8 @@ internal sealed class TransactionRegistration : IAsyncDisposable
     {
         if (!_masters.Contains(address)) return;
         foreach (var topic in _topics.Keys) _topics[topic] = null;
-        Volatile.Write(ref _lastLoss, _client.Time.GetTimestamp());
-        _loop.Wake();
+        var before = Interlocked.Exchange(ref _lastLoss, _client.Time.GetTimestamp());
+        // After a recent loss the next round is near. A load balancer without a target closes each connection at once.
+        if (before == 0 || _client.Time.GetElapsedTime(before) > RecentLoss) _loop.Wake();
     }
 }

@@ -19,15 +19,22 @@ internal static class ClusterHealth
     {
         try
         {
-            var admin = new RocketMQAdmin(client().Connection);
+            var connection = client().Connection;
+            var admin = new RocketMQAdmin(connection);
             try
             {
                 var groups = (await admin.GetClusterInfoAsync(cancellationToken).ConfigureAwait(false)).BrokerAddrTable.Values;
+                if (!users.SelectMany(BrokerHealth.TopicsOf).Any()
+                    && await BrokerHealth.WhyNoneAnswersAsync(connection, groups, cancellationToken).ConfigureAwait(false) is { } why)
+                {
+                    return new HealthCheckResult(failure, why);
+                }
+
                 return Judge([.. groups.Select(static group => (group.BrokerName, group.MasterAddress is not null))], failure);
             }
             catch (RocketMQResponseException)
             {
-                return await CheckByRoutesAsync(admin, client().Connection, users, failure, cancellationToken).ConfigureAwait(false);
+                return await CheckByRoutesAsync(admin, connection, users, failure, cancellationToken).ConfigureAwait(false);
             }
         }
         catch (Exception e) when (Failures.IsCluster(e) || e is InvalidOperationException)

@@ -4,6 +4,7 @@ using Microsoft.Extensions.Logging;
 using RocketAspire.Client.Common;
 using RocketAspire.Client.Consuming;
 using RocketAspire.Client.Handlers;
+using RocketAspire.Client.Liveness;
 
 namespace RocketAspire.Client.DependencyInjection;
 
@@ -16,9 +17,6 @@ internal sealed class ConsumerService(
     Func<HostedMember?> plan, RunningConsumers running, ILogger<RocketMQConsumer> logger, TimeProvider time)
     : BackgroundService, IHostedLifecycleService
 {
-    private static readonly TimeSpan FirstPause = TimeSpan.FromMilliseconds(200);
-    private static readonly TimeSpan LongestPause = TimeSpan.FromSeconds(10);
-
     // What the cluster lacks, as far as the first attempt to join shows.
     private readonly TaskCompletionSource<RocketMQNotSupportedException?> _firstAttempt =
         new(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -32,6 +30,7 @@ internal sealed class ConsumerService(
         if ((_member = plan())?.Options is not { } options) return;
         IgnoredOptions.CheckStart(options);
         running.Expect(options.Group);
+        running.SetJoining(_member.ConnectionName, options.Group, null);
         ClientScope.Current?.ExpectConsumer();
         if (options.StartPaused) running.Pause(options.Group);
         await base.StartAsync(cancellationToken).ConfigureAwait(false);
@@ -85,22 +84,17 @@ internal sealed class ConsumerService(
         }
     }
 
-    private async Task<RocketMQConsumer> JoinAsync(string name, RocketMQConsumerOptions wanted, CancellationToken cancellationToken)
+    private Task<RocketMQConsumer> JoinAsync(string name, RocketMQConsumerOptions wanted, CancellationToken cancellationToken)
     {
-        for (var pause = FirstPause; ; pause = pause * 2 < LongestPause ? pause * 2 : LongestPause)
+        return JoinRetries.RunAsync(wanted.Group, AttemptAsync, Retries, time, logger, cancellationToken);
+
+        ValueTask<RocketMQConsumer> AttemptAsync() => _member!.StartAsync(running.IsPaused(wanted.Group), cancellationToken);
+
+        bool Retries(Exception failure)
         {
-            try
-            {
-                return await _member!.StartAsync(running.IsPaused(wanted.Group), cancellationToken).ConfigureAwait(false);
-            }
-            catch (Exception e) when (Failures.IsCluster(e))
-            {
-                _firstAttempt.TrySetResult(e as RocketMQNotSupportedException);
-                running.SetRefusal(name, wanted.Group, e is RocketMQException { IsTransient: false } refusal ? refusal : null);
-                var reason = (e as RocketMQException)?.Explanation ?? e.Message;
-                Log.JoinRetried(logger, wanted.Group, name, (long)pause.TotalMilliseconds, reason);
-                await Task.Delay(pause, time, cancellationToken).ConfigureAwait(false);
-            }
+            running.SetJoining(name, wanted.Group, failure);
+            _firstAttempt.TrySetResult(failure as RocketMQNotSupportedException);
+            return Failures.IsCluster(failure);
         }
     }
 }

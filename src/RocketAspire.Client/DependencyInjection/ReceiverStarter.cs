@@ -2,30 +2,45 @@ using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 using RocketAspire.Client.Common;
+using RocketAspire.Client.Liveness;
 
 namespace RocketAspire.Client.DependencyInjection;
 
 /// <summary>
 /// Lets a receiver join its group when the application starts, which fails on a cluster without pop. While the cluster is away, the
-/// application starts, and the receiver joins at its first use.
+/// application starts, and the receiver joins in the background, because an application that isn't ready may never use it.
+/// Services that stop later may still settle messages, so the container disposes the receiver.
 /// </summary>
 internal sealed class ReceiverStarter(IServiceProvider services, string name, object? key) : IHostedService
 {
+    private readonly CancellationTokenSource _stop = new();
+
     public async Task StartAsync(CancellationToken cancellationToken)
     {
         var receiver = services.GetRequiredKeyedService<RocketMQReceiver>(key);
-        services.GetRequiredService<RunningConsumers>().Add(name, receiver);
+        var running = services.GetRequiredService<RunningConsumers>();
+        var logger = services.GetRequiredService<ILogger<RocketMQReceiver>>();
+        var postponed = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        running.SetJoining(name, receiver.Group, null);
         ClientScope.Current?.ExpectConsumer();
-        try
+        var joined = JoinRetries.RunAsync(receiver.Group, AttemptAsync, Retries, receiver.Client.Time, logger, _stop.Token);
+        await Task.WhenAny(Failures.Observed(joined), postponed.Task).Unwrap().WaitAsync(cancellationToken).ConfigureAwait(false);
+
+        async ValueTask<RocketMQReceiver> AttemptAsync()
         {
-            await receiver.JoinAsync(cancellationToken).ConfigureAwait(false);
+            await receiver.JoinAsync(_stop.Token).ConfigureAwait(false);
+            running.Add(name, receiver);
+            return receiver;
         }
-        catch (Exception e) when (Failures.IsCluster(e) && e is not RocketMQNotSupportedException)
+
+        bool Retries(Exception failure)
         {
-            Popping.PopLog.JoinsLater(services.GetRequiredService<ILogger<RocketMQReceiver>>(), receiver.Group, name, e.Message);
+            running.SetJoining(name, receiver.Group, failure);
+            if (!Failures.IsCluster(failure) || (failure is RocketMQNotSupportedException && !postponed.Task.IsCompleted)) return false;
+            postponed.TrySetResult();
+            return true;
         }
     }
 
-    /// <summary>Services that stop later may still settle messages, so the container disposes the receiver.</summary>
-    public Task StopAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+    public Task StopAsync(CancellationToken cancellationToken) => _stop.CancelAsync();
 }

@@ -13,8 +13,8 @@ internal sealed class RunningConsumers(ILogger? logger = null) : IRocketMQConsum
     // The groups of all consumers that the host has started, whether they have joined or not.
     private readonly SortedSet<string> _groups = new(StringComparer.Ordinal);
 
-    // Why brokers keep consumers from joining.
-    private readonly Dictionary<(string Connection, string Group), RocketMQException> _refused = [];
+    // The consumers and receivers that haven't joined yet, with the failure of their last attempt.
+    private readonly Dictionary<(string Connection, string Group), Exception?> _joining = [];
 
     public IReadOnlyList<RocketMQConsumer> Running
     {
@@ -56,20 +56,17 @@ internal sealed class RunningConsumers(ILogger? logger = null) : IRocketMQConsum
         lock (_gate) _groups.Add(group);
     }
 
-    /// <summary>Notes why a consumer can't join its group; null: the cause is gone, or passes by itself.</summary>
-    public void SetRefusal(string connectionName, string group, RocketMQException? refusal)
+    /// <summary>Notes that a consumer or receiver hasn't joined its group, until it is added.</summary>
+    /// <param name="failure">Null: its first attempt hasn't ended.</param>
+    public void SetJoining(string connectionName, string group, Exception? failure)
     {
-        lock (_gate)
-        {
-            if (refusal is null) _refused.Remove((connectionName, group));
-            else _refused[(connectionName, group)] = refusal;
-        }
+        lock (_gate) _joining[(connectionName, group)] = failure;
     }
 
-    public IEnumerable<(string Group, RocketMQException Reason)> RefusedOf(string connectionName)
+    public IEnumerable<(string Group, Exception? Failure)> JoiningOf(string connectionName)
     {
         lock (_gate)
-            return [.. _refused.Where(pair => pair.Key.Connection == connectionName).Select(static pair => (pair.Key.Group, pair.Value))];
+            return [.. _joining.Where(pair => pair.Key.Connection == connectionName).Select(static pair => (pair.Key.Group, pair.Value))];
     }
 
     /// <summary>Its group may have been paused or resumed while it joined.</summary>
@@ -78,7 +75,7 @@ internal sealed class RunningConsumers(ILogger? logger = null) : IRocketMQConsum
         lock (_gate)
         {
             _consumers[consumer] = connectionName;
-            _refused.Remove((connectionName, consumer.Group));
+            _joining.Remove((connectionName, consumer.Group));
             if (_paused.Contains(consumer.Group) == consumer.IsPaused) return;
             if (consumer.IsPaused) consumer.Resume();
             else consumer.Pause();
@@ -87,7 +84,11 @@ internal sealed class RunningConsumers(ILogger? logger = null) : IRocketMQConsum
 
     public void Add(string connectionName, RocketMQReceiver receiver)
     {
-        lock (_gate) _receivers[receiver] = connectionName;
+        lock (_gate)
+        {
+            _receivers[receiver] = connectionName;
+            _joining.Remove((connectionName, receiver.Group));
+        }
     }
 
     public IEnumerable<RocketMQReceiver> ReceiversOf(string connectionName)

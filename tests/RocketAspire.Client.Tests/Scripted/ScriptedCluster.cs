@@ -103,7 +103,8 @@ internal sealed class ScriptedCluster : IAsyncDisposable
             RemotingConnection connection, RemotingCommand request, CancellationToken cancellationToken)
         {
             var topic = request.ExtFields["topic"] ?? "";
-            cluster.Asked.Enqueue((number, topic));
+            // Clients probe a quiet connection with the template topic.
+            if (topic != Protocol.Messages.TopicNames.SystemDefault) cluster.Asked.Enqueue((number, topic));
             var route = cluster.Telling(number, topic, cluster.Route(topic));
             return new(route is null
                 ? request.CreateResponse(ResponseCode.TopicNotExist, $"No topic route info in name server for the topic: {topic}")

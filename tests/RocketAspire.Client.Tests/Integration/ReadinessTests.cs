@@ -1,0 +1,63 @@
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Diagnostics.HealthChecks;
+using Microsoft.Extensions.Hosting;
+using RocketAspire.TestSupport;
+
+namespace RocketAspire.Client.Tests.Integration;
+
+public sealed class ReadinessTests
+{
+    private static CancellationToken Ct => TestContext.Current.CancellationToken;
+
+    [Fact]
+    public async Task A_producer_is_ready_only_while_it_reaches_a_broker_also_before_its_first_send()
+    {
+        await using var cluster = await EmbeddedCluster.StartAsync("broker-a", "broker-b");
+        var (topic, relay) = (await cluster.TopicAsync(), cluster.StartRelay());
+        relay.Refuse();
+        relay.Restore(cluster.NameServers);
+        await using var app = new TestApplication(relay.NameServers);
+        app.Builder.AddRocketMQProducer("rocketmq");
+        await app.StartAsync();
+
+        Assert.Contains(relay.AddressOf(cluster.Address()), await app.BecomesAsync(HealthStatus.Unhealthy), StringComparison.Ordinal);
+        var checks = app.Services.GetRequiredService<HealthCheckService>();
+        Assert.Equal(HealthStatus.Healthy, (await checks.CheckHealthAsync(static check => check.Tags.Contains("live"), Ct)).Status);
+        relay.Restore();
+        await app.Producer.SendAsync(new RocketMQMessage(topic, "order"u8.ToArray()), Ct);
+        await app.BecomesAsync(HealthStatus.Healthy);
+
+        relay.Refuse(cluster.Address("broker-a"));
+        Assert.Contains("broker-a is unreachable", await app.BecomesAsync(HealthStatus.Degraded), StringComparison.Ordinal);
+        relay.Freeze(cluster.Address("broker-b"));
+        await app.BecomesAsync(HealthStatus.Unhealthy);
+        relay.Restore();
+        await app.BecomesAsync(HealthStatus.Healthy);
+    }
+
+    [Fact]
+    public async Task Consumers_and_unused_receivers_are_not_ready_until_they_have_joined_and_warn_once()
+    {
+        await using var cluster = await EmbeddedCluster.StartAsync();
+        var (topic, relay) = (await cluster.TopicAsync(), cluster.StartRelay());
+        relay.Refuse();
+        await using var app = new TestApplication(relay.NameServers);
+        app.AddConsumer("parcels", topic);
+        app.Builder.AddRocketMQReceiver("rocketmq", settings =>
+        {
+            settings.Group = "bills";
+            settings.Subscriptions.Add(new() { Topic = topic });
+        });
+        await app.StartAsync();
+        await Eventually.TrueAsync("both warnings", () => app.Logs.Warnings.Count == 2);
+
+        var description = await app.BecomesAsync(HealthStatus.Unhealthy);
+        Assert.Contains("parcels hasn't joined", description, StringComparison.Ordinal);
+        Assert.Contains("bills hasn't joined", description, StringComparison.Ordinal);
+        relay.Restore();
+
+        await app.BecomesAsync(HealthStatus.Healthy);
+        Assert.Equal(2, app.Logs.Warnings.Count(static line => line.Contains("fails at joining", StringComparison.Ordinal)));
+        Assert.True(app.Logs.Contains("joining group parcels has ended"));
+    }
+}
