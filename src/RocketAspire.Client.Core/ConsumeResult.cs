@@ -1,3 +1,5 @@
+using System.ComponentModel;
+using RocketAspire.Client.Consuming;
 using RocketAspire.Client.Messages;
 
 namespace RocketAspire.Client;
@@ -44,6 +46,9 @@ public readonly record struct ConsumeResult
     /// <summary>0: the broker derives the level from the number of retries.</summary>
     public int DelayLevel { get; }
 
+    /// <summary>The delay of <see cref="RetryAfter(TimeSpan)"/>; null: another result.</summary>
+    public TimeSpan? RetryDelay { get; private init; }
+
     /// <summary>The pause; null: <see cref="RocketMQConsumerOptions.SuspendTime"/>.</summary>
     public TimeSpan? SuspendFor { get; }
 
@@ -69,9 +74,22 @@ public readonly record struct ConsumeResult
         return new(ConsumeAction.DeadLetter) { DeadLetterReason = string.IsNullOrWhiteSpace(text) ? null : text };
     }
 
+    /// <summary>
+    /// Like <see cref="RetryLater"/>, but the message comes again after this delay. RocketMQ 4 rounds it up to a delay level. In an orderly
+    /// consumer the queue pauses for this time.
+    /// </summary>
+    /// <exception cref="ArgumentOutOfRangeException">The delay is negative or longer than 12 h.</exception>
+    public static ConsumeResult RetryAfter(TimeSpan delay) => delay < TimeSpan.Zero || delay > InvisibleTimes.Longest
+        ? throw new ArgumentOutOfRangeException(nameof(delay), delay, "must be from 0 to 12 h")
+        : new(ConsumeAction.RetryLater) { RetryDelay = delay };
+
+    /// <summary>The former name of <see cref="RetryAtLevel"/>. The number is a level and no time: 30 means 2 h.</summary>
+    [EditorBrowsable(EditorBrowsableState.Never)]
+    public static ConsumeResult RetryAfter(int delayLevel) => RetryAtLevel(delayLevel);
+
     /// <summary>Like <see cref="RetryLater"/> with a delay level of the broker's table (by default, 1 is 1 s and 18 is 2 h).</summary>
     /// <exception cref="ArgumentOutOfRangeException">The level is less than 1.</exception>
-    public static ConsumeResult RetryAfter(int delayLevel)
+    public static ConsumeResult RetryAtLevel(int delayLevel)
     {
         ArgumentOutOfRangeException.ThrowIfLessThan(delayLevel, 1);
         return new(ConsumeAction.RetryLater, delayLevel);
@@ -83,6 +101,9 @@ public readonly record struct ConsumeResult
 
     /// <summary>Like <see cref="RetryLater"/>, with the reason that the message gets when it has no retry left.</summary>
     internal static ConsumeResult RetryBecause(string reason) => RetryLater with { DeadLetterReason = DeadLetters.Fit(reason) };
+
+    /// <summary>Returns how long the consumer itself holds the message back. The margin covers timers that end a tick early.</summary>
+    internal TimeSpan PauseOr(TimeSpan usual) => RetryDelay + TimeSpan.FromMilliseconds(20) ?? usual;
 
     /// <summary>Returns the result for one message of the call.</summary>
     internal ConsumeResult For(RocketMQReceivedMessage message) =>

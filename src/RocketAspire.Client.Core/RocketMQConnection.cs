@@ -131,7 +131,7 @@ public sealed class RocketMQConnection : IAsyncDisposable
         await _credentials!.PrepareAsync(address, Options.RequestTimeout, cancellationToken).ConfigureAwait(false);
         var answer = await _remoting.InvokeAsync(address, InNamespace(request), timeout, cancellationToken, silenceLimit)
             .ConfigureAwait(false);
-        if (RefusedCodes.AreAboutAccount(answer.Code, answer.Remark)) _credentials.RenewSoon();
+        if (RefusedCodes.AreAboutAccount(answer.Code, answer.Remark)) _credentials.RenewSoon(answer.Remark);
         return answer;
     }
 

@@ -12,7 +12,7 @@ namespace RocketAspire.Client;
 /// for the invisible time, and comes again unless it is completed. Needs direct connections to brokers of RocketMQ 5. Any number of tasks
 /// may use one receiver.
 /// </summary>
-public sealed class RocketMQReceiver : IAsyncDisposable
+public sealed class RocketMQReceiver : IRocketMQReceiver, IAsyncDisposable
 {
     private static readonly TimeSpan DefaultWait = TimeSpan.FromSeconds(30);
 

@@ -29,7 +29,7 @@ public sealed record RocketMQReceiverOptions : RocketMQEndpointOptions
 
     /// <summary>
     /// How often a message comes again, after a retry or its invisible time, before it moves to the dead letters. Null: the group's
-    /// setting at the broker, or 16 when the account may not read it.
+    /// setting at the broker. When the account may not read that, ordered and unsettled messages come again 16 times.
     /// </summary>
     public int? MaxReconsumeTimes { get; init => field = value is { } times ? AtLeast(0, times) : null; }
 

@@ -142,7 +142,7 @@ internal sealed class FramePump(
         var before = rest.Length;
         try
         {
-            if (!RemotingFrame.TryReadInPlace(ref rest, out command)) return false;
+            if (!RemotingFrame.TryReadInPlace(ref rest, connection.MaxFrameLength, out command)) return false;
             if (!command.Body.IsEmpty && (command.IsResponse || dispatcher.KeepsBody(command.Code))) command.Body = Copy(command.Body);
             return true;
         }

@@ -172,7 +172,11 @@ public sealed class RemotingClient : IAsyncDisposable
             var stream = await _options.Network.ConnectAsync(socket, endpoint, _options.PeerOf(address), limit.Token).ConfigureAwait(false);
             if (_options.Tls is { } tls) stream = await tls.ConnectAsync(stream, Host(address), limit.Token).ConfigureAwait(false);
             ObjectDisposedException.ThrowIf(Volatile.Read(ref _disposed) != 0, this);
-            var connection = new RemotingConnection(socket, stream, _dispatcher, _options, _logger) { PeerAddress = address };
+            var connection = new RemotingConnection(socket, stream, _dispatcher, _options, _logger)
+            {
+                PeerAddress = address,
+                MaxFrameLength = RemotingFrame.MaxAnswerLength,
+            };
             if (!isSpare) connection.Closed += ended => ConnectionClosed?.Invoke(address, ended);
             Log.Connected(_logger, address);
             _connections.Run(connection);

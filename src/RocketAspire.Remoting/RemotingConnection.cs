@@ -69,6 +69,9 @@ public sealed class RemotingConnection
     /// </summary>
     public string PeerAddress { get => field ?? RemoteAddress; internal init; }
 
+    /// <summary>The largest frame that this side reads, in bytes.</summary>
+    internal int MaxFrameLength { get; init; } = RemotingFrame.MaxLength;
+
     public bool IsOpen => Volatile.Read(ref _closeReason) is null;
 
     /// <summary>Cancelled when the connection ends.</summary>

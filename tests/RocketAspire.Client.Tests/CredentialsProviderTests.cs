@@ -79,6 +79,24 @@ public sealed class CredentialsProviderTests
     }
 
     [Fact]
+    public async Task A_missing_permission_makes_the_client_ask_again_only_once()
+    {
+        var (clock, asked) = (new ManualTimeProvider(), 0);
+        await using var cluster = await ScriptedCluster.StartAsync(nameServers: 1, queues: 1, "broker-a");
+        cluster["broker-a"].Script = static (_, request, _) =>
+            new(request.CreateResponse(ResponseCode.NoPermission, "User:key has no permission to access Group:parcels"));
+        await using var connection = Connect(cluster, clock, _ => new(new AclCredentials("key", $"{Interlocked.Increment(ref asked)}")));
+
+        for (var round = 0; round < 9; round++)
+        {
+            await KeyAsync(connection, cluster);
+            clock.Advance(TimeSpan.FromSeconds(11));
+        }
+
+        await Eventually.TrueAsync("one renewal", () => Volatile.Read(ref asked) == 2);
+    }
+
+    [Fact]
     public async Task Producers_and_consumers_sign_with_them()
     {
         await using var cluster = await ScriptedCluster.StartAsync(nameServers: 1, queues: 1, "broker-a");

@@ -33,6 +33,24 @@ public sealed class PoppingGroupTests
         Assert.Equal([0, 1, 2, 3], _attempts);
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task The_clock_runs_through_retries_with_a_delay_of_their_own(bool pops)
+    {
+        await using var server = await ServerAsync();
+        await using var consumer = await AnswerAsync(Popping(server) with { Pop = pops, MaxReconsumeTimes = 2 }, message =>
+        {
+            _attempts.Enqueue(message.ReconsumeTimes);
+            return ConsumeResult.RetryAfter(TimeSpan.FromHours(3));
+        });
+        await SendAsync(server, "a");
+
+        Assert.Single(await server.RunRetriesAsync("orders", "workers", cancellationToken: Ct));
+        Assert.Equal([0, 1, 2], _attempts);
+        Assert.InRange((server.Time.GetUtcNow() - DateTimeOffset.UtcNow).TotalHours, 5.9, 6.1);
+    }
+
     [Fact]
     public async Task A_group_is_not_done_while_its_handler_has_a_retry()
     {
@@ -49,6 +67,9 @@ public sealed class PoppingGroupTests
         await Eventually.TrueAsync("the retry", () => _attempts.Count == 2);
 
         await Assert.ThrowsAsync<TimeoutException>(() => server.WaitUntilConsumedAsync("orders", "workers", Short, Ct));
+        await Assert.ThrowsAsync<TimeoutException>(() => server.RunRetriesAsync("orders", "workers", Short, Ct));
+        await Assert.ThrowsAsync<TimeoutException>(() => server.WaitForDelayedAsync("orders", 1, Short, Ct));
+        Assert.Equal([0, 1], _attempts);
 
         end.SetResult(ConsumeResult.Success);
         await server.WaitUntilConsumedAsync("orders", "workers", cancellationToken: Ct);

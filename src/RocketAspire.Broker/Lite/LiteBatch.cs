@@ -1,4 +1,3 @@
-using System.Globalization;
 using RocketAspire.Protocol.Headers;
 using RocketAspire.Protocol.Messages;
 
@@ -8,7 +7,7 @@ namespace RocketAspire.Broker.Lite;
 internal sealed class LiteBatch(int maxMessages, int maxBytes, long popTime)
 {
     private readonly List<MessageRecord> _records = [];
-    private readonly List<int> _counts = [];
+    private readonly List<(string LiteTopic, string? Offset, int Count)> _counts = [];
     private readonly HashSet<string> _liteTopics = new(StringComparer.Ordinal);
     private int _bytes;
 
@@ -38,7 +37,7 @@ internal sealed class LiteBatch(int maxMessages, int maxBytes, long popTime)
     {
         _liteTopics.Add(liteTopic);
         _records.Add(record);
-        _counts.Add(count);
+        _counts.Add((liteTopic, MessageProperties.Get(record.Properties.Span, MessageProperties.InnerMultiQueueOffset), count));
         _bytes += MessageRecordCodec.Measure(record);
     }
 
@@ -55,6 +54,6 @@ internal sealed class LiteBatch(int maxMessages, int maxBytes, long popTime)
         PopTime = popTime,
         InvisibleTime = request.InvisibleTime,
         ReviveQid = PopReceipt.OrderReviveQid,
-        OrderCountInfo = string.Join(';', _counts.Select(static count => count.ToString(CultureInfo.InvariantCulture))),
+        OrderCountInfo = LiteCounts.Write(_counts),
     };
 }

@@ -6,7 +6,8 @@ using RocketAspire.Store;
 namespace RocketAspire.Broker.Popping;
 
 /// <summary>Collects the messages of one pop from several queues.</summary>
-internal sealed class PopBatch(int maxMessages, int maxBytes, long popTime, int reviveQid)
+/// <param name="limitsTotal">False: each queue may give <paramref name="maxBytes"/>.</param>
+internal sealed class PopBatch(int maxMessages, int maxBytes, long popTime, int reviveQid, bool limitsTotal)
 {
     private readonly List<ReadOnlyMemory<byte>> _bodies = [];
     private readonly StringBuilder _startOffsets = new();
@@ -28,9 +29,9 @@ internal sealed class PopBatch(int maxMessages, int maxBytes, long popTime, int 
 
     public int RoomForMessages => maxMessages - Count;
 
-    public int RoomForBytes => Math.Max(1, maxBytes - _bytes);
+    public int RoomForBytes => limitsTotal ? Math.Max(1, maxBytes - _bytes) : maxBytes;
 
-    public bool IsFull => Count >= maxMessages || (Count > 0 && _bytes >= maxBytes);
+    public bool IsFull => Count >= maxMessages || (limitsTotal && Count > 0 && _bytes >= maxBytes);
 
     /// <summary>Messages left in the queues that were looked at.</summary>
     public long Rest { get; set; }

@@ -28,7 +28,8 @@ internal sealed class PopReader(
             Math.Max(1, header.MaxMsgNums),
             options.MaxTransferBytes,
             time.GetUtcNow().ToUnixTimeMilliseconds(),
-            reviveQid
+            reviveQid,
+            options.Rules.LimitsBytesOfPop
         );
         var turn = PopTurn.Next(topic, groups.Peek(header.ConsumerGroup), header.Order, options.Pop);
         if (turn.IsRetryFirst) PopRetries(header, batch, turn);

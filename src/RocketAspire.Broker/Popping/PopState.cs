@@ -34,7 +34,7 @@ internal sealed class PopState
         lock (_gate)
         {
             return _queues.TryGetValue((topic, group, queueId), out var queue) && queue.Next >= 0 && queue.Next >= committed
-                ? new(queue.DoneUpTo, queue.Next, queue.InFlight)
+                ? new(Math.Max(queue.DoneUpTo, committed), queue.Next, queue.InFlight)
                 : null;
         }
     }

@@ -63,6 +63,7 @@ internal sealed record ReleaseRules
         AddsTransactionId = true,
         RefusesLateTransactionEnd = true,
         ChecksPopRetriesAsGroup = true,
+        LimitsBytesOfPop = false,
         RegistersUnknownGroups = false,
         CreatesInvalidGroups = false,
         TakesOffsetOfNewGroup = false,
@@ -192,6 +193,9 @@ internal sealed record ReleaseRules
 
     /// <summary>ACL 2.0 takes the retry topic of a popping group for a group of its own, named <c>GROUP_TOPIC</c>.</summary>
     public bool ChecksPopRetriesAsGroup { get; private init; }
+
+    /// <summary>False: the limit of bytes applies to each queue of a pop, so the answer can exceed what Apache's clients read.</summary>
+    public bool LimitsBytesOfPop { get; private init; } = true;
 
     // Offsets
 

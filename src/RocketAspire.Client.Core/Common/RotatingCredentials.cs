@@ -28,6 +28,7 @@ internal sealed class RotatingCredentials(
     private volatile State? _state;
     private Task<bool>? _asking;
     private DateTimeOffset _askedAt;
+    private DateTimeOffset _deniedAt;
 
     public AclCredentials? Current => _state?.Credentials;
 
@@ -45,10 +46,18 @@ internal sealed class RotatingCredentials(
     }
 
     /// <summary>A broker has refused the account: the provider may already have another one.</summary>
-    public void RenewSoon()
+    /// <param name="remark">The broker's reason.</param>
+    public void RenewSoon(string? remark = null)
     {
         lock (_gate)
         {
+            // The broker knows the account and misses a permission, which new credentials rarely bring.
+            if (remark?.Contains("permission", StringComparison.OrdinalIgnoreCase) == true)
+            {
+                if (time.GetUtcNow() < _deniedAt + UsualInterval) return;
+                _deniedAt = time.GetUtcNow();
+            }
+
             var earliest = _askedAt + RefusalInterval;
             if (_state is { } state && earliest < state.RenewAt) _state = state with { RenewAt = earliest };
         }

@@ -16,9 +16,6 @@ internal sealed class ConcurrentResultPolicy(
     ILogger logger
 ) : IResultPolicy<ConsumerQueue>
 {
-    // Apache's client waits 5 s, too.
-    private static readonly TimeSpan LocalRetryDelay = TimeSpan.FromSeconds(5);
-
     public bool MayDeliver(ConsumerQueue queue) => true;
 
     public async ValueTask ApplyAsync(ConsumerQueue queue, List<RocketMQReceivedMessage> messages, ConsumeResult result, Exception? error,
@@ -51,16 +48,14 @@ internal sealed class ConcurrentResultPolicy(
         foreach (var message in messages)
         {
             var own = result.For(message);
-            var taken = own.Action == ConsumeAction.Success || await sendBack
-                .TryAsync(message, own.DelayLevel, own.Action == ConsumeAction.DeadLetter, own.ReasonOr(error))
-                .ConfigureAwait(false);
+            var taken = own.Action == ConsumeAction.Success || await sendBack.TryAsync(message, own, error).ConfigureAwait(false);
             if (taken)
                 done.Add(message);
             else
                 left.Add(message);
         }
 
-        if (left.Count > 0) DelayedAction.Run(time, LocalRetryDelay, () => Retry(queue, left, pool));
+        if (left.Count > 0) DelayedAction.Run(time, SendBack.FallbackDelay(result), () => Retry(queue, left, pool));
         return done;
     }
 

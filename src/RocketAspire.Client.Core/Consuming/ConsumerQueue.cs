@@ -180,7 +180,7 @@ internal sealed class ConsumerQueue(MessageQueue queue, Pauses? pauses = null, B
         {
             _ready = false;
             var taken = new List<RocketMQReceivedMessage>(Math.Min(max, 32));
-            if (_dropped || (exclusively && _running > 0)) return taken;
+            if (_dropped || IsSuspended || (exclusively && _running > 0)) return taken;
             var returned = 0;
             while (taken.Count < max && returned < _returned.Count) Add(_returned[returned++]);
             _returned.RemoveRange(0, returned);

@@ -121,6 +121,7 @@ internal sealed class ConsumerSession : GroupSession
     public async ValueTask MoveAsync(ConsumerQueue queue, long offset, CancellationToken cancellationToken)
     {
         queue.Drop();
+        Offsets.Forget(queue.Queue);
         Offsets.Note(queue.Queue, offset);
         await Offsets.PersistAsync([queue.Queue], cancellationToken).ConfigureAwait(false);
         Queues.Abandon(queue);

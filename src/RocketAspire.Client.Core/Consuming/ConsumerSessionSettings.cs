@@ -35,6 +35,9 @@ internal sealed record ConsumerSessionSettings
 
     public TimeSpan AssignmentTimeout { get; init; }
 
+    /// <summary>Each subscription includes the topics in which brokers keep the retries of a popping group.</summary>
+    public bool ReadsPopRetries { get; init; }
+
     /// <summary>Pop only: how long brokers hide a message.</summary>
     public TimeSpan InvisibleTime { get; init; }
 
@@ -45,8 +48,8 @@ internal sealed record ConsumerSessionSettings
     {
         var clustering = options.MessageModel == MessageModel.Clustering;
         var subscriptions = SubscriptionBuilder.Build(options.Subscriptions, options.Namespace, clustering ? group : null, options.Time);
-        if (options is { ReadPopRetries: true, Pop: false })
-            subscriptions.AddRange([.. SubscriptionBuilder.PopRetries(subscriptions, group)]);
+        var readsPopRetries = options is { ReadPopRetries: true, Pop: false };
+        if (readsPopRetries) subscriptions.AddRange([.. SubscriptionBuilder.PopRetries(subscriptions, group)]);
         return new()
         {
             Group = group,
@@ -54,6 +57,7 @@ internal sealed record ConsumerSessionSettings
             Orderly = options.Orderly,
             ConsumeType = options.Pop ? "CONSUME_POP" : "CONSUME_PASSIVELY",
             Subscriptions = subscriptions,
+            ReadsPopRetries = readsPopRetries,
             Fetch = new FetchSettings(
                 group,
                 options.Namespace,

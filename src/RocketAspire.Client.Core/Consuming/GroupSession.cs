@@ -25,7 +25,7 @@ internal abstract class GroupSession
         Calls = new ConsumerGroupCalls(client, settings.Group);
         Counters = new ConsumerCounters(client.Time);
         Offsets = settings.Model == MessageModel.Broadcasting ? new LocalOffsetStore(settings.OffsetFile, logger)
-            : new RemoteOffsetStore(Calls, client.FailureLog);
+            : new RemoteOffsetStore(Calls, client.FailureLog, yields: settings.Fetch.CommitsByPull);
         Starts = new QueueStarts(client, settings.Fetch, Offsets, Calls, readsWholeTopics);
     }
 
@@ -90,6 +90,12 @@ internal abstract class GroupSession
     public async ValueTask SubscribeAsync(SubscriptionData subscription, CancellationToken cancellationToken)
     {
         await PrepareAsync(subscription, cancellationToken).ConfigureAwait(false);
+        foreach (var retries in Settings.ReadsPopRetries ? SubscriptionBuilder.PopRetries([subscription], Settings.Group) : [])
+        {
+            await PrepareAsync(retries, cancellationToken).ConfigureAwait(false);
+            _subscriptions.TryAdd(retries.Topic, retries);
+        }
+
         var isChange = _subscriptions.TryGetValue(subscription.Topic, out var old) && !old.SelectsSame(subscription);
         _subscriptions[subscription.Topic] = subscription;
         if (isChange) OnSubscriptionChanged(subscription.Topic);
@@ -155,6 +161,7 @@ internal abstract class GroupSession
     {
         var queues = await Client.Routes.RefreshAsync(subscription.Topic, cancellationToken).ConfigureAwait(false);
         Starts.Subscribe(subscription.Topic, queues?.Readable ?? []);
+        await TextOperators.DemandAsync(Client, Settings.Group, subscription, queues, cancellationToken).ConfigureAwait(false);
         await CheckAsync(subscription, queues, cancellationToken).ConfigureAwait(false);
     }
 }

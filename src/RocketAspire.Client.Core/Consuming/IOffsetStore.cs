@@ -12,6 +12,9 @@ internal interface IOffsetStore
     /// <summary>Returns the offset that was noted last; -1: none.</summary>
     long Noted(MessageQueue queue);
 
+    /// <summary>Returns the offset that the next pull carries to the broker; -1: none.</summary>
+    long TakeForPull(MessageQueue queue) => -1;
+
     /// <summary>Persists the noted offsets of these queues. Failures of brokers are logged, not thrown.</summary>
     ValueTask PersistAsync(IReadOnlyCollection<MessageQueue> queues, CancellationToken cancellationToken);
 

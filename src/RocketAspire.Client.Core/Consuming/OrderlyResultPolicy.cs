@@ -30,7 +30,7 @@ internal sealed class OrderlyResultPolicy(
         foreach (var message in again) message.ReconsumeTimes++;
         queue.IsSuspended = true;
         queue.Return(again);
-        DelayedAction.Run(time, result.SuspendFor ?? options.SuspendTime, () =>
+        DelayedAction.Run(time, result.SuspendFor ?? result.PauseOr(options.SuspendTime), () =>
         {
             queue.IsSuspended = false;
             pool.Offer(queue);

@@ -8,8 +8,8 @@ internal sealed class QueueCursor(
 
     public QueueRestartWatch Restarts => restarts;
 
-    /// <summary>The group's progress in this queue; -1 when it is unknown.</summary>
-    public long Progress => offsets.Noted(queue.Queue);
+    /// <inheritdoc cref="IOffsetStore.TakeForPull"/>
+    public long TakeProgress() => offsets.TakeForPull(queue.Queue);
 
     /// <summary>Sets the first offset: the group's progress, or for a new queue the configured start.</summary>
     public async ValueTask BeginAsync(CancellationToken cancellationToken)

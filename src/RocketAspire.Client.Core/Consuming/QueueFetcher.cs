@@ -156,7 +156,7 @@ internal sealed class QueueFetcher(
     private RemotingCommand Request(long offset, long brokerId)
     {
         // The pull carries the progress, but only to the master: a slave would not forward it.
-        var progress = settings.CommitsByPull && brokerId == BrokerData.MasterId ? cursor.Progress : -1;
+        var progress = settings.CommitsByPull && brokerId == BrokerData.MasterId ? cursor.TakeProgress() : -1;
         var header = new PullMessageRequestHeader
         {
             ConsumerGroup = settings.Group,

@@ -5,19 +5,29 @@ using RocketAspire.Client.Liveness;
 namespace RocketAspire.Client.Consuming;
 
 /// <summary>Stores the group's progress at the brokers.</summary>
-internal sealed class RemoteOffsetStore(ConsumerGroupCalls calls, FailureLog failures) : IOffsetStore
+/// <param name="yields">
+/// The store leaves a progress alone that others have moved beyond its own. Members that pop do so while a group changes its way of
+/// consuming, and each step back would bring them all later messages again.
+/// </param>
+internal sealed class RemoteOffsetStore(ConsumerGroupCalls calls, FailureLog failures, bool yields = false) : IOffsetStore
 {
-    private readonly ConcurrentDictionary<MessageQueue, long> _noted = new();
+    private readonly ConcurrentDictionary<MessageQueue, Progress> _noted = new();
 
     public ValueTask<long> LoadAsync(MessageQueue queue, CancellationToken cancellationToken) =>
         calls.QueryOffsetAsync(queue, cancellationToken);
 
     public void Note(MessageQueue queue, long offset)
     {
-        if (offset >= 0) _noted[queue] = offset;
+        if (offset < 0) return;
+        // A step back is a reset or a correction, which the broker must take.
+        if (_noted.TryGetValue(queue, out var known) && offset >= known.Offset) known.Offset = offset;
+        else _noted[queue] = new() { Offset = offset };
     }
 
-    public long Noted(MessageQueue queue) => _noted.GetValueOrDefault(queue, -1);
+    public long Noted(MessageQueue queue) => _noted.GetValueOrDefault(queue)?.Offset ?? -1;
+
+    public long TakeForPull(MessageQueue queue) =>
+        _noted.GetValueOrDefault(queue) is { IsOvertaken: false } known && known.Offset != known.Sent ? known.Sent = known.Offset : -1;
 
     public void Forget(MessageQueue queue) => _noted.TryRemove(queue, out _);
 
@@ -30,10 +40,16 @@ internal sealed class RemoteOffsetStore(ConsumerGroupCalls calls, FailureLog fai
         Exception? failure = null;
         foreach (var queue in broker)
         {
-            if (!_noted.TryGetValue(queue, out var offset)) continue;
+            if (!_noted.TryGetValue(queue, out var known)) continue;
             try
             {
+                var stored = yields && known.IsStored ? await LoadAsync(queue, cancellationToken).ConfigureAwait(false) : -1;
+                var offset = known.Offset;
+                known.IsOvertaken = stored > offset;
+                // Brokers also answer 0 when they have stored nothing.
+                if ((stored > 0 && stored >= offset) || _noted.GetValueOrDefault(queue) != known) continue;
                 await calls.UpdateOffsetAsync(queue, offset, cancellationToken).ConfigureAwait(false);
+                (known.IsStored, known.Sent) = (true, offset);
             }
             catch (Exception e) when (Failures.IsCluster(e))
             {
@@ -46,5 +62,18 @@ internal sealed class RemoteOffsetStore(ConsumerGroupCalls calls, FailureLog fai
         var work = $"storing the progress of group {calls.Group} at {broker.Key}";
         if (failure is null) failures.Ended(work);
         else failures.RequestFailed(work, failure);
+    }
+
+    private sealed class Progress
+    {
+        public long Offset { get => Volatile.Read(ref field); set => Volatile.Write(ref field, value); }
+
+        /// <summary>The offset that went to the broker last.</summary>
+        public long Sent { get; set; } = -1;
+
+        /// <summary>The broker has taken an offset since the last step back.</summary>
+        public bool IsStored { get; set; }
+
+        public bool IsOvertaken { get; set; }
     }
 }

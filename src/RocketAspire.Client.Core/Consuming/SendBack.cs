@@ -1,9 +1,11 @@
+using System.Collections.Concurrent;
 using System.Globalization;
 using Microsoft.Extensions.Logging;
 using RocketAspire.Client.Common;
 using RocketAspire.Client.Messages;
 using RocketAspire.Client.Sending;
 using RocketAspire.Client.Telemetry;
+using RocketAspire.Protocol;
 using RocketAspire.Protocol.Headers;
 using RocketAspire.Protocol.Messages;
 using RocketAspire.Protocol.Remoting;
@@ -23,6 +25,12 @@ internal sealed class SendBack(RocketMQClient client, int? maxReconsumeTimes, st
 {
     private const int FirstRetryLevel = 3;
 
+    // The ordinal of 4.9.1 in Apache's enumeration of releases.
+    private const int FirstWithOptionalLimit = 395;
+
+    // Apache's client waits 5 s, too.
+    private static readonly TimeSpan ShortestFallback = TimeSpan.FromSeconds(5);
+
     // A worker waits for this. The consumer retries the message later when no broker accepts it in time.
     private static readonly TimeSpan CopyLimit = TimeSpan.FromSeconds(3);
 
@@ -31,7 +39,7 @@ internal sealed class SendBack(RocketMQClient client, int? maxReconsumeTimes, st
     [
         MessageProperties.TransactionPrepared, MessageProperties.MinOffset, MessageProperties.MaxOffset, MessageProperties.PopCheckPoint,
         MessageProperties.TimerDeliverMs, MessageProperties.TimerDelayMs, MessageProperties.TimerDelaySec,
-        MessageProperties.TimerOutMs, "INNER_MULTI_DISPATCH", "INNER_MULTI_QUEUE_OFFSET", "__CRC32#",
+        MessageProperties.TimerOutMs, "INNER_MULTI_DISPATCH", "INNER_MULTI_QUEUE_OFFSET", "__CRC32#", MessageProperties.Delay,
     ];
 
     // Copies name the consumer group as their producer group: for a retry topic, a broker's ACL checks the right to consume in this group.
@@ -47,6 +55,22 @@ internal sealed class SendBack(RocketMQClient client, int? maxReconsumeTimes, st
         logger
     );
 
+    private readonly RetryDelays _delays = new(client);
+
+    // These brokers fail without a limit, unless the client is so old that it knows none. They then use the group's setting.
+    private readonly ConcurrentDictionary<string, bool> _needOldVersion = new(StringComparer.Ordinal);
+
+    public RetryLimit Limit { get; } = new(client, group, maxReconsumeTimes);
+
+    /// <summary>Returns the time after which a message comes again when no broker has accepted it.</summary>
+    public static TimeSpan FallbackDelay(ConsumeResult result) =>
+        TimeSpan.FromTicks(Math.Max(ShortestFallback.Ticks, result.PauseOr(ShortestFallback).Ticks));
+
+    /// <summary>Carries out the result of a handler that has failed. False: no broker accepted the message.</summary>
+    public ValueTask<bool> TryAsync(RocketMQReceivedMessage message, ConsumeResult result, Exception? error) =>
+        result.RetryDelay is { } delay ? TryAfterAsync(message, delay)
+        : TryAsync(message, result.DelayLevel, result.Action == ConsumeAction.DeadLetter, result.ReasonOr(error));
+
     /// <summary>False: no broker accepted the message.</summary>
     /// <param name="message">The failed message.</param>
     /// <param name="delayLevel">The delay of the retry; 0: it grows with the retries.</param>
@@ -54,13 +78,14 @@ internal sealed class SendBack(RocketMQClient client, int? maxReconsumeTimes, st
     /// <param name="reason">Stored with a dead letter: with <paramref name="deadLetter"/>, or when the known retries are used up.</param>
     public async ValueTask<bool> TryAsync(RocketMQReceivedMessage message, int delayLevel, bool deadLetter, string? reason = null)
     {
-        reason = reason is not null && (deadLetter || message.Record.ReconsumeTimes >= maxReconsumeTimes) ? DeadLetters.Fit(reason) : null;
+        var isLast = deadLetter || message.Record.ReconsumeTimes >= maxReconsumeTimes;
+        reason = reason is not null && isLast ? DeadLetters.Fit(reason) : null;
         try
         {
             if (reason is not null && await StoreWithReasonAsync(message, reason).ConfigureAwait(false)) return true;
             if (await AskAsync(message, deadLetter ? -1 : delayLevel).ConfigureAwait(false)) return true;
             var result = await _dispatch
-                .SendAsync(Copy(message, delayLevel, deadLetter, null), QueueChoice.InTurn, SendKind.Normal, CancellationToken.None)
+                .SendAsync(Copy(message, delayLevel, isLast, null), QueueChoice.InTurn, SendKind.Normal, CancellationToken.None)
                 .ConfigureAwait(false);
             return result.IsAcknowledged
                 || result.Status is SendStatus.FlushDiskTimeout or SendStatus.FlushSlaveTimeout or SendStatus.SlaveNotAvailable;
@@ -72,16 +97,44 @@ internal sealed class SendBack(RocketMQClient client, int? maxReconsumeTimes, st
         }
     }
 
-    /// <summary>Puts a copy into the retry topic, which no limit makes a dead letter. False: its broker didn't.</summary>
+    /// <summary>Puts a copy into the retry topic. False: its broker didn't.</summary>
     /// <param name="count">The copy's number of failed deliveries.</param>
-    public async ValueTask<bool> TryCopyAsync(RocketMQReceivedMessage message, int count, TimeSpan delay = default)
+    /// <param name="limit">Above this count the broker makes the copy a dead letter, after the delay. Null: the group's setting.</param>
+    public async ValueTask<bool> TryCopyAsync(
+        RocketMQReceivedMessage message, int count, TimeSpan delay = default, int? limit = int.MaxValue)
     {
         var properties = PropertiesOf(message, message.WireTopic);
-        properties.Remove(MessageProperties.Delay);
         // Brokers round a timer down to their precision, which is a second by default.
         var delayMs = (long)delay.TotalMilliseconds + 1000;
         if (delay > TimeSpan.Zero) properties[MessageProperties.TimerDelayMs] = delayMs.ToString(CultureInfo.InvariantCulture);
-        return await WhyNotStoredAsync(message, Copy(message, properties, count, int.MaxValue)).ConfigureAwait(false) is null;
+        return await WhyNotStoredAsync(message, Copy(message, properties, count, limit)).ConfigureAwait(false) is null;
+    }
+
+    private async ValueTask<bool> TryAfterAsync(RocketMQReceivedMessage message, TimeSpan delay)
+    {
+        var (queue, count) = (message.Queue, message.ReconsumeTimes);
+        try
+        {
+            if (await _delays.HasTimersAsync(message).ConfigureAwait(false))
+            {
+                // A dead letter that the broker makes of the copy would wait for its timer.
+                var isLast = count >= await Limit.OfAsync(queue).ConfigureAwait(false)
+                    && !await Limit.IsHiddenAsync(queue).ConfigureAwait(false);
+                if (isLast) return await TryAsync(message, 0, deadLetter: true).ConfigureAwait(false);
+                if (await TryCopyAsync(message, count + 1, delay, maxReconsumeTimes).ConfigureAwait(false)) return true;
+            }
+
+            var level = await _delays.LevelAsync(queue, delay).ConfigureAwait(false);
+            if (level > 0 || count >= (maxReconsumeTimes ?? RetryLimit.Default))
+                return await TryAsync(message, level, deadLetter: level == 0).ConfigureAwait(false);
+            Log.NotSentBack(logger, message.MessageId, queue, $"no delay level of the broker lasts {delay}, so the consumer waits itself");
+        }
+        catch (Exception e) when (Failures.IsCluster(e) || e is ObjectDisposedException)
+        {
+            Log.NotSentBack(logger, message.MessageId, queue, e.Message);
+        }
+
+        return false;
     }
 
     private async ValueTask<bool> StoreWithReasonAsync(RocketMQReceivedMessage message, string reason)
@@ -126,14 +179,22 @@ internal sealed class SendBack(RocketMQClient client, int? maxReconsumeTimes, st
         };
         try
         {
+            var isOld = _needOldVersion.ContainsKey(address);
             var request = new RemotingCommand
             {
                 Code = RequestCode.ConsumerSendMsgBack,
+                Version = isOld ? RocketMQVersion.V3_1_8 : RocketMQVersion.Current,
                 ExtFields = header.ToExtFields().For(message.Queue.BrokerName),
                 SerializeType = client.Connection.Options.SerializeType,
             };
             var answer = await client.Connection.AskAsync(address, request, CancellationToken.None).ConfigureAwait(false);
             if (answer.Code == ResponseCode.Success) return true;
+            if (!isOld && maxReconsumeTimes is null && answer is { Code: ResponseCode.SystemError, Version: < FirstWithOptionalLimit })
+            {
+                _needOldVersion[address] = true;
+                return await AskAsync(message, delayLevel).ConfigureAwait(false);
+            }
+
             Log.NotSentBack(logger, message.MessageId, message.Queue, $"code {answer.Code}, {answer.Remark}");
         }
         catch (Exception e) when (Failures.IsTransport(e))
@@ -147,10 +208,12 @@ internal sealed class SendBack(RocketMQClient client, int? maxReconsumeTimes, st
     private OutgoingMessage Copy(RocketMQReceivedMessage message, int delayLevel, bool deadLetter, string? reason)
     {
         var properties = PropertiesOf(message, deadLetter ? DeadLetters.OriginOf(message) : message.WireTopic);
-        properties[MessageProperties.Delay] =
-            (delayLevel > 0 ? delayLevel : FirstRetryLevel + message.ReconsumeTimes).ToString(CultureInfo.InvariantCulture);
+        var level = delayLevel > 0 ? delayLevel : FirstRetryLevel + message.ReconsumeTimes;
+        // RocketMQ 4 would delay a dead letter too.
+        if (!deadLetter) properties[MessageProperties.Delay] = level.ToString(CultureInfo.InvariantCulture);
         if (reason is not null) properties[DeadLetters.ReasonProperty] = reason;
-        return Copy(message, properties, message.ReconsumeTimes + 1, deadLetter ? 0 : maxReconsumeTimes);
+        // RocketMQ 4 applies a limit to a copy one retry early. The group's limit applies when the copy fails.
+        return Copy(message, properties, message.ReconsumeTimes + 1, deadLetter ? 0 : int.MaxValue);
     }
 
     /// <param name="limit">The broker moves the copy to the dead letter topic when <paramref name="count"/> exceeds this value.</param>

@@ -59,7 +59,6 @@ internal static class PopAnswer
     public static List<PoppedMessage>? ReadLite(RemotingCommand answer, string brokerName, out string? problem)
     {
         if (!RequestHeader.TryRead<PopLiteMessageResponseHeader>(answer.ExtFields, out var header, out problem)) return null;
-        var counts = (header.OrderCountInfo ?? "").Split(';');
         var messages = new List<PoppedMessage>();
         foreach (var record in MessageRecordCodec.DecodeAll(answer.Body))
         {
@@ -68,11 +67,12 @@ internal static class PopAnswer
             if (!long.TryParse(place, NumberStyles.None, CultureInfo.InvariantCulture, out var offset)) continue;
             var receipt = new PopReceipt(0, header.PopTime, header.InvisibleTime, header.ReviveQid, 0, brokerName, 0, offset);
             var handle = new ReceiptHandle(receipt, record.PhysicalOffset, MessageProperties.Get(properties, MessageProperties.LiteTopic));
-            _ = int.TryParse(counts.ElementAtOrDefault(messages.Count), CultureInfo.InvariantCulture, out var tries);
-            messages.Add(new(record, handle, tries));
+            messages.Add(new(record, handle, 0));
         }
 
-        return messages;
+        var counts = LiteCounts.Read(
+            header.OrderCountInfo, messages.ConvertAll(static one => (one.Handle.LiteTopic, one.Handle.Receipt.QueueOffset)));
+        return [.. messages.Zip(counts, static (message, count) => message with { ReconsumeTimes = count })];
     }
 
     private static string Key(int mark, int queueId) => string.Create(CultureInfo.InvariantCulture, $"{mark} {queueId}");

@@ -1,4 +1,5 @@
 using Microsoft.Extensions.Logging;
+using RocketAspire.Client.Common;
 using RocketAspire.Client.Consuming;
 
 namespace RocketAspire.Client.Popping;
@@ -10,6 +11,7 @@ internal sealed class PopConsumption : IConsumption, IPopOwner
     private readonly PopSession _session;
     private readonly LeaseKeeper _keeper;
     private readonly PopInbox _inbox;
+    private readonly WakeableLoop _stalls;
     private readonly DeliveryPool<PoppedQueue> _pool;
     private readonly TaskCompletionSource _started = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly CancellationTokenSource _stop = new();
@@ -24,7 +26,12 @@ internal sealed class PopConsumption : IConsumption, IPopOwner
             (message, token) => handler.CallAsync([message], token), logger);
         _keeper = new LeaseKeeper(options.InvisibleTime, client.Time, logger);
         var sendBack = new SendBack(client, options.MaxReconsumeTimes, group, logger);
-        _inbox = new PopInbox(_session, options, _keeper, sendBack, queue => _pool!.Offer(queue));
+        _inbox = new PopInbox(_session, options, _keeper, sendBack, queue => _pool!.Offer(queue), () => Hung.Count);
+        _stalls = new("giving back messages that wait for a worker", _ =>
+        {
+            _inbox.GiveBackStalled();
+            return Task.FromResult(PopInbox.StallTime);
+        }, client.Time, logger);
         var policy = new PopResultPolicy(_session, options, _inbox, sendBack, logger);
         _pool = new(options, handler, policy, client.Time, logger, isOverloaded =>
         {
@@ -42,6 +49,7 @@ internal sealed class PopConsumption : IConsumption, IPopOwner
     public void Start()
     {
         _keeper.Start();
+        _stalls.Start(PopInbox.StallTime);
         _pool.Start();
         _started.SetResult();
     }
@@ -58,6 +66,7 @@ internal sealed class PopConsumption : IConsumption, IPopOwner
         _inbox.SetClosed(true);
         await _session.Sources.StopAsync().ConfigureAwait(false);
         var left = await _pool.StopAsync(_options.StopGrace).ConfigureAwait(false);
+        await _stalls.DisposeAsync().ConfigureAwait(false);
         await _keeper.StopAsync().ConfigureAwait(false);
         foreach (var lease in _keeper.All.ToList())
         {

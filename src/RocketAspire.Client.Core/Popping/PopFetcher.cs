@@ -46,7 +46,8 @@ internal sealed class PopFetcher(PopSession session, PopSource source, PopInbox 
         // A pause may have begun during the wait for room.
         var isWanted = source.Queues.Where(queue => queueId < 0 || queue.QueueId == queueId).All(inbox.Wants) && !source.IsRetired;
         var max = options.Orderly ? options.PullBatchSize : Math.Max(1, reserved);
-        var pop = TakeAsync(isWanted ? source.PopAsync(max, waits ? _wait : TimeSpan.Zero, queueId) : Task.FromResult<List<PopLease>>([]));
+        var wait = waits ? _wait : TimeSpan.Zero;
+        var pop = TakeAsync(isWanted ? source.PopAsync(max, wait, queueId, options.Orderly) : Task.FromResult<List<PopLease>>([]));
         // A stopping consumer gives back what this pop brings. It doesn't wait for a broker that holds the pop.
         if (!waits) session.Returns.Track(pop);
         return await pop.WaitAsync(stop).ConfigureAwait(false);

@@ -10,9 +10,13 @@ namespace RocketAspire.Client.Popping;
 /// and messages of a higher priority don't wait behind a buffer. It gives back what a pause or the stop keeps from the handlers.
 /// </summary>
 /// <param name="offer">Schedules the delivery of a queue's messages.</param>
+/// <param name="hung">Counts the handlers that have exceeded their timeout, and whose workers were replaced.</param>
 internal sealed class PopInbox(
-    PopSession session, RocketMQConsumerOptions options, LeaseKeeper keeper, SendBack sendBack, Action<PoppedQueue> offer)
+    PopSession session, RocketMQConsumerOptions options, LeaseKeeper keeper, SendBack sendBack, Action<PoppedQueue> offer, Func<int> hung)
 {
+    /// <summary>A message that finds no worker for one to two of these times goes back to the group.</summary>
+    public static readonly TimeSpan StallTime = TimeSpan.FromSeconds(2);
+
     // Retries of paused topics share their queue with those of the others. They go to its end again after this time.
     private static readonly TimeSpan PausedRetryDelay = TimeSpan.FromSeconds(4);
 
@@ -27,7 +31,8 @@ internal sealed class PopInbox(
 
     /// <summary>Free places: for messages or, in order, for queues.</summary>
     private long Room => _isClosed ? 0 : -Volatile.Read(ref _reserved) + (options.Orderly
-        ? options.Concurrency - _queues.Count(static pair => pair.Value.IsBusy)
+        ? options.Concurrency + hung() - _queues.Count(static pair => pair.Value.IsBusy)
+        : options.ConsumeBatchSize > 1 && _queues.Sum(static pair => pair.Value.Running) >= options.Concurrency + hung() ? 0
         : ((long)options.Concurrency * options.ConsumeBatchSize) - Volatile.Read(ref _inHand));
 
     /// <summary>Whether a pop may take messages of this queue now.</summary>
@@ -83,9 +88,24 @@ internal sealed class PopInbox(
 
     public void GiveBack(PopLease lease)
     {
-        if (lease.Source.PopsInOrder && !options.Orderly) session.Returns.Settle(lease, () => RequeueAsync(lease));
+        // A copy would break an order, and would escape the pause or the end of its topic's subscription.
+        var isCopied = !options.Orderly && (lease.Source.PopsInOrder
+            || (session.SubscriptionOf(lease.Source.Topic) is not null
+                && (session.Pauses.All || !session.Pauses.Covers(lease.Message.Queue))));
+        if (isCopied) session.Returns.Settle(lease, () => RequeueAsync(lease));
         else session.Returns.GiveBack(lease);
         Release(lease);
+    }
+
+    /// <summary>A waiting pop can bring a message while all workers are busy. Another member may have time for it.</summary>
+    public void GiveBackStalled()
+    {
+        lock (_gate)
+        {
+            foreach (var queue in _queues.Values) queue.RemoveStalled().ForEach(GiveBack);
+        }
+
+        _changed.Raise();
     }
 
     /// <summary>A closed inbox has no room and gives back all waiting messages: while all handlers hang, and after the stop.</summary>
@@ -107,13 +127,17 @@ internal sealed class PopInbox(
         _changed.Raise();
     }
 
-    /// <summary>In its place in the retry topic, the message would hold back the others, and bring finished ones again.</summary>
+    /// <summary>
+    /// Returns the message as a copy with the same count. Apache 5.3 counts a message that is given back, and in its place in the retry
+    /// topic it would hold back the others.
+    /// </summary>
     private async Task RequeueAsync(PopLease lease)
     {
-        var delay = MayKeep(lease) ? PausedRetryDelay : TimeSpan.Zero;
+        var delay = MayKeep(lease) && session.Pauses.Covers(lease.Message) ? PausedRetryDelay : TimeSpan.Zero;
         var isCopied = !lease.IsExpired
             && await sendBack.TryCopyAsync(lease.Message, lease.Message.Record.ReconsumeTimes, delay).ConfigureAwait(false);
-        await (isCopied ? lease.AcknowledgeAsync() : lease.RetryAsync(delay)).ConfigureAwait(false);
+        lease.PutOff(delay);
+        await (isCopied ? lease.AcknowledgeAsync() : lease.GiveBackAsync()).ConfigureAwait(false);
     }
 
     private bool MayKeep(PopLease lease) =>

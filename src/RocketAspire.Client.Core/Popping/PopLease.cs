@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using RocketAspire.Client.Common;
 using RocketAspire.Protocol.Headers;
+using RocketAspire.Protocol.Messages;
 using RocketAspire.Protocol.Remoting;
 
 namespace RocketAspire.Client.Popping;
@@ -35,6 +36,7 @@ internal sealed class PopLease
         (Session, Source, Pop, Message, _handle) = (session, source, pop, message, handle);
         (_client, _group) = (session.Client, session.Settings.Group);
         _until = After(session.InvisibleTime - age);
+        DueAt = After(TimeSpan.Zero);
         message.Lease = this;
     }
 
@@ -64,6 +66,20 @@ internal sealed class PopLease
     /// <summary>An ordered pop has brought an earlier message of the same queue. The broker counts that one's failures for both.</summary>
     public bool FollowsAnother { get; set; }
 
+    /// <summary>The broker's time of the current receipt, in Unix milliseconds.</summary>
+    public long PopTime => _handle.Receipt.PopTime;
+
+    /// <summary>The receipt is that of a retry's original, see <see cref="SlowRetries"/>.</summary>
+    public bool IsMoved { get; private set; }
+
+    /// <summary>The topics in which the broker may hide the message.</summary>
+    public string[] Topics => [Source.Topic, Message.WireTopic];
+
+    /// <summary>Since when the message may go to a handler, as a timestamp of the monotonic clock. A retry's delay puts it off.</summary>
+    public long DueAt { get; private set; }
+
+    private string Topic => IsMoved ? Message.WireTopic : Source.Topic;
+
     /// <summary>A request for the message is under way.</summary>
     public bool IsBusy => _turn.CurrentCount == 0;
 
@@ -74,7 +90,7 @@ internal sealed class PopLease
     public Task AcknowledgeAsync(Func<ValueTask>? first = null) => InTurnAsync(async () =>
     {
         if (first is not null) await first().ConfigureAwait(false);
-        await AskAsync(RequestCode.AckMessage, _handle.ToAcknowledgement(Source.Topic, _group).ToExtFields()).ConfigureAwait(false);
+        await AskAsync(RequestCode.AckMessage, _handle.ToAcknowledgement(Topic, _group).ToExtFields()).ConfigureAwait(false);
         _isSettled = true;
     });
 
@@ -88,17 +104,41 @@ internal sealed class PopLease
 
     /// <summary>Returns a message that the application hasn't seen. Apache's brokers of 5.3 count this as a failed delivery.</summary>
     /// <inheritdoc cref="AcknowledgeAsync" path="/exception"/>
-    public Task GiveBackAsync() => ChangeAsync(GiveBackDelay, isPutOff: true, settles: true);
+    public Task GiveBackAsync()
+    {
+        var early = -_client.Time.GetElapsedTime(DueAt);
+        return ChangeAsync(early > GiveBackDelay ? early : GiveBackDelay, isPutOff: true, settles: true);
+    }
+
+    public void PutOff(TimeSpan time) => DueAt = After(time);
+
+    /// <summary>Hides a retry's original for the rest of the invisible time, and only then acknowledges the retry.</summary>
+    /// <inheritdoc cref="AcknowledgeAsync" path="/exception"/>
+    public Task MoveToAsync(MessageRecord original) => InTurnAsync(async () =>
+    {
+        var (retry, offset) = (_handle, original.QueueOffset);
+        // Brokers write the new checkpoint without looking for the old one.
+        var receipt = new PopReceipt(offset, PopTime, 1, 0, 0, Source.BrokerName, original.QueueId, offset);
+        await ReplaceAsync(new(receipt, original.PhysicalOffset), original.Topic, Left, isPutOff: false).ConfigureAwait(false);
+        IsMoved = true;
+        await AskAsync(RequestCode.AckMessage, retry.ToAcknowledgement(Source.Topic, _group).ToExtFields()).ConfigureAwait(false);
+    });
 
     /// <summary>A request failed because of the cluster, or because the lease or its client has ended meanwhile.</summary>
     public static bool IsFailure(Exception e) => Failures.IsCluster(e) || e is InvalidOperationException;
 
     private Task ChangeAsync(TimeSpan time, bool isPutOff, bool settles) => InTurnAsync(async () =>
     {
+        await ReplaceAsync(_handle, Topic, time, isPutOff).ConfigureAwait(false);
+        _isSettled = settles;
+    });
+
+    private async Task ReplaceAsync(ReceiptHandle handle, string topic, TimeSpan time, bool isPutOff)
+    {
         const int Code = RequestCode.ChangeMessageInvisibletime;
         await WaitForNextTickAsync().ConfigureAwait(false);
         var until = After(time);
-        var header = _handle.ToChange(Source.Topic, _group, Math.Max(1, (long)time.TotalMilliseconds), isPutOff);
+        var header = handle.ToChange(topic, _group, Math.Max(1, (long)time.TotalMilliseconds), isPutOff);
         var answer = await AskAsync(Code, header.ToExtFields()).ConfigureAwait(false);
         if (!RequestHeader.TryRead<ChangeInvisibleTimeResponseHeader>(answer.ExtFields, out var changed, out _) || changed.PopTime <= 0)
         {
@@ -107,10 +147,9 @@ internal sealed class PopLease
             throw new RocketMQReceiptExpiredException(Message.MessageId);
         }
 
-        (_handle, _receiptAt) = (_handle.After(changed), Stopwatch.GetTimestamp());
+        (_handle, _receiptAt) = (handle.After(changed), Stopwatch.GetTimestamp());
         Volatile.Write(ref _until, until);
-        _isSettled = settles;
-    });
+    }
 
     private async Task WaitForNextTickAsync()
     {

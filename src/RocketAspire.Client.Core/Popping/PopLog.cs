@@ -25,4 +25,11 @@ internal static partial class PopLog
 
     [LoggerMessage(106, LogLevel.Warning, "Message {Message} has used up its {Retries} retries and goes to the dead letters of its group")]
     public static partial void RetriesUsedUp(ILogger logger, RocketMQReceivedMessage message, int retries);
+
+    [LoggerMessage(108, LogLevel.Warning, "The account may not read the settings of group {Group}, so ordered and unsettled messages get "
+        + "{Retries} retries. Give the account the permission Get on the group, or set MaxReconsumeTimes")]
+    public static partial void LimitHidden(ILogger logger, string group, int retries);
+
+    [LoggerMessage(109, LogLevel.Information, "The later retries of its broker wait for message {Message}: {Reason}")]
+    public static partial void RetriesWait(ILogger logger, RocketMQReceivedMessage message, string reason);
 }

@@ -14,12 +14,14 @@ internal sealed class PopRenewals
 
     public Task RenewAsync(PopLease lease, TimeSpan time)
     {
-        _renewedAt.AddOrUpdate(lease, new(Stopwatch.GetTimestamp()));
+        Note(lease);
         return lease.RenewAsync(time);
     }
+
+    public void Note(PopLease lease) => _renewedAt.AddOrUpdate(lease, new(Stopwatch.GetTimestamp()));
 
     /// <summary>The topics of the unsettled messages that were renewed within this time.</summary>
     public IEnumerable<string> TopicsWithin(TimeSpan time) => _renewedAt
         .Where(pair => !pair.Key.IsSettled && Stopwatch.GetElapsedTime(pair.Value.Value) < time)
-        .Select(static pair => pair.Key.Source.Topic);
+        .SelectMany(static pair => pair.Key.Topics);
 }

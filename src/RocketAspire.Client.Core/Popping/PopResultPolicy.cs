@@ -11,9 +11,6 @@ namespace RocketAspire.Client.Popping;
 internal sealed class PopResultPolicy(
     PopSession session, RocketMQConsumerOptions options, PopInbox inbox, SendBack sendBack, ILogger logger) : IResultPolicy<PoppedQueue>
 {
-    // When no broker accepts a failed message, it comes again after this time.
-    private static readonly TimeSpan FallbackDelay = TimeSpan.FromSeconds(5);
-
     public bool MayDeliver(PoppedQueue queue) => true;
 
     public async ValueTask ApplyAsync(
@@ -21,15 +18,27 @@ internal sealed class PopResultPolicy(
         DeliveryPool<PoppedQueue> pool)
     {
         session.Counters.Consumed(messages[0].Topic, messages.Count, result.Action == ConsumeAction.Success, took);
-        var settled = await Task.WhenAll(messages.Select(message => SettleAsync(queue, message.Lease!, result.For(message), error)))
+        var isLast = options.Orderly && queue.CountFailure(messages[0].QueueOffset) + messages[0].Record.ReconsumeTimes
+            >= options.MaxReconsumeTimes;
+        var settled = await Task.WhenAll(messages.Select(message => SettleAsync(queue, message.Lease!, result.For(message), error, isLast)))
             .ConfigureAwait(false);
-        if (!settled.Contains(false)) return;
-        foreach (var message in messages.Where(static message => !message.Finished)) message.ReconsumeTimes++;
+        if (!settled.Contains(false))
+        {
+            queue.ForgetFailures();
+            return;
+        }
+
+        foreach (var message in messages.Where(static message => !message.Finished))
+        {
+            message.ReconsumeTimes++;
+            message.Lease!.PutOff(result.PauseOr(TimeSpan.Zero));
+        }
+
         queue.SetSuspended(true);
         queue.Return(messages);
         // A pause or the stop may have begun during the call.
         inbox.Review();
-        DelayedAction.Run(session.Client.Time, result.SuspendFor ?? options.SuspendTime, () =>
+        DelayedAction.Run(session.Client.Time, result.SuspendFor ?? result.PauseOr(options.SuspendTime), () =>
         {
             queue.SetSuspended(false);
             pool.Offer(queue);
@@ -37,18 +46,18 @@ internal sealed class PopResultPolicy(
     }
 
     /// <summary>False, in order only: the handler must get the message again.</summary>
-    private async Task<bool> SettleAsync(PoppedQueue queue, PopLease lease, ConsumeResult result, Exception? error)
+    private async Task<bool> SettleAsync(PoppedQueue queue, PopLease lease, ConsumeResult result, Exception? error, bool isLast)
     {
         try
         {
             // After its invisible time the message comes again by itself, which the acknowledgement reports.
             var isDone = result.Action == ConsumeAction.Success || lease.IsExpired;
-            if (isDone || await SendBackAsync(lease, result, error).ConfigureAwait(false))
+            if (isDone || await SendBackAsync(lease, result, error, isLast).ConfigureAwait(false))
                 await lease.AcknowledgeAsync().ConfigureAwait(false);
             else if (options.Orderly)
                 return false;
             else
-                await lease.RetryAsync(FallbackDelay).ConfigureAwait(false);
+                await lease.RetryAsync(SendBack.FallbackDelay(result)).ConfigureAwait(false);
         }
         catch (Exception e) when (PopLease.IsFailure(e))
         {
@@ -60,11 +69,8 @@ internal sealed class PopResultPolicy(
         return true;
     }
 
-    private ValueTask<bool> SendBackAsync(PopLease lease, ConsumeResult result, Exception? error)
-    {
-        var isGivenUp = result.Action == ConsumeAction.DeadLetter
-            || (options.Orderly && lease.Message.ReconsumeTimes >= options.MaxReconsumeTimes);
-        return isGivenUp || !options.Orderly ? sendBack.TryAsync(lease.Message, result.DelayLevel, isGivenUp, result.ReasonOr(error))
-            : default;
-    }
+    private ValueTask<bool> SendBackAsync(PopLease lease, ConsumeResult result, Exception? error, bool isLast) =>
+        isLast ? sendBack.TryAsync(lease.Message, 0, deadLetter: true, result.ReasonOr(error))
+        : !options.Orderly || result.Action == ConsumeAction.DeadLetter ? sendBack.TryAsync(lease.Message, result, error)
+        : default;
 }

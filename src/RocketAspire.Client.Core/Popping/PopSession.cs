@@ -37,6 +37,7 @@ internal sealed class PopSession : GroupSession
         _owner = owner;
         Sources = new PopSources(this, owner.SourceAdded, logger);
         Returns = new PopReturns(logger);
+        SlowRetries = new SlowRetries(this, logger);
         Lite = settings.LiteTopics is { } first ? new(this, settings.Subscriptions[0].Topic, first, ownsClient, logger) : null;
         Member = new PopMember(this, direct, logger);
     }
@@ -49,6 +50,10 @@ internal sealed class PopSession : GroupSession
     public PopSources Sources { get; }
 
     public PopReturns Returns { get; }
+
+    public SlowRetries SlowRetries { get; }
+
+    public IEnumerable<string> TopicsInHand => _owner.InHand.SelectMany(static lease => lease.Topics);
 
     public PopRenewals Renewals { get; } = new();
 

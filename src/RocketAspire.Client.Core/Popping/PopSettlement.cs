@@ -7,14 +7,16 @@ namespace RocketAspire.Client.Popping;
 /// <summary>Retries a receiver's messages, and moves them to the dead letters: on request, or when their retries are used up.</summary>
 internal sealed class PopSettlement(PopSession session, int? maxReconsumeTimes, ILogger logger)
 {
-    private readonly RetryLimit _limit = new(session, maxReconsumeTimes);
     private readonly SendBack _sendBack = new(session.Client, maxReconsumeTimes, session.Settings.Group, logger);
+    private int _hasWarned;
+
+    private RetryLimit Limit => _sendBack.Limit;
 
     public Task DeadLetterAsync(PopLease lease, string? reason) => lease.AcknowledgeAsync(async () =>
     {
         // The dead letter of an earlier call exists already when only its acknowledgement has failed.
         if (lease.HasDeadLetter) return;
-        if (await _limit.DiscardsAsync(lease.Source.BrokerName).ConfigureAwait(false))
+        if (await Limit.DiscardsAsync(lease.Message.Queue).ConfigureAwait(false))
         {
             throw new RocketMQNotSupportedException(
                 $"group {session.Settings.Group} has no retry queues, so broker {lease.Source.BrokerName} would discard its dead letters",
@@ -34,26 +36,26 @@ internal sealed class PopSettlement(PopSession session, int? maxReconsumeTimes, 
     /// </summary>
     public async Task RetryAsync(PopLease lease, TimeSpan after)
     {
-        var limit = lease.Run is { Count: > 1 } ? null : await _limit.OfAsync(lease.Source.BrokerName).ConfigureAwait(false);
-        if (lease.Message.ReconsumeTimes >= limit)
+        var limit = lease.Run is { Count: > 1 } ? null : await Limit.OfAsync(lease.Message.Queue).ConfigureAwait(false);
+        // The broker applies the group's limit to a copy.
+        if (await IsLimitHiddenAsync(lease).ConfigureAwait(false) && !session.IsInOrder)
+            await lease.AcknowledgeAsync(() => RequeueAsync(lease, after, null)).ConfigureAwait(false);
+        else if (lease.Message.ReconsumeTimes >= limit)
             await GiveUpAsync(lease, limit.Value).ConfigureAwait(false);
         else if (BlocksOthers(lease))
-            await lease.AcknowledgeAsync(() => RequeueAsync(lease, after)).ConfigureAwait(false);
+            await lease.AcknowledgeAsync(() => RequeueAsync(lease, after, int.MaxValue)).ConfigureAwait(false);
         else
             await lease.RetryAsync(after).ConfigureAwait(false);
     }
 
     /// <summary>
-    /// Returns a message that the application hasn't seen. Apache 5.3 counts that, so at its last attempt the message would become a dead
-    /// letter. It then returns as a copy with the same count, unless that would break an order.
+    /// Returns a message that the application hasn't seen. Apache 5.3 counts that as an attempt, so the message returns as a copy with the
+    /// same count, unless that would break an order.
     /// </summary>
     public async Task GiveBackAsync(PopLease lease)
     {
         var count = lease.Message.ReconsumeTimes;
-        var isCopied = !session.IsInOrder
-            && (BlocksOthers(lease) || count >= await _limit.OfAsync(lease.Source.BrokerName).ConfigureAwait(false))
-            && !lease.IsExpired
-            && await _sendBack.TryCopyAsync(lease.Message, count).ConfigureAwait(false);
+        var isCopied = !session.IsInOrder && !lease.IsExpired && await _sendBack.TryCopyAsync(lease.Message, count).ConfigureAwait(false);
         await (isCopied ? lease.AcknowledgeAsync() : lease.GiveBackAsync()).ConfigureAwait(false);
     }
 
@@ -63,7 +65,9 @@ internal sealed class PopSettlement(PopSession session, int? maxReconsumeTimes, 
         if (lease.Message.ReconsumeTimes == 0 || lease.FollowsAnother) return true;
         try
         {
-            var limit = await _limit.OfAsync(lease.Source.BrokerName).ConfigureAwait(false);
+            var isCheckedByBroker = await IsLimitHiddenAsync(lease).ConfigureAwait(false)
+                && BlocksOthers(lease) && lease.Message.ReconsumeTimes == lease.Message.Record.ReconsumeTimes;
+            var limit = isCheckedByBroker ? null : await Limit.OfAsync(lease.Message.Queue).ConfigureAwait(false);
             if (limit is null || lease.Message.ReconsumeTimes <= limit) return true;
             await GiveUpAsync(lease, limit.Value).ConfigureAwait(false);
             return false;
@@ -78,9 +82,16 @@ internal sealed class PopSettlement(PopSession session, int? maxReconsumeTimes, 
     /// <summary>Left in the retry topic, a waiting message would hold back the others, and bring completed ones again.</summary>
     private bool BlocksOthers(PopLease lease) => lease.Source.PopsInOrder && !session.IsInOrder;
 
-    private async ValueTask RequeueAsync(PopLease lease, TimeSpan delay)
+    private async ValueTask<bool> IsLimitHiddenAsync(PopLease lease)
     {
-        if (await _sendBack.TryCopyAsync(lease.Message, lease.Message.ReconsumeTimes + 1, delay).ConfigureAwait(false)) return;
+        if (!await Limit.IsHiddenAsync(lease.Message.Queue).ConfigureAwait(false)) return false;
+        if (Interlocked.Exchange(ref _hasWarned, 1) == 0) PopLog.LimitHidden(logger, session.Settings.Group, RetryLimit.Default);
+        return true;
+    }
+
+    private async ValueTask RequeueAsync(PopLease lease, TimeSpan delay, int? limit)
+    {
+        if (await _sendBack.TryCopyAsync(lease.Message, lease.Message.ReconsumeTimes + 1, delay, limit).ConfigureAwait(false)) return;
         throw new RocketMQResponseException(
             lease.Source.BrokerName, RequestCode.SendMessage, ResponseCode.ServiceNotAvailable,
             $"the broker has not stored the retry of message {lease.Message.MessageId}, which comes again after its invisible time");

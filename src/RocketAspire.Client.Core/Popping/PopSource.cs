@@ -18,6 +18,9 @@ internal sealed class PopSource(PopSession session, string topic, string brokerN
     /// </summary>
     public static readonly TimeSpan LongestWait = TimeSpan.FromSeconds(3);
 
+    // Apache's brokers limit the bytes of each queue, but not those of a whole answer.
+    private const int WantedBytes = 8 * 1024 * 1024;
+
     private static readonly TimeSpan FailureDelay = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan EarlyAnswerDelay = TimeSpan.FromMilliseconds(100);
 
@@ -25,10 +28,12 @@ internal sealed class PopSource(PopSession session, string topic, string brokerN
     private readonly PopClock _clock = new(session.Client.Time);
     private readonly SemaphoreSlim _turn = new(1, 1);
     private readonly Lock _gate = new();
+    private readonly TaskCompletionSource _retired = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private volatile Task? _starting;
     private volatile SubscriptionData? _popped;
     private volatile Refused? _refusedSettlement;
     private (long Since, TimeSpan Time) _rest;
+    private int _fitting = MaxMessages;
 
     /// <summary>The topic including its namespace.</summary>
     public string Topic => topic;
@@ -45,7 +50,7 @@ internal sealed class PopSource(PopSession session, string topic, string brokerN
     public IReadOnlyList<MessageQueue> Queues { get; set; } = [];
 
     /// <summary>The route or the subscriptions no longer contain it.</summary>
-    public bool IsRetired { get; set; }
+    public bool IsRetired => _retired.Task.IsCompleted;
 
     /// <summary>The group's start in each queue is fixed.</summary>
     public bool IsStarted => _starting?.IsCompletedSuccessfully == true;
@@ -68,27 +73,35 @@ internal sealed class PopSource(PopSession session, string topic, string brokerN
     /// <summary>How long the next pop should be put off, after a failure or an early answer without messages.</summary>
     public TimeSpan RestLeft => _rest.Time == TimeSpan.Zero ? TimeSpan.Zero : _rest.Time - _client.Time.GetElapsedTime(_rest.Since);
 
+    public void Retire() => _retired.TrySetResult();
+
     /// <summary>Returns messages that are now hidden from the group's other members; none after a failure.</summary>
     /// <param name="wait">How long the broker holds the pop while it has no message.</param>
     /// <param name="queueId">-1: all queues.</param>
-    public async Task<List<PopLease>> PopAsync(int max, TimeSpan wait, int queueId = -1)
+    /// <param name="ofOneQueue">In order only: the other queues stay free for other members.</param>
+    public async Task<List<PopLease>> PopAsync(int max, TimeSpan wait, int queueId = -1, bool ofOneQueue = false)
     {
         await _turn.WaitAsync().ConfigureAwait(false);
         try
         {
-            await StartAsync().ConfigureAwait(false);
-            if ((_popped = session.SubscriptionOf(topic)) is not { } subscription)
+            // The start of a new group waits long for a broker that is down, and a stop waits for this pop.
+            await (await Task.WhenAny(StartAsync(), _retired.Task).ConfigureAwait(false)).ConfigureAwait(false);
+            if (IsRetired || (_popped = session.SubscriptionOf(topic)) is not { } subscription)
             {
                 Rest(EarlyAnswerDelay);
                 return [];
             }
 
-            var leases = await AskAsync(subscription, Math.Min(max, MaxMessages), wait, queueId).ConfigureAwait(false);
+            var ask = new Ask(subscription, Math.Min(max, _fitting), wait, queueId);
+            var needsTwoSteps = ofOneQueue && queueId < 0 && Queues.Count > 1;
+            var (popped, age) = await (needsTwoSteps ? AskOneQueueAsync(ask) : AskAsync(ask)).ConfigureAwait(false);
             Failure = null;
-            return leases;
+            return Select(subscription, popped, age);
         }
         catch (Exception e)
         {
+            // The answer may have been too large for the connection or the timeout.
+            if (Failures.IsTransport(e)) _fitting = 1;
             Fail(e);
             return [];
         }
@@ -124,17 +137,20 @@ internal sealed class PopSource(PopSession session, string topic, string brokerN
         else if (_refusedSettlement?.Topic == queue.Topic) _refusedSettlement = null;
     }
 
+    public static bool Selects(SubscriptionData subscription, RocketMQReceivedMessage message) =>
+        subscription is not { IsTagType: true, Tags.Count: > 0 } || subscription.Tags.Contains(message.Tag);
+
     /// <summary>All callers share one attempt. After a failure the next caller makes another.</summary>
     private Task StartAsync()
     {
-        lock (_gate) return _starting is { IsFaulted: false } known ? known : _starting = Task.Run(StoreStartsAsync);
+        lock (_gate) return _starting is { IsFaulted: false } known ? known : _starting = Failures.Observed(Task.Run(StoreStartsAsync));
     }
 
     /// <summary>
     /// A pop can only ask for the first or the last message. So the consumer stores the starts of a new group as one with queues does, and
     /// always asks for the first message, which also suits queues that are added later.
     /// </summary>
-    private async Task StoreStartsAsync()
+    private async Task<bool> StoreStartsAsync()
     {
         if (session.Lite is null && !PopTopics.IsRetry(topic) && session.Settings.Fetch.From != ConsumeFromWhere.FirstOffset)
         {
@@ -144,31 +160,49 @@ internal sealed class PopSource(PopSession session, string topic, string brokerN
                     await session.Calls.UpdateOffsetAsync(queue, start, CancellationToken.None).ConfigureAwait(false);
             })).ConfigureAwait(false);
         }
+
+        return true;
+    }
+
+    /// <summary>
+    /// Lets the broker choose a free queue by asking for one message, and then repeats this attempt for more of that queue. Brokers neither
+    /// block nor count a repeated attempt. Those before 5.1.1 know none, and answer it without messages.
+    /// </summary>
+    private async Task<(List<PoppedMessage> Popped, TimeSpan Age)> AskOneQueueAsync(Ask ask)
+    {
+        ask = ask with { AttemptId = Guid.NewGuid().ToString("N") };
+        var first = await AskAsync(ask with { Max = 1 }).ConfigureAwait(false);
+        if (first.Popped is not [var head] || Backlog == 0 || ask.Max == 1 || IsRetired) return first;
+        var (backlog, started) = (Backlog, _client.Time.GetTimestamp());
+        var more = await AskAsync(ask with { Wait = TimeSpan.Zero, QueueId = head.Record.QueueId, Repeated = 1 }).ConfigureAwait(false);
+        Backlog = Math.Max(0, backlog - Math.Max(0, more.Popped.Count - 1));
+        HasMore = Backlog > 0;
+        return more.Popped.Count > 0 ? more : (first.Popped, first.Age + _client.Time.GetElapsedTime(started));
     }
 
     // The pop isn't cancelled: the broker might hand out messages whose receipts then reach no member.
-    private async Task<List<PopLease>> AskAsync(SubscriptionData subscription, int max, TimeSpan wait, int queueId)
+    private async Task<(List<PoppedMessage> Popped, TimeSpan Age)> AskAsync(Ask ask)
     {
         var address = _client.Routes.MasterOf(brokerName) ?? throw new RocketMQBrokerNotFoundException(brokerName);
-        if (!_clock.IsKnown) wait = TimeSpan.Zero;
-        var (request, started) = (Request(subscription, max, (long)wait.TotalMilliseconds, queueId), _client.Time.GetTimestamp());
+        var wait = _clock.IsKnown ? ask.Wait : TimeSpan.Zero;
+        var (request, started) = (Request(ask, (long)wait.TotalMilliseconds), _client.Time.GetTimestamp());
         var answer = await _client.Connection
             .AskAsync(address, request, CancellationToken.None, wait + _client.Connection.Options.RequestTimeout).ConfigureAwait(false);
         var (took, knewTime) = (_client.Time.GetElapsedTime(started), _clock.IsKnown);
         var age = _clock.AgeOf(answer, took);
         _clock.Learn(answer);
-        if (knewTime && PopClock.IsOverdue(answer)) return await AskAsync(subscription, max, wait, queueId).ConfigureAwait(false);
+        if (knewTime && PopClock.IsOverdue(answer)) return await AskAsync(ask).ConfigureAwait(false);
         (HasMore, Backlog) = (false, answer.ExtFields.GetInt64("restNum", 0));
         if (answer.Code is ResponseCode.PollingTimeout or ResponseCode.PollingFull or ResponseCode.PullNotFound)
         {
             if (took < wait / 2) Rest(EarlyAnswerDelay);
-            return [];
+            return ([], age);
         }
 
         if (answer.Code == ResponseCode.TopicNotExist)
         {
             Rest(FailureDelay);
-            return [];
+            return ([], age);
         }
 
         if (answer.Code != ResponseCode.Success)
@@ -182,11 +216,12 @@ internal sealed class PopSource(PopSession session, string topic, string brokerN
                 : PopAnswer.ReadLite(answer, brokerName, out problem))
             ?? throw new RocketMQResponseException(address, request.Code, ResponseCode.SystemError, problem);
         HasMore = popped.Count > 0 && (Backlog > 0 || session.Lite is not null);
-        session.Counters.Pulled(topic, popped.Count, took);
-        return Select(subscription, popped, age);
+        session.Counters.Pulled(topic, popped.Count - ask.Repeated, took);
+        _fitting = Math.Clamp(WantedBytes / popped.Select(static one => one.Record.Body.Length).Append(1).Max(), 1, MaxMessages);
+        return (popped, age);
     }
 
-    private RemotingCommand Request(SubscriptionData subscription, int max, long waitMs, int queueId)
+    private RemotingCommand Request(Ask ask, long waitMs)
     {
         var invisibleMs = (long)session.InvisibleTime.TotalMilliseconds;
         var bornMs = _clock.Now(waitMs > 0 ? TimeSpan.Zero : _client.Connection.Options.RequestTimeout);
@@ -197,7 +232,7 @@ internal sealed class PopSource(PopSession session, string topic, string brokerN
                 ClientId = lite.ClientId,
                 ConsumerGroup = session.Settings.Group,
                 Topic = topic,
-                MaxMsgNum = max,
+                MaxMsgNum = ask.Max,
                 InvisibleTime = invisibleMs,
                 PollTime = waitMs,
                 BornTime = bornMs,
@@ -209,14 +244,15 @@ internal sealed class PopSource(PopSession session, string topic, string brokerN
         {
             ConsumerGroup = session.Settings.Group,
             Topic = topic,
-            QueueId = queueId,
-            MaxMsgNums = max,
+            QueueId = ask.QueueId,
+            MaxMsgNums = ask.Max,
             InvisibleTime = invisibleMs,
             PollTime = waitMs,
             BornTime = bornMs,
-            ExpType = subscription.ExpressionType,
-            Exp = subscription.SubString,
+            ExpType = ask.Subscription.ExpressionType,
+            Exp = ask.Subscription.SubString,
             Order = PopsInOrder,
+            AttemptId = ask.AttemptId,
         };
         return session.Request(RequestCode.PopMessage, header.ToExtFields().For(brokerName));
     }
@@ -233,11 +269,12 @@ internal sealed class PopSource(PopSession session, string topic, string brokerN
                 ReconsumeTimes = reconsumeTimes,
             };
             var lease = new PopLease(session, this, pop, message, handle, age);
-            if (subscription is not { IsTagType: true, Tags.Count: > 0 } || subscription.Tags.Contains(message.Tag)) leases.Add(lease);
+            if (Selects(subscription, message)) leases.Add(lease);
             else session.Returns.Skip(lease);
         }
 
         if (session.IsInOrder || PopsInOrder) FormRuns(leases);
+        if (PopsInOrder && !session.IsInOrder) leases.ForEach(session.SlowRetries.Watch);
         return leases;
     }
 
@@ -262,6 +299,10 @@ internal sealed class PopSource(PopSession session, string topic, string brokerN
     }
 
     private void Rest(TimeSpan time) => _rest = (_client.Time.GetTimestamp(), time);
+
+    /// <param name="Repeated">How many of the messages an earlier pop of this attempt has brought.</param>
+    private sealed record Ask(
+        SubscriptionData Subscription, int Max, TimeSpan Wait, int QueueId, string? AttemptId = null, int Repeated = 0);
 
     private sealed record Refused(string Topic, RocketMQException Reason);
 }

@@ -53,7 +53,7 @@ internal sealed class PopSources
         _session.Client.Routes.Changed -= _loop.Wake;
         await _loop.DisposeAsync().ConfigureAwait(false);
         _settled.Cancel();
-        foreach (var source in All) source.IsRetired = true;
+        foreach (var source in All) source.Retire();
     }
 
     private async Task<TimeSpan> RoundAsync(CancellationToken cancellationToken)
@@ -101,7 +101,7 @@ internal sealed class PopSources
         foreach (var (key, source) in _sources)
         {
             if (wanted.Contains(key)) continue;
-            source.IsRetired = true;
+            source.Retire();
             _sources.TryRemove(key, out _);
         }
 

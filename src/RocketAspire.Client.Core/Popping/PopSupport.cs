@@ -64,11 +64,8 @@ internal static class PopSupport
 
     private static async Task<IReadOnlyList<BrokerData>> AllBrokersAsync(RocketMQConnection connection, CancellationToken cancellationToken)
     {
-        const int Code = RequestCode.GetBrokerClusterInfo;
-        var (address, answer) = await connection.AskAnyNameServerAsync(static () => RemotingCommand.CreateRequest(Code), cancellationToken)
-            .ConfigureAwait(false);
-        if (answer.Code == ResponseCode.Success)
-            return [.. ResponseBody.Read(address, Code, answer, ClusterInfo.Decode).BrokerAddrTable.Values];
+        var (address, brokers) = await AllBrokers.AskAsync(connection, cancellationToken).ConfigureAwait(false);
+        if (brokers is not null) return brokers;
         return await connection.Proxies.IsProxyAsync(address, cancellationToken).ConfigureAwait(false) ? throw Proxy(address) : [];
     }
 

@@ -15,7 +15,9 @@ internal sealed class PoppedQueue(MessageQueue queue, bool isOrderly, Action<Pop
 
     // In order only: the pop whose messages the broker waits for; null: none that this member knows.
     private object? _pop;
+    private (long Offset, int Count) _failures;
     private int _running;
+    private HashSet<PopLease> _waiting = [];
     private bool _isReady;
     private bool _isSuspended;
 
@@ -32,6 +34,35 @@ internal sealed class PoppedQueue(MessageQueue queue, bool isOrderly, Action<Pop
         get
         {
             lock (_gate) return _running > 0 || (_pending.Count > 0 && !_isSuspended);
+        }
+    }
+
+    /// <summary>The number of handlers that have messages of this queue.</summary>
+    public int Running => Volatile.Read(ref _running);
+
+    /// <summary>
+    /// In order only: notes a failure of the call that began at this offset, and returns the number of earlier ones. The broker's count
+    /// also contains stops and pauses, which must use up no retry.
+    /// </summary>
+    public int CountFailure(long offset)
+    {
+        lock (_gate) return (_failures = (offset, _failures.Offset == offset ? _failures.Count + 1 : 1)).Count - 1;
+    }
+
+    public void ForgetFailures()
+    {
+        lock (_gate) _failures = default;
+    }
+
+    /// <summary>Takes out the messages that have waited for a worker since the last call. In order these are all or none.</summary>
+    public List<PopLease> RemoveStalled()
+    {
+        lock (_gate)
+        {
+            var waits = !isOrderly || (_running == 0 && !_isSuspended);
+            var stalled = waits ? Remove(_waiting.Contains) : [];
+            _waiting = waits ? [.. _pending] : [];
+            return stalled;
         }
     }
 
@@ -89,6 +120,7 @@ internal sealed class PoppedQueue(MessageQueue queue, bool isOrderly, Action<Pop
             else if (_pending.Exists(static lease => lease.IsExpired)) DropPending();
             List<RocketMQReceivedMessage> taken = [.. _pending.Take(max).Select(static lease => lease.Message)];
             _pending.RemoveRange(0, taken.Count);
+            if (isOrderly) _waiting.Clear();
             if (taken.Count > 0) _running++;
             return taken;
         }

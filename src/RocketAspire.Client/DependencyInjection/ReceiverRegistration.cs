@@ -31,6 +31,7 @@ internal static class ReceiverRegistration
         Registration.AddObservability(collection, settings, name);
         collection.TryAddSingleton(static services => new RunningConsumers(services.GetService<ILogger<RocketMQConsumer>>()));
         collection.AddKeyedSingleton(key, (services, _) => RocketMQReceiver.Create(ToOptions(services, settings, configureOptions)));
+        collection.TryAddKeyedSingleton<IRocketMQReceiver>(key, (services, _) => services.GetRequiredKeyedService<RocketMQReceiver>(key));
         collection.AddSingleton<IHostedService>(services => new ReceiverStarter(services, name, key));
     }
 

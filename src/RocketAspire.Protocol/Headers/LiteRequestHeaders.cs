@@ -45,7 +45,7 @@ public sealed partial record PopLiteMessageResponseHeader
 
     public int ReviveQid { get; init; }
 
-    /// <summary>How often each message was handed out before, in their order, joined by semicolons.</summary>
+    /// <summary>How often the messages were handed out before: bare counts and <c>0 qo0%OFFSET COUNT</c>, joined by semicolons.</summary>
     public string? OrderCountInfo { get; init; }
 
     /// <summary>Writes into an answer that already exists.</summary>

@@ -75,6 +75,9 @@ public sealed class RemotingCommand
 
     public void MarkOneway() => Flag |= OnewayFlag;
 
+    /// <summary>The answer to a pop, which may exceed <see cref="RemotingFrame.MaxLength"/>.</summary>
+    internal bool MayBeLarge => Body.Length > RemotingFrame.MaxLength / 2 && IsResponse && ExtFields["popTime"] is not null;
+
     /// <summary>Replaces <see cref="Language"/> and <see cref="Version"/>.</summary>
     public void MarkSender(RemotingSender sender) => (_language, _version) = (sender.Language, sender.Version);
 

@@ -21,6 +21,11 @@ public static class RemotingFrame
     /// <summary>Largest frame in bytes, the leading length included or not: the peer's decoder allows this much.</summary>
     public const int MaxLength = 16_777_216;
 
+    /// <summary>
+    /// Largest frame that a client reads. Apache's brokers don't limit their answers, and that to a pop can contain 32 messages of 4 MiB.
+    /// </summary>
+    internal const int MaxAnswerLength = 9 * MaxLength;
+
     /// <summary>totalLength and the word that follows it.</summary>
     internal const int PrefixLength = 8;
 
@@ -36,7 +41,7 @@ public static class RemotingFrame
     public static bool TryRead(ref ReadOnlySpan<byte> buffer, [NotNullWhen(true)] out RemotingCommand? command)
     {
         var before = buffer;
-        if (!TryRead(ref buffer, out command, out var bodyLength)) return false;
+        if (!TryRead(ref buffer, MaxLength, out command, out var bodyLength)) return false;
         var end = before.Length - buffer.Length;
         if (bodyLength > 0) command.Body = before[(end - bodyLength)..end].ToArray();
         return true;
@@ -45,13 +50,16 @@ public static class RemotingFrame
     /// <summary>As the other, but the command's body is a part of the buffer: good as long as its memory isn't used again.</summary>
     /// <exception cref="RemotingFrameException">A length is outside its limits: the connection must be closed.</exception>
     /// <exception cref="RemotingHeaderException">The header can't be read; the buffer is past the frame already.</exception>
-    public static bool TryReadInPlace(ref ReadOnlyMemory<byte> buffer, [NotNullWhen(true)] out RemotingCommand? command)
+    public static bool TryReadInPlace(ref ReadOnlyMemory<byte> buffer, [NotNullWhen(true)] out RemotingCommand? command) =>
+        TryReadInPlace(ref buffer, MaxLength, out command);
+
+    internal static bool TryReadInPlace(ref ReadOnlyMemory<byte> buffer, int maxLength, [NotNullWhen(true)] out RemotingCommand? command)
     {
         var before = buffer;
         var rest = buffer.Span;
         try
         {
-            if (!TryRead(ref rest, out command, out var bodyLength)) return false;
+            if (!TryRead(ref rest, maxLength, out command, out var bodyLength)) return false;
             var end = before.Length - rest.Length;
             command.Body = before[(end - bodyLength)..end];
             return true;
@@ -71,7 +79,7 @@ public static class RemotingFrame
         Span<byte> prefix = stackalloc byte[PrefixLength];
         var known = (int)Math.Min(buffer.Length, PrefixLength);
         buffer.Slice(0, known).CopyTo(prefix);
-        if (!TryMeasure(prefix[..known], buffer.Length, out var frameLength, out _)) return false;
+        if (!TryMeasure(prefix[..known], buffer.Length, MaxLength, out var frameLength, out _)) return false;
 
         var frame = buffer.Slice(0, frameLength);
         buffer = buffer.Slice(frameLength);
@@ -95,11 +103,12 @@ public static class RemotingFrame
     }
 
     /// <summary>Leaves the body where it is: the last bytes of what was taken.</summary>
-    private static bool TryRead(ref ReadOnlySpan<byte> buffer, [NotNullWhen(true)] out RemotingCommand? command, out int bodyLength)
+    private static bool TryRead(
+        ref ReadOnlySpan<byte> buffer, int maxLength, [NotNullWhen(true)] out RemotingCommand? command, out int bodyLength)
     {
         command = null;
         bodyLength = 0;
-        if (!TryMeasure(buffer, buffer.Length, out var frameLength, out var headerLength)) return false;
+        if (!TryMeasure(buffer, buffer.Length, maxLength, out var frameLength, out var headerLength)) return false;
 
         var frame = buffer[..frameLength];
         buffer = buffer[frameLength..];
@@ -109,14 +118,14 @@ public static class RemotingFrame
     }
 
     /// <summary>Checks the lengths as soon as they are there; true when the whole frame is.</summary>
-    private static bool TryMeasure(ReadOnlySpan<byte> prefix, long available, out int frameLength, out int headerLength)
+    private static bool TryMeasure(ReadOnlySpan<byte> prefix, long available, int maxLength, out int frameLength, out int headerLength)
     {
         frameLength = headerLength = 0;
         if (prefix.Length < sizeof(int)) return false;
         var totalLength = BinaryPrimitives.ReadInt32BigEndian(prefix);
         if (totalLength == Http) throw new RemotingFrameException("HTTP, not RocketMQ's remoting protocol");
-        if (totalLength is < sizeof(int) or > MaxLength)
-            throw new RemotingFrameException($"a frame of {totalLength} bytes is outside 4..{MaxLength}");
+        if (totalLength < sizeof(int) || totalLength > maxLength)
+            throw new RemotingFrameException($"a frame of {totalLength} bytes is outside 4..{maxLength}");
         if (prefix.Length < PrefixLength) return false;
 
         headerLength = BinaryPrimitives.ReadInt32BigEndian(prefix[sizeof(int)..]) & 0xFFFFFF;

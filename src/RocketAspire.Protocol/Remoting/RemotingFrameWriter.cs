@@ -31,8 +31,9 @@ public sealed class RemotingFrameWriter
 
         var header = _scratch.WrittenSpan;
         var total = sizeof(int) + (long)header.Length + command.Body.Length;
-        if (total > RemotingFrame.MaxLength || header.Length > 0xFFFFFF)
-            throw new RemotingFrameException($"a frame of {total} bytes is larger than {RemotingFrame.MaxLength}");
+        var limit = command.MayBeLarge ? RemotingFrame.MaxAnswerLength : RemotingFrame.MaxLength;
+        if (total > limit || header.Length > 0xFFFFFF)
+            throw new RemotingFrameException($"a frame of {total} bytes is larger than {limit}");
 
         var frame = output.GetSpan(sizeof(int) + (int)total);
         BinaryPrimitives.WriteInt32BigEndian(frame, (int)total);

@@ -88,8 +88,7 @@ internal sealed class DelayedView(TopicView topics, ServerClock clock, TimeSpan 
     private IEnumerable<(string Topic, string Group)> Held(EmbeddedBroker node) =>
         from session in ClientTelemetry.Sessions.OfType<PopSession>()
         where node.Consumers.Clients(session.Settings.Group).Any(member => member.ClientId == session.Client.ClientId)
-        let withHandlers = session.Gauges.Where(static gauge => gauge.Pending > 0).Select(static gauge => gauge.Topic)
-        from topic in withHandlers.Concat(session.Renewals.TopicsWithin(handlerTime))
+        from topic in session.TopicsInHand.Concat(session.Renewals.TopicsWithin(handlerTime))
         select (topic, session.Settings.Group);
 
     private static PendingMessages Describe(MessageRecord record, long dueMs)

@@ -150,14 +150,15 @@ internal sealed class LiteConsumer(TestBroker broker, string clientId = "client-
         var tries = header.OrderCountInfo!.Split(';');
         return
         [
-            .. MessageRecordCodec.DecodeAll(response.Body).Select((record, index) =>
+            .. MessageRecordCodec.DecodeAll(response.Body).Select(record =>
             {
                 var place = MessageProperties.Get(record.Properties.Span, MessageProperties.InnerMultiQueueOffset)!;
                 var offset = long.Parse(place, CultureInfo.InvariantCulture);
+                var entry = Array.Find(tries, one => one.StartsWith($"0 qo0%{place} ", StringComparison.Ordinal));
                 return new LiteMessage(
                     record,
                     new PopReceipt(0, header.PopTime, header.InvisibleTime, header.ReviveQid, 0, "broker-a", 0, offset),
-                    int.Parse(tries[index], CultureInfo.InvariantCulture)
+                    int.Parse(entry?.Split(' ')[2] ?? "0", CultureInfo.InvariantCulture)
                 );
             }),
         ];

@@ -31,6 +31,19 @@ public sealed class PopApplicationTests
     }
 
     [Fact]
+    public async Task Each_receiver_is_also_a_service_under_its_interface()
+    {
+        await using var cluster = await EmbeddedCluster.StartAsync();
+        await using var application = new TestApplication($"NameServers={cluster.NameServers};Subscriptions={await cluster.TopicAsync(1)}");
+        application.Builder.AddRocketMQReceiver("rocketmq", static settings => settings.Group = "audit");
+        application.Builder.AddKeyedRocketMQReceiver("rocketmq", static settings => settings.Group = "parcels");
+        await application.StartAsync();
+
+        Assert.Same(application.Services.GetRequiredService<RocketMQReceiver>(), application.Services.GetService<IRocketMQReceiver>());
+        Assert.Equal("parcels", application.Services.GetRequiredKeyedService<IRocketMQReceiver>("rocketmq").Group);
+    }
+
+    [Fact]
     public async Task An_application_starts_before_its_cluster_and_then_receives()
     {
         await using var cluster = await EmbeddedCluster.StartAsync();

@@ -11,6 +11,8 @@ namespace RocketAspire.Client.Tests.Scripted;
 /// <param name="HasWaited">The last pop was one that may wait, which its consumer can't withdraw.</param>
 internal sealed record HandedOut(MessageRecord Record, long PopTime, long VisibleAt, int Times, bool HasWaited, bool IsAcknowledged = false)
 {
+    public string? AttemptId { get; init; }
+
     public bool IsHiddenAt(long nowMs) => !IsAcknowledged && nowMs < VisibleAt;
 }
 
@@ -22,6 +24,7 @@ internal sealed record HandedOut(MessageRecord Record, long PopTime, long Visibl
 internal sealed class ScriptedPops(Func<string, List<List<MessageRecord>>> queuesOf)
 {
     private readonly Dictionary<(string? Topic, int Queue, long Offset), HandedOut> _out = [];
+    private readonly HashSet<string?> _waited = [];
     private long _lastPopTime;
     private int _turn;
 
@@ -34,6 +37,11 @@ internal sealed class ScriptedPops(Func<string, List<List<MessageRecord>>> queue
         if (!RequestHeader.TryRead<PopMessageRequestHeader>(request.ExtFields, out var header, out var problem))
             return request.CreateResponse(ResponseCode.SystemError, problem);
         var (queues, now, isOrder) = (queuesOf(header.Topic), Now, header.Order == true);
+        // A repeated attempt replaces its earlier answer.
+        foreach (var (key, earlier) in _out.Where(one => header.AttemptId is { } id && one.Value.AttemptId == id).ToList())
+            _out[key] = earlier with { VisibleAt = 0, Times = earlier.Times - 1 };
+        if (header is { PollTime: > 0, AttemptId: { } attempt }) _waited.Add(attempt);
+        var hasWaited = header.PollTime > 0 || _waited.Contains(header.AttemptId);
         var first = _turn++;
         var visible = queues.Select((_, index) => (first + index) % queues.Count).Where(id => header.QueueId < 0 || id == header.QueueId)
             .SelectMany(id => Visible(queues[id], isOrder, now)).ToList();
@@ -41,7 +49,7 @@ internal sealed class ScriptedPops(Func<string, List<List<MessageRecord>>> queue
         foreach (var record in taken)
         {
             var before = _out.GetValueOrDefault(KeyOf(record))?.Times ?? 0;
-            _out[KeyOf(record)] = new(record, popTime, now + header.InvisibleTime, before + 1, header.PollTime > 0);
+            _out[KeyOf(record)] = new(record, popTime, now + header.InvisibleTime, before + 1, hasWaited) { AttemptId = header.AttemptId };
             body.Write(Encode(record, record.ReconsumeTimes + before));
         }
 

@@ -129,7 +129,7 @@ internal static class AccountScenarios
     });
 
     /// <summary>Creates an account that may use one topic and one group.</summary>
-    private static async Task<AclCredentials> AccountAsync(Scenario scenario, string topic, string group)
+    internal static async Task<AclCredentials> AccountAsync(Scenario scenario, string topic, string group)
     {
         var account = new AclCredentials(Scenario.NewName(), Scenario.NewName());
         if (scenario.Cluster.HasPop)

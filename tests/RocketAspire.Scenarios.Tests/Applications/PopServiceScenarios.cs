@@ -31,7 +31,7 @@ internal static class PopServiceScenarios
         });
         await service.SendAsync(1, i => Message(topic, i));
         Assert.NotNull(Assert.Single(await service.Inbox.NumbersAsync(0, 1)).InvisibleUntil);
-        var receiver = service.Services.GetRequiredService<RocketMQReceiver>();
+        var receiver = service.Services.GetRequiredService<IRocketMQReceiver>();
         var message = Assert.Single(await receiver.ReceiveAsync(5, Scenario.Limit, scenario.Ct));
         Assert.True(message.InvisibleUntil > DateTimeOffset.UtcNow.AddMinutes(2));
         await receiver.CompleteAsync(message, scenario.Ct);

@@ -41,6 +41,16 @@ internal static class DeliveryScenarios
     public static Task<string> SQL92_selects_among_concurrent_sends(Scenario scenario) => SqlAsync(scenario);
 
     [Scenario(Setup.Switched)]
+    public static Task<string> A_filter_compares_parts_of_texts(Scenario scenario) => PopScenarios.OrUnsupportedAsync(async () =>
+    {
+        var topic = await scenario.TopicAsync();
+        var inbox = await scenario.ConsumeAsync(TopicSubscription.Sql(topic, "city STARTSWITH 'Ha'"));
+        await scenario.SendAsync(topic, "0", properties: new() { ["city"] = "Berlin" });
+        await scenario.SendAsync(topic, "1", properties: new() { ["city"] = "Hangzhou" });
+        await inbox.NumbersAsync(1, 1);
+    });
+
+    [Scenario(Setup.Switched)]
     public static Task<string> SQL92_selects_among_concurrent_sends_with_enablePropertyFilter(Scenario scenario) => SqlAsync(scenario);
 
     /// <summary>Apache's proxy approves every expression, and its brokers take one that they can't parse in a pull for no filter.</summary>

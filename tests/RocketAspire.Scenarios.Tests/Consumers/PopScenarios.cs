@@ -194,7 +194,7 @@ internal static class PopScenarios
             await scenario.CaughtUpAsync(queues.Group, topic);
             await first.Consumer.DisposeAsync();
 
-            // Its stop gives the last message back, to the retry topic of popping groups.
+            // Its stop gives the last message back.
             var (hangs, end) = (new TaskCompletionSource(), new TaskCompletionSource<ConsumeResult>());
             var second = await scenario.ConsumeAsync(pop, (message, _) =>
                 message.Number() == 6 && hangs.TrySetResult() ? new(end.Task) : new(ConsumeResult.Success));
@@ -203,8 +203,21 @@ internal static class PopScenarios
             await second.Consumer.DisposeAsync();
             end.SetResult(ConsumeResult.Success);
 
-            var third = await scenario.ConsumeAsync(queues with { ReadPopRetries = true });
-            await scenario.UntilAsync("the message that was given back", () => third.All.Any(static message => message.Number() == 6));
+            // A receiver's retry waits in the retry topic of popping groups.
+            var receiving = scenario.Connect(new RocketMQReceiverOptions { Group = queues.Group, Subscriptions = [topic] });
+            await scenario.SendNumbersAsync(producer, topic, 7, 1);
+            await using (var receiver = await RocketMQReceiver.StartAsync(receiving, scenario.Ct))
+            {
+                await foreach (var message in receiver.ReadAllAsync(scenario.Ct))
+                {
+                    await receiver.RetryAfterAsync(message, Short, scenario.Ct);
+                    if (message.Number() == 7) break;
+                }
+            }
+
+            var third = await scenario.ConsumeAsync(queues with { ReadPopRetries = true, Subscriptions = [await scenario.TopicAsync()] });
+            await third.Consumer.SubscribeAsync(topic, scenario.Ct);
+            await scenario.UntilAsync("the unfinished messages", () => third.All.Select(Clients.Number).ToHashSet().IsSupersetOf([6, 7]));
             Assert.All(third.All, message => Assert.Equal(topic, message.Topic));
         });
 
@@ -222,6 +235,6 @@ internal static class PopScenarios
         }
     }
 
-    private static async Task<RocketMQConsumerOptions> PoppingAsync(Scenario scenario, TopicSubscription subscription) =>
+    internal static async Task<RocketMQConsumerOptions> PoppingAsync(Scenario scenario, TopicSubscription subscription) =>
         await scenario.MemberAsync(subscription) with { Pop = true };
 }

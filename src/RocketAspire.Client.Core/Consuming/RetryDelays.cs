@@ -1,0 +1,54 @@
+using RocketAspire.Protocol.Config;
+using RocketAspire.Protocol.Remoting;
+
+namespace RocketAspire.Client.Consuming;
+
+/// <summary>Knows how a broker can delay a retry: by a timer, or by one of its delay levels.</summary>
+internal sealed class RetryDelays(RocketMQClient client)
+{
+    private static readonly TimeSpan MaxAge = TimeSpan.FromMinutes(10);
+
+    private readonly BrokerFacts<bool> _timers = new(client.Time, queue => AskForTimersAsync(client, queue));
+    private readonly BrokerFacts<long[]> _levels = new(client.Time, queue => AskForLevelsAsync(client, queue));
+
+    /// <summary>Brokers offer pop only with timers.</summary>
+    public ValueTask<bool> HasTimersAsync(RocketMQReceivedMessage message) =>
+        message.Lease is null ? _timers.OfAsync(message.Queue) : new(true);
+
+    /// <summary>Returns the shortest level that lasts at least this long; 0: there is none.</summary>
+    public async ValueTask<int> LevelAsync(MessageQueue queue, TimeSpan delay)
+    {
+        var levels = await _levels.OfAsync(queue).ConfigureAwait(false);
+        return Array.IndexOf(levels, levels.Where(ms => ms >= delay.TotalMilliseconds).DefaultIfEmpty(-1).Min()) + 1;
+    }
+
+    private static async Task<(bool, TimeSpan)> AskForTimersAsync(RocketMQClient client, MessageQueue queue)
+    {
+        var (connection, address) = (client.Connection, MasterOf(client, queue));
+        var release = await connection.Features.ReleaseAsync(address, queue, connection.Options.RequestTimeout, CancellationToken.None)
+            .ConfigureAwait(false);
+        // Only RocketMQ 5 has proxies.
+        return (release?.Is50 ?? await connection.Proxies.IsProxyAsync(address, CancellationToken.None).ConfigureAwait(false), MaxAge);
+    }
+
+    private static async Task<(long[], TimeSpan)> AskForLevelsAsync(RocketMQClient client, MessageQueue queue)
+    {
+        var text = DelayLevelText.Default;
+        try
+        {
+            var request = RemotingCommand.CreateRequest(RequestCode.GetBrokerConfig);
+            var answer = await client.Connection.DemandAsync(MasterOf(client, queue), request, CancellationToken.None)
+                .ConfigureAwait(false);
+            text = PropertiesFile.Parse(answer.Body.Span).Get("messageDelayLevel") ?? text;
+        }
+        catch (RocketMQException e) when (!e.IsTransient)
+        {
+            // Proxies and managed services don't show their settings.
+        }
+
+        return (DelayLevelText.Parse(text) ?? [], MaxAge);
+    }
+
+    private static string MasterOf(RocketMQClient client, MessageQueue queue) =>
+        client.Routes.MasterOf(queue.BrokerName) ?? throw new RocketMQBrokerNotFoundException(queue.BrokerName);
+}
