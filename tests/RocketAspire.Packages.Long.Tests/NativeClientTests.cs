@@ -24,7 +24,8 @@ public sealed class NativeClientTests : IDisposable
         builder.AddRocketMQProducer("rocketmq");
         builder.AddRocketMQConsumer<OrderHandler>("rocketmq");
         builder.AddRocketMQConsumer<Packer, Order>("rocketmq", "packers", "Paid", configureSettings: packers => packers.Pop = true);
-        builder.AddRocketMQBatchConsumer<Labeller, Order>("rocketmq", "labellers", "Packed");
+        builder.AddRocketMQBatchConsumer<Labeller, PackedOrder>("rocketmq", "packers", labeller => labeller.Use<Awaiting>());
+        builder.AddRocketMQProducer("rocketmq", producer => producer.MaxRetries = 3);
         builder.AddRocketMQReceiver("drivers");
         builder.AddRocketMQAdmin("rocketmq");
         using var host = builder.Build();
@@ -53,7 +54,7 @@ public sealed class NativeClientTests : IDisposable
         {
             public async ValueTask<ConsumeResult> HandleAsync(Order order, RocketMQReceivedMessage message, CancellationToken token)
             {
-                await producer.SendAsync("Packed", new Order($"{order.Item}, popped: {message.InvisibleUntil is not null}"), token);
+                await producer.SendAsync<Order>(new PackedOrder($"{order.Item}, popped: {message.InvisibleUntil is not null}"), token);
                 return ConsumeResult.Success;
             }
         }
@@ -68,9 +69,19 @@ public sealed class NativeClientTests : IDisposable
             }
         }
 
-        internal sealed record Order(string Item);
+        internal sealed class Awaiting : IRocketMQMiddleware
+        {
+            public async ValueTask<ConsumeResult> InvokeAsync(
+                RocketMQHandlerContext context, RocketMQHandlerDelegate next, CancellationToken token) => await next(context, token);
+        }
+
+        internal record Order(string Item);
+
+        [RocketMQTopic("Packed", "boxed")]
+        internal sealed record PackedOrder(string Item) : Order(Item);
 
         [JsonSerializable(typeof(Order))]
+        [JsonSerializable(typeof(PackedOrder))]
         internal sealed partial class Shop : JsonSerializerContext;
         """;
 
