@@ -48,8 +48,8 @@ internal sealed class PopFetcher(PopSession session, PopSource source, PopInbox 
         var max = options.Orderly ? options.PullBatchSize : Math.Max(1, reserved);
         var wait = waits ? _wait : TimeSpan.Zero;
         var pop = TakeAsync(isWanted ? source.PopAsync(max, wait, queueId, options.Orderly) : Task.FromResult<List<PopLease>>([]));
-        // A stopping consumer gives back what this pop brings. It doesn't wait for a broker that holds the pop.
-        if (!waits) session.Returns.Track(pop);
+        // A stopping consumer gives back what this pop brings.
+        session.Returns.TrackPop(pop, waits);
         return await pop.WaitAsync(stop).ConfigureAwait(false);
 
         async Task<int> TakeAsync(Task<List<PopLease>> popping)

@@ -7,15 +7,25 @@ namespace RocketAspire.Client.Popping;
 internal sealed class PopReturns(ILogger logger)
 {
     private readonly ConcurrentDictionary<Task, bool> _running = new();
+    private readonly ConcurrentDictionary<Task, bool> _waitingPops = new();
 
     /// <summary>Lets the group receive the message again soon.</summary>
     public void GiveBack(PopLease lease) => Settle(lease, lease.GiveBackAsync);
 
     /// <summary>Finishes a message that the subscription doesn't select.</summary>
-    public void Skip(PopLease lease) => Settle(lease, () => lease.AcknowledgeAsync());
+    public void Skip(PopLease lease) => Track(RunAsync(lease, () => lease.AcknowledgeAsync()));
 
-    /// <summary>Logs a failure of the request, after which the message comes again by itself.</summary>
-    public void Settle(PopLease lease, Func<Task> request) => Track(RunAsync(lease, request));
+    /// <summary>Returns a message by this request. It logs a failure, after which the message comes again by itself.</summary>
+    public void Settle(PopLease lease, Func<Task> request)
+    {
+        // The member's own pop may get the message, which would stay hidden if the connection closed before the answer.
+        foreach (var pop in _waitingPops.Keys) Track(pop);
+        Track(RunAsync(lease, request));
+    }
+
+    /// <summary>A stop waits for a pop that the broker may hold only when a message has gone back meanwhile.</summary>
+    /// <param name="pop">Must not fail.</param>
+    public void TrackPop(Task pop, bool waits) => Track(pop, waits ? _waitingPops : _running);
 
     /// <summary>Also waits for the work that ending work starts.</summary>
     public async Task WhenDoneAsync()
@@ -25,10 +35,11 @@ internal sealed class PopReturns(ILogger logger)
     }
 
     /// <param name="task">Must not fail.</param>
-    public void Track(Task task)
+    public void Track(Task task) => Track(task, _running);
+
+    private static void Track(Task task, ConcurrentDictionary<Task, bool> tasks)
     {
-        _running[task] = true;
-        _ = task.ContinueWith(ended => _running.TryRemove(ended, out _), TaskScheduler.Default);
+        if (tasks.TryAdd(task, true)) _ = task.ContinueWith(ended => tasks.TryRemove(ended, out _), TaskScheduler.Default);
     }
 
     private async Task RunAsync(PopLease lease, Func<Task> request)

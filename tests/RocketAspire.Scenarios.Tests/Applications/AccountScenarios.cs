@@ -119,7 +119,7 @@ internal static class AccountScenarios
     public static Task<string> A_receiver_completes_a_retry_with_the_rights_of_a_consumer(Scenario scenario) => OrRefusalAsync(async () =>
     {
         var (topic, group) = (await scenario.TopicAsync(), await scenario.GroupAsync());
-        var options = scenario.Connect(new RocketMQReceiverOptions { Group = group, Subscriptions = [topic] });
+        var options = scenario.Connect(new RocketMQReceiverOptions { Group = group, Subscriptions = [topic], MaxReconsumeTimes = 3 });
         var receiver = scenario.Keep(
             await RocketMQReceiver.StartAsync(options with { Credentials = await AccountAsync(scenario, topic, group) }, scenario.Ct));
         await scenario.SendAsync(topic, "0");
