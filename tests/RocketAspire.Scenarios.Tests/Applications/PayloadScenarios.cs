@@ -49,6 +49,35 @@ internal static class PayloadScenarios
         Assert.StartsWith("the body can't be read as Order", dead.DeadLetterReason);
     }
 
+    [Scenario]
+    public static async Task Consumers_without_a_host_read_with_the_serializer_of_their_options(Scenario scenario)
+    {
+        var topic = await OneOrderAsync(scenario);
+        var inbox = await scenario.ConsumeAsync(await scenario.MemberAsync(topic) with { Serializer = SnakeCase });
+        Assert.Equal(new Order(7), Assert.Single(await inbox.DistinctAsync(1)).Read<Order>());
+        var options = new RocketMQLitePullOptions { Group = await scenario.GroupAsync(), Subscriptions = [topic], Serializer = SnakeCase };
+        var reader = scenario.Keep(await RocketMQLitePullConsumer.StartAsync(scenario.Connect(options), scenario.Ct));
+        Assert.Equal(new Order(7), (await reader.ReadAllAsync(scenario.Ct).FirstAsync(scenario.Ct)).Read<Order>());
+    }
+
+    [Scenario]
+    public static Task<string> A_receiver_reads_with_the_serializer_of_its_options(Scenario scenario) =>
+        PopScenarios.OrUnsupportedAsync(async () =>
+        {
+            var (topic, group) = (await OneOrderAsync(scenario), await scenario.GroupAsync());
+            var options = new RocketMQReceiverOptions { Group = group, Subscriptions = [topic], Serializer = SnakeCase };
+            var receiver = scenario.Keep(await RocketMQReceiver.StartAsync(scenario.Connect(options), scenario.Ct));
+            Assert.Equal(new Order(7), Assert.Single(await receiver.ReceiveAsync(1, Scenario.Limit, scenario.Ct)).Read<Order>());
+        });
+
+    private static async Task<string> OneOrderAsync(Scenario scenario)
+    {
+        var (topic, producer) = (await scenario.TopicAsync(), await scenario.ProducerAsync());
+        await producer.SendAsync(RocketMQMessage.Of(topic, new Order(7), SnakeCase), scenario.Ct);
+        await scenario.StoredAsync(topic, 1);
+        return topic;
+    }
+
     private sealed record Order(int OrderNumber);
 
     private sealed class Orders(Inbox inbox) : IRocketMQMessageHandler<Order>, IRocketMQBatchHandler<Order>
