@@ -3,18 +3,19 @@ using System.Runtime.CompilerServices;
 
 namespace RocketAspire.Released.Tests;
 
-/// <summary>The commits that count as released. Each has a folder of its name in <c>Api</c>, <c>Commands</c> and <c>Stores</c>.</summary>
+/// <summary>The commits that count as released. A release's baselines are in folders of its name.</summary>
 internal static class Releases
 {
     public const string First = "d24e051";
     public const string Second = "98caff37";
+    public const string Third = "b95f2ab5";
 
-    /// <summary>Names a built checkout of a release; only recording needs it.</summary>
+    /// <summary>The full path of a built checkout of a release; only recording needs it.</summary>
     private const string Variable = "RELEASE_CHECKOUT";
 
     private static readonly Lazy<string> CommitOfCheckout = new(FindCommit);
 
-    public static IReadOnlyList<string> All { get; } = [First, Second];
+    public static IReadOnlyList<string> All { get; } = [First, Second, Third];
 
     /// <summary>The folder of the release that is recorded.</summary>
     /// <exception cref="InvalidOperationException">There is no checkout of a release.</exception>
@@ -26,13 +27,25 @@ internal static class Releases
     public static string Recorded => CommitOfCheckout.Value;
 
     /// <summary>The folder with one part of a release's baseline.</summary>
-    /// <param name="part"><c>Api</c>, <c>Commands</c> or <c>Stores</c>.</param>
+    /// <param name="part">A folder of this project, such as <c>Api</c>.</param>
     /// <param name="release">One of <see cref="All"/>.</param>
     public static string Folder(string part, string release) => Path.Combine(Path.GetDirectoryName(Here())!, part, release);
 
     /// <summary>The names of the text files in <see cref="Folder"/>, without their extension.</summary>
     public static IEnumerable<string> Texts(string part, string release) =>
         Directory.GetFiles(Folder(part, release), "*.txt").Order().Select(static path => Path.GetFileNameWithoutExtension(path));
+
+    /// <summary>The releases that have a baseline of this part.</summary>
+    public static IEnumerable<string> With(string part) => All.Where(release => Directory.Exists(Folder(part, release)));
+
+    /// <summary>The release and the name of each text file of this part.</summary>
+    public static TheoryData<string, string> Baselines(string part) =>
+        [.. With(part).SelectMany(release => Texts(part, release).Select(name => (release, name)))];
+
+    /// <summary>For recorders that call client or hosting in their own process, where those must be the release's.</summary>
+    public static void RequireBuildInCheckout() => Assert.True(
+        Path.GetRelativePath(Checkout, Here()).StartsWith("tests", StringComparison.Ordinal),
+        $"this recorder needs the release's libraries: copy the project into {Checkout} and build it there; see README.md");
 
     private static string FindCommit()
     {

@@ -5,7 +5,7 @@ namespace RocketAspire.Released.Tests.Api;
 /// <summary>What applications compile against. <c>Api/*/*.txt</c> says what each release offers; see README.md.</summary>
 public sealed class PublicApiTests
 {
-    /// <summary>What <c>dotnet pack</c> creates, and the project that users copy.</summary>
+    /// <summary>What <c>dotnet pack</c> creates, and the project that users copy. Platform and Templates have no public types.</summary>
     private static readonly string[] Packages =
     [
         "RocketAspire.Cap", "RocketAspire.Client", "RocketAspire.Client.Core", "RocketAspire.Clusters", "RocketAspire.Hosting",
@@ -13,8 +13,7 @@ public sealed class PublicApiTests
         "RocketAspire.Testing.Proxy", McpTools.Package,
     ];
 
-    public static TheoryData<string, string> Baselines =>
-        [.. Releases.All.SelectMany(static release => Releases.Texts("Api", release).Select(package => (release, package)))];
+    public static TheoryData<string, string> Baselines => Releases.Baselines("Api");
 
     [Theory]
     [MemberData(nameof(Baselines))]

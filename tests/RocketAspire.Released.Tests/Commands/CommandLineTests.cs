@@ -5,11 +5,7 @@ namespace RocketAspire.Released.Tests.Commands;
 /// <summary>What scripts and people rely on in our programs. <c>Commands/*/*.txt</c> says what each release answers.</summary>
 public sealed class CommandLineTests
 {
-    /// <summary>98caff37 approved this dry run, although the controllers refuse the change.</summary>
-    private const string Corrected = "controller set controllerDLegerGroup=other --dry-run";
-
-    public static TheoryData<string, string> Transcripts =>
-        [.. Releases.All.SelectMany(static release => Releases.Texts(nameof(Commands), release).Select(name => (release, name)))];
+    public static TheoryData<string, string> Transcripts => Releases.Baselines(nameof(Commands));
 
     [Theory]
     [MemberData(nameof(Transcripts))]
@@ -22,10 +18,7 @@ public sealed class CommandLineTests
 
         var said = await RunAsync(transcript, Programs.Today);
 
-        var corrected = transcript.Commands.Where(static command => command.Line.Contains(Corrected, StringComparison.Ordinal)).ToList();
-        Assert.All(corrected, command => Assert.Contains("= 1", said[command]));
-        var changed = transcript.Commands.Except(corrected).Select(command =>
-                (command.Line, Differences: Difference.Find(command, said[command])))
+        var changed = transcript.Commands.Select(command => (command.Line, Differences: Difference.Find(command, said[command])))
             .Where(static command => command.Differences.Count > 0)
             .SelectMany(static command => command.Differences.Prepend(command.Line)).ToList();
         Assert.True(changed.Count == 0, $"Since {release} these have changed (- then, + now):\n{string.Join('\n', changed)}");

@@ -17,7 +17,7 @@ internal static partial class Difference
     /// <summary>Files for other programs: each must still be written, and each of their settings must still be in one of them.</summary>
     private const string Settings = "keeps files and settings";
 
-    /// <summary>A wrong result of both releases: published hosts refused messages that a local run takes.</summary>
+    /// <summary>A wrong result of d24e051: published hosts refused messages that a local run takes.</summary>
     private const string SmallMessages = "| maxMessageSize=65536";
 
     /// <summary>A list of allowed values that has grown, and today's line.</summary>
@@ -40,7 +40,8 @@ internal static partial class Difference
     /// <summary>The lines of a recording that later releases are compared with.</summary>
     public static IReadOnlyList<string> Promised(Step command, IReadOnlyList<string> said) => command.Remark switch
     {
-        Fields => [.. JsonFields.Shortest(said)],
+        // Notices beside the JSON are for people, and may be reworded.
+        Fields => [.. JsonFields.Shortest(said).Where(static line => line[0] != '!')],
         Settings => [.. FilesAndSettings(said)],
         _ => said,
     };

@@ -15,6 +15,7 @@ namespace RocketAspire.Released.Tests.Stores;
 public sealed partial class ConsoleDataTests : IDisposable
 {
     internal const string EndedSession = "0123456789abcdef0123456789abcdef";
+    internal const string Fingerprint = "00112233445566778899AABBCCDDEEFF00112233445566778899AABBCCDDEEFF";
 
     private readonly TemporaryFolder _folder = new();
 
@@ -123,6 +124,16 @@ public sealed partial class ConsoleDataTests : IDisposable
         await File.WriteAllTextAsync(path, text, ct);
 
         Assert.True(new EndedSessions(options.DataFolder).Contains(EndedSession));
+    }
+
+    [Fact]
+    public async Task A_mute_and_a_trusted_certificate_are_kept()
+    {
+        var options = await ExtractAsync(Releases.Third);
+        await using var store = SettingsStore.Open(options.SettingsFile, TimeProvider.System, NullLogger.Instance);
+
+        Assert.Equal(Fingerprint, store.Current.Alerts.Targets[1].Fingerprint);
+        Assert.Equal([new AlertMute("test", "batch-*", Contents.Far)], AlertState.Read(options.AlertStateFile, out _).Mutes);
     }
 
     public void Dispose() => _folder.Dispose();

@@ -50,7 +50,8 @@ public sealed class ConsoleRecorder
         {
             await console.SaysAsync("console: ", Limit);
             await new ContentsWriter(cluster).WriteAsync();
-            if (hasAlerts) await Eventually.TrueAsync("a notification has failed", () => HasFailedNotification(data), Limit);
+            if (hasAlerts) await Eventually.TrueAsync("a notification has failed", () => StateHas(data, "\"failures\":1"), Limit);
+            if (hasAlerts) await Eventually.TrueAsync("the dead letter is counted", () => StateHas(data, "\"count\":1"), Limit);
             console.Terminate();
             await console.ExitAsync(Limit);
         }
@@ -63,8 +64,8 @@ public sealed class ConsoleRecorder
         Assert.NotEmpty(Directory.EnumerateFiles(data, "*.history"));
     }
 
-    private static bool HasFailedNotification(string data) => Directory.EnumerateFiles(data, "alerts-*.json")
-        .Any(static path => File.ReadAllText(path).Contains("\"failures\":1", StringComparison.Ordinal));
+    private static bool StateHas(string data, string text) => Directory.EnumerateFiles(data, "alerts-*.json")
+        .Any(path => File.ReadAllText(path).Contains(text, StringComparison.Ordinal));
 
     /// <summary>Only pages write these files, and pages need a browser. So this calls the release's classes behind the pages.</summary>
     private static async Task WriteAsPagesDoAsync(string data, string nameServers)
@@ -75,7 +76,16 @@ public sealed class ConsoleRecorder
         Find("ConsoleOptions").GetProperty("DataFolder")!.SetValue((object)options, data);
 
         var path = ((string)options.AlertStateFile).Replace("alerts-", "settings-", StringComparison.Ordinal);
-        File.WriteAllText(path, Settings.Replace("ADDRESS", $"127.0.0.1:{FreePorts.Next()}", StringComparison.Ordinal));
+        var text = Settings;
+        if (Releases.Recorded != Releases.Second)
+        {
+            text = text.Replace("\"from\":", $"\"fingerprint\": \"{ConsoleDataTests.Fingerprint}\", \"from\":", StringComparison.Ordinal);
+            var state = New("Alerts.AlertState");
+            state.Mutes.Add(New("Alerts.AlertMute", "test", "batch-*", Contents.Far));
+            File.WriteAllBytes((string)options.AlertStateFile, (byte[])state.ToBytes());
+        }
+
+        File.WriteAllText(path, text.Replace("ADDRESS", $"127.0.0.1:{FreePorts.Next()}", StringComparison.Ordinal));
         dynamic store = Find("Settings.SettingsStore").GetMethod("Open")!.Invoke(null, [path, TimeProvider.System, NullLogger.Instance])!;
         var same = typeof(ConsoleRecorder).GetMethod(nameof(Same), BindingFlags.NonPublic | BindingFlags.Static)!;
         var settings = Find("Settings.ConsoleSettings");

@@ -48,7 +48,7 @@ internal static class Contents
         ["reviveQueueNum"] = "2",
         ["fileReservedTime"] = "876000",
         ["diskMaxUsedSpaceRatio"] = "95",
-        ["messageDelayLevel"] = "1s 2s 2m 20000d",
+        ["messageDelayLevel"] = "1s 2s 2m 20000d 10s",
         ["timerMaxDelaySec"] = "2000000000",
         ["recallMessageEnable"] = "true",
         ["flushConsumerOffsetInterval"] = "200",

@@ -1,5 +1,3 @@
-using System.Formats.Tar;
-using System.IO.Compression;
 using RocketAspire.TestSupport;
 
 namespace RocketAspire.Released.Tests.Stores;
@@ -33,28 +31,11 @@ public class ReleasedStore(string release, string name, string topology) : IAsyn
     internal IReadOnlyList<string> StoresOf(string group) =>
         [.. Cluster.Topology.Brokers.Where(node => node.BrokerName == group).Select(node => _folder[$"released/{node.Name}/store"])];
 
-    internal static async Task ExtractAsync(string release, string name, string folder)
-    {
-        Directory.CreateDirectory(folder);
-        await using var file = File.OpenRead(PathOf(release, name));
-        await using var unpacked = new GZipStream(file, CompressionMode.Decompress);
-        await TarFile.ExtractToDirectoryAsync(unpacked, folder, overwriteFiles: false);
-    }
+    internal static Task ExtractAsync(string release, string name, string folder) => Archive.ExtractAsync(PathOf(release, name), folder);
 
     /// <summary>Without settings files: each start writes them anew, and they name folders of this machine.</summary>
-    internal static async Task PackAsync(string folder, string name)
-    {
-        await using var file = File.Create(PathOf(Releases.Recorded, name));
-        await using var packed = new GZipStream(file, CompressionLevel.SmallestSize);
-        await using var archive = new TarWriter(packed, TarEntryFormat.Ustar);
-        foreach (var path in Directory.EnumerateFiles(folder, "*", SearchOption.AllDirectories).Order(StringComparer.Ordinal))
-        {
-            if (Path.GetExtension(path) is ".conf" or ".properties") continue;
-            await using var content = File.OpenRead(path);
-            var entry = new UstarTarEntry(TarEntryType.RegularFile, Path.GetRelativePath(folder, path)) { DataStream = content };
-            await archive.WriteEntryAsync(entry);
-        }
-    }
+    internal static Task PackAsync(string folder, string name) =>
+        Archive.PackAsync(folder, PathOf(Releases.Recorded, name), ".conf", ".properties");
 
     private static string PathOf(string release, string name) => Path.Combine(Releases.Folder(nameof(Stores), release), name + ".tar.gz");
 }

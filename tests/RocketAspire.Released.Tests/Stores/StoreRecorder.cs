@@ -10,6 +10,8 @@ public sealed class StoreRecorder
     [InlineData(Releases.First, "dledger", "dledger", "broker-a-n2")]
     [InlineData(Releases.Second, "master-slave", "2m-2s-sync", "broker-b")]
     [InlineData(Releases.Second, "controller", "controller", "broker-a-n2")]
+    [InlineData(Releases.Third, "master-slave", "2m-2s-sync", "broker-b")]
+    [InlineData(Releases.Third, "dledger", "dledger", "broker-a-n2")]
     public async Task Record_stores(string release, string name, string topology, string killed)
     {
         Assert.SkipUnless(release == Releases.Recorded, $"the checkout is not at {release}");
@@ -17,6 +19,7 @@ public sealed class StoreRecorder
         await using var cluster = new ClusterNodes(Programs.Released, topology, folder.Path, Contents.Settings);
         Assert.Contains(cluster.Topology.Brokers, node => node.Name.StartsWith(killed, StringComparison.Ordinal));
         await cluster.StartAsync();
+        if (release is not (Releases.First or Releases.Second)) await RetryContentsWriter.WriteAsync(cluster);
         if (release != Releases.First)
             foreach (var master in await cluster.MastersAsync()) await new PopContentsWriter(cluster, master).WriteAsync();
         await new ContentsWriter(cluster).WriteAsync();

@@ -1,0 +1,95 @@
+using RocketAspire.TestSupport;
+
+namespace RocketAspire.Released.Tests.Published;
+
+/// <summary>A cluster that runs from a release's folder keeps its nodes, data and secrets when today's AppHost publishes it.</summary>
+public sealed class PublishedFolderTests : IDisposable
+{
+    private static readonly string[] Kinds = ["compose", "kubernetes", "hosts"];
+
+    private readonly TemporaryFolder _output = new();
+
+    public static TheoryData<string, string> Folders =>
+        [.. Releases.With(nameof(Published)).SelectMany(static release => Kinds.Select(kind => (release, kind)))];
+
+    private string Folder => _output[PublishedShop.Cluster];
+
+    [Theory]
+    [MemberData(nameof(Folders))]
+    public async Task Publishing_over_the_released_folder_keeps_nodes_and_secrets(string release, string kind)
+    {
+        var released = await ExtractAsync(release, kind);
+        var topics = Path.Combine(Folder, "topics.yml");
+        File.SetLastWriteTimeUtc(topics, DateTime.UnixEpoch);
+
+        await PublishedShop.PublishAsync(kind, _output.Path);
+
+        // An untouched folder would keep everything too.
+        Assert.True(File.GetLastWriteTimeUtc(topics) > DateTime.UnixEpoch, "the publish wrote nothing");
+        AssertKeeps(released);
+    }
+
+    /// <summary>A build server starts with an empty folder, and has the secrets as parameters.</summary>
+    [Theory]
+    [MemberData(nameof(Folders))]
+    public async Task Publishing_into_an_empty_folder_gives_the_same_nodes_and_secrets(string release, string kind)
+    {
+        var released = await ExtractAsync(release, kind);
+        Directory.Delete(Folder, recursive: true);
+
+        await PublishedShop.PublishAsync(kind, _output.Path, PublishedShop.Secrets);
+
+        AssertKeeps(released);
+    }
+
+    [Theory]
+    [InlineData("compose", "docker-compose.yml", "broker-a:/home", "broker-b:/home", true)]
+    [InlineData("compose", "docker-compose.yml", ":9876:9876", ":9000:9876", true)]
+    [InlineData("compose", "docker-compose.yml", "retries: 12", "retries: 20", false)]
+    [InlineData("compose", ".env", "NODES_SECRET", "SECRET", true)]
+    [InlineData("kubernetes", "broker-a.yaml", "dLegerSelfId=n0", "dLegerSelfId=n1", true)]
+    [InlineData("kubernetes", "broker-a.yaml", "        name: data", "        name: store", true)]
+    [InlineData("kubernetes", "kustomization.yaml", "- name: ", "- name: other-", true)]
+    [InlineData("hosts", "10.0.0.1/conf/broker-a.properties", "=SYNC_MASTER", "=SLAVE", true)]
+    [InlineData("hosts", "10.0.0.1/conf/broker-a.properties", "broker-a/store", "broker-b/store", true)]
+    [InlineData("hosts", "10.0.0.1/nodes.txt", "broker-a ", "broker-b ", true)]
+    public async Task The_comparison_notices_what_a_cluster_depends_on(string kind, string file, string old, string changed, bool isNoticed)
+    {
+        var released = await ExtractAsync(Releases.Third, kind);
+        var (path, ct) = (Path.Combine(Folder, file), TestContext.Current.CancellationToken);
+        var text = await File.ReadAllTextAsync(path, ct);
+        Assert.Contains(old, text, StringComparison.Ordinal);
+
+        await File.WriteAllTextAsync(path, text.Replace(old, changed, StringComparison.Ordinal), ct);
+
+        Assert.Equal(isNoticed, released.Except(DeploymentFacts.Of(Folder)).Any());
+    }
+
+    [Fact(Explicit = true)]
+    public async Task Record_published_folders()
+    {
+        Releases.RequireBuildInCheckout();
+        foreach (var kind in Kinds)
+        {
+            await PublishedShop.PublishAsync(kind, _output[kind], PublishedShop.Secrets);
+            await Archive.PackAsync(_output[$"{kind}/{PublishedShop.Cluster}"], PathOf(Releases.Recorded, kind));
+        }
+    }
+
+    public void Dispose() => _output.Dispose();
+
+    private static string PathOf(string release, string kind) =>
+        Path.Combine(Releases.Folder(nameof(Published), release), kind + ".tar.gz");
+
+    private async Task<List<string>> ExtractAsync(string release, string kind)
+    {
+        await Archive.ExtractAsync(PathOf(release, kind), Folder);
+        return DeploymentFacts.Of(Folder);
+    }
+
+    private void AssertKeeps(List<string> released)
+    {
+        var lost = released.Except(DeploymentFacts.Of(Folder)).ToList();
+        Assert.True(lost.Count == 0, $"Today's folder lacks these facts of the release:\n{string.Join('\n', lost)}");
+    }
+}

@@ -1,0 +1,2 @@
+# --prune deletes all groups for the empty list, and no topic for the missing one.
+groups: []
