@@ -51,7 +51,7 @@ public sealed class Signature
     public IEnumerable<string> Members(Type type)
     {
         if (type.IsEnum) return type.GetFields(BindingFlags.Public | BindingFlags.Static).Select(Value);
-        if (type.IsSubclassOf(typeof(Delegate))) return [Method(type.GetMethod("Invoke")!)];
+        if (type.IsSubclassOf(typeof(MulticastDelegate))) return [Method(type.GetMethod("Invoke")!)];
         return
         [
             .. type.GetConstructors(Declared).Where(IsVisible).Select(Constructor),
