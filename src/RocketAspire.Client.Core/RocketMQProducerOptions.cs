@@ -12,9 +12,9 @@ public sealed record RocketMQProducerOptions : RocketMQEndpointOptions
     public TimeSpan SendTimeout { get; init => field = Positive(value); } = TimeSpan.FromSeconds(10);
 
     /// <summary>
-    /// The number of attempts after the first, at other brokers if possible. Apache: 2. Attempts that reached no broker (no connection, or
-    /// no master yet) don't count and are repeated until <see cref="SendTimeout"/>, so that a send survives an election or a restart. 0:
-    /// exactly one attempt.
+    /// The number of attempts after the first, at other brokers if possible. Apache: 2. Attempts that found no connection, no master or
+    /// a busy broker don't count and are repeated until <see cref="SendTimeout"/>, so that a send survives an election, a restart or an
+    /// overload. 0: exactly one attempt.
     /// </summary>
     public int MaxRetries { get; init => field = AtLeast(0, value); } = 2;
 

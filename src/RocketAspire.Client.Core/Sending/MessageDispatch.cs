@@ -319,12 +319,12 @@ internal sealed class MessageDispatch(RocketMQClient client, RocketMQProducerOpt
         var refused =
             new RocketMQResponseException(address, message.Code, answer.Code, answer.Remark) { IsStoredBefore = state.MayBeStored };
         if (!SendCodes.Retried.Contains(answer.Code)) throw refused;
+        var waits = SendCodes.AskToWait(answer.Code, answer.Remark);
         var refusal = new SendAttempt(queue.BrokerName, address, answer.Code, answer.Remark ?? "no reason given")
         {
-            MayBeStored = !SendCodes.NotStored.Contains(answer.Code),
+            MayBeStored = !waits && !SendCodes.NotStored.Contains(answer.Code),
         };
-        var reachedNoBroker = answer.Code is ResponseCode.ServiceNotAvailable or ResponseCode.GoAway;
-        return FailedAsync(message, state, refusal, refused, reachedNoBroker, cancellationToken);
+        return FailedAsync(message, state, refusal, refused, waits, cancellationToken);
     }
 
     private ValueTask<SendAnswer> RequestThroughBrokerPipelineAsync(
@@ -382,18 +382,18 @@ internal sealed class MessageDispatch(RocketMQClient client, RocketMQProducerOpt
     /// <summary>Records a failed attempt and queries the route, because the broker may have stopped or lost the master role.</summary>
     /// <param name="message">The message to send.</param>
     /// <param name="state">The state of the send.</param>
-    /// <param name="reachedNoBroker">True: no broker received the message, and one may soon be available. Such attempts don't count, so that
-    /// the send survives an election or a restart.</param>
+    /// <param name="waits">True: no broker stored the message, and one may soon accept it. Such attempts don't count, so that
+    /// the send survives an election, a restart or an overload.</param>
     private async ValueTask FailedAsync(
         OutgoingMessage message,
         SendState state,
         SendAttempt attempt,
         Exception? error,
-        bool reachedNoBroker,
+        bool waits,
         CancellationToken cancellationToken
     )
     {
-        if (!reachedNoBroker || options.MaxRetries == 0 || _ending) state.Counted++;
+        if (!waits || options.MaxRetries == 0 || _ending) state.Counted++;
         state.Note(attempt);
         state.LastError = error;
         if (attempt.Code is not { } code || !SendCodes.OfTopic.Contains(code)) Faults.Failed(attempt.BrokerName);

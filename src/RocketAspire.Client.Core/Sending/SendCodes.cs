@@ -6,6 +6,9 @@ namespace RocketAspire.Client.Sending;
 /// <summary>Classifies the error codes of sends.</summary>
 internal static class SendCodes
 {
+    /// <summary>The remark with which the test server stands for a broker that stays busy, so that a test needn't wait for that.</summary>
+    public const string BusyInTest = "a fault of the test: the broker is busy";
+
     /// <summary>Another broker may accept the message.</summary>
     public static readonly FrozenSet<int> Retried = FrozenSet.ToFrozenSet([
         ResponseCode.TopicNotExist,
@@ -30,4 +33,14 @@ internal static class SendCodes
         .. OfTopic, ResponseCode.SystemBusy, ResponseCode.RequestCodeNotSupported, ResponseCode.MessageIllegal,
         ResponseCode.ServiceNotAvailable, ResponseCode.GoAway,
     ]);
+
+    /// <summary>The broker has stored nothing, and may soon accept the message.</summary>
+    /// <remarks>Apache 4.9 reports a busy page cache as SYSTEM_ERROR.</remarks>
+    public static bool AskToWait(int code, string? remark) => code switch
+    {
+        ResponseCode.ServiceNotAvailable or ResponseCode.GoAway => true,
+        ResponseCode.SystemBusy => remark != BusyInTest,
+        ResponseCode.SystemError => remark?.StartsWith("[PC_SYNCHRONIZED]", StringComparison.Ordinal) == true,
+        _ => false,
+    };
 }

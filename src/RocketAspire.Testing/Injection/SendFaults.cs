@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using RocketAspire.Client.Sending;
 using RocketAspire.Protocol.Headers;
 using RocketAspire.Protocol.Messages;
 using RocketAspire.Protocol.Remoting;
@@ -27,7 +28,7 @@ internal sealed class SendFaults(FaultPlan plan, Action<RocketMQTestBroker> fail
     private static string IdOf(MessageRecord record) => MessageProperties.Get(record.Properties.Span, MessageProperties.UniqKey) ?? "";
 
     private static RemotingCommand Busy(RemotingCommand request) =>
-        request.CreateResponse(ResponseCode.SystemBusy, "a fault of the test: the broker is busy");
+        request.CreateResponse(ResponseCode.SystemBusy, SendCodes.BusyInTest);
 
     private async ValueTask<RemotingCommand?> SendAsync(
         RocketMQTestBroker broker, IRequestProcessor inner, RemotingConnection connection, RemotingCommand request, CancellationToken token)
