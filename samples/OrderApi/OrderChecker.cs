@@ -2,7 +2,7 @@ using RocketAspire.Client;
 
 namespace RocketAspire.Samples;
 
-/// <summary>Tells a broker what became of a transaction whose end it never got: the order is in the book, or it never happened.</summary>
+/// <summary>Tells a broker what became of a transaction whose end it never got: the order is in the book, or it never will be.</summary>
 internal sealed class OrderChecker(OrderBook book, ILogger<OrderChecker> logger)
 {
     private long _committed;
@@ -14,7 +14,7 @@ internal sealed class OrderChecker(OrderBook book, ILogger<OrderChecker> logger)
     {
         var state =
             Order.Read(half.Body.Span) is not { } order ? TransactionState.Rollback
-            : book.Contains(order) ? TransactionState.Commit
+            : book.Decide(order, commits: false) ? TransactionState.Commit
             : TransactionState.Rollback;
         if (state == TransactionState.Commit) Interlocked.Increment(ref _committed);
         Log.OrderAskedFor(logger, half.Keys.FirstOrDefault() ?? half.MessageId, half.ShardingKey ?? "", state.ToString());

@@ -37,11 +37,10 @@ internal sealed class OrderDesk(RocketMQProducer producer, OrderBook book, ILogg
         {
             var order = new Order(wanted.Customer, book.Highest(wanted.Customer) + 1, Guid.NewGuid().ToString("N"), wanted.Item);
             var message = new RocketMQMessage(OrderTopics.Orders, order.ToBytes()) { Keys = [order.Id], ShardingKey = order.Customer };
-            var result = await producer.SendInTransactionAsync(message, (_, _) =>
-            {
-                book.Add(order);
-                return ValueTask.FromResult(TransactionState.Commit);
-            }, cancellationToken);
+            var result = await producer.SendInTransactionAsync(
+                message,
+                (_, _) => new(book.Decide(order, commits: true) ? TransactionState.Commit : TransactionState.Rollback),
+                cancellationToken);
             if (result.State != TransactionState.Commit) return Refuse(wanted, result.LocalError?.Message ?? result.Send.Status.ToString());
             if (result.EndDelivered) Interlocked.Increment(ref _committed);
             return new(order, null);

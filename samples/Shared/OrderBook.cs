@@ -15,6 +15,9 @@ internal sealed class OrderBook : IDisposable
     private readonly Dictionary<string, NumberSet> _customers = new(StringComparer.Ordinal);
     private readonly Dictionary<string, long> _recent = new(StringComparer.Ordinal);
     private readonly Queue<string> _recentOrder = new();
+
+    // Only this process writes the file, so its memory is enough. Instances that share a database record their rollbacks there.
+    private readonly HashSet<string> _rolledBack = new(StringComparer.Ordinal);
     private readonly FileStream? _file;
     private long _count;
 
@@ -56,6 +59,21 @@ internal sealed class OrderBook : IDisposable
         {
             if (_customers.GetValueOrDefault(order.Customer)?.Contains(order.Number) is not true) return false;
             return _recent.ContainsKey(order.Id) || (_file is not null && IsInFile(_file, order));
+        }
+    }
+
+    /// <summary>
+    /// Stores the order or rules it out, and returns whether it is stored. The first decision counts, so a transaction that is late can't
+    /// commit after a checker has answered with a rollback.
+    /// </summary>
+    public bool Decide(Order order, bool commits)
+    {
+        lock (_gate)
+        {
+            if (Contains(order)) return true;
+            if (commits) return !_rolledBack.Contains(order.Id) && Add(order);
+            _rolledBack.Add(order.Id);
+            return false;
         }
     }
 

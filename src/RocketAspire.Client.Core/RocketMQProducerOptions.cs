@@ -67,10 +67,17 @@ public sealed record RocketMQProducerOptions : RocketMQEndpointOptions
 
     /// <summary>
     /// Returns the state of a transaction when a broker checks it, as brokers do when they haven't received its end. Required for
-    /// transactions. Checks that arrive while the local part runs are not passed on. The producer handles one check at a time; a check that
-    /// takes over 30 s counts as <see cref="TransactionState.Unknown"/>.
+    /// transactions. A broker asks any producer of the group, also while another one still runs the local part. So record a rollback
+    /// in the database before you return it, and let the local part fail when it finds that record. The producer handles one check at a
+    /// time; a check that takes over 30 s counts as <see cref="TransactionState.Unknown"/>.
     /// </summary>
     public Func<RocketMQReceivedMessage, CancellationToken, ValueTask<TransactionState>>? TransactionChecker { get; init; }
+
+    /// <summary>
+    /// While a message is younger, a Rollback of the <see cref="TransactionChecker"/> counts as Unknown, because another producer may still
+    /// run its local part. Set it above the time of the longest local part. Zero: each Rollback counts.
+    /// </summary>
+    public TimeSpan MinRollbackAge { get; init => field = value == TimeSpan.Zero ? value : Positive(value); } = TimeSpan.FromMinutes(2);
 
     /// <summary>
     /// The topics of this producer's transactions, for clusters that don't list their brokers: proxies and managed services. A producer
@@ -99,7 +106,7 @@ public enum TransactionState
 
 /// <summary>The result of a transactional send.</summary>
 /// <param name="Send">The result for the half message. Its queue belongs to the topic, its offset to the half message queue.</param>
-/// <param name="State">The local part's result, which is decisive: while it runs, the producer doesn't call its checker. <see
+/// <param name="State">The local part's result. Unless the broker has confirmed it, a checker decides. <see
 /// cref="TransactionState.Unknown"/> when the local part failed, and <see cref="TransactionState.Rollback"/> when it didn't run because the
 /// half message isn't safely stored.</param>
 /// <param name="EndDelivered">Whether the broker confirmed the end. False: it calls the checker later. Always false behind a proxy,

@@ -68,6 +68,39 @@ public sealed class TransactionTests
         Assert.Equal(2, (await cluster.ReadAsync(topic)).Count);
     }
 
+    [Theory]
+    [InlineData(true, "late marker")]
+    [InlineData(false, "marker")]
+    public async Task The_rollback_of_a_second_instance_counts_only_for_an_old_message(bool isYoung, string expected)
+    {
+        await using var cluster = await EmbeddedCluster.StartWithAsync("transactionCheckMax=1000");
+        var (topic, asked) = (await cluster.TopicAsync(queues: 1), 0);
+        var options = cluster.Producer() with
+        {
+            TransactionChecker = (_, _) =>
+            {
+                Interlocked.Increment(ref asked);
+                return new(TransactionState.Rollback);
+            },
+        };
+        if (!isYoung) options = options with { MinRollbackAge = TimeSpan.FromMilliseconds(1) };
+        await using var first = await RocketMQProducer.StartAsync(options, Ct);
+        await using var second = await RocketMQProducer.StartAsync(options, Ct);
+
+        var result = await first.SendInTransactionAsync(Message(topic, "late"), async (_, _) =>
+        {
+            await Eventually.TrueAsync("the other instance's answer", () => isYoung
+                ? Volatile.Read(ref asked) > 1
+                : Volatile.Read(ref asked) > 0 && !cluster.Broker().Pending.MayHaveOpenTransactions);
+            return isYoung ? TransactionState.Commit : TransactionState.Unknown;
+        }, Ct);
+        await first.SendAsync(Message(topic, "marker"), Ct);
+
+        Assert.Null(result.LocalError);
+        var stored = await cluster.ReadAsync(topic, isYoung ? 2 : 1);
+        Assert.Equal(expected, string.Join(' ', stored.Select(static message => Encoding.UTF8.GetString(message.Body.Span))));
+    }
+
     [Fact]
     public async Task What_stays_open_is_not_waited_for()
     {

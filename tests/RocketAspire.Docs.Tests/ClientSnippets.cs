@@ -42,7 +42,10 @@ internal static class ClientSnippets
         builder.AddRocketMQConsumer<ParcelHandler>("parcels");
         builder.AddRocketMQProducer("rocketmq", configureOptions: (services, options) => options with
         {
-            TransactionChecker = (half, token) => services.GetRequiredService<OrderStore>().WhatBecameOfAsync(half.Keys[0], token),
+            TransactionChecker = async (half, token) =>
+                await services.GetRequiredService<OrderStore>().DecideAsync(half.Keys[0], commits: false, token)
+                    ? TransactionState.Commit
+                    : TransactionState.Rollback,
         });
     }
 
@@ -62,7 +65,7 @@ internal static class ClientSnippets
     public static async Task<object> SendInTransactionAsync(RocketMQProducer producer, OrderStore store, string order, byte[] body)
     {
         var result = await producer.SendInTransactionAsync(new RocketMQMessage("Orders", body) { Keys = [order] }, async (id, token) =>
-            await store.SaveAsync(order, token) ? TransactionState.Commit : TransactionState.Rollback
+            await store.DecideAsync(order, commits: true, token) ? TransactionState.Commit : TransactionState.Rollback
         );
         return result;
     }
@@ -137,9 +140,7 @@ public sealed class TenantInterceptor : ISendInterceptor, IDeliveryInterceptor
 /// <summary>The reader's own.</summary>
 internal abstract class OrderStore
 {
-    public abstract ValueTask<bool> SaveAsync(string order, CancellationToken cancellationToken);
-
-    public abstract ValueTask<TransactionState> WhatBecameOfAsync(string order, CancellationToken cancellationToken);
+    public abstract ValueTask<bool> DecideAsync(string order, bool commits, CancellationToken cancellationToken);
 }
 
 public sealed record Order(int Number, string Item);

@@ -144,6 +144,8 @@ internal sealed class TransactionResolver : IAsyncDisposable
     private async Task AnswerAsync(Check check)
     {
         var state = TransactionState.Unknown;
+        // Before the checker runs, because it may read at once and answer late.
+        var isYoung = IsYoung(check.Half);
         try
         {
             state = await Failures
@@ -156,6 +158,7 @@ internal sealed class TransactionResolver : IAsyncDisposable
             Log.LocalTransactionFailed(_logger, check.Half.MessageId, e);
         }
 
+        if (state == TransactionState.Rollback && isYoung) state = TransactionState.Unknown;
         var header = new EndTransactionRequestHeader
         {
             ProducerGroup = _group,
@@ -183,6 +186,11 @@ internal sealed class TransactionResolver : IAsyncDisposable
         if (await SendEndAsync(check.Address, fields, state, _stop.Token).ConfigureAwait(false) is { } reason)
             Log.EndNotDelivered(_logger, header.MsgId, state.ToString(), check.Address, reason);
     }
+
+    /// <summary>A chaos test moves only the brokers' clock, so that its messages would never grow old here.</summary>
+    private bool IsYoung(RocketMQReceivedMessage half) =>
+        _options.MinRollbackAge > TimeSpan.Zero && _client.Scope is null
+        && _client.Time.GetUtcNow() - half.BornAt < _options.MinRollbackAge;
 
     /// <summary>
     /// Returns null when the broker confirmed the end, otherwise the reason. Apache's client requests no response; brokers send one on

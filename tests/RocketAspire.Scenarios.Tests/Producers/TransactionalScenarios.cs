@@ -31,6 +31,7 @@ internal static class TransactionalScenarios
         var producer = await scenario.ProducerAsync(options => options with
         {
             TransactionChecker = (half, _) => new(StateOf(asked.GetOrAdd(half.Number(), half).Number())),
+            MinRollbackAge = TimeSpan.Zero,
         });
         var results = await AtOnceAsync(
             30, i => producer.SendInTransactionAsync(Order(topic, i), static (_, _) => new(TransactionState.Unknown), scenario.Ct));
@@ -38,6 +39,35 @@ internal static class TransactionalScenarios
         Assert.All(asked, pair => Assert.Equal((results[pair.Key].Send.MessageId, topic), (pair.Value.MessageId, pair.Value.Topic)));
         Assert.All(await scenario.ReceiveAsync(topic, [.. results[..20].Select(static result => result.Send.MessageId)]), AssertOrder);
         return "20 of 30";
+    }
+
+    [Scenario]
+    public static async Task A_second_producer_does_not_roll_back_a_running_transaction(Scenario scenario)
+    {
+        RequireEarlyChecks(scenario);
+        var (topic, group) = (await scenario.TopicAsync(type: "TRANSACTION"), Scenario.NewName());
+        var (missed, isStored) = (new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously), false);
+        var producer = await scenario.ProducerAsync(WithChecker);
+        await scenario.ProducerAsync(WithChecker);
+        var results = await AtOnceAsync(9, i => producer.SendInTransactionAsync(Order(topic, i), async (_, token) =>
+        {
+            await missed.Task.WaitAsync(token);
+            Volatile.Write(ref isStored, true);
+            return TransactionState.Commit;
+        }, scenario.Ct));
+        await scenario.ReceiveAsync(topic, [.. results.Select(static result => result.Send.MessageId)]);
+
+        RocketMQProducerOptions WithChecker(RocketMQProducerOptions options) => options with
+        {
+            Group = group,
+            TransactionTopics = [topic],
+            TransactionChecker = (_, _) =>
+            {
+                var state = Volatile.Read(ref isStored) ? TransactionState.Commit : TransactionState.Rollback;
+                missed.TrySetResult();
+                return new(state);
+            },
+        };
     }
 
     [Scenario]
