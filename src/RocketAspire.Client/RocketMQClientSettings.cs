@@ -1,5 +1,7 @@
 using Microsoft.Extensions.Configuration;
+using Microsoft.Extensions.Logging;
 using RocketAspire.Client.DependencyInjection;
+using RocketAspire.Client.Liveness;
 using RocketAspire.Protocol.Remoting;
 using RocketAspire.Remoting.Tls;
 
@@ -11,6 +13,8 @@ namespace RocketAspire.Client;
 /// </summary>
 public class RocketMQClientSettings
 {
+    private bool _hasWarnedOfTls;
+
     /// <summary>Name servers (<c>127.0.0.1:9876;127.0.0.1:9877</c>), the remoting port of a proxy, or a managed service.</summary>
     /// <remarks>An AppHost's connection string may have keys. The name servers stay here, and the others move to their settings.</remarks>
     public string? ConnectionString
@@ -44,6 +48,18 @@ public class RocketMQClientSettings
     /// address.
     /// </summary>
     public string? TlsTrustCertPath { get; set; }
+
+    /// <summary>
+    /// Refuses a certificate that doesn't name the node's address. Without it, such a certificate of the roots in
+    /// <see cref="TlsTrustCertPath"/> causes only a warning.
+    /// </summary>
+    public bool TlsCheckName { get; set; }
+
+    /// <summary>A PEM file with the client's certificate, for nodes that demand one; requires <see cref="TlsKeyPath"/>.</summary>
+    public string? TlsCertPath { get; set; }
+
+    /// <summary>A PEM file with the unencrypted private key of <see cref="TlsCertPath"/>.</summary>
+    public string? TlsKeyPath { get; set; }
 
     /// <summary>Accepts every certificate, as Apache's client does by default. Use it for self-signed certificates.</summary>
     public bool TlsTrustAny { get; set; }
@@ -121,24 +137,41 @@ public class RocketMQClientSettings
                 + $"({ConfigurationHint})"),
         };
 
-    /// <exception cref="InvalidOperationException">The settings contradict each other, or the file of root certificates can't be
-    /// used.</exception>
-    internal TlsClient? Tls()
+    /// <exception cref="InvalidOperationException">The settings contradict each other, or a certificate can't be used.</exception>
+    internal TlsClient? Tls(ILoggerFactory? logs)
     {
-        if (TlsTrustAny && TlsTrustCertPath is not null)
+        var restriction = TlsTrustCertPath is not null ? nameof(TlsTrustCertPath) : TlsCheckName ? nameof(TlsCheckName) : null;
+        if (TlsTrustAny && restriction is not null)
         {
             throw new InvalidOperationException(
-                $"TlsTrustAny accepts every certificate, and TlsTrustCertPath restricts them: set only one of them ({ConfigurationHint})"
+                $"TlsTrustAny accepts every certificate, and {restriction} restricts them: set only one of them ({ConfigurationHint})"
             );
         }
-        if (!UseTls) return null;
+        var hasCertificate = !string.IsNullOrEmpty(TlsCertPath);
+        if (hasCertificate == string.IsNullOrEmpty(TlsKeyPath))
+            throw new InvalidOperationException($"TlsCertPath and TlsKeyPath must be set together ({ConfigurationHint})");
+        if (!UseTls)
+        {
+            // Not an error: one environment may turn off what the shared configuration prepares.
+            var ignored = restriction ?? (hasCertificate ? nameof(TlsCertPath) : TlsTrustAny ? nameof(TlsTrustAny) : null);
+            if (ignored is null || logs is null || _hasWarnedOfTls) return null;
+            _hasWarnedOfTls = true;
+            LivenessLog.TlsIsOff(logs.CreateLogger<RocketMQClient>(), ignored, ConnectionString);
+            return null;
+        }
+
+        TlsClient? tls = null;
         try
         {
-            return TlsTrustAny ? TlsClient.TrustingAll : TlsClient.Checking(TlsTrustCertPath);
+            tls = TlsTrustAny ? TlsClient.TrustingAll
+                : TlsCheckName ? TlsClient.CheckingName(TlsTrustCertPath)
+                : TlsClient.Checking(TlsTrustCertPath);
+            return hasCertificate ? tls.WithCertificate(TlsCertPath!, TlsKeyPath!) : tls;
         }
         catch (InvalidDataException e)
         {
-            throw new InvalidOperationException($"TlsTrustCertPath: {e.Message} ({ConfigurationHint})", e);
+            var setting = tls is null ? nameof(TlsTrustCertPath) : nameof(TlsCertPath);
+            throw new InvalidOperationException($"{setting}: {e.Message} ({ConfigurationHint})", e);
         }
     }
 
@@ -154,7 +187,7 @@ public class RocketMQClientSettings
             NamespaceV2 = NamespaceV2 ?? options.NamespaceV2,
             Credentials = Credentials() ?? options.Credentials,
             CredentialsProvider = CredentialsProvider ?? options.CredentialsProvider,
-            Tls = Tls() ?? options.Tls,
+            Tls = Tls(options.Tls is null ? options.LoggerFactory : null) ?? options.Tls,
             RequestTimeout = RequestTimeout ?? options.RequestTimeout,
             DisableTracing = DisableTracing,
             DisableMetrics = DisableMetrics,

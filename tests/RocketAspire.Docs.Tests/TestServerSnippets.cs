@@ -79,7 +79,7 @@ internal static class TestServerSnippets
             NameServers = rocketmq.ConnectionString,
             Group = "shop",
             Credentials = new AclCredentials("shop-service", "its-secret"),
-            Tls = TlsClient.Checking(rocketmq.CertificatePath),
+            Tls = TlsClient.CheckingName(rocketmq.CertificatePath),
         };
         _ = options;
     }

@@ -19,4 +19,7 @@ internal static partial class LivenessLog
 
     [LoggerMessage(304, LogLevel.Information, "Broker {Address} no longer refuses group {Group}")]
     public static partial void RefusalEnded(ILogger logger, string address, string group);
+
+    [LoggerMessage(305, LogLevel.Warning, "{Setting} has no effect, and connections to {NameServers} are not encrypted. Set UseTls")]
+    public static partial void TlsIsOff(ILogger logger, string setting, string? nameServers);
 }

@@ -38,7 +38,7 @@ internal static class AdminRegistration
             NamespaceV2 = settings.NamespaceV2,
             Credentials = settings.Credentials(),
             CredentialsProvider = settings.CredentialsProvider,
-            Tls = settings.Tls(),
+            Tls = settings.Tls(services.GetService<ILoggerFactory>()),
         };
         return new RocketMQConnection(
             settings.RequestTimeout is { } limit ? options with { RequestTimeout = limit } : options,

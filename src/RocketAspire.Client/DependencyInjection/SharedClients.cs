@@ -17,7 +17,8 @@ internal sealed class SharedClients(ILoggerFactory? loggerFactory = null) : IAsy
     public RocketMQClient Get(RocketMQClientSettings settings)
     {
         var key = ConnectionKey.Of(settings);
-        lock (_lock) return Open(key, settings.Apply(new RocketMQProducerOptions { Group = "none" })).Client;
+        lock (_lock)
+            return (_clients.GetValueOrDefault(key) ?? Open(key, settings.Apply(new RocketMQProducerOptions { Group = "none" }))).Client;
     }
 
     /// <summary>Returns the options with the shared client, unless they need one of their own.</summary>
@@ -81,10 +82,11 @@ internal sealed class SharedClients(ILoggerFactory? loggerFactory = null) : IAsy
     /// <summary>What a connection depends on.</summary>
     private sealed record ConnectionKey(
         string? NameServers, string? AccessKey, string? SecretKey, string? SecurityToken, Delegate? CredentialsProvider, bool Tls,
-        string? Roots, bool TrustAny, TimeSpan? RequestTimeout, string? NamespaceV2)
+        string? Roots, bool TrustAny, TimeSpan? RequestTimeout, string? NamespaceV2, (bool, string?, string?) NameCheckAndCertificate)
     {
         public static ConnectionKey Of(RocketMQClientSettings settings) => new(
             settings.ConnectionString, settings.AccessKey, settings.SecretKey, settings.SecurityToken, settings.CredentialsProvider,
-            settings.UseTls, settings.TlsTrustCertPath, settings.TlsTrustAny, settings.RequestTimeout, settings.NamespaceV2);
+            settings.UseTls, settings.TlsTrustCertPath, settings.TlsTrustAny, settings.RequestTimeout, settings.NamespaceV2,
+            (settings.TlsCheckName, settings.TlsCertPath, settings.TlsKeyPath));
     }
 }

@@ -1,5 +1,8 @@
+using System.Collections.Concurrent;
 using System.Net.Security;
+using System.Security.Authentication;
 using System.Security.Cryptography.X509Certificates;
+using Microsoft.Extensions.Logging;
 using RocketAspire.Protocol.Config;
 
 namespace RocketAspire.Remoting.Tls;
@@ -9,27 +12,39 @@ public sealed class TlsClient
 {
     private readonly SslStreamCertificateContext? _certificate;
     private readonly X509Certificate2Collection? _roots;
-    private readonly bool _authenticate;
-    private readonly bool _checkName;
+    private readonly TlsIdentity _identity;
+    private readonly WrongName _wrongName;
+    private readonly ConcurrentDictionary<string, bool> _warnedHosts = new(StringComparer.Ordinal);
 
-    private TlsClient(TlsIdentity identity, bool checkName = false)
+    private TlsClient(TlsIdentity identity, WrongName wrongName = WrongName.Ignore)
     {
-        _checkName = checkName;
+        (_identity, _wrongName) = (identity, wrongName);
         _certificate = TlsCertificates.Load(identity);
-        _authenticate = identity.Authenticate;
         _roots = identity.Authenticate ? TlsCertificates.LoadRoots(identity.TrustCertPath) : null;
+    }
+
+    private enum WrongName
+    {
+        Ignore,
+        Warn,
+        Refuse,
     }
 
     /// <summary>Accepts every certificate: the traffic is encrypted, but the server isn't authenticated.</summary>
     public static TlsClient TrustingAll { get; } = new(new TlsIdentity(null, null, null, Authenticate: false, null));
 
     /// <summary>Accepts a server whose certificate chains to a known root.</summary>
-    /// <param name="trustCertPath">PEM roots of one's own, which only nodes have certificates of: names aren't looked at, as Apache's
-    /// don't. Null: the system's roots, which give every domain owner a certificate, so it has to be for the address that was
-    /// asked.</param>
+    /// <param name="trustCertPath">A PEM file with the roots. A certificate for another host then causes only a warning, so prefer
+    /// <see cref="CheckingName"/>. Null: the system's roots, and the certificate must name the host.</param>
     /// <exception cref="InvalidDataException">The file can't be used; one line that names it.</exception>
     public static TlsClient Checking(string? trustCertPath) =>
-        new(new TlsIdentity(null, null, null, Authenticate: true, trustCertPath), checkName: trustCertPath is null);
+        trustCertPath is null ? CheckingName(null) : new(new(null, null, null, Authenticate: true, trustCertPath), WrongName.Warn);
+
+    /// <summary>Accepts a server whose certificate chains to a known root and names the host or IP address of the connection.</summary>
+    /// <param name="trustCertPath">A PEM file with the roots; null: the system's roots.</param>
+    /// <exception cref="InvalidDataException">The file can't be used; one line that names it.</exception>
+    public static TlsClient CheckingName(string? trustCertPath) =>
+        new(new(null, null, null, Authenticate: true, trustCertPath), WrongName.Refuse);
 
     /// <summary>Null when the settings say plain.</summary>
     /// <exception cref="InvalidDataException">A certificate can't be used; one line that names the file.</exception>
@@ -38,7 +53,18 @@ public sealed class TlsClient
         : settings.TestMode ? TrustingAll
         : new TlsClient(settings.Client);
 
-    internal async ValueTask<Stream> ConnectAsync(Stream stream, string host, CancellationToken cancellationToken)
+    /// <summary>Returns a client that also presents this certificate, for servers that demand one.</summary>
+    /// <param name="certPath">A PEM file with the certificate and its chain.</param>
+    /// <param name="keyPath">A PEM file with the unencrypted private key.</param>
+    /// <exception cref="InvalidDataException">A file can't be used; one line that names it.</exception>
+    public TlsClient WithCertificate(string certPath, string keyPath)
+    {
+        ArgumentException.ThrowIfNullOrEmpty(certPath);
+        ArgumentException.ThrowIfNullOrEmpty(keyPath);
+        return new(_identity with { CertPath = certPath, KeyPath = keyPath }, _wrongName);
+    }
+
+    internal async ValueTask<Stream> ConnectAsync(Stream stream, string host, ILogger logger, CancellationToken cancellationToken)
     {
         var secured = new SslStream(stream, leaveInnerStreamOpen: false);
         try
@@ -49,9 +75,7 @@ public sealed class TlsClient
                     {
                         TargetHost = host,
                         ClientCertificateContext = _certificate,
-                        RemoteCertificateValidationCallback = (_, shown, chain, errors) =>
-                            !_authenticate
-                            || ((!_checkName || errors == SslPolicyErrors.None) && TlsCertificates.IsTrusted(shown, chain, errors, _roots)),
+                        RemoteCertificateValidationCallback = (_, shown, chain, errors) => Accepts(host, shown, chain, errors, logger),
                     },
                     cancellationToken
                 )
@@ -63,5 +87,17 @@ public sealed class TlsClient
             await secured.DisposeAsync().ConfigureAwait(false);
             throw;
         }
+    }
+
+    /// <exception cref="AuthenticationException">The name is wrong. The handshake's own exception wouldn't say so.</exception>
+    private bool Accepts(string host, X509Certificate? shown, X509Chain? chain, SslPolicyErrors errors, ILogger logger)
+    {
+        if (!_identity.Authenticate) return true;
+        if (!TlsCertificates.IsTrusted(shown, chain, errors, _roots)) return false;
+        if (!errors.HasFlag(SslPolicyErrors.RemoteCertificateNameMismatch)) return true;
+        if (_wrongName == WrongName.Refuse)
+            throw new AuthenticationException($"the certificate {shown!.Subject} doesn't name {host}: add it as an alternative name");
+        if (_wrongName == WrongName.Warn && _warnedHosts.TryAdd(host, true)) Log.CertificateOfAnotherHost(logger, shown!.Subject, host);
+        return true;
     }
 }

@@ -89,6 +89,9 @@ internal static class AccountScenarios
             {
                 (settings.AccessKey, settings.SecretKey, settings.SecurityToken) = (account.AccessKey, account.SecretKey, "a-token");
                 (settings.UseTls, settings.TlsTrustCertPath) = (true, scenario.Cluster.Certificate);
+                settings.TlsCheckName = true;
+                settings.TlsCertPath = scenario.Cluster.Certificate;
+                settings.TlsKeyPath = Path.ChangeExtension(scenario.Cluster.Certificate, "key");
             });
             builder.AddRocketMQConsumer<Collector>(Service.Connection, settings =>
             {
