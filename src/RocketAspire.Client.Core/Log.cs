@@ -58,9 +58,6 @@ internal static partial class Log
     [LoggerMessage(16, LogLevel.Warning, "Another consumer has locked queue {Queue}")]
     public static partial void LockLost(ILogger logger, MessageQueue queue);
 
-    [LoggerMessage(17, LogLevel.Warning, "The consumer could not rebalance the queues of {Topic}: {Reason}")]
-    public static partial void RebalanceFailed(ILogger logger, string topic, string reason);
-
     [LoggerMessage(26, LogLevel.Warning, "Topic {Topic} doesn't exist. The consumer waits until it is created")]
     public static partial void TopicMissing(ILogger logger, string topic);
 
@@ -141,9 +138,6 @@ internal static partial class Log
 
     [LoggerMessage(36, LogLevel.Error, "The interceptor {Interceptor} failed. The client sends or delivers the message nevertheless")]
     public static partial void InterceptorFailed(ILogger logger, string interceptor, Exception exception);
-
-    [LoggerMessage(40, LogLevel.Warning, "The client could not send {Count} message trace entries: {Reason}")]
-    public static partial void TraceNotSent(ILogger logger, int count, string reason);
 
     [LoggerMessage(41, LogLevel.Warning, "The client dropped {Count} message trace entries in total")]
     public static partial void TraceDropped(ILogger logger, long count);

@@ -2,6 +2,7 @@ using System.Runtime.CompilerServices;
 using Microsoft.Extensions.Logging;
 using RocketAspire.Client.Common;
 using RocketAspire.Client.Consuming;
+using RocketAspire.Client.Liveness;
 using RocketAspire.Client.Popping;
 using RocketAspire.Client.Telemetry;
 
@@ -137,7 +138,7 @@ public sealed class RocketMQReceiver : IRocketMQReceiver, IAsyncDisposable
             }
             catch (RocketMQException e) when (e.IsTransient)
             {
-                Log.RoundFailed(_logger, "receiving messages", e.Message);
+                LivenessLog.AttemptFailed(_logger, "receiving messages", e.Message);
                 await Task.Delay(TimeSpan.FromSeconds(1), Client.Time, cancellationToken).ConfigureAwait(false);
             }
 

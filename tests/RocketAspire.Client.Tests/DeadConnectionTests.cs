@@ -1,3 +1,4 @@
+using RocketAspire.Client.Tests.Popping;
 using RocketAspire.Protocol.Remoting;
 using RocketAspire.Remoting;
 using RocketAspire.TestSupport;
@@ -58,6 +59,27 @@ public sealed class DeadConnectionTests
 
         relay.Silence(cluster.NameServers);
         await SucceedsAsync(() => admin.GetClusterInfoAsync(Ct));
+    }
+
+    [Fact]
+    public async Task An_ordered_pop_whose_answer_is_lost_does_not_block_its_queue()
+    {
+        await using var cluster = await EmbeddedCluster.StartAsync();
+        var (topic, received, answers) = (await cluster.TopicAsync(), new Received(), 0);
+        await cluster.SendAsync(topic, "a", "b", "c", "d");
+        var nameServer = await cluster.RelayAsync(async (request, forward) =>
+        {
+            var answer = await forward();
+            var hasMessages = request.Code == RequestCode.PopMessage && answer.Code == ResponseCode.Success;
+            return hasMessages && Interlocked.Increment(ref answers) == 1 ? null! : answer;
+        });
+
+        await cluster.JoinAsync(
+            cluster.Consumer(topic) with { NameServers = nameServer, Pop = true, Orderly = true, InvisibleTime = TimeSpan.FromMinutes(10) },
+            received.HandleAsync);
+
+        await received.HasAsync(4);
+        Assert.Equal(["a", "b", "c", "d"], received.Messages.Select(static message => message.Tag).Order());
     }
 
     [Fact]

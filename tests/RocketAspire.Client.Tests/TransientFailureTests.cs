@@ -46,6 +46,8 @@ public sealed class TransientFailureTests
         var silent = await stubs.ServeAsync((RequestCode.SendMessageV2, static _ => null));
         var connection = stubs.Connect(
             new RocketMQClientOptions { NameServers = [silent], RequestTimeout = TimeSpan.FromMilliseconds(200) });
+        // On a busy machine, connecting can take longer than the timeout.
+        await connection.AskAsync(silent, RemotingCommand.CreateRequest(RequestCode.HeartBeat), Ct, Eventually.Limit);
         var sender = new MessageSender(connection);
 
         var failure = await Assert.ThrowsAsync<RemotingTimeoutException>(() =>

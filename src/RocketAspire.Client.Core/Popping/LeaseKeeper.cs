@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using Microsoft.Extensions.Logging;
 using RocketAspire.Client.Common;
+using RocketAspire.Client.Liveness;
 
 namespace RocketAspire.Client.Popping;
 
@@ -47,8 +48,9 @@ internal sealed class LeaseKeeper
         }
         catch (Exception e) when (PopLease.IsFailure(e))
         {
-            // The other failures mean that the message was settled meanwhile.
-            if (Failures.IsCluster(e)) PopLog.NotRenewed(_logger, lease.Message, e.Message);
+            // The heartbeats report a broker that doesn't answer. Failures outside the cluster mean that the message was settled meanwhile.
+            if (Failures.IsTransport(e)) LivenessLog.AttemptFailed(_logger, "renewing an invisible time", e.Message);
+            else if (Failures.IsCluster(e)) PopLog.NotRenewed(_logger, lease.Message, e.Message);
         }
     }
 }

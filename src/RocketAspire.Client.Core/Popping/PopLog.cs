@@ -5,12 +5,6 @@ namespace RocketAspire.Client.Popping;
 /// <summary>The log messages of consumers that pop. Their numbers continue those of <see cref="Log"/>.</summary>
 internal static partial class PopLog
 {
-    [LoggerMessage(100, LogLevel.Debug, "Popping {Topic} at {Broker} failed: {Reason}. The consumer tries again")]
-    public static partial void PopFailed(ILogger logger, string topic, string broker, string reason);
-
-    [LoggerMessage(101, LogLevel.Warning, "The consumer gets no messages of {Topic} from {Broker} and keeps asking: {Reason}")]
-    public static partial void PopRefused(ILogger logger, string topic, string broker, string reason);
-
     [LoggerMessage(102, LogLevel.Warning, "The broker hasn't confirmed that message {Message} is finished, so it may come again: {Reason}")]
     public static partial void NotAcknowledged(ILogger logger, RocketMQReceivedMessage message, string reason);
 

@@ -1,14 +1,15 @@
-using Microsoft.Extensions.Logging;
 using RocketAspire.Client.Common;
+using RocketAspire.Client.Liveness;
 using RocketAspire.Protocol.Bodies;
 using RocketAspire.Protocol.Headers;
 using RocketAspire.Protocol.Messages;
 using RocketAspire.Protocol.Remoting;
+using RocketAspire.Remoting;
 
 namespace RocketAspire.Client.Popping;
 
 /// <summary>One topic at one broker group. It sends one pop at a time, and keeps how the last one ended.</summary>
-internal sealed class PopSource(PopSession session, string topic, string brokerName, ILogger logger)
+internal sealed class PopSource(PopSession session, string topic, string brokerName)
 {
     /// <summary>Brokers refuse a pop for more messages.</summary>
     public const int MaxMessages = 32;
@@ -34,6 +35,9 @@ internal sealed class PopSource(PopSession session, string topic, string brokerN
     private volatile Refused? _refusedSettlement;
     private (long Since, TimeSpan Time) _rest;
     private int _fitting = MaxMessages;
+
+    // By queue, the ordered attempt whose answer was lost.
+    private readonly Dictionary<int, string> _lostAttempts = [];
 
     /// <summary>The topic including its namespace.</summary>
     public string Topic => topic;
@@ -73,7 +77,13 @@ internal sealed class PopSource(PopSession session, string topic, string brokerN
     /// <summary>How long the next pop should be put off, after a failure or an early answer without messages.</summary>
     public TimeSpan RestLeft => _rest.Time == TimeSpan.Zero ? TimeSpan.Zero : _rest.Time - _client.Time.GetElapsedTime(_rest.Since);
 
-    public void Retire() => _retired.TrySetResult();
+    private string Work => FailureLog.Reading(session.Settings.Group, topic, brokerName);
+
+    public void Retire()
+    {
+        _retired.TrySetResult();
+        _client.FailureLog.Ended(Work);
+    }
 
     /// <summary>Returns messages that are now hidden from the group's other members; none after a failure.</summary>
     /// <param name="wait">How long the broker holds the pop while it has no message.</param>
@@ -94,7 +104,8 @@ internal sealed class PopSource(PopSession session, string topic, string brokerN
 
             var ask = new Ask(subscription, Math.Min(max, _fitting), wait, queueId);
             var needsTwoSteps = ofOneQueue && queueId < 0 && Queues.Count > 1;
-            var (popped, age) = await (needsTwoSteps ? AskOneQueueAsync(ask) : AskAsync(ask)).ConfigureAwait(false);
+            var (popped, age) = await (PopsInOrder ? AskInOrderAsync(ask, needsTwoSteps) : AskAsync(ask)).ConfigureAwait(false);
+            if (Failure is not null) _client.FailureLog.Ended(Work);
             Failure = null;
             return Select(subscription, popped, age);
         }
@@ -165,12 +176,39 @@ internal sealed class PopSource(PopSession session, string topic, string brokerN
     }
 
     /// <summary>
+    /// A pop whose answer was lost blocks its queues for the invisible time, except for the same attempt. So this first repeats such an
+    /// attempt, once in each queue.
+    /// </summary>
+    private async Task<(List<PoppedMessage> Popped, TimeSpan Age)> AskInOrderAsync(Ask ask, bool needsTwoSteps)
+    {
+        var queueIds = Queues.Select(static queue => queue.QueueId).Where(id => ask.QueueId < 0 || id == ask.QueueId);
+        foreach (var id in queueIds.Where(_lostAttempts.ContainsKey))
+        {
+            var again = await AskAsync(ask with { Wait = TimeSpan.Zero, QueueId = id, AttemptId = _lostAttempts[id] })
+                .ConfigureAwait(false);
+            _lostAttempts.Remove(id);
+            HasMore = true;
+            if (again.Popped.Count > 0) return again;
+        }
+
+        ask = ask with { AttemptId = Guid.NewGuid().ToString("N") };
+        try
+        {
+            return await (needsTwoSteps ? AskOneQueueAsync(ask) : AskAsync(ask)).ConfigureAwait(false);
+        }
+        catch (Exception e) when (session.Lite is null && e is RemotingTimeoutException or RemotingSendException)
+        {
+            foreach (var id in queueIds) _lostAttempts[id] = ask.AttemptId;
+            throw;
+        }
+    }
+
+    /// <summary>
     /// Lets the broker choose a free queue by asking for one message, and then repeats this attempt for more of that queue. Brokers neither
     /// block nor count a repeated attempt. Those before 5.1.1 know none, and answer it without messages.
     /// </summary>
     private async Task<(List<PoppedMessage> Popped, TimeSpan Age)> AskOneQueueAsync(Ask ask)
     {
-        ask = ask with { AttemptId = Guid.NewGuid().ToString("N") };
         var first = await AskAsync(ask with { Max = 1 }).ConfigureAwait(false);
         if (first.Popped is not [var head] || Backlog == 0 || ask.Max == 1 || IsRetired) return first;
         var (backlog, started) = (Backlog, _client.Time.GetTimestamp());
@@ -289,11 +327,9 @@ internal sealed class PopSource(PopSession session, string topic, string brokerN
 
     private void Fail(Exception failure)
     {
-        var before = Refusal;
         (Failure, HasMore) = (failure, false);
         Rest(Jitter.Of(FailureDelay));
-        if (Refusal is not { } refusal) PopLog.PopFailed(logger, topic, brokerName, failure.Message);
-        else if (refusal.Message != before?.Message) PopLog.PopRefused(logger, topic, brokerName, refusal.Explanation);
+        if (!IsRetired) _client.FailureLog.RequestFailed(Work, failure);
         _client.Routes.RefreshSoon();
         session.Lite?.RepeatSoon();
     }

@@ -84,6 +84,7 @@ internal sealed class PopSources
         try
         {
             var queues = await _session.Client.Routes.GetAsync(topic, cancellationToken).ConfigureAwait(false);
+            _session.Client.FailureLog.Ended($"querying the route of {topic}");
             // Logs only after a second, because the first message may be creating the topic.
             if (queues is not null) _missing.Remove(topic);
             else if (_incompleteRounds > 1 && !PopTopics.IsRetry(topic) && _missing.Add(topic)) Log.TopicMissing(_logger, topic);
@@ -91,7 +92,7 @@ internal sealed class PopSources
         }
         catch (RocketMQException e)
         {
-            Log.RebalanceFailed(_logger, topic, e.Message);
+            _session.Client.FailureLog.Failed($"querying the route of {topic}", e);
             return null;
         }
     }
@@ -108,7 +109,7 @@ internal sealed class PopSources
         foreach (var queues in wanted)
         {
             var known = _sources.GetValueOrDefault(queues.Key);
-            var source = known ?? new PopSource(_session, queues.Key.Topic, queues.Key.Broker, _logger);
+            var source = known ?? new PopSource(_session, queues.Key.Topic, queues.Key.Broker);
             source.Queues = [.. queues];
             if (known is not null) continue;
             _sources[queues.Key] = source;

@@ -3,6 +3,7 @@ using System.Text;
 using System.Threading.Channels;
 using Microsoft.Extensions.Logging;
 using RocketAspire.Client.Common;
+using RocketAspire.Client.Liveness;
 using RocketAspire.Client.Messages;
 using RocketAspire.Protocol.Messages;
 
@@ -19,6 +20,7 @@ namespace RocketAspire.Client.Telemetry;
 /// </remarks>
 internal sealed class MessageTracer : IClientObserver, IAsyncDisposable
 {
+    private const string Work = "sending message traces";
     private const char Content = '\u0001';
     private const char Field = '\u0002';
     private const int MaxWaiting = 1024;
@@ -35,6 +37,7 @@ internal sealed class MessageTracer : IClientObserver, IAsyncDisposable
     private readonly RocketMQClient _client;
     private readonly Channel<Entry> _entries = Channel.CreateBounded<Entry>(new BoundedChannelOptions(MaxWaiting) { SingleReader = true });
     private readonly ILogger _logger;
+    private readonly FailureLog _failures;
     private readonly RocketMQEndpointOptions _options;
     private readonly string _role;
     private readonly CancellationTokenSource _closing = new();
@@ -51,6 +54,7 @@ internal sealed class MessageTracer : IClientObserver, IAsyncDisposable
     public MessageTracer(RocketMQClient client, RocketMQEndpointOptions options, string role, ILogger logger)
     {
         (_client, _options, _role, _logger) = (client, options, role, logger);
+        _failures = new FailureLog(client.Time, logger);
         _sending = Task.Run(SendAllAsync);
     }
 
@@ -253,11 +257,12 @@ internal sealed class MessageTracer : IClientObserver, IAsyncDisposable
                     _closing.Token
                 )
                 .ConfigureAwait(false);
+            _failures.Ended(Work);
         }
         catch (Exception e) when (Failures.IsCluster(e) || e is OperationCanceledException or ArgumentException)
         {
             Interlocked.Add(ref _dropped, messages);
-            Log.TraceNotSent(_logger, messages, e.Message);
+            _failures.Warn(Work, e);
         }
     }
 
