@@ -2,7 +2,6 @@ using System.Runtime.CompilerServices;
 using Microsoft.Extensions.Logging;
 using RocketAspire.Client.Common;
 using RocketAspire.Client.Consuming;
-using RocketAspire.Client.Liveness;
 using RocketAspire.Client.Popping;
 using RocketAspire.Client.Telemetry;
 

@@ -1,7 +1,7 @@
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.Logging;
+using RocketAspire.Client.Common;
 using RocketAspire.Client.DependencyInjection;
-using RocketAspire.Client.Liveness;
 using RocketAspire.Protocol.Remoting;
 using RocketAspire.Remoting.Tls;
 

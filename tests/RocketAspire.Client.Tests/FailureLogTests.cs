@@ -1,4 +1,4 @@
-using RocketAspire.Client.Liveness;
+using RocketAspire.Client.Common;
 using RocketAspire.Protocol.Remoting;
 using RocketAspire.TestSupport;
 

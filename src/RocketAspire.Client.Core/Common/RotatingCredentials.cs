@@ -1,4 +1,3 @@
-using RocketAspire.Client.Liveness;
 using RocketAspire.Protocol.Remoting;
 using RocketAspire.Remoting;
 

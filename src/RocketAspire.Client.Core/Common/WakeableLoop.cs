@@ -1,5 +1,4 @@
 using Microsoft.Extensions.Logging;
-using RocketAspire.Client.Liveness;
 
 namespace RocketAspire.Client.Common;
 

@@ -1,6 +1,5 @@
 using Microsoft.Extensions.Logging;
 using RocketAspire.Client.Common;
-using RocketAspire.Client.Liveness;
 using RocketAspire.Protocol.Bodies;
 using RocketAspire.Protocol.Headers;
 using RocketAspire.Protocol.Remoting;

@@ -1,5 +1,4 @@
 using RocketAspire.Client.Common;
-using RocketAspire.Client.Liveness;
 
 namespace RocketAspire.Client.Consuming;
 

@@ -1,6 +1,5 @@
 using System.Collections.Concurrent;
 using RocketAspire.Client.Common;
-using RocketAspire.Client.Liveness;
 
 namespace RocketAspire.Client.Consuming;
 

@@ -1,4 +1,5 @@
 using Microsoft.Extensions.Logging;
+using RocketAspire.Client.Common;
 
 namespace RocketAspire.Client.Liveness;
 

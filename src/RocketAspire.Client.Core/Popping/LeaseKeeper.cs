@@ -1,7 +1,6 @@
 using System.Collections.Concurrent;
 using Microsoft.Extensions.Logging;
 using RocketAspire.Client.Common;
-using RocketAspire.Client.Liveness;
 
 namespace RocketAspire.Client.Popping;
 

@@ -1,5 +1,4 @@
 using RocketAspire.Client.Common;
-using RocketAspire.Client.Liveness;
 using RocketAspire.Protocol.Bodies;
 using RocketAspire.Protocol.Headers;
 using RocketAspire.Protocol.Messages;

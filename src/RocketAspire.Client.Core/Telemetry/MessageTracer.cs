@@ -3,7 +3,6 @@ using System.Text;
 using System.Threading.Channels;
 using Microsoft.Extensions.Logging;
 using RocketAspire.Client.Common;
-using RocketAspire.Client.Liveness;
 using RocketAspire.Client.Messages;
 using RocketAspire.Protocol.Messages;
 

@@ -24,8 +24,8 @@ internal static class ClusterHealth
             try
             {
                 var groups = (await admin.GetClusterInfoAsync(cancellationToken).ConfigureAwait(false)).BrokerAddrTable.Values;
-                if (!users.SelectMany(BrokerHealth.TopicsOf).Any()
-                    && await BrokerHealth.WhyNoneAnswersAsync(connection, groups, cancellationToken).ConfigureAwait(false) is { } why)
+                if (!users.SelectMany(RouteHealth.TopicsOf).Any()
+                    && await RouteHealth.WhyNoneAnswersAsync(connection, groups, cancellationToken).ConfigureAwait(false) is { } why)
                 {
                     return new HealthCheckResult(failure, why);
                 }

@@ -35,7 +35,7 @@ internal sealed class RocketMQHealthCheck(
 
         var users = reading.Select(static consumer => consumer.Client).Union(sending.Select(static producer => producer.Client))
             .Union(receiving.Select(static receiver => receiver.Client)).ToList();
-        var brokers = Task.WhenAll(users.Select(user => BrokerHealth.CheckAsync(user, failure, cancellationToken)));
+        var brokers = Task.WhenAll(users.Select(user => RouteHealth.CheckAsync(user, failure, cancellationToken)));
         var cluster = await ClusterHealth.CheckAsync(client, users, failure, cancellationToken).ConfigureAwait(false);
         List<HealthCheckResult> problems =
         [

@@ -1,6 +1,6 @@
 using Microsoft.Extensions.Logging;
 
-namespace RocketAspire.Client.Liveness;
+namespace RocketAspire.Client.Common;
 
 /// <summary>The log messages about connections and lasting failures. Their numbers continue those of <see cref="Log"/>.</summary>
 internal static partial class LivenessLog

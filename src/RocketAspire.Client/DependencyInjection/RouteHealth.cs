@@ -1,12 +1,12 @@
 using Microsoft.Extensions.Diagnostics.HealthChecks;
-using RocketAspire.Client.Liveness;
+using RocketAspire.Client.Common;
 using RocketAspire.Protocol.Bodies;
 using RocketAspire.Protocol.Messages;
 
 namespace RocketAspire.Client.DependencyInjection;
 
 /// <summary>Checks that a client reaches the brokers of its topics on its own connections, and that its consumers can read there.</summary>
-internal static class BrokerHealth
+internal static class RouteHealth
 {
     /// <summary>The topics that the application sends to or reads.</summary>
     public static IEnumerable<(string Topic, TopicRouteData Route)> TopicsOf(RocketMQClient client) =>

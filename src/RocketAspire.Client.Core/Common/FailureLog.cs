@@ -1,7 +1,6 @@
 using Microsoft.Extensions.Logging;
-using RocketAspire.Client.Common;
 
-namespace RocketAspire.Client.Liveness;
+namespace RocketAspire.Client.Common;
 
 /// <summary>
 /// Logs one warning when repeated work keeps failing, and one line when the failure ends. An outage makes many kinds of work fail at about
