@@ -20,7 +20,7 @@ internal sealed class ProducerStarter(IServiceProvider services, string name, ob
         {
             services.GetRequiredKeyedService<RocketMQProducer>(key);
         }
-        catch (Exception e) when (e != services.GetRequiredService<GroupMembers>().Conflict)
+        catch (Exception e) when (e != services.GetRequiredService<MemberConflicts>().Conflict)
         {
             // An application that never uses its producer needs no valid settings. The first use throws the exception again.
             Log.ProducerNotStarted(services.GetRequiredService<ILogger<RocketMQProducer>>(), name, e);

@@ -57,7 +57,7 @@ internal static class ReceiverRegistration
             MaxReconsumeTimes = settings.MaxReconsumeTimes,
         };
         var options = configure?.Invoke(services, made) ?? made;
-        services.GetRequiredService<GroupMembers>().Add(source.Text, options);
+        services.GetRequiredService<MemberConflicts>().Add(source.Text, options);
         return services.GetRequiredService<SharedClients>().Share(settings, made, options);
     }
 }

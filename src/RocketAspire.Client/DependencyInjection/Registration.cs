@@ -65,7 +65,7 @@ internal static class Registration
     /// <summary>Adds what producers, consumers and receivers share.</summary>
     public static void AddMemberServices(IServiceCollection collection)
     {
-        collection.TryAddSingleton<GroupMembers>();
+        collection.TryAddSingleton<MemberConflicts>();
         collection.TryAddSingleton(services => new RegisteredSerializer(services, collection));
     }
 }

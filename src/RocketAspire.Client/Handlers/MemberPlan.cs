@@ -42,7 +42,7 @@ internal sealed class MemberPlan(IServiceProvider services, ILogger<RocketMQCons
     }
 
     /// <summary>Broadcasting members each get all messages, so they need to merge only when they would write the same file.</summary>
-    private static bool BelongTogether(RocketMQConsumerOptions first, RocketMQConsumerOptions second) =>
+    private static bool ShareMember(RocketMQConsumerOptions first, RocketMQConsumerOptions second) =>
         ClusterIdentity.AreSameGroup(first, second) && first.MessageModel == second.MessageModel
         && (first.MessageModel == MessageModel.Clustering || (first.OffsetFile is not null && first.OffsetFile == second.OffsetFile));
 
@@ -68,7 +68,7 @@ internal sealed class MemberPlan(IServiceProvider services, ILogger<RocketMQCons
     {
         var handlers = _calls.ConvertAll(call => new RegisteredHandler(call, services, logger));
         Dictionary<ConsumerRegistration, HostedMember> members = [];
-        foreach (var group in Partition(handlers, static (first, second) => BelongTogether(first.Options, second.Options)))
+        foreach (var group in Partition(handlers, static (first, second) => ShareMember(first.Options, second.Options)))
         {
             var repeats = Partition(group, static (first, second) => first.IsRepeatOf(second));
             var count = repeats.Max(static same => same.Count);
@@ -106,7 +106,7 @@ internal sealed class MemberPlan(IServiceProvider services, ILogger<RocketMQCons
             Subscriptions = Filters.Union(handlers.SelectMany(static one => one.Subscriptions)),
             ConsumeBatchSize = handlers.Max(static one => one.Options.ConsumeBatchSize),
         };
-        services.GetRequiredService<GroupMembers>().Add(handlers[0].Text, options);
+        services.GetRequiredService<MemberConflicts>().Add(handlers[0].Text, options);
         return new HostedMember(
             services.GetRequiredService<SharedClients>().Share(settings, made, options), handlers, logger,
             services.GetService<IHostApplicationLifetime>()?.ApplicationStopping ?? default);

@@ -1,3 +1,4 @@
+using RocketAspire.Client.DependencyInjection;
 using RocketAspire.Client.Messages;
 
 namespace RocketAspire.Client.Handlers;

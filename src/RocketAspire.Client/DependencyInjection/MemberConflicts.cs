@@ -1,12 +1,10 @@
-using RocketAspire.Client.Handlers;
-
 namespace RocketAspire.Client.DependencyInjection;
 
 /// <summary>
 /// Refuses members of one group that can't be merged and would take each other's messages or transaction checks, because brokers treat all
 /// members of a group as equal.
 /// </summary>
-internal sealed class GroupMembers
+internal sealed class MemberConflicts
 {
     private readonly Lock _gate = new();
     private readonly List<(string Call, RocketMQEndpointOptions Options)> _members = [];

@@ -1,4 +1,4 @@
-namespace RocketAspire.Client.Handlers;
+namespace RocketAspire.Client.DependencyInjection;
 
 /// <summary>Compares and joins the filters of subscriptions.</summary>
 internal static class Filters

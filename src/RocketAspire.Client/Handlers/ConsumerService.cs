@@ -3,10 +3,10 @@ using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 using RocketAspire.Client.Common;
 using RocketAspire.Client.Consuming;
-using RocketAspire.Client.Handlers;
+using RocketAspire.Client.DependencyInjection;
 using RocketAspire.Client.Liveness;
 
-namespace RocketAspire.Client.DependencyInjection;
+namespace RocketAspire.Client.Handlers;
 
 /// <summary>
 /// Runs a consumer while its application runs. It waits for a cluster that isn't available yet, and finishes running deliveries before the
