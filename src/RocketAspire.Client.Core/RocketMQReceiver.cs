@@ -141,7 +141,15 @@ public sealed class RocketMQReceiver : IRocketMQReceiver, IAsyncDisposable
                 await Task.Delay(TimeSpan.FromSeconds(1), Client.Time, cancellationToken).ConfigureAwait(false);
             }
 
-            foreach (var message in messages) yield return message;
+            if (messages is not [var message]) continue;
+            try
+            {
+                yield return message;
+            }
+            finally
+            {
+                if (cancellationToken.IsCancellationRequested) _settlement.NoteInterrupted(message.Lease!);
+            }
         }
     }
 
@@ -149,7 +157,7 @@ public sealed class RocketMQReceiver : IRocketMQReceiver, IAsyncDisposable
     /// <param name="message">A message of this receiver.</param>
     /// <param name="cancellationToken">Ends the wait for the broker, which may still carry out the request.</param>
     /// <exception cref="RocketMQReceiptExpiredException">The message's invisible time has ended.</exception>
-    /// <exception cref="RocketMQException">The broker refused the request, or didn't answer for five seconds.</exception>
+    /// <exception cref="RocketMQException">The broker refused the request, or didn't answer for 5 s (in order: 12 s).</exception>
     /// <exception cref="InvalidOperationException">The message is already settled.</exception>
     /// <exception cref="ArgumentException">The message didn't come from this receiver.</exception>
     public ValueTask CompleteAsync(RocketMQReceivedMessage message, CancellationToken cancellationToken = default) =>
@@ -205,7 +213,8 @@ public sealed class RocketMQReceiver : IRocketMQReceiver, IAsyncDisposable
         ChangeLiteAsync(liteTopic, isWanted: false, cancellationToken);
 
     /// <summary>
-    /// Waits for the settlements that are under way, and leaves the group. Unsettled messages come again after their invisible time.
+    /// Waits for the settlements that are under way, and leaves the group. Unsettled messages come again after their invisible time,
+    /// except that of a cancelled <see cref="ReadAllAsync"/> loop, which goes back at once.
     /// </summary>
     public async ValueTask DisposeAsync()
     {
@@ -214,6 +223,7 @@ public sealed class RocketMQReceiver : IRocketMQReceiver, IAsyncDisposable
         await _joining.WaitAsync().ConfigureAwait(false);
         _joining.Release();
         _collector.Close();
+        _settlement.GiveBackInterrupted();
         await _session.Sources.StopAsync().ConfigureAwait(false);
         if (_hasJoined) await _session.LeaveAsync().ConfigureAwait(false);
         else if (_ownsClient) await Client.DisposeAsync().ConfigureAwait(false);

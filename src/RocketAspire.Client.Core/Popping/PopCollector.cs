@@ -166,7 +166,7 @@ internal sealed class PopCollector(Func<PopSession> sessionOf, Func<PopSettlemen
             if (_isClosed || rests || _popping.ContainsKey(source)) return null;
             var pop = Task.Run(() => PopAsync(source, max, wait));
             _popping[source] = wait > TimeSpan.Zero;
-            Session.Returns.TrackPop(pop, wait > TimeSpan.Zero);
+            Session.Returns.TrackPop(pop, wait > TimeSpan.Zero && !source.IsAwaitedAtStop);
             return pop;
         }
     }

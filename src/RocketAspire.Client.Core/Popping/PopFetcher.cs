@@ -49,7 +49,7 @@ internal sealed class PopFetcher(PopSession session, PopSource source, PopInbox 
         var wait = waits ? _wait : TimeSpan.Zero;
         var pop = TakeAsync(isWanted ? source.PopAsync(max, wait, queueId, options.Orderly) : Task.FromResult<List<PopLease>>([]));
         // A stopping consumer gives back what this pop brings.
-        session.Returns.TrackPop(pop, waits);
+        session.Returns.TrackPop(pop, waits && !source.IsAwaitedAtStop);
         return await pop.WaitAsync(stop).ConfigureAwait(false);
 
         async Task<int> TakeAsync(Task<List<PopLease>> popping)

@@ -3,6 +3,7 @@ using RocketAspire.Client.Common;
 using RocketAspire.Protocol.Headers;
 using RocketAspire.Protocol.Messages;
 using RocketAspire.Protocol.Remoting;
+using RocketAspire.Remoting;
 
 namespace RocketAspire.Client.Popping;
 
@@ -14,6 +15,9 @@ internal sealed class PopLease
 {
     // A new leader takes over within this time. A longer wait would keep workers from the messages of other brokers.
     private static readonly TimeSpan FailoverTime = TimeSpan.FromSeconds(5);
+
+    // The client replaces a dead connection within this time. Without its acknowledgement an ordered queue would stay locked.
+    private static readonly TimeSpan DeadConnectionTime = TimeSpan.FromSeconds(12);
     private static readonly TimeSpan RetryDelay = TimeSpan.FromMilliseconds(200);
     private static readonly TimeSpan GiveBackDelay = TimeSpan.FromMilliseconds(100);
 
@@ -194,13 +198,18 @@ internal sealed class PopLease
                 Source.NoteSettlement(Message.Queue, e);
                 throw;
             }
-            catch (Exception e) when (Failures.IsTransient(e) && _client.Time.GetElapsedTime(started) < FailoverTime && Left > RetryDelay)
+            catch (Exception e) when (Failures.IsTransient(e) && _client.Time.GetElapsedTime(started) < LimitAfter(e) && Left > RetryDelay)
             {
                 _client.Routes.RefreshSoon();
                 await Task.Delay(RetryDelay, _client.Time).ConfigureAwait(false);
             }
         }
     }
+
+    private TimeSpan LimitAfter(Exception failure) =>
+        (Session.IsInOrder || Source.PopsInOrder) && failure is RemotingTimeoutException or RemotingSendException
+            ? DeadConnectionTime
+            : FailoverTime;
 
     private long After(TimeSpan time) => _client.Time.GetTimestamp() + (long)(time.TotalSeconds * _client.Time.TimestampFrequency);
 }

@@ -23,9 +23,9 @@ internal sealed class PopReturns(ILogger logger)
         Track(RunAsync(lease, request));
     }
 
-    /// <summary>A stop waits for a pop that the broker may hold only when a message has gone back meanwhile.</summary>
+    /// <summary>A stop waits for a pop that it may leave behind only when a message has gone back meanwhile.</summary>
     /// <param name="pop">Must not fail.</param>
-    public void TrackPop(Task pop, bool waits) => Track(pop, waits ? _waitingPops : _running);
+    public void TrackPop(Task pop, bool mayBeLeft) => Track(pop, mayBeLeft ? _waitingPops : _running);
 
     /// <summary>Also waits for the work that ending work starts.</summary>
     public async Task WhenDoneAsync()

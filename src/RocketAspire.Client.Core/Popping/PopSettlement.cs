@@ -8,6 +8,7 @@ namespace RocketAspire.Client.Popping;
 internal sealed class PopSettlement(PopSession session, int? maxReconsumeTimes, ILogger logger)
 {
     private readonly SendBack _sendBack = new(session.Client, maxReconsumeTimes, session.Settings.Group, logger);
+    private readonly List<PopLease> _interrupted = [];
     private int _hasWarned;
 
     private RetryLimit Limit => _sendBack.Limit;
@@ -57,6 +58,26 @@ internal sealed class PopSettlement(PopSession session, int? maxReconsumeTimes, 
         var count = lease.Message.ReconsumeTimes;
         var isCopied = !session.IsInOrder && !lease.IsExpired && await _sendBack.TryCopyAsync(lease.Message, count).ConfigureAwait(false);
         await (isCopied ? lease.AcknowledgeAsync() : lease.GiveBackAsync()).ConfigureAwait(false);
+    }
+
+    /// <summary>The application's loop was cancelled during this message. Another task may still settle it.</summary>
+    public void NoteInterrupted(PopLease lease)
+    {
+        lock (_interrupted)
+        {
+            _interrupted.RemoveAll(static earlier => earlier.IsSettled || earlier.IsExpired);
+            _interrupted.Add(lease);
+        }
+    }
+
+    /// <summary>Left to its invisible time, a message that only the application's stop has interrupted would use up a retry.</summary>
+    public void GiveBackInterrupted()
+    {
+        lock (_interrupted)
+        {
+            foreach (var lease in _interrupted.Where(static one => one is { IsSettled: false, IsExpired: false, IsBusy: false }))
+                session.Returns.Settle(lease, () => GiveBackAsync(lease));
+        }
     }
 
     /// <summary>False: the message has come too often, because receivers left it unsettled, and is now a dead letter.</summary>

@@ -34,6 +34,7 @@ internal sealed class PopSource(PopSession session, string topic, string brokerN
     private volatile Refused? _refusedSettlement;
     private (long Since, TimeSpan Time) _rest;
     private int _fitting = MaxMessages;
+    private int _earlyAnswers;
 
     // By queue, the ordered attempt whose answer was lost.
     private readonly Dictionary<int, string> _lostAttempts = [];
@@ -48,6 +49,12 @@ internal sealed class PopSource(PopSession session, string topic, string brokerN
     /// <c>%RETRY%GROUP_TOPIC</c>: at any other retry topic it fails for ever, and then returns no group's expired messages.
     /// </summary>
     public bool PopsInOrder { get; } = session.Settings.Orderly || PopTopics.IsRetry(topic);
+
+    /// <summary>
+    /// Whether a stop waits for a pop that waits. Without order it ends at once, and in order its answer could otherwise lock a queue for
+    /// the invisible time. Retries are too rare to delay each stop, and a member that leaves ends its Lite subscriptions first.
+    /// </summary>
+    public bool IsAwaitedAtStop => session.Lite is null && !PopTopics.IsRetry(topic);
 
     /// <summary>The readable queues of the topic at this broker group.</summary>
     public IReadOnlyList<MessageQueue> Queues { get; set; } = [];
@@ -95,6 +102,10 @@ internal sealed class PopSource(PopSession session, string topic, string brokerN
         {
             // The start of a new group waits long for a broker that is down, and a stop waits for this pop.
             await (await Task.WhenAny(StartAsync(), _retired.Task).ConfigureAwait(false)).ConfigureAwait(false);
+            var (began, asked) = (_client.Time.GetTimestamp(), _clock.IsKnown ? wait : TimeSpan.Zero);
+            // Apache's brokers send no notification when an ordered queue becomes free.
+            var isOrdered = PopsInOrder || session.Lite is not null;
+            if (asked > TimeSpan.Zero && !isOrdered && await WaitForMessageAsync(wait).ConfigureAwait(false)) wait = TimeSpan.Zero;
             if (IsRetired || (_popped = session.SubscriptionOf(topic)) is not { } subscription)
             {
                 Rest(EarlyAnswerDelay);
@@ -103,7 +114,10 @@ internal sealed class PopSource(PopSession session, string topic, string brokerN
 
             var ask = new Ask(subscription, Math.Min(max, _fitting), wait, queueId);
             var needsTwoSteps = ofOneQueue && queueId < 0 && Queues.Count > 1;
-            var (popped, age) = await (PopsInOrder ? AskInOrderAsync(ask, needsTwoSteps) : AskAsync(ask)).ConfigureAwait(false);
+            var (popped, age) = await (isOrdered ? AskInOrderAsync(ask, needsTwoSteps) : AskAsync(ask)).ConfigureAwait(false);
+            // One early answer is usual: another member was quicker, or the message had another tag.
+            _earlyAnswers = popped.Count == 0 && _client.Time.GetElapsedTime(began) < asked / 2 ? Math.Min(_earlyAnswers + 1, 20) : 0;
+            if (_earlyAnswers > 1 && RestLeft <= TimeSpan.Zero) Rest(EarlyAnswerDelay * _earlyAnswers / 20);
             if (Failure is not null) _client.FailureLog.Ended(Work);
             Failure = null;
             return Select(subscription, popped, age);
@@ -175,12 +189,38 @@ internal sealed class PopSource(PopSession session, string topic, string brokerN
     }
 
     /// <summary>
+    /// Waits for a notification, which takes no message. A pop that waits in a dead or closing connection would hide its message for the
+    /// invisible time. False: the broker refuses, so the pop itself must wait.
+    /// </summary>
+    private async Task<bool> WaitForMessageAsync(TimeSpan wait)
+    {
+        if (IsRetired || session.SubscriptionOf(topic) is not { } subscription) return true;
+        var address = _client.Routes.MasterOf(brokerName) ?? throw new RocketMQBrokerNotFoundException(brokerName);
+        var header = new NotificationRequestHeader
+        {
+            ConsumerGroup = session.Settings.Group,
+            Topic = topic,
+            PollTime = (long)wait.TotalMilliseconds,
+            BornTime = _clock.Now(TimeSpan.Zero),
+            ExpType = subscription.ExpressionType,
+            Exp = subscription.SubString,
+        };
+        var request = session.Request(RequestCode.Notification, header.ToExtFields().For(brokerName));
+        var answer = Failures.Observed(_client.Connection
+            .AskAsync(address, request, CancellationToken.None, wait + _client.Connection.Options.RequestTimeout).AsTask());
+        await Task.WhenAny(answer, _retired.Task).ConfigureAwait(false);
+        return IsRetired || (await answer.ConfigureAwait(false)).Code == ResponseCode.Success;
+    }
+
+    /// <summary>
     /// A pop whose answer was lost blocks its queues for the invisible time, except for the same attempt. So this first repeats such an
     /// attempt, once in each queue.
     /// </summary>
     private async Task<(List<PoppedMessage> Popped, TimeSpan Age)> AskInOrderAsync(Ask ask, bool needsTwoSteps)
     {
         var queueIds = Queues.Select(static queue => queue.QueueId).Where(id => ask.QueueId < 0 || id == ask.QueueId);
+        // One pop covers all Lite topics.
+        if (session.Lite is not null) queueIds = [0];
         foreach (var id in queueIds.Where(_lostAttempts.ContainsKey))
         {
             var again = await AskAsync(ask with { Wait = TimeSpan.Zero, QueueId = id, AttemptId = _lostAttempts[id] })
@@ -195,7 +235,7 @@ internal sealed class PopSource(PopSession session, string topic, string brokerN
         {
             return await (needsTwoSteps ? AskOneQueueAsync(ask) : AskAsync(ask)).ConfigureAwait(false);
         }
-        catch (Exception e) when (session.Lite is null && e is RemotingTimeoutException or RemotingSendException)
+        catch (Exception e) when (e is RemotingTimeoutException or RemotingSendException)
         {
             foreach (var id in queueIds) _lostAttempts[id] = ask.AttemptId;
             throw;
@@ -230,12 +270,7 @@ internal sealed class PopSource(PopSession session, string topic, string brokerN
         _clock.Learn(answer);
         if (knewTime && PopClock.IsOverdue(answer)) return await AskAsync(ask).ConfigureAwait(false);
         (HasMore, Backlog) = (false, answer.ExtFields.GetInt64("restNum", 0));
-        if (answer.Code is ResponseCode.PollingTimeout or ResponseCode.PollingFull or ResponseCode.PullNotFound)
-        {
-            if (took < wait / 2) Rest(EarlyAnswerDelay);
-            return ([], age);
-        }
-
+        if (answer.Code is ResponseCode.PollingTimeout or ResponseCode.PollingFull or ResponseCode.PullNotFound) return ([], age);
         if (answer.Code == ResponseCode.TopicNotExist)
         {
             Rest(FailureDelay);
@@ -273,6 +308,7 @@ internal sealed class PopSource(PopSession session, string topic, string brokerN
                 InvisibleTime = invisibleMs,
                 PollTime = waitMs,
                 BornTime = bornMs,
+                AttemptId = ask.AttemptId,
             };
             return session.Request(RequestCode.PopLiteMessage, ofLite.ToExtFields().For(brokerName));
         }
