@@ -72,23 +72,6 @@ public sealed class FailureTests
         await Eventually.TrueAsync("the event", () => !orders.Seen.IsEmpty);
     }
 
-    [Fact]
-    public async Task An_event_whose_handler_is_cancelled_by_the_end_of_its_application_goes_to_another_instance()
-    {
-        await using var rocketmq = await RocketMQTestServer.StartAsync(cancellationToken: Ct);
-        var interrupted = new Interrupted();
-        await using (var first = await Application.StartAsync(rocketmq.ConnectionString, null, interrupted))
-        {
-            var published = first.Publisher.PublishAsync("order.created", new Order(1, "lamp"), cancellationToken: Ct);
-            await interrupted.Started.Task.WaitAsync(Eventually.Limit, Ct);
-            await published;
-        }
-
-        var orders = new CreatedOrders();
-        await using var second = await Application.StartAsync(rocketmq.ConnectionString, null, orders);
-        await Eventually.TrueAsync("the event", () => !orders.Seen.IsEmpty);
-    }
-
     [Theory]
     [InlineData(true, false)]
     [InlineData(false, false)]

@@ -92,16 +92,3 @@ internal sealed class BusyWithTheFourth(bool obeysCancellation) : ICapSubscribe
         await Task.Delay(Timeout.InfiniteTimeSpan, obeysCancellation ? cancellationToken : CancellationToken.None);
     }
 }
-
-/// <summary>Its handler runs until the application stops, and then gives up, as CAP asks it to.</summary>
-internal sealed class Interrupted : ICapSubscribe
-{
-    public TaskCompletionSource Started { get; } = new();
-
-    [CapSubscribe("order.created")]
-    public async Task Handle(Order order, CancellationToken cancellationToken)
-    {
-        Started.TrySetResult();
-        await Task.Delay(Timeout.InfiniteTimeSpan, cancellationToken);
-    }
-}

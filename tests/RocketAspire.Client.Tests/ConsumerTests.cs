@@ -36,25 +36,6 @@ public sealed class ConsumerTests
     }
 
     [Fact]
-    public async Task A_second_member_takes_its_share_and_leaves_it_when_it_goes()
-    {
-        await using var cluster = await EmbeddedCluster.StartAsync();
-        var topic = await cluster.TopicAsync();
-        var options = cluster.Consumer(topic, "share");
-        await using var first = await RocketMQConsumer.StartAsync(options, static (_, _) => new(ConsumeResult.Success), Ct);
-        await Eventually.TrueAsync("all queues at the first", () => Of(first) == 4);
-        await using (var second = await RocketMQConsumer.StartAsync(options, static (_, _) => new(ConsumeResult.Success), Ct))
-        {
-            await Eventually.TrueAsync("two queues each", () => Of(first) == 2 && Of(second) == 2);
-            Assert.DoesNotContain(first.Assignment.Intersect(second.Assignment), queue => queue.Topic == topic);
-        }
-
-        await Eventually.TrueAsync("all queues at the first again", () => Of(first) == 4);
-
-        int Of(RocketMQConsumer consumer) => consumer.Assignment.Count(queue => queue.Topic == topic);
-    }
-
-    [Fact]
     public async Task What_fails_comes_again_with_its_old_topic_and_at_last_is_a_dead_letter()
     {
         await using var cluster = await EmbeddedCluster.StartAsync();

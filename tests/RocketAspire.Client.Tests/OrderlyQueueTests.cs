@@ -1,3 +1,4 @@
+using System.Text;
 using Microsoft.Extensions.Logging.Abstractions;
 using RocketAspire.Client.Consuming;
 using RocketAspire.Client.Tests.Scripted;
@@ -84,6 +85,37 @@ public sealed class OrderlyQueueTests
         open.SetResult();
         await AdvanceAsync(clock, TimeSpan.FromMinutes(5), "the consumer's end", () => leaving.IsCompleted);
         Assert.Equal(1, cluster["broker-a"].Content.Progress("consumers", 0));
+    }
+
+    [Fact]
+    public async Task A_queue_that_is_given_up_stays_locked_for_as_long_as_its_handler_runs()
+    {
+        var clock = new ManualTimeProvider();
+        await using var cluster = await ScriptedCluster.StartAsync(nameServers: 1, queues: 1, "broker-a");
+        var (broker, renewals) = (cluster["broker-a"], 0);
+        broker.Content.Store(0, "long");
+        var (entered, open) = (new TaskCompletionSource(), new TaskCompletionSource());
+        await using var consumer = await RocketMQConsumer.StartAsync(Orderly(cluster, clock), async (_, _) =>
+        {
+            entered.TrySetResult();
+            await open.Task.WaitAsync(Eventually.LongestHold, CancellationToken.None);
+            return ConsumeResult.Success;
+        }, Ct);
+        await AdvanceAsync(clock, TimeSpan.FromSeconds(10), "a handler at work", () => entered.Task.IsCompleted);
+        await consumer.UnsubscribeAsync(ScriptedCluster.Topic, Ct);
+        await Eventually.TrueAsync("the queue's release", () => consumer.Assignment.All(static one => one.Topic != ScriptedCluster.Topic));
+        broker.Script = (_, request, work) =>
+        {
+            if (request.Code == RequestCode.LockBatchMq && Encoding.UTF8.GetString(request.Body.Span).Contains(ScriptedCluster.Topic))
+                Interlocked.Increment(ref renewals);
+            return work();
+        };
+
+        // They take 100 s, and a broker keeps a lock for 60 s.
+        await AdvanceAsync(clock, TimeSpan.FromMinutes(5), "five renewals", () => Volatile.Read(ref renewals) >= 5);
+        Assert.Equal(0, broker.Count(RequestCode.UnlockBatchMq));
+        open.SetResult();
+        await Eventually.TrueAsync("the end of the lock", () => broker.Count(RequestCode.UnlockBatchMq) == 1);
     }
 
     private static RocketMQConsumerOptions Orderly(ScriptedCluster cluster, TimeProvider clock) => cluster.Consumer() with

@@ -52,8 +52,10 @@ internal sealed class TestApplication : IAsyncDisposable
     public async ValueTask DisposeAsync()
     {
         if (_host is null) return;
-        await _host.StopAsync(Ct);
+        // A host that failed to create its services can't be stopped.
+        if (Services.GetRequiredService<IHostApplicationLifetime>().ApplicationStarted.IsCancellationRequested) await _host.StopAsync(Ct);
         await ((IAsyncDisposable)_host).DisposeAsync();
+        _host = null;
     }
 
     private sealed class Handler(ConcurrentQueue<RocketMQReceivedMessage> seen) : IRocketMQMessageHandler

@@ -37,9 +37,10 @@ internal sealed class ScriptedPops(Func<string, List<List<MessageRecord>>> queue
         if (!RequestHeader.TryRead<PopMessageRequestHeader>(request.ExtFields, out var header, out var problem))
             return request.CreateResponse(ResponseCode.SystemError, problem);
         var (queues, now, isOrder) = (queuesOf(header.Topic), Now, header.Order == true);
-        // A repeated attempt replaces its earlier answer.
-        foreach (var (key, earlier) in _out.Where(one => header.AttemptId is { } id && one.Value.AttemptId == id).ToList())
-            _out[key] = earlier with { VisibleAt = 0, Times = earlier.Times - 1 };
+        // A repeated attempt replaces its earlier answer in the queues that it asks for.
+        var asked = _out.Where(one => header.QueueId < 0 || one.Key.Queue == header.QueueId);
+        foreach (var (key, earlier) in asked.Where(one => header.AttemptId is { } id && one.Value.AttemptId == id).ToList())
+            _out[key] = earlier with { VisibleAt = 0, Times = earlier.Times - 1, AttemptId = null };
         if (header is { PollTime: > 0, AttemptId: { } attempt }) _waited.Add(attempt);
         var hasWaited = header.PollTime > 0 || _waited.Contains(header.AttemptId);
         var first = _turn++;

@@ -1,0 +1,173 @@
+using System.Collections.Concurrent;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Hosting;
+using RocketAspire.Client.Tests.Contract;
+using RocketAspire.TestSupport;
+
+namespace RocketAspire.Client.Tests.Integration;
+
+/// <summary>How the handlers of an application become members of their groups.</summary>
+public sealed class SeveralHandlersTests
+{
+    private static CancellationToken Ct => TestContext.Current.CancellationToken;
+
+    [Theory]
+    [InlineData(1)]
+    [InlineData(2)]
+    public async Task Handlers_of_one_group_make_one_member_for_each_time_that_they_are_added(int times)
+    {
+        await using var shop = await Shop.OpenAsync();
+        var app = await shop.StartAsync(builder =>
+        {
+            builder.Configuration["ConnectionStrings:alias"] = shop.Cluster.NameServers.Replace("127.0.0.1", "localhost");
+            for (var i = 0; i < times; i++)
+            {
+                builder.AddRocketMQConsumer<Handler<Paid>, Paid>("rocketmq", "shop", "Orders", "paid", static one => one.Concurrency = 3);
+                builder.AddRocketMQConsumer<Handler<Cancelled>, Cancelled>("alias", "shop", "Orders");
+                builder.AddRocketMQConsumer<Handler<Refunded>, Refunded>("rocketmq", "shop");
+            }
+        });
+        await shop.DeliverAsync(Shop.Events(1, 30));
+        Assert.Equal(30, shop.Done.Distinct().Count());
+        Assert.Equal(Enumerable.Repeat(3, times), (await RunningAsync(app, times)).Select(static member => member.Concurrency));
+    }
+
+    [Fact]
+    public async Task Groups_of_one_name_on_two_clusters_stay_apart()
+    {
+        await using Shop other = await Shop.OpenAsync(), shop = await Shop.OpenAsync();
+        await shop.StartAsync(builder =>
+        {
+            builder.Configuration["ConnectionStrings:other"] = other.Cluster.NameServers;
+            builder.AddRocketMQConsumer<Handler<Paid>, Paid>("rocketmq", "shop");
+            builder.AddRocketMQConsumer<Handler<Cancelled>, Cancelled>("other", "shop");
+        });
+        await shop.SendAsync(new Cancelled(1), new Paid(3));
+        await other.SendAsync(new Paid(2), new Cancelled(4));
+        await shop.DoneAsync(new Paid(3), new Cancelled(4));
+        Assert.Equal(2, shop.Begun.Count);
+    }
+
+    [Fact]
+    public async Task A_declared_tag_without_a_handler_is_logged_and_retried_and_reaches_no_other_handler()
+    {
+        await using var shop = await Shop.OpenAsync();
+        var app = await shop.StartAsync(
+            static builder =>
+            {
+                builder.AddRocketMQConsumer<Handler<Paid>, Paid>("rocketmq");
+                builder.AddRocketMQConsumer<Handler<Refunded>, Refunded>("rocketmq");
+            },
+            address: $"NameServers={shop.Cluster.NameServers};Group=shop;Subscriptions=\"Orders:paid||cancelled;Refunds:*\";MaxRetries=1");
+        Assert.Contains("no handler for Orders:cancelled of its configured subscriptions", app.Logs.ToString());
+        await shop.SendAsync(new Cancelled(1));
+        await shop.DeliverAsync(new Paid(3), new Refunded(5));
+        var dead = Assert.Single(await shop.DeadLettersAsync(1));
+        Assert.Equal("the group has no handler for the topic Orders and the tag cancelled", dead.DeadLetterReason);
+        Assert.Equal(2, app.Logs.ToString().Split('\n').Count(line => line.Contains($"no handler for message {dead.MessageId}")));
+        Assert.Equal(2, shop.Begun.Count);
+    }
+
+    [Fact]
+    public async Task A_group_that_is_declared_with_all_tags_subscribes_to_those_of_its_types_and_logs_one_line_for_the_topic()
+    {
+        await using var shop = await Shop.OpenAsync();
+        var app = await shop.StartAsync(
+            static builder => builder.AddRocketMQConsumer<Handler<Paid>, Paid>("rocketmq"),
+            address: $"NameServers={shop.Cluster.NameServers};Group=shop;Subscriptions=Orders:*;Ordered=true");
+        await shop.SendAsync(new Cancelled(1));
+        await shop.DeliverAsync(new Paid(3));
+        Assert.Single(shop.Begun);
+        Assert.Equal(["The consumer now reads 2 queues of Orders"], app.Logs.ToString().Split('\n').Where(line => line.Contains("queue")));
+    }
+
+    [Fact]
+    public async Task A_later_subscription_goes_to_the_only_handler_and_is_refused_among_several()
+    {
+        await using var shop = await Shop.OpenAsync();
+        var app = await shop.StartAsync(static builder =>
+        {
+            builder.AddRocketMQConsumer<Handler<Refunded>, Refunded>("rocketmq", "one", "Orders");
+            builder.AddRocketMQConsumer<Handler<Paid>, Paid>("rocketmq", "several");
+            builder.AddRocketMQConsumer<Handler<Cancelled>, Cancelled>("rocketmq", "several");
+        });
+        var members = (await RunningAsync(app, 2)).ToDictionary(static member => member.Group);
+        await members["one"].SubscribeAsync("Refunds", Ct);
+        await shop.DeliverAsync(new Refunded(1));
+        await members["several"].SubscribeAsync(TopicSubscription.Tags("Orders", "paid"), Ct);
+        await Assert.ThrowsAsync<InvalidOperationException>(async () => await members["several"].SubscribeAsync("Refunds", Ct));
+    }
+
+    [Fact]
+    public async Task The_retry_of_a_dead_letter_returns_to_the_handler_of_the_dead_letters()
+    {
+        await using var shop = await Shop.OpenAsync();
+        await shop.StartAsync(
+            static builder => builder.AddRocketMQConsumer<Handler<Paid>, Paid>("rocketmq", "shop", static one => one.MaxReconsumeTimes = 0),
+            static (_, _) => throw new InvalidOperationException());
+        await shop.SendAsync(new Paid(1));
+        await shop.DeadLettersAsync(1);
+        await shop.StartAsync(
+            static builder => builder.AddRocketMQConsumer<Handler<Paid>, Paid>("rocketmq", "repairs", "%DLQ%shop"),
+            (_, _) => shop.Begun.Count == 2 ? throw new InvalidOperationException() : Task.CompletedTask);
+        await shop.DoneAsync(new Paid(1));
+        Assert.Equal(3, shop.Begun.Count);
+    }
+
+    [Fact]
+    public async Task Each_handler_keeps_its_batch_size_and_interceptors()
+    {
+        await using var shop = await Shop.OpenAsync();
+        var (paid, cancelled) = (new Calls(), new Calls());
+        ShopEvent[] events = [.. Enumerable.Range(1, 6).SelectMany(static i => (ShopEvent[])[new Paid(2 * i), new Cancelled(2 * i)])];
+        await shop.SendAsync(events);
+        await shop.Cluster.ReadAsync("Orders", events.Length);
+        await shop.StartAsync(builder =>
+        {
+            builder.AddRocketMQBatchConsumer<Handler<Paid>, Paid>(
+                "rocketmq", "shop", configureOptions: (_, options) => options with { Interceptors = [paid], Concurrency = 1 });
+            builder.AddRocketMQBatchConsumer<Handler<Cancelled>, Cancelled>(
+                "rocketmq", "shop", configureOptions: (_, options) => options with { Interceptors = [cancelled], ConsumeBatchSize = 4 });
+        });
+        await shop.DoneAsync(events);
+        Assert.Equal([6], paid);
+        Assert.Equal([4, 2], cancelled);
+    }
+
+    [Fact]
+    public async Task All_consumers_stop_together_and_begin_no_further_message()
+    {
+        await using var shop = await Shop.OpenAsync();
+        var open = new TaskCompletionSource();
+        await shop.SendAsync(new Paid(1), new Paid(3));
+        var app = await shop.StartAsync(
+            static builder =>
+            {
+                for (var i = 0; i < 3; i++)
+                {
+                    builder.AddRocketMQConsumer<Handler<Paid>, Paid>("rocketmq", $"group-{i}", configureOptions: static (_, options) =>
+                        options with { Concurrency = 1, StopGrace = Eventually.LongestHold });
+                }
+            },
+            (_, token) => open.Task.WaitAsync(token));
+        var members = await RunningAsync(app, 3);
+        await Eventually.TrueAsync("three handlers", () => shop.Begun.Count == 3);
+        var stopping = app.DisposeAsync();
+        await Eventually.TrueAsync("an end of fetching", () => members.All(static one => one.Queues.All(static queue => queue.IsPaused)));
+        open.SetResult();
+        await stopping;
+        Assert.Equal((3, 3), (shop.Begun.Count, shop.Done.Count));
+    }
+
+    private static async Task<IReadOnlyList<RocketMQConsumer>> RunningAsync(TestApplication app, int count)
+    {
+        var consumers = app.Services.GetRequiredService<IRocketMQConsumers>();
+        await Eventually.TrueAsync($"{count} members", () => consumers.Running.Count >= count);
+        return consumers.Running;
+    }
+
+    private sealed class Calls : ConcurrentQueue<int>, IDeliveryInterceptor
+    {
+        public void BeforeDelivery(DeliveryContext delivery) => Enqueue(delivery.Messages.Count);
+    }
+}
