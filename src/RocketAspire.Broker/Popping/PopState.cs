@@ -33,8 +33,9 @@ internal sealed class PopState
     {
         lock (_gate)
         {
+            // A client may hide a finished message again, in place of its retry. The messages after it stay finished.
             return _queues.TryGetValue((topic, group, queueId), out var queue) && queue.Next >= 0 && queue.Next >= committed
-                ? new(Math.Max(queue.DoneUpTo, committed), queue.Next, queue.InFlight)
+                ? new(Math.Max(queue.DoneUpTo, Math.Min(committed, queue.Next - queue.InFlight)), queue.Next, queue.InFlight)
                 : null;
         }
     }

@@ -8,8 +8,8 @@ internal sealed class RetryDelays(RocketMQClient client)
 {
     private static readonly TimeSpan MaxAge = TimeSpan.FromMinutes(10);
 
-    private readonly BrokerFacts<bool> _timers = new(client.Time, queue => AskForTimersAsync(client, queue));
-    private readonly BrokerFacts<long[]> _levels = new(client.Time, queue => AskForLevelsAsync(client, queue));
+    private readonly BrokerAnswers<bool> _timers = new(client.Time, queue => AskForTimersAsync(client, queue));
+    private readonly BrokerAnswers<long[]> _levels = new(client.Time, queue => AskForLevelsAsync(client, queue));
 
     /// <summary>Brokers offer pop only with timers.</summary>
     public ValueTask<bool> HasTimersAsync(RocketMQReceivedMessage message) =>

@@ -17,7 +17,7 @@ internal sealed class RetryLimit(RocketMQClient client, string group, int? confi
     private static readonly TimeSpan RefusalAge = TimeSpan.FromHours(1);
     private static readonly SubscriptionGroupConfig Hidden = new() { RetryMaxTimes = Default };
 
-    private readonly BrokerFacts<SubscriptionGroupConfig?> _groups = new(client.Time, queue => AskAsync(client, group, queue.BrokerName));
+    private readonly BrokerAnswers<SubscriptionGroupConfig?> _groups = new(client.Time, queue => AskAsync(client, group, queue.BrokerName));
 
     /// <summary>Null while the broker doesn't answer: the message then gets another attempt.</summary>
     public async ValueTask<int?> OfAsync(MessageQueue queue) =>

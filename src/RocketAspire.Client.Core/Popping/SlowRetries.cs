@@ -13,7 +13,7 @@ namespace RocketAspire.Client.Popping;
 internal sealed class SlowRetries(PopSession session, ILogger logger)
 {
     // A retry that ends within this time costs no further request.
-    private static readonly TimeSpan Patience = TimeSpan.FromMilliseconds(50);
+    private static readonly TimeSpan MoveDelay = TimeSpan.FromMilliseconds(50);
     private static readonly TimeSpan FailureDelay = TimeSpan.FromSeconds(1);
 
     // The broker must keep the original for as long as it stands in for the retry. By default it keeps messages for two or three days.
@@ -23,7 +23,7 @@ internal sealed class SlowRetries(PopSession session, ILogger logger)
 
     private async Task WatchAsync(PopLease lease)
     {
-        for (var delay = Patience; ; delay *= 2)
+        for (var delay = MoveDelay; ; delay *= 2)
         {
             await Task.Delay(delay, session.Client.Time).ConfigureAwait(false);
             if (lease.IsSettled || lease.IsExpired || lease.Message.Finished || lease.Source.IsRetired) return;

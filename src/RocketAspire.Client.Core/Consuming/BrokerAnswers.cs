@@ -2,7 +2,7 @@ namespace RocketAspire.Client.Consuming;
 
 /// <summary>Keeps one fact about each broker group for a while. Concurrent callers share one question.</summary>
 /// <param name="ask">Returns the fact with its lifetime.</param>
-internal sealed class BrokerFacts<T>(TimeProvider time, Func<MessageQueue, Task<(T Fact, TimeSpan Lifetime)>> ask)
+internal sealed class BrokerAnswers<T>(TimeProvider time, Func<MessageQueue, Task<(T Fact, TimeSpan Lifetime)>> ask)
 {
     private readonly Lock _gate = new();
     private readonly Dictionary<string, (Task<(T Fact, TimeSpan Lifetime)> Answer, long AskedAt)> _known = new(StringComparer.Ordinal);
