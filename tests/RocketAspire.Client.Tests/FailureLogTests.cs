@@ -57,4 +57,19 @@ public sealed class FailureLogTests
             }
         }
     }
+
+    [Fact]
+    public async Task A_broker_that_leaves_the_routes_is_reported_once_and_so_is_its_return()
+    {
+        await using var cluster = await EmbeddedCluster.StartAsync("broker-a", "broker-b");
+        using var logs = new CollectedLogs();
+        await using var producer = await RocketMQProducer.StartAsync(cluster.Producer() with { LoggerFactory = logs }, Ct);
+        for (var i = 0; i < 2; i++) await producer.GetQueuesAsync(await cluster.TopicAsync(), Ct);
+
+        await cluster.StopBrokerAsync("broker-b");
+        await Eventually.TrueAsync("the warning", () => logs.Warnings.Count > 0);
+        await cluster.StartBrokerAsync("broker-b");
+        await Eventually.TrueAsync("the end", () => logs.Contains("has ended"));
+        Assert.Single(logs.Warnings);
+    }
 }

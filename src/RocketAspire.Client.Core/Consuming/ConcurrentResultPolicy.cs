@@ -1,5 +1,4 @@
 using Microsoft.Extensions.Logging;
-using RocketAspire.Client.Common;
 
 namespace RocketAspire.Client.Consuming;
 
@@ -55,12 +54,29 @@ internal sealed class ConcurrentResultPolicy(
                 left.Add(message);
         }
 
-        if (left.Count > 0) DelayedAction.Run(time, SendBack.FallbackDelay(result), () => Retry(queue, left, pool));
+        if (left.Count > 0) _ = RetryAsync(queue, left, result, pool);
         return done;
     }
 
-    private static void Retry(ConsumerQueue queue, List<RocketMQReceivedMessage> messages, DeliveryPool<ConsumerQueue> pool)
+    /// <summary>A message that waits here holds back its queue's progress, so during a long delay the brokers are asked again.</summary>
+    private async Task RetryAsync(
+        ConsumerQueue queue, List<RocketMQReceivedMessage> messages, ConsumeResult result, DeliveryPool<ConsumerQueue> pool)
     {
+        var (left, pause) = (SendBack.FallbackDelay(result), SendBack.FallbackDelay(ConsumeResult.RetryLater));
+        for (; left > pause; pause *= 2)
+        {
+            await Task.Delay(pause, time).ConfigureAwait(false);
+            left -= pause;
+            foreach (var message in messages.Where(message => !message.Finished && !queue.IsDropped))
+            {
+                var rest = ConsumeResult.RetryAfter(left) with { Unreadable = result.Unreadable };
+                if (await sendBack.TryAsync(message, rest.For(message), null).ConfigureAwait(false)) queue.Finish([message], offsets);
+            }
+
+            if (queue.IsDropped || messages.TrueForAll(static message => message.Finished)) return;
+        }
+
+        await Task.Delay(left, time).ConfigureAwait(false);
         foreach (var message in messages) message.ReconsumeTimes++;
         queue.Return(messages);
         pool.Offer(queue);

@@ -3,6 +3,9 @@ namespace RocketAspire.Client.Consuming;
 /// <summary>Tells a consumer which of an application's handlers gets a message.</summary>
 internal interface IHandlerRoutes
 {
+    /// <summary>The batch size of the handler that takes the fewest messages at once.</summary>
+    int SmallestBatch { get; }
+
     /// <summary>
     /// Returns the options of the message's handler, whose batch size and interceptors apply. Each handler has one instance of its own.
     /// Null: the message has no handler.

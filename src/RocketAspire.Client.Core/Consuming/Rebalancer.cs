@@ -24,6 +24,7 @@ internal sealed class Rebalancer : IAsyncDisposable
     private readonly WakeableLoop _loop;
     private IReadOnlyList<string> _members = [];
     private int _failedRounds;
+    private long _closedAt;
 
     // Topics that were logged as missing. Only the loop accesses it.
     private readonly HashSet<string> _missing = new(StringComparer.Ordinal);
@@ -57,6 +58,7 @@ internal sealed class Rebalancer : IAsyncDisposable
     public void Start()
     {
         _client.Routes.Changed += _loop.Wake;
+        _client.Connection.ConnectionClosed += OnConnectionClosed;
         _loop.Start(TimeSpan.Zero);
     }
 
@@ -65,8 +67,18 @@ internal sealed class Rebalancer : IAsyncDisposable
     public async ValueTask DisposeAsync()
     {
         _client.Routes.Changed -= _loop.Wake;
+        _client.Connection.ConnectionClosed -= OnConnectionClosed;
         await _loop.DisposeAsync().ConfigureAwait(false);
         Settled.Cancel();
+    }
+
+    /// <summary>
+    /// A dead connection may have swallowed the notice of a changed group. The pause keeps a node that closes each connection at once from
+    /// driving the loop.
+    /// </summary>
+    private void OnConnectionClosed(string address)
+    {
+        if (_client.Time.GetElapsedTime(Interlocked.Exchange(ref _closedAt, _client.Time.GetTimestamp())) > RetryDelay) _loop.Wake();
     }
 
     private async Task<TimeSpan> RoundAsync(CancellationToken cancellationToken)

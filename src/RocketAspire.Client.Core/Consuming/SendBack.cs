@@ -212,8 +212,9 @@ internal sealed class SendBack(RocketMQClient client, int? maxReconsumeTimes, st
         // RocketMQ 4 would delay a dead letter too.
         if (!deadLetter) properties[MessageProperties.Delay] = level.ToString(CultureInfo.InvariantCulture);
         if (reason is not null) properties[DeadLetters.ReasonProperty] = reason;
-        // RocketMQ 4 applies a limit to a copy one retry early. The group's limit applies when the copy fails.
-        return Copy(message, properties, message.ReconsumeTimes + 1, deadLetter ? 0 : int.MaxValue);
+        // RocketMQ 4 applies a limit to a copy one retry early, so the group's limit applies only beyond the usual one.
+        int? limit = deadLetter ? 0 : maxReconsumeTimes is null && message.ReconsumeTimes >= RetryLimit.Default ? null : int.MaxValue;
+        return Copy(message, properties, message.ReconsumeTimes + 1, limit);
     }
 
     /// <param name="limit">The broker moves the copy to the dead letter topic when <paramref name="count"/> exceeds this value.</param>

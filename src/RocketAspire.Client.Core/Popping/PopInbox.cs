@@ -25,6 +25,7 @@ internal sealed class PopInbox(
     private readonly SemaphoreSlim _line = new(1, 1);
     private readonly ChangeSignal _changed = new();
     private readonly string _retryTopic = TopicNames.Retry(session.Settings.Group);
+    private readonly int _batchSize = options.Routes?.SmallestBatch ?? options.ConsumeBatchSize;
     private volatile bool _isClosed;
     private int _inHand;
     private int _reserved;
@@ -32,8 +33,8 @@ internal sealed class PopInbox(
     /// <summary>Free places: for messages or, in order, for queues.</summary>
     private long Room => _isClosed ? 0 : -Volatile.Read(ref _reserved) + (options.Orderly
         ? options.Concurrency + hung() - _queues.Count(static pair => pair.Value.IsBusy)
-        : options.ConsumeBatchSize > 1 && _queues.Sum(static pair => pair.Value.Running) >= options.Concurrency + hung() ? 0
-        : ((long)options.Concurrency * options.ConsumeBatchSize) - Volatile.Read(ref _inHand));
+        : _batchSize > 1 && _queues.Sum(static pair => pair.Value.Running) >= options.Concurrency + hung() ? 0
+        : ((long)options.Concurrency * _batchSize) - Volatile.Read(ref _inHand));
 
     /// <summary>Whether a pop may take messages of this queue now.</summary>
     public bool Wants(MessageQueue queue) =>

@@ -251,7 +251,10 @@ internal sealed class PopSource(PopSession session, string topic, string brokerN
         var first = await AskAsync(ask with { Max = 1 }).ConfigureAwait(false);
         if (first.Popped is not [var head] || Backlog == 0 || ask.Max == 1 || IsRetired) return first;
         var (backlog, started) = (Backlog, _client.Time.GetTimestamp());
+        // However the second pop fails, the first one has locked the queue.
+        _lostAttempts[head.Record.QueueId] = ask.AttemptId!;
         var more = await AskAsync(ask with { Wait = TimeSpan.Zero, QueueId = head.Record.QueueId, Repeated = 1 }).ConfigureAwait(false);
+        _lostAttempts.Remove(head.Record.QueueId);
         Backlog = Math.Max(0, backlog - Math.Max(0, more.Popped.Count - 1));
         HasMore = Backlog > 0;
         return more.Popped.Count > 0 ? more : (first.Popped, first.Age + _client.Time.GetElapsedTime(started));

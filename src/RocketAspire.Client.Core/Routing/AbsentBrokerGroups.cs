@@ -23,6 +23,8 @@ internal sealed class AbsentBrokerGroups
 
     public static AbsentBrokerGroups None { get; } = new();
 
+    public ICollection<string> Names => _groups.Keys;
+
     /// <summary>Queues of the groups that the route omits.</summary>
     public IEnumerable<QueueData> MissingFromRoute =>
         _groups.Values.Where(static group => group.IsMissingFromRoute).Select(static group => group.Queues);

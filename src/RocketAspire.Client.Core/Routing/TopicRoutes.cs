@@ -205,6 +205,7 @@ internal sealed class TopicRoutes : IAsyncDisposable
             else
             {
                 var absent = AbsentBrokerGroups.Of(route, old?.Queues.Route, old?.Absent ?? AbsentBrokerGroups.None, _time);
+                if (!PopTopics.IsRetry(topic)) ReportAbsent(topic, absent, old?.Absent ?? AbsentBrokerGroups.None);
                 isIncomplete = !absent.HasSameNames(old?.Absent ?? AbsentBrokerGroups.None);
                 changed = old is null || isIncomplete || !IsSame(old.Queues.Route, route);
                 var queues = changed ? RoutedQueues.Of(topic, route, absent: absent) : old!.Queues;
@@ -218,6 +219,17 @@ internal sealed class TopicRoutes : IAsyncDisposable
         if (changed) Changed?.Invoke();
         // An absent broker shortens the interval of the queries.
         if (isIncomplete) _poll.Wake();
+    }
+
+    /// <summary>No request fails for a broker that the route has lost, although its messages wait.</summary>
+    private void ReportAbsent(string topic, AbsentBrokerGroups absent, AbsentBrokerGroups before)
+    {
+        foreach (var name in absent.Names.Union(before.Names))
+        {
+            var work = $"finding the master of {name} for {topic}";
+            if (absent.Names.Contains(name)) _failures.Failed(work, "the name servers no longer list it");
+            else _failures.Ended(work);
+        }
     }
 
     /// <summary>Merges the brokers of all routes. The newest route overrides older ones.</summary>

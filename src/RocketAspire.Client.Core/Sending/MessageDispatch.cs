@@ -322,7 +322,7 @@ internal sealed class MessageDispatch(RocketMQClient client, RocketMQProducerOpt
         var waits = SendCodes.AskToWait(answer.Code, answer.Remark);
         var refusal = new SendAttempt(queue.BrokerName, address, answer.Code, answer.Remark ?? "no reason given")
         {
-            MayBeStored = !waits && !SendCodes.NotStored.Contains(answer.Code),
+            MayBeStored = !SendCodes.NotStored.Contains(answer.Code),
         };
         return FailedAsync(message, state, refusal, refused, waits, cancellationToken);
     }

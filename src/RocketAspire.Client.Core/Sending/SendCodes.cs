@@ -35,12 +35,7 @@ internal static class SendCodes
     ]);
 
     /// <summary>The broker has stored nothing, and may soon accept the message.</summary>
-    /// <remarks>Apache 4.9 reports a busy page cache as SYSTEM_ERROR.</remarks>
-    public static bool AskToWait(int code, string? remark) => code switch
-    {
-        ResponseCode.ServiceNotAvailable or ResponseCode.GoAway => true,
-        ResponseCode.SystemBusy => remark != BusyInTest,
-        ResponseCode.SystemError => remark?.StartsWith("[PC_SYNCHRONIZED]", StringComparison.Ordinal) == true,
-        _ => false,
-    };
+    /// <remarks>Apache 4.9 also says "busy" with SYSTEM_ERROR, but a DLedger leader may have appended the message by then.</remarks>
+    public static bool AskToWait(int code, string? remark) =>
+        code is ResponseCode.ServiceNotAvailable or ResponseCode.GoAway || (code == ResponseCode.SystemBusy && remark != BusyInTest);
 }

@@ -22,6 +22,8 @@ internal sealed class HostedMember(
 
     public RocketMQConsumerOptions Options => options;
 
+    public int SmallestBatch => _targets.Min(static target => target.Options.ConsumeBatchSize);
+
     /// <summary>The connection whose health check reports this member.</summary>
     public string ConnectionName => (handlers.Find(static one => !one.Settings.DisableHealthChecks) ?? handlers[0]).Call.Settings.Name;
 
