@@ -69,8 +69,9 @@ public sealed class JsonPayloadSerializer : IPayloadSerializer
     internal void Check<T>() => TypeInfo<T>(_options.Value.Given);
 
     /// <summary>System.Text.Json by itself writes only the members of the declared type.</summary>
-    private static JsonTypeInfo WriterOf(Type declared, Type actual, JsonSerializerOptions options)
+    internal static JsonTypeInfo WriterOf(Type declared, Type actual, JsonSerializerOptions options)
     {
+        if (declared != actual && options.TryGetTypeInfo(declared, out var ofBase) && ofBase.PolymorphismOptions is not null) return ofBase;
         // Handlers read a bound type, whatever the sender's variable is.
         declared = TypeBinding.Of(actual)?.Type ?? declared;
         if (declared == actual || !options.TryGetTypeInfo(declared, out var ofDeclared)) return options.GetTypeInfo(actual);

@@ -1,6 +1,7 @@
 using System.Collections.ObjectModel;
 using System.Diagnostics.CodeAnalysis;
 using System.Text.Json;
+using System.Text.Json.Serialization;
 using System.Text.Json.Serialization.Metadata;
 using RocketAspire.Client.Messages;
 
@@ -32,9 +33,16 @@ public sealed record RocketMQMessage
     /// <summary>A message whose body holds a payload as JSON; needs no reflection.</summary>
     /// <param name="topic">The topic without its namespace.</param>
     /// <param name="payload">What consumers get by <see cref="RocketMQReceivedMessage.Read{T}(JsonTypeInfo{T})"/>.</param>
-    /// <param name="typeInfo">From a generated <see cref="System.Text.Json.Serialization.JsonSerializerContext"/>.</param>
-    public static RocketMQMessage Of<T>(string topic, T payload, JsonTypeInfo<T> typeInfo) =>
-        new(topic, JsonSerializer.SerializeToUtf8Bytes(payload, typeInfo)) { Tag = TypeBinding.Of(payload?.GetType())?.Tag };
+    /// <param name="typeInfo">From a generated <see cref="JsonSerializerContext"/>.</param>
+    public static RocketMQMessage Of<T>(string topic, T payload, JsonTypeInfo<T> typeInfo)
+    {
+        ArgumentNullException.ThrowIfNull(typeInfo);
+        var actual = payload?.GetType() ?? typeof(T);
+        // Only a generated context can describe a derived type. Other descriptions are followed exactly.
+        var writer = !typeof(T).IsValueType && typeInfo.Options.TypeInfoResolver is JsonSerializerContext context
+            && context.GetTypeInfo(typeof(T)) == typeInfo ? JsonPayloadSerializer.WriterOf(typeof(T), actual, typeInfo.Options) : typeInfo;
+        return new(topic, JsonSerializer.SerializeToUtf8Bytes(payload, writer)) { Tag = TypeBinding.Of(actual)?.Tag };
+    }
 
     public required string Topic { get; init; }
 

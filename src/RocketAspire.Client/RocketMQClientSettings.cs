@@ -1,3 +1,4 @@
+using System.Runtime.CompilerServices;
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.Logging;
 using RocketAspire.Client.Common;
@@ -62,7 +63,7 @@ public class RocketMQClientSettings
     public string? TlsKeyPath { get; set; }
 
     /// <summary>Accepts every certificate, as Apache's client does by default. Use it for self-signed certificates.</summary>
-    public bool TlsTrustAny { get; set; }
+    public bool TlsTrustAny { get; set => field = Assign(value); }
 
     /// <summary>The timeout of one request; null: 3 s.</summary>
     public TimeSpan? RequestTimeout { get; set; }
@@ -92,6 +93,9 @@ public class RocketMQClientSettings
     /// <summary>The names of all configured connection strings, for error messages; null: the settings come from code.</summary>
     internal IReadOnlyList<string>? OtherNames { get; set; }
 
+    /// <summary>Settings that code has assigned. Their values alone don't show an assigned default.</summary>
+    internal HashSet<string> Assigned { get; } = [];
+
     /// <summary>Signs requests with credentials that change. See <see cref="RocketMQClientOptions.CredentialsProvider"/>.</summary>
     public void UseCredentials(Func<CancellationToken, ValueTask<AclCredentials>> provider) => CredentialsProvider = provider;
 
@@ -117,6 +121,12 @@ public class RocketMQClientSettings
         {
             throw new InvalidOperationException($"{e.Message} ({ConfigurationHint})", e);
         }
+    }
+
+    private protected T Assign<T>(T value, [CallerMemberName] string name = "")
+    {
+        Assigned.Add(name);
+        return value;
     }
 
     private string Existing() =>

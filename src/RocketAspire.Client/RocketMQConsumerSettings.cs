@@ -1,5 +1,4 @@
 using System.Diagnostics.CodeAnalysis;
-using System.Runtime.CompilerServices;
 using Microsoft.Extensions.DependencyInjection;
 using RocketAspire.Client.DependencyInjection;
 
@@ -33,7 +32,7 @@ public sealed class RocketMQConsumerSettings : RocketMQClientSettings, IGroupSet
     public ConsumeFromWhere ConsumeFromWhere { get; set => field = Assign(value); }
 
     /// <summary>The number of handlers that run in parallel; null: 20.</summary>
-    public int? Concurrency { get; set; }
+    public int? Concurrency { get; set => field = value is null ? null : Assign(value); }
 
     /// <summary>Runs each handler on a thread of its own, for handlers that block.</summary>
     public bool SynchronousHandlers { get; set; }
@@ -42,16 +41,13 @@ public sealed class RocketMQConsumerSettings : RocketMQClientSettings, IGroupSet
     public int? PrefetchCount { get; set; }
 
     /// <summary>The number of retries before a message moves to the dead letter topic.</summary>
-    public int? MaxReconsumeTimes { get; set; }
+    public int? MaxReconsumeTimes { get; set => field = value is null ? null : Assign(value); }
 
     /// <summary>The handler's timeout; null: 15 minutes.</summary>
     public TimeSpan? ConsumeTimeout { get; set; }
 
     /// <summary>Each entry wraps what comes after it.</summary>
     internal List<Func<RocketMQHandlerDelegate, RocketMQHandlerDelegate>> Middleware { get; } = [];
-
-    /// <summary>Settings that code has assigned. Their values alone don't show an assigned default.</summary>
-    internal HashSet<string> Assigned { get; } = [];
 
     /// <summary>Runs middleware around this registration's handler. The first one that is added is the outermost.</summary>
     /// <typeparam name="T">Comes from the handler's scope, or is created there for each call unless it is registered.</typeparam>
@@ -80,12 +76,6 @@ public sealed class RocketMQConsumerSettings : RocketMQClientSettings, IGroupSet
         ArgumentNullException.ThrowIfNull(middleware);
         Middleware.Add(next => (context, cancellationToken) => middleware(context, next, cancellationToken));
         return this;
-    }
-
-    private T Assign<T>(T value, [CallerMemberName] string name = "")
-    {
-        Assigned.Add(name);
-        return value;
     }
 }
 

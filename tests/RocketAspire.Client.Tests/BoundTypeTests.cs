@@ -32,11 +32,15 @@ public sealed partial class BoundTypeTests
         Assert.Equal("""{"number":3}""", Text(RocketMQMessage.Of<INumbered>("T", new Explicit())));
         Assert.Equal("""{"$type":"card"}""", Text(RocketMQMessage.Of<Payment>("T", new Card())));
         Assert.Equal("""{"$type":"card"}""", Text(RocketMQMessage.Of("T", new Card())));
+        Assert.Equal("""{"$type":"cash"}""", Text(RocketMQMessage.Of<Payment>("T", new Cash())));
     }
 
     [Fact]
-    public void A_context_that_knows_only_the_base_type_fails_instead_of_writing_nothing() =>
+    public void A_context_that_knows_only_the_base_type_fails_instead_of_writing_nothing()
+    {
         Assert.Throws<NotSupportedException>(() => new JsonPayloadSerializer(OnlyBase.Default).Serialize<Empty>(new Plain(1, 2)));
+        Assert.Throws<NotSupportedException>(() => RocketMQMessage.Of("T", new Plain(1, 2), OnlyBase.Default.Empty));
+    }
 
     private static string Text(RocketMQMessage message) => Encoding.UTF8.GetString(message.Body.Span);
 
@@ -51,9 +55,13 @@ public sealed partial class BoundTypeTests
 
     [RocketMQTopic("Payments")]
     [JsonDerivedType(typeof(Card), "card")]
+    [JsonDerivedType(typeof(Cash), "cash")]
     private abstract record Payment;
 
     private sealed record Card : Payment;
+
+    [RocketMQTopic("Payments", "cash")]
+    private sealed record Cash : Payment;
 
     [RocketMQTopic("Orders", "a || b")]
     private sealed record TwoTags;

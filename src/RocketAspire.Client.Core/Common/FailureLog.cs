@@ -19,8 +19,14 @@ internal sealed class FailureLog(TimeProvider time, ILogger logger)
     private readonly Lock _gate = new();
     private readonly Dictionary<string, Failure> _failures = new(StringComparer.Ordinal);
 
-    /// <summary>The name of a group's pulls or pops, by which the health check finds their failure.</summary>
+    /// <summary>Names work without which a group gets no messages, so that the health check finds its failure.</summary>
     public static string Reading(string group, string topic, string brokerName) => $"reading {topic} from {brokerName} for group {group}";
+
+    /// <inheritdoc cref="Reading"/>
+    public static string Locking(string group, string brokerName) => $"changing the queue locks of group {group} at {brokerName}";
+
+    /// <inheritdoc cref="Reading"/>
+    public static string Assigning(string group, string topic) => $"assigning the queues of {topic} in group {group}";
 
     /// <summary>Notes a failed request to a broker. The heartbeats report a broker that doesn't answer, and notice its return.</summary>
     public void RequestFailed(string work, Exception error)

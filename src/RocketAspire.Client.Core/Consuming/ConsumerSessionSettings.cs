@@ -70,8 +70,10 @@ internal sealed record ConsumerSessionSettings
                 NotesProgress: true,
                 CommitsByPull: clustering,
                 options.ConsumeFromWhere,
-                options.ConsumeFromTime ?? options.Time.GetUtcNow().AddMinutes(-30)
-            ),
+                options.ConsumeFromTime ?? options.Time.GetUtcNow().AddMinutes(-30))
+            {
+                Routes = options.Routes,
+            },
             Rebalance = options.Pop ? null
                 : new RebalanceSettings(options.MessageModel, options.AllocateStrategy, options.RebalanceInterval),
             PersistInterval = options.PersistInterval,

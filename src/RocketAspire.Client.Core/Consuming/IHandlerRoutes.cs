@@ -12,6 +12,12 @@ internal interface IHandlerRoutes
     /// </summary>
     RocketMQConsumerOptions? OptionsOf(RocketMQReceivedMessage message);
 
+    /// <summary>
+    /// Whether a subscription without tags leaves this message out, because it has the tag of another type. Brokers can't filter for some
+    /// tags and for messages without one.
+    /// </summary>
+    bool Skips(RocketMQReceivedMessage message);
+
     /// <summary>Called before the running consumer adds or changes a subscription.</summary>
     /// <exception cref="InvalidOperationException">The subscription's messages would have no handler.</exception>
     void Subscribing(TopicSubscription subscription);

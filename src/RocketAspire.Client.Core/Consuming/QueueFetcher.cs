@@ -2,6 +2,7 @@ using Microsoft.Extensions.Logging;
 using RocketAspire.Client.Common;
 using RocketAspire.Protocol.Bodies;
 using RocketAspire.Protocol.Headers;
+using RocketAspire.Protocol.Messages;
 using RocketAspire.Protocol.Remoting;
 
 namespace RocketAspire.Client.Consuming;
@@ -23,7 +24,17 @@ internal sealed record FetchSettings(
     bool CommitsByPull,
     ConsumeFromWhere From,
     DateTimeOffset FromTime
-);
+)
+{
+    /// <summary>Null: one handler or reader gets all messages.</summary>
+    public IHandlerRoutes? Routes { get; init; }
+
+    /// <summary>Whether the application gets a message that a broker has returned. Brokers compare only the hash codes of tags.</summary>
+    public bool Selects(SubscriptionData subscription, RocketMQReceivedMessage message) =>
+        subscription is { IsTagType: true, Tags.Count: > 0 }
+            ? subscription.Tags.Contains(message.Tag)
+            : Routes is null || PopTopics.IsRetry(subscription.Topic) || !Routes.Skips(message);
+}
 
 /// <summary>
 /// Fetches one queue's messages until the queue is dropped: waits for room, pulls (the broker holds the pull while it has no messages), and

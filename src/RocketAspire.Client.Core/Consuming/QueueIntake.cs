@@ -7,16 +7,13 @@ internal sealed class QueueIntake(
     ConsumerQueue queue, FetchSettings settings, SubscriptionData subscription, IOffsetStore offsets, ConsumerCounters counters,
     Action<ConsumerQueue> arrived)
 {
-    private readonly HashSet<string>? _tags = subscription is { IsTagType: true, Tags.Count: > 0 } ? [.. subscription.Tags] : null;
-
     public void Take(long asked, PullResult result, TimeSpan took)
     {
         var messages = new List<RocketMQReceivedMessage>(result.Messages.Count);
         foreach (var record in result.Messages)
         {
             var message = new RocketMQReceivedMessage(record, queue.Queue.BrokerName, settings.Namespace, queue.Queue, settings.Group);
-            // The broker compares only the tags' hash codes.
-            if (_tags is null || (message.Tag is { } tag && _tags.Contains(tag))) messages.Add(message);
+            if (settings.Selects(subscription, message)) messages.Add(message);
         }
 
         if (!queue.Put(asked, messages, result.NextBeginOffset)) return;

@@ -65,5 +65,5 @@ internal sealed class QueueLocks(ConsumerGroupCalls calls, TimeProvider time, Fa
         }
     }
 
-    private string Locking(string brokerName) => $"changing the queue locks of group {calls.Group} at {brokerName}";
+    private string Locking(string brokerName) => FailureLog.Locking(calls.Group, brokerName);
 }

@@ -106,7 +106,7 @@ internal sealed class Rebalancer : IAsyncDisposable
     /// <summary>False: the members or some queues aren't available yet.</summary>
     private async ValueTask<bool> RebalanceAsync(string topic, CancellationToken cancellationToken)
     {
-        var work = $"assigning the queues of {topic} in group {_calls.Group}";
+        var work = FailureLog.Assigning(_calls.Group, topic);
         RoutedQueues? queues;
         try
         {

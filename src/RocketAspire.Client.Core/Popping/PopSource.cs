@@ -161,9 +161,6 @@ internal sealed class PopSource(PopSession session, string topic, string brokerN
         else if (_refusedSettlement?.Topic == queue.Topic) _refusedSettlement = null;
     }
 
-    public static bool Selects(SubscriptionData subscription, RocketMQReceivedMessage message) =>
-        subscription is not { IsTagType: true, Tags.Count: > 0 } || subscription.Tags.Contains(message.Tag);
-
     /// <summary>All callers share one attempt. After a failure the next caller makes another.</summary>
     private Task StartAsync()
     {
@@ -333,7 +330,7 @@ internal sealed class PopSource(PopSession session, string topic, string brokerN
         return session.Request(RequestCode.PopMessage, header.ToExtFields().For(brokerName));
     }
 
-    /// <summary>Brokers compare only the hash codes of tags. This acknowledges the messages whose tags aren't subscribed to.</summary>
+    /// <summary>Acknowledges the messages whose tags aren't subscribed to.</summary>
     private List<PopLease> Select(SubscriptionData subscription, List<PoppedMessage> popped, TimeSpan age)
     {
         var (leases, pop) = (new List<PopLease>(popped.Count), new object());
@@ -345,7 +342,7 @@ internal sealed class PopSource(PopSession session, string topic, string brokerN
                 ReconsumeTimes = reconsumeTimes,
             };
             var lease = new PopLease(session, this, pop, message, handle, age);
-            if (Selects(subscription, message)) leases.Add(lease);
+            if (session.Settings.Fetch.Selects(subscription, message)) leases.Add(lease);
             else session.Returns.Skip(lease);
         }
 

@@ -45,7 +45,7 @@ internal sealed class SlowRetries(PopSession session, ILogger logger)
     {
         // Only a pop of its topic would bring the original again.
         var isSubscribed = !PopTopics.IsRetry(lease.Message.WireTopic) && session.SubscriptionOf(lease.Message.WireTopic) is { } wanted
-            && PopSource.Selects(wanted, lease.Message);
+            && session.Settings.Fetch.Selects(wanted, lease.Message);
         if (!isSubscribed || await FindOriginalAsync(lease).ConfigureAwait(false) is not { } original)
         {
             PopLog.RetriesWait(logger, lease.Message, "the broker finds no subscribed original of it from the last day");

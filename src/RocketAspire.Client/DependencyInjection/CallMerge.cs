@@ -69,7 +69,7 @@ internal sealed class CallMerge(string subject, string alternative)
     {
         var (first, value) = (calls[0], read(calls[0].After));
         var isAddress = name is nameof(RocketMQClientSettings.ConnectionString) or nameof(RocketMQEndpointOptions.NameServers);
-        foreach (var call in calls.Skip(1).Where(call => call.Code?.Equals(first.Code) != true))
+        foreach (var call in calls.Skip(1).Where(call => value is string or int or bool || call.Code?.Equals(first.Code) != true))
         {
             var other = read(call.After);
             if (isAddress ? ClusterIdentity.Overlap(value as string, other as string) : Equals(value, other)) continue;

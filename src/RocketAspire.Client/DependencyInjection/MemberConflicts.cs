@@ -7,34 +7,38 @@ namespace RocketAspire.Client.DependencyInjection;
 internal sealed class MemberConflicts
 {
     private readonly Lock _gate = new();
-    private readonly List<(string Call, RocketMQEndpointOptions Options)> _members = [];
+    private readonly List<(string Call, RocketMQEndpointOptions Options, Delegate? Code)> _members = [];
 
     /// <summary>The last exception of <see cref="Add"/>.</summary>
     public Exception? Conflict { get; private set; }
 
+    /// <param name="code">The function that made a producer's options. It makes equal checkers, also when they are new objects.</param>
     /// <exception cref="InvalidOperationException">The member can't run beside an earlier one.</exception>
-    public void Add(string call, RocketMQEndpointOptions options)
+    public void Add(string call, RocketMQEndpointOptions options, Delegate? code = null)
     {
         lock (_gate)
         {
             foreach (var earlier in _members.Where(member => ClusterIdentity.AreSameGroup(member.Options, options)))
             {
+                if (code?.Equals(earlier.Code) == true) continue;
                 if ((Problem(earlier.Options, options) ?? Problem(options, earlier.Options)) is not { } problem) continue;
                 throw Conflict = new InvalidOperationException(
                     $"{earlier.Call} and {call} both join the group {options.Group}, but {problem}: give each a Group of its own");
             }
 
-            _members.Add((call, options));
+            _members.Add((call, options, code));
         }
     }
 
     private static string? Problem(RocketMQEndpointOptions first, RocketMQEndpointOptions second) => (first, second) switch
     {
         (RocketMQProducerOptions { TransactionChecker: { } one }, RocketMQProducerOptions { TransactionChecker: { } other })
-            when !one.Equals(other) && one.Method != other.Method =>
+            when !one.Equals(other) =>
             "each has its own TransactionChecker, and brokers ask any of them about each transaction",
         (RocketMQConsumerOptions one, RocketMQConsumerOptions other) when one.MessageModel != other.MessageModel =>
             "only one is Broadcasting, so the other would leave it a share of the queues",
+        (RocketMQConsumerOptions { MessageModel: MessageModel.Clustering, Orderly: true } one, RocketMQConsumerOptions other)
+            when !other.Orderly || one.Pop != other.Pop => "these repeated calls differ in Orderly or Pop, which would break the order",
         (RocketMQConsumerOptions one, RocketMQReceiverOptions other) when !Filters.AreSame(one.Subscriptions, other.Subscriptions) =>
             "their subscriptions differ, so each would take messages of the other",
         (RocketMQConsumerOptions { Pop: false }, RocketMQReceiverOptions) => "only the receiver pops, so they would disturb each other",

@@ -85,7 +85,7 @@ internal static class ProducerRegistration
             options = options with { TransactionTopics = [.. options.TransactionTopics.Union(topics)] };
         }
 
-        services.GetRequiredService<MemberConflicts>().Add(first, options);
+        services.GetRequiredService<MemberConflicts>().Add(first, options, calls is [var only] ? only.Configure : null);
         return new(services.GetRequiredService<SharedClients>().Share(settings, made, options));
     }
 

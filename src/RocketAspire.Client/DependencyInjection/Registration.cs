@@ -34,8 +34,8 @@ internal static class Registration
         bind(named, settings);
         if (configuration.GetConnectionString(name) is { Length: > 0 } connectionString) settings.ConnectionString = connectionString;
         settings.OtherNames = [.. configuration.GetSection("ConnectionStrings").GetChildren().Select(static other => other.Key)];
+        settings.Assigned.Clear();
         if (settings is not RocketMQConsumerSettings withHandler) return;
-        withHandler.Assigned.Clear();
         foreach (var subscription in withHandler.Subscriptions) subscription.IsDeclared = true;
     }
 
@@ -52,7 +52,7 @@ internal static class Registration
         var check = $"RocketMQ_{name}";
         if (collection.Any(service => service.ServiceType == typeof(RocketMQHealthCheck) && Equals(service.ServiceKey, check))) return;
         collection.AddKeyedSingleton(check, (services, _) => new RocketMQHealthCheck(
-            () => services.GetRequiredService<SharedClients>().Get(source.Final), name,
+            () => services.GetRequiredService<SharedClients>().Get(source.Merged ?? source.Final), name,
             services.GetService<RunningConsumers>(), services.GetService<RunningProducers>()));
         collection.AddHealthChecks().Add(new HealthCheckRegistration(
             check, services => services.GetRequiredKeyedService<RocketMQHealthCheck>(check), null, null));

@@ -67,11 +67,15 @@ internal static class RouteHealth
 
         return WhyUnread() is { } unread ? (false, unread) : (true, null);
 
-        string? WhyUnread() => groups
-            .Select(group => client.FailureLog.LastingReason(FailureLog.Reading(group, topic, broker.BrokerName)) is { } reason
-                ? $"group {group} can't read from {broker.BrokerName} ({reason})"
-                : null)
-            .FirstOrDefault(static why => why is not null);
+        string? WhyUnread() => groups.SelectMany(ProblemsOf).FirstOrDefault();
+
+        IEnumerable<string> ProblemsOf(string group)
+        {
+            var name = broker.BrokerName;
+            string[] needed = [FailureLog.Reading(group, topic, name), FailureLog.Locking(group, name), FailureLog.Assigning(group, topic)];
+            return needed.Select(client.FailureLog.LastingReason).OfType<string>()
+                .Select(reason => $"group {group} can't read from {name} ({reason})");
+        }
     }
 
     private static async Task<string?> WhyNoMasterAsync(RocketMQConnection connection, BrokerData broker, CancellationToken token) =>

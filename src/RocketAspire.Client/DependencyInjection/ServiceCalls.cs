@@ -30,7 +30,9 @@ internal static class ServiceCalls
         // Under the same name, code may redirect the connection, as tests do.
         if (calls.FirstOrDefault(call => call.Name != first.Name && !ClusterIdentity.AreSame(first.Final, call.Final)) is { } other)
             throw OtherCluster(merge, first.Text, other.Text);
-        return merge.Settings(new T(), [.. calls.Select(static call => call.ByCode())]);
+        var merged = merge.Settings(new T(), [.. calls.Select(static call => call.ByCode())]);
+        foreach (var call in calls) call.Merged = merged;
+        return merged;
     }
 
     public static InvalidOperationException OtherCluster(CallMerge merge, string first, string second) =>

@@ -42,10 +42,12 @@ internal sealed class SettingsSource<T>
     /// <summary>The settings of the built application.</summary>
     public T Final => (T)_final.Value;
 
+    /// <summary>The settings that the call's client uses after a merge with other calls; null: there was none.</summary>
+    public T? Merged { get; set; }
+
     /// <summary>What the call's code changes in the configured settings.</summary>
     /// <remarks>The application's function is the last one, behind those for the arguments of the call.</remarks>
-    public CallChange<T> ByCode() =>
-        new(Text, Configure?.GetInvocationList()[^1], _read(), Final) { Assigned = (Final as RocketMQConsumerSettings)?.Assigned };
+    public CallChange<T> ByCode() => new(Text, Configure?.GetInvocationList()[^1], _read(), Final) { Assigned = Final.Assigned };
 
     private T ReadWithCode()
     {

@@ -37,6 +37,8 @@ internal sealed class HostedMember(
 
     public RocketMQConsumerOptions? OptionsOf(RocketMQReceivedMessage message) => Find(message)?.Options;
 
+    public bool Skips(RocketMQReceivedMessage message) => message.Tag is not null && Find(message) is null;
+
     /// <summary>A member's only handler also gets what the application subscribes to later.</summary>
     public void Subscribing(TopicSubscription subscription)
     {
@@ -60,8 +62,15 @@ internal sealed class HostedMember(
             if (target.Route.Matches(message)) return target;
         }
 
-        return PopTopics.IsRetry(message.Topic) ? FindByTag(message.Tag) : null;
+        return PopTopics.IsRetry(message.Topic) ? FindByTag(message.Tag) : message.Tag is null ? FindByTopic(message.Topic) : null;
     }
+
+    /// <summary>A handler that subscribes to the whole topic also gets what was sent before its type had a tag.</summary>
+    private Target? FindByTopic(string topic) =>
+        _targets.Where(one => one.Route.HasTopic(topic)).ToList() is [var only]
+        && only.Handler.Subscriptions.Any(one => new Route(one, options.Namespace) is { Tags: [] } all && all.HasTopic(topic))
+            ? only
+            : null;
 
     /// <summary>A message that an operator has sent straight to the retry topic names no other topic.</summary>
     private Target? FindByTag(string? tag) => handlers.Count == 1 ? _targets[0]

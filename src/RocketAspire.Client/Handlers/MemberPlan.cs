@@ -93,6 +93,7 @@ internal sealed class MemberPlan(IServiceProvider services, ILogger<RocketMQCons
 
             var byCode = handlers.ConvertAll(static one => one.Call.Settings.ByCode() with { Call = one.Text });
             settings = merge.Settings(new RocketMQConsumerSettings(), byCode);
+            foreach (var handler in handlers) handler.Call.Settings.Merged = settings;
             made = ConsumerRegistration.Make(services, settings);
             // Each handler keeps its batch size and serializer.
             var changes = handlers.Select(static one => new CallChange<RocketMQConsumerOptions>(

@@ -25,10 +25,9 @@ internal sealed class RegisteredHandler
         if (TypeBinding.Of(call.Type.Payload?.Type) is { } bound)
         {
             if (ReferenceEquals(taken, Made.Subscriptions) && Settings.Subscriptions.All(static one => one.IsDeclared)) Declared = taken;
-            taken = taken is [] ? [bound.Topic] : Declared is [] ? taken : [DeclaredFor(bound)];
-            Subscriptions = [.. taken.Select(one => one.Expression == "*" ? WithTag(one) : one)];
+            Subscriptions = taken is [] ? [WithTag(bound.Topic)] : Declared is [] ? taken : [DeclaredFor(bound)];
             // Only tags that this call names itself replace the type's tag.
-            taken = [.. Subscriptions.Select(one => Declared is [] && !one.IsSql() ? one : WithTag(one))];
+            taken = [.. Subscriptions.Select(one => Declared is [] && Filters.TagsOf(one) is not [] ? one : WithTag(one))];
 
             TopicSubscription WithTag(TopicSubscription one) => bound.Tag is { } tag ? TopicSubscription.Tags(one.Topic, tag) : one;
         }
@@ -50,7 +49,7 @@ internal sealed class RegisteredHandler
     /// <summary>The options after the application changed them.</summary>
     public RocketMQConsumerOptions Options { get; }
 
-    /// <summary>What the member subscribes to for this handler. In a declared group, that includes the tags of other handlers.</summary>
+    /// <summary>What the member subscribes to for this handler. With a bound type, that can be more than its routes.</summary>
     public IReadOnlyList<TopicSubscription> Subscriptions { get; }
 
     /// <summary>The whole group's subscriptions, from which the handler's bound type selects; empty: there are none.</summary>

@@ -16,7 +16,9 @@ internal sealed class Route(TopicSubscription subscription, string? ns)
 
     public bool HasTag(string? tag) => Tags is [] || Array.IndexOf(Tags, tag) >= 0;
 
-    public bool Matches(RocketMQReceivedMessage message) => (Topic == message.Topic || HasMessagesOfOtherTopics) && HasTag(message.Tag);
+    public bool HasTopic(string topic) => Topic == topic || HasMessagesOfOtherTopics;
+
+    public bool Matches(RocketMQReceivedMessage message) => HasTopic(message.Topic) && HasTag(message.Tag);
 
     public bool Overlaps(Route other) =>
         (Topic == other.Topic || HasMessagesOfOtherTopics || other.HasMessagesOfOtherTopics) && (Tags is [] || Tags.Any(other.HasTag));

@@ -1,6 +1,8 @@
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
 using Microsoft.Extensions.Hosting;
+using RocketAspire.Client.Tests.Scripted;
+using RocketAspire.Protocol.Remoting;
 using RocketAspire.TestSupport;
 
 namespace RocketAspire.Client.Tests.Integration;
@@ -59,5 +61,22 @@ public sealed class ReadinessTests
         await app.BecomesAsync(HealthStatus.Healthy);
         Assert.Equal(2, app.Logs.Warnings.Count(static line => line.Contains("fails at joining", StringComparison.Ordinal)));
         Assert.True(app.Logs.Contains("joining group parcels has ended"));
+    }
+
+    [Theory]
+    [InlineData(RequestCode.LockBatchMq)]
+    [InlineData(RequestCode.GetConsumerListByGroup)]
+    public async Task A_consumer_that_gets_no_queues_from_a_reachable_broker_is_not_ready(int code)
+    {
+        await using var cluster = await ScriptedCluster.StartAsync(nameServers: 1, queues: 1, "broker-a");
+        cluster["broker-a"].Script = (_, request, work) =>
+            request.Code == code ? new(request.CreateResponse(ResponseCode.SystemBusy, "not now")) : work();
+        await using var app = new TestApplication(cluster.NameServers);
+        app.Builder.Configuration["Aspire:RocketMQ:Client:Orderly"] = "true";
+        app.AddConsumer("consumers", ScriptedCluster.Topic);
+        await app.StartAsync();
+
+        await Eventually.TrueAsync("the reason", async () => (await app.BecomesAsync(HealthStatus.Unhealthy)).Contains("can't read from"));
+        Assert.Single(app.Logs.Warnings, static line => !line.StartsWith("Health check", StringComparison.Ordinal));
     }
 }

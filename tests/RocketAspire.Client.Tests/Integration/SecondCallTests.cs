@@ -1,5 +1,6 @@
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.DependencyInjection.Extensions;
+using Microsoft.Extensions.Diagnostics.HealthChecks;
 using Microsoft.Extensions.Hosting;
 using RocketAspire.Client.Tests.Contract;
 using RocketAspire.TestSupport;
@@ -49,6 +50,7 @@ public sealed class SecondCallTests
         app.Builder.AddRocketMQProducer(removes ? "test" : "rocketmq", static one => one.ConnectionString = "127.0.0.1:2");
         await app.StartAsync();
         Assert.Equal(["127.0.0.1:2"], app.Producer.Client.Connection.NameServers);
+        if (!removes) Assert.Contains("127.0.0.1:2", await app.BecomesAsync(HealthStatus.Unhealthy));
     }
 
     [Fact]
@@ -113,6 +115,7 @@ public sealed class SecondCallTests
         await SecondAsync(static one => one.Subscriptions.Add(new() { Topic = "%DLQ%shop" }), "retries from %DLQ%shop");
         await SecondAsync(
             static one => one.Subscriptions.Add(new() { Topic = "Orders", Expression = "a > 1", ExpressionType = "SQL92" }), "SQL filter");
+        await RefusedAsync(AddFirst, static b => b.AddRocketMQConsumer<Handler<Paid>, Paid>("rocketmq", "shop"), "would break the order");
 
         static Task SecondAsync(
             Action<RocketMQConsumerSettings>? settings, string problem,

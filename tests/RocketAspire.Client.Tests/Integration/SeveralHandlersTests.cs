@@ -68,17 +68,30 @@ public sealed class SeveralHandlersTests
         Assert.Equal(2, shop.Begun.Count);
     }
 
-    [Fact]
-    public async Task A_group_that_is_declared_with_all_tags_subscribes_to_those_of_its_types_and_logs_one_line_for_the_topic()
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_group_that_is_declared_without_tags_skips_other_types_but_no_message_from_before_the_binding(bool pops)
     {
         await using var shop = await Shop.OpenAsync();
-        var app = await shop.StartAsync(
-            static builder => builder.AddRocketMQConsumer<Handler<Paid>, Paid>("rocketmq"),
-            address: $"NameServers={shop.Cluster.NameServers};Group=shop;Subscriptions=Orders:*;Ordered=true");
-        await shop.SendAsync(new Cancelled(1));
-        await shop.DeliverAsync(new Paid(3));
-        Assert.Single(shop.Begun);
-        Assert.Equal(["The consumer now reads 2 queues of Orders"], app.Logs.ToString().Split('\n').Where(line => line.Contains("queue")));
+        var declared = $"NameServers={shop.Cluster.NameServers};Group=shop;Subscriptions=Orders:*;Ordered=true;MaxRetries=0;Pop={pops}";
+        var app = await shop.StartAsync(static builder => builder.AddRocketMQConsumer<Handler<Paid>, Paid>("rocketmq"), address: declared);
+        await shop.SendAsync(new Cancelled(1), new Paid(3));
+        await shop.Producer.SendAsync(shop.Producer.CreateMessage(new Paid(5)) with { Tag = null }, Ct);
+        await shop.DoneAsync(new Paid(3), new Paid(5));
+        Assert.Equal(pops ? 0 : 1, app.Logs.ToString().Split('\n').Count(static line => line.Contains("queue")));
+        await app.DisposeAsync();
+
+        await shop.Producer.SendAsync(shop.Producer.CreateMessage(new Paid(7)) with { Tag = null }, Ct);
+        await shop.StartAsync(
+            static builder =>
+            {
+                builder.AddRocketMQConsumer<Handler<Paid>, Paid>("rocketmq");
+                builder.AddRocketMQConsumer<Handler<Cancelled>, Cancelled>("rocketmq");
+            },
+            address: declared);
+        Assert.Contains("the tag (none)", Assert.Single(await shop.DeadLettersAsync(1)).DeadLetterReason);
+        Assert.Equal(2, shop.Begun.Count);
     }
 
     [Fact]
