@@ -102,6 +102,8 @@ public sealed class TelemetryTests
             {
                 NameServers = cluster.NameServers,
                 Group = "watchers",
+                // On a busy machine, a retry would arrive before the test has counted.
+                MaxReconsumeTimes = 0,
                 Subscriptions = [topic],
                 ConsumeFromWhere = ConsumeFromWhere.FirstOffset,
             },
