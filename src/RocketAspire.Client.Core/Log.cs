@@ -38,8 +38,8 @@ internal static partial class Log
     [LoggerMessage(13, LogLevel.Debug, "The consumer starts reading queue {Queue}")]
     public static partial void QueueAdded(ILogger logger, MessageQueue queue);
 
-    [LoggerMessage(200, LogLevel.Information, "The consumer now reads {Count} queues of {Topic}")]
-    public static partial void QueuesChanged(ILogger logger, int count, string topic);
+    [LoggerMessage(200, LogLevel.Information, "Consumer {Group} now reads {Count} queues of {Topic}")]
+    public static partial void QueuesChanged(ILogger logger, string group, int count, string topic);
 
     [LoggerMessage(201, LogLevel.Information,
         "The consumer's stop ended the handler of message {Message} of {Queue}. The group receives the message again")]
@@ -48,6 +48,10 @@ internal static partial class Log
     [LoggerMessage(202, LogLevel.Warning, "Consumer {Group} has no handler for message {Message} with topic {Topic} and tag {Tag}. It "
         + "retries the message, because another instance may have one. If none has, add one with AddRocketMQConsumer")]
     public static partial void NoHandler(ILogger logger, string group, string message, string topic, string? tag);
+
+    [LoggerMessage(204, LogLevel.Warning,
+        "Consumer {Group} takes '{Tag}' for a single tag of {Topic}, and skips messages with other tags. Separate several tags with ||")]
+    public static partial void TagLooksLikeList(ILogger logger, string group, string tag, string topic);
 
     [LoggerMessage(203, LogLevel.Warning, "Consumer {Group} has no handler for {Messages} of its configured subscriptions. {Consequence}")]
     public static partial void DeclaredWithoutHandler(ILogger logger, string group, string messages, string consequence);
@@ -61,8 +65,9 @@ internal static partial class Log
     [LoggerMessage(26, LogLevel.Warning, "Topic {Topic} doesn't exist. The consumer waits until it is created")]
     public static partial void TopicMissing(ILogger logger, string topic);
 
-    [LoggerMessage(18, LogLevel.Warning, "The handler failed for message {Message} of {Queue} after {Times} earlier attempts")]
-    public static partial void HandlerFailed(ILogger logger, string message, MessageQueue queue, int times, Exception exception);
+    [LoggerMessage(18, LogLevel.Warning,
+        "The handler failed for message {Message} of {Queue} after {Times} earlier attempts in group {Group}")]
+    public static partial void HandlerFailed(ILogger logger, string message, MessageQueue queue, int times, string group, Exception error);
 
     [LoggerMessage(
         19,
@@ -168,6 +173,7 @@ internal static partial class Log
         "The offset file {Path} and its copy are damaged. The consumer's progress is lost, and it starts like a new one. Damage: {Damage}")]
     public static partial void OffsetFileLost(ILogger logger, string path, string damage);
 
-    [LoggerMessage(70, LogLevel.Error, "Message {MessageId} of {Topic} holds no {Payload} and goes to the dead letters of its group")]
-    public static partial void PayloadUnreadable(ILogger logger, string messageId, string topic, string payload, Exception error);
+    [LoggerMessage(70, LogLevel.Error, "Message {MessageId} of {Topic} holds no {Payload} and goes to the dead letters of group {Group}")]
+    public static partial void PayloadUnreadable(
+        ILogger logger, string messageId, string topic, string payload, string group, Exception error);
 }

@@ -24,7 +24,8 @@ public static class RocketMQProducerExtensions
     {
         var type = payload?.GetType() ?? throw new ArgumentNullException(nameof(payload));
         var bound = TypeBinding.Of(type) ?? throw new ArgumentException(
-            $"the type {type.Name} has no topic: add [RocketMQTopic(\"TOPIC\", \"TAG\")] to it, or pass a topic and then the payload",
+            $"the type {type.Name} has no topic: pass a topic and then the payload, or add [RocketMQTopic(\"TOPIC\", \"TAG\")] to your "
+                + "message type and pass one such object",
             nameof(payload));
         return producer.CreateMessage(bound.Topic, payload);
     }

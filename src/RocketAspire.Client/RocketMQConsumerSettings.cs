@@ -1,5 +1,6 @@
 using System.Diagnostics.CodeAnalysis;
 using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.DependencyInjection.Extensions;
 using RocketAspire.Client.DependencyInjection;
 
 namespace RocketAspire.Client;
@@ -46,35 +47,30 @@ public sealed class RocketMQConsumerSettings : RocketMQClientSettings, IGroupSet
     /// <summary>The handler's timeout; null: 15 minutes.</summary>
     public TimeSpan? ConsumeTimeout { get; set; }
 
-    /// <summary>Each entry wraps what comes after it.</summary>
-    internal List<Func<RocketMQHandlerDelegate, RocketMQHandlerDelegate>> Middleware { get; } = [];
+    /// <summary>The outermost one first.</summary>
+    internal List<Func<RocketMQHandlerContext, RocketMQHandlerDelegate, CancellationToken, ValueTask<ConsumeResult>>> Middleware { get; } =
+        [];
+
+    /// <summary>Registers the classes of the middleware, which the container then checks and disposes as it does handlers.</summary>
+    internal Action<IServiceCollection>? AddMiddlewareServices { get; private set; }
 
     /// <summary>Runs middleware around this registration's handler. The first one that is added is the outermost.</summary>
-    /// <typeparam name="T">Comes from the handler's scope, or is created there for each call unless it is registered.</typeparam>
+    /// <typeparam name="T">Becomes a scoped service, unless the application registers it itself.</typeparam>
     public RocketMQConsumerSettings Use<[DynamicallyAccessedMembers(DynamicallyAccessedMemberTypes.PublicConstructors)] T>()
-        where T : class, IRocketMQMiddleware =>
-        Use(static async (context, next, cancellationToken) =>
-        {
-            if (context.Services.GetService<T>() is { } registered)
-                return await registered.InvokeAsync(context, next, cancellationToken).ConfigureAwait(false);
-            var created = ActivatorUtilities.CreateInstance<T>(context.Services);
-            try
-            {
-                return await created.InvokeAsync(context, next, cancellationToken).ConfigureAwait(false);
-            }
-            finally
-            {
-                if (created is IAsyncDisposable disposable) await disposable.DisposeAsync().ConfigureAwait(false);
-                else (created as IDisposable)?.Dispose();
-            }
-        });
+        where T : class, IRocketMQMiddleware
+    {
+        AddMiddlewareServices += static services => services.TryAddScoped<T>();
+        // Configuration that is added after the registration can select a class that the container doesn't have.
+        return Use(static (context, next, token) =>
+            ActivatorUtilities.GetServiceOrCreateInstance<T>(context.Services).InvokeAsync(context, next, token));
+    }
 
     /// <summary>Like <see cref="Use{T}"/>, with a function in the place of <see cref="IRocketMQMiddleware.InvokeAsync"/>.</summary>
     public RocketMQConsumerSettings Use(
         Func<RocketMQHandlerContext, RocketMQHandlerDelegate, CancellationToken, ValueTask<ConsumeResult>> middleware)
     {
         ArgumentNullException.ThrowIfNull(middleware);
-        Middleware.Add(next => (context, cancellationToken) => middleware(context, next, cancellationToken));
+        Middleware.Add(middleware);
         return this;
     }
 }

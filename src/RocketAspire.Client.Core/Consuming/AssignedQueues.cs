@@ -25,6 +25,8 @@ internal sealed class AssignedQueues(
     // Removed queues whose lock this consumer keeps until their handler has ended.
     private readonly ConcurrentDictionary<ConsumerQueue, bool> _finishing = new();
 
+    public required string Group { get; init; }
+
     public ICollection<ConsumerQueue> All => _queues.Values;
 
     /// <summary>The queues whose locks must be renewed.</summary>
@@ -50,7 +52,7 @@ internal sealed class AssignedQueues(
 
         var added = taken.Where(Add).ToList();
         if (added.Count + surplus.Count > 0 && !PopTopics.IsRetry(topic))
-            Log.QueuesChanged(logger, _queues.Keys.Count(queue => queue.Topic == topic), topic);
+            Log.QueuesChanged(logger, Group, _queues.Keys.Count(queue => queue.Topic == topic), topic);
         // The application learns about its queues before their first message.
         var told = events.AssignedAsync(added.Select(static queue => queue.Queue));
         foreach (var queue in added) Fetch(queue, told);

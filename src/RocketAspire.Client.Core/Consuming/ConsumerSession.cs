@@ -40,7 +40,10 @@ internal sealed class ConsumerSession : GroupSession
         var events = new AssignmentEvents(
             settings.QueuesAssigned, settings.QueuesRevoked, settings.AssignmentTimeout, client.Time, logger);
         Queues = new AssignedQueues(
-            Offsets, Locks, queue => new ConsumerQueue(queue, Pauses, buffered), FetchAsync, events, Rebalance, logger);
+            Offsets, Locks, queue => new ConsumerQueue(queue, Pauses, buffered), FetchAsync, events, Rebalance, logger)
+        {
+            Group = settings.Group,
+        };
         if (settings.Rebalance is { } rebalance)
             _rebalancer = new Rebalancer(client, rebalance, () => [.. Subscriptions], Queues, Calls, _duplicateIds, logger);
         _persist = new WakeableLoop("storing progress", PersistAsync, client.Time, logger);

@@ -14,12 +14,13 @@ internal abstract class GroupSession
 {
     private readonly ConcurrentDictionary<string, SubscriptionData> _subscriptions = new(StringComparer.Ordinal);
     private readonly bool _ownsClient;
+    private readonly ILogger _logger;
 
     /// <param name="readsWholeTopics">False: the application selects single queues.</param>
     protected GroupSession(RocketMQClient client, bool ownsClient, ConsumerSessionSettings settings, bool readsWholeTopics, ILogger logger)
     {
         Client = client;
-        _ownsClient = ownsClient;
+        (_ownsClient, _logger) = (ownsClient, logger);
         Settings = settings;
         foreach (var subscription in settings.Subscriptions) _subscriptions[subscription.Topic] = subscription;
         Calls = new ConsumerGroupCalls(client, settings.Group);
@@ -160,6 +161,8 @@ internal abstract class GroupSession
     private async ValueTask PrepareAsync(SubscriptionData subscription, CancellationToken cancellationToken)
     {
         var queues = await Client.Routes.RefreshAsync(subscription.Topic, cancellationToken).ConfigureAwait(false);
+        foreach (var tag in subscription.Tags.Where(static tag => tag.AsSpan().ContainsAny(',', '|')))
+            Log.TagLooksLikeList(_logger, Settings.Group, tag, subscription.Topic);
         Starts.Subscribe(subscription.Topic, queues?.Readable ?? []);
         await TextOperators.DemandAsync(Client, Settings.Group, subscription, queues, cancellationToken).ConfigureAwait(false);
         await CheckAsync(subscription, queues, cancellationToken).ConfigureAwait(false);

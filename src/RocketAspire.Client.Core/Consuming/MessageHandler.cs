@@ -54,7 +54,7 @@ internal sealed class MessageHandler(
         }
         catch (Exception e)
         {
-            Log.HandlerFailed(logger, messages[0].MessageId, messages[0].Queue, messages[0].ReconsumeTimes, e);
+            Log.HandlerFailed(logger, messages[0].MessageId, messages[0].Queue, messages[0].ReconsumeTimes, options.Group, e);
             (result, error) = (options.Orderly ? ConsumeResult.Suspend : ConsumeResult.RetryLater, e);
         }
 

@@ -153,10 +153,18 @@ internal sealed class Rebalancer : IAsyncDisposable
         // A broker may list a member once per connection. Duplicates would assign some queues to no member.
         _members = members = [.. members.Distinct(StringComparer.Ordinal)];
         var mine = members.Contains(_client.ClientId) ? _settings.Strategy.Allocate(_client.ClientId, queues.Readable, members) : [];
-        if (!await _queues.SetAsync(topic, mine, cancellationToken).ConfigureAwait(false) || !members.Contains(_client.ClientId))
-            return false;
+        if (!await TakeAsync(topic, mine, cancellationToken).ConfigureAwait(false) || !members.Contains(_client.ClientId)) return false;
         Settled.Add(topic);
         return true;
+    }
+
+    private async ValueTask<bool> TakeAsync(string topic, IReadOnlyCollection<MessageQueue> queues, CancellationToken cancellationToken)
+    {
+        var work = $"taking over queues of {topic} in group {_calls.Group}";
+        var hasAll = await _queues.SetAsync(topic, queues, cancellationToken).ConfigureAwait(false);
+        if (hasAll) _client.FailureLog.Ended(work);
+        else _client.FailureLog.Failed(work, "their last owner hasn't released them. The lock of a killed member ends within a minute");
+        return hasAll;
     }
 
     /// <summary>

@@ -68,6 +68,10 @@ internal sealed class TopicRoutes : IAsyncDisposable
 
     public IEnumerable<(string Topic, TopicRouteData Route)> ByTopic => _topics.Select(static pair => (pair.Key, pair.Value.Queues.Route));
 
+    /// <summary>The broker groups that have left the topic's route in the last minutes.</summary>
+    public IEnumerable<string> MissingFrom(string topic) =>
+        _topics.GetValueOrDefault(topic)?.Absent.MissingFromRoute.Select(static queues => queues.BrokerName) ?? [];
+
     public bool IsKnown(string topic) => _topics.ContainsKey(topic);
 
     /// <summary>Whether the name servers have lost the topic, whose last route stays in use.</summary>

@@ -21,6 +21,8 @@ namespace RocketAspire.Client.Sending;
 /// </remarks>
 internal sealed class TransactionResolver : IAsyncDisposable
 {
+    private const string NoChecker = "the producer has no TransactionChecker. Give it one, or another Group than the sender has";
+
     // Apache: checkRequestHoldMax.
     private const int MaxWaitingChecks = 2000;
 
@@ -115,7 +117,7 @@ internal sealed class TransactionResolver : IAsyncDisposable
         // A checker that finds no data yet would return Rollback and defeat the following commit. The broker repeats the check.
         if (_running.ContainsKey(half.MessageId)) return;
         if (_options.TransactionChecker is null)
-            Log.CheckNotAnswered(_logger, brokerAddress, half.MessageId, "the producer has no TransactionChecker");
+            Log.CheckNotAnswered(_logger, brokerAddress, half.MessageId, NoChecker);
         else if (!_checks.Writer.TryWrite(new(brokerAddress, check.BrokerName, check.Header, half)))
             Log.CheckNotAnswered(_logger, brokerAddress, half.MessageId, $"{MaxWaitingChecks} checks are already waiting");
     }

@@ -25,7 +25,9 @@ internal static class RouteHealth
             List<string> groups = [.. readers[topic.Topic]];
             var brokers = await Task.WhenAll(topic.Route.BrokerDatas.Select(broker =>
                 CheckAsync(client, topic.Topic, broker, groups, cancellationToken))).ConfigureAwait(false);
-            if (brokers.Select(static broker => broker.Problem).OfType<string>().ToList() is not [_, ..] problems) return null;
+            var problems = brokers.Select(static broker => broker.Problem).OfType<string>()
+                .Concat(client.Routes.MissingFrom(topic.Topic).Select(static name => $"the name servers no longer list {name}")).ToList();
+            if (problems.Count == 0) return null;
             // A producer also remembers a topic that was deleted together with its brokers.
             var works = brokers.Any(static broker => broker.Works) || (groups.Count == 0 && client.Routes.IsGone(topic.Topic));
             return (HealthCheckResult?)new(works ? HealthStatus.Degraded : failure, $"topic {topic.Topic}: {string.Join(", ", problems)}");

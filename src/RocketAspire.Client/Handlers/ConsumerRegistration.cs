@@ -23,6 +23,7 @@ internal sealed record ConsumerRegistration(
         collection.TryAddSingleton(static services => new RunningConsumers(services.GetService<ILogger<RocketMQConsumer>>()));
         collection.TryAddSingleton<IRocketMQConsumers>(static services => services.GetRequiredService<RunningConsumers>());
         collection.TryAddSingleton<MemberPlan>();
+        call.Settings.AtRegistration.AddMiddlewareServices?.Invoke(collection);
         collection.AddSingleton<IHostedService>(services => new ConsumerService(
             services.GetRequiredService<MemberPlan>().Add(call), services.GetRequiredService<RunningConsumers>(),
             services.GetRequiredService<ILogger<RocketMQConsumer>>(), services.GetService<TimeProvider>() ?? TimeProvider.System));
@@ -32,10 +33,8 @@ internal sealed record ConsumerRegistration(
     /// <exception cref="InvalidOperationException">A setting is missing or wrong.</exception>
     public static RocketMQConsumerOptions Make(IServiceProvider services, RocketMQConsumerSettings settings)
     {
-        if (string.IsNullOrWhiteSpace(settings.Group))
-            throw new InvalidOperationException($"a consumer needs a Group ({settings.ConfigurationHint})");
         var made = settings.Apply(
-            new RocketMQConsumerOptions { Group = settings.Group, LoggerFactory = services.GetService<ILoggerFactory>() }
+            new RocketMQConsumerOptions { Group = settings.Group!, LoggerFactory = services.GetService<ILoggerFactory>() }
         );
         return made with
         {

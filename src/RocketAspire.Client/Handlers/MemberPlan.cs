@@ -53,7 +53,13 @@ internal sealed class MemberPlan(IServiceProvider services, ILogger<RocketMQCons
         if (sql is not null)
             throw merge.Conflict(first.Text, second.Text, $"an SQL filter can't be joined with another filter of {sql.Topic}", "use tags");
         if (!first.Routes.Any(one => second.Routes.Any(one.Overlaps))) return;
-        if (first.Call.Type.IsSame(second.Call.Type) && IsPlain(first) && IsPlain(second)) return;
+        if (first.Call.Type.IsSame(second.Call.Type))
+        {
+            if (IsPlain(first) && IsPlain(second)) return;
+            throw merge.Conflict(
+                first.Text, second.Text, "some messages would miss the middleware or interceptors of one call", "keep only one call");
+        }
+
         throw first.Routes.Concat(second.Routes).FirstOrDefault(static route => route.HasMessagesOfOtherTopics) is { } mixed
             ? merge.Conflict(first.Text, second.Text, $"retries from {mixed.Topic} can't be told from those of other topics")
             : merge.Conflict(

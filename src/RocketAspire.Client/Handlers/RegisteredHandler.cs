@@ -18,6 +18,12 @@ internal sealed class RegisteredHandler
     public RegisteredHandler(ConsumerRegistration call, IServiceProvider services, ILogger logger)
     {
         (Call, _scopes, _logger) = (call, services.GetRequiredService<IServiceScopeFactory>(), logger);
+        if (string.IsNullOrWhiteSpace(Settings.Group))
+        {
+            var remedy = Settings.ConnectionString is null ? Settings.ConfigurationHint : "pass it as group, or set it in the settings";
+            throw new InvalidOperationException($"a consumer needs a Group, and {call.Settings.Text} has none: {remedy}");
+        }
+
         Made = ConsumerRegistration.Make(services, Settings) with { ConsumeBatchSize = call.Type.TakesBatches ? DefaultBatchSize : 1 };
         Options = call.Configure?.Invoke(services, Made) ?? Made;
         CheckSerializer();
@@ -61,7 +67,9 @@ internal sealed class RegisteredHandler
     public string Text => $"{Call.Settings.Text} for {string.Join(", ", Routes)}";
 
     public bool IsRepeatOf(RegisteredHandler other) =>
-        Call.Type.IsSame(other.Call.Type) && Filters.AreSame(Subscriptions, other.Subscriptions);
+        Call.Type.IsSame(other.Call.Type) && Filters.AreSame(Subscriptions, other.Subscriptions)
+        && Settings.Middleware.Count == other.Settings.Middleware.Count
+        && Settings.Middleware.Zip(other.Settings.Middleware).All(static pair => pair.First.Method == pair.Second.Method);
 
     public async ValueTask<ConsumeResult> HandleAsync(IReadOnlyList<RocketMQReceivedMessage> messages, CancellationToken cancellationToken)
     {
@@ -91,7 +99,7 @@ internal sealed class RegisteredHandler
             }
             catch (Exception e)
             {
-                Log.PayloadUnreadable(_logger, message.MessageId, message.Topic, type.Type.Name, e);
+                Log.PayloadUnreadable(_logger, message.MessageId, message.Topic, type.Type.Name, Options.Group, e);
                 (unreadable ??= [])[message] = DeadLetters.Unreadable(type.Type, e);
             }
         }
@@ -114,7 +122,12 @@ internal sealed class RegisteredHandler
     {
         RocketMQHandlerDelegate next = (call, token) =>
             call.Messages.Count == 0 ? new(ConsumeResult.Success) : Call.Type.HandleAsync(call, payloadOf, token);
-        for (var i = Settings.Middleware.Count - 1; i >= 0; i--) next = Settings.Middleware[i](next);
+        for (var i = Settings.Middleware.Count - 1; i >= 0; i--)
+        {
+            var (middleware, inner) = (Settings.Middleware[i], next);
+            next = (call, token) => middleware(call, inner, token);
+        }
+
         return next(context, cancellationToken);
     }
 

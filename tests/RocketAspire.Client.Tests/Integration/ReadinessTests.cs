@@ -79,4 +79,20 @@ public sealed class ReadinessTests
         await Eventually.TrueAsync("the reason", async () => (await app.BecomesAsync(HealthStatus.Unhealthy)).Contains("can't read from"));
         Assert.Single(app.Logs.Warnings, static line => !line.StartsWith("Health check", StringComparison.Ordinal));
     }
+
+    [Fact]
+    public async Task A_broker_that_leaves_the_route_degrades_the_service_until_it_returns()
+    {
+        await using var cluster = await EmbeddedCluster.StartAsync("broker-a", "broker-b");
+        await using var app = new TestApplication(cluster.NameServers);
+        app.AddConsumer("shop", await cluster.TopicAsync());
+        await app.StartAsync();
+        await app.BecomesAsync(HealthStatus.Healthy);
+
+        await cluster.StopBrokerAsync("broker-b");
+        await Eventually.TrueAsync("the warning", () => app.Logs.Contains("The client fails at"));
+        Assert.Contains("broker-b", await app.BecomesAsync(HealthStatus.Degraded), StringComparison.Ordinal);
+        await cluster.StartBrokerAsync("broker-b");
+        await app.BecomesAsync(HealthStatus.Healthy);
+    }
 }

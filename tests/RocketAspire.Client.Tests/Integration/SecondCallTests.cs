@@ -116,6 +116,11 @@ public sealed class SecondCallTests
         await SecondAsync(
             static one => one.Subscriptions.Add(new() { Topic = "Orders", Expression = "a > 1", ExpressionType = "SQL92" }), "SQL filter");
         await RefusedAsync(AddFirst, static b => b.AddRocketMQConsumer<Handler<Paid>, Paid>("rocketmq", "shop"), "would break the order");
+        await RefusedAsync(
+            AddFirst,
+            static b => b.AddRocketMQConsumer<Handler<Paid>, Paid>(
+                "rocketmq", "shop", static one => one.Use(static (context, next, token) => next(context, token))),
+            "would miss the middleware");
 
         static Task SecondAsync(
             Action<RocketMQConsumerSettings>? settings, string problem,

@@ -172,6 +172,15 @@ public sealed class SeveralHandlersTests
         Assert.Equal((3, 3), (shop.Begun.Count, shop.Done.Count));
     }
 
+    [Fact]
+    public async Task Tags_with_a_wrong_separator_get_a_warning()
+    {
+        await using var shop = await Shop.OpenAsync();
+        var app = await shop.StartAsync(static b => b.AddRocketMQConsumer<Handler<Paid>, Paid>("rocketmq", "g", "Orders", "a,b"));
+        await RunningAsync(app, 1);
+        Assert.Contains(app.Logs.Warnings, static line => line.Contains("takes 'a,b' for a single tag"));
+    }
+
     private static async Task<IReadOnlyList<RocketMQConsumer>> RunningAsync(TestApplication app, int count)
     {
         var consumers = app.Services.GetRequiredService<IRocketMQConsumers>();
