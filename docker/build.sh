@@ -65,6 +65,7 @@ if [ ! -f "$lib/libcoreclr.so" ]; then
   cp -r "$dotnet/shared/Microsoft.AspNetCore.App/$runtime" "$into/shared/Microsoft.AspNetCore.App"
   ln -s ../share/dotnet/dotnet "$root/usr/bin/dotnet"
 fi
+cp LICENSE NOTICE THIRD-PARTY-NOTICES.txt "$lib"
 # For debuggers only, or for tracers that aren't in the image.
 find "$context" \( -name '*.pdb' -o -name 'RocketAspire.*.xml' -o -name 'libmscordbi.so' -o -name 'libmscordaccore.so' \
   -o -name 'libcoreclrtraceptprovider.so' -o -name createdump -o -name 'libclrgc*.so' \) -delete

@@ -113,7 +113,7 @@ public sealed class NativeClientTests : IDisposable
         // Packages for .NET 8 need a build of their own, which would replace the one that is being tested.
         string[] sources = [.. Feed.Client, "RocketAspire.Protocol.Generator"];
         var (_, files) = await Programs.RunAsync(Checkout.Root, null, "git", ["ls-files", "--cached", "--others", "--exclude-standard",
-            "*.props", "*.targets", ".editorconfig", "global.json",
+            "*.props", "*.targets", ".editorconfig", "global.json", "LICENSE", "NOTICE",
             "build", .. sources.Select(static project => "src/" + project)]);
         foreach (var file in files.Split('\n', StringSplitOptions.RemoveEmptyEntries)
             .Where(f => File.Exists(Path.Combine(Checkout.Root, f))))

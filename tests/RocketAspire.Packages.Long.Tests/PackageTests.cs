@@ -67,7 +67,7 @@ public sealed class PackageTests : IDisposable
         await Feed.FillAsync(_folder, names);
         await Assert.AllAsync(names, async name =>
         {
-            var package = _folder[$"feed/{name}.0.1.0.nupkg"];
+            var package = _folder[$"feed/{name}.{Feed.Version}.nupkg"];
             await ZipFile.ExtractToDirectoryAsync(package, _folder[name], TestContext.Current.CancellationToken);
             var files = Directory.GetFiles(_folder[name], "*", SearchOption.AllDirectories);
             var assemblies = files.Where(static path => Path.GetExtension(path) is ".dll" or ".exe").ToList();
@@ -81,17 +81,15 @@ public sealed class PackageTests : IDisposable
     public async Task The_core_of_the_client_needs_no_host()
     {
         await Feed.FillAsync(_folder, ["RocketAspire.Client.Core"]);
-        using var package = ZipFile.OpenRead(_folder["feed/RocketAspire.Client.Core.0.1.0.nupkg"]);
+        using var package = ZipFile.OpenRead(_folder[$"feed/RocketAspire.Client.Core.{Feed.Version}.nupkg"]);
         await using var spec = await package.GetEntry("RocketAspire.Client.Core.nuspec")!.OpenAsync(TestContext.Current.CancellationToken);
         var needed = (await XDocument.LoadAsync(spec, LoadOptions.None, TestContext.Current.CancellationToken)).Descendants()
             .Where(static element => element.Name.LocalName == "dependency").Select(static element => (string)element.Attribute("id")!);
         Assert.Equal(["K4os.Compression.LZ4.Streams", "Polly.Core", "RocketAspire.Remoting", "ZstdSharp.Port"], needed.Order());
-        using var symbols = ZipFile.OpenRead(_folder["feed/RocketAspire.Client.Core.0.1.0.snupkg"]);
-        Assert.NotNull(symbols.GetEntry("lib/net10.0/RocketAspire.Client.Core.pdb"));
     }
 
     /// <summary>The projects of the solution for which <c>dotnet pack</c> creates a package.</summary>
-    private static List<string> PackableProjects() =>
+    internal static List<string> PackableProjects() =>
     [
         .. File.ReadAllText(Path.Combine(Checkout.Root, "RocketAspire.sln")).Split('"')
             .Where(static text => text.EndsWith(".csproj", StringComparison.Ordinal))

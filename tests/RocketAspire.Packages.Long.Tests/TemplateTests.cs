@@ -34,7 +34,7 @@ public sealed class TemplateTests : IDisposable
             _folder["nuget.config"], """<configuration><packageSources><add key="feed" value="feed" /></packageSources></configuration>""",
             TestContext.Current.CancellationToken);
         string[] hive = ["--debug:custom-hive", _folder["templates"]];
-        await DotnetAsync(_folder.Path, ["new", "install", _folder[$"feed/{Feed.Templates}.0.1.0.nupkg"], .. hive]);
+        await DotnetAsync(_folder.Path, ["new", "install", _folder[$"feed/{Feed.Templates}.{Feed.Version}.nupkg"], .. hive]);
         await DotnetAsync(_folder.Path, ["new", "rocketaspire", "-n", name, "-o", Solution, "--no-update-check", .. hive]);
         Assert.True(File.Exists(Path.Combine(Solution, ".gitignore")));
         await DotnetAsync(Solution, ["build", "-v", "q", "-warnaserror", .. options]);

@@ -51,7 +51,7 @@ public sealed class TestingPackageTests(TestingPackageTests.PackedFeed packed) :
     public async Task The_package_carries_the_engine_and_depends_on_the_released_packages_of_its_version()
     {
         await using var package = await ZipFile.OpenReadAsync(
-            Path.Combine(packed.Folder, "RocketAspire.Testing.0.1.0.nupkg"), Ct);
+            Path.Combine(packed.Folder, $"RocketAspire.Testing.{Feed.Version}.nupkg"), Ct);
         var names = package.Entries.Select(static entry => entry.FullName)
             .Where(static name => name.EndsWith(".dll", StringComparison.Ordinal)).Order(StringComparer.Ordinal);
         Assert.Equal(
@@ -68,7 +68,7 @@ public sealed class TestingPackageTests(TestingPackageTests.PackedFeed packed) :
         Assert.Equal(
             ["RocketAspire.Client", "RocketAspire.Clusters", "RocketAspire.Protocol", "RocketAspire.Remoting", "YamlDotNet"],
             dependencies.Keys.Order());
-        Assert.All(dependencies, static needed => Assert.Equal(needed.Key != "YamlDotNet", needed.Value == "[0.1.0]"));
+        Assert.All(dependencies, static needed => Assert.Equal(needed.Key != "YamlDotNet", needed.Value == $"[{Feed.Version}]"));
     }
 
     [Fact]
@@ -86,7 +86,7 @@ public sealed class TestingPackageTests(TestingPackageTests.PackedFeed packed) :
         Assert.DoesNotContain(spoken, name => !name.StartsWith("System.", StringComparison.Ordinal) && !released.Contains(name));
     }
 
-    private static IEnumerable<Type> TypesOf(MemberInfo member) => member switch
+    internal static IEnumerable<Type> TypesOf(MemberInfo member) => member switch
     {
         MethodInfo method => [method.ReturnType, .. method.GetParameters().Select(static parameter => parameter.ParameterType)],
         ConstructorInfo constructor => constructor.GetParameters().Select(static parameter => parameter.ParameterType),

@@ -9,6 +9,7 @@ namespace RocketAspire.Protocol.Bodies;
 /// <param name="PopTime">Unix milliseconds.</param>
 /// <param name="InvisibleTime">Milliseconds.</param>
 /// <param name="Offsets">The messages' places in the queue.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record BatchAck(
     string Group,
     string Topic,
@@ -26,6 +27,7 @@ public sealed record BatchAck(
 /// Source:
 /// https://github.com/apache/rocketmq/blob/rocketmq-all-5.3.1/remoting/src/main/java/org/apache/rocketmq/remoting/protocol/body/BatchAck.java
 /// </remarks>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record BatchAckBody(string BrokerName, IReadOnlyList<BatchAck> Acks)
 {
     // Java's BitSet has no limit; no pop hands out messages that lie further apart.

@@ -5,6 +5,7 @@ namespace RocketAspire.Protocol.Bodies;
 /// <summary>
 /// A broker's time of day, from what it tells of itself (GET_BROKER_RUNTIME_INFO): when it started and how long ago that was.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class BrokerClock
 {
     /// <summary>How far the broker's clock is ahead of the caller's; negative when it is behind.</summary>

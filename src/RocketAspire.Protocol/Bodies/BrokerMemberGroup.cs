@@ -5,6 +5,7 @@ namespace RocketAspire.Protocol.Bodies;
 /// Source:
 /// https://github.com/apache/rocketmq/blob/rocketmq-all-5.3.1/remoting/src/main/java/org/apache/rocketmq/remoting/protocol/body/BrokerMemberGroup.java
 /// </remarks>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record BrokerMemberGroup(string Cluster, string BrokerName, SortedDictionary<long, string> BrokerAddrs)
 {
     /// <summary>In the envelope in which 901 carries it.</summary>

@@ -8,6 +8,7 @@ namespace RocketAspire.Protocol.Bodies;
 /// Source:
 /// https://github.com/apache/rocketmq/blob/rocketmq-all-5.3.3/remoting/src/main/java/org/apache/rocketmq/remoting/protocol/body/BrokerReplicasInfo.java
 /// </remarks>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record BrokerReplicasInfo(SortedDictionary<string, GroupReplicas> Groups)
 {
     public byte[] Encode()

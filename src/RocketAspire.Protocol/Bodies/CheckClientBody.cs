@@ -1,6 +1,7 @@
 namespace RocketAspire.Protocol.Bodies;
 
 /// <summary>Body of CHECK_CLIENT_CONFIG (46): may this subscription be made?</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record CheckClientBody(string ClientId, string Group, SubscriptionData? Subscription)
 {
     public byte[] Encode()

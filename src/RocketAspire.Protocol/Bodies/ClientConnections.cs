@@ -42,6 +42,7 @@ public sealed record ClientConnection(string ClientId, string ClientAddr, string
 }
 
 /// <summary>Answer to GET_PRODUCER_CONNECTION_LIST (204).</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record ProducerConnections(IReadOnlyList<ClientConnection> Connections)
 {
     public byte[] Encode()

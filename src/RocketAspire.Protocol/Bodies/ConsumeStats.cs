@@ -10,6 +10,7 @@ namespace RocketAspire.Protocol.Bodies;
 public sealed record ConsumeOffset(long BrokerOffset, long ConsumerOffset, long LastTimestamp);
 
 /// <summary>Answer to GET_CONSUME_STATS (208).</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record ConsumeStats(IReadOnlyList<KeyValuePair<MessageQueue, ConsumeOffset>> Queues, double ConsumeTps)
 {
     /// <param name="quoteKeys">True for a reader of standard JSON; false is fastjson's form with objects as keys.</param>

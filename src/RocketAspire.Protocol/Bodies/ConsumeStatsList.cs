@@ -8,6 +8,7 @@ namespace RocketAspire.Protocol.Bodies;
 /// <param name="BrokerAddr">The answering broker, as <c>ip:port</c>.</param>
 /// <param name="Groups">One entry of stats a topic.</param>
 /// <param name="TotalDiff">Messages that all groups together have not consumed.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record ConsumeStatsList(
     string BrokerAddr,
     IReadOnlyList<KeyValuePair<string, IReadOnlyList<ConsumeStats>>> Groups,

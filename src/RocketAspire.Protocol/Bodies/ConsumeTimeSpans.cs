@@ -3,6 +3,7 @@ namespace RocketAspire.Protocol.Bodies;
 /// <summary>
 /// Store times of a queue's ends and of a group's place in it, in Unix milliseconds, and how many milliseconds that group is late.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record QueueTimeSpan(MessageQueue Queue, long MinTimeStamp, long MaxTimeStamp, long ConsumeTimeStamp, long DelayTimeMs);
 
 /// <summary>Answer to QUERY_CONSUME_TIME_SPAN (303).</summary>
@@ -10,6 +11,7 @@ public sealed record QueueTimeSpan(MessageQueue Queue, long MinTimeStamp, long M
 /// Source:
 /// https://github.com/apache/rocketmq/blob/rocketmq-all-4.9.8/common/src/main/java/org/apache/rocketmq/common/protocol/body/QueryConsumeTimeSpanBody.java
 /// </remarks>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record ConsumeTimeSpans(IReadOnlyList<QueueTimeSpan> Spans)
 {
     public byte[] Encode()

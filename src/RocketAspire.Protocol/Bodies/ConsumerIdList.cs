@@ -1,6 +1,7 @@
 namespace RocketAspire.Protocol.Bodies;
 
 /// <summary>Answer to GET_CONSUMER_LIST_BY_GROUP (38): the clients of a group, by which it shares out the queues.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record ConsumerIdList(IReadOnlyCollection<string> ClientIds)
 {
     public byte[] Encode()

@@ -9,6 +9,7 @@ namespace RocketAspire.Protocol.Bodies;
 /// Source:
 /// https://github.com/apache/rocketmq/blob/rocketmq-all-4.9.8/broker/src/main/java/org/apache/rocketmq/broker/offset/ConsumerOffsetManager.java
 /// </remarks>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class ConsumerOffsets
 {
     private const char Separator = '@';

@@ -1,6 +1,7 @@
 namespace RocketAspire.Protocol.Bodies;
 
 /// <summary>One queue as its consumer sees it. Times are Unix milliseconds, offsets are in messages.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record ProcessQueueInfo
 {
     public long CommitOffset { get; init; }
@@ -59,6 +60,7 @@ public sealed record ProcessQueueInfo
 }
 
 /// <summary>How a consumer gets on with one topic: times in milliseconds, rates a second, failures of the last hour.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record ConsumeStatus(
     double PullRT,
     double PullTPS,
@@ -90,6 +92,7 @@ public sealed record ConsumeStatus(
 /// Source:
 /// https://github.com/apache/rocketmq/blob/rocketmq-all-4.9.8/common/src/main/java/org/apache/rocketmq/common/protocol/body/ConsumerRunningInfo.java
 /// </remarks>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record ConsumerRunningInfo
 {
     /// <summary>Names begin with PROP_.</summary>
@@ -172,6 +175,7 @@ public sealed record ConsumerRunningInfo
 /// Source:
 /// https://github.com/apache/rocketmq/blob/rocketmq-all-4.9.8/common/src/main/java/org/apache/rocketmq/common/protocol/body/ConsumeMessageDirectlyResult.java
 /// </remarks>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record ConsumeMessageDirectlyResult(bool Order, bool AutoCommit, string ConsumeResult, string? Remark, long SpentTimeMills)
 {
     public byte[] Encode()

@@ -7,6 +7,7 @@ namespace RocketAspire.Protocol.Bodies;
 /// Source:
 /// https://github.com/apache/rocketmq/blob/rocketmq-all-4.9.8/common/src/main/java/org/apache/rocketmq/common/protocol/body/QueryCorrectionOffsetBody.java
 /// </remarks>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record CorrectionOffsets(SortedDictionary<int, long> Offsets)
 {
     /// <param name="quoteKeys">True for a reader of standard JSON; false is fastjson's form with bare numbers as keys.</param>

@@ -3,6 +3,7 @@ namespace RocketAspire.Protocol.Bodies;
 /// <summary>
 /// Progress of the delay levels: answer to GET_ALL_DELAY_OFFSET (45) and content of delayOffset.json: <c>{"offsetTable":{"1":12}}</c>.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class DelayOffsets
 {
     public static byte[] Encode(IEnumerable<KeyValuePair<int, long>> offsets)

@@ -1,6 +1,7 @@
 namespace RocketAspire.Protocol.Bodies;
 
 /// <summary>Body of DELETE_TOPIC_IN_BROKER_LIST (5002), since 5.5.1.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record TopicDeletionList(IReadOnlyList<string> Topics)
 {
     public byte[] Encode()
@@ -18,6 +19,7 @@ public sealed record TopicDeletionList(IReadOnlyList<string> Topics)
 
 /// <summary>Body of DELETE_SUBSCRIPTIONGROUP_LIST (5003), since 5.5.1.</summary>
 /// <param name="CleanOffset">Their progress goes too.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record GroupDeletionList(IReadOnlyList<string> Groups, bool CleanOffset)
 {
     public byte[] Encode()

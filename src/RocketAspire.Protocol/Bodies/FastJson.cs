@@ -8,6 +8,7 @@ public sealed class FastJsonException(string message) : FormatException(message)
 /// (<c>{{"queueId":0}:1}</c>), strings may be in single quotes, commas may trail.
 /// </summary>
 /// <remarks>Everything is bounded by the input's length: one 16-byte token a value, depth at most <see cref="MaxDepth"/>.</remarks>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class FastJson
 {
     public const int MaxDepth = 64;

@@ -5,6 +5,7 @@ namespace RocketAspire.Protocol.Bodies;
 /// Source:
 /// https://github.com/apache/rocketmq/blob/rocketmq-all-4.9.8/common/src/main/java/org/apache/rocketmq/common/protocol/heartbeat/HeartbeatData.java
 /// </remarks>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record HeartbeatData
 {
     public string ClientId { get; init; } = "";
@@ -54,6 +55,7 @@ public sealed record HeartbeatData
 }
 
 /// <summary>One consumer group of a client.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record ConsumerData
 {
     public string GroupName { get; init; } = "";

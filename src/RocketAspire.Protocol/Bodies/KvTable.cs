@@ -5,6 +5,7 @@ namespace RocketAspire.Protocol.Bodies;
 /// Source:
 /// https://github.com/apache/rocketmq/blob/rocketmq-all-4.9.8/common/src/main/java/org/apache/rocketmq/common/protocol/body/KVTable.java
 /// </remarks>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record KvTable(IReadOnlyDictionary<string, string> Table)
 {
     public byte[] Encode()

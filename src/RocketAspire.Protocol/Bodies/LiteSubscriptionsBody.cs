@@ -1,6 +1,7 @@
 namespace RocketAspire.Protocol.Bodies;
 
 /// <summary>What a client does to its subscriptions to lite topics.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public enum LiteAction
 {
     /// <summary>Adds these.</summary>
@@ -17,6 +18,7 @@ public enum LiteAction
 }
 
 /// <summary>The ways to specify where a new subscription begins.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public enum LiteStartKind
 {
     /// <summary>0 where the group stopped, 1 at the first message, 2 behind the last.</summary>
@@ -33,6 +35,7 @@ public enum LiteStartKind
 }
 
 /// <summary>Where a new subscription begins.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public readonly record struct LiteStart(LiteStartKind Kind, long Value)
 {
     public const long First = 1;
@@ -43,6 +46,7 @@ public readonly record struct LiteStart(LiteStartKind Kind, long Value)
 /// <param name="Action">What it does.</param>
 /// <param name="Start">Null: where the group stopped.</param>
 /// <param name="Version">An older complete list than the last one counts for nothing.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record LiteSubscriptionChange(
     LiteAction Action, string ClientId, string Group, string Topic, IReadOnlyList<string> LiteTopics, LiteStart? Start = null,
     long Version = 0);
@@ -52,6 +56,7 @@ public sealed record LiteSubscriptionChange(
 /// Source:
 /// https://github.com/apache/rocketmq/blob/develop/remoting/src/main/java/org/apache/rocketmq/remoting/protocol/body/LiteSubscriptionCtlRequestBody.java
 /// </remarks>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record LiteSubscriptionsBody(IReadOnlyList<LiteSubscriptionChange> Changes)
 {
     private static readonly string[] Actions = ["PARTIAL_ADD", "PARTIAL_REMOVE", "COMPLETE_ADD", "COMPLETE_REMOVE"];

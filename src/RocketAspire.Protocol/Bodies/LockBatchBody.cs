@@ -1,6 +1,7 @@
 namespace RocketAspire.Protocol.Bodies;
 
 /// <summary>Body of LOCK_BATCH_MQ (41) and UNLOCK_BATCH_MQ (42).</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record LockBatchBody(string ConsumerGroup, string ClientId, IReadOnlyList<MessageQueue> Queues)
 {
     public byte[] Encode()
@@ -27,6 +28,7 @@ public sealed record LockBatchBody(string ConsumerGroup, string ClientId, IReadO
 }
 
 /// <summary>Answer to LOCK_BATCH_MQ: the queues that the client holds now.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record LockedQueuesBody(IReadOnlyList<MessageQueue> Queues)
 {
     public byte[] Encode()

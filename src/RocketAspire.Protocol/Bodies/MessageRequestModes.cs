@@ -8,6 +8,7 @@ namespace RocketAspire.Protocol.Bodies;
 /// Source:
 /// https://github.com/apache/rocketmq/blob/rocketmq-all-5.3.1/remoting/src/main/java/org/apache/rocketmq/remoting/protocol/body/SetMessageRequestModeRequestBody.java
 /// </remarks>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record MessageRequestMode(string Topic, string ConsumerGroup, string Mode, int PopShareQueueNum)
 {
     public const string Pull = "PULL";
@@ -47,6 +48,7 @@ public sealed record MessageRequestMode(string Topic, string ConsumerGroup, stri
 /// Source:
 /// https://github.com/apache/rocketmq/blob/rocketmq-all-5.3.1/remoting/src/main/java/org/apache/rocketmq/remoting/protocol/body/MessageRequestModeSerializeWrapper.java
 /// </remarks>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class MessageRequestModes
 {
     public static byte[] Encode(IEnumerable<MessageRequestMode> modes)

@@ -6,6 +6,7 @@ namespace RocketAspire.Protocol.Bodies;
 /// <remarks>
 /// Source: https://github.com/apache/rocketmq/blob/rocketmq-all-5.3.1/store/src/main/java/org/apache/rocketmq/store/pop/PopCheckPoint.java
 /// </remarks>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record PopCheckPointBody
 {
     public const string Tag = "ck";
@@ -90,6 +91,7 @@ public sealed record PopCheckPointBody
 /// Source: https://github.com/apache/rocketmq/blob/rocketmq-all-5.3.1/store/src/main/java/org/apache/rocketmq/store/pop/AckMsg.java and
 /// BatchAckMsg.java beside it.
 /// </remarks>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record PopAckBody
 {
     public const string Tag = "ack";

@@ -3,9 +3,11 @@ namespace RocketAspire.Protocol.Bodies;
 /// <summary>A consumer behind a proxy.</summary>
 /// <param name="Client">As the proxy sees it.</param>
 /// <param name="Consumer">Its group, and what it subscribes to.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record ProxiedConsumer(ClientConnection Client, ConsumerData Consumer);
 
 /// <summary>Body of our own PROXIED_CONSUMERS (7304): all consumers behind one proxy.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record ProxiedConsumersBody(IReadOnlyList<ProxiedConsumer> Consumers)
 {
     public byte[] Encode()

@@ -5,6 +5,7 @@ namespace RocketAspire.Protocol.Bodies;
 /// Source:
 /// https://github.com/apache/rocketmq/blob/rocketmq-all-5.3.1/remoting/src/main/java/org/apache/rocketmq/remoting/protocol/body/QueryAssignmentRequestBody.java
 /// </remarks>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record QueryAssignmentBody(string Topic, string ConsumerGroup, string ClientId, string StrategyName, string MessageModel)
 {
     public byte[] Encode()
@@ -31,6 +32,7 @@ public sealed record QueryAssignmentBody(string Topic, string ConsumerGroup, str
 }
 
 /// <summary>One queue and how to take messages from it: PULL or POP.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record QueueAssignment(MessageQueue Queue, string Mode);
 
 /// <summary>Answer to QUERY_ASSIGNMENT. Null assignments: not known, the client keeps what it has; none: the client has no queue.</summary>
@@ -38,6 +40,7 @@ public sealed record QueueAssignment(MessageQueue Queue, string Mode);
 /// Source:
 /// https://github.com/apache/rocketmq/blob/rocketmq-all-5.3.1/remoting/src/main/java/org/apache/rocketmq/remoting/protocol/body/QueryAssignmentResponseBody.java
 /// </remarks>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record QueryAssignmentAnswer(IReadOnlyList<QueueAssignment>? Assignments)
 {
     public byte[] Encode()

@@ -6,6 +6,7 @@ namespace RocketAspire.Protocol.Bodies;
 /// https://github.com/apache/rocketmq/blob/rocketmq-all-4.9.8/common/src/main/java/org/apache/rocketmq/common/protocol/body/ResetOffsetBody.java
 /// and ResetOffsetBodyForC.java beside it.
 /// </remarks>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record QueueOffsetsBody(IReadOnlyList<KeyValuePair<MessageQueue, long>> Offsets)
 {
     /// <param name="quoteKeys">True for a reader of standard JSON; false is fastjson's form with objects as keys.</param>
@@ -69,6 +70,7 @@ public sealed record QueueOffsetsBody(IReadOnlyList<KeyValuePair<MessageQueue, l
 /// Source:
 /// https://github.com/apache/rocketmq/blob/rocketmq-all-4.9.8/common/src/main/java/org/apache/rocketmq/common/protocol/body/GetConsumerStatusBody.java
 /// </remarks>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record ConsumerStatusBody(
     IReadOnlyList<KeyValuePair<string, IReadOnlyList<KeyValuePair<MessageQueue, long>>>> Clients,
     IReadOnlyList<KeyValuePair<MessageQueue, long>> Own

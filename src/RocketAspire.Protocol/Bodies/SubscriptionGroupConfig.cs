@@ -127,6 +127,7 @@ public sealed record SubscriptionGroupConfig
 /// <summary>
 /// All groups with the table's version: answer to GET_ALL_SUBSCRIPTIONGROUP_CONFIG (201) and content of subscriptionGroup.json.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record SubscriptionGroupAndVersion(DataVersion DataVersion, IReadOnlyDictionary<string, SubscriptionGroupConfig> Groups)
 {
     public byte[] Encode()

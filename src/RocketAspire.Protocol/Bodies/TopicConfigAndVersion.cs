@@ -7,6 +7,7 @@ namespace RocketAspire.Protocol.Bodies;
 /// Source:
 /// https://github.com/apache/rocketmq/blob/rocketmq-all-4.9.8/common/src/main/java/org/apache/rocketmq/common/protocol/body/TopicConfigSerializeWrapper.java
 /// </remarks>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record TopicConfigAndVersion
 {
     public DataVersion DataVersion { get; init; } = DataVersion.Zero;

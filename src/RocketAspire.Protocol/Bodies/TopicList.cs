@@ -5,6 +5,7 @@ namespace RocketAspire.Protocol.Bodies;
 /// Source:
 /// https://github.com/apache/rocketmq/blob/rocketmq-all-4.9.8/common/src/main/java/org/apache/rocketmq/common/protocol/body/TopicList.java
 /// </remarks>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record TopicList(IReadOnlyCollection<string> Topics, string? BrokerAddr = null)
 {
     public byte[] Encode()

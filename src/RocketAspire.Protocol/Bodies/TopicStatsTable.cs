@@ -8,6 +8,7 @@ namespace RocketAspire.Protocol.Bodies;
 public sealed record TopicOffset(long MinOffset, long MaxOffset, long LastUpdateTimestamp);
 
 /// <summary>Answer to GET_TOPIC_STATS_INFO (202).</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record TopicStatsTable(IReadOnlyList<KeyValuePair<MessageQueue, TopicOffset>> Queues)
 {
     /// <param name="quoteKeys">True for a reader of standard JSON; false is fastjson's form with objects as keys.</param>

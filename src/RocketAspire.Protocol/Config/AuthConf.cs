@@ -7,6 +7,7 @@ namespace RocketAspire.Protocol.Config;
 /// <remarks>
 /// Source: https://github.com/apache/rocketmq/blob/rocketmq-all-5.3.3/auth/src/main/java/org/apache/rocketmq/auth/config/AuthConfig.java
 /// </remarks>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class AuthConf
 {
     private static readonly ConfKeyTable Table = new();

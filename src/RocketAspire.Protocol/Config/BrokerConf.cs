@@ -1,6 +1,7 @@
 namespace RocketAspire.Protocol.Config;
 
 /// <summary>Which part a broker plays in its group.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public enum BrokerRole
 {
     /// <summary>A master that answers once its own log has the message.</summary>
@@ -14,6 +15,7 @@ public enum BrokerRole
 }
 
 /// <summary>When a message counts as stored.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public enum FlushDiskType
 {
     /// <summary>Once the operating system has it; the disk follows.</summary>
@@ -31,6 +33,7 @@ public enum FlushDiskType
 /// Sources: BrokerConfig, MessageStoreConfig, NettyServerConfig and NettyClientConfig of
 /// <c>https://github.com/apache/rocketmq/tree/rocketmq-all-4.9.8</c> and <c>https://github.com/apache/rocketmq/tree/rocketmq-all-5.3.3</c>.
 /// </remarks>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class BrokerConf
 {
     private const string Later = "not part of the embedded node yet";

@@ -1,6 +1,7 @@
 namespace RocketAspire.Protocol.Config;
 
 /// <summary>How a broker tells its metrics.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public enum MetricsExporterType
 {
     Disable,

@@ -1,6 +1,7 @@
 namespace RocketAspire.Protocol.Config;
 
 /// <summary>The settings that one kind of node reads, and how Apache's node of that kind is called in messages.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class SettingsCatalogue
 {
     private readonly Func<string, BrokerConfKey?> _find;

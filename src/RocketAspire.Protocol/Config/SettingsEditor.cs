@@ -3,6 +3,7 @@ using RocketAspire.Protocol.Input;
 namespace RocketAspire.Protocol.Config;
 
 /// <summary>Changes settings in a file that a person wrote: comments, order, encoding and all other lines stay.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class SettingsEditor
 {
     /// <summary>The file with these settings: in the place of the line that was in force, else at its end.</summary>

@@ -11,6 +11,7 @@ namespace RocketAspire.Protocol.Config;
 /// Apache's nodes read the same file as <see cref="PropertiesFile.Parse(ReadOnlySpan{byte})"/> does. Where that gives another value,
 /// a remark says so. A text that may be meant as it stands, such as a # in a password, stays and is remarked upon.
 /// </remarks>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class SettingsFile
 {
     /// <summary>Larger files are refused unread. A settings file has a few kilobytes.</summary>

@@ -1,6 +1,7 @@
 namespace RocketAspire.Protocol.Config;
 
 /// <summary>Whether the remoting port speaks TLS.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public enum TlsMode
 {
     /// <summary>A handshake is a broken frame: the connection is closed.</summary>
@@ -14,6 +15,7 @@ public enum TlsMode
 }
 
 /// <summary>Whether clients have to show a certificate.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public enum TlsClientAuth
 {
     None,
@@ -27,9 +29,11 @@ public enum TlsClientAuth
 /// <param name="KeyPassword">Null: the key is not encrypted.</param>
 /// <param name="Authenticate">Whether the other side's certificate is checked.</param>
 /// <param name="TrustCertPath">PEM roots for that; null: the system's.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record TlsIdentity(string? CertPath, string? KeyPath, string? KeyPassword, bool Authenticate, string? TrustCertPath);
 
 /// <summary>A node's TLS settings.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record TlsSettings
 {
     public TlsMode Mode { get; init; } = TlsMode.Permissive;

@@ -6,6 +6,7 @@ namespace RocketAspire.Protocol.Config;
 
 /// <summary><c>conf/tools.yml</c>: the account that mqadmin, and here a broker towards its master, signs with.</summary>
 /// <remarks>Source: https://github.com/apache/rocketmq/blob/rocketmq-all-4.9.8/distribution/conf/tools.yml</remarks>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class ToolsFile
 {
     public const string Name = "tools.yml";

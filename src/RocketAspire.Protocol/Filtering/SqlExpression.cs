@@ -3,6 +3,7 @@ using System.Diagnostics.CodeAnalysis;
 namespace RocketAspire.Protocol.Filtering;
 
 /// <summary>A parsed SQL92 filter.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class SqlExpression
 {
     private readonly SqlNode _root;

@@ -8,6 +8,7 @@ namespace RocketAspire.Protocol.Headers;
 /// https://github.com/apache/rocketmq/blob/rocketmq-all-5.3.1/remoting/src/main/java/org/apache/rocketmq/remoting/protocol/header/AckMessageRequestHeader.java
 /// </remarks>
 [Header]
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed partial record AckMessageRequestHeader
 {
     public required string ConsumerGroup { get; init; }
@@ -33,6 +34,7 @@ public sealed partial record AckMessageRequestHeader
 /// https://github.com/apache/rocketmq/blob/rocketmq-all-5.3.1/remoting/src/main/java/org/apache/rocketmq/remoting/protocol/header/ChangeInvisibleTimeRequestHeader.java
 /// </remarks>
 [Header]
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed partial record ChangeInvisibleTimeRequestHeader
 {
     public required string ConsumerGroup { get; init; }
@@ -59,6 +61,7 @@ public sealed partial record ChangeInvisibleTimeRequestHeader
 
 /// <summary>Header of the answer to CHANGE_MESSAGE_INVISIBLETIME: what the new receipt is made of.</summary>
 [Header]
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed partial record ChangeInvisibleTimeResponseHeader(long PopTime, long InvisibleTime, int ReviveQid)
 {
     /// <summary>Writes into an answer that already exists.</summary>

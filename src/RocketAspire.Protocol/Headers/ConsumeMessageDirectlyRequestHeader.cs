@@ -4,4 +4,5 @@ namespace RocketAspire.Protocol.Headers;
 /// <param name="MsgId">The message's offsetMsgId.</param>
 /// <param name="BrokerName">Filled in by the broker.</param>
 [Header]
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed partial record ConsumeMessageDirectlyRequestHeader(string ConsumerGroup, string? ClientId, string? MsgId, string? BrokerName);

@@ -9,6 +9,7 @@ namespace RocketAspire.Protocol.Headers;
 /// and the others beside it.
 /// </remarks>
 [Header]
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed partial record PopLiteMessageRequestHeader
 {
     public required string ClientId { get; init; }
@@ -37,6 +38,7 @@ public sealed partial record PopLiteMessageRequestHeader
 
 /// <summary>Header of the answer to POP_LITE_MESSAGE. Each message says itself where it stands in its lite topic.</summary>
 [Header]
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed partial record PopLiteMessageResponseHeader
 {
     public long PopTime { get; init; }
@@ -54,14 +56,17 @@ public sealed partial record PopLiteMessageResponseHeader
 
 /// <summary>Header of NOTIFY_UNSUBSCRIBE_LITE (200073), from a broker to a client: another client took the lite topic over.</summary>
 [Header]
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed partial record NotifyUnsubscribeLiteRequestHeader(string LiteTopic, string ConsumerGroup, string ClientId);
 
 /// <summary>Header of GET_LITE_TOPIC_INFO (200076).</summary>
 [Header]
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed partial record GetLiteTopicInfoRequestHeader(string ParentTopic, string LiteTopic);
 
 /// <summary>Header of GET_LITE_CLIENT_INFO (200077).</summary>
 [Header]
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed partial record GetLiteClientInfoRequestHeader(
     string? ParentTopic,
     string? Group,
@@ -72,9 +77,11 @@ public sealed partial record GetLiteClientInfoRequestHeader(
 /// <param name="LiteTopic">Null or empty: all that the group reads.</param>
 /// <param name="TopK">How many lite topics the answer names.</param>
 [Header]
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed partial record GetLiteGroupInfoRequestHeader(string Group, string? LiteTopic, [Field(Absent = 0)] int TopK);
 
 /// <summary>Header of TRIGGER_LITE_DISPATCH (200079).</summary>
 /// <param name="ClientId">Null or empty: all clients of the group.</param>
 [Header]
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed partial record TriggerLiteDispatchRequestHeader(string Group, string? ClientId);

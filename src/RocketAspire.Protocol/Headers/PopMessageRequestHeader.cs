@@ -6,6 +6,7 @@ namespace RocketAspire.Protocol.Headers;
 /// https://github.com/apache/rocketmq/blob/rocketmq-all-5.3.1/remoting/src/main/java/org/apache/rocketmq/remoting/protocol/header/PopMessageRequestHeader.java
 /// </remarks>
 [Header]
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed partial record PopMessageRequestHeader
 {
     public required string ConsumerGroup { get; init; }

@@ -8,6 +8,7 @@ namespace RocketAspire.Protocol.Headers;
 /// https://github.com/apache/rocketmq/blob/rocketmq-all-5.3.1/remoting/src/main/java/org/apache/rocketmq/remoting/protocol/header/PopMessageResponseHeader.java
 /// </remarks>
 [Header]
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed partial record PopMessageResponseHeader
 {
     /// <summary>Unix milliseconds at the broker: part of each message's receipt.</summary>

@@ -4,6 +4,7 @@ namespace RocketAspire.Protocol.Headers;
 
 /// <summary>Header of a pull's answer. Offsets count messages of the queue.</summary>
 [Header]
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed partial record PullMessageResponseHeader
 {
     /// <summary>Where to pull next: 0 the master, otherwise a slave's brokerId.</summary>

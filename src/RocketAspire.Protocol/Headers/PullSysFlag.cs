@@ -5,6 +5,7 @@ namespace RocketAspire.Protocol.Headers;
 /// Source:
 /// https://github.com/apache/rocketmq/blob/rocketmq-all-4.9.8/common/src/main/java/org/apache/rocketmq/common/sysflag/PullSysFlag.java
 /// </remarks>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class PullSysFlag
 {
     /// <summary>commitOffset is to be stored as the group's progress.</summary>

@@ -5,4 +5,5 @@ namespace RocketAspire.Protocol.Headers;
 /// <param name="Count">How many.</param>
 /// <param name="ConsumerGroup">A group whose subscription is to be told too.</param>
 [Header]
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed partial record QueryConsumeQueueRequestHeader(string Topic, int QueueId, long Index, int Count, string? ConsumerGroup);

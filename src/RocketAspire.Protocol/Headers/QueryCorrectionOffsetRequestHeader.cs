@@ -4,4 +4,5 @@ namespace RocketAspire.Protocol.Headers;
 /// <param name="CompareGroup">The group that is compared with the others.</param>
 /// <param name="FilterGroups">Groups that don't count, joined by commas.</param>
 [Header]
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed partial record QueryCorrectionOffsetRequestHeader(string Topic, string CompareGroup, string? FilterGroups);

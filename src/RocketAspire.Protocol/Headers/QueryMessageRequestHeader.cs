@@ -8,6 +8,7 @@ namespace RocketAspire.Protocol.Headers;
 /// https://github.com/apache/rocketmq/blob/rocketmq-all-4.9.8/common/src/main/java/org/apache/rocketmq/common/protocol/header/QueryMessageRequestHeader.java
 /// </remarks>
 [Header]
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed partial record QueryMessageRequestHeader
 {
     public required string Topic { get; init; }
@@ -40,6 +41,7 @@ public sealed partial record QueryMessageRequestHeader
 /// <param name="IndexLastUpdateTimestamp">Store time of what was indexed last, Unix milliseconds; 0 when nothing was found.</param>
 /// <param name="IndexLastUpdatePhyoffset">Its place in the log; 0 when nothing was found.</param>
 [Header]
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed partial record QueryMessageResponseHeader(long IndexLastUpdateTimestamp, long IndexLastUpdatePhyoffset)
 {
     /// <summary>Writes into an answer that already exists.</summary>

@@ -8,6 +8,7 @@ namespace RocketAspire.Protocol.Headers;
 /// https://github.com/apache/rocketmq/blob/rocketmq-all-5.3.2/remoting/src/main/java/org/apache/rocketmq/remoting/protocol/header/RecallMessageRequestHeader.java
 /// </remarks>
 [Header]
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed partial record RecallMessageRequestHeader(
     string Topic,
     [Field("recallHandle")] string Handle,

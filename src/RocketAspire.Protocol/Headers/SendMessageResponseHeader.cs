@@ -4,6 +4,7 @@ namespace RocketAspire.Protocol.Headers;
 
 /// <summary>Header of a send's answer.</summary>
 [Header]
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed partial record SendMessageResponseHeader
 {
     /// <summary>offsetMsgId; for a batch one for each message, comma-joined.</summary>

@@ -6,6 +6,7 @@ namespace RocketAspire.Protocol.Input;
 /// <remarks>
 /// A byte order mark decides. Without one, UTF-16 shows by its zeros, and what is no UTF-8 may be GBK, the encoding of Chinese Windows.
 /// </remarks>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class WrittenText
 {
     private static readonly (byte[] Mark, Encoding Encoding, string Name)[] Marks =

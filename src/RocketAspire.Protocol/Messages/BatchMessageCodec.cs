@@ -4,6 +4,7 @@ using System.Text;
 namespace RocketAspire.Protocol.Messages;
 
 /// <summary>One message of a batch as the producer wrote it.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public readonly record struct BatchMessage(int Flag, ReadOnlyMemory<byte> Body, ReadOnlyMemory<byte> Properties);
 
 /// <summary>Body of SEND_BATCH_MESSAGE: messages one after the other.</summary>
@@ -14,6 +15,7 @@ public readonly record struct BatchMessage(int Flag, ReadOnlyMemory<byte> Body, 
 /// Source:
 /// https://github.com/apache/rocketmq/blob/rocketmq-all-4.9.8/common/src/main/java/org/apache/rocketmq/common/message/MessageDecoder.java
 /// </remarks>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class BatchMessageCodec
 {
     private const int HeadSize = 20;

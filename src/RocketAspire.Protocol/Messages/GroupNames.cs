@@ -1,6 +1,7 @@
 namespace RocketAspire.Protocol.Messages;
 
 /// <summary>Names of consumer groups.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class GroupNames
 {
     /// <summary>

@@ -6,6 +6,7 @@ namespace RocketAspire.Protocol.Messages;
 
 /// <summary>Bytes of a message as the commit log and the bodies of pull answers hold them.</summary>
 /// <remarks>Layout: see <see cref="MessageRecordView"/>. Topics over 127 bytes take V2, all others V1, as at Apache.</remarks>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class MessageRecordCodec
 {
     public const int MagicV1 = -626843481;

@@ -5,6 +5,7 @@ using System.Net;
 namespace RocketAspire.Protocol.Messages;
 
 /// <summary>What the bytes at a place of the commit log are.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public enum RecordStatus
 {
     /// <summary>A whole record whose inner lengths add up.</summary>
@@ -34,6 +35,7 @@ public enum RecordStatus
 /// and, for V2,
 /// https://github.com/apache/rocketmq/blob/rocketmq-all-5.3.1/common/src/main/java/org/apache/rocketmq/common/message/MessageVersion.java
 /// </remarks>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public readonly ref struct MessageRecordView
 {
     public const int QueueIdPosition = 12;

@@ -14,6 +14,7 @@ namespace RocketAspire.Protocol.Messages;
 /// Source:
 /// https://github.com/apache/rocketmq/blob/rocketmq-all-5.3.1/remoting/src/main/java/org/apache/rocketmq/remoting/protocol/header/ExtraInfoUtil.java
 /// </remarks>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record PopReceipt(
     long StartOffset,
     long PopTime,

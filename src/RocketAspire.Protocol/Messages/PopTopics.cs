@@ -5,6 +5,7 @@ namespace RocketAspire.Protocol.Messages;
 /// Source: https://github.com/apache/rocketmq/blob/rocketmq-all-5.3.1/common/src/main/java/org/apache/rocketmq/common/KeyBuilder.java and
 /// PopAckConstants.java beside it.
 /// </remarks>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class PopTopics
 {
     /// <summary>The group whose offsets say from where the revive log is still needed.</summary>

@@ -8,6 +8,7 @@ namespace RocketAspire.Protocol.Messages;
 /// and
 /// https://github.com/apache/rocketmq/blob/rocketmq-all-5.3.1/store/src/main/java/org/apache/rocketmq/store/timer/TimerMessageStore.java
 /// </remarks>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class TimerProperties
 {
     /// <summary>Timed messages are delivered at whole seconds.</summary>

@@ -5,6 +5,7 @@ namespace RocketAspire.Protocol.Remoting;
 /// <summary>
 /// Names of <see cref="LanguageCode"/> on the wire. An unknown name or number counts as <see cref="LanguageCode.Other"/>.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class LanguageNames
 {
     private static readonly string[] Names =

@@ -16,6 +16,7 @@ namespace RocketAspire.Protocol.Remoting;
 /// and
 /// https://github.com/apache/rocketmq/blob/rocketmq-all-4.9.8/remoting/src/main/java/org/apache/rocketmq/remoting/netty/NettyDecoder.java
 /// </remarks>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class RemotingFrame
 {
     /// <summary>Largest frame in bytes, the leading length included or not: the peer's decoder allows this much.</summary>

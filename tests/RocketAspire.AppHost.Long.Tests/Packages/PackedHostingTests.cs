@@ -25,7 +25,7 @@ public sealed class PackedHostingTests : IDisposable
         await host.ReadyAsync();
         var server = hasCompiler
             ? Assert.Single(Directory.GetDirectories(_folder["shop/obj/rocketaspire"], "server-*"))
-            : _folder["packages/rocketaspire.hosting/0.1.0/tools/server"];
+            : _folder[$"packages/rocketaspire.hosting/{Feed.Version}/tools/server"];
         Assert.NotEmpty(Signals.ProcessesWith(server));
         Assert.Equal(hasCompiler, !AssemblyFile.IsPortable(Path.Combine(server, "RocketAspire.Broker.dll")));
         Assert.Equal(

@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using System.Reflection;
 using System.Xml.Linq;
 
 namespace RocketAspire.TestSupport.Packages;
@@ -24,6 +25,10 @@ public static class Feed
     /// <summary>Where this repository's own restore put the packages of others.</summary>
     public static string OtherPackages { get; } = Environment.GetEnvironmentVariable("NUGET_PACKAGES")
         ?? Path.Combine(Environment.GetFolderPath(Environment.SpecialFolder.UserProfile), ".nuget", "packages");
+
+    /// <summary>All projects of this repository have one version.</summary>
+    public static string Version { get; } =
+        typeof(Feed).Assembly.GetCustomAttribute<AssemblyInformationalVersionAttribute>()!.InformationalVersion.Split('+')[0];
 
     public static string Configuration => new DirectoryInfo(AppContext.BaseDirectory).Parent!.Name;
 

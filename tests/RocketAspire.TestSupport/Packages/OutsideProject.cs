@@ -37,7 +37,7 @@ public sealed record OutsideProject(string Path, string Package)
                 <ImplicitUsings>enable</ImplicitUsings>
                 <NuGetAudit>false</NuGetAudit>
               </PropertyGroup>
-              <ItemGroup><PackageReference Include="{Package}" Version="0.1.0" /></ItemGroup>
+              <ItemGroup><PackageReference Include="{Package}" Version="{Feed.Version}" /></ItemGroup>
               {More}
             </Project>
             """);
