@@ -16,7 +16,8 @@ internal static class BenchArguments
     private const string Description = """
         Puts load on a RocketMQ cluster and measures it. These commands start their own servers instead:
           compare [--help]       the embedded engine against Apache RocketMQ
-          yardstick              the broker's throughput against a fixed program
+          against CHECKOUT       the broker's speed against that of another commit
+          costs                  allocated bytes, reads and writes for each message, against CI's limits
           scale [NAME]           reading at ten times the size
           growth [lite|groups]   lite topics and groups at ten times the number
           test-server [STARTS]   start, stop and memory of a test server

@@ -5,8 +5,11 @@ using RocketAspire.Bench.Yardstick;
 
 switch (args)
 {
-    case ["yardstick"]:
-        return await Throughput.CheckAsync().ConfigureAwait(false);
+    // Scripts know CI's check by its former name.
+    case ["costs" or "yardstick"]:
+        return await MessageCosts.CheckAsync().ConfigureAwait(false);
+    case ["against", var checkout]:
+        return await Throughput.CompareAsync(checkout).ConfigureAwait(false);
     case ["scale", .. var rest]:
         await Scale.PrintAsync(rest.FirstOrDefault()).ConfigureAwait(false);
         return 0;
@@ -15,16 +18,13 @@ switch (args)
         return 0;
     case ["test-server", .. var rest]:
         return await TestServerCommand.RunAsync(rest).ConfigureAwait(false);
-    // The child processes of yardstick and growth.
-    case ["serve", var file]:
-        await YardstickServer.RunAsync(file).ConfigureAwait(false);
-        return 0;
+    // The child process of costs and growth.
     case ["metered", var folder, var nameServer]:
         await MeteredBroker.ServeAsync(folder, nameServer).ConfigureAwait(false);
         return 0;
 }
 
-// The thread pool reads these settings at its first use. The commands above keep the defaults, on which the yardstick's limit is based.
+// The thread pool reads these settings at its first use. The commands above keep the defaults.
 // Threads that spin for work take the processor from the servers that are measured.
 AppContext.SetData("System.Threading.ThreadPool.UnfairSemaphoreSpinLimit", "0");
 // The load never blocks, so more threads than cores would only wake each other.

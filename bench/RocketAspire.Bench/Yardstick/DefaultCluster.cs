@@ -5,7 +5,7 @@ using RocketAspire.Protocol.Config;
 
 namespace RocketAspire.Bench.Yardstick;
 
-/// <summary>A name server and a broker of this build, and a folder for all that a measurement writes.</summary>
+/// <summary>A name server and a broker, and a folder for all that a measurement writes.</summary>
 internal sealed class DefaultCluster : IAsyncDisposable
 {
     /// <summary>The broker has only these settings, so that the figures show its own defaults and not those of a plan.</summary>
@@ -14,13 +14,14 @@ internal sealed class DefaultCluster : IAsyncDisposable
 
     private readonly ProcessCluster _nodes;
 
-    public DefaultCluster()
+    /// <param name="server">The server's assembly; null: that of this build.</param>
+    public DefaultCluster(string? server = null)
     {
         var placed = PlacedCluster.InFreeBlock(ClusterPlan.Named("single", "DefaultCluster")!, Folder);
         var broker = placed.Topology.Brokers.Single();
         var conf = PropertiesFile.From(Kept.Select(key => KeyValuePair.Create(key, broker.Conf.Get(key)!)));
         var topology = placed.Topology with { Brokers = [new(broker.Name, broker.Host, conf)] };
-        _nodes = new(placed with { Topology = topology }, new(Repository.Find().Server));
+        _nodes = new(placed with { Topology = topology }, new(server ?? Repository.Find().Server));
     }
 
     public string Folder { get; } = Directory.CreateTempSubdirectory("rocketaspire-yardstick-").FullName;

@@ -5,7 +5,6 @@ using Microsoft.Extensions.Logging.Abstractions;
 using RocketAspire.Broker;
 using RocketAspire.Broker.Settings;
 using RocketAspire.Store;
-using RocketAspire.Store.Devices;
 
 namespace RocketAspire.Bench.Yardstick;
 
@@ -15,6 +14,8 @@ namespace RocketAspire.Bench.Yardstick;
 /// </summary>
 internal sealed class MeteredBroker : IAsyncDisposable
 {
+    private static readonly CountingDevice Device = new();
+
     private readonly string _folder = Directory.CreateTempSubdirectory("rocketaspire-yardstick-").FullName;
     private readonly Process _process;
 
@@ -47,6 +48,7 @@ internal sealed class MeteredBroker : IAsyncDisposable
             {
                 "start" => broker!.Address.Text,
                 "time" => Environment.CpuUsage.TotalTime.Ticks.ToString(CultureInfo.InvariantCulture),
+                "calls" => Device.Calls.ToString(CultureInfo.InvariantCulture),
                 "allocated" => GC.GetTotalAllocatedBytes(precise: true).ToString(CultureInfo.InvariantCulture),
                 _ => GC.GetTotalMemory(forceFullCollection: true).ToString(CultureInfo.InvariantCulture),
             });
@@ -61,6 +63,9 @@ internal sealed class MeteredBroker : IAsyncDisposable
     /// <summary>Processor time and allocated bytes since the process began.</summary>
     public async Task<(TimeSpan Time, long Bytes)> UsedAsync() =>
         (TimeSpan.FromTicks(await NumberAsync("time").ConfigureAwait(false)), await NumberAsync("allocated").ConfigureAwait(false));
+
+    /// <summary>Reads and writes of files since the process began.</summary>
+    public Task<long> FileCallsAsync() => NumberAsync("calls");
 
     /// <summary>Bytes that survive a full collection.</summary>
     public Task<long> KeptAsync() => NumberAsync("kept");
@@ -83,7 +88,7 @@ internal sealed class MeteredBroker : IAsyncDisposable
             NameServers = [nameServer],
             Store = new StoreOptions { RootDirectory = store, CommitLogFileSizeBytes = 64 * 1024 * 1024 },
         },
-        NullLoggerFactory.Instance, TimeProvider.System, new FileSystemDevice(), CancellationToken.None);
+        NullLoggerFactory.Instance, TimeProvider.System, Device, CancellationToken.None);
 
     private async Task<long> NumberAsync(string what) =>
         long.Parse(await AskAsync(what).ConfigureAwait(false), CultureInfo.InvariantCulture);

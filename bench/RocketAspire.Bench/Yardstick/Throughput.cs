@@ -1,81 +1,50 @@
-using System.Diagnostics;
 using System.Globalization;
 
 namespace RocketAspire.Bench.Yardstick;
 
-/// <summary>
-/// Tells whether the broker takes fewer messages than it did, measured against a program that never changes. Only the ratio counts,
-/// because machines differ, and its median, because other programs run on them.
-/// </summary>
+/// <summary>Compares this build's broker with that of another checkout, in alternating rounds, because a machine's speed varies.</summary>
 internal static class Throughput
 {
-    /// <summary>The released broker's usual ratio on the processor that favours it least; docs/measuring.md has the figures.</summary>
-    private const double Expected = 1.5;
-
-    private const double Least = 0.8;
-    private const int Rounds = 7;
-
-    /// <summary>Another program may slow down the broker in all rounds of an attempt. A slower broker is slow in each.</summary>
-    private const int Attempts = 3;
-
-    private const int Senders = 64;
-    private static readonly TimeSpan WarmUp = TimeSpan.FromSeconds(4);
+    private const int Rounds = 9;
 
     /// <returns>The exit code.</returns>
-    public static async Task<int> CheckAsync()
+    public static async Task<int> CompareAsync(string checkout)
     {
-        await using var cluster = new DefaultCluster();
-        await cluster.StartAsync().ConfigureAwait(false);
-        string[] serve = [typeof(Throughput).Assembly.Location, "serve", Path.Combine(cluster.Folder, "log")];
-        var start = new ProcessStartInfo("dotnet", serve) { RedirectStandardOutput = true, RedirectStandardInput = true };
-        using var yardstick = Process.Start(start)!;
-        try
+        var server = new Repository(Path.GetFullPath(checkout)).Server;
+        if (!File.Exists(server))
         {
-            return await CompareAsync(cluster, int.Parse(yardstick.StandardOutput.ReadLine()!, CultureInfo.InvariantCulture))
+            await Console.Error.WriteLineAsync($"{server} is missing: build src/RocketAspire.Server of that checkout first")
                 .ConfigureAwait(false);
+            return 2;
         }
-        finally
-        {
-            yardstick.Kill();
-            await yardstick.WaitForExitAsync().ConfigureAwait(false);
-        }
-    }
 
-    private static async Task<int> CompareAsync(DefaultCluster cluster, int port)
-    {
-        var load = new BenchOptions { NameServers = [cluster.NameServer], Senders = Senders, Seconds = 2 };
+        await using DefaultCluster own = new(), other = new(server);
+        await Task.WhenAll(own.StartAsync(), other.StartAsync()).ConfigureAwait(false);
         // Both get their final speed only when their code has run for some seconds.
-        await YardstickLoad.RunAsync(port, Senders, WarmUp).ConfigureAwait(false);
-        await new BenchRun(load with { Seconds = (int)WarmUp.TotalSeconds }, progress: null)
-            .RunAsync(CancellationToken.None)
-            .ConfigureAwait(false);
-        for (var attempt = 1; ; attempt++)
-        {
-            var median = await MeasureAsync(load, port).ConfigureAwait(false);
-            var isGood = median >= Expected * Least;
-            Console.WriteLine(string.Create(
-                CultureInfo.InvariantCulture,
-                $"throughput: {median:0.00} of the yardstick's, {(isGood ? "good" : $"less than {Expected * Least:0.00}")}"));
-            if (isGood) return 0;
-            if (attempt < Attempts) continue;
-            Console.WriteLine("The broker got slower.");
-            return 1;
-        }
-    }
-
-    /// <returns>The median of the broker's rate in parts of the yardstick's.</returns>
-    private static async Task<double> MeasureAsync(BenchOptions load, int port)
-    {
-        var ratios = new List<double>();
+        foreach (var cluster in (DefaultCluster[])[own, other]) await MeasureAsync(cluster, seconds: 8).ConfigureAwait(false);
+        List<double> rates = [], times = [];
         for (var round = 0; round < Rounds; round++)
         {
-            var least = await YardstickLoad.RunAsync(port, Senders, TimeSpan.FromSeconds(1)).ConfigureAwait(false);
-            var result = await new BenchRun(load, progress: null).RunAsync(CancellationToken.None).ConfigureAwait(false);
-            ratios.Add(result.Sent.MessagesPerSecond / least);
-            Console.WriteLine(string.Create(
-                CultureInfo.InvariantCulture, $"broker {result.Sent.MessagesPerSecond:#,0}/s, yardstick {least:#,0}/s: {ratios[^1]:0.00}"));
+            var (now, then) = (await MeasureAsync(own, 2).ConfigureAwait(false), await MeasureAsync(other, 2).ConfigureAwait(false));
+            rates.Add(now.Rate / then.Rate);
+            times.Add(now.Microseconds / then.Microseconds);
+            Console.WriteLine(string.Create(CultureInfo.InvariantCulture, $"this build {now.Rate:#,0}/s, the other {then.Rate:#,0}/s"));
         }
 
-        return ratios.Order().ElementAt(Rounds / 2);
+        Console.WriteLine($"messages a second: {Describe(rates)}");
+        Console.WriteLine($"processor time for each message: {Describe(times)}");
+        return 0;
+    }
+
+    private static string Describe(List<double> ratios) => string.Create(
+        CultureInfo.InvariantCulture,
+        $"{ratios.Order().ElementAt(Rounds / 2):0.00} times the other's (rounds from {ratios.Min():0.00} to {ratios.Max():0.00})");
+
+    private static async Task<(double Rate, double Microseconds)> MeasureAsync(DefaultCluster cluster, int seconds)
+    {
+        var before = cluster.BrokerUsage().ProcessorTime;
+        var load = new BenchOptions { NameServers = [cluster.NameServer], Senders = 64, Seconds = seconds };
+        var sent = (await new BenchRun(load, progress: null).RunAsync(CancellationToken.None).ConfigureAwait(false)).Sent;
+        return (sent.MessagesPerSecond, (cluster.BrokerUsage().ProcessorTime - before).TotalMicroseconds / sent.Messages);
     }
 }
