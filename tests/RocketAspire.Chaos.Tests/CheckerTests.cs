@@ -193,4 +193,5 @@ public sealed class CheckerTests
     private static void AssertFound(SoundRun run, ViolationKind kind) => Assert.Contains(run.Judge(), v => v.Kind == kind);
 
     private static void Replace(SoundRun run, SendAttempt old, SendAttempt by) => run.Sends[run.Sends.IndexOf(old)] = by;
+
 }

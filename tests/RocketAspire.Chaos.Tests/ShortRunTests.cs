@@ -4,7 +4,7 @@ namespace RocketAspire.Chaos.Tests;
 public sealed class ShortRunTests
 {
     [Theory]
-    [InlineData("2m-2s-sync", 30, 1, null, Traits = ["Run", "Full"])]
+    [InlineData("2m-2s-sync", 30, 1, null)]
     [InlineData("dledger", 30, 1, null)]
     // Its brokers are those of a DLedger group. With this seed, each fault that concerns controllers comes within 14 s.
     [InlineData("controller", 14, 374, "kill-leader,elect-master,pause-controller,kill-controller,restart-controller,pause-leader,restart")]

@@ -22,6 +22,7 @@ internal sealed class ChaosRun
     private readonly int _seed;
     private readonly Timeline _timeline;
     private readonly List<Violation> _violations = [];
+    private int _planned;
 
     public ChaosRun(ChaosOptions options, int seed, TextWriter output)
     {
@@ -62,8 +63,14 @@ internal sealed class ChaosRun
         }
 
         foreach (var failure in _timeline.Failures) _violations.Add(new(ViolationKind.NodeFailed, failure));
+        var statistics = RunStatistics.Of(sends.All, cluster.Groups, _timeline);
+        var longestGap = statistics.Gaps.Select(static gap => gap.Length).DefaultIfEmpty().Max();
+        _timeline.Write($"faults: {_planned} planned, {_timeline.LeftOut} left out");
+        _violations.AddRange(stop.IsCancellationRequested
+            ? [new(ViolationKind.Inconclusive, "the run was interrupted")]
+            : EffortCheck.Check(_planned, _timeline.LeftOut, longestGap));
         folder.Keep = _options.Keep || (_violations.Count > 0 && !stop.IsCancellationRequested);
-        var result = new RunResult(_seed, _options.Topology, _violations, RunStatistics.Of(sends.All, cluster.Groups, _timeline));
+        var result = new RunResult(_seed, _options.Topology, _violations, statistics);
         RunReport.Write(_timeline, result, folder.Keep ? folder.Path : null);
         return result;
     }
@@ -111,6 +118,7 @@ internal sealed class ChaosRun
         var processes = new ProcessFaults(cluster, probe, _timeline);
         var length = TimeSpan.FromSeconds(_options.Seconds);
         var schedule = Schedule.Create(_seed, length, _options.Faults ?? FaultKinds.For(_options.Topology));
+        _planned = schedule.Length;
         var seams = new SeamFaults(cluster, probe, processes, _timeline);
         var elections = new MasterElections(cluster, probe, _timeline);
         await new FaultRunner(cluster, processes, stores, seams, elections, new Garbage(cluster, _timeline), turns, _timeline)

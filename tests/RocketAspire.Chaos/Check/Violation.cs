@@ -40,6 +40,9 @@ internal enum ViolationKind
 
     /// <summary>The cluster didn't become whole again after the last fault.</summary>
     NotRecovered,
+
+    /// <summary>The run tried too little to show anything, as on a starved machine.</summary>
+    Inconclusive,
 }
 
 internal sealed record Violation(ViolationKind Kind, string Text)

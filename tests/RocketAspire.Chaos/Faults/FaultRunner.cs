@@ -59,7 +59,7 @@ internal sealed class FaultRunner(
         using var turn = turns.TryShare();
         if (turn is null)
         {
-            timeline.Say($"{FaultKinds.NameOf(fault.Kind)}: left out, a damaged log is being mended");
+            timeline.LeaveOut(FaultKinds.NameOf(fault.Kind), "a damaged log is being mended");
             return;
         }
 

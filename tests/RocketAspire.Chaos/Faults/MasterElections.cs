@@ -23,7 +23,7 @@ internal sealed class MasterElections(ProcessCluster cluster, ClusterProbe probe
             var others = replicas?.InSync.Where(one => one.BrokerId != replicas.MasterBrokerId).ToList() ?? [];
             if (others.Count == 0)
             {
-                timeline.Say($"{name}: left out, no other replica of {group} is in sync");
+                timeline.LeaveOut(name, $"no other replica of {group} is in sync");
                 return;
             }
 

@@ -147,7 +147,7 @@ internal sealed class ProcessFaults(ProcessCluster cluster, ClusterProbe probe, 
     private async Task<Lease?> TakeAsync(FaultEvent fault, IReadOnlyList<NodeProcess> nodes)
     {
         var lease = await Lease.TryTakeAsync(nodes, BusyLimit).ConfigureAwait(false);
-        if (lease is null) timeline.Say($"{FaultKinds.NameOf(fault.Kind)}: left out, {Names(nodes)} in another fault's hands");
+        if (lease is null) timeline.LeaveOut(FaultKinds.NameOf(fault.Kind), $"{Names(nodes)} in another fault's hands");
         return lease;
     }
 

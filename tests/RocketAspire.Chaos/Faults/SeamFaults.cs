@@ -57,13 +57,16 @@ internal sealed class SeamFaults(ProcessCluster cluster, ClusterProbe probe, Pro
 
     private async Task DoAsync(FaultEvent fault, IReadOnlyList<(NodeProcess Broker, string Command)> steps, CancellationToken healNow)
     {
+        var isApplied = false;
         foreach (var (broker, command) in steps)
         {
             var isSent = await TellAsync(broker, command).ConfigureAwait(false);
+            isApplied |= isSent;
             var effect = isSent ? command : "isn't there";
             timeline.Say(Text($"{FaultKinds.NameOf(fault.Kind)}: {broker.Name} {effect} for {fault.Hold.TotalSeconds:0.0} s"));
         }
 
+        if (!isApplied) timeline.LeaveOut(FaultKinds.NameOf(fault.Kind), "it reached no node");
         await Task.Delay(fault.Hold, healNow).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         var heal = fault.Kind switch
         {

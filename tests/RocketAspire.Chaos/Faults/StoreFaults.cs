@@ -182,7 +182,7 @@ internal sealed class StoreFaults(
         }
     }
 
-    private void LeaveOut(FaultEvent fault, string why) => timeline.Say($"{FaultKinds.NameOf(fault.Kind)}: left out, {why}");
+    private void LeaveOut(FaultEvent fault, string why) => timeline.LeaveOut(FaultKinds.NameOf(fault.Kind), why);
 
     /// <param name="What">In words; null when there was nothing to damage.</param>
     /// <param name="Place">A byte of the log that another node has as it was.</param>

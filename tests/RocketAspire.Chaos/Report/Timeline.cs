@@ -9,6 +9,7 @@ internal sealed class Timeline(TextWriter output, TimeProvider time)
     private readonly Lock _lock = new();
     private readonly long _start = time.GetTimestamp();
     private readonly List<(TimeSpan At, string Text)> _entries = [];
+    private int _leftOut;
 
     public TimeSpan Now => time.GetElapsedTime(_start);
 
@@ -24,6 +25,15 @@ internal sealed class Timeline(TextWriter output, TimeProvider time)
 
     /// <summary>What nodes did wrong, whatever the faults were.</summary>
     public ConcurrentQueue<string> Failures { get; } = new();
+
+    /// <summary>The number of planned faults that were not applied.</summary>
+    public int LeftOut => Volatile.Read(ref _leftOut);
+
+    public void LeaveOut(string fault, string why)
+    {
+        Say($"{fault}: left out, {why}");
+        Interlocked.Increment(ref _leftOut);
+    }
 
     public void Fail(string text)
     {
