@@ -39,6 +39,17 @@ public sealed class CommandLineTests
         Assert.Equal(isKept, Difference.Find(command, [.. JsonFields.Of(today)]).Count == 0);
     }
 
+    [Theory]
+    [InlineData("+ a.properties", "+ b.properties")]
+    [InlineData("|   a.properties: |", "|   b.properties: |")]
+    public void Two_nodes_that_swap_their_roles_differ(string first, string second)
+    {
+        var command = new Step("$ publish # keeps files and settings", [first, "| brokerId=0", second, "| brokerId=1"]);
+
+        Assert.Empty(Difference.Find(command, [second, "| brokerId=1", "| newKey=1", first, "| brokerId=0"]));
+        Assert.Equal(2, Difference.Find(command, [first, "| brokerId=1", second, "| brokerId=0"]).Count);
+    }
+
     /// <summary>Runs the commands of the release's transcripts with its programs, and writes down what they say.</summary>
     [Fact(Explicit = true)]
     public async Task Record_commands()

@@ -14,7 +14,7 @@ internal static partial class Difference
     /// <summary>A list: each line must still be in it.</summary>
     private const string Longer = "may gain lines";
 
-    /// <summary>Files for other programs: each must still be written, and each of their settings must still be in one of them.</summary>
+    /// <summary>Files for other programs: each must still be written, and keep its settings.</summary>
     private const string Settings = "keeps files and settings";
 
     /// <summary>A wrong result of d24e051: published hosts refused messages that a local run takes.</summary>
@@ -62,7 +62,7 @@ internal static partial class Difference
         Reworded => Missing(released.More.SelectMany(Switches), today.SelectMany(Switches)),
         Longer => Missing(released.More.Select(WithoutComma), today.Select(WithoutComma)),
         Fields => [.. Missing(released.More, today), .. today.Where(JsonFields.IsNoJson).Select(static line => "+ " + line)],
-        Settings => Missing(FilesAndSettings(released.More).Except([SmallMessages]), FilesAndSettings(today)),
+        Settings => Missing(WithPlaces(released.More.Where(static line => line != SmallMessages)), WithPlaces(today)),
         _ when released.More.Select(static line => Extended.GetValueOrDefault(line, line))
             .SequenceEqual(today, StringComparer.Ordinal) => [],
         _ => [.. Missing(released.More, today), .. Missing(today, released.More, "+ ").DefaultIfEmpty("the lines' order or number")],
@@ -76,8 +76,34 @@ internal static partial class Difference
 
     /// <summary>The exit code, the names of files, their lines of the form <c>key=value</c>, and what YAML files name.</summary>
     private static IEnumerable<string> FilesAndSettings(IEnumerable<string> lines) =>
-        lines.Where(static line => line[0] is '=' or '+' || Setting().IsMatch(line) || Named().IsMatch(line))
-            .Select(static line => line.Split(" as ")[0]).Distinct();
+        lines.Where(static line => line[0] is '=' or '+' || Setting().IsMatch(line) || Named().IsMatch(line)
+            || Embedded().IsMatch(line));
+
+    /// <summary>
+    /// Puts its file before each line. A setting also gets the name of its file inside a ConfigMap, so that swapped roles differ.
+    /// </summary>
+    private static List<string> WithPlaces(IEnumerable<string> lines)
+    {
+        var (placed, file, inner) = (new List<(string File, string Line)>(), "", "");
+        foreach (var line in FilesAndSettings(lines))
+        {
+            if (line[0] == '+' && line[2..].Split(" as ") is var names)
+            {
+                (file, inner) = (names[0], "");
+                placed.AddRange([(file, ""), .. placed.Where(one => one.File == names[^1]).Select(one => (names[0], one.Line))]);
+            }
+            else if (Embedded().IsMatch(line))
+            {
+                inner = line;
+            }
+            else
+            {
+                placed.Add((file, Setting().IsMatch(line) ? inner + line : line));
+            }
+        }
+
+        return placed.ConvertAll(static one => $"{one.File} {one.Line}");
+    }
 
     /// <summary>Switches that a line names, or the exit code.</summary>
     private static IEnumerable<string> Switches(string line) =>
@@ -89,6 +115,9 @@ internal static partial class Difference
     /// <summary>RocketMQ's keys have a capital letter inside, which sets them apart from the variables of scripts.</summary>
     [GeneratedRegex(@"^\| +[a-z]+[A-Z]\w*=")]
     private static partial Regex Setting();
+
+    [GeneratedRegex(@"^\| +[\w.-]+\.(properties|conf): \|$")]
+    private static partial Regex Embedded();
 
     /// <summary>Services, objects, volumes, ports and images, by which a deployment finds its data and its clients find it.</summary>
     [GeneratedRegex("""^\| +([\w-]+:( \{\})?$|(- )?(\w*[nN]ame|\w*[pP]ort|mountPath|image|storage|replicas): |- "?[\w./-]+:[\d/])""")]
