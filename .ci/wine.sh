@@ -4,7 +4,7 @@
 #   .ci/wine.sh [--sample] [--keep FOLDER] [--no-build] [PROJECT...] [-- ARGUMENT...]
 #
 #   PROJECT        Store, RocketAspire.Store.Tests or the project's folder. Default: each short test assembly that Wine can run.
-#   --sample       Tests of the store, the broker and the client that take a few minutes with their build.
+#   --sample       Tests of files, the store, the broker and the client that take a few minutes with their build.
 #   --keep FOLDER  Keeps the copy, its build and the logs there, so that the next run compiles only what changed.
 #   --no-build     Runs what the last run with the same --keep has built.
 #   ARGUMENT       Goes to each assembly, as in: -- -class '*ReadTests'
@@ -22,6 +22,7 @@ export LC_ALL=C.UTF-8
 needs_control_plane=(RocketAspire.AppHost.Tests)
 # What --sample runs: the tests that use files, processes and sockets most.
 declare -A sampled=(
+  [RocketAspire.Platform.Tests]='SystemFilesTests'
   [RocketAspire.Store.Tests]='*'
   [RocketAspire.Broker.Tests]='PersistenceTests SendTests AclV1.AclFileTests NameServerProcessTests Raft.ProcessGroupTests'
   [RocketAspire.Client.Tests]='ConsumerTests OffsetFileTests RestartedBrokerTests'
@@ -45,7 +46,7 @@ $builds || [ -n "$keep" ] || { echo "--no-build needs --keep with the folder of 
 
 cd "$root" || exit
 if [ ${#names[@]} = 0 ] && $sample; then
-  names=(Store Broker Client)
+  names=(Platform Store Broker Client)
 elif [ ${#names[@]} = 0 ]; then
   mapfile -t names < <(grep -L '<LongTests>true</LongTests>' {tests,samples}/*.Tests/*.csproj | cut -d / -f 2 |
     grep -vxF "${needs_control_plane[@]/#/-e}")

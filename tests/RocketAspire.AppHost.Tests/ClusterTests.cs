@@ -2,6 +2,7 @@ using System.Diagnostics;
 using System.Globalization;
 using System.Net;
 using System.Net.Sockets;
+using Microsoft.Extensions.DependencyInjection;
 using RocketAspire.Hosting;
 using RocketAspire.TestSupport;
 using RocketAspire.TestSupport.AppHosts;
@@ -73,12 +74,18 @@ public sealed class ClusterTests
     }
 
     [Fact]
-    public async Task A_folder_that_cannot_be_used_does_not_end_the_process_of_a_test()
+    public async Task A_folder_that_cannot_be_used_is_reported_and_does_not_end_the_process_of_a_test()
     {
         await using var builder = await DistributedApplicationTestingBuilder.CreateAsync<Projects.RocketAspire_AppHost>(
             ["--data-path", typeof(ClusterTests).Assembly.Location, "--port-offset", "auto"], Limited());
         await using var app = await builder.BuildAsync(Limited());
-        Assert.True(builder.Resources.OfType<RocketMQClusterResource>().Single().IsDataTemporary);
+        await app.StartAsync(Limited());
+        await app.ResourceNotifications.WaitForResourceAsync("rocketmq", KnownResourceStates.FailedToStart, Limited());
+        var cluster = builder.Resources.OfType<RocketMQClusterResource>().Single();
+        var log = app.Services.GetRequiredService<ResourceLoggerService>().WatchAsync(cluster).SelectMany(static lines => lines);
+        var report = await log.FirstAsync(static line => line.Content.Contains("can't start", StringComparison.Ordinal), Limited());
+        Assert.Contains($"{typeof(ClusterTests).Assembly.Location}: can't be used", report.Content, StringComparison.Ordinal);
+        Assert.True(cluster.IsDataTemporary);
     }
 
     [Fact]

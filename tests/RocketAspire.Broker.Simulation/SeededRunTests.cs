@@ -8,7 +8,7 @@ public sealed class SeededRunTests
 {
     [Theory]
     [InlineData("Alone", 24, Traits = ["Run", "Full"])]
-    [InlineData("Slave", 12, Traits = ["Run", "Full"])]
+    [InlineData("Slave", 12)]
     [InlineData("DLedger", 12)]
     [Trait("Run", "Long")]
     public async Task Brokers_keep_their_promises_under_faults(string topology, int episodes)

@@ -90,7 +90,6 @@ public sealed class NativeClientTests : IDisposable
     public void Dispose() => _folder.Dispose();
 
     [Fact]
-    [Trait("Run", "Full")]
     public async Task A_native_program_sends_and_receives()
     {
         Assert.SkipUnless(Programs.Has("clang") || Programs.Has("gcc"), "native programs need clang or gcc, which isn't installed");
@@ -107,7 +106,6 @@ public sealed class NativeClientTests : IDisposable
     }
 
     [Fact]
-    [Trait("Run", "Full")]
     public async Task A_program_for_NET_8_sends_and_receives()
     {
         // Packages for .NET 8 need a build of their own, which would replace the one that is being tested.

@@ -30,8 +30,7 @@ public sealed partial class TutorialTests : IAsyncDisposable
 
     [Theory]
     [InlineData("bash", "bash")]
-    [InlineData("pwsh", "powershell")]
-    [Trait("Run", "Full")]
+    [InlineData("pwsh", "powershell", Traits = ["Run", "Full"])]
     public async Task Each_step_does_what_the_page_says(string shell, string language)
     {
         Programs.Need(shell, "it runs the commands of the tutorial");
@@ -84,7 +83,7 @@ public sealed partial class TutorialTests : IAsyncDisposable
         TestContext.Current.TestOutputHelper!.WriteLine($"{since.Elapsed.TotalSeconds,6:0.0} s  {command}");
     }
 
-    /// <summary>The page tells its reader to repeat a request whose answer isn't the expected one yet.</summary>
+    /// <summary>The page tells its reader to ask again while an order is only accepted. Each other answer must be right at once.</summary>
     private async Task RequestAsync(string shell, string command, string[] expected)
     {
         var since = Stopwatch.StartNew();
@@ -92,7 +91,8 @@ public sealed partial class TutorialTests : IAsyncDisposable
         {
             await using var run = Start(shell, command);
             if (await run.ExitAsync(Limit) == 0 && run.Output.Contains(expected.Single(), StringComparison.Ordinal)) break;
-            Assert.True(since.Elapsed < TimeSpan.FromMinutes(2), $"{command}\n{run.Output}\n{_appHost?.Output}");
+            var isAccepted = run.Output.Contains("\"state\":\"accepted\"", StringComparison.Ordinal);
+            Assert.True(isAccepted && since.Elapsed < TimeSpan.FromMinutes(1), $"{command}\n{run.Output}\n{_appHost?.Output}");
             await Task.Delay(200, TestContext.Current.CancellationToken);
         }
 
@@ -122,9 +122,10 @@ public sealed partial class TutorialTests : IAsyncDisposable
 
     private string WithFreePorts(string text) => Port().Replace(text, port => _ports.GetValueOrDefault(port.Value, port.Value));
 
-    /// <summary>Numbers differ from run to run, and an ellipsis stands for any text.</summary>
+    /// <summary>An ellipsis stands for any text.</summary>
     private static bool Shows(string output, string[] expected) => expected.All(line =>
-        Regex.IsMatch(output, Number().Replace(Regex.Escape(line.Trim()), @"\d+").Replace("…", ".*", StringComparison.Ordinal)));
+        Regex.IsMatch(output, string.Join(@"[\d.]+", Varying().Split(line.Trim()).Select(Regex.Escape))
+            .Replace("…", ".*", StringComparison.Ordinal)));
 
     [GeneratedRegex(@"^```(\w*)\n(.*?)\n```$", RegexOptions.Multiline | RegexOptions.Singleline)]
     private static partial Regex Block();
@@ -132,6 +133,7 @@ public sealed partial class TutorialTests : IAsyncDisposable
     [GeneratedRegex(@"(?<=(localhost|127\.0\.0\.1):)\d+")]
     private static partial Regex Port();
 
-    [GeneratedRegex(@"\d+")]
-    private static partial Regex Number();
+    /// <summary>The numbers that differ from run to run: a time, the elected leader, and the faults that found their message.</summary>
+    [GeneratedRegex(@"(?<=ready in |broker-a-n|has 1 of the )[\d.]+")]
+    private static partial Regex Varying();
 }

@@ -21,7 +21,7 @@ public sealed class ComposeRunTests : IAsyncDisposable
     [Theory]
     [InlineData("2m-2s-sync")]
     [InlineData("dledger", Traits = ["Run", "Full"])]
-    [InlineData("controller", Explicit = true)]
+    [InlineData("controller", Traits = ["Run", "Full"])]
     public async Task Services_send_and_receive_on_declared_topics_while_a_broker_is_killed(string topology)
     {
         OurImage.Need();

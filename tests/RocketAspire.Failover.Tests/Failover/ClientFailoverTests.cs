@@ -12,7 +12,7 @@ namespace RocketAspire.Failover.Tests.Failover;
 public sealed class ClientFailoverTests(ClusterPool pool) : FailoverTests(pool, TimeSpan.FromSeconds(15))
 {
     [Theory]
-    [InlineData("2m-2s-sync", Traits = ["Run", "Full"])]
+    [InlineData("2m-2s-sync")]
     [InlineData("2m-2s-async", Traits = ["Run", "Full"])]
     [InlineData("controller", Traits = ["Run", "Full"])]
     [InlineData("dledger")]
