@@ -6,7 +6,6 @@ using RocketAspire.Client.Common;
 using RocketAspire.Client.Messages;
 using RocketAspire.Client.Routing;
 using RocketAspire.Client.Telemetry;
-using RocketAspire.Protocol.Remoting;
 using RocketAspire.Remoting;
 
 namespace RocketAspire.Client.Sending;

@@ -38,8 +38,9 @@ internal static class RetryScenarios
     public static Task<string> A_receiver_keeps_a_limit_of_retries_that_it_may_not_read(Scenario scenario) => OrUnsupportedAsync(async () =>
     {
         var (topic, group) = (await scenario.TopicAsync(), await scenario.GroupAsync(static group => group with { RetryMaxTimes = 2 }));
-        var options = scenario.Connect(new RocketMQReceiverOptions { Group = group, Subscriptions = [topic] })
-            with { Credentials = await AccountScenarios.AccountAsync(scenario, topic, group) };
+        var account = await AccountScenarios.AccountAsync(scenario, topic, group);
+        var options = scenario.Connect(new RocketMQReceiverOptions { Group = group, Subscriptions = [topic] });
+        options = options with { Credentials = account };
         var receiver = scenario.Keep(await RocketMQReceiver.StartAsync(options, scenario.Ct));
         await scenario.SendAsync(topic, "0");
         for (var attempt = 0; attempt < 3; attempt++)
