@@ -14,7 +14,7 @@ public sealed class BuildTargetsTests : IDisposable
     [Fact]
     public async Task A_build_without_changes_leaves_the_precompiled_program_untouched()
     {
-        Write("build/ReadyToRun/ReadyToRun.targets");
+        Write("build/ReadyToRun.targets");
         var program = _folder["my 程序/bin/Debug/net10.0/Shop.dll"];
         var output = await DotnetAsync(_folder["my 程序"], "build", "-v", "m");
         Assert.SkipWhen(output.Contains("can't be restored", StringComparison.Ordinal), "the precompiler's package can't be restored");

@@ -17,7 +17,7 @@ internal static class CarriedProgram
     public static string? Find(IDistributedApplicationBuilder app, string program)
     {
         var key = program.Replace(".", "", StringComparison.Ordinal);
-        // Precompile.targets of the package makes this copy where it can.
+        // PrecompiledServer.targets of the package makes this copy where it can.
         return PathOf($"{key}-{RuntimeInformation.ProcessArchitecture}") is { } precompiled && File.Exists(precompiled)
             ? precompiled
             : PathOf(key) ?? InPackage(typeof(CarriedProgram).Assembly.Location, program);

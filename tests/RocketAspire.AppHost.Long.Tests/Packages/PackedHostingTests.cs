@@ -20,7 +20,7 @@ public sealed class PackedHostingTests : IDisposable
             var builder = DistributedApplication.CreateBuilder(args);
             builder.AddRocketMQ("rocketmq").WithMasterSlave(groups: 2, slavesPerMaster: 1, Replication.Sync);
             builder.Build().Run();
-            """, hasCompiler ? [] : ["-p:_RocketAspireRid=unknown-x64"]);
+            """, hasCompiler ? [] : ["-p:RocketAspirePrecompilerRid=unknown-x64"]);
         await using var host = AppHostProcess.StartProgram(_folder["shop/bin/Debug/net10.0/Shop"], "--port-offset", "auto");
         await host.ReadyAsync();
         var server = hasCompiler
