@@ -3,7 +3,7 @@
 #
 #   .ci/wine.sh [--sample] [--keep FOLDER] [--no-build] [PROJECT...] [-- ARGUMENT...]
 #
-#   PROJECT        Store, RocketAspire.Store.Tests or the project's folder. Default: each short test assembly that Wine can run.
+#   PROJECT        Store, RocketAspire.Store.Tests or the project's folder. Default: each assembly of a component that Wine can run.
 #   --sample       Tests of files, the store, the broker and the client that take a few minutes with their build.
 #   --keep FOLDER  Keeps the copy, its build and the logs there, so that the next run compiles only what changed.
 #   --no-build     Runs what the last run with the same --keep has built.
@@ -50,6 +50,7 @@ if [ ${#names[@]} = 0 ] && $sample; then
 elif [ ${#names[@]} = 0 ]; then
   mapfile -t names < <(grep -L '<LongTests>true</LongTests>' {tests,samples}/*.Tests/*.csproj | cut -d / -f 2 |
     grep -vxF "${needs_control_plane[@]/#/-e}")
+  names+=(Bench CommonBugs)
   echo "Left out, because they need Aspire's control plane for Windows: ${needs_control_plane[*]}"
 fi
 projects=()

@@ -22,7 +22,7 @@ jobs:
   readme:
     name: README's commands on ${{ matrix.system }}
     runs-on: ${{ matrix.system }}
-    timeout-minutes: 60
+    timeout-minutes: 90
     strategy:
       fail-fast: false
       matrix:
@@ -41,6 +41,13 @@ jobs:
       - name: Run the tests
         if: ${{ !cancelled() }}
         run: dotnet test
+      - name: Run the long tests of files, processes and sockets
+        if: ${{ !cancelled() }}
+        shell: bash
+        run: |
+          for name in Store Broker Client Hosting Tool Released; do
+            dotnet test -p:Tests=Long --project "tests/RocketAspire.$name.Tests" --filter-not-trait Run=Full
+          done
 
   apache:
     name: Scenarios on Apache RocketMQ ${{ matrix.release }}

@@ -16,7 +16,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        part: [wine, short, containers, clusters, apphosts, systems]
+        part: [wine, short, containers, clusters, apphosts, components, systems]
     env:
       PART: ${{ matrix.part }}
     steps:

@@ -8,6 +8,7 @@ namespace RocketAspire.Samples.Tests;
 public sealed class ChaosTests
 {
     [Fact]
+    [Trait("Run", "Long")]
     public Task Each_order_is_booked_once_in_order_and_its_customer_gets_a_notice() => RocketMQChaos.RunAsync(seeds: 10, async run =>
     {
         // The book stands for the database that all instances share.

@@ -18,6 +18,7 @@ public sealed class ApplicationTests
     private static readonly TimeSpan Limit = TimeSpan.FromMinutes(2);
 
     [Fact]
+    [Trait("Run", "Long")]
     public async Task A_wrong_setting_fails_the_cluster_with_one_line_in_its_log_and_nothing_else()
     {
         var ct = Limited();
@@ -34,6 +35,7 @@ public sealed class ApplicationTests
     }
 
     [Fact]
+    [Trait("Run", "Long")]
     public async Task A_taken_port_fails_its_node_which_starts_once_the_port_is_free()
     {
         var ct = Limited();
@@ -60,6 +62,7 @@ public sealed class ApplicationTests
     }
 
     [Fact]
+    [Trait("Run", "Long")]
     public async Task A_service_that_waits_for_the_cluster_finds_the_proxy()
     {
         var ct = Limited();
@@ -99,6 +102,7 @@ public sealed class ApplicationTests
     }
 
     [Fact]
+    [Trait("Run", "Long")]
     public async Task Two_clusters_in_one_application_get_ready()
     {
         var ct = Limited();

@@ -15,6 +15,7 @@ public sealed class ClusterTests
     private static readonly TimeSpan Limit = TimeSpan.FromMinutes(1);
 
     [Fact]
+    [Trait("Run", "Long")]
     public async Task The_default_cluster_becomes_healthy_takes_messages_and_leaves_nothing_behind()
     {
         var ct = Limited();
@@ -74,6 +75,7 @@ public sealed class ClusterTests
     }
 
     [Fact]
+    [Trait("Run", "Long")]
     public async Task A_folder_that_cannot_be_used_is_reported_and_does_not_end_the_process_of_a_test()
     {
         await using var builder = await DistributedApplicationTestingBuilder.CreateAsync<Projects.RocketAspire_AppHost>(
@@ -118,6 +120,7 @@ public sealed class ClusterTests
     }
 
     [Fact]
+    [Trait("Run", "Long")]
     public async Task A_killed_slave_makes_the_cluster_unhealthy_by_name_and_its_restart_heals_it()
     {
         var ct = Limited();

@@ -5,6 +5,7 @@ using RocketAspire.TestSupport;
 namespace RocketAspire.AppHost.Tests;
 
 /// <summary>What resources show and get while a cluster runs, on Aspire's own control plane.</summary>
+[Trait("Run", "Long")]
 public sealed class DashboardTests : IDisposable
 {
     private readonly CancellationTokenSource _limit = CancellationTokenSource.CreateLinkedTokenSource(

@@ -13,6 +13,31 @@ public sealed class LeaderTests
 
     private static CancellationToken Ct => TestContext.Current.CancellationToken;
 
+    [Fact]
+    public async Task A_killed_master_loses_no_acknowledged_order_and_the_other_master_takes_the_next_ones()
+    {
+        await using var builder =
+            await DistributedApplicationTestingBuilder.CreateAsync<Projects.RocketAspire_AppHost>(["--proxy", "false"], Ct);
+        await using var app = await builder.BuildAsync(Ct);
+        await app.StartAsync(Ct).WaitAsync(Limit, Ct);
+        var rocketmq = app.GetRocketMQ("rocketmq");
+        await rocketmq.WaitUntilHealthyAsync(Ct);
+        var nameServers = (await app.GetConnectionStringAsync("rocketmq", Ct))!;
+        await using var producer = await RocketMQProducer.StartAsync(new() { NameServers = nameServers, Group = "shop" }, Ct);
+        var before = await SendAsync(producer, "before");
+        var group = before.Values.First();
+        var master = await rocketmq.GetLeaderAsync(group, Ct);
+
+        await master.KillAsync(Ct);
+
+        var after = await SendAsync(producer, "after");
+        Assert.DoesNotContain(group, after.Values);
+        // The master is still down, so its orders come from its slave.
+        await ReceivedAsync(nameServers, [.. before.Keys, .. after.Keys]);
+        await master.StartAsync(Ct);
+        await rocketmq.WaitUntilHealthyAsync(Ct);
+    }
+
     [Theory]
     [InlineData("dledger")]
     [InlineData("controller", Traits = ["Run", "Full"])]
@@ -30,7 +55,7 @@ public sealed class LeaderTests
         var leader = await app.RocketMQ.GetLeaderAsync("broker-a", Ct);
         var nameServers = await app.ConnectionStringAsync("orders");
         await using var producer = await RocketMQProducer.StartAsync(new() { NameServers = nameServers, Group = "shop" }, Ct);
-        var acknowledged = await SendAsync(producer, "before");
+        var before = await SendAsync(producer, "before");
 
         await leader.KillAsync(Ct);
         Assert.Equal(KnownResourceStates.Exited, app.Shown(leader.Name).State?.Text);
@@ -43,8 +68,7 @@ public sealed class LeaderTests
 
         await app.RunAsync("late", KnownResourceCommands.StartCommand).WaitAsync(Limit, Ct);
         await Eventually.TrueAsync("a waiting service to start while a node is down", () => File.Exists(folder["env"]), Limit);
-        acknowledged.AddRange(await SendAsync(producer, "after"));
-        await ReceivedAsync(nameServers, acknowledged);
+        await ReceivedAsync(nameServers, [.. before.Keys, .. (await SendAsync(producer, "after")).Keys]);
 
         await leader.StartAsync(Ct);
         await app.RocketMQ.WaitUntilHealthyAsync(Ct);
@@ -80,7 +104,7 @@ public sealed class LeaderTests
 
         await app.RunAsync("rocketmq", "restart");
         Assert.Equal(["Healthy: ", "Healthy: "], [app.Health("rocketmq"), app.Health("orders")]);
-        await ReceivedAsync(nameServers, acknowledged);
+        await ReceivedAsync(nameServers, [.. acknowledged.Keys]);
         await app.RunAsync("rocketmq", "stop");
         Assert.All(["rocketmq", "orders", "broker-a", "namesrv-1"], name =>
             Assert.Contains(app.Shown(name).State?.Text, KnownResourceStates.TerminalStates));
@@ -104,11 +128,17 @@ public sealed class LeaderTests
     private static string? RoleInList(RunningApplication app, RocketMQNodeHandle node) =>
         app.Shown(node.Name).Urls.SingleOrDefault(static url => !url.IsInternal)?.DisplayProperties.DisplayName;
 
-    private static async Task<List<string>> SendAsync(RocketMQProducer producer, string prefix)
+    /// <returns>Each order with the broker group that has acknowledged it.</returns>
+    private static async Task<Dictionary<string, string>> SendAsync(RocketMQProducer producer, string prefix)
     {
-        List<string> orders = [.. Enumerable.Range(1, 20).Select(number => $"{prefix} {number}")];
-        foreach (var order in orders)
-            Assert.True((await producer.SendAsync(new RocketMQMessage("Orders", Encoding.UTF8.GetBytes(order)), Ct)).IsAcknowledged);
+        Dictionary<string, string> orders = [];
+        foreach (var order in Enumerable.Range(1, 20).Select(number => $"{prefix} {number}"))
+        {
+            var sent = await producer.SendAsync(new RocketMQMessage("Orders", Encoding.UTF8.GetBytes(order)), Ct);
+            Assert.True(sent.IsAcknowledged);
+            orders[order] = sent.Queue.BrokerName;
+        }
+
         return orders;
     }
 

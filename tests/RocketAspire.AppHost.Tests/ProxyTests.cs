@@ -9,6 +9,7 @@ using RocketAspire.TestSupport;
 namespace RocketAspire.AppHost.Tests;
 
 /// <summary>The proxy that comes with the cluster, asked over gRPC by hand.</summary>
+[Trait("Run", "Long")]
 public sealed class ProxyTests
 {
     [Fact]

@@ -12,6 +12,7 @@ public sealed class TelemetryTests
         [("namesrv-1", "Name server is ready on"), ("broker-a", "Registered at name server"), ("rocketmq-proxy", "Proxy listens on")];
 
     [Fact]
+    [Trait("Run", "Long")]
     public async Task Each_node_sends_logs_and_metrics_under_its_resources_name_and_brokers_send_traces()
     {
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(TestContext.Current.CancellationToken);

@@ -61,6 +61,7 @@ public sealed class DelayTests
     }
 
     [Fact]
+    [Trait("Run", "Long")]
     public async Task What_was_due_while_the_broker_was_down_comes_at_its_start_and_nothing_comes_twice()
     {
         using var folder = new TemporaryFolder();

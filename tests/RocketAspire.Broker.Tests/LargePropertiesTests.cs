@@ -18,6 +18,7 @@ public sealed class LargePropertiesTests
     private long Now => _time.GetUtcNow().ToUnixTimeMilliseconds();
 
     [Fact]
+    [Trait("Run", "Long")]
     public async Task A_popped_message_with_the_largest_properties_comes_again_whole_with_its_batch()
     {
         await using var broker = await StartPoppingAsync();
@@ -35,6 +36,7 @@ public sealed class LargePropertiesTests
     [Theory]
     [InlineData(1, "%RETRY%consumers")]
     [InlineData(-1, "%DLQ%consumers")]
+    [Trait("Run", "Long")]
     public async Task The_largest_accepted_message_is_sent_back_whole(int delayLevel, string to)
     {
         await using var broker = await TestBroker.StartAsync(SendBackTests.WithShortDelays);
@@ -85,6 +87,7 @@ public sealed class LargePropertiesTests
     }
 
     [Fact]
+    [Trait("Run", "Long")]
     public async Task The_largest_accepted_message_of_a_lite_topic_arrives_whole()
     {
         await using var broker = await LiteClock.StartAsync(_time);
@@ -118,6 +121,7 @@ public sealed class LargePropertiesTests
     }
 
     [Fact]
+    [Trait("Run", "Long")]
     public async Task The_largest_accepted_half_message_is_checked_and_arrives_whole()
     {
         await using var broker = await TestBroker.StartAsync(time: _time);

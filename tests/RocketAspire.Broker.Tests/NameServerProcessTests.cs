@@ -10,6 +10,7 @@ namespace RocketAspire.Broker.Tests;
 public sealed class NameServerProcessTests
 {
     [Fact]
+    [Trait("Run", "Long")]
     public async Task A_name_servers_switches_come_from_its_file_and_changed_ones_are_there_at_the_next_start()
     {
         var port = FreePorts.Next();

@@ -107,6 +107,7 @@ public sealed class OffsetTests
     [InlineData(RequestCode.GetConsumeStats)]
     [InlineData(RequestCode.GetConsumerConnectionList)]
     [InlineData(RequestCode.GetProducerConnectionList)]
+    [Trait("Run", "Long")]
     public async Task A_request_without_its_fields_is_told_which_one_is_missing(int code)
     {
         await using var broker = await TestBroker.StartAsync();

@@ -13,6 +13,7 @@ public sealed class ProxyFileTests
     [InlineData("utf-16", "{\"grpcServerPort\": \" PORT \", \"namesrvAddr\": \"127.0.0.1:1;\"}")]
     [InlineData("utf-8", "// ours\n{“grpcServerPort”：PORT，“namesrvAddr”：“127.0.0.1：1”}")]
     [InlineData("utf-8", "{GrpcServerPort: PORT, 'NAMESRVADDR': '127.0.0.1:1',}")]
+    [Trait("Run", "Long")]
     public async Task A_file_that_an_editor_changed_gives_the_same_port(string name, string json)
     {
         using var folder = new TemporaryFolder();
@@ -23,6 +24,7 @@ public sealed class ProxyFileTests
     }
 
     [Fact]
+    [Trait("Run", "Long")]
     public async Task A_proxy_starts_with_values_that_Apache_takes_and_names_those_that_it_changes()
     {
         using var folder = new TemporaryFolder();
@@ -40,6 +42,7 @@ public sealed class ProxyFileTests
     }
 
     [Fact]
+    [Trait("Run", "Long")]
     public async Task The_file_opens_the_remoting_port()
     {
         using var folder = new TemporaryFolder();

@@ -170,6 +170,7 @@ public sealed class QueryTests
     [InlineData(149, null, 2)]
     [InlineData(151, null, 2)]
     [InlineData(999, null, 4)]
+    [Trait("Run", "Long")]
     public async Task A_time_is_found_by_the_boundary_that_is_asked_for(int ms, string? boundary, long expected)
     {
         var clock = new ManualTimeProvider();

@@ -25,6 +25,7 @@ public sealed class ServerProcessTests
     [InlineData("namesrv --health-port 0", "namesrv: --health-port: '0' is not a port from 1 to 65535")]
     [InlineData("namesrv --fault-control", "namesrv: unknown argument '--fault-control' (see namesrv -h)")]
     [InlineData("broker -n nowhere", "broker: namesrvAddr: 'nowhere' is not ip:port (write 127.0.0.1:9876;192.168.0.1:9876)")]
+    [Trait("Run", "Long")]
     public async Task A_wrong_command_line_is_one_line_and_exit_code_2(string arguments, string expected)
     {
         var (code, output, error) = await RunAsync(arguments.Split(' ', StringSplitOptions.RemoveEmptyEntries));
@@ -39,6 +40,7 @@ public sealed class ServerProcessTests
     [InlineData("broker", "messageDelayLevel=soon", "messageDelayLevel: must be blank-separated times such as 1s 5m 2h")]
     [InlineData("namesrv", "listenPort=99999", "line 1: listenPort: '99999' is not a whole number from 1 to 65535")]
     [InlineData("namesrv", "bindAddress=here", "bindAddress = here: not an IP address")]
+    [Trait("Run", "Long")]
     public async Task A_wrong_setting_is_one_line_naming_file_and_line_and_exit_code_2(string command, string content, string expected)
     {
         using var folder = new TemporaryFolder();
@@ -70,6 +72,7 @@ public sealed class ServerProcessTests
         """{"authorizationEnabled": true, "enableACL": true, "innerClientAuthenticationCredentials": {"accessKey": "a", "secretKey": "b"}}""",
         "authenticationEnabled: users that brokers keep (ACL 2.0) and accounts of a plain_acl.yml don't go together"
     )]
+    [Trait("Run", "Long")]
     public async Task A_wrong_setting_of_a_proxy_is_one_line_and_exit_code_2(string content, string expected)
     {
         using var folder = new TemporaryFolder();
@@ -79,6 +82,7 @@ public sealed class ServerProcessTests
     }
 
     [Fact]
+    [Trait("Run", "Long")]
     public async Task A_proxys_taken_port_is_one_line_and_exit_code_1()
     {
         using var holder = new TcpListener(IPAddress.Loopback, FreePort());
@@ -140,6 +144,7 @@ public sealed class ServerProcessTests
     [InlineData(ChildProcesses.Terminate)]
     [InlineData(ChildProcesses.Interrupt)]
     [InlineData(ChildProcesses.Quit)]
+    [Trait("Run", "Long")]
     public async Task A_broker_serves_refuses_a_second_on_its_store_and_stops_cleanly(int signal)
     {
         Assert.SkipWhen(IgnoredSignals.Has(signal), $"signal {signal} is ignored here");
@@ -175,6 +180,7 @@ public sealed class ServerProcessTests
     }
 
     [Fact]
+    [Trait("Run", "Long")]
     public async Task Metrics_are_served_for_Prometheus_by_the_settings_of_RocketMQ_5()
     {
         var port = FreePort();
@@ -197,6 +203,7 @@ public sealed class ServerProcessTests
     [InlineData("metricsExporterType=LOUD", "metricsExporterType: 'LOUD'")]
     [InlineData("metricsExporterType=OTLP_GRPC\nmetricsGrpcExporterTarget=nowhere", "metricsGrpcExporterTarget: 'nowhere' is no address")]
     [InlineData("metricsExporterType=PROM\nmetricsPromExporterHost=nowhere", "metricsPromExporterHost: 'nowhere' is no IP address")]
+    [Trait("Run", "Long")]
     public async Task A_wrong_setting_of_metrics_is_one_line_and_exit_code_2(string lines, string says)
     {
         using var folder = new TemporaryFolder();
@@ -209,6 +216,7 @@ public sealed class ServerProcessTests
     }
 
     [Fact]
+    [Trait("Run", "Long")]
     public async Task Fault_control_is_there_only_when_asked_for()
     {
         Assert.SkipWhen(Wine.IsInUse, Wine.NoUnixSockets);
@@ -232,6 +240,7 @@ public sealed class ServerProcessTests
     }
 
     [Fact]
+    [Trait("Run", "Long")]
     public async Task A_store_too_deep_for_a_socket_is_one_line_and_exit_code_1()
     {
         using var folder = new TemporaryFolder();

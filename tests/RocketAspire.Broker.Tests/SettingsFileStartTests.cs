@@ -26,6 +26,7 @@ public sealed class SettingsFileStartTests
     [InlineData("broker", "diskMaxUsedSpaceRatio=99", "diskMaxUsedSpaceRatio: 99 is not a whole number from 10 to 95; the node uses 95")]
     [InlineData("broker", "metricsExporterType=LOG", "metricsExporterType: LOG has no effect here")]
     [InlineData("namesrv", "scanNotActiveBrokerInterval=9999999999", "the node uses 2147483647")]
+    [Trait("Run", "Long")]
     public async Task A_node_starts_with_a_value_that_Apache_takes_and_says_what_it_uses(string node, string line, string said)
     {
         using var folder = new TemporaryFolder();
@@ -48,6 +49,7 @@ public sealed class SettingsFileStartTests
     }
 
     [Fact]
+    [Trait("Run", "Long")]
     public async Task A_setting_changed_at_run_time_comes_into_the_file_of_a_relative_path()
     {
         using var folder = new TemporaryFolder();
@@ -70,6 +72,7 @@ public sealed class SettingsFileStartTests
     }
 
     [Fact]
+    [Trait("Run", "Long")]
     public async Task Messages_stay_where_they_were_when_a_path_is_read_another_way_now()
     {
         using var folder = new TemporaryFolder();

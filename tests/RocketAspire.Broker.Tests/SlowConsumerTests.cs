@@ -18,6 +18,7 @@ public sealed class SlowConsumerTests
 
     /// <summary>Half a gigabyte of answers is asked for and not read.</summary>
     [Fact]
+    [Trait("Run", "Long")]
     public async Task A_consumer_that_asks_and_does_not_read_costs_little_memory_and_gets_all_when_it_reads()
     {
         await using var broker = await TestBroker.StartAsync();

@@ -10,6 +10,7 @@ namespace RocketAspire.Broker.Tests;
 /// <summary>
 /// A power failure or a bad disk leaves a state file cut, zeroed or missing: the broker goes on with its copy, or says what it lacks.
 /// </summary>
+[Trait("Run", "Long")]
 public sealed class StateFileDamageTests
 {
     public static TheoryData<string, bool> Files => new()

@@ -49,6 +49,7 @@ public sealed class TopicAdminTests
     [InlineData("RMQ_SYS_ROCKETASPIRE_DELETION")]
     [InlineData("not allowed")]
     [InlineData("")]
+    [Trait("Run", "Long")]
     public async Task System_topics_and_impossible_names_are_neither_created_nor_deleted(string topic)
     {
         await using var broker = await TestBroker.StartAsync();
@@ -102,6 +103,7 @@ public sealed class TopicAdminTests
     [InlineData("+reserve.time=-2", "value is not in range(-1, 9223372036854775807)")]
     [InlineData("+message.type=MIXED", "message.type MIXED is not supported by this broker without enableMixedMessageType=true")]
     [InlineData("+queue.type=BatchCQ", "queue.type BatchCQ is not supported by this broker")]
+    [Trait("Run", "Long")]
     public async Task Wrong_attributes_are_refused_with_Apaches_words(string attributes, string remark)
     {
         await using var broker = await TestBroker.StartAsync();

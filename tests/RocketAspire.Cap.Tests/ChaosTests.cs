@@ -10,6 +10,7 @@ namespace RocketAspire.Cap.Tests;
 public sealed class ChaosTests
 {
     [Fact]
+    [Trait("Run", "Long")]
     public async Task A_subscriber_gets_each_event_and_some_of_them_twice()
     {
         var options = new RocketMQChaosOptions { Seeds = 3, Faults = RocketMQFaults.Redelivery | RocketMQFaults.Reordering };

@@ -33,6 +33,7 @@ public sealed class PostgreSqlTests(PostgreSqlServer database) : IClassFixture<P
     }
 
     [Fact]
+    [Trait("Run", "Long")]
     public async Task The_sample_packs_a_parcel_for_an_order()
     {
         var connectionString = await database.CreateDatabaseAsync();

@@ -17,6 +17,7 @@ public sealed class ConsumerFailoverTests
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
+    [Trait("Run", "Long")]
     public async Task With_a_broker_that_goes_and_comes_back_everything_sent_is_received(bool orderly)
     {
         await using var cluster = await EmbeddedCluster.StartAsync("broker-a", "broker-b");

@@ -11,6 +11,7 @@ public sealed class ConsumerLimitsTests
     private static RocketMQMessage Message(string topic, object text) => new(topic, Encoding.UTF8.GetBytes(text.ToString()!));
 
     [Fact]
+    [Trait("Run", "Long")]
     public async Task A_handler_that_never_ends_neither_stops_the_others_nor_the_dispose()
     {
         await using var cluster = await EmbeddedCluster.StartAsync();

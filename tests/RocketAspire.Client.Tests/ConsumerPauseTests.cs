@@ -13,6 +13,7 @@ public sealed class ConsumerPauseTests
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
+    [Trait("Run", "Long")]
     public async Task A_paused_consumer_keeps_its_queues_and_gets_everything_afterwards(bool orderly)
     {
         await using var cluster = await EmbeddedCluster.StartAsync();

@@ -14,6 +14,7 @@ public sealed class ConsumerStartTests
     private static RocketMQMessage Message(string topic, object text) => new(topic, Encoding.UTF8.GetBytes(text.ToString()!));
 
     [Fact]
+    [Trait("Run", "Long")]
     public async Task A_missing_topic_is_reported_once_and_waited_for()
     {
         await using var cluster = await EmbeddedCluster.StartAsync();

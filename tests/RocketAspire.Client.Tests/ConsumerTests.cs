@@ -36,6 +36,7 @@ public sealed class ConsumerTests
     }
 
     [Fact]
+    [Trait("Run", "Long")]
     public async Task What_fails_comes_again_with_its_old_topic_and_at_last_is_a_dead_letter()
     {
         await using var cluster = await EmbeddedCluster.StartAsync();
@@ -107,6 +108,7 @@ public sealed class ConsumerTests
     }
 
     [Fact]
+    [Trait("Run", "Long")]
     public async Task Order_holds_while_members_come_and_go()
     {
         await using var cluster = await EmbeddedCluster.StartAsync();
@@ -269,6 +271,7 @@ public sealed class ConsumerTests
     }
 
     [Fact]
+    [Trait("Run", "Long")]
     public async Task Requests_get_their_replies_and_time_out_without_one()
     {
         await using var cluster = await EmbeddedCluster.StartAsync("broker-a", "broker-b");

@@ -6,6 +6,7 @@ using RocketAspire.TestSupport;
 namespace RocketAspire.Client.Tests;
 
 /// <summary>Connections that stop carrying data without being closed. Tests with a limit of 15 s use the default options.</summary>
+[Trait("Run", "Long")]
 public sealed class DeadConnectionTests
 {
     private static readonly TimeSpan Recovery = TimeSpan.FromSeconds(15);

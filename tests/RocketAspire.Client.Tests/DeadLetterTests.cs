@@ -45,6 +45,7 @@ public sealed class DeadLetterTests
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
+    [Trait("Run", "Long")]
     public async Task A_dead_letter_has_the_reason_of_its_handler_or_of_its_last_exception(bool orderly)
     {
         await using var cluster = await EmbeddedCluster.StartAsync();

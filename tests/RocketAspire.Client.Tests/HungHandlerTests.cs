@@ -11,6 +11,7 @@ public sealed class HungHandlerTests
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
+    [Trait("Run", "Long")]
     public async Task The_consumer_goes_on_with_everything_else(bool blocking)
     {
         await using var cluster = await ScriptedCluster.StartAsync(nameServers: 1, queues: 1, "broker-a");

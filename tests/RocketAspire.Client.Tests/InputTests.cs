@@ -64,6 +64,7 @@ public sealed class InputTests
     [InlineData(ResponseCode.SystemError, true)]
     [InlineData(ResponseCode.SystemBusy, false)]
     [InlineData(null, true)]
+    [Trait("Run", "Long")]
     public async Task A_failed_send_says_whether_the_message_may_be_stored(int? code, bool mayBeStored)
     {
         await using var cluster = await ScriptedCluster.StartAsync(nameServers: 1, queues: 1, "broker-a");

@@ -20,6 +20,7 @@ public sealed class NameServerDisagreementTests
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
+    [Trait("Run", "Long")]
     public async Task A_known_route_stays_whole_when_one_name_server_has_lost_some_or_all_of_it(bool some)
     {
         await using var cluster = await ScriptedCluster.StartAsync(nameServers: 3, queues: 4, "broker-a", "broker-b");

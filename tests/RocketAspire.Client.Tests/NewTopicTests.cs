@@ -111,6 +111,7 @@ public sealed class NewTopicTests
     }
 
     [Fact]
+    [Trait("Run", "Long")]
     public async Task A_topic_that_was_deleted_stays_deleted()
     {
         await using var cluster = await TwoMastersAsync();

@@ -37,6 +37,7 @@ public sealed class OrderlyQueueTests
     }
 
     [Fact]
+    [Trait("Run", "Long")]
     public async Task A_lock_that_was_not_renewed_is_asked_for_again_long_before_it_runs_out()
     {
         var clock = new ManualTimeProvider();

@@ -166,6 +166,7 @@ public sealed class ProducerTests
     }
 
     [Fact]
+    [Trait("Run", "Long")]
     public async Task Delayed_messages_come_when_they_are_due()
     {
         await using var cluster = await EmbeddedCluster.StartAsync();
@@ -285,6 +286,7 @@ public sealed class ProducerTests
     }
 
     [Fact]
+    [Trait("Run", "Long")]
     public async Task A_send_waits_out_the_restart_of_the_only_broker()
     {
         await using var cluster = await EmbeddedCluster.StartAsync();
@@ -312,6 +314,7 @@ public sealed class ProducerTests
     }
 
     [Fact]
+    [Trait("Run", "Long")]
     public async Task Without_any_broker_the_exception_names_who_was_tried_and_what_to_do()
     {
         await using var cluster = await EmbeddedCluster.StartAsync();
@@ -330,6 +333,7 @@ public sealed class ProducerTests
     }
 
     [Fact]
+    [Trait("Run", "Long")]
     public async Task Unreachable_name_servers_are_reported()
     {
         var address = StubCluster.UnusedAddress();

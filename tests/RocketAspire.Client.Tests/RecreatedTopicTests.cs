@@ -17,6 +17,7 @@ public sealed class RecreatedTopicTests
     [InlineData(15, false, false)]
     [InlineData(15, false, true)]
     [InlineData(15, true, false)]
+    [Trait("Run", "Long")]
     public async Task The_consumer_receives_each_new_message_once(int count, bool throughProxy, bool isRestarted)
     {
         await using var cluster = await EmbeddedCluster.StartAsync();

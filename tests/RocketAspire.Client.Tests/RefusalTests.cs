@@ -66,6 +66,7 @@ public sealed class RefusalTests
     }
 
     [Fact]
+    [Trait("Run", "Long")]
     public async Task A_client_with_TLS_is_told_when_the_servers_use_none()
     {
         await using var cluster = await EmbeddedCluster.StartAsync();
@@ -81,6 +82,7 @@ public sealed class RefusalTests
     }
 
     [Fact]
+    [Trait("Run", "Long")]
     public async Task A_name_server_that_accepts_and_never_answers_is_passed_over()
     {
         await using var cluster = await EmbeddedCluster.StartAsync();
@@ -112,6 +114,7 @@ public sealed class RefusalTests
     }
 
     [Fact]
+    [Trait("Run", "Long")]
     public async Task With_silent_name_servers_only_each_call_ends_in_time_with_the_reason_and_so_does_the_dispose()
     {
         using var silent = new TcpListener(IPAddress.Loopback, 0);

@@ -46,6 +46,7 @@ public sealed class RestartedBrokerTests
     }
 
     [Fact]
+    [Trait("Run", "Long")]
     public async Task A_broker_that_was_slow_before_its_restart_gets_its_share_at_once()
     {
         await using var cluster = await ScriptedCluster.StartAsync(nameServers: 1, queues: 1, "broker-a", "broker-b");
@@ -72,6 +73,7 @@ public sealed class RestartedBrokerTests
     }
 
     [Fact]
+    [Trait("Run", "Long")]
     public async Task A_topic_that_every_name_server_has_forgotten_is_forgotten_after_an_hour()
     {
         var clock = new ManualTimeProvider();

@@ -63,6 +63,7 @@ public sealed class RouteChangeTests
     );
 
     [Fact]
+    [Trait("Run", "Long")]
     public async Task The_masters_of_a_route_are_known_as_soon_as_its_queues_are()
     {
         await using var cluster = new StubCluster();
@@ -99,6 +100,7 @@ public sealed class RouteChangeTests
     }
 
     [Fact]
+    [Trait("Run", "Long")]
     public async Task A_group_that_stays_without_a_master_is_told_and_the_next_send_looks_anew()
     {
         await using var cluster = new StubCluster();

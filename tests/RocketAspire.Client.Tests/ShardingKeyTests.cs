@@ -14,6 +14,7 @@ public sealed class ShardingKeyTests
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
+    [Trait("Run", "Long")]
     public async Task During_a_failover_keys_of_healthy_brokers_stay_and_the_others_wait_for_their_queue(bool hasSlave)
     {
         await using var cluster = await ScriptedCluster.StartAsync(nameServers: 1, queues: 4, "broker-a", "broker-b", "broker-c");

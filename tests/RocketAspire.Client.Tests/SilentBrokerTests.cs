@@ -15,6 +15,7 @@ public sealed class SilentBrokerTests
     private static CancellationToken Ct => TestContext.Current.CancellationToken;
 
     [Fact]
+    [Trait("Run", "Long")]
     public async Task Sends_to_it_go_to_another_broker_long_before_their_time_is_up()
     {
         await using var cluster = new StubCluster();
@@ -40,6 +41,7 @@ public sealed class SilentBrokerTests
     }
 
     [Fact]
+    [Trait("Run", "Long")]
     public async Task Sends_that_belong_there_wait_for_it()
     {
         await using var cluster = new StubCluster();
@@ -71,6 +73,7 @@ public sealed class SilentBrokerTests
     }
 
     [Fact]
+    [Trait("Run", "Long")]
     public async Task A_pull_that_it_holds_goes_to_another_node_of_its_group()
     {
         await using var cluster = new StubCluster();

@@ -17,6 +17,7 @@ public sealed class AclTests
     private static CancellationToken Ct => TestContext.Current.CancellationToken;
 
     [Fact]
+    [Trait("Run", "Long")]
     public async Task Without_an_account_or_with_a_wrong_one_each_page_says_which_and_what_to_do()
     {
         using var home = new TemporaryFolder();
@@ -55,6 +56,7 @@ public sealed class AclTests
     }
 
     [Fact]
+    [Trait("Run", "Long")]
     public async Task An_account_in_a_file_opens_the_cluster_and_no_page_tells_a_secret()
     {
         using var home = new TemporaryFolder();
@@ -76,6 +78,7 @@ public sealed class AclTests
     }
 
     [Fact]
+    [Trait("Run", "Long")]
     public async Task A_cluster_without_rules_says_so()
     {
         await using var cluster = await EmbeddedCluster.StartAsync();

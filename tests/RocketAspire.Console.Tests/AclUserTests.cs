@@ -55,6 +55,7 @@ public sealed class AclUserTests
     }
 
     [Fact]
+    [Trait("Run", "Long")]
     public async Task A_console_that_only_reads_offers_no_changes()
     {
         await using var cluster = await EmbeddedCluster.StartWithAsync(Settings);

@@ -17,6 +17,7 @@ public sealed class AlertTests
     private static CancellationToken Ct => TestContext.Current.CancellationToken;
 
     [Fact]
+    [Trait("Run", "Long")]
     public async Task A_lost_broker_is_reported_once_over_a_restart_and_its_return_too()
     {
         using var folder = new TemporaryFolder();
@@ -78,6 +79,7 @@ public sealed class AlertTests
     }
 
     [Fact]
+    [Trait("Run", "Long")]
     public async Task Only_administrators_are_offered_changes_and_nobody_reads_a_secret()
     {
         using var folder = new TemporaryFolder();

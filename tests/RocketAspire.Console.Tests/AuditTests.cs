@@ -14,6 +14,7 @@ public sealed class AuditTests
     private static CancellationToken Ct => TestContext.Current.CancellationToken;
 
     [Fact]
+    [Trait("Run", "Long")]
     public async Task A_change_is_recorded_with_its_old_and_new_value_and_shown_by_the_next_console()
     {
         using var folder = new TemporaryFolder();

@@ -15,6 +15,7 @@ public sealed partial class ClustersTests
     private static CancellationToken Ct => TestContext.Current.CancellationToken;
 
     [Fact]
+    [Trait("Run", "Long")]
     public async Task An_address_names_its_cluster_and_without_a_name_it_is_the_first()
     {
         using var folder = new TemporaryFolder();
@@ -56,6 +57,7 @@ public sealed partial class ClustersTests
     }
 
     [Fact]
+    [Trait("Run", "Long")]
     public async Task One_login_is_for_all_clusters_and_leads_back_to_the_chosen_one()
     {
         using var folder = new TemporaryFolder();

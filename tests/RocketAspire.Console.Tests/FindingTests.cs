@@ -7,6 +7,7 @@ using RocketAspire.TestSupport.Consoles;
 namespace RocketAspire.Console.Tests;
 
 /// <summary>The search in everything.</summary>
+[Trait("Run", "Long")]
 public sealed class FindingTests
 {
     private static CancellationToken Ct => TestContext.Current.CancellationToken;

@@ -160,6 +160,7 @@ public sealed class LagTests
     }
 
     [Fact]
+    [Trait("Run", "Long")]
     public async Task The_page_of_a_group_shows_who_holds_each_queue_and_why_the_group_lags()
     {
         await using var data = await SampleData.StartAsync();

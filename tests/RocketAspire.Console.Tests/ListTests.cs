@@ -15,6 +15,7 @@ public sealed partial class ListTests
     private static CancellationToken Ct => TestContext.Current.CancellationToken;
 
     [Fact]
+    [Trait("Run", "Long")]
     public async Task Groups_in_trouble_come_first_with_their_reasons_and_topics_show_their_figures()
     {
         await using var data = await MessagesData.StartAsync();
@@ -39,6 +40,7 @@ public sealed partial class ListTests
     }
 
     [Fact]
+    [Trait("Run", "Long")]
     public async Task Without_a_master_no_page_and_no_metric_shows_a_lower_backlog_as_the_whole()
     {
         await using var data = await MessagesData.StartAsync();
@@ -96,6 +98,7 @@ public sealed partial class ListTests
     }
 
     [Fact]
+    [Trait("Run", "Long")]
     public async Task The_settings_of_a_broker_are_shown_and_searched_without_their_secrets()
     {
         await using var cluster = await EmbeddedCluster.StartWithAsync("metricsGrpcExporterHeader=token:open-sesame");

@@ -13,6 +13,7 @@ public sealed class LoginTests
     private static CancellationToken Ct => TestContext.Current.CancellationToken;
 
     [Fact]
+    [Trait("Run", "Long")]
     public async Task Without_a_session_only_the_login_is_readable()
     {
         using var folder = new TemporaryFolder();
@@ -32,6 +33,7 @@ public sealed class LoginTests
     }
 
     [Fact]
+    [Trait("Run", "Long")]
     public async Task A_login_leads_to_the_requested_page_and_a_logout_ends_all_copies_of_the_session()
     {
         using var folder = new TemporaryFolder();
@@ -62,6 +64,7 @@ public sealed class LoginTests
     }
 
     [Fact]
+    [Trait("Run", "Long")]
     public async Task A_form_without_a_token_and_a_form_of_another_site_are_refused()
     {
         using var folder = new TemporaryFolder();
@@ -79,6 +82,7 @@ public sealed class LoginTests
     }
 
     [Fact]
+    [Trait("Run", "Long")]
     public async Task After_several_wrong_passwords_the_right_one_has_to_wait_too()
     {
         using var folder = new TemporaryFolder();
@@ -104,6 +108,7 @@ public sealed class LoginTests
     }
 
     [Fact]
+    [Trait("Run", "Long")]
     public async Task A_reader_is_offered_no_change_and_a_removed_user_is_out()
     {
         using var folder = new TemporaryFolder();

@@ -16,6 +16,7 @@ public sealed partial class MetricsTests
     private static CancellationToken Ct => TestContext.Current.CancellationToken;
 
     [Fact]
+    [Trait("Run", "Long")]
     public async Task Prometheus_reads_brokers_backlog_and_dead_letters()
     {
         await using var data = await MessagesData.StartAsync();
@@ -42,6 +43,7 @@ public sealed partial class MetricsTests
     }
 
     [Fact]
+    [Trait("Run", "Long")]
     public async Task With_a_login_Prometheus_needs_a_user()
     {
         using var folder = new TemporaryFolder();

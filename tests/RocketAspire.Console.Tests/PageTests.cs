@@ -55,6 +55,7 @@ public sealed class PageTests
     }
 
     [Fact]
+    [Trait("Run", "Long")]
     public async Task Pages_use_the_language_of_the_browser_unless_a_cookie_holds_a_choice()
     {
         await using var data = await SampleData.StartAsync();
@@ -72,6 +73,7 @@ public sealed class PageTests
     }
 
     [Fact]
+    [Trait("Run", "Long")]
     public async Task A_read_only_console_offers_no_change()
     {
         await using var data = await SampleData.StartAsync();
@@ -95,6 +97,7 @@ public sealed class PageTests
     }
 
     [Fact]
+    [Trait("Run", "Long")]
     public async Task An_unreachable_cluster_is_shown_with_the_reason_until_it_answers_again()
     {
         await using var data = await SampleData.StartAsync();

@@ -17,6 +17,7 @@ public sealed class ProxyLoginTests
     [InlineData("rocketmq.example.com")]
     // nginx sends the address of the console unless it is told otherwise.
     [InlineData(null)]
+    [Trait("Run", "Long")]
     public async Task Users_sign_in_through_a_proxy_with_TLS(string? host)
     {
         using var folder = new TemporaryFolder();
@@ -40,6 +41,7 @@ public sealed class ProxyLoginTests
     }
 
     [Fact]
+    [Trait("Run", "Long")]
     public async Task Behind_a_proxy_wrong_passwords_count_for_the_address_of_the_browser()
     {
         using var folder = new TemporaryFolder();
@@ -81,6 +83,7 @@ public sealed class ProxyLoginTests
     }
 
     [Fact]
+    [Trait("Run", "Long")]
     public async Task Sessions_survive_a_restart_and_ended_ones_stay_ended()
     {
         using var folder = new TemporaryFolder();

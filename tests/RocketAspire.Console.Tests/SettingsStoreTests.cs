@@ -44,6 +44,7 @@ public sealed class SettingsStoreTests
     [InlineData("""{"alerts":{"targets":[{"name":"a","kind":"pager"}]}}""", "alerts.targets[0].kind has a wrong value; write one of")]
     [InlineData("""{"alerts":{"targets":[{"name":"a","url":"hook?key=hidden"}]}}""", "target 'a': its address is not a URL")]
     [InlineData("""{"alerts":{"targets":[{"name":"a","kind":"mail","url":"smtp://m","from":"a@b.c"}]}}""", "its receivers")]
+    [Trait("Run", "Long")]
     public async Task A_wrong_file_is_reported_in_one_line_without_secrets(string content, string expected)
     {
         using var folder = new TemporaryFolder();

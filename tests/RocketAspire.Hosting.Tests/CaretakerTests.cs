@@ -10,6 +10,7 @@ public sealed class CaretakerTests
     private const string LastNumber = "/proc/sys/kernel/ns_last_pid";
 
     [Fact]
+    [Trait("Run", "Long")]
     public async Task A_process_that_got_the_number_of_a_node_lives_on_and_is_not_waited_for()
     {
         Assert.SkipUnless(OperatingSystem.IsLinux() && Environment.UserName == "root", "only root chooses the number of a process");

@@ -12,7 +12,7 @@ public sealed class TestRunTests
             .SelectMany(static line => line.Split("long ").Skip(1)).SelectMany(static names => names.Split(' ', ')'));
         var projects = Repository.Files("*.csproj")
             .Where(static path => Repository.Lines(path).Any(static line => line.Contains("<LongTests>", StringComparison.Ordinal)))
-            .Select(static path => Path.GetFileName(path)["RocketAspire.".Length..^".csproj".Length]).ToList();
+            .Select(static path => Path.GetFileNameWithoutExtension(path).Replace("RocketAspire.", "", StringComparison.Ordinal)).ToList();
         Assert.NotEmpty(projects);
         Assert.Empty(projects.Except(named));
     }

@@ -9,6 +9,7 @@ using RocketAspire.TestSupport;
 namespace RocketAspire.Proxy.Tests;
 
 /// <summary>What admin tools see of clients behind a proxy, and what they can ask of them.</summary>
+[Trait("Run", "Long")]
 public sealed class ConsumerViewTests(SharedCluster shared)
 {
     private readonly ProxyCluster _cluster = shared.Cluster;

@@ -53,6 +53,7 @@ public sealed class FailoverTests
     }
 
     [Fact]
+    [Trait("Run", "Long")]
     public async Task Without_any_broker_the_answer_is_a_status_in_time()
     {
         await using var cluster = await ProxyCluster.StartAsync(brokers: 1);

@@ -69,6 +69,7 @@ public sealed class ManyClientsTests(SharedCluster shared)
     }
 
     [Fact]
+    [Trait("Run", "Long")]
     public async Task A_connection_that_answers_no_ping_is_closed()
     {
         var proxy = await _cluster.StartProxyAsync(static options => options with { PingInterval = TimeSpan.FromSeconds(1) });

@@ -30,6 +30,7 @@ public sealed class ReceiveMessageTests(SharedCluster shared)
     }
 
     [Fact]
+    [Trait("Run", "Long")]
     public async Task Where_nothing_comes_that_is_the_answer()
     {
         using var caller = new Caller(_cluster.Proxy);
@@ -42,6 +43,7 @@ public sealed class ReceiveMessageTests(SharedCluster shared)
 
     /// <summary>The official .NET client ends its receiving at any other answer.</summary>
     [Fact]
+    [Trait("Run", "Long")]
     public async Task A_topic_that_its_first_message_will_make_has_no_messages_yet()
     {
         using var caller = new Caller(_cluster.Proxy);
@@ -60,6 +62,7 @@ public sealed class ReceiveMessageTests(SharedCluster shared)
     }
 
     [Fact]
+    [Trait("Run", "Long")]
     public async Task What_is_acknowledged_does_not_come_again_and_the_rest_does()
     {
         using var caller = new Caller(_cluster.Proxy);
@@ -85,6 +88,7 @@ public sealed class ReceiveMessageTests(SharedCluster shared)
     }
 
     [Fact]
+    [Trait("Run", "Long")]
     public async Task Invisibility_is_changed_and_the_handle_with_it()
     {
         using var caller = new Caller(_cluster.Proxy);
@@ -194,6 +198,7 @@ public sealed class ReceiveMessageTests(SharedCluster shared)
     }
 
     [Fact]
+    [Trait("Run", "Long")]
     public async Task An_ordered_group_gets_the_next_only_when_those_before_are_done()
     {
         using var caller = new Caller(_cluster.Proxy);

@@ -202,6 +202,7 @@ public sealed class SendMessageTests(SharedCluster shared)
     }
 
     [Fact]
+    [Trait("Run", "Long")]
     public async Task A_delayed_message_comes_in_its_time()
     {
         using var caller = new Caller(_cluster.Proxy);
@@ -220,6 +221,7 @@ public sealed class SendMessageTests(SharedCluster shared)
     }
 
     [Fact]
+    [Trait("Run", "Long")]
     public async Task A_recalled_message_does_not_come()
     {
         using var caller = new Caller(_cluster.Proxy);
@@ -247,6 +249,7 @@ public sealed class SendMessageTests(SharedCluster shared)
     }
 
     [Fact]
+    [Trait("Run", "Long")]
     public async Task The_first_message_makes_its_topic_and_says_what_it_takes()
     {
         using var caller = new Caller(_cluster.Proxy);

@@ -72,6 +72,7 @@ public sealed class TwoMastersTests
     }
 
     [Fact]
+    [Trait("Run", "Long")]
     public async Task A_push_consumer_that_asks_a_dead_broker_is_not_given_another_ones_messages()
     {
         await using var cluster = await ProxyCluster.StartAsync(brokers: 2);

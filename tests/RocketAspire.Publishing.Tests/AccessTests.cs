@@ -138,6 +138,7 @@ public sealed class AccessTests : IDisposable
     }
 
     [Fact]
+    [Trait("Run", "Long")]
     public async Task Kustomize_makes_a_Secret_of_the_environment_file()
     {
         Programs.Need("kubectl", "the kustomization isn't built");

@@ -22,9 +22,12 @@ public abstract class EngineTests(string? behaveLike, string release, bool throu
 
     public sealed class ByDefault() : EngineTests(null, "5.3.3");
 
+    [Trait("Run", "Long")]
     public sealed class Like49() : EngineTests("4.9", "4.9.8");
 
+    [Trait("Run", "Long")]
     public sealed class Like53() : EngineTests("5.3", "5.3.3");
 
+    [Trait("Run", "Long")]
     public sealed class Like53ThroughProxy() : EngineTests("5.3", "5.3.3", throughProxy: true);
 }

@@ -93,6 +93,7 @@ public sealed class AppendCombinedTests
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
+    [Trait("Run", "Long")]
     public async Task The_log_has_the_same_records_at_the_same_places_however_they_were_combined(bool elected)
     {
         for (var seed = 1; seed <= 40; seed++)

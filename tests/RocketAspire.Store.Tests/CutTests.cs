@@ -32,6 +32,7 @@ public sealed class CutTests
     }
 
     [Fact]
+    [Trait("Run", "Long")]
     public async Task A_cut_is_durable_when_it_returns_and_power_may_go_during_it()
     {
         var ends = new List<long>();

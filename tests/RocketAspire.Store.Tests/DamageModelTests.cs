@@ -21,6 +21,7 @@ public sealed class DamageModelTests
 
     [Theory]
     [MemberData(nameof(Seeds))]
+    [Trait("Run", "Long")]
     public async Task Damage_costs_only_the_messages_that_it_touches(int seed)
     {
         var random = new Random(seed);

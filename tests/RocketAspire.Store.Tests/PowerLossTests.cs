@@ -35,6 +35,7 @@ public sealed class PowerLossTests
 
     /// <summary>Longer lives with several losses in a row, also during recovery.</summary>
     [Fact]
+    [Trait("Run", "Long")]
     public async Task Every_message_that_was_acknowledged_survives_losses_in_a_row()
     {
         for (var seed = 1; seed <= 150; seed++)

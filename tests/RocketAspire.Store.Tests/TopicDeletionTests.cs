@@ -54,6 +54,7 @@ public sealed class TopicDeletionTests
     }
 
     [Fact]
+    [Trait("Run", "Long")]
     public async Task Power_that_goes_during_a_deletion_leaves_the_topic_whole_or_gone()
     {
         for (var seed = 1; seed <= 150; seed++)

@@ -34,6 +34,7 @@ public sealed class CrashTests
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
+    [Trait("Run", "Long")]
     public async Task Another_node_leads_after_the_leader_is_killed_or_frozen(bool freezes)
     {
         await using var server = await ServerAsync(new() { DLedgerNodes = 3 });
@@ -65,6 +66,7 @@ public sealed class CrashTests
     }
 
     [Fact]
+    [Trait("Run", "Long")]
     public async Task A_paused_broker_keeps_a_message_that_becomes_due()
     {
         await using var server = await ServerAsync();
@@ -81,6 +83,7 @@ public sealed class CrashTests
     }
 
     [Fact]
+    [Trait("Run", "Long")]
     public async Task Without_the_name_server_only_clients_that_know_their_routes_go_on()
     {
         await using var server = await ServerAsync();

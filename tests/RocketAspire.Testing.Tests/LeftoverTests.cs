@@ -11,6 +11,7 @@ public sealed class LeftoverTests
     private static CancellationToken Ct => TestContext.Current.CancellationToken;
 
     [Fact]
+    [Trait("Run", "Long")]
     public async Task A_hundred_servers_leave_no_port_folder_thread_or_memory()
     {
         for (var i = 0; i < 10; i++) await UseAsync();
@@ -29,6 +30,7 @@ public sealed class LeftoverTests
     }
 
     [Fact]
+    [Trait("Run", "Long")]
     public async Task Four_processes_start_servers_side_by_side_and_leave_nothing_either()
     {
         var program = Checkout.Program("bench/RocketAspire.Bench");

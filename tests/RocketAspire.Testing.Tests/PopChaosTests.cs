@@ -69,6 +69,7 @@ public sealed class PopChaosTests
 
     /// <summary>In order, a failed message stays in the consumer's hand, and no handler runs during its pause.</summary>
     [Fact]
+    [Trait("Run", "Long")]
     public async Task A_run_does_not_take_the_pause_of_an_ordered_handler_for_a_lost_message()
     {
         var options = new RocketMQChaosOptions { Seeds = 1, Faults = RocketMQFaults.LostAnswer };

@@ -78,6 +78,7 @@ public sealed class PoppingGroupTests
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
+    [Trait("Run", "Long")]
     public async Task The_clock_stands_still_for_a_slow_handler_that_renews(bool isOrdered)
     {
         await using var server = await ServerAsync(new() { PopHandlerTime = TimeSpan.Zero });
@@ -125,6 +126,7 @@ public sealed class PoppingGroupTests
     [InlineData(false, false)]
     [InlineData(true, true)]
     [InlineData(true, false)]
+    [Trait("Run", "Long")]
     public async Task Advance_brings_back_what_a_receiver_has_retried_or_left_unsettled(bool isOrdered, bool retries)
     {
         await using var server = await ServerAsync(new() { PopHandlerTime = retries ? TimeSpan.FromHours(1) : TimeSpan.Zero });

@@ -15,6 +15,7 @@ public sealed class ReleaseTests
     [InlineData("4.9", "V4_9_8", 0, 3)]
     [InlineData("5.3", "V5_3_3", 1, 0)]
     [InlineData("5.3", "V5_3_3", 0, 3)]
+    [Trait("Run", "Long")]
     public async Task It_takes_messages_with_the_accounts_of_its_release(string release, string version, int slaves, int dLedgerNodes)
     {
         await using var server = await RocketMQTestServer.StartAsync(

@@ -104,6 +104,7 @@ public sealed class SecurityTests : IDisposable
     }
 
     [Fact]
+    [Trait("Run", "Long")]
     public async Task With_TLS_clients_check_the_servers_certificate_and_plain_ones_are_refused()
     {
         Assert.SkipWhen(Wine.IsInUse, Wine.NoCertificates);

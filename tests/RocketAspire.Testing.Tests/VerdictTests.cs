@@ -55,6 +55,7 @@ public sealed class VerdictTests
     }
 
     [Fact]
+    [Trait("Run", "Long")]
     public async Task A_topic_without_a_consumer_fails_the_first_run()
     {
         var options = Two with { Timeout = TimeSpan.FromSeconds(3) };
@@ -81,6 +82,7 @@ public sealed class VerdictTests
     }
 
     [Fact]
+    [Trait("Run", "Long")]
     public async Task No_fault_loses_a_message_in_a_DLedger_group()
     {
         var options = new RocketMQChaosOptions { Seeds = 1, Faults = RocketMQFaults.Failover, Server = new() { DLedgerNodes = 3 } };

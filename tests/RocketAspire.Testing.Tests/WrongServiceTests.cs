@@ -163,6 +163,7 @@ public sealed class WrongServiceTests
     [Theory]
     [InlineData(null)]
     [InlineData("anna")]
+    [Trait("Run", "Long")]
     public async Task A_popped_message_is_consumed_only_when_it_is_acknowledged(string? liteTopic)
     {
         await using var server = await RocketMQTestServer.StartAsync(cancellationToken: Ct);

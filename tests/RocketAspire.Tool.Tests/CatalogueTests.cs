@@ -80,6 +80,7 @@ public sealed class CatalogueTests
     [InlineData("5.3", false)]
     [InlineData(null, false)]
     [InlineData(null, true)]
+    [Trait("Run", "Long")]
     public async Task Each_operation_reports_what_is_in_force(string? release, bool isMasterDown)
     {
         await using var server = await RocketMQTestServer.StartAsync(

@@ -7,6 +7,7 @@ namespace RocketAspire.Tool.Tests;
 public sealed class ControllerTests(SharedCluster cluster)
 {
     [Fact]
+    [Trait("Run", "Long")]
     public async Task Controllers_are_found_and_replace_the_master_of_a_group()
     {
         await using var up = await LocalUp.StartAsync("--topology", "controller", "--port-offset", "auto");

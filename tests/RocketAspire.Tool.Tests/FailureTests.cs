@@ -23,6 +23,7 @@ public sealed class FailureTests(SharedCluster cluster)
     }
 
     [Fact]
+    [Trait("Run", "Long")]
     public async Task Several_name_servers_accept_connections_and_never_answer()
     {
         using var silent = new TcpListener(IPAddress.Loopback, 0);

@@ -3,6 +3,7 @@ namespace RocketAspire.Tool.Tests;
 public sealed class GroupWhyTests(SharedCluster cluster)
 {
     [Fact]
+    [Trait("Run", "Long")]
     public async Task A_backlog_is_explained_with_its_queues_and_advice()
     {
         var server = cluster.Server;

@@ -90,6 +90,7 @@ public sealed class MessageTests(SharedCluster cluster)
     }
 
     [Fact]
+    [Trait("Run", "Long")]
     public async Task A_copy_goes_to_one_group_or_to_all()
     {
         await Server.CreateTopicAsync("Again", cancellationToken: Ct);

@@ -128,6 +128,7 @@ public sealed class MoveTests(SharedCluster cluster)
     }
 
     [Fact]
+    [Trait("Run", "Long")]
     public async Task A_lost_target_ends_an_import_with_its_position()
     {
         await using var target = await RocketMQTestServer.StartAsync(cancellationToken: Ct);

@@ -48,6 +48,7 @@ public sealed class ProcessTests(SharedCluster cluster)
     }
 
     [Fact]
+    [Trait("Run", "Long")]
     public async Task Pipes_have_UTF_8_whatever_the_code_page_is()
     {
         const string body = "订单 für 5 €";
@@ -69,6 +70,7 @@ public sealed class ProcessTests(SharedCluster cluster)
     [InlineData(ChildProcesses.Terminate)]
     [InlineData(ChildProcesses.HangUp)]
     [InlineData(ChildProcesses.Quit)]
+    [Trait("Run", "Long")]
     public async Task A_signal_ends_a_local_cluster_and_removes_its_data(int signal)
     {
         Assert.SkipWhen(OperatingSystem.IsWindows() && signal != ChildProcesses.Quit, "of these Windows can send only Ctrl+Break");
@@ -89,6 +91,7 @@ public sealed class ProcessTests(SharedCluster cluster)
     }
 
     [Fact]
+    [Trait("Run", "Long")]
     public async Task The_next_start_removes_the_data_of_a_killed_cluster_and_leaves_that_of_a_running_one()
     {
         // Other tests start clusters too, which must not be the ones that remove it.

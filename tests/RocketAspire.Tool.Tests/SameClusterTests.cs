@@ -21,6 +21,7 @@ public sealed class SameClusterTests
     [InlineData("single", null, 1, 0, 0)]
     [InlineData("2m-2s-sync", "4.9", 2, 1, 0)]
     [InlineData("dledger", "5.3", 1, 0, 3)]
+    [Trait("Run", "Long")]
     public async Task The_files_differ_only_in_places_and_in_what_keeps_a_test_server_small(
         string topology, string? release, int masters, int slaves, int dLedgerNodes)
     {

@@ -23,6 +23,7 @@ public sealed class WebConsoleTests(SharedCluster cluster)
     }
 
     [Fact]
+    [Trait("Run", "Long")]
     public async Task The_console_opens_on_any_cluster()
     {
         using var taken = new TcpListener(IPAddress.Loopback, 0);

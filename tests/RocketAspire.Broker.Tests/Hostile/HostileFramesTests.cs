@@ -30,6 +30,7 @@ public sealed class HostileFramesTests
     private static CancellationToken Ct => TestContext.Current.CancellationToken;
 
     [Fact]
+    [Trait("Run", "Long")]
     public async Task Hostile_frames_are_answered_or_end_their_connection_and_nothing_else()
     {
         var seed = int.TryParse(Environment.GetEnvironmentVariable("ROCKETASPIRE_FUZZ_SEED"), CultureInfo.InvariantCulture, out var given)

@@ -61,6 +61,7 @@ public sealed class PopOrderTests
     }
 
     [Fact]
+    [Trait("Run", "Long")]
     public async Task A_changed_time_keeps_the_queue_waiting_for_longer()
     {
         await using var broker = await PopTests.StartAsync();

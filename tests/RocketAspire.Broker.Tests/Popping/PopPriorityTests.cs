@@ -51,6 +51,7 @@ public sealed class PopPriorityTests
     }
 
     [Fact]
+    [Trait("Run", "Long")]
     public async Task A_group_may_treat_all_priorities_alike()
     {
         await using var broker = await StartAsync();
@@ -69,6 +70,7 @@ public sealed class PopPriorityTests
     [Theory]
     [InlineData(0, "2 1 0 3")]
     [InlineData(100, "3 2 1 0")]
+    [Trait("Run", "Long")]
     public async Task Messages_that_come_again_are_last_or_first(int probability, string order)
     {
         await using var broker = await StartAsync(pop => pop with { PopFromRetryProbabilityForPriority = probability });

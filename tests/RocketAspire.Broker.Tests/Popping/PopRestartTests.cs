@@ -11,6 +11,7 @@ namespace RocketAspire.Broker.Tests.Popping;
 public sealed class PopRestartTests
 {
     [Fact]
+    [Trait("Run", "Long")]
     public async Task Invisible_messages_stay_invisible_over_a_restart_and_receipts_stay_good()
     {
         using var folder = new TemporaryFolder();
@@ -88,6 +89,7 @@ public sealed class PopRestartTests
     [Theory]
     [InlineData(FlushMode.Sync)]
     [InlineData(FlushMode.Async)]
+    [Trait("Run", "Long")]
     public async Task No_message_is_lost_for_a_group_when_power_goes(FlushMode flush)
     {
         for (var seed = 1; seed <= 8; seed++)

@@ -36,6 +36,7 @@ public sealed class ControlledGroupTests
     }
 
     [Fact]
+    [Trait("Run", "Long")]
     public async Task A_copy_that_is_gone_is_out_of_sync_and_keeps_its_address()
     {
         await using var group = await TestGroup.StartAsync(controlled: true);

@@ -13,6 +13,7 @@ public sealed class GroupFaultTests
     private const string All = FaultyNetwork.AllPeers;
 
     [Fact]
+    [Trait("Run", "Long")]
     public async Task A_leader_cut_off_from_its_peers_acknowledges_nothing_more_and_follows_when_it_is_back()
     {
         await using var group = await TestGroup.StartAsync();
@@ -41,6 +42,7 @@ public sealed class GroupFaultTests
     [Theory]
     [InlineData(PeerDirection.In)]
     [InlineData(PeerDirection.Out)]
+    [Trait("Run", "Long")]
     public async Task A_leader_that_hears_or_is_heard_no_more_is_replaced(PeerDirection direction)
     {
         await using var group = await TestGroup.StartAsync();
@@ -54,6 +56,7 @@ public sealed class GroupFaultTests
     }
 
     [Fact]
+    [Trait("Run", "Long")]
     public async Task Lost_doubled_and_late_messages_cost_time_only()
     {
         await using var group = await TestGroup.StartAsync();
@@ -70,6 +73,7 @@ public sealed class GroupFaultTests
     }
 
     [Fact]
+    [Trait("Run", "Long")]
     public async Task A_leader_whose_disk_is_full_lets_another_lead()
     {
         await using var group = await TestGroup.StartAsync();
@@ -87,6 +91,7 @@ public sealed class GroupFaultTests
     }
 
     [Fact]
+    [Trait("Run", "Long")]
     public async Task A_group_whose_logs_were_all_full_elects_a_leader_when_they_have_room()
     {
         await using var group = await TestGroup.StartAsync();
@@ -108,6 +113,7 @@ public sealed class GroupFaultTests
     }
 
     [Fact]
+    [Trait("Run", "Long")]
     public async Task A_leader_that_cannot_sync_lets_another_lead_and_acknowledges_nothing_alone()
     {
         await using var group = await TestGroup.StartAsync();
@@ -123,6 +129,7 @@ public sealed class GroupFaultTests
     }
 
     [Fact]
+    [Trait("Run", "Long")]
     public async Task A_vote_that_its_disk_keeps_slowly_makes_a_leader_all_the_same()
     {
         await using var group = await TestGroup.StartAsync();
@@ -166,6 +173,7 @@ public sealed class GroupFaultTests
     }
 
     [Fact]
+    [Trait("Run", "Long")]
     public async Task A_node_that_was_away_for_long_catches_up_while_the_group_serves()
     {
         await using var group = await TestGroup.StartAsync();

@@ -17,6 +17,7 @@ public sealed class GroupPopTests
     private static CancellationToken Ct => TestContext.Current.CancellationToken;
 
     [Fact]
+    [Trait("Run", "Long")]
     public async Task The_next_leader_knows_who_has_which_message()
     {
         await using var group = await TestGroup.StartAsync(change: static o => o with { Pop = PopTests.QuickPop });
@@ -41,6 +42,7 @@ public sealed class GroupPopTests
     }
 
     [Fact]
+    [Trait("Run", "Long")]
     public async Task What_no_majority_knows_is_not_handed_out()
     {
         await using var group = await TestGroup.StartAsync(change: static o => o with { Pop = PopTests.QuickPop });

@@ -44,6 +44,7 @@ public sealed class GroupTests
     }
 
     [Fact]
+    [Trait("Run", "Long")]
     public async Task A_leader_that_stops_in_order_hands_over_first()
     {
         // Only n0 starts an election during this test, so another node can get the lead only from n0.
@@ -62,6 +63,7 @@ public sealed class GroupTests
     }
 
     [Fact]
+    [Trait("Run", "Long")]
     public async Task The_name_server_learns_of_each_leader_at_once()
     {
         await using var group = await TestGroup.StartAsync();
@@ -74,6 +76,7 @@ public sealed class GroupTests
     }
 
     [Fact]
+    [Trait("Run", "Long")]
     public async Task After_all_lost_their_power_at_once_everything_acknowledged_is_there()
     {
         await using var group = await TestGroup.StartAsync();
@@ -90,6 +93,7 @@ public sealed class GroupTests
     }
 
     [Fact]
+    [Trait("Run", "Long")]
     public async Task A_wiped_node_learns_what_the_group_has_and_votes_again()
     {
         await using var group = await TestGroup.StartAsync();
@@ -111,6 +115,7 @@ public sealed class GroupTests
     }
 
     [Fact]
+    [Trait("Run", "Long")]
     public async Task A_wiped_majority_elects_nobody_and_says_why_until_it_is_told_to()
     {
         await using var group = await TestGroup.StartAsync();
@@ -134,6 +139,7 @@ public sealed class GroupTests
     }
 
     [Fact]
+    [Trait("Run", "Long")]
     public async Task A_node_that_was_away_while_the_oldest_files_went_begins_anew_from_a_base()
     {
         await using var group = await TestGroup.StartAsync(change: static o =>

@@ -12,6 +12,7 @@ namespace RocketAspire.Broker.Tests.Raft;
 public sealed class LeaderDutiesTests
 {
     [Fact]
+    [Trait("Run", "Long")]
     public async Task The_groups_address_moves_with_its_leader()
     {
         var shared = new IPEndPoint(IPAddress.Loopback, FreePorts.Next());
@@ -69,6 +70,7 @@ public sealed class LeaderDutiesTests
     }
 
     [Fact]
+    [Trait("Run", "Long")]
     public async Task The_preferred_node_takes_over_when_the_group_is_steady()
     {
         await using var group = await TestGroup.StartAsync(change: static o => o with { Raft = o.Raft! with { PreferredLeaderId = "n2" } });
@@ -84,6 +86,7 @@ public sealed class LeaderDutiesTests
     }
 
     [Fact]
+    [Trait("Run", "Long")]
     public async Task Locks_are_the_leaders_and_a_new_one_grants_none_until_old_ones_have_ended()
     {
         await using var group = await TestGroup.StartAsync(change: static o =>
@@ -110,6 +113,7 @@ public sealed class LeaderDutiesTests
     }
 
     [Fact]
+    [Trait("Run", "Long")]
     public async Task Who_holds_a_lock_keeps_it_when_the_leader_changes_and_nobody_else_gets_it()
     {
         await using var group = await TestGroup.StartAsync();
@@ -131,6 +135,7 @@ public sealed class LeaderDutiesTests
     }
 
     [Fact]
+    [Trait("Run", "Long")]
     public async Task A_holder_that_answers_a_new_leader_too_late_is_not_refused_and_gets_its_lock_when_it_asks_again()
     {
         await using var group = await TestGroup.StartAsync();

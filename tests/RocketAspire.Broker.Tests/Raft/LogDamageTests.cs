@@ -12,6 +12,7 @@ public sealed class LogDamageTests
 
     [Theory]
     [MemberData(nameof(Distances))]
+    [Trait("Run", "Long")]
     public async Task A_damaged_byte_of_a_followers_log_is_as_the_others_have_it_soon_after_its_start(int distance)
     {
         await using var group = await TestGroup.StartAsync();
@@ -44,6 +45,7 @@ public sealed class LogDamageTests
     }
 
     [Fact]
+    [Trait("Run", "Long")]
     public async Task A_node_that_returns_empty_gets_no_damaged_record_from_a_leader()
     {
         await using var group = await TestGroup.StartAsync();

@@ -15,6 +15,7 @@ public sealed class PeerTransportTests
     private static CancellationToken Ct => TestContext.Current.CancellationToken;
 
     [Fact]
+    [Trait("Run", "Long")]
     public async Task Messages_of_any_size_arrive_whole()
     {
         var peers = Peers();

@@ -5,6 +5,7 @@ namespace RocketAspire.Broker.Tests.Raft;
 
 /// <summary>The built server as a DLedger group, killed and stopped by the system's signals.</summary>
 [Collection(nameof(ServerProcessTests))]
+[Trait("Run", "Long")]
 public sealed class ProcessGroupTests
 {
     // Five times what is aimed at: a shared machine has other things to do.

@@ -121,6 +121,7 @@ public sealed class ReleaseSendTests
     [InlineData(null, "3600")]
     [InlineData("4.9", "3600")]
     [InlineData("5.3", null)]
+    [Trait("Run", "Long")]
     public async Task On_5_3_a_delay_level_removes_the_delivery_time(string? release, string? left)
     {
         await using var broker = await ReleaseBroker.StartAsync(release);
@@ -136,6 +137,7 @@ public sealed class ReleaseSendTests
     [InlineData("4.9", 2, "%DLQ%workers", "1")]
     [InlineData("5.3", 2, "%RETRY%workers", "1")]
     [InlineData("5.3", 3, "%DLQ%workers", "-1")]
+    [Trait("Run", "Long")]
     public async Task A_retry_becomes_a_dead_letter_one_attempt_earlier_on_4_9(string? release, int retries, string topic, string? delay)
     {
         await using var broker = await ReleaseBroker.StartAsync(release);

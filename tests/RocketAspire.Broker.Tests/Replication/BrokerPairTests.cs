@@ -34,6 +34,7 @@ public sealed class BrokerPairTests : IAsyncDisposable
     }
 
     [Fact]
+    [Trait("Run", "Long")]
     public async Task A_slave_serves_reads_and_refuses_writes_and_knows_a_topic_at_once()
     {
         var (master, slave) = await StartPairAsync(FlushMode.Async);
@@ -119,6 +120,7 @@ public sealed class BrokerPairTests : IAsyncDisposable
     }
 
     [Fact]
+    [Trait("Run", "Long")]
     public async Task A_master_and_a_slave_find_each_other_by_their_name_server_in_either_order_of_start()
     {
         await using var nameServer = await EmbeddedNameServer.StartAsync(

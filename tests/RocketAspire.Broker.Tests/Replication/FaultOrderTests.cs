@@ -22,6 +22,7 @@ public sealed class FaultOrderTests : PairOfNodes
     /// </summary>
     [Theory]
     [MemberData(nameof(FaultSeeds))]
+    [Trait("Run", "Long")]
     public async Task Whatever_was_acknowledged_survives_every_order_of_faults(int seed, bool syncFlush)
     {
         var (master, slave) = await StartPairAsync(seed, syncFlush);

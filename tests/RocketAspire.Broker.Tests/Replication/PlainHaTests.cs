@@ -111,6 +111,7 @@ public sealed class PlainHaTests : IAsyncDisposable
     }
 
     [Fact]
+    [Trait("Run", "Long")]
     public async Task A_slave_that_reads_but_does_not_report_means_12_and_is_closed_when_it_stays_silent()
     {
         var master = await StartMasterAsync(options => options with

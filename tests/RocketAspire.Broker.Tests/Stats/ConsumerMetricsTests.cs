@@ -120,6 +120,7 @@ public sealed class ConsumerMetricsTests
     }
 
     [Fact]
+    [Trait("Run", "Long")]
     public async Task What_a_full_disk_keeps_from_being_revived_is_the_revivers_lag()
     {
         var faults = new Faults.DiskFaults();

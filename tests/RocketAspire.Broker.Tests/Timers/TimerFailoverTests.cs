@@ -12,6 +12,7 @@ using RocketAspire.TestSupport.Disks;
 namespace RocketAspire.Broker.Tests.Timers;
 
 /// <summary>Timed messages survive the failure of the broker that stored them.</summary>
+[Trait("Run", "Long")]
 public sealed class TimerFailoverTests
 {
     private static long Now => DateTimeOffset.UtcNow.ToUnixTimeMilliseconds();

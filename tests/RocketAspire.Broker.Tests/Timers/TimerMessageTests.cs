@@ -14,6 +14,7 @@ public sealed class TimerMessageTests
     [Theory]
     [InlineData("TIMER_DELAY_SEC", 1, 1000)]
     [InlineData("TIMER_DELAY_MS", 700, 700)]
+    [Trait("Run", "Long")]
     public async Task A_message_comes_within_the_second_after_its_delay(string name, long value, long delayMs)
     {
         await using var broker = await TestBroker.StartAsync();
@@ -82,6 +83,7 @@ public sealed class TimerMessageTests
     }
 
     [Fact]
+    [Trait("Run", "Long")]
     public async Task What_waits_survives_a_restart_and_nothing_comes_twice()
     {
         using var folder = new TemporaryFolder();
@@ -112,6 +114,7 @@ public sealed class TimerMessageTests
     }
 
     [Fact]
+    [Trait("Run", "Long")]
     public async Task Thousands_of_one_second_all_come_once()
     {
         // The clock stands while the messages are sent: one that arrived after its time would overtake the waiting ones.
@@ -131,6 +134,7 @@ public sealed class TimerMessageTests
     }
 
     [Fact]
+    [Trait("Run", "Long")]
     public async Task Days_pass_and_each_message_comes_at_its_second()
     {
         var clock = new ManualTimeProvider();

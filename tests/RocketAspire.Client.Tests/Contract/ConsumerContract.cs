@@ -31,6 +31,7 @@ public abstract class ConsumerContract(bool isOrdered)
     }
 
     [Fact]
+    [Trait("Run", "Long")]
     public async Task A_second_instance_takes_a_share_and_then_everything_when_the_first_stops()
     {
         await using var shop = await Shop.OpenAsync();
@@ -50,6 +51,7 @@ public abstract class ConsumerContract(bool isOrdered)
     }
 
     [Fact]
+    [Trait("Run", "Long")]
     public async Task A_stop_leaves_its_cancelled_message_to_the_next_instance_even_without_retries()
     {
         await using var shop = await Shop.OpenAsync();
@@ -65,6 +67,7 @@ public abstract class ConsumerContract(bool isOrdered)
     }
 
     [Fact]
+    [Trait("Run", "Long")]
     public async Task Deliveries_resume_within_15_seconds_after_all_connections_have_died_in_silence()
     {
         await using var shop = await Shop.OpenAsync();
@@ -140,6 +143,7 @@ public abstract class HostedContract(bool isOrdered) : ConsumerContract(isOrdere
     }
 
     [Fact]
+    [Trait("Run", "Long")]
     public async Task The_service_is_not_ready_while_only_the_name_server_can_be_reached()
     {
         await using var shop = await Shop.OpenAsync();
@@ -158,6 +162,7 @@ public abstract class HostedContract(bool isOrdered) : ConsumerContract(isOrdere
 public abstract class RetryContract(bool isOrdered) : HostedContract(isOrdered)
 {
     [Fact]
+    [Trait("Run", "Long")]
     public async Task A_retry_keeps_its_type_and_the_last_failure_makes_a_dead_letter()
     {
         await using var shop = await Shop.OpenAsync();
@@ -174,6 +179,7 @@ public abstract class RetryContract(bool isOrdered) : HostedContract(isOrdered)
     }
 
     [Fact]
+    [Trait("Run", "Long")]
     public async Task A_slow_retry_delays_no_retry_of_another_queue()
     {
         await using var shop = await Shop.OpenAsync();

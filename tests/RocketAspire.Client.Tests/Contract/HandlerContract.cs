@@ -21,6 +21,7 @@ public abstract class HandlerContract(bool isOrdered, bool pops, bool hasBatches
     private TimeSpan? _timeout;
 
     [Fact]
+    [Trait("Run", "Long")]
     public async Task A_dead_letter_names_the_exception_the_timeout_or_the_unreadable_body()
     {
         await using var shop = await Shop.OpenAsync();

@@ -17,6 +17,7 @@ public sealed partial class ApplicationStartTests
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
+    [Trait("Run", "Long")]
     public async Task A_restarted_service_that_sends_nothing_completes_its_open_transaction(bool throughProxy)
     {
         await using var cluster = await EmbeddedCluster.StartWithAsync("behaveLike=5.3\ntransactionCheckMax=10000", "broker-a", "broker-b");
@@ -97,6 +98,7 @@ public sealed partial class ApplicationStartTests
     [Theory]
     [InlineData("4.9")]
     [InlineData("5.3")]
+    [Trait("Run", "Long")]
     public async Task A_consumer_whose_group_does_not_exist_is_unhealthy_until_it_is_created(string release)
     {
         await using var cluster = await EmbeddedCluster.StartWithAsync($"behaveLike={release}\nautoCreateSubscriptionGroup=false");

@@ -10,6 +10,7 @@ public sealed class BehindProxyTests
     private static CancellationToken Ct => TestContext.Current.CancellationToken;
 
     [Fact]
+    [Trait("Run", "Long")]
     public async Task Sends_avoid_a_stopped_broker_behind_the_proxy_and_the_health_check_names_it()
     {
         await using var cluster = await EmbeddedCluster.StartWithAsync("behaveLike=5.3", "broker-a", "broker-b");
@@ -64,6 +65,7 @@ public sealed class BehindProxyTests
     }
 
     [Fact]
+    [Trait("Run", "Long")]
     public async Task The_grpc_port_is_named_as_the_wrong_one()
     {
         await using var cluster = await EmbeddedCluster.StartAsync();

@@ -67,6 +67,7 @@ public sealed class HandlerRegistrationTests
     [InlineData(false, "0 x 2", "0 2")]
     [InlineData(true, "0 x 2", "0 2")]
     [InlineData(false, "x", "")]
+    [Trait("Run", "Long")]
     public async Task Only_the_unreadable_message_of_a_batch_becomes_a_dead_letter(bool orderly, string sent, string handled)
     {
         await using var cluster = await EmbeddedCluster.StartAsync();

@@ -71,6 +71,7 @@ public sealed class SeveralHandlersTests
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
+    [Trait("Run", "Long")]
     public async Task A_group_that_is_declared_without_tags_skips_other_types_but_no_message_from_before_the_binding(bool pops)
     {
         await using var shop = await Shop.OpenAsync();

@@ -25,6 +25,7 @@ public sealed class ClientModelTests
     [InlineData(false, true)]
     [InlineData(true, false)]
     [InlineData(true, true)]
+    [Trait("Run", "Long")]
     public async Task Whatever_brokers_do_nothing_is_lost_out_of_order_or_there_twice_without_a_cause(bool orderly, bool moves)
     {
         var seed = Seed();

@@ -28,6 +28,7 @@ public sealed class PopModelTests
     [InlineData(MemberKind.Handlers)]
     [InlineData(MemberKind.InOrder)]
     [InlineData(MemberKind.Receiver)]
+    [Trait("Run", "Long")]
     public async Task Whatever_brokers_do_each_message_is_finished_in_its_order_and_acknowledged_only_then(MemberKind kind)
     {
         var mischief = new Mischief(_seed, CallTimeout, corrects: false);

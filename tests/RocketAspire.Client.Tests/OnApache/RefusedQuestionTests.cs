@@ -44,6 +44,7 @@ public sealed class RefusedQuestionTests
     [Theory]
     [InlineData(false, "new")]
     [InlineData(true, "earlier new")]
+    [Trait("Run", "Long")]
     public async Task A_broker_that_fails_at_the_start_still_decides_whether_the_group_is_new(bool hasProgress, string expected)
     {
         await using var cluster = await ScriptedCluster.StartAsync(nameServers: 1, queues: 1, "broker-a", "broker-b");

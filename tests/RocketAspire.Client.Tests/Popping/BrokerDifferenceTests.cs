@@ -39,6 +39,7 @@ public sealed class BrokerDifferenceTests
     }
 
     [Fact]
+    [Trait("Run", "Long")]
     public async Task A_broker_of_4_7_retries_as_often_as_the_group_allows()
     {
         await using var cluster = await EmbeddedCluster.StartWithAsync("behaveLike=4.9");
@@ -62,6 +63,7 @@ public sealed class BrokerDifferenceTests
     }
 
     [Fact]
+    [Trait("Run", "Long")]
     public async Task A_retry_waits_in_the_consumer_when_no_delay_level_is_long_enough()
     {
         await using var cluster = await EmbeddedCluster.StartWithAsync("behaveLike=4.9");

@@ -44,6 +44,7 @@ public sealed class PopApplicationTests
     }
 
     [Fact]
+    [Trait("Run", "Long")]
     public async Task An_application_starts_before_its_cluster_and_then_receives()
     {
         await using var cluster = await EmbeddedCluster.StartAsync();
@@ -61,6 +62,7 @@ public sealed class PopApplicationTests
     }
 
     [Fact]
+    [Trait("Run", "Long")]
     public async Task The_health_check_reports_a_popping_group_that_the_broker_refuses_until_it_may_consume_again()
     {
         await using var cluster = await EmbeddedCluster.StartAsync();

@@ -28,6 +28,7 @@ public sealed class PopConsumerTests
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
+    [Trait("Run", "Long")]
     public async Task A_stop_finishes_running_handlers_and_leaves_the_rest_to_the_group_at_once(bool orderly)
     {
         await using var cluster = await EmbeddedCluster.StartAsync();
@@ -67,6 +68,7 @@ public sealed class PopConsumerTests
     }
 
     [Fact]
+    [Trait("Run", "Long")]
     public async Task Paused_topics_and_queues_wait_with_their_retries_while_the_others_go_on()
     {
         await using var cluster = await EmbeddedCluster.StartAsync();
@@ -96,6 +98,7 @@ public sealed class PopConsumerTests
     }
 
     [Fact]
+    [Trait("Run", "Long")]
     public async Task The_message_of_a_hung_handler_comes_again_and_the_others_pass_it()
     {
         await using var cluster = await EmbeddedCluster.StartAsync();
@@ -115,6 +118,7 @@ public sealed class PopConsumerTests
     }
 
     [Fact]
+    [Trait("Run", "Long")]
     public async Task A_failing_ordered_queue_holds_back_only_itself_until_its_message_is_a_dead_letter()
     {
         await using var cluster = await EmbeddedCluster.StartAsync();
@@ -155,6 +159,7 @@ public sealed class PopConsumerTests
     }
 
     [Fact]
+    [Trait("Run", "Long")]
     public async Task Subscriptions_change_while_the_consumer_runs_and_a_topic_may_come_later()
     {
         await using var cluster = await EmbeddedCluster.StartAsync();
@@ -176,6 +181,7 @@ public sealed class PopConsumerTests
     }
 
     [Fact]
+    [Trait("Run", "Long")]
     public async Task A_reset_of_the_offsets_delivers_the_messages_again()
     {
         await using var cluster = await EmbeddedCluster.StartAsync();
@@ -192,6 +198,7 @@ public sealed class PopConsumerTests
     }
 
     [Fact]
+    [Trait("Run", "Long")]
     public async Task A_retry_whose_member_stops_comes_again_for_the_next_member()
     {
         await using var cluster = await EmbeddedCluster.StartAsync();

@@ -12,6 +12,7 @@ public sealed class PopSafetyTests
 {
     /// <summary>A checkpoint of this topic ends the redelivery at Apache's broker, for all groups.</summary>
     [Fact]
+    [Trait("Run", "Long")]
     public async Task The_retry_topic_is_popped_in_order_and_a_retry_in_it_holds_back_no_other_message()
     {
         await using var cluster = await EmbeddedCluster.StartAsync();
@@ -186,6 +187,7 @@ public sealed class PopSafetyTests
     }
 
     [Fact]
+    [Trait("Run", "Long")]
     public async Task Short_pauses_keep_the_order()
     {
         await using var cluster = await EmbeddedCluster.StartAsync();

@@ -49,6 +49,7 @@ public sealed class ReceiverTests
     }
 
     [Fact]
+    [Trait("Run", "Long")]
     public async Task A_message_that_reaches_a_cancelled_call_goes_to_another_member()
     {
         await using var cluster = await EmbeddedCluster.StartAsync();
@@ -87,6 +88,7 @@ public sealed class ReceiverTests
     }
 
     [Fact]
+    [Trait("Run", "Long")]
     public async Task A_message_that_is_never_settled_ends_as_a_dead_letter()
     {
         await using var cluster = await EmbeddedCluster.StartAsync();
@@ -140,6 +142,7 @@ public sealed class ReceiverTests
     }
 
     [Fact]
+    [Trait("Run", "Long")]
     public async Task Lite_subscriptions_outlast_a_restart_of_the_broker_and_pass_to_the_member_that_takes_them_over()
     {
         await using var cluster = await EmbeddedCluster.StartAsync();

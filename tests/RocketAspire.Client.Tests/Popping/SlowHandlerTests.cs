@@ -12,6 +12,7 @@ public sealed class SlowHandlerTests
     [InlineData(false, 1)]
     [InlineData(false, 8)]
     [InlineData(true, 1)]
+    [Trait("Run", "Long")]
     public async Task A_message_that_finds_no_worker_goes_to_another_member(bool orderly, int batchSize)
     {
         await using var cluster = await EmbeddedCluster.StartAsync();
@@ -47,6 +48,7 @@ public sealed class SlowHandlerTests
     }
 
     [Fact]
+    [Trait("Run", "Long")]
     public async Task In_order_a_batch_handler_gets_the_waiting_messages_of_a_queue_together()
     {
         await using var cluster = await EmbeddedCluster.StartAsync();
@@ -66,6 +68,7 @@ public sealed class SlowHandlerTests
     [Theory]
     [InlineData(null)]
     [InlineData("shop")]
+    [Trait("Run", "Long")]
     public async Task A_slow_retry_that_a_receiver_leaves_comes_again_after_a_restart_of_the_broker(string? ns)
     {
         await using var cluster = await EmbeddedCluster.StartAsync();

@@ -28,6 +28,7 @@ public sealed class LauncherTests : IDisposable
 
     [Theory]
     [MemberData(nameof(Shells))]
+    [Trait("Run", "Long")]
     public async Task It_passes_the_order_to_end_on_and_waits_for_the_node(string shell)
     {
         using var launcher = Start(shell, Node);
@@ -40,6 +41,7 @@ public sealed class LauncherTests : IDisposable
 
     [Theory]
     [MemberData(nameof(Shells))]
+    [Trait("Run", "Long")]
     public async Task A_node_whose_launcher_was_killed_while_both_were_paused_ends_in_order(string shell)
     {
         using var launcher = Start(shell, Node);
@@ -52,6 +54,7 @@ public sealed class LauncherTests : IDisposable
 
     [Theory]
     [MemberData(nameof(Shells))]
+    [Trait("Run", "Long")]
     public async Task A_node_that_takes_longer_than_it_may_is_killed(string shell)
     {
         using var launcher = Start(shell, "trap '' TERM; echo up; while :; do sleep 1; done", seconds: 1);

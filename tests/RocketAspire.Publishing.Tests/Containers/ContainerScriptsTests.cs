@@ -41,6 +41,7 @@ public sealed class ContainerScriptsTests : IDisposable
     }
 
     [Fact]
+    [Trait("Run", "Long")]
     public async Task A_node_is_healthy_while_it_speaks_and_ends_clean_when_its_container_is_stopped()
     {
         OwnNodes.MakeDistribution(_folder["rocketmq"]);
@@ -98,6 +99,7 @@ public sealed class ContainerScriptsTests : IDisposable
 
     /// <summary>In UTF-8, a byte of a length can begin a character, and bash then reads the following bytes as its rest.</summary>
     [Fact]
+    [Trait("Run", "Long")]
     public async Task An_answer_of_any_length_is_healthy_in_the_locale_of_Apaches_image()
     {
         const string Header = """{"code":0,"flag":1,"language":"JAVA","opaque":4711,"serializeTypeCurrentRPC":"JSON","version":0}""";

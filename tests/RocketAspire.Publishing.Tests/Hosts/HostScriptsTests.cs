@@ -31,6 +31,7 @@ public sealed class HostScriptsTests : IDisposable
     }
 
     [Fact]
+    [Trait("Run", "Long")]
     public async Task Installing_starting_and_stopping_twice_does_it_once()
     {
         Assert.SkipUnless(OperatingSystem.IsLinux(), "the scripts are for Linux");
@@ -98,6 +99,7 @@ public sealed class HostScriptsTests : IDisposable
     }
 
     [Fact]
+    [Trait("Run", "Long")]
     public async Task A_taken_port_and_a_node_that_ends_at_once_are_told()
     {
         Assert.SkipUnless(OperatingSystem.IsLinux(), "the scripts are for Linux");

@@ -16,6 +16,7 @@ public sealed class PublishedFolderTests : IDisposable
 
     [Theory]
     [MemberData(nameof(Folders))]
+    [Trait("Run", "Long")]
     public async Task Publishing_over_the_released_folder_keeps_nodes_and_secrets(string release, string kind)
     {
         var released = await ExtractAsync(release, kind);
@@ -32,6 +33,7 @@ public sealed class PublishedFolderTests : IDisposable
     /// <summary>A build server starts with an empty folder, and has the secrets as parameters.</summary>
     [Theory]
     [MemberData(nameof(Folders))]
+    [Trait("Run", "Long")]
     public async Task Publishing_into_an_empty_folder_gives_the_same_nodes_and_secrets(string release, string kind)
     {
         var released = await ExtractAsync(release, kind);
@@ -53,6 +55,7 @@ public sealed class PublishedFolderTests : IDisposable
     [InlineData("hosts", "10.0.0.1/conf/broker-a.properties", "=SYNC_MASTER", "=SLAVE", true)]
     [InlineData("hosts", "10.0.0.1/conf/broker-a.properties", "broker-a/store", "broker-b/store", true)]
     [InlineData("hosts", "10.0.0.1/nodes.txt", "broker-a ", "broker-b ", true)]
+    [Trait("Run", "Long")]
     public async Task The_comparison_notices_what_a_cluster_depends_on(string kind, string file, string old, string changed, bool isNoticed)
     {
         var released = await ExtractAsync(Releases.Third, kind);

@@ -40,6 +40,7 @@ public sealed partial class ConsoleDataTests : IDisposable
 
     [Theory]
     [MemberData(nameof(AllReleases))]
+    [Trait("Run", "Long")]
     public async Task People_sign_in_with_the_lines_that_the_release_made(string release)
     {
         Assert.SkipWhen(Wine.IsInUse, Wine.NoPasswordHashes);

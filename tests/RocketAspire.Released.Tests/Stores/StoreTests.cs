@@ -127,6 +127,7 @@ public abstract class StoreTests(ReleasedStore store)
     }
 
     [Fact]
+    [Trait("Run", "Long")]
     public async Task New_messages_join_the_old_ones_and_both_outlive_a_restart()
     {
         const string New = "new";

@@ -25,6 +25,7 @@ public sealed class CrashTests
         AtEachOperationAsync(static device => device.ProcessKilled());
 
     [Fact]
+    [Trait("Run", "Long")]
     public async Task Losses_of_power_in_a_row_leave_tables_that_are_those_of_the_log()
     {
         for (var seed = 1; seed <= 40; seed++)

@@ -17,6 +17,7 @@ public sealed partial class GroupMetadataTests
     private const string Group = "consumers";
 
     [Fact]
+    [Trait("Run", "Long")]
     public async Task A_topic_and_a_group_created_just_before_the_leader_is_killed_are_there()
     {
         await using var group = await TestGroup.StartAsync();
@@ -54,6 +55,7 @@ public sealed partial class GroupMetadataTests
     }
 
     [Fact]
+    [Trait("Run", "Long")]
     public async Task Name_servers_know_a_topic_when_its_creation_is_answered_and_keep_it_when_the_leader_dies()
     {
         await using var group = await TestGroup.StartAsync();
@@ -71,6 +73,7 @@ public sealed partial class GroupMetadataTests
     }
 
     [Fact]
+    [Trait("Run", "Long")]
     public async Task A_topic_that_no_majority_took_is_refused_and_is_nowhere()
     {
         await using var group = await TestGroup.StartAsync();
@@ -97,6 +100,7 @@ public sealed partial class GroupMetadataTests
     }
 
     [Fact]
+    [Trait("Run", "Long")]
     public async Task Consumer_offsets_go_on_where_they_were_a_moment_before_the_leader_died()
     {
         await using var group = await TestGroup.StartAsync();
@@ -161,6 +165,7 @@ public sealed partial class GroupMetadataTests
     }
 
     [Fact]
+    [Trait("Run", "Long")]
     public async Task Delayed_messages_come_after_the_switch_and_none_is_lost()
     {
         await using var group = await TestGroup.StartAsync();
@@ -193,6 +198,7 @@ public sealed partial class GroupMetadataTests
     }
 
     [Fact]
+    [Trait("Run", "Long")]
     public async Task After_all_lost_their_power_at_once_the_tables_are_there()
     {
         await using var group = await TestGroup.StartAsync();
@@ -210,6 +216,7 @@ public sealed partial class GroupMetadataTests
     }
 
     [Fact]
+    [Trait("Run", "Long")]
     public async Task A_wiped_node_and_one_that_begins_anew_get_the_tables()
     {
         await using var group = await TestGroup.StartAsync(change: static o =>
@@ -247,6 +254,7 @@ public sealed partial class GroupMetadataTests
     }
 
     [Fact]
+    [Trait("Run", "Long")]
     public async Task A_forced_new_group_has_the_tables_of_the_node_that_began_it()
     {
         await using var group = await TestGroup.StartAsync();

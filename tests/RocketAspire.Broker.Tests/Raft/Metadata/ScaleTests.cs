@@ -9,6 +9,7 @@ public sealed class ScaleTests
 {
     /// <summary>On the real disk, each answered before the next is asked for, with the tables saved in between.</summary>
     [Fact]
+    [Trait("Run", "Long")]
     public async Task Ten_thousand_topics_created_one_by_one_stay_fast()
     {
         const int Topics = 10_000;
