@@ -53,6 +53,9 @@ internal static partial class Log
         "Consumer {Group} takes '{Tag}' for a single tag of {Topic}, and skips messages with other tags. Separate several tags with ||")]
     public static partial void TagLooksLikeList(ILogger logger, string group, string tag, string topic);
 
+    [LoggerMessage(205, LogLevel.Information, "Consumer {Group} skips the messages of {Topic} with the tag {Tag}, which has no handler")]
+    public static partial void TagSkipped(ILogger logger, string group, string topic, string tag);
+
     [LoggerMessage(203, LogLevel.Warning, "Consumer {Group} has no handler for {Messages} of its configured subscriptions. {Consequence}")]
     public static partial void DeclaredWithoutHandler(ILogger logger, string group, string messages, string consequence);
 

@@ -1,5 +1,7 @@
 using RocketAspire.Client.Common;
+using RocketAspire.Client.Sending;
 using RocketAspire.Protocol.Remoting;
+using RocketAspire.Remoting;
 using RocketAspire.TestSupport;
 
 namespace RocketAspire.Client.Tests;
@@ -57,6 +59,55 @@ public sealed class FailureLogTests
                 time.Advance(TimeSpan.FromSeconds(1));
             }
         }
+    }
+
+    [Fact]
+    public void Timeouts_count_only_while_heartbeats_pass_and_end_with_the_outage_of_their_broker()
+    {
+        using var logs = new CollectedLogs();
+        var time = new ManualTimeProvider();
+        var (failures, timeout) = (new FailureLog(time, logs), new RemotingTimeoutException("a", 11, TimeSpan.FromSeconds(3)));
+        TimeOut("first");
+        failures.Ended(FailureLog.Reaching("a"));
+        Assert.NotNull(failures.LastingReason("first"));
+
+        failures.Failed(FailureLog.Reaching("a"), timeout);
+        TimeOut("second");
+        Assert.Null(failures.LastingReason("second"));
+        failures.Ended(FailureLog.Reaching("a"));
+        Assert.True(logs.Contains("The failure at first has ended"));
+
+        void TimeOut(string work)
+        {
+            failures.RequestFailed(work, timeout);
+            time.Advance(TimeSpan.FromSeconds(3));
+            failures.RequestFailed(work, timeout);
+        }
+    }
+
+    [Fact]
+    public async Task Failed_sends_end_with_a_success_or_after_a_time_without_sends()
+    {
+        var time = new ManualTimeProvider();
+        await using var client = new RocketMQClient(new() { NameServers = ["127.0.0.1:1"], Time = time });
+        var (sends, busy) = (new SendFailures(client, "api"), new RocketMQResponseException("a", 310, ResponseCode.SystemBusy, "busy"));
+        MessageQueue[] queues = [new("Orders", "broker-a", 0), new("Refunds", "broker-a", 0)];
+        for (var i = 0; i < 2; i++)
+        {
+            time.Advance(TimeSpan.FromSeconds(3));
+            foreach (var queue in queues) sends.Failed(queue, busy);
+        }
+
+        Assert.Equal([true, true], queues.Select(Fails));
+        sends.Succeeded(queues[0]);
+        Assert.Equal([false, true], queues.Select(Fails));
+        await Eventually.TrueAsync("the end", () =>
+        {
+            time.Advance(TimeSpan.FromSeconds(5));
+            return !Fails(queues[1]);
+        });
+
+        bool Fails(MessageQueue queue) => client.FailureLog.LastingReason(FailureLog.Sending(queue.Topic, queue.BrokerName)) is not null;
     }
 
     [Fact]

@@ -28,6 +28,31 @@ public sealed class NewOnlyTests
         Assert.Equal(Enumerable.Range(0, 8).Select(static i => $"{i}"), received.Texts.Order());
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_member_that_gets_no_queue_fixes_the_start_of_its_group(bool subscribesLater)
+    {
+        await using var cluster = await EmbeddedCluster.StartAsync();
+        var (topic, received) = (await cluster.TopicAsync(queues: 1), new Received());
+        await SendToEachAsync(cluster, topic, 1, "old");
+        await cluster.ReadAsync(topic, 1);
+        var options = Options(cluster, topic);
+        var first = options with { Subscriptions = [subscribesLater ? await cluster.TopicAsync() : topic], AllocateStrategy = new None() };
+        await using (var idle = await RocketMQConsumer.StartAsync(first, received.HandleAsync, Ct))
+        {
+            if (subscribesLater) await idle.SubscribeAsync(topic, Ct);
+            await idle.WaitUntilAssignedAsync(Ct);
+        }
+
+        await SendToEachAsync(cluster, topic, 1, "new");
+        await cluster.ReadAsync(topic, 2);
+        await using var later = await RocketMQConsumer.StartAsync(options, received.HandleAsync, Ct);
+
+        await received.HasAsync(1);
+        Assert.Equal(["new0"], received.Texts);
+    }
+
     [Fact]
     [Trait("Run", "Long")]
     public async Task The_first_messages_of_a_later_queue_are_new()
@@ -174,4 +199,12 @@ public sealed class NewOnlyTests
 
     private static RocketMQConsumerOptions Options(EmbeddedCluster cluster, string topic) =>
         cluster.Consumer(topic) with { ConsumeFromWhere = ConsumeFromWhere.NewOnly, RouteInterval = TimeSpan.FromSeconds(3) };
+
+    private sealed class None : IAllocateStrategy
+    {
+        public string Name => "NONE";
+
+        public IReadOnlyList<MessageQueue> Allocate(string clientId, IReadOnlyList<MessageQueue> queues, IReadOnlyList<string> clientIds) =>
+            [];
+    }
 }

@@ -1,4 +1,5 @@
 using Microsoft.Extensions.Logging;
+using RocketAspire.Remoting;
 
 namespace RocketAspire.Client.Common;
 
@@ -28,11 +29,30 @@ internal sealed class FailureLog(TimeProvider time, ILogger logger)
     /// <inheritdoc cref="Reading"/>
     public static string Assigning(string group, string topic) => $"assigning the queues of {topic} in group {group}";
 
-    /// <summary>Notes a failed request to a broker. The heartbeats report a broker that doesn't answer, and notice its return.</summary>
+    /// <summary>Names the sends of a topic to a broker group, so that the health check finds their failure.</summary>
+    public static string Sending(string topic, string brokerName) => $"sending to {topic} at {brokerName}";
+
+    /// <summary>Names the heartbeats to a broker.</summary>
+    public static string Reaching(string address) => $"reaching broker {address}";
+
+    /// <summary>
+    /// Notes a failed request to a broker. The heartbeats report a broker that answers nothing, and notice its return. So a request without
+    /// an answer counts only while they pass.
+    /// </summary>
     public void RequestFailed(string work, Exception error)
     {
-        if (Failures.IsTransport(error)) LivenessLog.AttemptFailed(logger, work, error.Message);
-        else Failed(work, error);
+        if (!Failures.IsTransport(error))
+        {
+            Failed(work, error);
+            return;
+        }
+
+        var address = (error as RemotingTimeoutException)?.Address ?? (error as RemotingSendException)?.Address;
+        lock (_gate)
+        {
+            if (address is null || _failures.ContainsKey(Reaching(address))) LivenessLog.AttemptFailed(logger, work, error.Message);
+            else Note(work, ReasonOf(error), null, endsWith: Reaching(address));
+        }
     }
 
     /// <summary>Notes a failed attempt. A refusal that doesn't pass by itself gets its warning at once.</summary>
@@ -50,10 +70,11 @@ internal sealed class FailureLog(TimeProvider time, ILogger logger)
         lock (_gate)
         {
             if (_failures.Count == 0) return;
+            var hasFailed = _failures.ContainsKey(work);
             Remove(work);
             foreach (var (other, failure) in _failures)
             {
-                if (time.GetElapsedTime(failure.Last) > Abandoned) Remove(other);
+                if ((hasFailed && failure.EndsWith == work) || time.GetElapsedTime(failure.Last) > Abandoned) Remove(other);
             }
         }
     }
@@ -69,7 +90,8 @@ internal sealed class FailureLog(TimeProvider time, ILogger logger)
     private static string KindOf(Exception error) => $"{error.GetType().Name} {(error as RocketMQResponseException)?.Code}";
 
     /// <param name="kind">Identifies a failure that needs its own warning; null: it may be part of an outage.</param>
-    private void Note(string work, string reason, string? kind)
+    /// <param name="endsWith">Other work whose failure, if it has one, is the cause of this one.</param>
+    private void Note(string work, string reason, string? kind, string? endsWith = null)
     {
         LivenessLog.AttemptFailed(logger, work, reason);
         lock (_gate)
@@ -88,7 +110,7 @@ internal sealed class FailureLog(TimeProvider time, ILogger logger)
                     ?? Report(work, reason, since, null);
             }
 
-            _failures[work] = new(since, now, reason, warning);
+            _failures[work] = new(since, now, reason, warning, endsWith);
         }
     }
 
@@ -104,7 +126,7 @@ internal sealed class FailureLog(TimeProvider time, ILogger logger)
             LivenessLog.FailureEnded(logger, warning.Work, (long)time.GetElapsedTime(warning.Since).TotalSeconds);
     }
 
-    private sealed record Failure(long Since, long Last, string Reason, Warning? Warning);
+    private sealed record Failure(long Since, long Last, string Reason, Warning? Warning, string? EndsWith);
 
     private sealed record Warning(string Work, long Since, string? Kind);
 }

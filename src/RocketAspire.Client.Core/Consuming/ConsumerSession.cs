@@ -81,6 +81,7 @@ internal sealed class ConsumerSession : GroupSession
             await Task.WhenAll(queues.Select(static queue => queue.Started)).WaitAsync(cancellationToken).ConfigureAwait(false);
         }
         while (queues.Exists(static queue => queue.IsDropped));
+        await Task.WhenAll(Topics().Select(Starts.FixAsync)).WaitAsync(cancellationToken).ConfigureAwait(false);
 
         IEnumerable<string> Topics() => Subscriptions.Select(static subscription => subscription.Topic).Where(IsNotRetry);
         static bool IsNotRetry(string topic) => !topic.StartsWith(TopicNames.RetryPrefix, StringComparison.Ordinal);

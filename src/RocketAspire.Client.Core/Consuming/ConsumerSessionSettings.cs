@@ -73,6 +73,7 @@ internal sealed record ConsumerSessionSettings
                 options.ConsumeFromTime ?? options.Time.GetUtcNow().AddMinutes(-30))
             {
                 Routes = options.Routes,
+                SendsSql = !clustering,
             },
             Rebalance = options.Pop ? null
                 : new RebalanceSettings(options.MessageModel, options.AllocateStrategy, options.RebalanceInterval),

@@ -82,6 +82,7 @@ internal abstract class GroupSession
             throw;
         }
 
+        foreach (var subscription in Subscriptions) _ = Starts.FixAsync(subscription.Topic);
         ClientTelemetry.Add(this);
     }
 
@@ -101,6 +102,7 @@ internal abstract class GroupSession
         _subscriptions[subscription.Topic] = subscription;
         if (isChange) OnSubscriptionChanged(subscription.Topic);
         await Client.Heartbeats.SendAsync(cancellationToken).ConfigureAwait(false);
+        _ = Starts.FixAsync(subscription.Topic);
         Rebalance();
     }
 

@@ -29,6 +29,12 @@ internal sealed record FetchSettings(
     /// <summary>Null: one handler or reader gets all messages.</summary>
     public IHandlerRoutes? Routes { get; init; }
 
+    /// <summary>
+    /// Pulls carry an SQL expression too, which the broker then compiles each time. Otherwise it takes the group's from the last heartbeat
+    /// of any member, which suits only members that share their queues.
+    /// </summary>
+    public bool SendsSql { get; init; }
+
     /// <summary>Whether the application gets a message that a broker has returned. Brokers compare only the hash codes of tags.</summary>
     public bool Selects(SubscriptionData subscription, RocketMQReceivedMessage message) =>
         subscription is { IsTagType: true, Tags.Count: > 0 }
@@ -167,6 +173,7 @@ internal sealed class QueueFetcher(
     {
         // The pull carries the progress, but only to the master: a slave would not forward it.
         var progress = settings.CommitsByPull && brokerId == BrokerData.MasterId ? cursor.TakeProgress() : -1;
+        var hasFilter = subscription.IsTagType || settings.SendsSql;
         var header = new PullMessageRequestHeader
         {
             ConsumerGroup = settings.Group,
@@ -174,15 +181,15 @@ internal sealed class QueueFetcher(
             QueueId = _name.QueueId,
             QueueOffset = offset,
             MaxMsgNums = settings.BatchSize,
-            // The request contains the tags, so that a broker without this client's heartbeat can filter. An SQL expression needs the
-            // heartbeat, from which the broker compiles it. After a refusal the broker answers at once, which ends the report.
+            // The request contains the tags, so that a broker without this client's heartbeat can filter. After a failure the broker
+            // answers at once, which ends the report.
             SysFlag =
                 (_hasFailed ? 0 : PullSysFlag.Suspend)
                 | (progress > 0 ? PullSysFlag.CommitOffset : 0)
-                | (subscription.IsTagType ? PullSysFlag.Subscription : 0),
+                | (hasFilter ? PullSysFlag.Subscription : 0),
             CommitOffset = Math.Max(0, progress),
             SuspendTimeoutMillis = (long)settings.PollTimeout.TotalMilliseconds,
-            Subscription = subscription.IsTagType ? subscription.SubString : null,
+            Subscription = hasFilter ? subscription.SubString : null,
             SubVersion = subscription.SubVersion,
             ExpressionType = subscription.ExpressionType,
         };
@@ -222,7 +229,7 @@ internal sealed class QueueFetcher(
     private void NoteFailure(Exception failure)
     {
         if (failure is RocketMQResponseException { Code: ResponseCode.TopicNotExist }) return;
-        _hasFailed |= !Failures.IsTransport(failure);
+        _hasFailed = true;
         client.FailureLog.RequestFailed(Work, failure);
         if (failure is RocketMQResponseException { IsTransient: false } refusal) _queue.Refusal = refusal;
     }

@@ -31,8 +31,20 @@ internal sealed class QueueStarts(
     public void Subscribe(string topic, IReadOnlyList<MessageQueue> queues)
     {
         ConcurrentDictionary<MessageQueue, long> starts = [];
-        _topics.TryAdd(topic, new(client.Time.GetUtcNow(), starts, new(() => Failures.Observed(JoinAsync(queues, starts)))));
+        var isGroupNew = new Lazy<Task<bool>>(() => Failures.Observed(JoinAsync(queues, starts)));
+        var isFixed = new Lazy<Task>(() => Failures.Observed(FixAsync(queues, isGroupNew)));
+        _topics.TryAdd(topic, new(client.Time.GetUtcNow(), starts, isGroupNew, isFixed));
     }
+
+    /// <summary>
+    /// Stores the starts of a group that is new to the topic, once, and whichever queues this member gets. Otherwise a later member would
+    /// begin behind the messages that were sent meanwhile. Brokers must know the group.
+    /// </summary>
+    public Task FixAsync(string topic) =>
+        readsWholeTopics && IsRemote && settings.From != ConsumeFromWhere.FirstOffset && !PopTopics.IsRetry(topic)
+        && _topics.TryGetValue(topic, out var subscribed)
+            ? subscribed.IsFixed.Value
+            : Task.CompletedTask;
 
     /// <summary>Returns the first offset, and whether it is the group's stored progress.</summary>
     public async ValueTask<(long Offset, bool IsStored)> FindAsync(MessageQueue queue, CancellationToken cancellationToken)
@@ -81,6 +93,11 @@ internal sealed class QueueStarts(
         IsRemote && settings.From == ConsumeFromWhere.NewOnly
             ? calls.StoredOffsetAsync(queue, cancellationToken)
             : offsets.LoadAsync(queue, cancellationToken);
+
+    /// <summary>Most groups aren't new, which one request shows.</summary>
+    private async Task<bool> FixAsync(IReadOnlyList<MessageQueue> queues, Lazy<Task<bool>> isGroupNew) =>
+        queues is [var first, ..] && await TryAsync(() => ProgressAsync(first)).ConfigureAwait(false) is not >= 0
+        && await isGroupNew.Value.ConfigureAwait(false);
 
     /// <summary>
     /// Returns whether the group is new. A new group stores its start in all queues, also in those of other members, so that these aren't
@@ -132,5 +149,7 @@ internal sealed class QueueStarts(
     /// <param name="At">The time of the subscription.</param>
     /// <param name="Starts">The starts of a new group that no broker stores.</param>
     /// <param name="IsGroupNew">Decided once, before this consumer stores a start, which would make the group look older.</param>
-    private sealed record Subscribed(DateTimeOffset At, ConcurrentDictionary<MessageQueue, long> Starts, Lazy<Task<bool>> IsGroupNew);
+    /// <param name="IsFixed">Completes when a new group has stored its starts.</param>
+    private sealed record Subscribed(
+        DateTimeOffset At, ConcurrentDictionary<MessageQueue, long> Starts, Lazy<Task<bool>> IsGroupNew, Lazy<Task> IsFixed);
 }

@@ -40,6 +40,7 @@ internal sealed class SendBack(RocketMQClient client, int? maxReconsumeTimes, st
         MessageProperties.TransactionPrepared, MessageProperties.MinOffset, MessageProperties.MaxOffset, MessageProperties.PopCheckPoint,
         MessageProperties.TimerDeliverMs, MessageProperties.TimerDelayMs, MessageProperties.TimerDelaySec,
         MessageProperties.TimerOutMs, "INNER_MULTI_DISPATCH", "INNER_MULTI_QUEUE_OFFSET", "__CRC32#", MessageProperties.Delay,
+        SystemProperties.Passes,
     ];
 
     // Copies name the consumer group as their producer group: for a retry topic, a broker's ACL checks the right to consume in this group.
@@ -56,6 +57,7 @@ internal sealed class SendBack(RocketMQClient client, int? maxReconsumeTimes, st
     );
 
     private readonly RetryDelays _delays = new(client);
+    private readonly GroupLocks _locks = new(client, group);
 
     // These brokers fail without a limit, unless the client is so old that it knows none. They then use the group's setting.
     private readonly ConcurrentDictionary<string, bool> _needOldVersion = new(StringComparer.Ordinal);
@@ -84,6 +86,7 @@ internal sealed class SendBack(RocketMQClient client, int? maxReconsumeTimes, st
         {
             if (reason is not null && await StoreWithReasonAsync(message, reason).ConfigureAwait(false)) return true;
             if (await AskAsync(message, deadLetter ? -1 : delayLevel).ConfigureAwait(false)) return true;
+            if (!isLast && await IsLockedAnywhereAsync().ConfigureAwait(false)) return false;
             var result = await _dispatch
                 .SendAsync(Copy(message, delayLevel, isLast, null), QueueChoice.InTurn, SendKind.Normal, CancellationToken.None)
                 .ConfigureAwait(false);
@@ -97,17 +100,36 @@ internal sealed class SendBack(RocketMQClient client, int? maxReconsumeTimes, st
         }
     }
 
-    /// <summary>Puts a copy into the retry topic. False: its broker didn't.</summary>
+    /// <summary>Puts a copy into the retry topic. False: its broker didn't, or would make it a dead letter because of a lock.</summary>
     /// <param name="count">The copy's number of failed deliveries.</param>
     /// <param name="limit">Above this count the broker makes the copy a dead letter, after the delay. Null: the group's setting.</param>
+    /// <param name="passes">See <see cref="SystemProperties.Passes"/>.</param>
     public async ValueTask<bool> TryCopyAsync(
-        RocketMQReceivedMessage message, int count, TimeSpan delay = default, int? limit = int.MaxValue)
+        RocketMQReceivedMessage message, int count, TimeSpan delay = default, int? limit = int.MaxValue, int passes = 0)
     {
+        if (await _locks.AreHeldAsync(message.Queue).ConfigureAwait(false) != false) return false;
         var properties = PropertiesOf(message, message.WireTopic);
+        if (passes > 0) properties[SystemProperties.Passes] = passes.ToString(CultureInfo.InvariantCulture);
         // Brokers round a timer down to their precision, which is a second by default.
         var delayMs = (long)delay.TotalMilliseconds + 1000;
         if (delay > TimeSpan.Zero) properties[MessageProperties.TimerDelayMs] = delayMs.ToString(CultureInfo.InvariantCulture);
         return await WhyNotStoredAsync(message, Copy(message, properties, count, limit)).ConfigureAwait(false) is null;
+    }
+
+    /// <summary>
+    /// Returns the message by its offset, which queue locks don't affect, with the next longer delay level. False: there is none, or no
+    /// broker accepted the message.
+    /// </summary>
+    public async ValueTask<bool> TryByLevelAsync(RocketMQReceivedMessage message, TimeSpan delay) =>
+        await _delays.LevelAsync(message.Queue, delay).ConfigureAwait(false) is > 0 and var level
+        && await AskAsync(message, level).ConfigureAwait(false);
+
+    /// <summary>A copy that the message's own broker didn't take can go to any broker of the retry topic.</summary>
+    private async ValueTask<bool> IsLockedAnywhereAsync()
+    {
+        var route = await client.Routes.GetAsync(TopicNames.Retry(group), CancellationToken.None).ConfigureAwait(false);
+        var brokers = (route?.Writable ?? []).DistinctBy(static queue => queue.BrokerName);
+        return (await Task.WhenAll(brokers.Select(queue => _locks.AreHeldAsync(queue).AsTask())).ConfigureAwait(false)).Contains(true);
     }
 
     private async ValueTask<bool> TryAfterAsync(RocketMQReceivedMessage message, TimeSpan delay)

@@ -79,7 +79,7 @@ internal sealed class Heartbeats : IAsyncDisposable
         {
             _silentSince.TryRemove(address, out _);
             _refusals.TryRemove(address, out _);
-            _connection.FailureLog.Ended(Reaching(address));
+            _connection.FailureLog.Ended(FailureLog.Reaching(address));
         }
 
         if (_silentSince.Values is not { Count: > 0 } silent) return _connection.Options.HeartbeatInterval;
@@ -150,13 +150,13 @@ internal sealed class Heartbeats : IAsyncDisposable
             foreach (var former in known.Where(former => !refusals.Exists(refusal => refusal.Group == former.Group)))
                 LivenessLog.RefusalEnded(_logger, address, former.Group);
             _refusals[address] = refusals;
-            _connection.FailureLog.Ended(Reaching(address));
+            _connection.FailureLog.Ended(FailureLog.Reaching(address));
             _silentSince.TryRemove(address, out _);
             Report(address, answered: true);
         }
         catch (Exception e) when (Failures.IsTransport(e))
         {
-            _connection.FailureLog.Failed(Reaching(address), e);
+            _connection.FailureLog.Failed(FailureLog.Reaching(address), e);
             // A consumer may have sent this heartbeat, and only the loop repeats it.
             if (_silentSince.TryAdd(address, _connection.Options.Time.GetTimestamp())) _loop.Wake();
             Report(address, answered: false);
@@ -190,8 +190,6 @@ internal sealed class Heartbeats : IAsyncDisposable
         if (_routes.Brokers.Values.Where(broker => broker.MasterAddress == address).ToList() is [var only])
             HeartbeatCompleted?.Invoke(only.BrokerName, answered);
     }
-
-    private static string Reaching(string address) => $"reaching broker {address}";
 
     private void OnLost(string address)
     {

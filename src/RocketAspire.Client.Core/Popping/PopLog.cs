@@ -26,4 +26,11 @@ internal static partial class PopLog
 
     [LoggerMessage(109, LogLevel.Information, "The later retries of its broker wait for message {Message}: {Reason}")]
     public static partial void RetriesWait(ILogger logger, RocketMQReceivedMessage message, string reason);
+
+    [LoggerMessage(110, LogLevel.Information,
+        "This receiver of group {Group} doesn't subscribe to the retry {Message} of topic {Topic}, and leaves it to the other members")]
+    public static partial void PassedOn(ILogger logger, string group, RocketMQReceivedMessage message, string topic);
+
+    [LoggerMessage(111, LogLevel.Warning, "Message {Message} goes to the dead letters, because no receiver of group {Group} has taken it")]
+    public static partial void NoSubscriber(ILogger logger, RocketMQReceivedMessage message, string group);
 }

@@ -1,5 +1,8 @@
+using System.Globalization;
 using Microsoft.Extensions.Logging;
 using RocketAspire.Client.Consuming;
+using RocketAspire.Client.Messages;
+using RocketAspire.Protocol.Messages;
 using RocketAspire.Protocol.Remoting;
 
 namespace RocketAspire.Client.Popping;
@@ -7,6 +10,10 @@ namespace RocketAspire.Client.Popping;
 /// <summary>Retries a receiver's messages, and moves them to the dead letters: on request, or when their retries are used up.</summary>
 internal sealed class PopSettlement(PopSession session, int? maxReconsumeTimes, ILogger logger)
 {
+    // These passes take about as long as the default retries of a handler: four and a half hours.
+    private const int MaxPasses = 300;
+    private const int LongestPassSeconds = 60;
+
     private readonly SendBack _sendBack = new(session.Client, maxReconsumeTimes, session.Settings.Group, logger);
     private readonly List<PopLease> _interrupted = [];
     private int _hasWarned;
@@ -80,9 +87,17 @@ internal sealed class PopSettlement(PopSession session, int? maxReconsumeTimes, 
         }
     }
 
-    /// <summary>False: the message has come too often, because receivers left it unsettled, and is now a dead letter.</summary>
+    /// <summary>
+    /// False: the message is for another member, or it has come too often, because receivers left it unsettled, and is now a dead letter.
+    /// </summary>
     public async ValueTask<bool> AdmitAsync(PopLease lease)
     {
+        if (!IsSubscribed(lease))
+        {
+            session.Returns.Settle(lease, () => PassOnAsync(lease));
+            return false;
+        }
+
         if (lease.Message.ReconsumeTimes == 0 || lease.FollowsAnother) return true;
         try
         {
@@ -100,6 +115,38 @@ internal sealed class PopSettlement(PopSession session, int? maxReconsumeTimes, 
         }
     }
 
+    /// <summary>
+    /// All members share the group's retry topic, whatever they subscribe to. A message that an operator has sent there names no other
+    /// topic, and the retry of a dead letter may name the topic that its producer sent it to.
+    /// </summary>
+    private bool IsSubscribed(PopLease lease)
+    {
+        var (message, retries) = (lease.Message, lease.Source.Topic);
+        if (!PopTopics.IsRetry(retries) || PopTopics.IsRetry(message.WireTopic)) return true;
+        return session.Subscriptions.Any(one => (one.Topic == message.WireTopic || (one.Topic != retries && one.Topic.StartsWith('%')))
+            && session.Settings.Fetch.Selects(one, message));
+    }
+
+    /// <summary>Leaves a retry to the member that subscribes to it, without using up its retries. The delay grows with each pass.</summary>
+    private async Task PassOnAsync(PopLease lease)
+    {
+        var message = lease.Message;
+        var passes = int.TryParse(message.Property(SystemProperties.Passes), CultureInfo.InvariantCulture, out var known) ? known : 0;
+        if (passes >= MaxPasses)
+        {
+            PopLog.NoSubscriber(logger, message, session.Settings.Group);
+            var reason = $"no receiver of the group has taken the topic {message.Topic} and the tag {message.Tag ?? "(none)"}";
+            await DeadLetterAsync(lease, reason).ConfigureAwait(false);
+            return;
+        }
+
+        if (passes == 0) PopLog.PassedOn(logger, session.Settings.Group, message, message.Topic);
+        var delay = TimeSpan.FromSeconds(Math.Clamp(passes, 0, LongestPassSeconds));
+        var isCopied = await _sendBack.TryCopyAsync(message, message.ReconsumeTimes, delay, passes: passes + 1).ConfigureAwait(false);
+        lease.PutOff(TimeSpan.FromSeconds(1));
+        await (isCopied ? lease.AcknowledgeAsync() : lease.GiveBackAsync()).ConfigureAwait(false);
+    }
+
     /// <summary>Left in the retry topic, a waiting message would hold back the others, and bring completed ones again.</summary>
     private bool BlocksOthers(PopLease lease) => lease.Source.PopsInOrder && !session.IsInOrder;
 
@@ -113,6 +160,7 @@ internal sealed class PopSettlement(PopSession session, int? maxReconsumeTimes, 
     private async ValueTask RequeueAsync(PopLease lease, TimeSpan delay, int? limit)
     {
         if (await _sendBack.TryCopyAsync(lease.Message, lease.Message.ReconsumeTimes + 1, delay, limit).ConfigureAwait(false)) return;
+        if (await _sendBack.TryByLevelAsync(lease.Message, delay).ConfigureAwait(false)) return;
         throw new RocketMQResponseException(
             lease.Source.BrokerName, RequestCode.SendMessage, ResponseCode.ServiceNotAvailable,
             $"the broker has not stored the retry of message {lease.Message.MessageId}, which comes again after its invisible time");

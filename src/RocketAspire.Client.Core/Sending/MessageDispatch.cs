@@ -30,6 +30,7 @@ internal sealed class MessageDispatch(RocketMQClient client, RocketMQProducerOpt
     private readonly TimeProvider _time = client.Time;
     private readonly ObserverSet _observers = new(options, logger);
     private readonly SendCombiner _combiner = new(client, options, group);
+    private readonly SendFailures _failures = new(client, group);
     private volatile bool _ending;
 
     public LatencyFaults Faults { get; } = new(client.Time, options.LatencyFaultTolerance);
@@ -40,6 +41,7 @@ internal sealed class MessageDispatch(RocketMQClient client, RocketMQProducerOpt
     public Task EndAsync()
     {
         _ending = true;
+        _failures.End();
         return _window.WhenEmptyAsync();
     }
 
@@ -286,6 +288,7 @@ internal sealed class MessageDispatch(RocketMQClient client, RocketMQProducerOpt
             if (answer.ToResult(address, message.Code, message.Id, isHalf: state.Kind == SendKind.Transaction) is { } result)
             {
                 state.Observation?.Answered(answer.Fields);
+                _failures.Succeeded(queue);
                 if (result.IsAcknowledged) Faults.Succeeded(queue.BrokerName, _time.GetElapsedTime(started));
                 else AvoidBroker(message, queue);
                 return result;
@@ -300,6 +303,7 @@ internal sealed class MessageDispatch(RocketMQClient client, RocketMQProducerOpt
         }
         catch (Exception e) when (Failures.IsTransport(e) || e is ExecutionRejectedException)
         {
+            if (e is RemotingTimeoutException or RemotingSendException) _failures.Failed(queue, e);
             var wasNotSent = e is RemotingConnectException or ExecutionRejectedException;
             await FailedAsync(message, state, new(queue.BrokerName, address, null, e.Message) { MayBeStored = !wasNotSent }, e, wasNotSent,
                 cancellationToken).ConfigureAwait(false);
@@ -318,6 +322,7 @@ internal sealed class MessageDispatch(RocketMQClient client, RocketMQProducerOpt
         var refused =
             new RocketMQResponseException(address, message.Code, answer.Code, answer.Remark) { IsStoredBefore = state.MayBeStored };
         if (!SendCodes.Retried.Contains(answer.Code)) throw refused;
+        _failures.Failed(queue, refused);
         var waits = SendCodes.AskToWait(answer.Code, answer.Remark);
         var refusal = new SendAttempt(queue.BrokerName, address, answer.Code, answer.Remark ?? "no reason given")
         {

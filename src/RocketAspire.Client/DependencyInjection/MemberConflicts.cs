@@ -6,6 +6,8 @@ namespace RocketAspire.Client.DependencyInjection;
 /// </summary>
 internal sealed class MemberConflicts
 {
+    private const string OnlyOneInOrder = "only one is Orderly, so the other would break the order";
+
     private readonly Lock _gate = new();
     private readonly List<(string Call, RocketMQEndpointOptions Options, Delegate? Code)> _members = [];
 
@@ -42,6 +44,10 @@ internal sealed class MemberConflicts
         (RocketMQConsumerOptions one, RocketMQReceiverOptions other) when !Filters.AreSame(one.Subscriptions, other.Subscriptions) =>
             "their subscriptions differ, so each would take messages of the other",
         (RocketMQConsumerOptions { Pop: false }, RocketMQReceiverOptions) => "only the receiver pops, so they would disturb each other",
+        (RocketMQConsumerOptions one, RocketMQReceiverOptions other) when one.Orderly != other.Orderly => OnlyOneInOrder,
+        (RocketMQReceiverOptions one, RocketMQReceiverOptions other)
+            when one.Orderly != other.Orderly && one.Subscriptions.Any(own => other.Subscriptions.Any(its => own.Topic == its.Topic)) =>
+            OnlyOneInOrder,
         (RocketMQReceiverOptions one, RocketMQReceiverOptions other)
             when one.Subscriptions.Any(own => other.Subscriptions.Any(its => own.Topic == its.Topic && !Filters.AreSame([own], [its]))) =>
             "they filter a topic differently, so each would drop messages of the other",

@@ -5,7 +5,7 @@ using RocketAspire.Protocol.Messages;
 
 namespace RocketAspire.Client.DependencyInjection;
 
-/// <summary>Checks that a client reaches the brokers of its topics on its own connections, and that its consumers can read there.</summary>
+/// <summary>Checks that a client reaches the brokers of its topics on its own connections, and that it can send and read there.</summary>
 internal static class RouteHealth
 {
     /// <summary>The topics that the application sends to or reads.</summary>
@@ -67,6 +67,8 @@ internal static class RouteHealth
             return (hasSlave && WhyUnread() is null, problem);
         }
 
+        if (client.FailureLog.LastingReason(FailureLog.Sending(topic, broker.BrokerName)) is { } unsent)
+            return (false, $"sends to {broker.BrokerName} fail ({unsent})");
         return WhyUnread() is { } unread ? (false, unread) : (true, null);
 
         string? WhyUnread() => groups.SelectMany(ProblemsOf).FirstOrDefault();

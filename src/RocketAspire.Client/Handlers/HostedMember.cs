@@ -9,7 +9,11 @@ namespace RocketAspire.Client.Handlers;
 internal sealed class HostedMember(
     RocketMQConsumerOptions options, List<RegisteredHandler> handlers, ILogger logger, CancellationToken stopping) : IHandlerRoutes
 {
+    // Senders may use any number of tags.
+    private const int MostLoggedTags = 100;
+
     private readonly Lock _gate = new();
+    private readonly HashSet<(string Topic, string Tag)> _skipped = [];
 
     // Replaced whole, because deliveries read it without the lock.
     private volatile Target[] _targets =
@@ -37,7 +41,17 @@ internal sealed class HostedMember(
 
     public RocketMQConsumerOptions? OptionsOf(RocketMQReceivedMessage message) => Find(message)?.Options;
 
-    public bool Skips(RocketMQReceivedMessage message) => message.Tag is not null && Find(message) is null;
+    public bool Skips(RocketMQReceivedMessage message)
+    {
+        if (message.Tag is not { } tag || Find(message) is not null) return false;
+        lock (_gate)
+        {
+            if (_skipped.Count < MostLoggedTags && _skipped.Add((message.Topic, tag)))
+                Log.TagSkipped(logger, options.Group, message.Topic, tag);
+        }
+
+        return true;
+    }
 
     /// <summary>A member's only handler also gets what the application subscribes to later.</summary>
     public void Subscribing(TopicSubscription subscription)

@@ -13,6 +13,10 @@ public sealed class OrderedPopHandlerTests() : HandlerContract(isOrdered: true, 
 
 public sealed class BatchHandlerTests() : HandlerContract(isOrdered: false, pops: false, hasBatches: true);
 
+public sealed class OrderedBatchHandlerTests() : HandlerContract(isOrdered: true, pops: false, hasBatches: true);
+
+public sealed class PopBatchHandlerTests() : HandlerContract(isOrdered: false, pops: true, hasBatches: true);
+
 public sealed class OrderedPopBatchHandlerTests() : HandlerContract(isOrdered: true, pops: true, hasBatches: true);
 
 /// <summary>For a group with a handler for each type. With batches, one of them still takes single messages.</summary>

@@ -1,6 +1,8 @@
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
 using Microsoft.Extensions.Hosting;
+using RocketAspire.Client.Tests.Contract;
+using RocketAspire.Client.Tests.Popping;
 using RocketAspire.Client.Tests.Scripted;
 using RocketAspire.Protocol.Remoting;
 using RocketAspire.TestSupport;
@@ -80,6 +82,51 @@ public sealed class ReadinessTests
 
         await Eventually.TrueAsync("the reason", async () => (await app.BecomesAsync(HealthStatus.Unhealthy)).Contains("can't read from"));
         Assert.Single(app.Logs.Warnings, static line => !line.StartsWith("Health check", StringComparison.Ordinal));
+    }
+
+    [Theory]
+    [InlineData(RequestCode.PullMessage)]
+    [InlineData(RequestCode.PopMessage)]
+    [InlineData(RequestCode.LockBatchMq)]
+    [Trait("Run", "Long")]
+    public async Task A_consumer_is_not_ready_while_its_reads_time_out_at_a_broker_that_answers_heartbeats(int code)
+    {
+        await using var cluster = await ScriptedCluster.StartAsync(nameServers: 1, queues: 1, "broker-a");
+        await using var app = new TestApplication(cluster.NameServers);
+        app.Builder.AddRocketMQConsumer<Handler<Paid>, Paid>(
+            "rocketmq", "shop",
+            one => (one.Orderly, one.Pop, one.RequestTimeout) = (true, code == RequestCode.PopMessage, TimeSpan.FromSeconds(1)),
+            static (_, options) => options with { PollTimeout = TimeSpan.FromSeconds(1) });
+        cluster["broker-a"].Script = (_, request, work) =>
+            request.Code == code && request.ExtFields["queueId"] != $"{int.MaxValue}" ? default : work();
+        await app.StartAsync();
+
+        await Eventually.TrueAsync("the reason", async () => (await app.BecomesAsync(HealthStatus.Unhealthy)).Contains("did not answer"));
+        Assert.True(app.Logs.Contains("The client fails at"));
+        cluster["broker-a"].Script = null;
+        await app.BecomesAsync(HealthStatus.Healthy);
+    }
+
+    [Fact]
+    [Trait("Run", "Long")]
+    public async Task A_producer_is_not_ready_while_its_broker_stores_nothing_and_recovers_without_a_send()
+    {
+        await using var cluster = await EmbeddedCluster.StartAsync();
+        var (topic, isFull) = (await cluster.TopicAsync(1), true);
+        await using var app = new TestApplication(await cluster.RelayAsync((request, forward) =>
+            request.Code == RequestCode.SendMessageV2 && Volatile.Read(ref isFull)
+                ? Task.FromResult(request.CreateResponse(ResponseCode.ServiceNotAvailable, "the disk is full"))
+                : forward()));
+        app.Builder.AddRocketMQProducer("rocketmq", null, static (_, options) => options with { MaxRetries = 0 });
+        await app.StartAsync();
+        await Assert.ThrowsAsync<RocketMQSendException>(async () => await app.Producer.SendAsync(topic, "order"u8.ToArray(), Ct));
+
+        Assert.Contains("the disk is full", await app.BecomesAsync(HealthStatus.Unhealthy));
+        Assert.Single(app.Logs.Warnings, line => line.StartsWith($"The client fails at sending to {topic}", StringComparison.Ordinal));
+        Volatile.Write(ref isFull, false);
+        await app.BecomesAsync(HealthStatus.Healthy);
+        Assert.True(app.Logs.Contains("at broker-a has ended"));
+        Assert.Empty(await cluster.ReadAsync(topic));
     }
 
     [Fact]

@@ -137,6 +137,29 @@ public sealed class SecondCallTests
         First, "AddRocketMQReceiver(\"rocketmq\")", "their subscriptions differ");
 
     [Fact]
+    public async Task An_unordered_receiver_is_refused_only_beside_members_that_read_its_topic_in_order()
+    {
+        await RefusedAsync(
+            static b => b.AddRocketMQConsumer<Handler<Refunded>, Refunded>("rocketmq", "shop", one => one.Orderly = one.Pop = true),
+            static b => AddReceiver(b, "other", "Refunds", isOrdered: false), "only one is Orderly");
+        await RefusedAsync(
+            static b => AddReceiver(b, "rocketmq", "Refunds", isOrdered: true),
+            static b => AddReceiver(b, "other", "Refunds", isOrdered: false), "only one is Orderly");
+
+        await using var app = new TestApplication("127.0.0.1:1");
+        AddReceiver(app.Builder, "rocketmq", "Refunds", isOrdered: true);
+        AddReceiver(app.Builder, "other", "Orders", isOrdered: false);
+        await app.StartAsync();
+
+        static void AddReceiver(HostApplicationBuilder builder, string name, string topic, bool isOrdered) =>
+            builder.AddKeyedRocketMQReceiver(name, one =>
+            {
+                (one.ConnectionString, one.Group, one.Orderly) = ("127.0.0.1:1", "shop", isOrdered);
+                one.Subscriptions.Add(new() { Topic = topic });
+            });
+    }
+
+    [Fact]
     public Task A_type_that_its_declared_group_lacks_is_refused() => RefusedAsync(
         static b => b.Configuration["ConnectionStrings:shop"] = "NameServers=127.0.0.1:1;Group=shop;Subscriptions=Orders:paid",
         static b => b.AddRocketMQConsumer<Handler<Cancelled>, Cancelled>("shop"),

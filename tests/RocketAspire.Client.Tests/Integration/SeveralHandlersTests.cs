@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using RocketAspire.Client.Tests.Contract;
+using RocketAspire.Client.Tests.Popping;
 using RocketAspire.TestSupport;
 
 namespace RocketAspire.Client.Tests.Integration;
@@ -77,10 +78,11 @@ public sealed class SeveralHandlersTests
         await using var shop = await Shop.OpenAsync();
         var declared = $"NameServers={shop.Cluster.NameServers};Group=shop;Subscriptions=Orders:*;Ordered=true;MaxRetries=0;Pop={pops}";
         var app = await shop.StartAsync(static builder => builder.AddRocketMQConsumer<Handler<Paid>, Paid>("rocketmq"), address: declared);
-        await shop.SendAsync(new Cancelled(1), new Paid(3));
+        await shop.SendAsync(new Cancelled(1), new Cancelled(9), new Paid(3));
         await shop.Producer.SendAsync(shop.Producer.CreateMessage(new Paid(5)) with { Tag = null }, Ct);
         await shop.DoneAsync(new Paid(3), new Paid(5));
         Assert.Equal(pops ? 0 : 1, app.Logs.ToString().Split('\n').Count(static line => line.Contains("queue")));
+        Assert.Single(app.Logs.ToString().Split('\n'), static line => line.Contains("skips the messages of Orders with the tag cancelled"));
         await app.DisposeAsync();
 
         await shop.Producer.SendAsync(shop.Producer.CreateMessage(new Paid(7)) with { Tag = null }, Ct);
@@ -93,6 +95,33 @@ public sealed class SeveralHandlersTests
             address: declared);
         Assert.Contains("the tag (none)", Assert.Single(await shop.DeadLettersAsync(1)).DeadLetterReason);
         Assert.Equal(2, shop.Begun.Count);
+    }
+
+    [Fact]
+    public async Task A_member_logs_one_line_for_all_queues_of_a_topic()
+    {
+        await using var cluster = await EmbeddedCluster.StartAsync();
+        await using var app = new TestApplication(cluster.NameServers);
+        app.AddConsumer("shop", await cluster.TopicAsync(8, "Orders"));
+        await app.StartAsync();
+        await (await RunningAsync(app, 1))[0].WaitUntilAssignedAsync(Ct);
+        Assert.Equal(["Consumer shop now reads 8 queues of Orders"], app.Logs.ToString().Split('\n').Where(line => line.Contains("queue")));
+    }
+
+    [Fact]
+    public async Task Broadcasting_handlers_of_one_group_each_get_the_messages_of_their_own_SQL_filter()
+    {
+        await using var cluster = await EmbeddedCluster.StartWithAsync("enablePropertyFilter=true");
+        await using var app = new TestApplication(cluster.NameServers);
+        var topic = await cluster.TopicAsync(1);
+        app.Builder.Configuration["Aspire:RocketMQ:Client:Broadcasting"] = "true";
+        app.AddConsumer("shop", topic, "TAGS = 'a'");
+        app.AddConsumer("shop", topic, "TAGS = 'b'");
+        await app.StartAsync();
+        await RunningAsync(app, 2);
+        await cluster.SendAsync(topic, "a", "b");
+        await Eventually.TrueAsync("two messages", () => app.Seen.Count >= 2);
+        Assert.Equal(["a", "b"], app.Seen.Select(static message => message.Tag).Order());
     }
 
     [Fact]

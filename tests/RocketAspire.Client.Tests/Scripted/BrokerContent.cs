@@ -161,6 +161,7 @@ internal sealed class BrokerContent(int queues)
         if (header.QueueId >= QueuesOf(header.Topic))
             return request.CreateResponse(ResponseCode.SystemError, $"request queueId[{header.QueueId}] is illegal");
         var properties = Encoding.UTF8.GetBytes(header.Properties ?? "");
+        if (properties.Length > short.MaxValue) return request.CreateResponse(ResponseCode.MessageIllegal, "the properties are too long");
         var isDead = PopTopics.IsRetry(header.Topic) && header.ReconsumeTimes > header.MaxReconsumeTimes;
         var topic = isDead ? TopicNames.Dlq(header.Topic[TopicNames.RetryPrefix.Length..]) : header.Topic;
         var stored = Append(topic, header.QueueId, request.Body.ToArray(), properties, header.ReconsumeTimes ?? 0);
