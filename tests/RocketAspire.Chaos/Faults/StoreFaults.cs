@@ -104,8 +104,16 @@ internal sealed class StoreFaults(
 
         target.Kill();
         var damage = Damage(fault.Kind, target.Store, random);
-        if (damage.What is null) damage = damage with { Place = null };
-        timeline.Say($"{FaultKinds.NameOf(fault.Kind)}: {target.Name}: {damage.What ?? "nothing to damage"}");
+        if (damage.What is null)
+        {
+            damage = damage with { Place = null };
+            LeaveOut(fault, $"{target.Name} was killed, but its store has nothing to damage");
+        }
+        else
+        {
+            timeline.Say($"{FaultKinds.NameOf(fault.Kind)}: {target.Name}: {damage.What}");
+        }
+
         if (isMaster && fault.Kind == FaultKind.Wipe) OnMasterWiped(target.Group);
         await Task.Delay(fault.Hold, healNow).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         target.Start();
