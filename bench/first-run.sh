@@ -57,7 +57,7 @@ END
 
 # Packs once, unless FEED names a folder with the packages. They get a cache of their own, which reads the usual one.
 packages() {
-  [ -n "${FEED:-}" ] || { FEED=$work/feed && dotnet pack "$root/src" -v q -o "$FEED" >/dev/null; }
+  [ -n "${FEED:-}" ] || { FEED=$work/feed && dotnet pack "$root/src" -c Release -v q -o "$FEED" >/dev/null; }
   export NUGET_FALLBACK_PACKAGES=$HOME/.nuget/packages NUGET_PACKAGES=$work/cache RestoreAdditionalProjectSources=$FEED
 }
 

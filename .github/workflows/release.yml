@@ -40,13 +40,14 @@ jobs:
             exit 1
           fi
       - name: Pack
-        run: dotnet pack src -o "$RUNNER_TEMP/packages"
+        run: dotnet pack src -c Release -o "$RUNNER_TEMP/packages"
       - name: Run the tests
         run: dotnet test
       - name: Run the tests of the packages
         run: |
           dotnet tool restore
           dotnet test -p:Tests=Long --project tests/RocketAspire.Packages.Long.Tests
+          dotnet test -p:Tests=Long --project tests/RocketAspire.Released.Tests
       - name: Attach the packages to a draft release
         env:
           GH_TOKEN: ${{ github.token }}

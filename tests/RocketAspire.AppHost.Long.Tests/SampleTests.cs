@@ -57,7 +57,6 @@ public sealed class SampleTests
     }
 
     [Fact]
-    [Trait("Run", "Full")]
     public async Task Its_services_are_told_with_their_addresses_and_stop_with_the_cluster()
     {
         await using var host = AppHostProcess.Start("--sample", "--topology", "single", "--port-offset", "auto");

@@ -106,13 +106,11 @@ public sealed class NativeClientTests : IDisposable
     }
 
     [Fact]
-    public async Task A_program_for_NET_8_sends_and_receives()
+    public async Task The_manuals_command_packs_everything_and_a_program_for_NET_8_sends_and_receives()
     {
         // Packages for .NET 8 need a build of their own, which would replace the one that is being tested.
-        string[] sources = [.. Feed.Client, "RocketAspire.Protocol.Generator"];
-        var (_, files) = await Programs.RunAsync(Checkout.Root, null, "git", ["ls-files", "--cached", "--others", "--exclude-standard",
-            "*.props", "*.targets", ".editorconfig", "global.json", "LICENSE", "NOTICE",
-            "build", .. sources.Select(static project => "src/" + project)]);
+        var (_, files) = await Programs.RunAsync(
+            Checkout.Root, null, "git", "ls-files", "--cached", "--others", "--exclude-standard", "--", ":!tests", ":!docs");
         foreach (var file in files.Split('\n', StringSplitOptions.RemoveEmptyEntries)
             .Where(f => File.Exists(Path.Combine(Checkout.Root, f))))
         {
@@ -120,11 +118,17 @@ public sealed class NativeClientTests : IDisposable
             File.Copy(Path.Combine(Checkout.Root, file), _folder["source/" + file]);
         }
 
-        await Feed.PackAsync(_folder["source"], Feed.Client, _folder["feed"]);
+        var (code, output) = await Programs.RunAsync(
+            TimeSpan.FromMinutes(15), _folder.Path, null, "dotnet", "pack", "source/src", "-c", "Release", "-o", "feed", "-v", "q", "-m:1");
+        Assert.True(code == 0, output);
+        var projects = File.ReadLines(_folder["source/src/Packages.slnf"]).Count(IsProject);
+        Assert.Equal(projects, Directory.GetFiles(_folder["feed"], $"*.{Feed.Version}.nupkg").Length);
         Directory.Delete(_folder["source"], recursive: true);
         // .NET 8 may not be here; a later release runs the program with the assemblies of .NET 8.
         await PublishAsync("RollForward", "Major", "net8.0");
         await ForwardOrderAsync("1 broker, dynamic code: True");
+
+        static bool IsProject(string line) => line.Contains(".csproj", StringComparison.Ordinal);
     }
 
     private async Task PublishAsync(string how)

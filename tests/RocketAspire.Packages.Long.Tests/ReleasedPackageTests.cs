@@ -5,13 +5,15 @@ using RocketAspire.TestSupport.Packages;
 namespace RocketAspire.Packages.Long.Tests;
 
 /// <summary>
-/// Programs that were compiled against the packages of commit d24e051, which counts as released, run with today's. No feed holds those
-/// packages, so they are built from that commit.
+/// Programs that were compiled against the packages of version 0.1.0 run with today's. No feed holds those packages, so they
+/// are built from that commit.
 /// </summary>
 public sealed class ReleasedPackageTests(ReleasedPackageTests.Release release) : IClassFixture<ReleasedPackageTests.Release>
 {
     [Theory]
     [InlineData("RocketAspire.Client")]
+    [InlineData("RocketAspire.Client.Core")]
+    [InlineData("RocketAspire.Clusters")]
     [InlineData("RocketAspire.Hosting")]
     [InlineData("RocketAspire.Protocol")]
     [InlineData("RocketAspire.Remoting")]
@@ -35,13 +37,12 @@ public sealed class ReleasedPackageTests(ReleasedPackageTests.Release release) :
     /// <summary>The released packages, made once for all of these tests.</summary>
     public sealed class Release : IAsyncLifetime
     {
-        private const string Commit = "d24e051";
+        private const string Commit = "b95f2ab5";
 
         // The server and the console that the hosting package carries are no API, and take long to build.
         private const string LibraryOnly = "-p:TargetsForTfmSpecificContentInPackage=";
 
-        private static readonly string[] Packages =
-            ["RocketAspire.Hosting", "RocketAspire.Client", "RocketAspire.Remoting", "RocketAspire.Protocol"];
+        private static readonly string[] Packages = [.. Feed.Client, "RocketAspire.Clusters", "RocketAspire.Hosting"];
 
         private readonly TemporaryFolder _folder = new();
         private string? _missing;

@@ -11,7 +11,7 @@ namespace RocketAspire.Packages.Long.Tests;
 /// </summary>
 public sealed partial class TutorialTests : IAsyncDisposable
 {
-    private const string Pack = "dotnet pack RocketAspire/src -o packages";
+    private const string Pack = "dotnet pack RocketAspire/src -c Release -o packages";
 
     private static readonly TimeSpan Limit = TimeSpan.FromMinutes(5);
 

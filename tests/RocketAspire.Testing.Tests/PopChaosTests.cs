@@ -29,11 +29,10 @@ public sealed class PopChaosTests
     }
 
     [Theory]
-    [Trait("Run", "Full")]
-    [InlineData(Intake.Handlers)]
-    [InlineData(Intake.InOrder)]
-    [InlineData(Intake.Receiver)]
-    [InlineData(Intake.ReceiverInOrder)]
+    [InlineData(Intake.Handlers, Traits = ["Run", "Long"])]
+    [InlineData(Intake.InOrder, Traits = ["Run", "Full"])]
+    [InlineData(Intake.Receiver, Traits = ["Run", "Full"])]
+    [InlineData(Intake.ReceiverInOrder, Traits = ["Run", "Full"])]
     public async Task A_correct_service_passes_each_fault(Intake intake)
     {
         var report = await RunAsync(intake, Bug.None, RocketMQFaults.All, seeds: 12);

@@ -15,7 +15,7 @@ public sealed class HostsRunTests : IAsyncDisposable
     [Theory]
     [InlineData("dledger", 3, Traits = ["Run", "Full"])]
     [InlineData("2m-2s-sync", 4, Traits = ["Run", "Full"])]
-    [InlineData("2m-2s-sync", 2, Traits = ["Run", "Full"])]
+    [InlineData("2m-2s-sync", 2)]
     [InlineData("controller", 3, Traits = ["Run", "Full"])]
     public async Task Services_send_and_receive_on_declared_topics_while_a_host_is_lost(string topology, int count)
     {
