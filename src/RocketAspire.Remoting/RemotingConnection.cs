@@ -238,7 +238,8 @@ public sealed class RemotingConnection
         catch (RemotingFrameException e)
         {
             reason = "broken frame: " + e.Message;
-            Close(reason, reason);
+            // A client's calls fail with this reason, and it connects again for each attempt.
+            Close(reason, _client is null ? reason : null);
         }
         catch (AuthenticationException e)
         {

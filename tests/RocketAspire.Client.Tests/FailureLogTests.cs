@@ -1,3 +1,5 @@
+using System.Net;
+using System.Net.Sockets;
 using RocketAspire.Client.Common;
 using RocketAspire.Client.Sending;
 using RocketAspire.Protocol.Remoting;
@@ -30,6 +32,23 @@ public sealed class FailureLogTests
             await Eventually.TrueAsync("the end", () => logs.Contains("has ended"));
             Assert.Single(logs.Warnings);
         }
+    }
+
+    [Fact]
+    public async Task An_HTTP_port_is_named_by_the_exception_and_its_connection_logs_no_warning()
+    {
+        using var server = new TcpListener(IPAddress.Loopback, 0);
+        server.Start();
+        using var logs = new CollectedLogs();
+        await using var client = new RemotingClient(new(), loggerFactory: logs);
+        var call = client.InvokeAsync($"{server.LocalEndpoint}", RemotingCommand.CreateRequest(1), Eventually.Limit, Ct).AsTask();
+
+        using var peer = await server.AcceptSocketAsync(Ct);
+        await peer.ReceiveAsync(new byte[1024], Ct);
+        await peer.SendAsync("HTTP/1.1 400 Bad Request\r\n\r\n"u8.ToArray(), Ct);
+
+        Assert.Contains("HTTP, not", (await Assert.ThrowsAsync<RemotingSendException>(() => call)).Message, StringComparison.Ordinal);
+        Assert.Empty(logs.Warnings);
     }
 
     [Fact]
