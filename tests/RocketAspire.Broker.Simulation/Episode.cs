@@ -23,6 +23,7 @@ internal sealed class Episode
     private readonly List<Consumer> _consumers;
     private readonly Operator _operator;
     private readonly Faults _faults;
+    private readonly RebuildCheck _rebuild;
     private readonly FinalCheck _end;
     private int _steps;
 
@@ -31,8 +32,9 @@ internal sealed class Episode
         _world = world;
         _producer = new Producer(world);
         _consumers = [.. world.Model.Subscriptions.Select(reader => Consumer.For(world, reader))];
-        _operator = new Operator(world, _consumers);
+        _operator = new Operator(world, _producer, _consumers);
         _faults = new Faults(world, Lite);
+        _rebuild = new RebuildCheck(world, _faults);
         _end = new FinalCheck(world, _producer, _consumers, _operator, _faults);
     }
 
@@ -97,12 +99,28 @@ internal sealed class Episode
         StepKind.SubscribeLite => SubscribeLite(random),
         StepKind.Reset => _operator.ResetAsync(random),
         StepKind.RecreateTopic => _operator.RecreateTopicAsync(random),
+        StepKind.RecreateGroup => _operator.RecreateGroupAsync(random),
+        StepKind.Resize => _operator.ResizeAsync(random),
+        StepKind.UseStale => _consumers[Math.Max(0, random.Next(-2, _consumers.Count))].UseStaleAsync(random, InvisibleTime(random)),
+        StepKind.ContradictTransaction => _producer.ContradictAsync(random),
+        StepKind.JumpClock => JumpClock(random),
+        StepKind.Rebuild => _rebuild.RunAsync(null),
+        StepKind.RebuildAfterJump => _rebuild.RunAsync(Jump(random)),
         StepKind.Wait => WaitAsync(TimeSpan.Zero, TimeSpan.FromMilliseconds(random.Next(3) == 0 ? random.Next(25_000) : random.Next(2000))),
         StepKind.WaitLong => WaitAsync(TimeSpan.FromSeconds(random.Next(3) switch { 0 => 0, 1 => 60, _ => 660 }), TimeSpan.FromSeconds(35)),
         _ => _faults.RunAsync(kind, random),
     };
 
     private static long InvisibleTime(Random random) => InvisibleTimesMs[random.Next(InvisibleTimesMs.Length)];
+
+    private static TimeSpan Jump(Random random) =>
+        TimeSpan.FromSeconds((random.Next(2) == 0 ? random.Next(1, 90) : random.Next(3600, 4 * 86_400)) * (random.Next(2) == 0 ? 1 : -1));
+
+    private Task JumpClock(Random random)
+    {
+        _world.Jump(Jump(random));
+        return Task.CompletedTask;
+    }
 
     private Consumer Any(Random random) => _consumers[random.Next(_consumers.Count)];
 
@@ -128,8 +146,9 @@ internal sealed class Episode
         while (true)
         {
             await consumer.ReceiveAllAsync();
-            _world.Lite.Expire(_world.Clock.Now);
+            _world.Lite.Expire(_world.Clock.Elapsed);
             var withheld = _world.Model.Owed(reader)
+                .Where(message => message.QueueId < _world.Queues[message.Topic])
                 .FirstOrDefault(message => message.Kind == SendKind.Plain && !reader[message].WasDelivered && !consumer.IsBlocked(message));
             if (withheld is null || _world.Disturbances > 0) return;
             if (waiting.Elapsed > _world.WaitLimit) throw new ViolationException(Rule.NothingWithheld, $"{reader} doesn't get {withheld}");

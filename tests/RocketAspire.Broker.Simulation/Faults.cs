@@ -17,6 +17,9 @@ internal sealed class Faults(World world, PopConsumer lite)
     private int _damages;
     private SimNode? _damaged;
 
+    /// <summary>Whether a node has lost bytes of its files, or all of them.</summary>
+    public bool HasDamaged => _damages > 0;
+
     private SimCluster Cluster => world.Cluster;
 
     public async Task RunAsync(StepKind kind, Random random)

@@ -16,6 +16,9 @@ internal sealed class FinalCheck(World world, Producer producer, IReadOnlyList<C
     {
         world.History.Add("the steps are over");
         await faults.HealAsync();
+        admin.RestoreQueues();
+        // Invisible times and timers follow the wall clock.
+        world.Cluster.Jump(world.Clock.Behind);
         await DemandAllAsync();
 
         // Whatever a timer, a check or a start would bring back comes now.
@@ -74,7 +77,7 @@ internal sealed class FinalCheck(World world, Producer producer, IReadOnlyList<C
     private async Task ReceiveAllAsync()
     {
         foreach (var consumer in consumers) await consumer.ReceiveAllAsync();
-        world.Lite.Expire(world.Clock.Now);
+        world.Lite.Expire(world.Clock.Elapsed);
     }
 
     private void CheckDamageIsNamed()

@@ -53,7 +53,8 @@ public sealed class ModelTests
     {
         var message = Sent();
         Breaks(Rule.NothingWrong, () => Deliver(_model.Subscriptions[1], message));
-        _model.TopicDeleted(message.Topic, isCertain: true);
+        _model.Deleting(message.Topic);
+        _model.Deleted([message]);
         Breaks(Rule.NothingWrong, () => Deliver(Popping, message));
     }
 

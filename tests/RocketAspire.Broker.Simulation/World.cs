@@ -45,8 +45,19 @@ internal sealed class World
     /// <summary>Topics that exist, with their groups, as far as the operator knows.</summary>
     public HashSet<string> ReadyTopics { get; } = [];
 
+    /// <summary>How many queues the operator has given each topic.</summary>
+    public Dictionary<string, int> Queues { get; } = Names.Topics.ToDictionary(static topic => topic, static _ => Names.Queues);
+
+    /// <summary>Sets the wall clock of all nodes and clients, forward or back.</summary>
+    public void Jump(TimeSpan by)
+    {
+        History.Add($"the clock jumps by {by.TotalSeconds} s");
+        if (by < TimeSpan.Zero) Model.ClockGoesBack();
+        Cluster.Jump(by);
+    }
+
     private bool IsDeleted(SentMessage message) =>
         Plan.HasRetention
-        && Clock.Now - message.SentAt >= NodeSettings.Retention.TotalMilliseconds
+        && Clock.Elapsed - message.SentAt >= NodeSettings.Retention.TotalMilliseconds
         && Cluster.Running.Any(broker => broker.Store.MinPhysicalOffset > message.Position);
 }

@@ -21,15 +21,18 @@ internal abstract class Consumer(World world, Subscription reader)
     /// <summary>Whether the broker has a reason to keep this message back for now.</summary>
     public virtual bool IsBlocked(SentMessage message) => false;
 
-    /// <summary>A reset or the topic's deletion has freed the queue from the messages in hand.</summary>
+    /// <summary>A reset has freed the queue from the messages in hand.</summary>
     public virtual void Release(int queueId)
     {
     }
 
-    /// <summary>Forgets the messages in hand.</summary>
-    public virtual void DropReceipts()
+    /// <summary>The receipts and offsets that it has belong to a topic that is gone. It keeps them.</summary>
+    public virtual void OnTopicDeleted()
     {
     }
+
+    /// <summary>Uses a receipt or an offset that it should have forgotten.</summary>
+    public abstract Task UseStaleAsync(Random random, long invisibleMs);
 
     /// <summary>Receives and finishes messages until none comes.</summary>
     public async Task ReceiveAllAsync()

@@ -1,3 +1,4 @@
+using RocketAspire.Broker.Simulation.Cluster;
 using RocketAspire.Broker.Simulation.Model;
 using RocketAspire.Protocol.Bodies;
 using RocketAspire.Protocol.Headers;
@@ -13,6 +14,9 @@ internal sealed class PopConsumer(World world, Subscription reader) : Consumer(w
 
     // In the order of delivery. The model's lock guards it.
     private readonly List<InHand> _hand = [];
+
+    // Receipts that it has used, or whose topic was deleted.
+    private readonly List<InHand> _stale = [];
 
     /// <summary>The lite topics that it subscribes to.</summary>
     public string[] LiteTopics { get; set; } = Names.LiteTopics;
@@ -37,7 +41,7 @@ internal sealed class PopConsumer(World world, Subscription reader) : Consumer(w
         World.History.Add($"{Reader} pops for {invisibleMs} ms: {ids}");
         lock (World.Model)
         {
-            World.Lite.Expire(World.Clock.Now);
+            World.Lite.Expire(World.Clock.Elapsed);
             foreach (var (record, receipt) in popped) Take(record, receipt);
         }
 
@@ -50,16 +54,7 @@ internal sealed class PopConsumer(World world, Subscription reader) : Consumer(w
         // Other groups than ordered ones finish their newest messages first, which leaves gaps.
         while (done.Count < most && TakeFromHand(IsOrdered ? 0 : ^1) is { } held)
         {
-            var header = new AckMessageRequestHeader
-            {
-                ConsumerGroup = Reader.Group,
-                Topic = TopicOf(held.Receipt),
-                QueueId = held.Receipt.QueueId,
-                ExtraInfo = held.Receipt.ToString(),
-                Offset = held.Receipt.QueueOffset,
-                LiteTopic = held.LiteTopic,
-            };
-            var answer = await World.Cluster.CallAsync(RequestCode.AckMessage, header.ToExtFields());
+            var answer = await AcknowledgeAsync(held);
             done.Add(answer?.Code == ResponseCode.Success ? $"{held.Message}" : $"{held.Message} ({Answers.Text(answer)})");
             lock (World.Model)
             {
@@ -78,17 +73,7 @@ internal sealed class PopConsumer(World world, Subscription reader) : Consumer(w
     public async Task ChangeInvisibleTimeAsync(long invisibleMs)
     {
         if (TakeFromHand(0) is not { } held) return;
-        var header = new ChangeInvisibleTimeRequestHeader
-        {
-            ConsumerGroup = Reader.Group,
-            Topic = TopicOf(held.Receipt),
-            QueueId = held.Receipt.QueueId,
-            ExtraInfo = held.Receipt.ToString(),
-            Offset = held.Receipt.QueueOffset,
-            InvisibleTime = invisibleMs,
-            LiteTopic = held.LiteTopic,
-        };
-        var answer = await World.Cluster.CallAsync(RequestCode.ChangeMessageInvisibletime, header.ToExtFields());
+        var answer = await ChangeAsync(held, invisibleMs);
         World.History.Add($"{Reader} makes {held.Message} invisible for {invisibleMs} ms: {Answers.Text(answer)}");
         if (held.Message is null) return;
         // An ordered queue returns its messages in hand together.
@@ -118,7 +103,37 @@ internal sealed class PopConsumer(World world, Subscription reader) : Consumer(w
         foreach (var message in World.Model.Of(Reader).Where(message => message.QueueId == queueId)) Reader[message].InvisibleUntil = 0;
     }
 
-    public override void DropReceipts() => _hand.Clear();
+    public override void OnTopicDeleted()
+    {
+        _stale.AddRange(_hand);
+        _hand.Clear();
+        for (var i = 0; i < _stale.Count; i++) _stale[i] = _stale[i] with { Message = null };
+        // The traffic during the deletion may hold messages of the new topic, whose ordered queues they block.
+        foreach (var message in World.Model.Of(Reader).Where(static message => message.Ban is not null)) Reader[message].InvisibleUntil = 0;
+    }
+
+    public override async Task UseStaleAsync(Random random, long invisibleMs)
+    {
+        // The broker forgets a deletion with the log file that holds it.
+        if (World.Plan.HasRetention) _stale.RemoveAll(old => World.Clock.Elapsed - old.TakenAt >= NodeSettings.Retention.TotalMilliseconds);
+        if (_stale.Count == 0) return;
+        var (held, renews) = (_stale[random.Next(_stale.Count)], random.Next(2) == 0);
+        var answer = renews ? await ChangeAsync(held, invisibleMs) : await AcknowledgeAsync(held);
+        var what = renews ? $"renews for {invisibleMs} ms" : "acknowledges";
+        World.History.Add($"{Reader} {what} {held.Message} with the stale receipt {held.Receipt}: {Answers.Text(answer)}");
+        if (held.Message is { } message)
+        {
+            // The first use of the receipt may have failed.
+            Excuse(message);
+            Reader[message].IsDone |= !renews;
+            Reader[message].IsRewound &= renews;
+        }
+        else if (renews && !IsOrdered)
+        {
+            // As on Apache's brokers, a renewal brings back the message that has the receipt's place now.
+            foreach (var other in World.Model.Of(Reader)) Reader[other].MayRepeat = true;
+        }
+    }
 
     /// <summary>A restart has ended the receipts of lite topics, which only memory holds.</summary>
     public void LoseReceipts()
@@ -143,7 +158,8 @@ internal sealed class PopConsumer(World world, Subscription reader) : Consumer(w
 
     private void Take(MessageRecord record, PopReceipt receipt)
     {
-        var held = new InHand(null, receipt, MessageProperties.Get(record.Properties.Span, MessageProperties.LiteTopic));
+        var held = new InHand(
+            null, receipt, MessageProperties.Get(record.Properties.Span, MessageProperties.LiteTopic), World.Clock.Elapsed);
         var message = World.Model.Delivered(Reader, record, held.Until);
         if (message is { LiteTopic: { } liteTopic, Damage: null } && !LiteTopics.Contains(liteTopic))
             throw new ViolationException(Rule.NothingWrong, $"{Reader} got {message} of {liteTopic}, to which it doesn't subscribe");
@@ -161,8 +177,38 @@ internal sealed class PopConsumer(World world, Subscription reader) : Consumer(w
             if (_hand.Count == 0 || World.Cluster.Writer is null) return null;
             var held = _hand[index];
             _hand.RemoveAt(index.GetOffset(_hand.Count));
+            _stale.Add(held);
             return held;
         }
+    }
+
+    private Task<RemotingCommand?> AcknowledgeAsync(InHand held)
+    {
+        var header = new AckMessageRequestHeader
+        {
+            ConsumerGroup = Reader.Group,
+            Topic = TopicOf(held.Receipt),
+            QueueId = held.Receipt.QueueId,
+            ExtraInfo = held.Receipt.ToString(),
+            Offset = held.Receipt.QueueOffset,
+            LiteTopic = held.LiteTopic,
+        };
+        return World.Cluster.CallAsync(RequestCode.AckMessage, header.ToExtFields());
+    }
+
+    private Task<RemotingCommand?> ChangeAsync(InHand held, long invisibleMs)
+    {
+        var header = new ChangeInvisibleTimeRequestHeader
+        {
+            ConsumerGroup = Reader.Group,
+            Topic = TopicOf(held.Receipt),
+            QueueId = held.Receipt.QueueId,
+            ExtraInfo = held.Receipt.ToString(),
+            Offset = held.Receipt.QueueOffset,
+            InvisibleTime = invisibleMs,
+            LiteTopic = held.LiteTopic,
+        };
+        return World.Cluster.CallAsync(RequestCode.ChangeMessageInvisibletime, header.ToExtFields());
     }
 
     private string TopicOf(PopReceipt receipt) =>
@@ -200,7 +246,7 @@ internal sealed class PopConsumer(World world, Subscription reader) : Consumer(w
         return await World.Cluster.CallAsync(RequestCode.PopLiteMessage, header.ToExtFields());
     }
 
-    private sealed record InHand(SentMessage? Message, PopReceipt Receipt, string? LiteTopic)
+    private sealed record InHand(SentMessage? Message, PopReceipt Receipt, string? LiteTopic, long TakenAt)
     {
         public long Until => Receipt.PopTime + Receipt.InvisibleTime;
     }

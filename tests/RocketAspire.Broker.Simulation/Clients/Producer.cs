@@ -13,6 +13,7 @@ namespace RocketAspire.Broker.Simulation.Clients;
 internal sealed class Producer(World world)
 {
     private const string Undecided = "its transaction is open";
+    private const string RolledBack = "it was rolled back";
 
     // Properties up to this length leave room for all that a broker adds.
     private const int SafePropertyBytes = 32_000;
@@ -28,14 +29,21 @@ internal sealed class Producer(World world)
     ];
 
     private readonly List<(SentMessage Message, string Handle)> _recallable = [];
+    private readonly List<(SentMessage Message, bool IsCommitted)> _ended = [];
 
     public Task SendAsync(Random random) => SendAsync([Draw(random, TopicOf(random))], isBatch: false);
+
+    public Task SendToAsync(string topic, Random random) => SendAsync([Draw(random, topic)], isBatch: false);
 
     /// <summary>Whether the topic takes a message now.</summary>
     public async Task<bool> ProbeAsync(string topic, int queueId)
     {
         var liteTopic = topic == Names.LiteParent ? world.Lite.Living.Keys.FirstOrDefault() ?? Names.LiteTopics[0] : null;
-        var message = new SentMessage(world.Model.NextId, topic, queueId, SentMessage.MinBodyBytes) { LiteTopic = liteTopic };
+        var message = new SentMessage(world.Model.NextId, topic, queueId, SentMessage.MinBodyBytes)
+        {
+            LiteTopic = liteTopic,
+            SentAt = world.Clock.Elapsed,
+        };
         return await SendAsync([message], isBatch: false) is ResponseCode.Success or ResponseCode.LmqQuotaExceeded;
     }
 
@@ -87,8 +95,36 @@ internal sealed class Producer(World world)
         if (message is null) return false;
         var (commits, tells) = (random.Next(3) > 0, random.Next(3) > 0 && message.IsAcknowledged);
         var decision = commits ? MessageSysFlag.TransactionCommit : MessageSysFlag.TransactionRollback;
-        if (message.Ban == Undecided) message.Ban = commits ? null : "it was rolled back";
+        if (message.Ban == Undecided) message.Ban = commits ? null : RolledBack;
         world.Decisions.Add(message, decision);
+        var answer = tells ? await EndAsync(message, decision) : null;
+        world.History.Add($"{(commits ? "commit" : "roll back")} {message}: {(tells ? Answers.Text(answer) : "when asked")}");
+        if (message.IsAcknowledged) _ended.Add((message, commits && answer?.Code == ResponseCode.Success && world.Disturbances == 0));
+        return true;
+    }
+
+    /// <summary>Another instance of the producer ends a decided transaction again, with the same or the opposite decision.</summary>
+    public async Task ContradictAsync(Random random)
+    {
+        if (_ended.Count == 0) return;
+        var ((message, isCommitted), commits) = (_ended[random.Next(_ended.Count)], random.Next(2) == 0);
+        // A commit delivers a message that was rolled back, as on Apache's brokers. No rollback takes a commit back.
+        var becomesOwed = commits && message is { Ban: RolledBack, IsOptional: false };
+        if (commits && message.Ban == RolledBack) (message.Ban, message.IsOptional) = (null, true);
+        message.IsOptional |= !commits && (!isCommitted || world.Disturbances > 0);
+        var answer = await EndAsync(message, commits ? MessageSysFlag.TransactionCommit : MessageSysFlag.TransactionRollback);
+        world.History.Add($"{(commits ? "commit" : "roll back")} {message} again: {Answers.Text(answer)}");
+        if (becomesOwed && answer?.Code == ResponseCode.Success && world.Disturbances == 0) message.IsOptional = false;
+        // A broker knows only the commits of its own term.
+        foreach (var reader in world.Model.Subscriptions) reader[message].MayRepeat |= commits && world.Disturbances > 0;
+    }
+
+    /// <summary>Registers the producer, so that the broker can check its transactions.</summary>
+    public Task HeartbeatAsync() => world.Cluster.CallAsync(
+        RequestCode.HeartBeat, null, new HeartbeatData { ClientId = "producer", Producers = [Names.Producers] }.Encode());
+
+    private Task<RemotingCommand?> EndAsync(SentMessage message, int decision)
+    {
         var header = new EndTransactionRequestHeader
         {
             ProducerGroup = Names.Producers,
@@ -96,14 +132,8 @@ internal sealed class Producer(World world)
             CommitLogOffset = message.Position,
             CommitOrRollback = decision,
         };
-        var told = tells ? Answers.Text(await world.Cluster.CallAsync(RequestCode.EndTransaction, header.ToExtFields())) : "when asked";
-        world.History.Add($"{(commits ? "commit" : "roll back")} {message}: {told}");
-        return true;
+        return world.Cluster.CallAsync(RequestCode.EndTransaction, header.ToExtFields());
     }
-
-    /// <summary>Registers the producer, so that the broker can check its transactions.</summary>
-    public Task HeartbeatAsync() => world.Cluster.CallAsync(
-        RequestCode.HeartBeat, null, new HeartbeatData { ClientId = "producer", Producers = [Names.Producers] }.Encode());
 
     private string TopicOf(Random random) =>
         world.Plan.HasOneTopic && random.Next(10) > 0 ? Names.PlainTopics[0] : Names.PlainTopics[Math.Max(0, random.Next(-2, 4))];
@@ -119,6 +149,8 @@ internal sealed class Producer(World world)
             Kind = kind,
             Note = note ?? (random.Next(200) == 0 ? IllegalNote : Notes[random.Next(Notes.Length)]),
             DueAt = kind == SendKind.Timed ? world.Clock.Now + delayMs : 0,
+            HasLevel = kind == SendKind.Timed && delayMs == 5000,
+            SentAt = world.Clock.Elapsed,
             LiteTopic = topic == Names.LiteParent ? Names.LiteTopics[Math.Max(0, random.Next(-2, Names.LiteTopics.Length))] : null,
             Ban = kind == SendKind.Transactional ? Undecided : null,
         };
@@ -132,7 +164,7 @@ internal sealed class Producer(World world)
         if (message.Kind == SendKind.Transactional) pairs.AddRange([("TRAN_MSG", "true"), ("PGROUP", Names.Producers)]);
         // The second delay level is 5 s.
         if (message.Kind == SendKind.Timed)
-            pairs.Add(message.DueAt - world.Clock.Now == 5000 ? ("DELAY", "2") : ("TIMER_DELIVER_MS", $"{message.DueAt}"));
+            pairs.Add(message.HasLevel ? ("DELAY", "2") : ("TIMER_DELIVER_MS", $"{message.DueAt}"));
         return string.Concat(pairs.Select(static pair => $"{pair.Name}\u0001{pair.Value}\u0002"));
     }
 
@@ -145,6 +177,9 @@ internal sealed class Producer(World world)
         {
             ProducerGroup = Names.Producers,
             Topic = first.Topic,
+            // A send creates a deleted topic again, but it can't create a parent of lite topics.
+            DefaultTopic = first.LiteTopic is null ? TopicNames.SystemDefault : "none",
+            DefaultTopicQueueNums = world.Queues[first.Topic],
             QueueId = first.QueueId,
             BornTimestamp = world.Clock.Now,
             Batch = isBatch,
@@ -157,10 +192,10 @@ internal sealed class Producer(World world)
         var code = isBatch ? RequestCode.SendBatchMessage : RequestCode.SendMessageV2;
         var answer = await world.Cluster.CallAsync(code, header.ToExtFieldsV2(), body);
         var what = isBatch ? $"batch {first} to {messages[^1]}" : $"{first.Kind} {first} {first.LiteTopic}".TrimEnd();
-        var due = first.Kind == SendKind.Timed ? $", due in {first.DueAt - first.SentAt} ms" : "";
+        var due = first.Kind == SendKind.Timed ? $", due in {first.DueAt - world.Clock.Now} ms" : "";
         var size = $"{body.Length} + {first.Note.Length} bytes";
         world.History.Add($"send {what} ({size}{due}) to {first.Topic}/{first.QueueId}: {Answers.Text(answer)}");
-        world.Lite.Expire(world.Clock.Now);
+        world.Lite.Expire(world.Clock.Elapsed);
         if (answer?.Code == ResponseCode.Success) Accept(messages, answer, body.Length);
         else if (answer is not null) Refuse(messages, answer, body.Length);
         return answer?.Code;

@@ -7,7 +7,7 @@ internal sealed class History(SimClock clock, bool isDetailed)
 {
     private const int LongestLine = 260;
 
-    private readonly long _began = clock.Now;
+    private readonly long _began = clock.Elapsed;
     private readonly List<string> _lines = [];
     private readonly List<(long From, long To)> _namedPlaces = [];
     private readonly HashSet<string> _told = [];
@@ -15,7 +15,7 @@ internal sealed class History(SimClock clock, bool isDetailed)
     public void Add(string line)
     {
         var text = line[..Math.Min(line.Length, LongestLine)].ReplaceLineEndings(" ");
-        lock (_lines) _lines.Add($"{(clock.Now - _began) / 1000.0,9:0.000} s  {text}");
+        lock (_lines) _lines.Add($"{(clock.Elapsed - _began) / 1000.0,9:0.000} s  {text}");
     }
 
     public IReadOnlyList<string> Lines()

@@ -32,13 +32,13 @@ internal static class NodeSettings
                 IndexEntries = 64,
                 Flush = plan.HasSyncFlush ? FlushMode.Sync : FlushMode.Async,
             },
-            AutoCreateTopicEnable = false,
+            AutoCreateTopicEnable = true,
             RecallMessageEnable = true,
             TransactionCheckInterval = TimeSpan.FromSeconds(10),
             TransactionCheckMax = 10_000,
             Retention = plan.HasRetention
                 ? new RetentionOptions { FileReservedTime = Retention, DeleteWhen = string.Join(';', Enumerable.Range(0, 24)) }
-                : new RetentionOptions(),
+                : new RetentionOptions { FileReservedTime = TimeSpan.FromDays(3650) },
             Lite = new LiteOptions { MinLiteTtl = TimeSpan.Zero, MaxLmqConsumeQueueNum = MaxLiteTopics },
             // The gauge sees room, so only writes notice a full disk.
             DiskUsed = static _ => 0.1,

@@ -14,12 +14,28 @@ internal sealed class SimClock
 
     private readonly ManualTimeProvider _timers = new();
     private readonly Lock _moving = new();
+    private long _setBackMs;
+    private long _highest;
 
     public SimClock() => Time = new ShiftedTimeProvider(_timers);
 
     public ShiftedTimeProvider Time { get; }
 
     public long Now => Time.GetUtcNow().ToUnixTimeMilliseconds();
+
+    /// <summary>Milliseconds that count each jump forward and no jump back. No age that a broker computes exceeds their growth.</summary>
+    public long Elapsed => Now + Volatile.Read(ref _setBackMs);
+
+    /// <summary>Sets the wall clock; timers go on as before.</summary>
+    public void Jump(TimeSpan by)
+    {
+        _highest = Math.Max(_highest, Now);
+        if (by < TimeSpan.Zero) _setBackMs -= (long)by.TotalMilliseconds;
+        Time.Offset += by;
+    }
+
+    /// <summary>How far the wall clock is behind the latest time that it has shown.</summary>
+    public TimeSpan Behind => TimeSpan.FromMilliseconds(Math.Max(0, _highest - Now));
 
     public void Advance(TimeSpan by)
     {

@@ -55,9 +55,16 @@ internal sealed class SimCluster
             .Distinct().Count() == 1;
 
     /// <summary>Asks the writer. Null when there is none, or when its answer was lost.</summary>
-    public async Task<RemotingCommand?> CallAsync(int code, ExtFields? fields, byte[]? body = null)
+    public Task<RemotingCommand?> CallAsync(int code, ExtFields? fields, byte[]? body = null) =>
+        CallAsync(static node => node.Client, code, fields, body);
+
+    /// <summary>Asks the writer over the operator's connection.</summary>
+    public Task<RemotingCommand?> AdministerAsync(int code, ExtFields? fields, byte[]? body = null) =>
+        CallAsync(static node => node.Admin, code, fields, body);
+
+    private async Task<RemotingCommand?> CallAsync(Func<SimNode, RemotingClient?> clientOf, int code, ExtFields? fields, byte[]? body)
     {
-        if (Writer is not { Client: { } client } node) return null;
+        if (Writer is not { } node || clientOf(node) is not { } client) return null;
         var request = RemotingCommand.CreateRequest(code, fields, body);
         var call = client.InvokeAsync(node.Address, request, NoTimeout, CancellationToken.None).AsTask();
         try
@@ -88,10 +95,10 @@ internal sealed class SimCluster
         NoteElection();
     }
 
-    /// <summary>Sets the wall clock ahead, for times that would take too many ticks.</summary>
+    /// <summary>Sets the wall clock, also for times that would take too many ticks.</summary>
     public void Jump(TimeSpan time)
     {
-        _clock.Time.Offset += time;
+        _clock.Jump(time);
         foreach (var broker in Running) broker.OnClockJumped();
     }
 

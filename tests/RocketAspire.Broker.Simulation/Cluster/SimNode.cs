@@ -27,6 +27,9 @@ internal sealed class SimNode(string name, BrokerOptions options, int seed, SimC
     /// <summary>The connection of all clients to its present process.</summary>
     public RemotingClient? Client { get; private set; }
 
+    /// <summary>The operator's connection, whose requests don't wait behind those of clients.</summary>
+    public RemotingClient? Admin { get; private set; }
+
     public FaultyNetwork Network { get; private set; } = new(clock.Time);
 
     public string Address => $"127.0.0.1:{options.ListenPort}";
@@ -50,13 +53,14 @@ internal sealed class SimNode(string name, BrokerOptions options, int seed, SimC
 
         Broker = await starting;
         Client = new RemotingClient(new RemotingClientOptions(), NullLoggerFactory.Instance, [producer]);
+        Admin = new RemotingClient(new RemotingClientOptions(), NullLoggerFactory.Instance, []);
         return null;
     }
 
     public async Task EndAsync(Ending ending)
     {
-        var (broker, client) = (Broker, Client);
-        (Broker, Client) = (null, null);
+        var (broker, client, admin) = (Broker, Client, Admin);
+        (Broker, Client, Admin) = (null, null, null);
         if (ending != Ending.Stop)
         {
             Network.Change(FaultyNetwork.AllPeers, static faults => faults with { IsRefused = true });
@@ -64,6 +68,7 @@ internal sealed class SimNode(string name, BrokerOptions options, int seed, SimC
         }
 
         if (client is not null) await client.DisposeAsync();
+        if (admin is not null) await admin.DisposeAsync();
         try
         {
             if (broker is not null) await clock.WaitAsync(broker.DisposeAsync().AsTask(), $"the stop of {name}");

@@ -14,6 +14,7 @@ internal sealed class BrokerModel(Func<long> now, Func<SentMessage, bool> isDele
 
     private readonly List<SentMessage> _messages = [];
     private readonly Dictionary<(string Topic, int QueueId), SentMessage> _lastOfQueue = [];
+    private string? _deleting;
 
     public Subscription[] Subscriptions { get; } = Names.Subscriptions();
 
@@ -25,14 +26,14 @@ internal sealed class BrokerModel(Func<long> now, Func<SentMessage, bool> isDele
 
     public void Sending(SentMessage message)
     {
-        message.SentAt = now();
         _messages.Add(message);
+        if (message.Topic == _deleting) MakeOptional(message);
     }
 
     public void Acknowledged(SentMessage message, long queueOffset, long position)
     {
         (message.IsAcknowledged, message.QueueOffset, message.Position) = (true, queueOffset, position);
-        if (message.Kind != SendKind.Plain) return;
+        if (message.Kind != SendKind.Plain || message.IsOptional) return;
         if (_lastOfQueue.GetValueOrDefault((message.Topic, message.QueueId)) is { } last && last.QueueOffset >= queueOffset)
             throw new ViolationException(Rule.OffsetsRise, $"{message} got offset {queueOffset}, after {last} had {last.QueueOffset}");
         _lastOfQueue[(message.Topic, message.QueueId)] = message;
@@ -49,7 +50,8 @@ internal sealed class BrokerModel(Func<long> now, Func<SentMessage, bool> isDele
         var message = Identify(reader, record);
         if (message is null) return null;
         var progress = reader[message];
-        if (progress is { WasDelivered: true, MayRepeat: false } && (progress.IsDone || now() < progress.InvisibleUntil))
+        if (progress is { WasDelivered: true, MayRepeat: false } && !reader.MayRepeatAll
+            && (progress.IsDone || now() < progress.InvisibleUntil))
         {
             var when = progress.IsDone ? "after it was done" : $"{progress.InvisibleUntil - now()} ms before its invisible time ends";
             throw new ViolationException(Rule.NothingTwice, $"{reader} got {message} again, {when}");
@@ -71,17 +73,31 @@ internal sealed class BrokerModel(Func<long> now, Func<SentMessage, bool> isDele
 
     public IEnumerable<SentMessage> Of(Subscription reader) => _messages.Where(message => message.Topic == reader.Topic);
 
-    /// <summary>The topic's messages may be gone; with <paramref name="isCertain"/> they must be.</summary>
-    public void TopicDeleted(string topic, bool isCertain)
+    /// <summary>The topic's messages may be gone, also those that are sent until <see cref="Deleted"/>.</summary>
+    public void Deleting(string topic)
     {
-        foreach (var message in _messages.Where(message => message.Topic == topic))
-        {
-            message.IsOptional = true;
-            if (isCertain) message.Ban = "its topic was deleted";
-            foreach (var reader in Subscriptions) reader[message].MayRepeat = true;
-        }
-
+        _deleting = topic;
+        foreach (var message in _messages.Where(message => message.Topic == topic)) MakeOptional(message);
         for (var queueId = 0; queueId < Names.Queues; queueId++) _lastOfQueue.Remove((topic, queueId));
+    }
+
+    /// <summary>The deletion has ended, and these messages must be gone.</summary>
+    public void Deleted(IEnumerable<SentMessage> gone)
+    {
+        _deleting = null;
+        foreach (var message in gone) message.Ban = "its topic was deleted";
+    }
+
+    /// <summary>Call before the clock goes back: what has become due stays due.</summary>
+    public void ClockGoesBack()
+    {
+        foreach (var message in _messages)
+        {
+            // As Apache's broker does, the broker delivers a delayed message at once when it was stored in the future.
+            if (message.HasLevel || message.DueAt - TimerPrecisionMs <= now()) message.DueAt = 0;
+            foreach (var progress in Subscriptions.Select(reader => reader[message]))
+                progress.MayRepeat |= progress is { WasDelivered: true, IsDone: false } && progress.InvisibleUntil <= now();
+        }
     }
 
     /// <summary>A node has ended without notice, or another one leads: the broker may have forgotten recent progress.</summary>
@@ -105,6 +121,12 @@ internal sealed class BrokerModel(Func<long> now, Func<SentMessage, bool> isDele
     {
         foreach (var message in _messages.Where(static message => message.Ban is not null))
             (message.Ban, message.IsOptional) = (null, true);
+    }
+
+    private void MakeOptional(SentMessage message)
+    {
+        message.IsOptional = true;
+        foreach (var reader in Subscriptions) reader[message].MayRepeat = true;
     }
 
     private bool IsPromised(SentMessage message) =>

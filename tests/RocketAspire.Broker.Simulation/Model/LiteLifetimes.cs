@@ -13,11 +13,11 @@ internal sealed class LiteLifetimes(BrokerModel model, bool expire)
     /// <summary>Call after <see cref="Expire"/>, since the lite topic may have expired while the send was under way.</summary>
     public void Acknowledged(SentMessage message) => _newest[message.LiteTopic!] = message;
 
-    public void Expire(long now)
+    public void Expire(long elapsedMs)
     {
         foreach (var (name, newest) in _newest)
         {
-            var isOver = expire && (now - newest.SentAt >= Minutes * 60_000 || newest.Damage is not null);
+            var isOver = expire && (elapsedMs - newest.SentAt >= Minutes * 60_000 || newest.Damage is not null);
             if (!isOver && !newest.IsOptional) continue;
             _newest.Remove(name);
             foreach (var message in model.Messages.Where(message => message.LiteTopic == name && message.Id <= newest.Id))

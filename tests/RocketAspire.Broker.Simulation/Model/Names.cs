@@ -3,6 +3,7 @@ namespace RocketAspire.Broker.Simulation.Model;
 /// <summary>The topics and groups of every episode.</summary>
 internal static class Names
 {
+    /// <summary>The most queues of a topic.</summary>
     public const int Queues = 2;
     public const string LiteParent = "chats";
     public const string LiteGroup = "readers";
@@ -22,6 +23,8 @@ internal static class Names
         new("billing", PlainTopics[0], Reading.Pop),
         new("billing_eu", PlainTopics[1], Reading.Pop),
         new("billing", PlainTopics[3], Reading.Pop),
+        // Group and topic together exceed the longest name of a retry topic.
+        new("long".PadRight(245, 'g'), PlainTopics[2], Reading.Pop),
         new("fifo", PlainTopics[0], Reading.OrderedPop),
         new("pull|%-", PlainTopics[0], Reading.Pull),
         new("pull|%-", PlainTopics[2], Reading.Pull),

@@ -29,10 +29,13 @@ internal sealed class SentMessage(int id, string topic, int queueId, int bodyByt
     public string Note { get; init; } = "";
 
     /// <summary>Unix milliseconds before which it must not arrive.</summary>
-    public long DueAt { get; init; }
+    public long DueAt { get; set; }
 
-    /// <summary>Unix milliseconds just before its send.</summary>
-    public long SentAt { get; set; }
+    /// <summary>It waits by a delay level, not for a time.</summary>
+    public bool HasLevel { get; init; }
+
+    /// <summary>The elapsed time of the clock just before its send, in milliseconds.</summary>
+    public long SentAt { get; init; }
 
     public bool IsAcknowledged { get; set; }
 

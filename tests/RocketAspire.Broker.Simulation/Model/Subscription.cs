@@ -45,8 +45,11 @@ internal sealed class Subscription(string group, string topic, Reading reading)
     /// <summary>Whether a pop may have taken messages that the consumer never saw.</summary>
     public bool HasLostAnswer { get; set; }
 
+    /// <summary>An operator acts while the group consumes, so any message may come again.</summary>
+    public bool MayRepeatAll { get; set; }
+
     public Progress this[SentMessage message] =>
         _progress.TryGetValue(message.Id, out var known) ? known : _progress[message.Id] = new Progress();
 
-    public override string ToString() => $"{group} ({reading} of {topic})";
+    public override string ToString() => $"{group[..Math.Min(group.Length, 12)]} ({reading} of {topic})";
 }

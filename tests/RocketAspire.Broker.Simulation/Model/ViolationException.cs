@@ -21,6 +21,9 @@ internal enum Rule
     /// <summary>A healthy broker accepts what is within its limits, and no broker accepts what is beyond them.</summary>
     LimitsHold,
 
+    /// <summary>A restarted broker or a new leader has the state that the running broker had made durable.</summary>
+    StateIsRebuilt,
+
     /// <summary>The log names a message that damage destroyed.</summary>
     DamageIsNamed,
 

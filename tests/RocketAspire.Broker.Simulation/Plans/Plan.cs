@@ -61,8 +61,10 @@ internal sealed record Plan(Topology Topology, int Seed, IReadOnlyList<Step> Ste
         StepKind.SendLarge or StepKind.SendBatch or StepKind.SendLite or StepKind.SendTimed or StepKind.SendHalf => (50, 4),
         StepKind.Recall or StepKind.EndTransaction or StepKind.ChangeInvisibleTime or StepKind.WaitLong => (60, 2),
         StepKind.ReceiveConcurrently or StepKind.SubscribeLite => (40, 2),
-        StepKind.Reset or StepKind.RecreateTopic => (30, 1),
-        StepKind.Restart or StepKind.Kill or StepKind.FillDisk => (40, 1),
+        StepKind.UseStale => (50, 3),
+        StepKind.Reset or StepKind.RecreateTopic or StepKind.ContradictTransaction => (40, 1),
+        StepKind.RecreateGroup or StepKind.Resize or StepKind.JumpClock => (30, 1),
+        StepKind.Restart or StepKind.Rebuild or StepKind.Kill or StepKind.FillDisk => (40, 1),
         _ => (20, 1),
     };
 }

@@ -25,11 +25,18 @@ internal enum StepKind
     SubscribeLite,
     Reset,
     RecreateTopic,
+    RecreateGroup,
+    Resize,
+    UseStale,
+    ContradictTransaction,
+    JumpClock,
     Wait,
     WaitLong,
 
     // Faults from here on.
     Restart,
+    Rebuild,
+    RebuildAfterJump,
     Kill,
     LosePower,
     LosePowerSoon,
