@@ -94,6 +94,8 @@ internal sealed class RequestTable(
 
     private CurrentQueues Current(IRequestProcessor reader) => new(reader, _store);
 
+    private UsingTopic Using(IRequestProcessor processor) => new(processor, tables.Topics.Uses);
+
     private IEnumerable<IRequestProcessor> Messages(SendAdmission admission, SendCheck check, LiteService lite)
     {
         var timers = new TimerAdmission(_liveOptions, _time);
@@ -127,8 +129,8 @@ internal sealed class RequestTable(
         var reader = new PullReader(
             _store, tables.ConsumerOffsets, measurements.Counters, measurements.Events, _liveOptions, _time, _logger);
         PullMessageProcessor Pull(int code) => new(code, check, inquiry, reader, holds, _store, _liveOptions);
-        yield return Pull(RequestCode.PullMessage);
-        yield return Pull(RequestCode.LitePullMessage);
+        yield return Using(Pull(RequestCode.PullMessage));
+        yield return Using(Pull(RequestCode.LitePullMessage));
         yield return new ViewMessageByIdProcessor(_store);
         yield return Current(new QueryMessageProcessor(_store, _liveOptions));
         yield return Current(new QueryConsumeQueueProcessor(_store, clients.Consumers));
@@ -146,7 +148,7 @@ internal sealed class RequestTable(
     {
         yield return Current(new PopLiteMessageProcessor(
             pop.Check, lite, _liveOptions, measurements.Counters, measurements.Events, _time));
-        yield return new LiteSubscriptionCtlProcessor(lite);
+        yield return Using(new LiteSubscriptionCtlProcessor(lite));
         yield return new TriggerLiteDispatchProcessor(lite);
         var reports = new LiteReports(lite, tables);
         yield return Current(new GetBrokerLiteInfoProcessor(reports));
@@ -159,9 +161,9 @@ internal sealed class RequestTable(
     private IEnumerable<IRequestProcessor> Pops(PopService pop, LiteService lite)
     {
         yield return Current(new PopMessageProcessor(pop.Check, pop.Reader, pop.Commit, pop.HeldPops, _liveOptions, measurements, _time));
-        yield return new AckMessageProcessor(pop.Check, pop.Acks, pop.Commit, lite);
-        yield return new BatchAckMessageProcessor(pop.Check, pop.Acks, pop.Commit);
-        yield return new ChangeMessageInvisibletimeProcessor(pop.Check, pop.Acks, pop.Commit, lite);
+        yield return Using(new AckMessageProcessor(pop.Check, pop.Acks, pop.Commit, lite));
+        yield return Using(new BatchAckMessageProcessor(pop.Check, pop.Acks, pop.Commit));
+        yield return Using(new ChangeMessageInvisibletimeProcessor(pop.Check, pop.Acks, pop.Commit, lite));
         yield return Current(new PeekMessageProcessor(pop.Check, pop.Positions, pop.RetryTopics, _store, tables.Topics, _liveOptions));
         var probe = new PopProbe(pop.Positions, pop.RetryTopics, pop.Orders, _store, tables.Topics, _time);
         yield return Current(new NotificationProcessor(pop.Check, probe, pop.RetryTopics, pop.HeldNotifications, _liveOptions, _time));
@@ -186,7 +188,7 @@ internal sealed class RequestTable(
     {
         yield return Current(
             new QueryConsumerOffsetProcessor(tables.ConsumerOffsets, _store, new RecentMessages(_store, _liveOptions), _rules));
-        yield return new UpdateConsumerOffsetProcessor(tables.Topics, tables.Groups, tables.ConsumerOffsets, liteGroups, _rules);
+        yield return Using(new UpdateConsumerOffsetProcessor(tables.Topics, tables.Groups, tables.ConsumerOffsets, liteGroups, _rules));
         yield return Current(new SearchOffsetByTimestampProcessor(_store, _rules));
         yield return Current(new GetMaxOffsetProcessor(_store));
         yield return new GetMinOffsetProcessor(_store);
@@ -201,8 +203,8 @@ internal sealed class RequestTable(
         var calls = new ClientCalls(clients.Consumers);
         yield return new GetConsumerRunningInfoProcessor(calls);
         yield return new ConsumeMessageDirectlyProcessor(calls, _store, _address);
-        yield return Current(new InvokeBrokerToResetOffsetProcessor(
-            tables, clients.Consumers, liteGroups, _store, _address, _liveOptions, _logger));
+        yield return Current(Using(new InvokeBrokerToResetOffsetProcessor(
+            tables, clients.Consumers, liteGroups, _store, _address, _liveOptions, _logger)));
         yield return new InvokeBrokerToGetConsumerStatusProcessor(clients.Consumers);
         yield return new QueryTopicConsumeByWhoProcessor(clients.Consumers, offsets, liteGroups);
         yield return new QueryTopicsByConsumerProcessor(liteGroups, _address);
@@ -215,7 +217,7 @@ internal sealed class RequestTable(
     private IEnumerable<IRequestProcessor> Topics(NameServerRegistration registration, IReplicatedWrites writes)
     {
         var topics = tables.Topics;
-        var remover = new TopicRemover(tables, commits, _store, services.Writer, writes, _liveOptions);
+        var remover = new TopicRemover(tables, commits, _store, services.Writer, writes, _liveOptions, _time);
         var admin = new TopicChanges(topics, commits.Topics, remover, registration, _liveOptions, measurements.Events);
         yield return new UpdateAndCreateTopicProcessor(admin, _logger);
         yield return new UpdateAndCreateTopicListProcessor(admin, _logger);

@@ -285,7 +285,7 @@ public sealed class MessageAdmin
             var letters = await FindByUniqueIdAsync(TopicNames.Dlq(group), id, cancellationToken).ConfigureAwait(false);
             if (letters.Count > 0 || await HasAsync(TopicNames.Dlq(group)).ConfigureAwait(false)) return TrackState.DeadLetter;
             string[] topics =
-                [retry, PopTopics.Retry(message.Topic, group, v2: false), PopTopics.Retry(message.Topic, group, v2: true),
+                [retry, PopTopics.StoredRetry(message.Topic, group, v2: false), PopTopics.StoredRetry(message.Topic, group, v2: true),
                     TopicNames.Schedule];
             return (await Task.WhenAll(topics.Select(HasAsync)).ConfigureAwait(false)).Contains(true) ? TrackState.Retried : null;
         }

@@ -111,7 +111,7 @@ internal sealed class GroupInbox
         var topics = (await _call.Reader.Groups.GetProgressAsync(Name, null, _call.Token).ConfigureAwait(false)).Queues
             .Select(static one => one.Key.Topic).ToHashSet();
         return topics.Contains(retry) ? false
-            : topics.Contains(PopTopics.Retry(topic, Name, v2: false)) || topics.Contains(PopTopics.Retry(topic, Name, v2: true)) ? true
+            : topics.Overlaps([PopTopics.StoredRetry(topic, Name, v2: false), PopTopics.StoredRetry(topic, Name, v2: true)]) ? true
             : null;
     }
 

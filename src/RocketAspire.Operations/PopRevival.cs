@@ -54,7 +54,7 @@ internal sealed class PopRevival(OperationContext call, string group)
     public async Task RequestAsync((BrokerEndpoint Master, StoredMessage Message) original)
     {
         var (master, record) = (original.Master, original.Message.Record);
-        foreach (var topic in (string[])[PopTopics.Retry(record.Topic, group, v2: false), PopTopics.Retry(record.Topic, group, v2: true)])
+        foreach (var topic in ((bool[])[false, true]).Select(v2 => PopTopics.StoredRetry(record.Topic, group, v2)))
         {
             // With useSeparateRetryQueue a retry keeps the number of its queue.
             foreach (var queue in ((int[])[0, record.QueueId]).Where(queue => !_next.ContainsKey((master, topic, queue))))

@@ -3,6 +3,8 @@ using RocketAspire.Protocol.Bodies;
 using RocketAspire.Protocol.Headers;
 using RocketAspire.Protocol.Messages;
 using RocketAspire.Protocol.Remoting;
+using RocketAspire.Store;
+using RocketAspire.TestSupport;
 using static RocketAspire.Broker.Tests.Popping.PopClient;
 
 namespace RocketAspire.Broker.Tests;
@@ -82,6 +84,47 @@ public sealed class DeletedTopicTests
         await broker.CreateTopicAsync("orders");
         await broker.SentAsync("orders", "new");
         Assert.Equal(["new"], (await broker.PoppedAsync(PopHeader("orders"), 1)).Select(static message => message.Text));
+    }
+
+    [Fact]
+    public async Task No_request_creates_a_topic_again_before_its_old_queues_are_gone()
+    {
+        var device = new GatedDevice();
+        await using var broker = await TestBroker.StartAsync(
+            static o => o with { Store = o.Store with { Flush = FlushMode.Sync } }, device: device);
+        await broker.SentAsync("orders", "old");
+        device.Block();
+        var deleting = DeleteAsync(broker, "orders");
+        await Eventually.TrueAsync("the deletion waits for the disk", () => device.Waiting > 0);
+
+        var send = await broker.SendAsync(TestBroker.Header("orders"), "early"u8.ToArray(), broker.NewClient());
+        var creating = broker.CreateTopicAsync("orders");
+        Assert.Null(broker.Node.Tables.Topics.Find("orders"));
+        device.Release();
+        await Task.WhenAll(deleting, creating);
+
+        Assert.Equal(ResponseCode.TopicNotExist, send.Code);
+        Assert.Contains("is being deleted", send.Remark, StringComparison.Ordinal);
+        await broker.SentAsync("orders", "new");
+        Assert.Equal(["new"], (await broker.PoppedAsync(PopHeader("orders"), 1)).Select(static message => message.Text));
+    }
+
+    [Fact]
+    public async Task A_deletion_removes_the_progress_of_a_request_that_had_found_the_topic()
+    {
+        await using var broker = await PopTests.StartAsync();
+        Task deleting;
+        using (broker.Node.Tables.Topics.Uses.Begin())
+        {
+            deleting = DeleteAsync(broker, "orders");
+            await Eventually.TrueAsync("the topic is out of the table", () => broker.Node.Tables.Topics.Find("orders") is null);
+            await broker.SentAsync("other", "takes as long as a deletion");
+            Assert.False(deleting.IsCompleted);
+            broker.Node.Tables.ConsumerOffsets.Commit(Group, "orders", 0, 40);
+        }
+
+        await deleting;
+        Assert.Equal(-1, broker.OffsetOf("orders"));
     }
 
     private static async Task DeleteAsync(TestBroker broker, string topic)

@@ -181,6 +181,23 @@ public sealed class MessageTests(SharedCluster cluster)
     }
 
     [Fact]
+    public async Task A_copy_reaches_a_popping_group_whose_retry_topic_has_a_shortened_name()
+    {
+        var (group, topic) = (new string('g', 200), new string('T', 100));
+        await Server.CreateTopicAsync(topic, cancellationToken: Ct);
+        await using var connection = new RocketMQConnection(new() { NameServers = NameServerList.Parse(Server.ConnectionString) });
+        var popper = new PoppingClient(connection, Server.Brokers[0].Address, topic, group);
+        await popper.JoinAsync();
+        await ToolRun.DoneAsync(Server, "message", "send", topic, "x");
+        Assert.Single(await popper.PopAsync());
+        var id = Assert.Single(await Server.GetMessagesAsync(topic, Ct)).MessageId;
+
+        await ToolRun.DoneAsync(Server, "message", "resend", id, "--topic", topic, "--group", group);
+
+        Assert.Equal(1, Assert.Single(await popper.PopAsync()).ReconsumeTimes);
+    }
+
+    [Fact]
     public async Task A_refused_copy_for_an_ordered_group_adds_no_dead_letter()
     {
         await Server.CreateTopicAsync("InOrder", cancellationToken: Ct);

@@ -34,6 +34,8 @@ internal sealed class AckMessageProcessor(PopCheck check, PopAcks acks, PopCommi
     {
         if (!RequestHeader.TryRead<AckMessageRequestHeader>(request.ExtFields, out var header, out var problem))
             return new(ResponseCode.SystemError, problem);
+        if (header.Topic.Length > PopTopics.MaxRetryLength)
+            header = header with { Topic = PopTopics.Stored(header.Topic, header.ConsumerGroup) };
         if (check.CheckReturn(connection, header.Topic, header.QueueId) is { } refusal) return refusal;
         if (PopReceipt.Parse(header.ExtraInfo) is not { } receipt)
             return new(ResponseCode.MessageIllegal, $"extraInfo is no receipt: {header.ExtraInfo}");

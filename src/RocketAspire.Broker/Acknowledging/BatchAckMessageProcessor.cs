@@ -39,7 +39,7 @@ internal sealed class BatchAckMessageProcessor(PopCheck check, PopAcks acks, Pop
 
     private Refusal? Acknowledge(RemotingConnection connection, BatchAck ack, ref AppendResult? written)
     {
-        var topic = ack.Retry is "1" or "2" ? PopTopics.Retry(ack.Topic, ack.Group, v2: ack.Retry == "2") : ack.Topic;
+        var topic = ack.Retry is "1" or "2" ? PopTopics.StoredRetry(ack.Topic, ack.Group, v2: ack.Retry == "2") : ack.Topic;
         switch (check.CheckReturn(connection, topic, ack.QueueId))
         {
             case { Code: ResponseCode.TopicNotExist or ResponseCode.MessageIllegal }:

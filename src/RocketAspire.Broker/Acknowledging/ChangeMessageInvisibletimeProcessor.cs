@@ -47,6 +47,8 @@ internal sealed class ChangeMessageInvisibletimeProcessor(PopCheck check, PopAck
         (changed, written) = (null!, null);
         if (!RequestHeader.TryRead<ChangeInvisibleTimeRequestHeader>(request.ExtFields, out var header, out var problem))
             return new(ResponseCode.SystemError, problem);
+        if (header.Topic.Length > PopTopics.MaxRetryLength)
+            header = header with { Topic = PopTopics.Stored(header.Topic, header.ConsumerGroup) };
         if (check.CheckReturn(connection, header.Topic, header.QueueId) is { } refusal) return refusal;
         if (!string.IsNullOrEmpty(header.LiteTopic)) return ChangeLite(header, out changed);
         if (!acks.IsThere(header.Topic, header.QueueId, header.Offset))

@@ -46,7 +46,7 @@ internal sealed class LiteIndex(
             parent.LifetimeMs = lifetime;
             if (limit == parent.KnownTo) return parent;
             var found = new List<(long Place, string Lite, long StoredAt, int QueueId)>();
-            var next = new long[Math.Max(topic.ReadQueueNums, topic.WriteQueueNums)];
+            var next = new long[QueueCount(parent, topic)];
             for (var queueId = 0; queueId < next.Length; queueId++)
             {
                 if (Read(parent, queueId, limit, found) is not { } reached) return parent;
@@ -74,6 +74,15 @@ internal sealed class LiteIndex(
         }
 
         return parent;
+    }
+
+    /// <summary>Includes the queues that the topic has lost, because a lite topic has its messages in all queues.</summary>
+    private int QueueCount(LiteParent parent, TopicConfig topic)
+    {
+        if (ReferenceEquals(parent.Config, topic)) return parent.QueueCount;
+        var stored = store.Queues.Where(queue => queue.Topic == topic.TopicName).Select(static queue => queue.QueueId + 1);
+        parent.Config = topic;
+        return parent.QueueCount = stored.Concat([parent.QueueCount, topic.ReadQueueNums, topic.WriteQueueNums]).Max();
     }
 
     /// <summary>Returns the next message to look at; null when one must first be repaired from another node.</summary>

@@ -1,3 +1,5 @@
+using RocketAspire.Protocol.Bodies;
+
 namespace RocketAspire.Broker.Lite;
 
 /// <summary>The index of one parent topic's lite topics.</summary>
@@ -35,4 +37,10 @@ internal sealed class LiteParent(string topic)
     /// <summary>Null when the lite topic is unknown or has expired, even if it isn't removed yet.</summary>
     public LiteQueue? Living(string liteTopic) =>
         Queues.TryGetValue(liteTopic, out var queue) && queue.LastStoredAt >= ExpiredBefore ? queue : null;
+
+    /// <summary>The topic's settings for which <see cref="QueueCount"/> was found.</summary>
+    public TopicConfig? Config { get; set; }
+
+    /// <summary>How many queues may hold its messages.</summary>
+    public int QueueCount { get; set; }
 }

@@ -45,6 +45,7 @@ internal sealed class LiteService : IAsyncDisposable
         Reader = new LiteReader(_orders, tables.ConsumerOffsets, Subscriptions, _store, _liveOptions, _time, _logger);
         Held = new PopHoldTable(_time);
         tables.Topics.Changed += ForgetDeleted;
+        tables.ConsumerOffsets.GroupRemoved += group => _orders.Clean((_, other) => other != group);
         _store.Arrived += OnArrived;
         _lookTimer = _time.CreateTimer(static service => ((LiteService)service!).OfferVisible(), this, LookInterval, LookInterval);
         _cleanTimer = _time.CreateTimer(static service => ((LiteService)service!).Clean(), this, CleanInterval, CleanInterval);

@@ -42,6 +42,7 @@ internal sealed class PopLiteMessageProcessor(
         HeldPop.NoteBirth(request, time);
         if (!RequestHeader.TryRead<PopLiteMessageRequestHeader>(request.ExtFields, out var header, out var problem))
             return request.CreateResponse(ResponseCode.SystemError, problem);
+        using var use = check.BeginUse();
         if (Check(connection, header, out var parent) is { } refusal) return request.CreateResponse(refusal.Code, refusal.Remark);
         lite.Subscriptions.Seen(header.ClientId);
         // After a restart of the broker, clients tell their subscriptions again.

@@ -19,7 +19,7 @@ internal sealed class CheckPoint(
 
     public bool IsPutOff => isPutOff;
 
-    /// <summary>It comes from a change of the invisible time. A check point that is read from the log doesn't know.</summary>
+    /// <summary>It comes from a change of the invisible time.</summary>
     public bool IsChanged { get; init; }
 
     public int ReviveQueue => reviveQueue;
@@ -31,8 +31,6 @@ internal sealed class CheckPoint(
 
     /// <summary>Messages neither acknowledged nor put into the retry topic.</summary>
     public int Left { get; private set; } = offsets.Length;
-
-    public long LastOffset => offsets.Length > 0 ? offsets[^1] : key.StartOffset - 1;
 
     /// <summary>False when it has no such message, or that is done already.</summary>
     public bool TryFinish(long offset)

@@ -1,4 +1,5 @@
 using RocketAspire.Broker.Tables;
+using RocketAspire.Broker.Writing;
 using RocketAspire.Protocol.Messages;
 using RocketAspire.Protocol.Remoting;
 using RocketAspire.Store;
@@ -12,9 +13,13 @@ internal sealed class PopAcks(
     PopHoldTable holds,
     ConsumerOffsetTable offsets,
     MessageStore store,
+    DeletedTopics deleted,
     TimeProvider time
 )
 {
+    // A receipt that is further ahead comes from a clock that was set back since.
+    private const long MostAheadMs = 1000;
+
     /// <summary>
     /// Returns null when the acknowledgement is applied, or silently ignored because it is late. Otherwise returns the refusal.
     /// </summary>
@@ -57,11 +62,11 @@ internal sealed class PopAcks(
         written = null;
         var now = time.GetUtcNow().ToUnixTimeMilliseconds();
         // Within the pop's own millisecond, old and new receipt would be the same.
-        if (!receipt.IsOrder) now = Math.Max(now, receipt.PopTime + 1);
+        if (!receipt.IsOrder && receipt.PopTime - now is >= 0 and < MostAheadMs) now = receipt.PopTime + 1;
         (popTime, newInvisibleTime) = (now, invisibleTime);
         if (!receipt.IsOrder)
         {
-            return ledger.TryChange(key, message, now, invisibleTime, isPutOff, out written)
+            return ledger.TryChange(key, message, ref popTime, invisibleTime, isPutOff, out written)
                 ? null
                 : new(ResponseCode.SystemError, "the new check point could not be written down");
         }
@@ -106,6 +111,8 @@ internal sealed class PopAcks(
         {
             var committed = offsets.Query(key.Group, key.Topic, key.QueueId);
             if (message < committed) return null;
+            // A receipt that this node doesn't know may belong to a deleted topic, and would skip the new topic's message in its place.
+            if (!orders.Has(key.Topic, key.Group, key.QueueId) && deleted.WasDeletedAfter(key.Topic, -1)) return null;
             switch (orders.Acknowledge(key.Topic, key.Group, key.QueueId, message, key.PopTime, committed, out var next))
             {
                 case OrderAck.Unknown:

@@ -17,6 +17,9 @@ internal sealed class PopCheck(
     LiveOptions liveOptions
 )
 {
+    /// <summary>Makes a deletion wait for a pop. Call it before <see cref="CheckRead"/>.</summary>
+    public TopicUses.Use BeginUse() => topics.Uses.Begin();
+
     /// <summary>Compiles the expression that a pop or a notification carries.</summary>
     public Refusal? CheckFilter(string group, string topic, string? expression, string? type, out IQueueFilter? filter) =>
         filters.Make(group, topic, expression, type, out filter);

@@ -46,6 +46,7 @@ internal sealed class PopLedger(
     {
         Clear();
         replay.Fill(_state);
+        CommitOffsets();
     }
 
     /// <summary>
@@ -54,15 +55,17 @@ internal sealed class PopLedger(
     public long? Position(PopQueue queue)
     {
         var committed = ApplyReset(queue);
-        var next = Math.Max(committed, queue.Next);
+        var next = queue.IsResetPending ? committed : Math.Max(committed, queue.Next);
         return next < 0 ? null : next;
     }
 
-    /// <summary>The group's first offset in the queue. The queue's gate is held.</summary>
+    /// <summary>The group's first offset in the queue, or its correction. The queue's gate is held.</summary>
     public void Begin(PopQueue queue, long offset)
     {
         offsets.CommitPopped(queue.Group, queue.Topic, queue.QueueId, offset);
-        _state.SetNext(queue, offset);
+        // The log may name the higher position, to which a replay would return.
+        if (queue.Next > offset) queue.IsResetPending = !TryReset(queue, offset);
+        else _state.SetNext(queue, offset);
     }
 
     /// <summary>False when it could not be written down: then no consumer has the messages. The queue's gate is held.</summary>
@@ -77,7 +80,10 @@ internal sealed class PopLedger(
     {
         written = default;
         var key = new CheckPointKey(queue.Topic, queue.Group, queue.QueueId, start, popTime);
-        return Holds(PopInvariants.OfHandOut(queue, start, messages, next)) && TryAdd(key, messages, invisibleTime, next, out written);
+        if (queue.IsResetPending || !Holds(PopInvariants.OfHandOut(queue, start, messages, next))) return false;
+        written = _state.Record(log, Body(key, messages, invisibleTime), messages);
+        if (written.IsOk && next > queue.Next) Skip(queue, next);
+        return written.IsOk;
     }
 
     /// <summary>Skips messages that the group's filter rejects. The queue's gate is held.</summary>
@@ -108,20 +114,30 @@ internal sealed class PopLedger(
     }
 
     /// <summary>
-    /// Keeps one message invisible for the given milliseconds from now. Postponing doesn't count as an attempt. Returns false when the
-    /// record could not be written.
+    /// Keeps one message invisible for the given milliseconds. Postponing doesn't count as an attempt. Returns false when the record could
+    /// not be written.
     /// </summary>
     /// <remarks>
-    /// The log is needed from this record on then: it tells how far the group was, for what it did meanwhile isn't read again.
+    /// As on Apache's brokers, the receipt need not be in flight: clients and tools bring a finished message back in this way. So the
+    /// record names the group's position, which the message doesn't change.
     /// </remarks>
-    public bool TryChange(CheckPointKey key, long message, long now, long invisibleTime, bool isPutOff, out AppendResult? record)
+    /// <param name="from">The new receipt's pop time. It grows until the receipt is that of no other check point.</param>
+    public bool TryChange(CheckPointKey key, long message, ref long from, long invisibleTime, bool isPutOff, out AppendResult? record)
     {
         record = null;
-        var own = key with { StartOffset = message, PopTime = now };
-        if (!TryAdd(own, [message], invisibleTime, next: -1, out var added, isPutOff)) return false;
-        if (!TryFinish(key, [message], out var finished)) return false;
-        record = finished ?? added;
-        return true;
+        var queue = _state.Queue(key.Topic, key.Group, key.QueueId);
+        lock (queue.Gate)
+        {
+            ApplyReset(queue);
+            if (queue.IsResetPending) return false;
+            var own = key with { StartOffset = message, PopTime = from };
+            while (_state.Has(own)) own = own with { PopTime = ++from };
+            long[] messages = [message];
+            var body = Body(own, messages, invisibleTime) with { IsChange = true, Next = queue.Next, IsPutOff = isPutOff };
+            if (_state.Record(log, body, messages) is not { IsOk: true } added || !TryFinish(key, messages, out var finished)) return false;
+            record = finished ?? added;
+            return true;
+        }
     }
 
     /// <inheritdoc cref="PopState.TakeDue"/>
@@ -141,6 +157,8 @@ internal sealed class PopLedger(
     /// <summary>Tells the offset table how far groups are done, and from where on the revive log is still needed.</summary>
     public void CommitOffsets()
     {
+        // Read first: the revive log must keep the records of progress that the offsets below don't contain yet.
+        var needed = _state.Needed();
         foreach (var queue in _state.Popped())
         {
             lock (queue.Gate)
@@ -153,7 +171,7 @@ internal sealed class PopLedger(
             }
         }
 
-        foreach (var (queueId, from, _) in _state.Needed())
+        foreach (var (queueId, from, _) in needed)
         {
             if (from > offsets.Query(PopTopics.ReviveGroup, log.Topic, queueId))
                 offsets.Commit(PopTopics.ReviveGroup, log.Topic, queueId, from);
@@ -185,33 +203,11 @@ internal sealed class PopLedger(
 
     private bool TryReset(PopQueue queue, long offset)
     {
-        // A check point without messages: each reader of the log continues at its beginning.
         var reset = Body(new CheckPointKey(queue.Topic, queue.Group, queue.QueueId, offset, 0), [], 0);
-        var reviveQueue = log.QueueOf(queue.Topic, queue.Group, queue.QueueId);
-        if (!log.Write(reset, reviveQueue).IsOk) return false;
-        metrics.Settled(queue.Topic, queue.Group, PopMetrics.CheckPoint, reviveQueue);
-        foreach (var checkPoint in _state.Reset(queue, offset)) TryFinish(checkPoint.Key, OffsetsLeft(checkPoint));
+        if (!_state.Record(log, reset, []).IsOk) return false;
+        metrics.Settled(queue.Topic, queue.Group, PopMetrics.CheckPoint, log.QueueOf(queue.Topic, queue.Group, queue.QueueId));
+        foreach (var checkPoint in _state.Outstanding(queue)) TryFinish(checkPoint.Key, OffsetsLeft(checkPoint));
         return true;
-    }
-
-    private bool TryAdd(
-        CheckPointKey key, long[] messages, long invisibleTime, long next, out AppendResult written, bool isPutOff = false)
-    {
-        var reviveQueue = log.QueueOf(key.Topic, key.Group, key.QueueId);
-        AppendResult record = default;
-        var isAdded = _state.TryAdd(
-            () =>
-            {
-                var from = next < 0 ? _state.Queue(key.Topic, key.Group, key.QueueId).Next : 0;
-                record = log.Write(Body(key, messages, invisibleTime) with { Next = from, IsPutOff = isPutOff }, reviveQueue);
-                return record.IsOk
-                    ? new CheckPoint(key, messages, invisibleTime, reviveQueue, record.QueueOffset, isPutOff) { IsChanged = next < 0 }
-                    : null;
-            },
-            (before, _) => Math.Max(before, next)
-        );
-        written = record;
-        return isAdded;
     }
 
     private PopCheckPointBody Body(CheckPointKey key, long[] messages, long invisibleTime) => new()

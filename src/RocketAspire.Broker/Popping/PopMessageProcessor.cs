@@ -60,9 +60,16 @@ internal sealed class PopMessageProcessor(
         HeldPop.NoteBirth(request, time);
         if (!RequestHeader.TryRead<PopMessageRequestHeader>(request.ExtFields, out var header, out var problem))
             return request.CreateResponse(ResponseCode.SystemError, problem);
-        if (Check(connection, header, out var topic, out var filter) is { } refusal)
-            return request.CreateResponse(refusal.Code, refusal.Remark);
-        var batch = reader.Pop(header, topic, filter);
+        TopicConfig topic;
+        IQueueFilter? filter;
+        PopBatch batch;
+        using (check.BeginUse())
+        {
+            if (Check(connection, header, out topic, out filter) is { } refusal)
+                return request.CreateResponse(refusal.Code, refusal.Remark);
+            batch = reader.Pop(header, topic, filter);
+        }
+
         if (await commit.WaitAsync(batch.Written, cancellationToken).ConfigureAwait(false) is { } late)
             return request.CreateResponse(late.Code, late.Remark);
         var (counters, _, events) = measurements;

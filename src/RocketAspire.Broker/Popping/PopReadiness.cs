@@ -45,14 +45,28 @@ internal sealed class PopReadiness(
         }
     }
 
-    /// <summary>Call it after the last message was revived.</summary>
-    public void Stop()
+    /// <summary>Loads the ledger before a request sets or removes offsets, because only a loaded ledger notices a reset.</summary>
+    public void Load()
     {
-        if (role is not null) role.LeadEnded -= OnLeadEnded;
+        if (Volatile.Read(ref _loaded) || !writes.AcceptsWrites(out _)) return;
+        store.CatchUp();
+        WhyNotReady();
+    }
+
+    /// <inheritdoc cref="PopLedger.CommitOffsets"/>
+    public void CommitOffsets()
+    {
         lock (_gate)
         {
             if (_loaded) ledger.CommitOffsets();
         }
+    }
+
+    /// <summary>Call it after the last message was revived.</summary>
+    public void Stop()
+    {
+        if (role is not null) role.LeadEnded -= OnLeadEnded;
+        CommitOffsets();
     }
 
     private void OnLeadEnded()

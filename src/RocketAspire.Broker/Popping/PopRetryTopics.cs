@@ -23,13 +23,13 @@ internal sealed class PopRetryTopics(ReplicatedTables tables, LiveOptions liveOp
         // A group may pop the retry topic of pulling clients. Its messages return to it, as at Apache's brokers.
         if (normal == from && PopTopics.IsRetry(from)) return from;
         var isV2 = normal == from ? liveOptions.Current.Pop.EnableRetryTopicV2 : PopTopics.IsRetryV2(from);
-        return PopTopics.Retry(normal, group, isV2 || IsContested(PopTopics.Retry(normal, group, v2: false), group));
+        return PopTopics.StoredRetry(normal, group, isV2 || IsContested(PopTopics.StoredRetry(normal, group, v2: false), group));
     }
 
     /// <summary>The topics that can hold the group's retries. They need not exist.</summary>
     public string[] ToRead(string topic, string group)
     {
-        var (older, newer) = (PopTopics.Retry(topic, group, v2: false), PopTopics.Retry(topic, group, v2: true));
+        var (older, newer) = (PopTopics.StoredRetry(topic, group, v2: false), PopTopics.StoredRetry(topic, group, v2: true));
         if (liveOptions.Current.Pop is { EnableRetryTopicV2: true, RetrieveMessageFromPopRetryTopicV1: false }) return [newer];
         var isOwn = tables.Topics.Find(older) is null
             || HasOffset(tables.ConsumerOffsets, older, group)

@@ -13,16 +13,20 @@ internal sealed class PopRetryWriter(
     LiveOptions liveOptions, BrokerAddress address)
 {
     /// <summary>Null when there is nothing to be written: the message, its topic or its group is gone.</summary>
-    public AppendResult? Write(CheckPoint checkPoint, long message, out bool awaitsRepair)
+    /// <param name="mustWait">The message awaits its repair, or a deletion is under way.</param>
+    public AppendResult? Write(CheckPoint checkPoint, long message, out bool mustWait)
     {
-        awaitsRepair = false;
+        using var use = tables.Topics.Uses.Begin();
         var key = checkPoint.Key;
         var normal = PopTopics.Normal(key.Topic, key.Group);
-        if (tables.Topics.Find(normal) is null || tables.Groups.Find(key.Group) is null) return null;
-        var read = store.ReadQueue(key.Topic, key.QueueId, message, 1, int.MaxValue, null);
-        awaitsRepair = read.Status == QueueReadStatus.Damaged;
-        if (read.Count == 0 || MessageRecordCodec.DecodeAll(read.Body) is not [var record] || record.QueueOffset != message) return null;
         var topic = retryTopics.ToWrite(key.Topic, key.Group);
+        mustWait = tables.Topics.IsBeingDeleted(topic);
+        // A group that was deleted without its offsets may come back, and then needs its retries.
+        var isWanted = tables.Groups.Peek(key.Group) is not null || tables.ConsumerOffsets.Query(key.Group, key.Topic, key.QueueId) >= 0;
+        if (mustWait || !isWanted || tables.Topics.Find(normal) is null) return null;
+        var read = store.ReadQueue(key.Topic, key.QueueId, message, 1, int.MaxValue, null);
+        mustWait = read.Status == QueueReadStatus.Damaged;
+        if (read.Count == 0 || MessageRecordCodec.DecodeAll(read.Body) is not [var record] || record.QueueOffset != message) return null;
         var result = writer.AppendNow(ToRetry(record, topic, RetryQueue(topic, normal, key), checkPoint));
         metrics.Retried(key.Topic, key.Group, result.Status);
         return result;

@@ -49,9 +49,9 @@ internal sealed class PopReviver(
             var done = new List<long>(messages.Count);
             foreach (var message in messages)
             {
-                var result = retries.Write(due, message, out var awaitsRepair);
+                var result = retries.Write(due, message, out var mustWait);
                 // It stays due, and the others go on.
-                if (awaitsRepair) continue;
+                if (mustWait) continue;
                 if (result is { } written)
                 {
                     if (IsRefusedForGood(due, message, written.Status)) continue;

@@ -61,8 +61,10 @@ internal sealed class PopService : IAsyncDisposable
         Positions = new PopPositions(_ledger, tables.ConsumerOffsets, store, liveOptions);
         var queues = new PopQueueReader(_ledger, Orders, Positions, store, liveOptions, address);
         Reader = new PopReader(queues, RetryTopics, tables.Topics, tables.Groups, liveOptions, time);
-        Acks = new PopAcks(_ledger, Orders, HeldPops, tables.ConsumerOffsets, store, time);
+        Acks = new PopAcks(_ledger, Orders, HeldPops, tables.ConsumerOffsets, store, writer.Deleted, time);
         tables.ConsumerOffsets.WasReset += Acks.OnReset;
+        tables.ConsumerOffsets.Resetting += _readiness.Load;
+        tables.ConsumerOffsets.GroupRemoved += ForgetGroup;
         // At once: messages in hand would block the ordered queues of a new topic of that name.
         tables.Topics.Changed += ForgetDeleted;
         Queues = new TopicQueues(client, tables.Topics, address, liveOptions, time);
@@ -125,6 +127,13 @@ internal sealed class PopService : IAsyncDisposable
     {
         HeldPops.RemoveConnection(connection);
         HeldNotifications.RemoveConnection(connection);
+    }
+
+    /// <summary>Runs before the deletion's answer, so that neither a late acknowledgement nor a replay brings the progress back.</summary>
+    private void ForgetGroup(string group)
+    {
+        Orders.Clean((_, other) => other != group);
+        _readiness.CommitOffsets();
     }
 
     public async ValueTask DisposeAsync()

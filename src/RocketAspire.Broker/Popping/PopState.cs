@@ -1,3 +1,6 @@
+using RocketAspire.Protocol.Bodies;
+using RocketAspire.Store;
+
 namespace RocketAspire.Broker.Popping;
 
 /// <summary>The in-flight popped messages, in memory. <see cref="PopLedger"/> builds this state from the revive log.</summary>
@@ -79,25 +82,39 @@ internal sealed class PopState
     }
 
     /// <summary>
-    /// Adds the check point that the function writes, unless the write fails. Meanwhile the revive log doesn't count as finished.
+    /// Applies a check point of the revive log. The running broker and the replay both call it, so that both reach the same state. Each
+    /// record says where the group continues, because a replay may begin at any record.
     /// </summary>
-    /// <param name="write">Null when it failed.</param>
-    /// <param name="next">Computes the queue's next offset from the previous one.</param>
-    public bool TryAdd(Func<CheckPoint?> write, Func<long, CheckPoint, long> next)
+    /// <param name="body">Without messages it is a reset to its start offset.</param>
+    /// <param name="messages">The places of its messages, ascending.</param>
+    public void Apply(PopCheckPointBody body, long[] messages, int reviveQueue, long reviveOffset)
     {
         lock (_gate)
         {
-            if (write() is not { } checkPoint) return false;
-            Add(checkPoint, next);
-            return true;
+            var queue = QueueLocked(body.Topic, body.Group, body.QueueId);
+            queue.Next = messages.Length == 0 ? body.StartOffset : body.IsChange ? body.Next : messages[^1] + 1;
+            WroteLocked(reviveQueue, reviveOffset);
+            if (messages.Length == 0) return;
+            var key = new CheckPointKey(body.Topic, body.Group, body.QueueId, body.StartOffset, body.PopTime);
+            Add(queue, new(key, messages, body.InvisibleTime, reviveQueue, reviveOffset, body.IsPutOff) { IsChanged = body.IsChange });
         }
     }
 
-    /// <summary>Adds one that the log holds already.</summary>
-    /// <param name="atLeast">The group continues at this offset or after the check point's messages, whichever is later.</param>
-    public void Restore(CheckPoint checkPoint, long atLeast)
+    /// <summary>Writes a check point and applies it, unless the write fails. Meanwhile the revive log doesn't count as finished.</summary>
+    public AppendResult Record(ReviveLog log, PopCheckPointBody body, long[] messages)
     {
-        lock (_gate) Add(checkPoint, (next, added) => Math.Max(Math.Max(next, atLeast), added.LastOffset + 1));
+        var reviveQueue = log.QueueOf(body.Topic, body.Group, body.QueueId);
+        lock (_gate)
+        {
+            var written = log.Write(body, reviveQueue);
+            if (written.IsOk) Apply(body, messages, reviveQueue, written.QueueOffset);
+            return written;
+        }
+    }
+
+    public bool Has(CheckPointKey key)
+    {
+        lock (_gate) return _checkPoints.ContainsKey(key);
     }
 
     public void SetNext(PopQueue queue, long next)
@@ -105,10 +122,10 @@ internal sealed class PopState
         lock (_gate) queue.Next = next;
     }
 
-    /// <summary>The queues in which a group has popped.</summary>
+    /// <summary>The queues in which a group has popped or has hidden a message.</summary>
     public List<PopQueue> Popped()
     {
-        lock (_gate) return [.. _queues.Values.Where(static queue => queue.Next >= 0)];
+        lock (_gate) return [.. _queues.Values.Where(static queue => queue.Next >= 0 || queue.HasOutstanding)];
     }
 
     /// <summary>Whether the group has popped beyond the offset, or has invisible messages in the queue.</summary>
@@ -117,14 +134,10 @@ internal sealed class PopState
         lock (_gate) return queue.Next > offset || queue.InFlight > 0;
     }
 
-    /// <summary>Moves the group to the offset, and returns the queue's check points that were open until now.</summary>
-    public List<CheckPoint> Reset(PopQueue queue, long offset)
+    /// <summary>The queue's check points that are not done.</summary>
+    public List<CheckPoint> Outstanding(PopQueue queue)
     {
-        lock (_gate)
-        {
-            queue.Next = offset;
-            return [.. queue.Outstanding];
-        }
+        lock (_gate) return [.. queue.Outstanding];
     }
 
     /// <summary>Those of the messages that are invisible by that check point.</summary>
@@ -216,17 +229,14 @@ internal sealed class PopState
         return _queues[(topic, group, queueId)] = new PopQueue(topic, group, queueId);
     }
 
-    private void Add(CheckPoint checkPoint, Func<long, CheckPoint, long> next)
+    private void Add(PopQueue queue, CheckPoint checkPoint)
     {
         // Two pops of one place in one millisecond have the same receipt: an acknowledgement then counts for the later one.
         if (_checkPoints.Remove(checkPoint.Key, out var before)) Remove(before);
         _checkPoints[checkPoint.Key] = checkPoint;
-        var queue = QueueLocked(checkPoint.Key.Topic, checkPoint.Key.Group, checkPoint.Key.QueueId);
         queue.Add(checkPoint);
-        queue.Next = next(queue.Next, checkPoint);
         if (!_needed.TryGetValue(checkPoint.ReviveQueue, out var needed)) _needed[checkPoint.ReviveQueue] = needed = [];
         needed.Add(checkPoint.ReviveOffset);
-        WroteLocked(checkPoint.ReviveQueue, checkPoint.ReviveOffset);
         _due.Enqueue(checkPoint, checkPoint.ReviveTime);
     }
 

@@ -72,7 +72,8 @@ internal sealed class ReviveReplay(ReviveLog log, DeletedTopics deleted, Message
             if (tag == PopCheckPointBody.Tag)
             {
                 var body = PopCheckPointBody.Decode(record.Body.Span);
-                if (!deleted.WasDeletedAfter(body.Topic, record.PhysicalOffset)) Apply(state, body, reviveQueue, record.QueueOffset);
+                if (!deleted.WasDeletedAfter(body.Topic, record.PhysicalOffset))
+                    state.Apply(body, MessagesOf(body), reviveQueue, record.QueueOffset);
                 return true;
             }
 
@@ -87,19 +88,6 @@ internal sealed class ReviveReplay(ReviveLog log, DeletedTopics deleted, Message
         }
     }
 
-    private static void Apply(PopState state, PopCheckPointBody body, int reviveQueue, long reviveOffset)
-    {
-        if (body.Count == 0)
-        {
-            state.SetNext(state.Queue(body.Topic, body.Group, body.QueueId), body.StartOffset);
-            return;
-        }
-
-        var messages = body.Offsets.Count > 0
-            ? body.Offsets.Select(offset => body.StartOffset + offset)
-            : Enumerable.Range(0, body.Count).Select(i => body.StartOffset + i);
-        var key = new CheckPointKey(body.Topic, body.Group, body.QueueId, body.StartOffset, body.PopTime);
-        state.Restore(
-            new CheckPoint(key, [.. messages.Order()], body.InvisibleTime, reviveQueue, reviveOffset, body.IsPutOff), body.Next);
-    }
+    private static long[] MessagesOf(PopCheckPointBody body) =>
+        [.. (body.Offsets.Count > 0 ? body.Offsets : Enumerable.Range(0, body.Count)).Select(offset => body.StartOffset + offset).Order()];
 }

@@ -41,6 +41,12 @@ public sealed class ConsumerOffsetTable : ILoggedTable
     /// <summary>A request has set an offset with <see cref="Reset"/>: group, topic, queue and offset.</summary>
     internal event Action<string, string, int, long>? WasReset;
 
+    /// <summary>A request is about to set an offset with <see cref="Reset"/>, or to remove those of a topic or a group.</summary>
+    internal event Action? Resetting;
+
+    /// <summary>The offsets of this group were removed.</summary>
+    internal event Action<string>? GroupRemoved;
+
     /// <summary>Grows when offsets were removed or taken from another node, so that any of them may have moved back.</summary>
     internal long Rewrites => Volatile.Read(ref _rewrites);
 
@@ -64,6 +70,7 @@ public sealed class ConsumerOffsetTable : ILoggedTable
     /// <summary>Like <see cref="Commit"/>, but a group that pops also returns to an unchanged offset: it may have popped more.</summary>
     internal bool Reset(string group, string topic, int queueId, long offset)
     {
+        Resetting?.Invoke();
         if (!Write(group, topic, queueId, offset, Writer.Operator)) return false;
         WasReset?.Invoke(group, topic, queueId, offset);
         return true;
@@ -120,9 +127,18 @@ public sealed class ConsumerOffsetTable : ILoggedTable
     public SortedDictionary<int, long> Offsets(string group, string topic) =>
         _offsets.TryGetValue((topic, group), out var queues) ? new(queues) : [];
 
-    public void RemoveGroup(string group) => Remove(key => key.Group == group);
+    public void RemoveGroup(string group)
+    {
+        Resetting?.Invoke();
+        Remove(key => key.Group == group);
+        GroupRemoved?.Invoke(group);
+    }
 
-    public void RemoveTopic(string topic) => Remove(key => key.Topic == topic);
+    public void RemoveTopic(string topic)
+    {
+        Resetting?.Invoke();
+        Remove(key => key.Topic == topic);
+    }
 
     /// <summary>Removes all groups' progress in the topics that match.</summary>
     public void RemoveTopics(Func<string, bool> matches) => Remove(key => matches(key.Topic));

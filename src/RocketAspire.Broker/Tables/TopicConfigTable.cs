@@ -17,6 +17,12 @@ public sealed class TopicConfigTable : ConfigTable<TopicConfig>
     private readonly HashSet<string> _ownSystemTopics = new(StringComparer.Ordinal);
     private readonly LiveOptions _liveOptions;
 
+    // Under the lock: the names that no request may create, each with the end of its deletion.
+    private readonly Dictionary<string, TaskCompletionSource> _deletions = new(StringComparer.Ordinal);
+
+    // Under the lock: deletions whose requests have failed, each with the test of whether its queues are still to go.
+    private readonly Dictionary<string, Func<bool>> _unfinished = new(StringComparer.Ordinal);
+
     public TopicConfigTable(LiveOptions liveOptions, TimeProvider time)
         : base(time)
     {
@@ -26,6 +32,8 @@ public sealed class TopicConfigTable : ConfigTable<TopicConfig>
 
     public override string FileName => "topics.json";
 
+    internal TopicUses Uses { get; } = new();
+
     /// <summary>A topic that belongs to RocketMQ or to this broker itself: never created, changed or deleted by request.</summary>
     public bool IsSystem(string topic) => TopicNames.IsSystem(topic) || _ownSystemTopics.Contains(topic);
 
@@ -34,6 +42,40 @@ public sealed class TopicConfigTable : ConfigTable<TopicConfig>
 
     public TopicConfig? Find(string topic) => Get(topic);
 
+    /// <summary>Keeps the name from being created until <see cref="EndDeletion"/>. False when another deletion has it.</summary>
+    internal bool TryBeginDeletion(string topic)
+    {
+        lock (Gate) return _deletions.TryAdd(topic, new(TaskCreationOptions.RunContinuationsAsynchronously));
+    }
+
+    /// <param name="isUnfinished">The name stays reserved for as long as this returns true.</param>
+    internal void EndDeletion(string topic, Func<bool>? isUnfinished)
+    {
+        // Subscribers forget what requests have noted about the topic since its removal.
+        RaiseChanged(mayWait: true);
+        lock (Gate)
+        {
+            if (isUnfinished is not null) _unfinished[topic] = isUnfinished;
+            if (_deletions.Remove(topic, out var ended)) ended.SetResult();
+        }
+    }
+
+    internal bool IsBeingDeleted(string topic)
+    {
+        lock (Gate)
+        {
+            if (_unfinished.TryGetValue(topic, out var isUnfinished) && isUnfinished()) return true;
+            _unfinished.Remove(topic);
+            return _deletions.ContainsKey(topic);
+        }
+    }
+
+    /// <summary>Completes when the deletion that runs now has ended.</summary>
+    internal Task DeletionOf(string topic)
+    {
+        lock (Gate) return _deletions.GetValueOrDefault(topic)?.Task ?? Task.CompletedTask;
+    }
+
     /// <summary>
     /// Creates a topic as a send to an unknown one does: from the template's permissions, with the smaller of both queue counts. Null when
     /// the template or the limit doesn't allow it, or no changes are taken here.
@@ -41,7 +83,7 @@ public sealed class TopicConfigTable : ConfigTable<TopicConfig>
     public TopicConfig? CreateFromTemplate(string topic, string template, int clientQueueNums, int topicSysFlag) =>
         CreateFromTemplate(topic, template, clientQueueNums, topicSysFlag, out _);
 
-    /// <summary>As the other; <paramref name="full"/> is the reason when only the limit is in the way.</summary>
+    /// <summary>As the other; <paramref name="full"/> is the reason when only the limit or a deletion is in the way.</summary>
     internal TopicConfig? CreateFromTemplate(string topic, string template, int clientQueueNums, int topicSysFlag, out string? full)
     {
         TopicConfig created;
@@ -52,7 +94,7 @@ public sealed class TopicConfigTable : ConfigTable<TopicConfig>
             if (IsClosed || Get(template) is not { } config) return null;
             if (template == TopicNames.SystemDefault && !_liveOptions.Current.AutoCreateTopicEnable) return null;
             if ((config.Perm & PermName.Inherit) == 0) return null;
-            full = WhyFull([topic]);
+            full = WhyBeingDeleted(topic) ?? WhyFull([topic]);
             if (full is not null) return null;
             var queues = Math.Max(0, Math.Min(clientQueueNums, config.WriteQueueNums));
             created = new TopicConfig
@@ -72,8 +114,8 @@ public sealed class TopicConfigTable : ConfigTable<TopicConfig>
     }
 
     /// <summary>
-    /// The topic, created with these numbers if it doesn't exist; for retry and dead letter topics. A node that accepts no changes returns
-    /// what it would have created.
+    /// The topic, created with these numbers if it doesn't exist; for retry and dead letter topics. A node that accepts no changes, or is
+    /// deleting that topic, returns what it would have created.
     /// </summary>
     public TopicConfig GetOrCreate(string topic, int queueNums, int perm, int topicSysFlag) =>
         GetOrCreate(topic, queueNums, perm, topicSysFlag, mayWait: false);
@@ -94,7 +136,7 @@ public sealed class TopicConfigTable : ConfigTable<TopicConfig>
                 Perm = perm,
                 TopicSysFlag = topicSysFlag,
             };
-            if (IsClosed) return created;
+            if (IsClosed || IsBeingDeleted(topic)) return created;
             Store(created);
         }
 
@@ -105,7 +147,7 @@ public sealed class TopicConfigTable : ConfigTable<TopicConfig>
     /// <summary>Creates or replaces, all in one change and beyond the limit too; nothing where no changes are taken.</summary>
     public void Put(params ReadOnlySpan<TopicConfig> configs) => Put([.. configs], isLimited: false);
 
-    /// <summary>As <see cref="Put(ReadOnlySpan{TopicConfig})"/>, for a client: null, or why the limit allows none of them.</summary>
+    /// <summary>As <see cref="Put(ReadOnlySpan{TopicConfig})"/>, for a client: null, or why none of them is allowed.</summary>
     internal string? PutWithinLimit(IReadOnlyList<TopicConfig> configs) => Put(configs, isLimited: true);
 
     /// <summary>Marks the topics that the name servers list as ordered. Others may be ordered by their own settings.</summary>
@@ -184,6 +226,7 @@ public sealed class TopicConfigTable : ConfigTable<TopicConfig>
         lock (Gate)
         {
             if (IsClosed) return null;
+            if (configs.Select(config => WhyBeingDeleted(config.TopicName)).OfType<string>().FirstOrDefault() is { } busy) return busy;
             if (isLimited && WhyFull(configs.Select(static config => config.TopicName)) is { } full) return full;
             foreach (var config in configs) Set(config.TopicName, config);
             MoveOn();
@@ -192,6 +235,9 @@ public sealed class TopicConfigTable : ConfigTable<TopicConfig>
         RaiseChanged();
         return null;
     }
+
+    private string? WhyBeingDeleted(string topic) =>
+        IsBeingDeleted(topic) ? $"the topic {topic} is being deleted: try again when the deletion has ended" : null;
 
     private string? WhyFull(IEnumerable<string> names) =>
         _liveOptions.Current.Limits.MaxTopicNum is var limit && !HasRoomFor(names, limit)

@@ -236,13 +236,10 @@ public sealed class TimerMessageService : IAsyncDisposable
             // A recall applies to its whole second, so such a second is recorded in one piece.
             var part = takenBack.Count > 0 ? messages.Count - i : Math.Min(ProgressEvery, messages.Count - i);
             var done = _delivery.Deliver(messages, i, part, takenBack);
-            if (
-                done > 0
-                && _wheel.Delivered(due, messages[i + done - 1].Offset, done, i + done == messages.Count) is { } progress
-                && (done == part || takenBack.Count == 0)
-            )
+            if (done > 0)
             {
-                _progress.Write(progress);
+                var progress = _wheel.Delivered(due, messages[i + done - 1].Offset, done);
+                if (done == part || takenBack.Count == 0) _progress.Write(progress);
             }
 
             i += done;

@@ -36,7 +36,8 @@ internal sealed class TimerProgressLog(
             var read = store.ReadQueue(TopicNames.TimerProgress, 0, at, 1, maxBytes: 1, null);
             foreach (var record in MessageRecordCodec.DecodeAll(read.Body))
             {
-                if (TimerProgress.Decode(record.Body.Span) is { } progress) return progress.Due < handedOver.Due ? handedOver : progress;
+                if (TimerProgress.Decode(record.Body.Span) is { } progress)
+                    return progress.Due < handedOver.Due && progress.Seen <= handedOver.Seen ? handedOver : progress;
             }
         }
 

@@ -114,20 +114,13 @@ internal sealed class TimerWheel
         foreach (var message in messages) Enqueue(message.Offset, due | (message.TakesBack ? 1L : 0L));
     }
 
-    /// <summary>
-    /// Notes that messages were delivered or recalled. Returns the progress to record, or null when no offset can express it yet.
-    /// </summary>
+    /// <summary>Notes that messages were delivered or recalled, and returns the progress to record.</summary>
     /// <param name="due">When they were due.</param>
     /// <param name="offset">Place of the last one.</param>
-    /// <param name="isLast">Whether nothing is left of what was taken for that time.</param>
-    public TimerProgress? Delivered(long due, long offset, int count, bool isLast)
+    public TimerProgress Delivered(long due, long offset, int count)
     {
         _waiting -= count;
-        if (due > _done.Due || (due == _done.Due && offset > _done.Offset)) return _done = new(due, offset, Next, Low);
-
-        // These arrived after a later second was delivered. Progress is recorded only when no other such message waits.
-        if (!isLast || NextDue < _done.Due) return null;
-        return _done = _done with { Seen = Next, Low = Low };
+        return _done = _done.Then(new(due, offset, Next, Low));
     }
 
     /// <summary>Counts a message that is due within the next day and not before a time.</summary>

@@ -59,6 +59,7 @@ internal sealed class TopicChanges(
                 );
             }
 
+            await remover.WaitAsync(config.TopicName, cancellationToken).ConfigureAwait(false);
             if (ChangeAttributes(config, out var changed) is { } wrong) return wrong;
             configs[i] = changed;
         }

@@ -10,25 +10,55 @@ using RocketAspire.Store;
 namespace RocketAspire.Broker.Topics;
 
 /// <summary>Removes a topic with its offsets, its queues and the retry topics of the groups that pop it.</summary>
+/// <remarks>
+/// No request can create the topic again until its old queues are gone. A new topic would otherwise read them, and keep that progress.
+/// </remarks>
 internal sealed class TopicRemover(
     ReplicatedTables tables, TableCommits commits, MessageStore store, MessageWriter writer, IReplicatedWrites writes,
-    LiveOptions liveOptions)
+    LiveOptions liveOptions, TimeProvider time)
 {
     // Covers the confirmation of the record and the deletion of one folder for each queue.
     private static readonly TimeSpan DeletionWait = TimeSpan.FromSeconds(5);
 
+    /// <summary>Waits some seconds for the end of a deletion of this topic, if one runs.</summary>
+    public async ValueTask WaitAsync(string topic, CancellationToken cancellationToken) =>
+        await tables.Topics.DeletionOf(topic).WaitAsync(DeletionWait, time, cancellationToken)
+            .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+
+    /// <summary>Takes each step also when the topic is unknown, because an earlier request may have ended after any of them.</summary>
     public async ValueTask<Refusal?> RemoveAsync(string topic, CancellationToken cancellationToken)
     {
-        // A new topic of that name would otherwise deliver the old one's retries. They are listed first, since the offsets that name them
-        // go with the topic.
-        var popRetries = PopRetriesOf(topic);
-        if (await DeleteOneAsync(topic, cancellationToken).ConfigureAwait(false) is { } remains) return remains;
-        foreach (var retry in popRetries)
+        await WaitAsync(topic, cancellationToken).ConfigureAwait(false);
+        if (commits.Topics.Begin(out var ticket) is { } notHere) return notHere;
+        if (commits.ConsumerOffsets.Begin(out var offsetsTicket) is { } offsetsNotHere) return offsetsNotHere;
+        // A master that waits for its slave may yet get the topic's messages back.
+        if (!writes.AcceptsWrites(out var reason)) return new(ResponseCode.ServiceNotAvailable, reason);
+        if (!tables.Topics.TryBeginDeletion(topic))
+            return new(ResponseCode.SystemError, $"an earlier deletion of the topic {topic} has not ended: try again");
+        AppendResult? record = null;
+        try
         {
-            if (await DeleteOneAsync(retry, cancellationToken).ConfigureAwait(false) is { } retryRemains) return retryRemains;
-        }
+            tables.Topics.Remove(topic);
+            await tables.Topics.Uses.DrainAsync().ConfigureAwait(false);
+            if (await commits.Topics.CommitAsync(ticket).ConfigureAwait(false) is { } failed) return failed;
+            // A new topic of that name would otherwise deliver the old one's retries. The offsets that name them go with the topic.
+            var popRetries = PopRetriesOf(topic);
+            if (await RemoveOffsetsAsync(topic, offsetsTicket).ConfigureAwait(false) is { } offsetsFailed) return offsetsFailed;
+            // The note comes first: behind it, no waiting message reaches the topic's queues any more.
+            record = writer.Deleted.Note(topic) is { IsOk: false } refused ? refused : store.Deletion.Begin(topic);
+            if (await CompleteAsync(topic, record.Value, cancellationToken).ConfigureAwait(false) is { } queuesFailed) return queuesFailed;
+            foreach (var retry in popRetries)
+            {
+                if (await RemoveAsync(retry, cancellationToken).ConfigureAwait(false) is { } retryRemains) return retryRemains;
+            }
 
-        return null;
+            // A ledger that was loaded before the note has restored the old progress.
+            return await RemoveOffsetsAsync(topic, offsetsTicket).ConfigureAwait(false);
+        }
+        finally
+        {
+            tables.Topics.EndDeletion(topic, IsPending(record) ? () => IsPending(record) : null);
+        }
     }
 
     /// <summary>Also those that an earlier request left, after it had removed the offsets that name the topic's groups.</summary>
@@ -39,7 +69,7 @@ internal sealed class TopicRemover(
         var retries = new List<string>();
         foreach (var group in readers.Union(tables.Groups.Names))
         {
-            var (older, newer) = (PopTopics.Retry(topic, group, v2: false), PopTopics.Retry(topic, group, v2: true));
+            var (older, newer) = (PopTopics.StoredRetry(topic, group, v2: false), PopTopics.StoredRetry(topic, group, v2: true));
             retries.Add(newer);
             // A topic of the older name stays when it holds the retries of another group.
             var isOwn = readers.Contains(group) || offsets.Query(group, older, 0) >= 0 || tables.Topics.Find(older) is null;
@@ -50,22 +80,11 @@ internal sealed class TopicRemover(
         return retries.FindAll(retry => tables.Topics.Find(retry) is not null || stored.Contains(retry));
     }
 
-    /// <summary>Takes each step also when the topic is unknown, because an earlier request may have ended after any of them.</summary>
-    private async ValueTask<Refusal?> DeleteOneAsync(string topic, CancellationToken cancellationToken)
-    {
-        if (commits.Topics.Begin(out var ticket) is { } notHere) return notHere;
-        if (commits.ConsumerOffsets.Begin(out var offsetsTicket) is { } offsetsNotHere) return offsetsNotHere;
-        // A master that waits for its slave may yet get the topic's messages back.
-        if (!writes.AcceptsWrites(out var reason)) return new(ResponseCode.ServiceNotAvailable, reason);
-        tables.Topics.Remove(topic);
-        if (await commits.Topics.CommitAsync(ticket).ConfigureAwait(false) is { } failed) return failed;
-        if (await RemoveOffsetsAsync(topic, offsetsTicket).ConfigureAwait(false) is { } offsetsFailed) return offsetsFailed;
-
-        // The queues go after the topic, so that no send that found the topic can follow the deletion.
-        if (await DeleteQueuesAsync(topic, cancellationToken).ConfigureAwait(false) is { } queuesFailed) return queuesFailed;
-        // Pops may have noted progress meanwhile. In a topic that a producer has created again, the progress is the new topic's.
-        return tables.Topics.Find(topic) is null ? await RemoveOffsetsAsync(topic, offsetsTicket).ConfigureAwait(false) : null;
-    }
+    /// <summary>Whether the store may yet drop the topic's queues at this record. A later term has either applied or cut it.</summary>
+    private bool IsPending(AppendResult? record) =>
+        record is { IsOk: true } written
+        && store.DispatchedOffset < written.EndOffset
+        && !(store.Terms.Entries is [.., var last] && last.Term > written.Term && store.DispatchedOffset >= last.StartOffset);
 
     /// <summary>A topic of that name that comes later must not begin where this one was left.</summary>
     private ValueTask<Refusal?> RemoveOffsetsAsync(string topic, long ticket)
@@ -75,11 +94,8 @@ internal sealed class TopicRemover(
         return commits.ConsumerOffsets.CommitAsync(ticket);
     }
 
-    private async ValueTask<Refusal?> DeleteQueuesAsync(string topic, CancellationToken cancellationToken)
+    private async ValueTask<Refusal?> CompleteAsync(string topic, AppendResult record, CancellationToken cancellationToken)
     {
-        // The note comes first: behind it, no waiting message reaches the topic's queues any more.
-        var record = writer.Deleted.Note(topic);
-        if (record.IsOk) record = store.Deletion.Begin(topic);
         if (!record.IsOk) return new(ResponseCode.SystemError, $"the topic {topic} is deleted, its queues are not: {record.Status}");
         try
         {

@@ -39,7 +39,8 @@ internal static class SubscriptionBuilder
         from subscription in subscriptions
         where !PopTopics.IsRetry(subscription.Topic)
         from isV2 in (bool[])[false, true]
-        select new SubscriptionData { Topic = PopTopics.Retry(subscription.Topic, groupName, isV2), SubVersion = subscription.SubVersion };
+        let retries = PopTopics.StoredRetry(subscription.Topic, groupName, isV2)
+        select new SubscriptionData { Topic = retries, SubVersion = subscription.SubVersion };
 
     public static SubscriptionData Build(TopicSubscription subscription, string? ns, TimeProvider time)
     {

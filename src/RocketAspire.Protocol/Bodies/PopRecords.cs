@@ -31,10 +31,11 @@ public sealed record PopCheckPointBody
 
     public string BrokerName { get; init; } = "";
 
-    /// <summary>
-    /// Where the group goes on in the queue when that is further than after these messages, else 0. Ours: Apache's brokers pass it over.
-    /// </summary>
+    /// <summary>With <see cref="IsChange"/>: where the group continues, or -1. Ours: Apache's brokers pass it over.</summary>
     public long Next { get; init; }
+
+    /// <summary>It comes from a change of the invisible time, whose message says nothing about the group's position.</summary>
+    public bool IsChange { get; init; }
 
     /// <summary>The consumer only put them off: no try is counted. Ours too.</summary>
     public bool IsPutOff { get; init; }
@@ -52,7 +53,7 @@ public sealed record PopCheckPointBody
         json.EndArray();
         json.Property("it", InvisibleTime);
         json.Property("n", Count);
-        if (Next > 0) json.Property("next", Next);
+        if (IsChange || Next > 0) json.Property("next", Next);
         json.Property("pt", PopTime);
         if (IsPutOff) json.Property("putOff", true);
         json.Property("q", QueueId);
@@ -81,6 +82,7 @@ public sealed record PopCheckPointBody
             InvisibleTime = json["it"].AsInt64(),
             BrokerName = json["bn"].AsString() ?? "",
             Next = json["next"].AsInt64(),
+            IsChange = !json["next"].IsAbsent,
             IsPutOff = json["putOff"].AsBoolean(),
         };
     }

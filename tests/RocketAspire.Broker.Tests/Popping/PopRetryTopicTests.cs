@@ -67,6 +67,25 @@ public sealed class PopRetryTopicTests
         await GetsOnlyAsync(broker, "billing", "eu_Invoices");
     }
 
+    [Fact]
+    public async Task Groups_whose_names_are_too_long_for_a_retry_topic_get_their_own_retries()
+    {
+        await using var broker = await StartAsync();
+        string[] groups = ["1".PadLeft(TopicNames.MaxGroupLength, 'g'), "2".PadLeft(TopicNames.MaxGroupLength, 'g')];
+        await broker.SentAsync("Invoices", "again");
+        foreach (var group in groups)
+        {
+            await broker.PoppedAsync(PopHeader("Invoices", invisibleMs: 1, group: group), 1);
+            var retry = Assert.Single(await broker.PoppedAsync(PopHeader("Invoices", group: group), 1));
+            Assert.Equal(("Invoices", 1), (retry.Record.Topic, retry.Record.ReconsumeTimes));
+            await broker.AckedAsync(retry, group);
+        }
+
+        await Eventually.TrueAsync("no message is invisible", () => !broker.Node.Pending.Invisible.Any());
+        Assert.Equal(0, (await broker.InvokeAsync(RequestCode.DeleteTopicInBroker, new TopicRequestHeader("Invoices").ToExtFields())).Code);
+        Assert.DoesNotContain(broker.Node.Store.Queues, static queue => PopTopics.IsRetry(queue.Topic));
+    }
+
     private static async Task<TestBroker> StartAsync()
     {
         var broker = await PopTests.StartAsync();

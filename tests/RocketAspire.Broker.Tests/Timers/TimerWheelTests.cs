@@ -20,9 +20,9 @@ public sealed class TimerWheelTests
         Assert.Empty(wheel.TakeDue(1999, out _));
         Assert.Equal([new(1, false), new(3, false)], wheel.TakeDue(5000, out var due));
         Assert.Equal(2000, due);
-        Assert.Equal(new TimerProgress(2000, 3, 4, 0), wheel.Delivered(2000, 3, 2, true));
+        Assert.Equal(new TimerProgress(2000, 3, 4, 0), wheel.Delivered(2000, 3, 2));
         Assert.Equal([new(0, false), new(2, true)], wheel.TakeDue(5000, out due));
-        Assert.Equal(new TimerProgress(3000, 2, 4, 4), wheel.Delivered(3000, 2, 2, true));
+        Assert.Equal(new TimerProgress(3000, 2, 4, 4), wheel.Delivered(3000, 2, 2));
         Assert.Equal((0L, long.MaxValue), (wheel.Waiting, wheel.NextDue));
     }
 
@@ -49,13 +49,29 @@ public sealed class TimerWheelTests
         wheel.Add(0, 9000);
         wheel.Add(1, 5000);
         wheel.TakeDue(5000, out _);
-        wheel.Delivered(5000, 1, 1, true);
+        wheel.Delivered(5000, 1, 1);
         wheel.Add(2, 3000);
         wheel.Add(3, 4000);
         wheel.TakeDue(5000, out var due);
-        Assert.Null(wheel.Delivered(due, 2, 1, true));
+        Assert.Equal([false, true, true, false], Covered(wheel.Delivered(due, 2, 1), 9000, 5000, 3000, 4000));
         wheel.TakeDue(5000, out due);
-        Assert.Equal(new TimerProgress(5000, 1, 4, 0), wheel.Delivered(due, 3, 1, true));
+        Assert.Equal([false, true, true, true], Covered(wheel.Delivered(due, 3, 1), 9000, 5000, 3000, 4000));
+    }
+
+    [Fact]
+    public void Progress_from_before_the_clock_was_set_back_does_not_cover_later_messages()
+    {
+        var wheel = new TimerWheel();
+        wheel.Reset(TimerProgress.None, 0, 24 * Hour);
+        wheel.Add(0, 48 * Hour);
+        wheel.Add(1, 24 * Hour);
+        wheel.TakeDue(24 * Hour, out _);
+        wheel.Reset(wheel.Delivered(24 * Hour, 1, 1), 0, 0);
+        long[] dues = [48 * Hour, 24 * Hour, 2 * Hour, 1000];
+        for (var offset = 0; offset < dues.Length; offset++) wheel.Add(offset, dues[offset]);
+
+        Assert.Equal([new(3, false)], wheel.TakeDue(1000, out _));
+        Assert.Equal([false, true, false, true], Covered(wheel.Delivered(1000, 3, 1), dues));
     }
 
     [Fact]
@@ -80,7 +96,7 @@ public sealed class TimerWheelTests
         for (var offset = 0; offset < dues.Length; offset++) wheel.Add(offset, dues[offset]);
         Assert.Equal((4L, 0L), (wheel.Waiting, wheel.Low));
         wheel.TakeDue(1000, out _);
-        wheel.Delivered(1000, 1, 1, true);
+        wheel.Delivered(1000, 1, 1);
         Assert.Equal(long.MaxValue, wheel.NextDue);
 
         var now = Hour + (Hour / 2);
@@ -90,9 +106,9 @@ public sealed class TimerWheelTests
         wheel.EndWindow(0);
         Assert.False(wheel.NeedsWindow(now));
         Assert.Equal([new(0, false)], wheel.TakeDue(3 * Hour, out _));
-        wheel.Delivered(2 * Hour, 0, 1, true);
+        wheel.Delivered(2 * Hour, 0, 1);
         Assert.Equal([new(2, false)], wheel.TakeDue(3 * Hour, out _));
-        Assert.Equal(new TimerProgress((2 * Hour) + 500, 2, 4, 0), wheel.Delivered((2 * Hour) + 500, 2, 1, true));
+        Assert.Equal(new TimerProgress((2 * Hour) + 500, 2, 4, 0), wheel.Delivered((2 * Hour) + 500, 2, 1));
         Assert.Equal(1, wheel.Waiting);
     }
 
@@ -103,7 +119,7 @@ public sealed class TimerWheelTests
         wheel.Reset(TimerProgress.None, 0, 0);
         for (var offset = 0; offset < 3; offset++) wheel.Add(offset, 1000 | (offset == 1 ? 1 : 0));
         var taken = wheel.TakeDue(1000, out var due);
-        wheel.Delivered(due, 0, 1, true);
+        wheel.Delivered(due, 0, 1);
         wheel.PutBack(due, taken[1..]);
         Assert.Equal([new(1, true), new(2, false)], wheel.TakeDue(1000, out _));
     }
@@ -136,9 +152,9 @@ public sealed class TimerWheelTests
                 while (wheel.TakeDue(now, out var due) is { Count: > 0 } taken)
                 {
                     foreach (var message in taken) delivered[message.Offset] = delivered.GetValueOrDefault(message.Offset) + 1;
-                    var progress = wheel.Delivered(due, taken[^1].Offset, taken.Count, true);
-                    if (progress is null || random.Next(50) == 0) lost += taken.Count;
-                    else noted = progress.Value;
+                    var progress = wheel.Delivered(due, taken[^1].Offset, taken.Count);
+                    if (random.Next(50) == 0) lost += taken.Count;
+                    else noted = progress;
                 }
             }
 
@@ -156,6 +172,10 @@ public sealed class TimerWheelTests
             );
         }
     }
+
+    /// <summary>Which entries of the queue a broker that reads this progress from the log takes as delivered.</summary>
+    private static IEnumerable<bool> Covered(TimerProgress progress, params long[] dues) =>
+        dues.Select((due, offset) => TimerProgress.Decode(progress.Encode())!.Value.Covers(due, offset));
 
     private static void OpenWindow(TimerWheel wheel, List<long> queue, long now)
     {
