@@ -22,6 +22,7 @@ internal sealed record ReleaseRules
         HasPrioritiesAndLiteTopics = false,
         WrongDelayCode = ResponseCode.SystemError,
         EndsTransactionsOnce = false,
+        CountsImmuneRounds = true,
         DeliversDelayedTransactions = false,
         AsksForSubscriptions = false,
         ChecksFiltersInHeartbeat = false,
@@ -153,8 +154,14 @@ internal sealed record ReleaseRules
     /// <summary>An exception to <see cref="RemovesWait"/>.</summary>
     public bool HalfMessagesKeepWait { get; private init; }
 
-    /// <summary>False: each commit delivers the message, also after an earlier commit or rollback.</summary>
+    /// <summary>
+    /// False: each commit delivers the message, and an end counts only for the half message that it names. The broker goes on to check
+    /// the copy that an earlier round of checks has made.
+    /// </summary>
     public bool EndsTransactionsOnce { get; private init; } = true;
+
+    /// <summary>A round of checks within the immunity time counts towards <c>transactionCheckMax</c>, although it asks nobody.</summary>
+    public bool CountsImmuneRounds { get; private init; }
 
     /// <summary>False: the commit of a message with a delay succeeds, and the message never arrives.</summary>
     public bool DeliversDelayedTransactions { get; private init; } = true;

@@ -59,6 +59,8 @@ internal sealed class EndTransactionProcessor(
 
         if (!header.FromTransactionCheck && IsTooLate(half))
         {
+            // Producers send an end one-way, so only the log can tell them.
+            ReleaseLog.EndTooLate(logger, HalfMessages.IdOf(half));
             return request.CreateResponse(
                 ResponseCode.IllegalOperation, "the transaction is older than its check immunity time; only a check can end it now");
         }

@@ -28,6 +28,8 @@ internal static class HalfMessages
     // The tag of an end's mark.
     private const string RemoveTag = "d";
 
+    private static readonly byte[] OriginName = Encoding.ASCII.GetBytes(MessageProperties.TransactionPreparedQueueOffset);
+
     /// <summary>
     /// Where the log begins that holds half messages not looked through, in bytes; <see cref="long.MaxValue"/> when there are none.
     /// </summary>
@@ -43,6 +45,9 @@ internal static class HalfMessages
             MessageProperties.RealQueueId,
             message.QueueId.ToString(CultureInfo.InvariantCulture)
         );
+        // A service that passes on the properties of a consumed message would name that message's transaction, which has ended.
+        if (!MessageProperties.Find(properties, OriginName).IsEmpty)
+            properties = MessageProperties.Without(properties, MessageProperties.TransactionPreparedQueueOffset);
         return Copy(message, TopicNames.TransHalf, QueueId, properties, message.SysFlag & ~MessageSysFlag.TransactionRollback, 0);
     }
 
@@ -143,6 +148,10 @@ internal static class HalfMessages
 
     /// <summary>The topic that a half message is meant for; null when it names none.</summary>
     public static string? TopicOf(MessageRecord half) => MessageProperties.Get(half.Properties.Span, MessageProperties.RealTopic);
+
+    /// <summary>The transaction's name in the broker's log: the id of its message, or else its offset in the half queue.</summary>
+    public static string IdOf(MessageRecord half) =>
+        MessageProperties.Get(half.Properties.Span, MessageProperties.UniqKey) ?? half.QueueOffset.ToString(CultureInfo.InvariantCulture);
 
     /// <summary>Place of the first half message of the same transaction.</summary>
     public static long OriginOf(MessageRecord half) => Number(half, MessageProperties.TransactionPreparedQueueOffset) ?? half.QueueOffset;

@@ -17,7 +17,8 @@ namespace RocketAspire.Broker.Transactions;
 /// Numbers and order of the decisions are those of
 /// https://github.com/apache/rocketmq/blob/rocketmq-all-4.9.8/broker/src/main/java/org/apache/rocketmq/broker/transaction/queue/TransactionalMessageServiceImpl.java.
 /// Three differences: a copy names its origin, so that an end which crosses with the copying counts; waiting out an immunity isn't
-/// counted as a check; and what can't be moved to the topic of given up messages stays.
+/// counted as a check; and what can't be moved to the topic of given up messages stays. With <c>behaveLike</c>, only the last one
+/// remains.
 /// </remarks>
 internal sealed class TransactionCheckRound(
     MessageStore store, MessageWriter writer, ReplicatedTables tables, ProducerCheck producers, LiveOptions liveOptions,
@@ -100,7 +101,8 @@ internal sealed class TransactionCheckRound(
     {
         var options = liveOptions.Current;
         var origin = HalfMessages.OriginOf(half);
-        if (Table.IsEnded(half.QueueOffset, origin)) return Pass(half, origin);
+        var isEnded = Table.IsEnded(half.QueueOffset, origin);
+        if (isEnded && (options.Rules.EndsTransactionsOnce || Table.IsEnded(half.QueueOffset, half.QueueOffset))) return Pass(half, origin);
         if (writer.Deleted.IsVoid(half))
         {
             Table.Open.Remove(origin);
@@ -118,7 +120,13 @@ internal sealed class TransactionCheckRound(
         {
             var seconds = HalfMessages.Number(half, MessageProperties.CheckImmunityTimeInSeconds) ?? -1;
             var immuneMs = seconds is < 0 or > int.MaxValue ? timeoutMs : seconds * 1000;
-            if (ageMs < immuneMs) return PutBack(half, origin, null) is null ? Outcome.Later : Pass(half, origin);
+            if (ageMs < immuneMs)
+            {
+                int? counted = options.Rules.CountsImmuneRounds ? asked + 1 : null;
+                if (counted >= options.TransactionCheckMax && !isEnded)
+                    ReleaseLog.NeverChecked(logger, HalfMessages.IdOf(half), immuneMs / 1000, options.TransactionCheckMax);
+                return PutBack(half, origin, counted) is null ? Outcome.Later : Pass(half, origin);
+            }
         }
         else if (ageMs >= 0 && ageMs < timeoutMs)
         {
@@ -126,6 +134,7 @@ internal sealed class TransactionCheckRound(
         }
 
         if (PutBack(half, origin, asked + 1) is not { } asking) return Outcome.Later;
+        if (isEnded) ReleaseLog.CheckedAfterEnd(logger, HalfMessages.IdOf(half));
         _toAsk.Add(asking);
         return Pass(half, origin);
     }
@@ -179,12 +188,7 @@ internal sealed class TransactionCheckRound(
             return Outcome.Later;
         }
 
-        Log.TransactionGivenUp(
-            logger,
-            MessageProperties.Get(half.Properties.Span, MessageProperties.UniqKey)
-                ?? half.QueueOffset.ToString(System.Globalization.CultureInfo.InvariantCulture),
-            asked
-        );
+        Log.TransactionGivenUp(logger, HalfMessages.IdOf(half), asked);
         Table.Open.Remove(origin);
         return Pass(half, origin);
     }

@@ -11,6 +11,10 @@ using RocketAspire.Store;
 namespace RocketAspire.Broker.Transactions;
 
 /// <summary>Writes the end of a transaction: the committed message, if there is one, and then the mark.</summary>
+/// <remarks>
+/// A commit delivers its message also after a rollback, as at Apache: the producer's local transaction has committed, and the rollback
+/// came from a checker that couldn't see it yet. The broker skips a commit only when it knows that the message is in its topic.
+/// </remarks>
 internal sealed class TransactionEnds(
     MessageWriter writer, TransactionTable transactions, BrokerAddress address, LiveOptions liveOptions, EventMetrics events,
     TimeProvider time, ILogger logger)
@@ -18,50 +22,51 @@ internal sealed class TransactionEnds(
     private readonly ReleaseRules _rules = liveOptions.Current.Rules;
     private readonly TimerAdmission _timers = new(liveOptions, time);
 
-    public async ValueTask<RemotingCommand> WriteAsync(
+    // Held from the look at a transaction's state until its end is in the log, so that two commits never both find it open.
+    private readonly Lock _gate = new();
+
+    public ValueTask<RemotingCommand> WriteAsync(
         RemotingCommand request, MessageRecord half, int term, bool isCommit, CancellationToken cancellationToken)
     {
         var origin = HalfMessages.OriginOf(half);
-        if (!transactions.TryEnd(term, half.QueueOffset, origin))
-            return isCommit && !_rules.EndsTransactionsOnce ? CommitAgain(request, half) : request.CreateResponse(ResponseCode.Success);
-        var ended = false;
-        try
+        AppendResult? committed = null;
+        lock (_gate)
         {
-            AppendResult? committed = null;
-            if (isCommit && !IsLost(half))
+            var (wasEnded, wasDelivered) = transactions.StateOf(term, half.QueueOffset, origin);
+            if (isCommit && !(wasDelivered && _rules.EndsTransactionsOnce) && !IsLost(half))
             {
                 if (HalfMessages.ToCommitted(half) is not { } message)
-                    return request.CreateResponse(ResponseCode.SystemError, "the half message does not say where it is to go");
-
-                // A time that can't be waited for was refused when the half message came.
-                committed =
-                    _timers.Check(message, out var timed) is null && timed.Topic == TopicNames.Timer
-                        ? writer.Deleted.Move(half, timed, writer.AppendNow)
-                        : writer.Deleted.Move(half, message, writer.Append);
-                if (committed is { IsOk: false } failed) return Refuse(request, failed.Status);
+                    return new(request.CreateResponse(ResponseCode.SystemError, "the half message does not say where it is to go"));
+                committed = Deliver(half, message);
+                if (committed is { IsOk: false } failed) return new(Refuse(request, failed.Status));
             }
 
             // If the mark can't be written, the producer is asked again and the message may arrive twice, which is better than losing it.
-            ended = MarkEnded(half.QueueOffset);
-            if (ended) transactions.Open.Remove(origin);
-            var topic = HalfMessages.TopicOf(half) ?? "";
-            if (committed is null) events.RolledBack(topic);
-            else events.Committed(topic, time.GetUtcNow() - DateTimeOffset.FromUnixTimeMilliseconds(half.BornTimestamp));
-            return committed is { } result && !request.IsOneway
-                ? await AnswerStoredAsync(request, result, half, cancellationToken).ConfigureAwait(false)
-                : request.CreateResponse(ResponseCode.Success);
+            var isMarked = _rules.EndsTransactionsOnce ? wasEnded : transactions.IsEnded(half.QueueOffset, half.QueueOffset);
+            if (isMarked || MarkEnded(half.QueueOffset)) transactions.End(term, half.QueueOffset, origin, committed is not null);
+            Report(half, committed is not null, wasEnded, wasDelivered);
         }
-        finally
-        {
-            if (!ended) transactions.Reopen(half.QueueOffset, origin);
-        }
+
+        return committed is { } result && !request.IsOneway
+            ? AnswerStoredAsync(request, result, half, cancellationToken)
+            : new(request.CreateResponse(ResponseCode.Success));
     }
 
-    private RemotingCommand CommitAgain(RemotingCommand request, MessageRecord half) =>
-        !IsLost(half) && HalfMessages.ToCommitted(half) is { } message
-        && writer.Deleted.Move(half, message, writer.Append) is { IsOk: false } failed
-            ? Refuse(request, failed.Status)
-            : request.CreateResponse(ResponseCode.Success);
+    /// <summary>Null when the topic was deleted. A time that can't be waited for was refused when the half message came.</summary>
+    private AppendResult? Deliver(MessageRecord half, MessageRecord message) =>
+        _timers.Check(message, out var timed) is null && timed.Topic == TopicNames.Timer
+            ? writer.Deleted.Move(half, timed, writer.AppendNow)
+            : writer.Deleted.Move(half, message, writer.Append);
+
+    private void Report(MessageRecord half, bool isDelivered, bool wasEnded, bool wasDelivered)
+    {
+        var topic = HalfMessages.TopicOf(half) ?? "";
+        if (isDelivered) events.Committed(topic, time.GetUtcNow() - DateTimeOffset.FromUnixTimeMilliseconds(half.BornTimestamp));
+        else if (!wasEnded) events.RolledBack(topic);
+        if (!isDelivered || !wasEnded) return;
+        if (wasDelivered) ReleaseLog.CommittedTwice(logger, HalfMessages.IdOf(half), topic);
+        else ReleaseLog.CommittedAfterEnd(logger, HalfMessages.IdOf(half), topic);
+    }
 
     /// <summary>Apache's broker applies the delay to the half message, which overwrites the topic that the commit needs.</summary>
     private bool IsLost(MessageRecord half)

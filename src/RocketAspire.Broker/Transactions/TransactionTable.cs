@@ -14,8 +14,11 @@ internal sealed class TransactionTable
 
     private readonly Lock _gate = new();
 
-    // Ended half messages whose marks are not settled yet, and those that are being ended right now.
+    // Ended half messages whose marks are not settled yet.
     private readonly HashSet<long> _ended = [];
+
+    // The origins among the ended and the recent ones whose message this node wrote in this term. A mark doesn't name its outcome.
+    private readonly HashSet<long> _delivered = [];
 
     // Settled ones, oldest first, so that a late second end of them is known as one.
     private readonly HashSet<long> _recent = [];
@@ -78,28 +81,26 @@ internal sealed class TransactionTable
             Open.RemoveWhere(origin => _ended.Contains(origin) || (_copies.TryGetValue(origin, out var copy) && _ended.Contains(copy)));
     }
 
-    /// <summary>
-    /// Marks a transaction as ended before its message is written; false when it is already: then nothing more is to be written.
-    /// </summary>
-    public bool TryEnd(int term, long half, long origin)
+    /// <summary>Whether the transaction has an end, and whether its message is known to be in its topic.</summary>
+    public (bool IsEnded, bool IsDelivered) StateOf(int term, long half, long origin)
     {
         lock (_gate)
         {
             Enter(term);
-            if (_ended.Contains(half) || _ended.Contains(origin) || _recent.Contains(origin)) return false;
-            _ended.Add(half);
-            _ended.Add(origin);
-            return true;
+            return (_ended.Contains(half) || _ended.Contains(origin) || _recent.Contains(origin), _delivered.Contains(origin));
         }
     }
 
-    /// <summary>Takes <see cref="TryEnd"/> back: the message could not be written.</summary>
-    public void Reopen(long half, long origin)
+    /// <summary>The log has the mark of an end, and with <paramref name="isDelivered"/> the committed message.</summary>
+    public void End(int term, long half, long origin, bool isDelivered)
     {
         lock (_gate)
         {
-            _ended.Remove(half);
-            _ended.Remove(origin);
+            if (_term != term) return;
+            _ended.Add(half);
+            _ended.Add(origin);
+            if (isDelivered) _delivered.Add(origin);
+            Open.Remove(origin);
         }
     }
 
@@ -166,7 +167,10 @@ internal sealed class TransactionTable
     private bool Remember(long half)
     {
         if (_recent.Add(half)) _recentInOrder.Enqueue(half);
-        if (_recentInOrder.Count > RecentlyEnded) _recent.Remove(_recentInOrder.Dequeue());
+        if (_recentInOrder.Count <= RecentlyEnded) return true;
+        var oldest = _recentInOrder.Dequeue();
+        _recent.Remove(oldest);
+        _delivered.Remove(oldest);
         return true;
     }
 
@@ -179,6 +183,7 @@ internal sealed class TransactionTable
     {
         _term = term;
         _ended.Clear();
+        _delivered.Clear();
         _recent.Clear();
         _recentInOrder.Clear();
         _marks.Clear();

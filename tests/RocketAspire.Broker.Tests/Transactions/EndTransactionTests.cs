@@ -53,6 +53,37 @@ public sealed class EndTransactionTests
         Assert.Equal(1, broker.Node.Store.QueueBounds(TopicNames.TransOpHalf, 0).Max);
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_commit_after_a_checkers_rollback_delivers_the_message_once(bool restarts)
+    {
+        using var folder = new TemporaryFolder();
+        var broker = await TestBroker.StartAsync(null, folder);
+        var sent = await TestProducer.SendHalfAsync(broker, "a");
+        await TestProducer.EndAsync(broker, TestProducer.EndOf(sent, Rollback) with { FromTransactionCheck = true });
+        if (restarts) await broker.DisposeAsync();
+        await using var same = restarts ? await TestBroker.StartAsync(null, folder) : broker;
+
+        var commits = await Task.WhenAll(Enumerable.Range(0, 8).Select(_ => TestProducer.EndAsync(same, TestProducer.EndOf(sent, Commit))));
+
+        Assert.All(commits, static commit => Assert.Equal((0, null), Code(commit)));
+        await same.SentAsync("orders", "b");
+        Assert.Equal(["a", "b"], (await same.ArrivedAsync("orders", 2)).Select(TestBroker.Text));
+    }
+
+    [Fact]
+    public async Task A_transaction_that_passes_on_the_properties_of_a_checked_message_is_one_of_its_own()
+    {
+        await using var broker = await TestBroker.StartAsync();
+        await TestProducer.EndAsync(broker, TestProducer.EndOf(await TestProducer.SendHalfAsync(broker, "a"), Commit));
+
+        var next = await TestProducer.SendHalfAsync(broker, "b", 0, (MessageProperties.TransactionPreparedQueueOffset, "0"));
+        await TestProducer.EndAsync(broker, TestProducer.EndOf(next, Commit));
+
+        Assert.Equal(["a", "b"], (await broker.ArrivedAsync("orders", 2)).Select(TestBroker.Text));
+    }
+
     [Fact]
     public async Task An_end_must_name_the_half_message_its_place_and_its_group()
     {

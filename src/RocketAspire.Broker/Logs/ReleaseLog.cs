@@ -1,0 +1,37 @@
+using Microsoft.Extensions.Logging;
+
+namespace RocketAspire.Broker.Logs;
+
+/// <summary>Explains what the broker does because Apache's does, where the client gets no error that would say why.</summary>
+internal static partial class ReleaseLog
+{
+    private const string AsRelease = ", as in the Apache release that behaveLike names. ";
+
+    [LoggerMessage(
+        200, LogLevel.Warning,
+        "Transaction {Id} is committed after it had ended, and its message is delivered to {Topic}. "
+            + "If a checker rolled it back, let the checker answer \"unknown\" while the local transaction can still commit")]
+    public static partial void CommittedAfterEnd(ILogger logger, string id, string topic);
+
+    [LoggerMessage(
+        201, LogLevel.Warning,
+        "Transaction {Id} is committed again, and {Topic} gets its message again" + AsRelease + "Let the consumers ignore duplicates")]
+    public static partial void CommittedTwice(ILogger logger, string id, string topic);
+
+    [LoggerMessage(
+        202, LogLevel.Warning,
+        "Transaction {Id} ended after a round of checks had passed it, and is checked again" + AsRelease
+            + "A commit as the answer delivers its message once more")]
+    public static partial void CheckedAfterEnd(ILogger logger, string id);
+
+    [LoggerMessage(
+        203, LogLevel.Warning,
+        "Transaction {Id} is never checked, because its immunity time of {Seconds} s outlasts all {Rounds} rounds of checks" + AsRelease
+            + "Shorten the immunity time, or raise transactionCheckMax")]
+    public static partial void NeverChecked(ILogger logger, string id, long seconds, int rounds);
+
+    [LoggerMessage(
+        204, LogLevel.Warning,
+        "The end of transaction {Id} came after its immunity time and is refused" + AsRelease + "The answer to a check decides it")]
+    public static partial void EndTooLate(ILogger logger, string id);
+}
