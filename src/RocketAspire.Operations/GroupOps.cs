@@ -1,5 +1,6 @@
 using RocketAspire.Client;
 using RocketAspire.Protocol.Bodies;
+using RocketAspire.Protocol.Config;
 using RocketAspire.Protocol.Messages;
 
 namespace RocketAspire.Operations;
@@ -48,7 +49,8 @@ internal static class GroupOps
         await Lookup.GroupAsync(call, mode.ConsumerGroup).ConfigureAwait(false);
         if (PopTopics.IsRetry(mode.Topic)) throw new OperationException(Refusals.InvalidName, mode.Topic, "a retry topic has no mode");
         var masters = await Lookup.AllMastersAsync(call, brokers).ConfigureAwait(false);
-        foreach (var master in masters) (await BrokerRelease.OfAsync(call, master).ConfigureAwait(false)).Demand50(mode.Mode);
+        foreach (var master in masters)
+            (await BrokerRelease.OfAsync(call, master).ConfigureAwait(false)).Demand(ApacheRelease.FirstWithPop, mode.Mode);
         return new(() => Task.FromResult(masters), () => ReadBack.OnEachAsync(
             call, $"the mode of group {mode.ConsumerGroup} was not changed on all brokers", masters.Select(static one => one.Address),
             address => call.Admin.Groups.SetRequestModeAsync(address, mode, call.Token),

@@ -1,5 +1,6 @@
 using RocketAspire.Client;
 using RocketAspire.Protocol.Bodies;
+using RocketAspire.Protocol.Config;
 
 namespace RocketAspire.Operations;
 
@@ -16,11 +17,11 @@ internal sealed record GroupWrite(BrokerEndpoint Master, SubscriptionGroupConfig
             throw new OperationException(Refusals.WrongValue, string.Join(", ", changed.Keys.Select(static key => key[1..])), problem);
         foreach (var (name, value) in changed)
         {
-            if (name.StartsWith("+lite.", StringComparison.Ordinal)) release.Demand55($"{name[1..]}={value}");
-            release.Demand54($"{name[1..]}={value}");
+            if (name.StartsWith("+lite.", StringComparison.Ordinal)) release.Demand(ApacheRelease.FirstWithLiteTopics, $"{name[1..]}={value}");
+            release.Demand(ApacheRelease.FirstWithPriorities, $"{name[1..]}={value}");
         }
 
-        if (wanted.ConsumeMessageOrderly) release.Demand50("consumeMessageOrderly");
+        if (wanted.ConsumeMessageOrderly) release.Demand(ApacheRelease.FirstWithPop, "consumeMessageOrderly");
         return new(release.Broker, wanted with { Attributes = changed.Count == 0 ? null : new(changed, StringComparer.Ordinal) });
     }
 

@@ -1,5 +1,6 @@
 using RocketAspire.Client;
 using RocketAspire.Protocol.Bodies;
+using RocketAspire.Protocol.Config;
 
 namespace RocketAspire.Operations;
 
@@ -19,9 +20,10 @@ internal sealed record TopicWrite(BrokerEndpoint Master, TopicConfig? Before, To
         foreach (var (name, value) in changed.ToList())
         {
             var isKind = name == TopicAttributes.MessageType;
-            if (name == TopicAttributes.LiteExpiration || (isKind && value == TopicAttributes.LiteType)) release.Demand55($"{name}={value}");
-            if (isKind && value == TopicAttributes.PriorityType) release.Demand54($"{name}={value}");
-            if (!isKind) release.Demand50($"{name}={value}");
+            if (name == TopicAttributes.LiteExpiration || (isKind && value == TopicAttributes.LiteType))
+                release.Demand(ApacheRelease.FirstWithLiteTopics, $"{name}={value}");
+            if (isKind && value == TopicAttributes.PriorityType) release.Demand(ApacheRelease.FirstWithPriorities, $"{name}={value}");
+            if (!isKind) release.Demand(ApacheRelease.FirstWithPop, $"{name}={value}");
             if (release.Is50 || !changed.Remove(name) || value == "NORMAL") continue;
             call.Note($"{release.Broker.BrokerName} is older than RocketMQ 5.0 and stores no kind; its topics take each kind");
         }

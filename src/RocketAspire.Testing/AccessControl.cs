@@ -31,7 +31,7 @@ internal abstract class AccessControl
         }
 
         var switchOfAcl = options.AclVersion == 1 ? BrokerConf.AclEnable : AuthConf.AuthenticationEnabled;
-        if (options.AclVersion is 1 or 2 && TestRelease.Of(options) is { } release
+        if (options.AclVersion is 1 or 2 && options.FindRelease() is { } release
             && release.WhyRefused(switchOfAcl.Name, "true") is not null)
         {
             throw new RocketMQTestServerException(

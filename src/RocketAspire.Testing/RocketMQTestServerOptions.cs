@@ -84,4 +84,18 @@ public sealed record RocketMQTestServerOptions
 
     /// <summary>How long the <c>Wait</c> methods wait unless a call says otherwise.</summary>
     public TimeSpan WaitTimeout { get; init; } = TimeSpan.FromSeconds(10);
+
+    /// <summary>The release that <see cref="BehaveLike"/> or <see cref="BrokerSettings"/> names; null: none.</summary>
+    /// <exception cref="RocketMQTestServerException">The options name an unknown release, or two different ones.</exception>
+    internal ImitatedRelease? FindRelease()
+    {
+        var key = BrokerConf.BehaveLike;
+        var setting = BrokerSettings.GetValueOrDefault(key.Name);
+        if (BehaveLike is not { } name) return key.Parse(setting);
+        if (key.Check(name) is { } wrong) throw new RocketMQTestServerException($"RocketMQTestServerOptions.BehaveLike: {wrong}.");
+        return setting is null || setting == name
+            ? key.Parse(name)
+            : throw new RocketMQTestServerException(
+                $"RocketMQTestServerOptions.BehaveLike is {name}, but BrokerSettings has {key.Name}={setting}. Remove one of them.");
+    }
 }

@@ -22,7 +22,7 @@ internal sealed class TestCluster : IAsyncDisposable
     private TestCluster(RocketMQTestServerOptions options, PortRange ports)
     {
         var plan = TestPlan.Of(options);
-        (_options, Release, Logs) = (options, TestRelease.Of(options), new NodeLogs(options.LoggerFactory));
+        (_options, Release, Logs) = (options, options.FindRelease(), new NodeLogs(options.LoggerFactory));
         Faults = new ClusterFaults(options, () => Brokers!);
         _folder = ServerFolder.Open(options.Folder);
         try

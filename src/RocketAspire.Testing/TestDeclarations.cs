@@ -18,7 +18,7 @@ internal static class TestDeclarations
             var file = TopicsFile.Read(Path.GetFullPath(path), path);
             var name = file.Topics?.FirstOrDefault(static one => one.Kind is TopicKind.Priority or TopicKind.Lite)?.Name
                 ?? file.Groups?.FirstOrDefault(static one => !one.Attributes.IsEmpty)?.Name;
-            return name is not null && TestRelease.Of(options) is { } release
+            return name is not null && options.FindRelease() is { } release
                 ? throw new RocketMQSettingException($"{path}: {name} needs a later RocketMQ than {release}, which the server imitates")
                 : file;
         }

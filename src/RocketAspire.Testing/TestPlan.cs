@@ -87,7 +87,7 @@ internal static class TestPlan
 
         ClusterTopology At(int port)
         {
-            var placed = TopologyPlanner.Place(plan, new TestPlacement(port, folder, TestRelease.Of(options)), out var problems)
+            var placed = TopologyPlanner.Place(plan, new TestPlacement(port, folder, options.FindRelease()), out var problems)
                 ?? throw WrongSetting(problems[0]);
             // The readiness check expects each broker at the address that it advertises.
             return options.BrokerSettings.GetValueOrDefault("brokerIP1")?.Trim() is { Length: > 0 } host

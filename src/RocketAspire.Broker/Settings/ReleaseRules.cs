@@ -16,10 +16,13 @@ internal sealed record ReleaseRules
 {
     public static readonly ReleaseRules Own = new();
 
-    private static readonly ReleaseRules Apache = new()
+    /// <summary>What both releases do alike, and what follows from the release's features.</summary>
+    private static ReleaseRules Apache(ApacheRelease release) => new()
     {
+        HasTimers = release.HasPop,
+        ReadsFieldsOf5 = release.HasPop,
+        HasPrioritiesAndLiteTopics = release.HasPriorities && release.HasLiteTopics,
         AppendsBatchProperties = true,
-        HasPrioritiesAndLiteTopics = false,
         WrongDelayCode = ResponseCode.SystemError,
         EndsTransactionsOnce = false,
         CountsImmuneRounds = true,
@@ -29,10 +32,9 @@ internal sealed record ReleaseRules
         RefusesBrokenFilterOfPull = false,
     };
 
-    private static readonly ReleaseRules V4_9 = Apache with
+    private static readonly ReleaseRules V4_9 = Apache(ImitatedRelease.V4_9.Release) with
     {
         MissingRequests = ReleaseRequests.MissingIn4_9,
-        HasTimers = false,
         AddsMessageId = false,
         AddsRegion = false,
         RemovesPopReceipt = false,
@@ -43,13 +45,12 @@ internal sealed record ReleaseRules
         DeadLettersAtMaximum = true,
         ChecksOwnerOfOffset = false,
         DeletesOffsetsWithTopic = false,
-        ReadsFieldsOf5 = false,
         DeleteOffsetsField = "removeOffset",
         ResetNeedsOffsets = true,
         TimeSearch = TimeBoundary.Nearest,
     };
 
-    private static readonly ReleaseRules V5_3 = Apache with
+    private static readonly ReleaseRules V5_3 = Apache(ImitatedRelease.V5_3.Release) with
     {
         MissingRequests = ReleaseRequests.MissingIn5_3,
         RemovesWait = false,

@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using RocketAspire.Protocol;
+using RocketAspire.Protocol.Config;
 using RocketAspire.Protocol.Headers;
 using RocketAspire.Protocol.Remoting;
 using RocketAspire.Remoting;
@@ -12,23 +13,9 @@ namespace RocketAspire.Client.Common;
 internal sealed class BrokerFeatures(
     ProxyDetector proxies, Func<string, RemotingCommand, TimeSpan, CancellationToken, ValueTask<RemotingCommand>> ask)
 {
-    // The ordinals of 5.4.0 and 5.5.0 in Apache's enumeration of releases.
-    private const int FirstWithPriorities = 493;
-    private const int FirstWithLiteTopics = 513;
+    private readonly ConcurrentDictionary<(string Address, string Broker), ApacheRelease> _known = new();
 
-    private readonly ConcurrentDictionary<(string Address, string Broker), Features> _known = new();
-
-    [Flags]
-    private enum Features
-    {
-        None = 0,
-        Timers = 1,
-        Priorities = 2,
-        LiteTopics = 4,
-        All = Timers | Priorities | LiteTopics,
-    }
-
-    public static bool AreNeededBy(RocketMQMessage? message) => Needs(message) != Features.None;
+    public static bool AreNeededBy(RocketMQMessage? message) => Needs(message) is not null;
 
     /// <summary>Another release may answer at this address from now on.</summary>
     public void Forget(string address)
@@ -43,28 +30,28 @@ internal sealed class BrokerFeatures(
     {
         var needs = Needs(message);
         // A missing feature is asked for again, because a proxy keeps its connections while its brokers are upgraded.
-        if (_known.GetValueOrDefault((address, queue.BrokerName)).HasFlag(needs)) return;
-        Features? features;
+        if (needs is null || _known.GetValueOrDefault((address, queue.BrokerName)) >= needs) return;
+        ApacheRelease? release;
         try
         {
-            features = await AskAsync(address, queue, limit, cancellationToken).ConfigureAwait(false);
+            release = await ReleaseAsync(address, queue, limit, cancellationToken).ConfigureAwait(false);
         }
         catch (Exception e) when (e is RemotingTimeoutException or RemotingSendException)
         {
             throw new RemotingConnectException(address, e.Message, e);
         }
 
-        if (features is not { } known) return;
+        if (release is not { } known) return;
         _known[(address, queue.BrokerName)] = known;
-        if (known.HasFlag(needs)) return;
+        if (known >= needs) return;
         var broker = $"broker {queue.BrokerName} ({address})";
-        if (needs.HasFlag(Features.LiteTopics))
+        if (message.LiteTopic is not null)
         {
             throw new RocketMQNotSupportedException(
                 $"{broker} is older than RocketMQ 5.5 and would ignore the message's LiteTopic",
                 "leave LiteTopic out, and tell the messages apart by a Tag or a ShardingKey");
         }
-        throw (needs & ~known) == Features.Priorities
+        throw known.HasPop || message is { DeliverAt: null, DeliverAfter: null }
             ? new RocketMQNotSupportedException(
                 $"{broker} is older than RocketMQ 5.4 and would ignore the message's Priority",
                 "leave Priority out, and give urgent messages a topic of their own")
@@ -73,20 +60,21 @@ internal sealed class BrokerFeatures(
                 "use DelayLevel");
     }
 
-    /// <summary>Whether the broker is at least of 5.0, of 5.4 and of 5.5. Null: the broker doesn't tell.</summary>
-    public async ValueTask<(bool Is50, bool Is54, bool Is55)?> ReleaseAsync(
-        string address, MessageQueue queue, TimeSpan limit, CancellationToken cancellationToken) =>
-        await AskAsync(address, queue, limit, cancellationToken).ConfigureAwait(false) is { } known
-            ? (known.HasFlag(Features.Timers), known.HasFlag(Features.Priorities), known.HasFlag(Features.LiteTopics))
-            : null;
+    /// <summary>The first release that honours all that the message asks for; null: each one does.</summary>
+    private static ApacheRelease? Needs(RocketMQMessage? message) => message switch
+    {
+        { LiteTopic: not null } => ApacheRelease.FirstWithLiteTopics,
+        { Priority: not null } => ApacheRelease.FirstWithPriorities,
+        { DeliverAt: not null } or { DeliverAfter: not null } => ApacheRelease.FirstWithPop,
+        _ => null,
+    };
 
-    private static Features Needs(RocketMQMessage? message) =>
-        (message is { DeliverAt: not null } or { DeliverAfter: not null } ? Features.Timers : Features.None)
-        | (message is { Priority: not null } ? Features.Priorities : Features.None)
-        | (message is { LiteTopic: not null } ? Features.LiteTopics : Features.None);
-
-    /// <summary>Null: the node refuses the account or can't reach the broker, which the answer to the message will say.</summary>
-    private async ValueTask<Features?> AskAsync(string address, MessageQueue queue, TimeSpan limit, CancellationToken cancellationToken)
+    /// <summary>
+    /// The least release that the broker has. Null: the node refuses the account or can't reach the broker, which the answer to the
+    /// message will say.
+    /// </summary>
+    public async ValueTask<ApacheRelease?> ReleaseAsync(
+        string address, MessageQueue queue, TimeSpan limit, CancellationToken cancellationToken)
     {
         // Each answer of a broker contains its release. A proxy forwards this request, but a refusal may be its own.
         var fields = new TopicQueueRequestHeader(queue.Topic, queue.QueueId).ToExtFields().For(queue.BrokerName);
@@ -94,22 +82,12 @@ internal sealed class BrokerFeatures(
             .ConfigureAwait(false);
         if (offset.Code != ResponseCode.Success && await proxies.IsProxyAsync(address, cancellationToken).ConfigureAwait(false))
             return null;
-        if (offset is not { Version: RocketMQVersion.V4_9_8, Language: LanguageCode.Dotnet })
-        {
-            return offset.Version switch
-            {
-                0 => null,
-                >= FirstWithLiteTopics => Features.All,
-                >= FirstWithPriorities => Features.Timers | Features.Priorities,
-                >= RocketMQVersion.V5_0_0 => Features.Timers,
-                _ => Features.None,
-            };
-        }
+        if (offset is not { Version: RocketMQVersion.V4_9_8, Language: LanguageCode.Dotnet }) return ApacheRelease.OfHeader(offset.Version);
 
         // The embedded engine also calls itself 4.9.8. It knows this request of 5.x, which takes nothing without its fields.
         var pop = await ask(address, RemotingCommand.CreateRequest(RequestCode.PopMessage), limit, cancellationToken).ConfigureAwait(false);
-        return pop.Code == ResponseCode.RequestCodeNotSupported ? Features.None
+        return pop.Code == ResponseCode.RequestCodeNotSupported ? ApacheRelease.Oldest
             : RefusedCodes.AreAboutAccount(pop.Code, pop.Remark) ? null
-            : Features.All;
+            : ApacheRelease.OfEngine;
     }
 }

@@ -28,7 +28,7 @@ internal sealed class RetryDelays(RocketMQClient client)
         var release = await connection.Features.ReleaseAsync(address, queue, connection.Options.RequestTimeout, CancellationToken.None)
             .ConfigureAwait(false);
         // Only RocketMQ 5 has proxies.
-        return (release?.Is50 ?? await connection.Proxies.IsProxyAsync(address, CancellationToken.None).ConfigureAwait(false), MaxAge);
+        return (release?.HasPop ?? await connection.Proxies.IsProxyAsync(address, CancellationToken.None).ConfigureAwait(false), MaxAge);
     }
 
     private static async Task<(long[], TimeSpan)> AskForLevelsAsync(RocketMQClient client, MessageQueue queue)

@@ -34,7 +34,7 @@ internal static partial class TextOperators
                 var answer = await connection
                     .AskAsync(address, new() { Code = RequestCode.CheckClientConfig, Body = probe }, cancellationToken)
                     .ConfigureAwait(false);
-                if (release is not { Is50: false } && answer.Code != ResponseCode.SubscriptionParseFailed) continue;
+                if (release is not { HasPop: false } && answer.Code != ResponseCode.SubscriptionParseFailed) continue;
                 throw new RocketMQNotSupportedException(
                     $"broker {broker.BrokerName} is older than RocketMQ 5.1.3 and would skip the messages that {used} selects",
                     "compare whole values with = or IN, or upgrade the brokers");

@@ -42,7 +42,7 @@ internal static class PopSupport
             var release = await connection.Features
                 .ReleaseAsync(address, new(topic, broker.BrokerName, 0), connection.Options.RequestTimeout, cancellationToken)
                 .ConfigureAwait(false);
-            if (release is { Is50: false }) throw TooOld(broker.BrokerName);
+            if (release is { HasPop: false }) throw TooOld(broker.BrokerName);
             // No topic has this queue, so the pop takes no message.
             var header = new PopMessageRequestHeader
             {

@@ -42,7 +42,7 @@ internal sealed class Publication
     public string? Rules { get; }
 
     /// <summary>RocketMQ 4 has no proxy.</summary>
-    public bool HasProxy => !Request.WithoutProxy && Request.Release?.Major != 4;
+    public bool HasProxy => !Request.WithoutProxy && Request.Release?.HasPop != false;
 
     /// <summary>False where the release would lose topics because of their kinds.</summary>
     public bool StoresKinds => Request.Release?.FailsToCopyKinds != true

@@ -1,7 +1,7 @@
 using System.Collections.Immutable;
 using System.Net;
-using RocketAspire.Hosting.Engines;
 using RocketAspire.Hosting.Settings;
+using RocketAspire.Protocol.Config;
 
 namespace RocketAspire.Hosting.Publishing;
 

@@ -1,5 +1,4 @@
 using RocketAspire.Client;
-using RocketAspire.Hosting.Engines;
 using RocketAspire.Hosting.Settings;
 using RocketAspire.Hosting.Topology;
 using RocketAspire.Protocol.Bodies;
@@ -20,9 +19,9 @@ internal static class PublishReview
         : plan.Topics.FirstOrDefault(one => (one.Kind == TopicKind.Lite && release < ApacheRelease.FirstWithLiteTopics)
             || (one.Kind == TopicKind.Priority && release < ApacheRelease.FirstWithPriorities)) is { } topic
             ? $"topic {topic.Name}: RocketMQ {release} has no topics of the kind {topic.Kind}; use a later --image-tag"
-        : release?.Major == 4 && plan.ConsumerGroups.FirstOrDefault(static one => one.Pops == true) is { } group
+        : release?.HasPop == false && plan.ConsumerGroups.FirstOrDefault(static one => one.Pops == true) is { } group
             ? $"group {group.Name}: RocketMQ {release} has no pop; use a later --image-tag, or let the group consume by queues"
-        : release?.Major == 4 && topology.HasControllers
+        : release?.HasPop == false && topology.HasControllers
             ? $"controller groups: RocketMQ {release} has no controllers; use 5.0 or later, or a DLedger group"
         : null;
 
@@ -62,7 +61,7 @@ internal static class PublishReview
         var (topology, release) = (cluster.Topology, cluster.Request.Release);
         if (cluster.HasProxy) yield return "the proxy creates no topic or group, so clients of RocketMQ 5 need declared ones";
         if (release is null) yield return "the release isn't known, so the settings are those of RocketMQ 5.3 and later (--image-tag)";
-        else if (release.Value.Major == 4) yield return $"RocketMQ {release} has no proxy, delivery times, recall, pop or metrics";
+        else if (!release.Value.HasPop) yield return $"RocketMQ {release} has no proxy, delivery times, recall, pop or metrics";
         if (release < ApacheRelease.FirstWithPriorities) yield return $"RocketMQ {release} has no priorities and no Lite topics";
         else if (release < ApacheRelease.FirstWithLiteTopics) yield return $"RocketMQ {release} has no Lite topics";
         if (!cluster.StoresKinds) yield return $"slaves of RocketMQ {release} can't copy kinds, so topics have none and nothing checks one";

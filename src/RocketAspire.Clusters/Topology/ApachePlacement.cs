@@ -1,4 +1,3 @@
-using RocketAspire.Hosting.Engines;
 using RocketAspire.Protocol.Config;
 
 namespace RocketAspire.Hosting.Topology;

@@ -1,5 +1,4 @@
 using System.Globalization;
-using RocketAspire.Hosting.Engines;
 using RocketAspire.Protocol.Config;
 
 namespace RocketAspire.Hosting.Topology;
@@ -58,7 +57,7 @@ public abstract class Placement
     internal ApacheRelease? ImageRelease { get; init; }
 
     /// <summary>Whether the nodes have ACL 2.0. An image of an unknown release is taken for a recent one.</summary>
-    internal bool HasUsers => BehaveLike?.Has(AuthConf.AuthenticationEnabled) ?? !(Release < ApacheRelease.FirstWithUsers);
+    internal bool HasUsers => (BehaveLike?.Release ?? Release)?.HasUsers != false;
 
     /// <summary>Whether Apache's nodes run here, whose newer releases read keys that this catalogue lacks.</summary>
     public virtual bool RunsApache => true;

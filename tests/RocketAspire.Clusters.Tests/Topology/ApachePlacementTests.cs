@@ -1,4 +1,3 @@
-using RocketAspire.Hosting.Engines;
 using RocketAspire.Hosting.Publishing;
 using RocketAspire.Hosting.Topology;
 using RocketAspire.Protocol.Config;

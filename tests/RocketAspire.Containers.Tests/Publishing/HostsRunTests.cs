@@ -1,5 +1,6 @@
-using RocketAspire.Hosting.Engines;
+using RocketAspire.Protocol.Config;
 using RocketAspire.TestSupport;
+
 using static RocketAspire.Containers.Tests.Publishing.PublishedShop;
 
 namespace RocketAspire.Containers.Tests.Publishing;

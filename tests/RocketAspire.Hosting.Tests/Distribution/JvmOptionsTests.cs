@@ -1,6 +1,6 @@
 using System.Diagnostics;
-using RocketAspire.Hosting.Engines;
 using RocketAspire.Hosting.Engines.Distribution;
+using RocketAspire.Protocol.Config;
 using RocketAspire.TestSupport;
 
 namespace RocketAspire.Hosting.Tests.Distribution;

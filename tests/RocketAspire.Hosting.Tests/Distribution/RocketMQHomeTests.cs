@@ -1,4 +1,3 @@
-using RocketAspire.Hosting.Engines;
 using RocketAspire.Hosting.Engines.Distribution;
 using RocketAspire.Protocol.Config;
 using RocketAspire.TestSupport;

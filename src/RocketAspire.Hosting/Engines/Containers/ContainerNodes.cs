@@ -8,6 +8,7 @@ using RocketAspire.Hosting.Publishing.Containers;
 using RocketAspire.Hosting.Readiness;
 using RocketAspire.Hosting.Settings;
 using RocketAspire.Hosting.Topology;
+using RocketAspire.Protocol.Config;
 
 namespace RocketAspire.Hosting.Engines.Containers;
 
@@ -133,7 +134,7 @@ internal sealed class ContainerNodes : NodeEngine
     /// <summary>Containers reach the shared network at its address on the cluster's, where only the proxy can serve them.</summary>
     public override void ServeContainers(RocketMQClusterResource cluster)
     {
-        if (_shared is null || _settings.WithoutProxy || ApacheRelease.OfImage(_image.Name)?.Major == 4) return;
+        if (_shared is null || _settings.WithoutProxy || ApacheRelease.OfImage(_image.Name)?.HasPop == false) return;
         _optional.AddProxy(cluster, _image.Name, _portOffset);
         cluster.ProxyOfContainers = (_shared.Address, ProxyFile.GrpcPort + _portOffset, ProxyFile.RemotingPort + _portOffset);
     }

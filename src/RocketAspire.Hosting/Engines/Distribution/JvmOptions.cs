@@ -1,5 +1,6 @@
 using System.Globalization;
 using RocketAspire.Hosting.Settings;
+using RocketAspire.Protocol.Config;
 
 namespace RocketAspire.Hosting.Engines.Distribution;
 

@@ -1,4 +1,5 @@
 using System.Text.RegularExpressions;
+using RocketAspire.Protocol.Config;
 
 namespace RocketAspire.Hosting.Engines.Distribution;
 

@@ -1,14 +1,22 @@
 using System.Globalization;
-using RocketAspire.Protocol.Config;
 
-namespace RocketAspire.Hosting.Engines;
+namespace RocketAspire.Protocol.Config;
 
-/// <summary>A release of Apache RocketMQ, and the settings that it reads.</summary>
+/// <summary>
+/// A release of Apache RocketMQ, with its features and the settings that it reads. Clients, operations, published clusters and nodes with
+/// <c>behaveLike</c> all ask this table what a release can do.
+/// </summary>
 /// <param name="Major">4 or 5.</param>
 internal readonly record struct ApacheRelease(int Major, int Minor, int Patch) : IComparable<ApacheRelease>
 {
     /// <summary>The first one whose brokers and tools our nodes and probes were tried with.</summary>
     public static ApacheRelease Oldest { get; } = new(4, 9, 0);
+
+    /// <summary>It also brought the proxy, delivery times, controllers, attributes of topics and ordered groups.</summary>
+    public static ApacheRelease FirstWithPop { get; } = new(5, 0, 0);
+
+    /// <summary>The first one with CONTAINS, STARTSWITH and ENDSWITH in SQL92.</summary>
+    public static ApacheRelease FirstWithTextOperators { get; } = new(5, 1, 3);
 
     /// <summary>The first one with ACL 2.0.</summary>
     public static ApacheRelease FirstWithUsers { get; } = new(5, 3, 0);
@@ -16,9 +24,26 @@ internal readonly record struct ApacheRelease(int Major, int Minor, int Patch) :
     /// <summary>The first one that ignores <c>aclEnable</c>.</summary>
     public static ApacheRelease FirstWithoutAclFiles { get; } = new(5, 3, 3);
 
+    /// <summary>It also brought attributes of groups.</summary>
     public static ApacheRelease FirstWithPriorities { get; } = new(5, 4, 0);
 
     public static ApacheRelease FirstWithLiteTopics { get; } = new(5, 5, 0);
+
+    /// <summary>The one whose features the embedded engine has without <c>behaveLike</c>.</summary>
+    public static ApacheRelease OfEngine => FirstWithLiteTopics;
+
+    /// <inheritdoc cref="FirstWithPop"/>
+    public bool HasPop => this >= FirstWithPop;
+
+    public bool HasTextOperators => this >= FirstWithTextOperators;
+
+    public bool HasUsers => this >= FirstWithUsers;
+
+    public bool HasAclFiles => this < FirstWithoutAclFiles;
+
+    public bool HasPriorities => this >= FirstWithPriorities;
+
+    public bool HasLiteTopics => this >= FirstWithLiteTopics;
 
     /// <summary>Whether its slaves and followers lose their topics when their master has one with an attribute, such as a kind.</summary>
     public bool FailsToCopyKinds => this is (5, 3, 2 or 3);
@@ -41,6 +66,19 @@ internal readonly record struct ApacheRelease(int Major, int Minor, int Patch) :
 
         return null;
     }
+
+    /// <summary>
+    /// The least release that a header's version proves: it tells only pop, priorities and Lite topics apart. Null when it has none.
+    /// </summary>
+    /// <param name="ordinal">The position in Apache's enumeration of releases.</param>
+    public static ApacheRelease? OfHeader(int ordinal) => ordinal switch
+    {
+        0 => null,
+        >= 513 => FirstWithLiteTopics,
+        >= 493 => FirstWithPriorities,
+        >= RocketMQVersion.V5_0_0 => FirstWithPop,
+        _ => Oldest,
+    };
 
     /// <summary>The release that the tag of a container image names; null when it names none.</summary>
     public static ApacheRelease? OfImage(string image) =>
