@@ -68,11 +68,12 @@ public sealed class MessageStore : IAsyncDisposable, IStoreListener
         _checkpointer = new Checkpointer(_commit, _queues, _index, _dispatcher, _restartPoint, _termsFile, logger);
         _tail = new UndispatchedTail(_log, _queues, _dispatcher);
         _boundaries = new LogBoundaries(_log, _queues);
-        var derived = new DerivedCutter(_log, _queues, _index, _dispatcher, _boundaries, logger);
+        var mender = new QueueMender(_log, _dispatcher, logger);
+        var derived = new DerivedCutter(_log, _queues, _index, _dispatcher, _boundaries, mender, logger);
         _cutter = new LogCutter(_log, _commit, _dispatcher, _checkpointer, derived, _termsFile, logger);
         Repair = new LogRepair(_log, _commit, _dispatcher);
-        _reader = new QueueReader(_log, _queues, new QueueMender(_log, _dispatcher, logger), Repair, () => ConfirmOffset, logger);
-        Retention = new StoreRetention(_log, _queues, _cutter);
+        _reader = new QueueReader(_log, _queues, mender, Repair, () => ConfirmOffset, logger);
+        Retention = new StoreRetention(_log, _queues, _cutter, mender);
         Deletion = new TopicDeletion(_log, _commit, _dispatcher, _checkpointer, time);
         Queries = new StoreQueries(_log, _queues, _index, _reader);
     }

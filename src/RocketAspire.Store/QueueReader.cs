@@ -1,3 +1,4 @@
+using System.Buffers;
 using System.Buffers.Binary;
 using Microsoft.Extensions.Logging;
 using RocketAspire.Protocol.Messages;
@@ -46,9 +47,10 @@ internal sealed class QueueReader(
         }
     }
 
+    /// <summary>Tries both, because a repair of the log that succeeds doesn't show that the entry is sound.</summary>
     private bool TryMend(ConsumeQueue queue, List<long> damaged) =>
         (repair.HasSource && queue.ReadOne(damaged.Min()) is { IsValid: true } entry && repair.TryRepair(entry.PhysicalOffset))
-        || mender.Mend(queue, damaged);
+        | mender.Mend(queue, damaged);
 
     public MessageRecord? ReadRecord(long physicalOffset) =>
         ReadRecordBytes(physicalOffset) is { } bytes && MessageRecordCodec.TryDecode(bytes, out var record) ? record : null;
@@ -81,7 +83,7 @@ internal sealed class QueueReader(
     public long StoreTimeAt(string topic, int queueId, long queueOffset)
     {
         if (queues.Find(topic, queueId) is not { } queue || queueOffset < queue.Min || queueOffset >= queue.Max) return -1;
-        return queue.ReadOne(queueOffset) is { IsBlank: false } entry ? StoreTime(entry) : -1;
+        return StoreTime(queue, queueOffset);
     }
 
     /// <summary>The message nearest to the time: see <see cref="StoreQueries.OffsetByTime"/>.</summary>
@@ -95,7 +97,7 @@ internal sealed class QueueReader(
         while (low <= high)
         {
             var middle = low + ((high - low) / 2);
-            var stored = queue.ReadOne(middle) is { } entry ? StoreTime(entry) : -1;
+            var stored = StoreTime(queue, middle);
             // A damaged message has no time. The search goes on before it, so that a reset repeats messages and skips none.
             if (stored <= 0)
             {
@@ -151,7 +153,7 @@ internal sealed class QueueReader(
                 full = picked.Count > 0 && (picked.Count >= maxMessages || (long)bytes + entry.Size > maxBytes);
                 if (full) break;
                 lastPhysical = entry.PhysicalOffset;
-                if (!IsThere(entry))
+                if (!entry.LiesIn(log))
                 {
                     damaged.Add(at);
                     status = picked.Count == 0 ? QueueReadStatus.MessageWasRemoving : status;
@@ -161,7 +163,7 @@ internal sealed class QueueReader(
                         break;
                     }
                 }
-                else if (Wants(filter, entry))
+                else if (filter is null || Wants(filter, queue, at, ref entry))
                 {
                     picked.Add((at, entry));
                     bytes += entry.Size;
@@ -179,23 +181,35 @@ internal sealed class QueueReader(
         return new QueueReadResult(status, at, min, max, body, count, Math.Max(0, confirm() - lastPhysical));
     }
 
-    private bool IsThere(QueueEntry entry) =>
-        entry is { IsValid: true, IsBlank: false }
-        && entry.Size <= log.MaxRecordSize
-        && entry.PhysicalOffset >= log.Min
-        && entry.PhysicalOffset + entry.Size <= log.Max;
-
     /// <summary>Where other nodes hold copies, readers don't pass over a message that still exists there.</summary>
     private bool EndsRead(QueueEntry entry) => repair.HasSource && !entry.IsBlank && entry.PhysicalOffset >= log.Min;
 
-    private bool Wants(IQueueFilter? filter, QueueEntry entry)
+    /// <summary>The filter judges only the entry's own record. Any other is picked, so that the copy reports the damage.</summary>
+    private bool Wants(IQueueFilter filter, ConsumeQueue queue, long offset, ref QueueEntry entry)
     {
-        if (filter is null) return true;
-        if (!filter.MatchesTagsCode(entry.TagsCode)) return false;
+        if (!filter.MatchesTagsCode(entry.TagsCode) && !MatchesOnceMended(filter, queue, offset, ref entry)) return false;
         if (!filter.ReadsRecords) return true;
-        var record = new byte[entry.Size];
-        return log.Files.ReadExactly(entry.PhysicalOffset, record)
-            && ((repair.HasSource && !IsWhole(entry, record)) || filter.MatchesRecord(record));
+        var buffer = ArrayPool<byte>.Shared.Rent(entry.Size);
+        var record = buffer.AsSpan(0, entry.Size);
+        var wants = !log.Files.ReadExactly(entry.PhysicalOffset, record)
+            || !queue.Owns(offset, entry, record, out var view)
+            || (repair.HasSource && !view.HasGoodCrc)
+            || filter.MatchesRecord(record);
+        ArrayPool<byte>.Shared.Return(buffer);
+        return wants;
+    }
+
+    /// <summary>
+    /// No checksum covers the tags code, so one that misses the filter by a bit is compared with its record. Real tags can be that close,
+    /// as TagB and TagC are. Entries that this process wrote for such a tag are believed, so that skipping them reads no record.
+    /// </summary>
+    private bool MatchesOnceMended(IQueueFilter filter, ConsumeQueue queue, long offset, ref QueueEntry entry)
+    {
+        if (!filter.NearlyMatchesTagsCode(entry.TagsCode) || (offset >= queue.Loaded && queue.KnowsTag(entry.TagsCode))) return false;
+        if (mender.ReadChecked(queue, offset) is not { } right) return false;
+        queue.NoteTag(right.TagsCode);
+        entry = right;
+        return filter.MatchesTagsCode(right.TagsCode);
     }
 
     /// <summary>Neighbours in the log are read in one call. A record that isn't the entry's is left out, or ends the copy.</summary>
@@ -248,26 +262,27 @@ internal sealed class QueueReader(
         return body.AsMemory(0, used);
     }
 
-    private bool Belongs(ConsumeQueue queue, long offset, QueueEntry entry, ReadOnlySpan<byte> record) =>
-        MessageRecordView.Read(record, log.MaxRecordSize, out var size, out var view) == RecordStatus.Ok
-        && size == entry.Size
-        && queue.Owns(offset, view)
-        && view.PhysicalOffset == entry.PhysicalOffset
-        // Readers stop decoding at a wrong CRC, and would lose the sound messages behind it.
-        && view.HasGoodCrc;
+    /// <summary>Readers stop decoding at a wrong CRC, and would lose the sound messages behind it.</summary>
+    private static bool Belongs(ConsumeQueue queue, long offset, QueueEntry entry, ReadOnlySpan<byte> record) =>
+        queue.Owns(offset, entry, record, out var view) && view.HasGoodCrc;
 
-    private bool IsWhole(QueueEntry entry, ReadOnlySpan<byte> record) =>
-        MessageRecordView.Read(record, log.MaxRecordSize, out _, out var view) == RecordStatus.Ok
-        && view.PhysicalOffset == entry.PhysicalOffset
-        && view.HasGoodCrc;
+    private long StoreTime(ConsumeQueue queue, long offset) =>
+        TryReadStoreTime(queue, offset, out var time) || (mender.Mend(queue, [offset]) && TryReadStoreTime(queue, offset, out time))
+            ? time
+            : -1;
 
-    private long StoreTime(QueueEntry entry)
+    private bool TryReadStoreTime(ConsumeQueue queue, long offset, out long time)
     {
+        time = 0;
         // Only the record's header is read: the store time is within its first 76 bytes.
         Span<byte> head = stackalloc byte[76];
-        if (!IsThere(entry) || !log.Files.ReadExactly(entry.PhysicalOffset, head)) return -1;
+        if (queue.ReadOne(offset) is not { } entry || !entry.LiesIn(log) || !log.Files.ReadExactly(entry.PhysicalOffset, head))
+            return false;
         var v6 = BinaryPrimitives.ReadInt32BigEndian(head[MessageRecordView.SysFlagPosition..]) & MessageSysFlag.BornHostV6;
-        return BinaryPrimitives.ReadInt64BigEndian(head[(MessageRecordView.BornHostPosition + (v6 == 0 ? 8 : 20))..]);
+        time = BinaryPrimitives.ReadInt64BigEndian(head[(MessageRecordView.BornHostPosition + (v6 == 0 ? 8 : 20))..]);
+        return BinaryPrimitives.ReadInt32BigEndian(head[MessageRecordView.QueueIdPosition..]) == queue.QueueId
+            && BinaryPrimitives.ReadInt64BigEndian(head[MessageRecordView.QueueOffsetPosition..]) == offset
+            && BinaryPrimitives.ReadInt64BigEndian(head[MessageRecordView.PhysicalOffsetPosition..]) == entry.PhysicalOffset;
     }
 
     private static QueueReadResult Nothing(QueueReadStatus status, long next, long min, long max) =>

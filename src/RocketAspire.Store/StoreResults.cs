@@ -106,6 +106,11 @@ public interface IQueueFilter
     /// </summary>
     bool MatchesTagsCode(long tagsCode);
 
+    /// <summary>
+    /// Asked about a code that doesn't match: true when one flipped bit would make it match. The store then compares it with the record.
+    /// </summary>
+    bool NearlyMatchesTagsCode(long tagsCode) => false;
+
     /// <summary>True when <see cref="MatchesRecord"/> is to be asked too.</summary>
     bool ReadsRecords => false;
 

@@ -19,16 +19,18 @@ public sealed class StoreRetention
     private readonly CommitLog _log;
     private readonly QueueTable _queues;
     private readonly LogCutter _cutter;
+    private readonly QueueMender _mender;
     private readonly IdleQueues _idle;
 
     // Replaced whole: readers take no lock.
     private volatile (string Who, Func<long> NeedsFrom)[] _bounds = [];
 
-    internal StoreRetention(CommitLog log, QueueTable queues, LogCutter cutter)
+    internal StoreRetention(CommitLog log, QueueTable queues, LogCutter cutter, QueueMender mender)
     {
         _log = log;
         _queues = queues;
         _cutter = cutter;
+        _mender = mender;
         _idle = new IdleQueues(log, queues);
     }
 
@@ -87,12 +89,18 @@ public sealed class StoreRetention
         return found;
     }
 
+    /// <summary>The queue's first message that stays when the log before the physical offset is deleted.</summary>
+    public long FirstKept(string topic, int queueId, long physicalOffset)
+    {
+        if (_queues.Find(topic, queueId) is not { } queue) return 0;
+        _mender.MendAround(queue, physicalOffset);
+        return queue.FirstAtOrAfter(physicalOffset);
+    }
+
     /// <summary>Where the record of a queue's message begins; -1 when the queue doesn't hold it.</summary>
     public long PhysicalOffsetOf(string topic, int queueId, long queueOffset) =>
         _queues.Find(topic, queueId) is { } queue
-        && queueOffset >= queue.Min
-        && queueOffset < queue.Max
-        && queue.ReadOne(queueOffset) is ({ IsBlank: false } or { IsGap: true }) and { } entry
+        && _mender.ReadChecked(queue, queueOffset) is ({ IsBlank: false } or { IsGap: true }) and { } entry
             ? entry.PhysicalOffset
             : -1;
 }

@@ -1,3 +1,4 @@
+using System.Numerics;
 using RocketAspire.Protocol.Bodies;
 using RocketAspire.Store;
 
@@ -16,11 +17,15 @@ public sealed class TagFilter : IQueueFilter
     public static TagFilter? For(SubscriptionData subscription) =>
         subscription.ClassFilterMode || subscription.SubString == SubscriptionData.All ? null : new TagFilter(subscription.Codes);
 
-    public bool MatchesTagsCode(long tagsCode)
+    public bool MatchesTagsCode(long tagsCode) => HasCodeWithin(0, tagsCode);
+
+    public bool NearlyMatchesTagsCode(long tagsCode) => HasCodeWithin(1, tagsCode);
+
+    private bool HasCodeWithin(int bits, long tagsCode)
     {
-        foreach (var code in _codes)
+        for (var i = 0; i < _codes.Count; i++)
         {
-            if (code == (int)tagsCode) return true;
+            if (BitOperations.PopCount((uint)(_codes[i] ^ (int)tagsCode)) <= bits) return true;
         }
 
         return false;

@@ -24,6 +24,10 @@ internal readonly record struct QueueEntry(long PhysicalOffset, int Size, long T
 
     public bool IsValid => PhysicalOffset >= 0 && Size > 0;
 
+    /// <summary>Whether the log has room for such a record at that place.</summary>
+    public bool LiesIn(CommitLog log) =>
+        Size > 0 && Size <= log.MaxRecordSize && PhysicalOffset >= log.Min && PhysicalOffset <= log.Max - Size;
+
     public static QueueEntry Read(ReadOnlySpan<byte> bytes) => new(
         BinaryPrimitives.ReadInt64BigEndian(bytes),
         BinaryPrimitives.ReadInt32BigEndian(bytes[8..]),
@@ -48,9 +52,12 @@ internal sealed class ConsumeQueue : IDisposable
     /// <summary>4 KiB of entries.</summary>
     private const int MostInMemory = 4096 / QueueEntry.Bytes;
 
+    private const int MostKnownTags = 64;
+
     private readonly long _perFile;
     private readonly byte[] _topic;
     private volatile QueueTail? _tail;
+    private volatile long[] _knownTags = [];
     private long _min;
     private long _max;
 
@@ -81,6 +88,12 @@ internal sealed class ConsumeQueue : IDisposable
 
     /// <summary>One past the last entry given to <see cref="Put"/>; only the dispatcher asks.</summary>
     public long Next { get; private set; }
+
+    /// <summary>The entries before it were written by an earlier process.</summary>
+    public long Loaded { get; private set; }
+
+    /// <summary>The entry that <see cref="Load"/> found after the queue's end and removed; null when zeros were there.</summary>
+    public QueueEntry? RemovedAtLoad { get; private set; }
 
     /// <summary>The queue's folder is deleted or about to be, so errors of a sync are ignored.</summary>
     public bool IsGone { get; set; }
@@ -159,6 +172,7 @@ internal sealed class ConsumeQueue : IDisposable
 
     /// <summary>
     /// Finds the queue's end at a start: the first entry that is invalid, points to or beyond the offset, or points backwards.
+    /// <see cref="Min"/> is the start of the files until <see cref="CorrectMin"/> runs.
     /// </summary>
     /// <param name="cutPhysical">Entries from this physical offset on are not kept.</param>
     /// <param name="cutAlways">Cut the files even when the next entry is zero: after a loss of power anything may stand behind.</param>
@@ -185,10 +199,27 @@ internal sealed class ConsumeQueue : IDisposable
             }
         }
 
-        var dirty = index * QueueEntry.Bytes < Files.EndOfFiles && ReadOne(index) is { } next && next != default;
-        SetEnd(index, cutAlways || dirty || Files.EndOfFiles - Files.FileSize > index * QueueEntry.Bytes);
-        CorrectMin(0);
+        if (index * QueueEntry.Bytes < Files.EndOfFiles && ReadOne(index) is { } next && next != default) RemovedAtLoad = next;
+        SetEnd(index, cutAlways || RemovedAtLoad is not null || Files.EndOfFiles - Files.FileSize > index * QueueEntry.Bytes);
+        Loaded = Next;
+        Volatile.Write(ref _min, Files.MinOffset / QueueEntry.Bytes);
     }
+
+    /// <summary>Whether a message of this queue was seen to have this tags code.</summary>
+    public bool KnowsTag(long tagsCode) => _knownTags.Contains(tagsCode);
+
+    /// <summary>Any thread may call it. A code that gets lost in a race is only checked again.</summary>
+    public void NoteTag(long tagsCode)
+    {
+        if (_knownTags is { Length: < MostKnownTags } known && !known.Contains(tagsCode)) _knownTags = [.. known, tagsCode];
+    }
+
+    /// <summary>Whether the bytes that an entry leads to are this queue's record at that offset. It doesn't check the CRC.</summary>
+    public bool Owns(long offset, QueueEntry entry, ReadOnlySpan<byte> bytes, out MessageRecordView record) =>
+        MessageRecordView.Read(bytes, entry.Size, out var size, out record) == RecordStatus.Ok
+        && size == entry.Size
+        && record.PhysicalOffset == entry.PhysicalOffset
+        && Owns(offset, record);
 
     /// <summary>Whether a record of the log is this queue's at that offset.</summary>
     public bool Owns(long offset, MessageRecordView record) => record.QueueOffset == offset && Owns(record);
@@ -227,10 +258,10 @@ internal sealed class ConsumeQueue : IDisposable
     /// <summary>The last entry; null when the queue leads nowhere.</summary>
     public QueueEntry? Last() => Max > Min && ReadOne(Max - 1) is { IsBlank: false } last ? last : null;
 
-    /// <summary>The first entry that leads to the offset or behind it; <see cref="Max"/> when none does.</summary>
+    /// <summary>The first entry from <see cref="Min"/> on that leads to the offset or behind it, or else <see cref="Max"/>.</summary>
     public long FirstAtOrAfter(long physicalOffset)
     {
-        var low = Files.MinOffset / QueueEntry.Bytes;
+        var low = Math.Max(Min, Files.MinOffset / QueueEntry.Bytes);
         var high = Max;
         while (low < high)
         {
@@ -254,7 +285,7 @@ internal sealed class ConsumeQueue : IDisposable
         Next = index;
         if (Min > index) Volatile.Write(ref _min, index);
         if (cut) Files.CutTo(index * QueueEntry.Bytes);
-        if (index == 0 || FirstAtOrAfter(0) < index) return;
+        if (index == 0 || ReadOne(index - 1) is { IsBlank: false } or { IsGap: true }) return;
         // The queue has only blanks, or its earlier files are deleted, so the next entry may have any offset.
         Files.Clear();
         _tail = null;

@@ -52,12 +52,13 @@ internal sealed class IdleQueues(CommitLog log, QueueTable queues)
     }
 
     /// <summary>At a start: each queue goes on where the log's records of ends say, unless it has a later message.</summary>
-    public void Restore()
+    /// <param name="readChecked">Reads an entry, and mends it if it is damaged.</param>
+    public void Restore(Func<ConsumeQueue, long, QueueEntry?> readChecked)
     {
         if (queues.Find(TopicNames.QueueEnds, 0) is null) return;
         var deletedAt = new Dictionary<string, long>(StringComparer.Ordinal);
-        foreach (var (position, body) in Read(TopicNames.DeletedTopics)) deletedAt[Encoding.UTF8.GetString(body)] = position;
-        foreach (var (position, body) in Read(TopicNames.QueueEnds))
+        foreach (var (position, body) in Read(TopicNames.DeletedTopics, readChecked)) deletedAt[Encoding.UTF8.GetString(body)] = position;
+        foreach (var (position, body) in Read(TopicNames.QueueEnds, readChecked))
         {
             foreach (var (queue, next) in QueueEnds.Decode(body))
             {
@@ -81,13 +82,13 @@ internal sealed class IdleQueues(CommitLog log, QueueTable queues)
 
     private bool IsUnfilled((QueueKey Queue, long Next) end) => end.Next > (queues.Find(end.Queue.Topic, end.Queue.QueueId)?.Max ?? 0);
 
-    private IEnumerable<(long Position, byte[] Body)> Read(string topic)
+    private IEnumerable<(long Position, byte[] Body)> Read(string topic, Func<ConsumeQueue, long, QueueEntry?> readChecked)
     {
         if (queues.Find(topic, 0) is not { } queue) yield break;
         var scanner = new LogScanner(log.Files, log.MaxRecordSize);
         for (var i = queue.Min; i < queue.Max; i++)
         {
-            if (queue.ReadOne(i) is not { IsValid: true, IsBlank: false } entry) continue;
+            if (readChecked(queue, i) is not { IsValid: true, IsBlank: false } entry) continue;
             scanner.Seek(entry.PhysicalOffset);
             if (scanner.Next(log.Max, checkCrc: true, out var record) == ScanResult.Record && queue.Owns(i, record))
                 yield return (entry.PhysicalOffset, record.Body.ToArray());

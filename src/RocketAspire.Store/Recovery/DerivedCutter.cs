@@ -7,17 +7,25 @@ namespace RocketAspire.Store.Recovery;
 
 /// <summary>Cuts queues and index to match the log. <see cref="LogCutter"/> calls it and holds the locks.</summary>
 internal sealed class DerivedCutter(
-    CommitLog log, QueueTable queues, MessageIndex? index, Dispatcher dispatcher, LogBoundaries boundaries, ILogger logger)
+    CommitLog log, QueueTable queues, MessageIndex? index, Dispatcher dispatcher, LogBoundaries boundaries, QueueMender mender,
+    ILogger logger)
 {
     public void CutTo(long offset)
     {
         if (dispatcher.Position <= offset) return;
+        MendAround(offset);
         foreach (var queue in queues.All) queue.CutPhysical(offset);
         var indexFrom = offset;
         index?.Cut(offset, StoreTimestampOf, out indexFrom);
         var (last, timestamp) = boundaries.LastBefore(offset);
         // Where the index had to forget more, the records in between are dispatched again; queues skip what they have.
         dispatcher.Seek(Math.Max(log.Min, Math.Min(offset, indexFrom)), indexFrom < offset ? -1 : last, timestamp, indexFrom);
+    }
+
+    /// <summary>Checks the entries on both sides of a coming cut, while the log still has their records.</summary>
+    public void MendAround(long offset)
+    {
+        foreach (var queue in queues.All) mender.MendAround(queue, offset);
     }
 
     public void Clear()

@@ -19,6 +19,7 @@ internal sealed class DerivedRecovery(
     CommitLog log, QueueTable queues, MessageIndex? index, Dispatcher dispatcher, UndispatchedTail tail, TermsFile termsFile,
     ILogger logger)
 {
+    private readonly QueueMender _mender = new(log, dispatcher, logger);
     private readonly Dictionary<QueueKey, long> _formerEnds = [];
 
     public LostPlaces Run(RecoveredLog recovered, bool unclean, bool machineStop, CheckpointTimes times, Action<long> confirm)
@@ -63,16 +64,12 @@ internal sealed class DerivedRecovery(
     {
         // The scan believes each record's offset, and the dispatcher has checked them.
         log.NextOffsets.Clear();
-        foreach (var queue in queues.All)
-        {
-            log.NextOffsets.AtLeast(new QueueKey(queue.Topic, queue.QueueId), queue.Next);
-            queue.CorrectMin(log.Min);
-        }
+        foreach (var queue in queues.All) log.NextOffsets.AtLeast(new QueueKey(queue.Topic, queue.QueueId), queue.Next);
 
         // A consumer may have read the damaged message, so its place stays used.
         foreach (var key in dispatcher.QueuesThatEndInDamage)
             log.NextOffsets.AtLeast(key, (queues.Find(key.Topic, key.QueueId)?.Next ?? 0) + 1);
-        new IdleQueues(log, queues).Restore();
+        new IdleQueues(log, queues).Restore(_mender.ReadChecked);
         var deleted = tail.Follow(dispatcher.Position, log.NextOffsets);
         foreach (var (key, end) in _formerEnds.Where(former => !deleted.Contains(former.Key.Topic)))
         {
@@ -96,6 +93,7 @@ internal sealed class DerivedRecovery(
         foreach (var queue in queues.All)
         {
             var end = queue.Next;
+            _mender.MendAround(queue, cut, cut);
             queue.CutPhysical(cut);
             if (queue.Next < end) _formerEnds[new QueueKey(queue.Topic, queue.QueueId)] = end;
         }
@@ -103,15 +101,21 @@ internal sealed class DerivedRecovery(
 
     private long QueuesFrom(RecoveredLog recovered, long cut)
     {
-        foreach (var queue in queues.All) queue.CorrectMin(log.Min);
-        if (recovered.Mark is { } mark)
+        // The totals are unknown after a cut. Each queue's own start and end count then, as without a mark.
+        if (recovered.Mark is { QueueEnds: >= 0 } mark && mark.Safe <= recovered.End)
         {
-            // The totals are unknown after a cut. Each queue's own end counts then, as without a mark.
-            if (mark.QueueEnds < 0 || mark.Safe > recovered.End || queues.Totals() == (mark.QueueCount, mark.QueueEnds, mark.QueueBegins))
-                return cut;
-            return RebuildQueues();
+            foreach (var queue in queues.All) queue.CorrectMin(log.Min);
+            return queues.Totals() == (mark.QueueCount, mark.QueueEnds, mark.QueueBegins) ? cut : RebuildQueues();
         }
 
+        if (queues.All.Any(queue => EndsAtDamage(queue, cut))) return RebuildQueues();
+        foreach (var queue in queues.All)
+        {
+            _mender.MendAround(queue, log.Min, cut);
+            queue.CorrectMin(log.Min);
+        }
+
+        if (recovered.Mark is not null) return cut;
         long last = -1;
         long end = -1;
         foreach (var queue in queues.All)
@@ -126,6 +130,11 @@ internal sealed class DerivedRecovery(
         // The queues were built from another log.
         return RebuildQueues();
     }
+
+    /// <summary>A sound entry is removed only because it leads to a record at the cut or beyond it.</summary>
+    private bool EndsAtDamage(ConsumeQueue queue, long cut) =>
+        queue.RemovedAtLoad is { } removed
+        && (removed.PhysicalOffset < cut || _mender.FromRecord(queue, queue.Loaded, removed) is null);
 
     private long RebuildQueues()
     {

@@ -89,7 +89,12 @@ internal sealed class LogCutter(
             lock (dispatcher.Gate)
             {
                 termsFile.Write();
-                if (log.Files.DeleteBefore(Math.Min(offset, Math.Min(dispatcher.Position, commit.Flushed))) == 0) return log.Min;
+                offset = Math.Min(offset, Math.Min(dispatcher.Position, commit.Flushed));
+                // The last file always stays.
+                var first = Math.Min(offset - (offset % log.Files.FileSize), log.Files.EndOfFiles - log.Files.FileSize);
+                if (first <= log.Min) return log.Min;
+                derived.MendAround(first);
+                log.Files.DeleteBefore(first);
                 derived.DeleteBeforeLog();
             }
 
