@@ -75,7 +75,8 @@ public sealed class EmbeddedBroker : IAsyncDisposable
             if (raft.IsControlled) betweenNodes = new ControlledGroup(_raft, raft, address, time).Processors;
         }
 
-        Failed = _raft is null ? store.Invariants.Broken : Task.WhenAny(store.Invariants.Broken, _raft.Failed).Unwrap();
+        Failed = FailureEvidence.KeepAsync(
+            _raft is null ? store.Invariants.Broken : Task.WhenAny(store.Invariants.Broken, _raft.Failed).Unwrap(), context);
         MasterSlave = _raft is not null ? null : Started(
             ReplicationFactory.Create(ReplicationSettings.From(options, client), store, Tables, client, device, time, loggerFactory));
         Replication = _raft ?? (IReplication)MasterSlave!;
@@ -198,7 +199,16 @@ public sealed class EmbeddedBroker : IAsyncDisposable
     /// <summary>Unregisters from the name servers, finishes running requests, and saves all state.</summary>
     public async ValueTask DisposeAsync()
     {
-        if (Interlocked.Exchange(ref _disposed, 1) == 0) await StopAsync(_started).ConfigureAwait(false);
+        if (Interlocked.Exchange(ref _disposed, 1) != 0) return;
+        try
+        {
+            await StopAsync(_started).ConfigureAwait(false);
+        }
+        finally
+        {
+            // The caller may remove a temporary folder next.
+            if (Store.Invariants.Broken.IsCompleted) await Failed.ConfigureAwait(false);
+        }
     }
 
     private T Started<T>(T part)
@@ -224,7 +234,7 @@ public sealed class EmbeddedBroker : IAsyncDisposable
             Started(new ScheduleMessageService(store, writer, Tables.DelayOffsets, levels, time, logger)),
             Started(new TimerMessageService(store, writer, delivery, progress, time, logger)),
             Started(new TransactionCheckService(store, writer, Tables, producers, liveOptions, time, logger)),
-            Started(new StoreCleaner(store, Replication.Writes, disk, Tables.Topics, liveOptions, time, logger)),
+            Started(new StoreCleaner(store, Replication.Writes, disk, Tables, liveOptions, time, logger)),
             disk);
         if (_duties is not null) _duties.LeadBegan += services.WakeDeliveries;
         return services;

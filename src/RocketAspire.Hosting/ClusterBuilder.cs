@@ -114,6 +114,7 @@ internal sealed class ClusterBuilder : IResourceAnnotation
 
     private ClusterPlan Finished => _plan.With(_settings) with
     {
+        IsDataTemporary = _runs && _cluster.Resource.IsDataTemporary,
         Topics = [.. _cluster.Resource.Declared.OfType<RocketMQTopicResource>().Select(static topic => topic.Declaration)],
         ConsumerGroups = [.. _cluster.Resource.Declared.OfType<RocketMQConsumerGroupResource>().Select(static group => group.Declaration)],
     };

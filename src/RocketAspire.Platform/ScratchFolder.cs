@@ -13,6 +13,10 @@ namespace RocketAspire.Platform;
 internal sealed class ScratchFolder : IDisposable
 {
     private const string OwnerName = ".owner";
+
+    /// <summary>A folder with this file stays. The AppHost's <c>caretaker.sh</c> looks for it too.</summary>
+    private const string FailureName = "failure.txt";
+
     private const int MaxOwnerBytes = 512;
 
     /// <summary>What the names of all such folders start with.</summary>
@@ -56,6 +60,27 @@ internal sealed class ScratchFolder : IDisposable
         }
     }
 
+    /// <summary>Makes the temporary folder around a path stay after its run, as evidence. Any process of the run may call it.</summary>
+    /// <returns>That folder; null when the path lies in none.</returns>
+    /// <exception cref="IOException">The reason can't be written.</exception>
+    /// <exception cref="UnauthorizedAccessException">The folder belongs to another user.</exception>
+    public static string? KeepAfterFailure(string path, string reason)
+    {
+        for (var folder = new DirectoryInfo(path); folder is not null; folder = folder.Parent)
+        {
+            if (!folder.Name.StartsWith(Start, StringComparison.Ordinal) || !File.Exists(OwnerPath(folder.FullName))) continue;
+            // The nodes of a cluster may fail at the same moment.
+            using var file = new FileStream(FailurePath(folder.FullName), FileMode.Append, FileAccess.Write, FileShare.ReadWrite);
+            file.Write(Encoding.UTF8.GetBytes(reason + Environment.NewLine));
+            return folder.FullName;
+        }
+
+        return null;
+    }
+
+    /// <summary>Whether <see cref="KeepAfterFailure"/> has made the temporary folder stay.</summary>
+    public static bool HasFailure(string folder) => File.Exists(FailurePath(folder));
+
     /// <summary>Removes the folders of runs that have ended. What can't be removed now stays for the next call.</summary>
     public static void RemoveAbandoned(string temporaryFolder)
     {
@@ -72,11 +97,19 @@ internal sealed class ScratchFolder : IDisposable
         }
     }
 
-    /// <summary>Removes the folder. It can be called again after it has failed.</summary>
+    /// <summary>Removes the folder, unless it has a failure. It can be called again after it has failed.</summary>
     /// <exception cref="IOException">A process still uses a file in it. A later start removes the rest.</exception>
     /// <exception cref="UnauthorizedAccessException">A file belongs to another user.</exception>
     public void Dispose()
     {
+        if (HasFailure(Path))
+        {
+            _owner.Dispose();
+            // Without this file, the starts of earlier releases leave the folder alone too.
+            SystemFiles.Current.DeleteFile(OwnerPath(Path));
+            return;
+        }
+
         try
         {
             // The lock is still held, so that the start of another process doesn't remove the same files at the same time.
@@ -113,8 +146,11 @@ internal sealed class ScratchFolder : IDisposable
 
     private static string OwnerPath(string folder) => System.IO.Path.Combine(folder, OwnerName);
 
+    private static string FailurePath(string folder) => System.IO.Path.Combine(folder, FailureName);
+
     private static bool IsAbandoned(DirectoryInfo folder) =>
         folder.LinkTarget is null
+        && !HasFailure(folder.FullName)
         // Another user could exchange a folder for a link while it is deleted.
         && SystemFiles.Current.BelongsToUser(folder.FullName)
         && ReadOwner(folder) == folder.Name;

@@ -89,6 +89,7 @@ internal sealed class Founding(RaftOptions options, DurableState state, IRaftLog
 
         if (!mine && record.Number > Math.Max(number, 0) && state.Member is MemberState.Voter or MemberState.Suspect)
         {
+            outbox.Output.IsLeftOut = true;
             outbox.Output.Violation =
                 $"{peer.Id} belongs to a group that was formed by force without this node. Its data are given up: empty its store and "
                     + $"start it again.";

@@ -20,10 +20,10 @@ internal sealed class Outbox(string selfId, DurableState state)
 
     public RaftOutput Take()
     {
-        if (_output?.Violation is { } violation)
+        if (_output is { Violation: { } violation, IsLeftOut: var isLeftOut })
         {
             _output = null;
-            return new RaftOutput { Violation = violation };
+            return new RaftOutput { Violation = violation, IsLeftOut = isLeftOut };
         }
 
         var output = _output;

@@ -23,6 +23,9 @@ public sealed class RaftOutput
     /// </summary>
     public string? Violation { get; internal set; }
 
+    /// <summary>The violation is no failed invariant: an operator has formed a new group without this node.</summary>
+    public bool IsLeftOut { get; internal set; }
+
     /// <summary>
     /// This node is no longer leader. The driver first refuses appends, then closes the leader's address and fails all waiting sends.
     /// </summary>

@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using System.Text;
+using RocketAspire.Local;
 using RocketAspire.Platform;
 
 namespace RocketAspire.Tool;
@@ -46,6 +47,9 @@ internal sealed record ToolHost
 
     /// <summary>Ends the command as Ctrl+C does.</summary>
     public CancellationToken Stop { get; init; }
+
+    /// <summary>Receives the cluster of <c>rocketmq up</c> when it is ready, so that a test can make a node fail.</summary>
+    public Action<InProcessCluster>? ClusterStarted { get; init; }
 
     /// <summary>When the process began, as a timestamp of <see cref="Stopwatch"/>.</summary>
     public long StartedAt { get; init; } = Stopwatch.GetTimestamp();

@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using System.Globalization;
+using RocketAspire.Platform;
 using RocketAspire.TestSupport;
 
 namespace RocketAspire.Hosting.Tests;
@@ -28,6 +29,24 @@ public sealed class CaretakerTests
         await caretaker.EndedAsync();
         Assert.False(other.HasExited);
         await EndAsync(other);
+    }
+
+    [Fact]
+    public async Task A_folder_stays_when_a_node_has_failed_in_it()
+    {
+        Assert.SkipUnless(SystemProcesses.Current.HasShell, "the caretaker is a shell script");
+        using var caretaker = Start();
+        using var folder = new TemporaryFolder();
+        using var failed = ScratchFolder.CreateAt(folder["rocketaspire-a"]);
+        ScratchFolder.KeepAfterFailure(failed.Path, "a reason");
+        var other = Directory.CreateDirectory(folder["rocketaspire-b"]).FullName;
+        await caretaker.StandardInput.WriteAsync($"folder {failed.Path}\nfolder {other}\n");
+
+        caretaker.StandardInput.Close();
+
+        await Eventually.TrueAsync("the later folder to be removed", () => !Directory.Exists(other));
+        Assert.True(Directory.Exists(failed.Path));
+        await EndAsync(caretaker);
     }
 
     private static Process Start()

@@ -19,6 +19,21 @@ public sealed class ScratchFolderTests : IDisposable
     }
 
     [Fact]
+    public void The_folder_of_a_killed_run_stays_when_a_node_has_failed_in_it()
+    {
+        var left = Left("rocketaspire-a");
+        Assert.Equal(left, ScratchFolder.KeepAfterFailure(Path.Combine(left, "broker-a", "store"), "a reason"));
+
+        ScratchFolder.RemoveAbandoned(_temporary.Path);
+
+        Assert.True(ScratchFolder.HasFailure(left));
+    }
+
+    [Fact]
+    public void A_failure_in_a_folder_of_the_user_writes_nothing() =>
+        Assert.Null(ScratchFolder.KeepAfterFailure(Directory.CreateDirectory(_temporary["rocketmq"]).FullName, "a reason"));
+
+    [Fact]
     public void A_folder_stays_while_its_run_lasts_and_goes_with_it()
     {
         var path = _temporary["rocketaspire-a"];

@@ -1,4 +1,5 @@
 using System.Text.Json;
+using RocketAspire.Local;
 using RocketAspire.TestSupport;
 
 namespace RocketAspire.Tool.Tests;
@@ -12,10 +13,12 @@ internal sealed class LocalUp : IAsyncDisposable
     private readonly Task<ToolRun> _run;
 
     private LocalUp(string[] args) =>
-        _run = ToolRun.OfAsync(host => host with { Output = _output, Stop = _stop.Token },
+        _run = ToolRun.OfAsync(host => host with { Output = _output, Stop = _stop.Token, ClusterStarted = cluster => Cluster = cluster },
             ["up", "-o", "json", .. args.Contains("--console") ? args : [.. args, "--console", "false"]]);
 
     public Task<ToolRun> Run => _run;
+
+    public InProcessCluster? Cluster { get; private set; }
 
     public JsonElement Answer { get; private set; }
 

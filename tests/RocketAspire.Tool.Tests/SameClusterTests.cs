@@ -18,31 +18,42 @@ public sealed class SameClusterTests
     ];
 
     [Theory]
-    [InlineData("single", null, 1, 0, 0)]
-    [InlineData("2m-2s-sync", "4.9", 2, 1, 0)]
-    [InlineData("dledger", "5.3", 1, 0, 3)]
+    [InlineData("single", null, 1, 0, 0, true)]
+    [InlineData("single", null, 1, 0, 0, false)]
+    [InlineData("2m-2s-sync", "4.9", 2, 1, 0, false)]
+    [InlineData("dledger", "5.3", 1, 0, 3, false)]
     [Trait("Run", "Long")]
     public async Task The_files_differ_only_in_places_and_in_what_keeps_a_test_server_small(
-        string topology, string? release, int masters, int slaves, int dLedgerNodes)
+        string topology, string? release, int masters, int slaves, int dLedgerNodes, bool isKept)
     {
         using var folder = new TemporaryFolder();
         string[] args = ["--topology", topology, "--port-offset", "auto", .. release is null ? [] : (string[])["--behave-like", release]];
-        var builder = DistributedApplication.CreateBuilder([.. args, "--data-path", folder["apphost"]]);
+        var builder = DistributedApplication.CreateBuilder([.. args, .. DataPath("apphost")]);
         var cluster = builder.AddRocketMQ("rocketmq").Resource;
         await using var app = builder.Build();
-        await using var up = await LocalUp.StartAsync([.. args, "--data-path", folder["up"], "--proxy", "false"]);
+        await using var up = await LocalUp.StartAsync([.. args, .. DataPath("up"), "--proxy", "false"]);
         await using var server = await RocketMQTestServer.StartAsync(
-            new() { Masters = masters, SlavesPerMaster = slaves, DLedgerNodes = dLedgerNodes, BehaveLike = release },
+            new()
+            {
+                Masters = masters,
+                SlavesPerMaster = slaves,
+                DLedgerNodes = dLedgerNodes,
+                BehaveLike = release,
+                Folder = isKept ? folder["server"] : null,
+            },
             TestContext.Current.CancellationToken);
 
         Assert.Equal(cluster.Topology!.Brokers.Select(static node => node.Name), server.Brokers.Select(static node => node.Name));
         foreach (var node in cluster.Topology.Brokers)
         {
-            Assert.Equal(Lines(node.Conf, Places), Lines(Read(folder["up"]), Places));
+            Assert.Equal(isKept ? null : "2147483648", node.Conf.Get("commitLogSizeLimit"));
+            Assert.Equal(Lines(node.Conf, Places), Lines(Read(up.Answer.GetProperty("data").GetString()!), Places));
             Assert.Equal(Lines(node.Conf, [.. Places, .. OfTestServers]), Lines(Read(server.Folder), [.. Places, .. OfTestServers]));
 
             PropertiesFile Read(string data) => PropertiesFile.Parse(File.ReadAllText(Path.Combine(data, node.Name, "broker.conf")));
         }
+
+        string[] DataPath(string name) => isKept ? ["--data-path", folder[name]] : [];
     }
 
     private static IEnumerable<string> Lines(PropertiesFile file, string[] except) =>

@@ -9,13 +9,14 @@ using RocketAspire.Store;
 namespace RocketAspire.Broker.Housekeeping;
 
 /// <summary>
-/// Deletes old log files with their queue and index entries, when <see cref="RetentionPlan"/> says so and no part of the broker needs them.
+/// Deletes old log files with their queue and index entries, when <see cref="RetentionPlan"/> or the log's size says so and no part of the
+/// broker needs them. It logs the messages that it deletes before they were consumed.
 /// </summary>
 public sealed class StoreCleaner(
     MessageStore store,
     IReplicatedWrites writes,
     DiskGauge gauge,
-    TopicConfigTable topics,
+    ReplicatedTables tables,
     LiveOptions liveOptions,
     TimeProvider time,
     ILogger logger
@@ -24,6 +25,9 @@ public sealed class StoreCleaner(
     // After one request to delete, Apache's broker deletes expired files in this many rounds.
     private const int LooksWhenAsked = 20;
     private static readonly TimeSpan FirstLook = TimeSpan.FromMinutes(1);
+
+    /// <summary>The size limit leaves unconsumed messages for this long, so that the backlog of a load test survives.</summary>
+    private static readonly TimeSpan LeastUnconsumedAge = TimeSpan.FromHours(1);
 
     private readonly CancellationTokenSource _stop = new();
     private readonly Lock _timerGate = new();
@@ -59,7 +63,7 @@ public sealed class StoreCleaner(
     /// Deletes the expired queues of unknown topics. Queues of known and internal topics stay, so that their offsets remain valid.
     /// </summary>
     public Task<int> DeleteExpiredQueuesAsync() =>
-        store.Retention.DeleteExpiredQueuesAsync(topic => !TopicNames.IsSystem(topic) && topics.Find(topic) is null);
+        store.Retention.DeleteExpiredQueuesAsync(topic => !TopicNames.IsSystem(topic) && tables.Topics.Find(topic) is null);
 
     public async ValueTask DisposeAsync()
     {
@@ -114,20 +118,22 @@ public sealed class StoreCleaner(
         var isAsked = Volatile.Read(ref _asked) > 0 && Interlocked.Decrement(ref _asked) >= 0;
         var plan = RetentionPlan.Make(options, time.GetLocalNow(), gauge.Look(), isAsked);
         if (store.MinPhysicalOffset > 0) KeepQueueEnds();
-        if (!plan.IsTime) return;
+        if (!plan.IsTime && !IsLogLarger(options.CommitLogSizeLimit)) return;
         var deleted = 0;
         foreach (var file in store.Retention.OldestFiles(options.DeleteFileBatchMax))
         {
-            if (!plan.Takes(file, options, time.GetUtcNow())) break;
+            if (!plan.Takes(file, options, time.GetUtcNow()) && !SizeLimitTakes(file, options.CommitLogSizeLimit)) break;
             if (deleted > 0) await Task.Delay(options.DeleteCommitLogFilesInterval, time, _stop.Token).ConfigureAwait(false);
             KeepQueueEnds();
-            var min = await store.DeleteBeforeAsync(file.EndOffset).ConfigureAwait(false);
-            if (min < file.EndOffset)
+            var isNeeded = store.Retention.LowestNeeded().Offset < file.EndOffset;
+            var lost = isNeeded ? "" : UnconsumedMessages.Describe(UnconsumedMessages.Before(file.EndOffset, store, tables));
+            if (isNeeded || await store.DeleteBeforeAsync(file.EndOffset).ConfigureAwait(false) < file.EndOffset)
             {
-                TellHeld(file);
+                TellHeld(file, store.Retention.LowestNeeded().Who ?? "what is not flushed or dispatched yet");
                 break;
             }
 
+            if (lost.Length > 0) Log.UnconsumedDeleted(logger, file.EndOffset, lost, WhyDeleted(plan, file, options));
             _heldBy = null;
             deleted++;
         }
@@ -136,6 +142,25 @@ public sealed class StoreCleaner(
         else if (plan.IsShort) Log.NothingToDelete(logger, gauge.Measure().ToString());
     }
 
+    private bool IsLogLarger(long limit) => limit > 0 && store.MaxPhysicalOffset - store.MinPhysicalOffset > limit;
+
+    /// <summary>Unconsumed messages keep their file only up to twice the limit, so that one dead letter can't fill the disk.</summary>
+    private bool SizeLimitTakes(LogFile file, long limit)
+    {
+        if (!IsLogLarger(limit)) return false;
+        // A clock that was set back must not keep the file for that long.
+        var age = Math.Abs(time.GetUtcNow().ToUnixTimeMilliseconds() - file.LastStored);
+        if (IsLogLarger(Math.Min(limit, long.MaxValue / 2) * 2) && age >= LeastUnconsumedAge.TotalMilliseconds) return true;
+        if (UnconsumedMessages.Before(file.EndOffset, store, tables).FirstOrDefault().Whose is not { } whose) return true;
+        TellHeld(file, $"unconsumed messages of {whose}; they are deleted when the log reaches twice its commitLogSizeLimit");
+        return false;
+    }
+
+    private string WhyDeleted(RetentionPlan plan, LogFile file, RetentionOptions options) =>
+        plan.AtOnce ? "the disk is nearly full; free some space"
+        : plan.Takes(file, options, time.GetUtcNow()) ? "they are older than fileReservedTime; raise it to keep messages longer"
+        : "the log had twice its commitLogSizeLimit; raise it, or set it to 0, to keep more";
+
     /// <summary>A full disk must not hold the deletion up. The next look writes the ends, which this node still knows.</summary>
     private void KeepQueueEnds()
     {
@@ -143,9 +168,8 @@ public sealed class StoreCleaner(
     }
 
     /// <summary>Logs once for each part that holds a file back, not in each round.</summary>
-    private void TellHeld(LogFile file)
+    private void TellHeld(LogFile file, string who)
     {
-        var who = store.Retention.LowestNeeded().Who ?? "what is not flushed or dispatched yet";
         if (who == _heldBy) return;
         _heldBy = who;
         Log.OldFilesHeld(logger, file.EndOffset, who);

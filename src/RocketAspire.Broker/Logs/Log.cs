@@ -110,6 +110,12 @@ internal static partial class Log
     [LoggerMessage(64, LogLevel.Warning, "The log file before {EndOffset} should go, but is still needed by {Who}")]
     public static partial void OldFilesHeld(ILogger logger, long endOffset, string who);
 
+    [LoggerMessage(78, LogLevel.Warning, "Unconsumed messages were deleted with the log file before {EndOffset}: {Lost}. Reason: {Reason}")]
+    public static partial void UnconsumedDeleted(ILogger logger, long endOffset, string lost, string reason);
+
+    [LoggerMessage(79, LogLevel.Critical, "The temporary folder {Folder} stays as evidence; report the failure with it, then delete it")]
+    public static partial void EvidenceKept(ILogger logger, string folder);
+
     [LoggerMessage(65, LogLevel.Information, "{Records} records of popped messages read: {CheckPoints} check points are not done")]
     public static partial void PopStateRead(ILogger logger, int records, int checkPoints);
 

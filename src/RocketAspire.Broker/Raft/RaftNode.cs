@@ -187,7 +187,9 @@ internal sealed class RaftNode : IPeerInbox, IAsyncDisposable
         catch (Exception e) when (!_stopping)
         {
             RaftLog.OutputFailed(_logger, _options.SelfId, e.Message, e);
-            Stop($"{e.GetType().Name}: {e.Message}");
+            var reason = $"{e.GetType().Name}: {e.Message}";
+            if (e is not (IOException or ObjectDisposedException)) _store.Invariants.Break(reason, e);
+            Stop(reason);
         }
         catch (Exception)
         {

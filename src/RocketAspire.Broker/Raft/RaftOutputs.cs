@@ -51,7 +51,12 @@ internal sealed class RaftOutputs(
 
     private void CarryOut(RaftOutput output, long nowMs)
     {
-        if (output.Violation is { } violation) throw new RaftStoppedException(violation);
+        if (output.Violation is { } violation)
+        {
+            if (!output.IsLeftOut) parts.Store.Invariants.Break(violation);
+            throw new RaftStoppedException(violation);
+        }
+
         if (output.LostLeadership)
         {
             parts.Store.CloseAppends();

@@ -14,6 +14,9 @@ public sealed record RetentionOptions
     /// <summary>Hours of the local clock, as <c>04</c> or <c>04;16</c>: within them expired files go.</summary>
     public string DeleteWhen { get; init; } = "04";
 
+    /// <summary>Bytes of the log above which its oldest files go before they expire; 0 for no limit.</summary>
+    public long CommitLogSizeLimit { get; init; }
+
     /// <summary>Percent of the disk in use from which expired files go at any hour.</summary>
     public int DiskMaxUsedSpaceRatio { get; init; } = 75;
 
@@ -38,6 +41,7 @@ public sealed record RetentionOptions
     {
         FileReservedTime = TimeSpan.FromHours(settings.Get(BrokerConf.FileReservedTime)),
         DeleteWhen = settings.Get(BrokerConf.DeleteWhen),
+        CommitLogSizeLimit = settings.Get(BrokerConf.CommitLogSizeLimit),
         DiskMaxUsedSpaceRatio = settings.Get(BrokerConf.DiskMaxUsedSpaceRatio),
         DiskSpaceCleanForciblyRatio = settings.Get(BrokerConf.DiskSpaceCleanForciblyRatio),
         DiskSpaceWarningLevelRatio = settings.Get(BrokerConf.DiskSpaceWarningLevelRatio),

@@ -65,6 +65,9 @@ public sealed record ClusterPlan
     /// <summary>Null when the plan declares no accounts.</summary>
     internal ClusterAccess? Access { get; init; }
 
+    /// <summary>Whether the data is removed when the cluster ends. Our brokers then limit the size of their logs.</summary>
+    internal bool IsDataTemporary { get; init; }
+
     /// <summary>One of the topologies that go by a name, or null when there is none of that name.</summary>
     public static ClusterPlan? Named(string topology, string clusterName) => topology switch
     {

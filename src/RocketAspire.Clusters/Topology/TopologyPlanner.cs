@@ -10,6 +10,9 @@ public sealed class TopologyPlanner
     // The leader of a group of three is found at 14911.
     private const int FirstLeaderOrdinal = 4;
 
+    // Two log files of the usual size, so that the newest GiB always stays.
+    private const long TemporaryLogBytes = 2L << 30;
+
     private static readonly KeyValuePair<string, string>[] UserStores =
     [
         new("authenticationMetadataProvider", "org.apache.rocketmq.auth.authentication.provider.LocalAuthenticationMetadataProvider"),
@@ -246,6 +249,7 @@ public sealed class TopologyPlanner
         }
         if (_placement.BindAddress is { } bind) pairs.Add(BrokerConf.BindAddress.With(bind));
         pairs.AddRange(_placement.Defaults);
+        if (_plan.IsDataTemporary && _placement.HasOwnEngine) pairs.Add(BrokerConf.CommitLogSizeLimit.With(TemporaryLogBytes));
         pairs.AddRange(_plan.Access?.Settings(_placement.HasUsers, _placement.AccessHomeOf(place)) ?? []);
         // With the older name, group a on topic b_c and group a_b on topic c receive each other's retries from Apache's broker.
         if (_placement.Release?.Reads(BrokerConf.EnableRetryTopicV2) == true) pairs.Add(BrokerConf.EnableRetryTopicV2.With(true));

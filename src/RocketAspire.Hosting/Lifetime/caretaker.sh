@@ -58,12 +58,12 @@ while some_run && [ "$seconds" -lt 60 ]; do
 done
 sh -c "$commands"
 
-# A node may have written until its end.
+# A node may have written until its end. A folder with failure.txt stays: it is the evidence of a failed internal check.
 quiet=0
 while [ "$quiet" -lt 5 ]; do
   quiet=$((quiet + 1))
   while read -r folder; do
-    if [ -n "$folder" ] && [ -e "$folder" ]; then
+    if [ -n "$folder" ] && [ -e "$folder" ] && [ ! -e "$folder/failure.txt" ]; then
       rm -rf -- "$folder"
       quiet=0
     fi

@@ -226,6 +226,9 @@ public static class BrokerConf
         Table.Text("deleteWhen", "04", "the hours at which old files go: 04, or 04;16");
     public static readonly BrokerConfKey<int> FileReservedTime =
         Table.Int("fileReservedTime", 72, "hours that a log file is kept after its last write", 1);
+    public static readonly BrokerConfKey<long> CommitLogSizeLimit =
+        Table.Long("commitLogSizeLimit", 0, "bytes of the log above which consumed files go early, and above twice that also "
+            + "unconsumed ones; 0 for no limit", versions: ConfVersions.Ours);
     public static readonly BrokerConfKey<int> DiskMaxUsedSpaceRatio =
         Table.Int("diskMaxUsedSpaceRatio", 75, "percent of the disk from which old files go early; 10 to 95", 10, 95,
             above: static _ => 95);

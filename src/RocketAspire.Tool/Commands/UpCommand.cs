@@ -55,14 +55,16 @@ internal sealed class UpCommand
             var options = LocalPlan.ClientOf(cluster);
             if (topics is not null) await LoadAsync(options, topics, cancellationToken).ConfigureAwait(false);
             warnings.Started(isReady: true);
+            _host.ClusterStarted?.Invoke(cluster);
             await using var console = settings.Console ? StartConsole(options, folder, offset) : null;
             // Users feel the time since the start of the process.
             var answer = Describe(cluster.Topology, folder, proxy is not null, Stopwatch.GetElapsedTime(_host.StartedAt));
             await AnswerAsync(answer, console, line.GetValue(_output) == RootCommands.Json, cancellationToken).ConfigureAwait(false);
             if (_host.IsTerminal) await _host.Errors.WriteLineAsync(NextStep(cluster.Topology, offset)).ConfigureAwait(false);
-            var failed = await Task.WhenAny(cluster.Brokers.Select(static node => node.Broker!.Failed)).WaitAsync(cancellationToken)
-                .ConfigureAwait(false);
-            throw new ToolException(ToolExit.Failed, $"a node has stopped: {await failed.ConfigureAwait(false)}");
+            var failure = await WatchAsync(cluster, cancellationToken).ConfigureAwait(false);
+            if (failure is null) return ToolExit.Success;
+            var data = folder.Stays ? $"; the data stays in {folder.Path}, and --data-path starts the cluster from it again" : "";
+            throw new ToolException(ToolExit.Failed, $"a node has stopped: {failure}{data}");
         }
         catch (OperationCanceledException) when (cancellationToken.IsCancellationRequested)
         {
@@ -73,6 +75,29 @@ internal sealed class UpCommand
             warnings.Started(isReady: false);
             throw new ToolException(ToolExit.Failed, e.Message.ReplaceLineEndings(" "), e);
         }
+    }
+
+    /// <summary>
+    /// Stops each broker that fails, as the end of its process would under an AppHost, until none is left or the user ends the command.
+    /// </summary>
+    /// <returns>The first failure; null when there was none.</returns>
+    private async Task<string?> WatchAsync(InProcessCluster cluster, CancellationToken cancellationToken)
+    {
+        string? first = null;
+        var running = cluster.Brokers.ToDictionary(static node => node.Broker!.Failed);
+        while (running.Count > 0)
+        {
+            await ((Task)Task.WhenAny(running.Keys).WaitAsync(cancellationToken)).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            if (running.Keys.FirstOrDefault(static task => task.IsCompleted) is not { } failed) break;
+            running.Remove(failed, out var node);
+            var reason = await failed.ConfigureAwait(false);
+            first ??= $"{node!.Name}: {reason}";
+            await node!.StopAsync().ConfigureAwait(false);
+            if (running.Count > 0)
+                await _host.Errors.WriteLineAsync($"{node.Name} has stopped, and the other brokers go on: {reason}").ConfigureAwait(false);
+        }
+
+        return first;
     }
 
     private async Task LoadAsync(RocketMQClientOptions options, DeclarationSet topics, CancellationToken cancellationToken)

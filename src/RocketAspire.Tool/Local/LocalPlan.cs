@@ -24,7 +24,7 @@ internal static class LocalPlan
     /// <exception cref="RocketMQSettingException">The ports are taken, or the plan can't work.</exception>
     public static PlacedCluster Place(RocketMQSettings settings, string folder, out int portOffset)
     {
-        var plan = Of(settings, DefaultTopology);
+        var plan = Of(settings, DefaultTopology) with { IsDataTemporary = settings.DataPath is null };
         var bind = Placement(0).BindAddress ?? "0.0.0.0";
         if (settings.PortOffset is not { } offset)
         {

@@ -8,7 +8,8 @@ namespace RocketAspire.Tool.Local;
 /// </summary>
 internal sealed class NodeWarnings(TextWriter errors, bool isVerbose) : ILoggerFactory, ILogger
 {
-    private static readonly string?[] Damage = ["CopyUsed", "ProgressLost", "CopiesDiffer", "PopsRepeated", "EntryMismatch"];
+    private static readonly string?[] Damage =
+        ["CopyUsed", "ProgressLost", "CopiesDiffer", "PopsRepeated", "EntryMismatch", "EntryMended"];
 
     private readonly Lock _gate = new();
 
