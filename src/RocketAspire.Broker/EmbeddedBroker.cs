@@ -83,7 +83,7 @@ public sealed class EmbeddedBroker : IAsyncDisposable
         var stats = Started(new BrokerStats(options.ClusterName, time));
         var measurements = new Measurements(new BrokerCounters(stats), stats, Started(new EventMetrics(address)));
         var producers = new ProducerTable(time);
-        var consumers = new ConsumerGroupTable(time);
+        var consumers = new ConsumerGroupTable(time) { RepeatsSharedIds = options.Rules.RepeatsSharedClientIds };
         _services = CreateServices(measurements, producers);
         var acl = options.Acl is null ? null : Started(AclV1Store.Open(options.Acl, time, logger));
         _clients = new ConnectedClients(
@@ -92,7 +92,7 @@ public sealed class EmbeddedBroker : IAsyncDisposable
         var messages = new RegistrationMessages(address, Tables.Topics, MasterSlave, liveOptions);
         _registration = new NameServerRegistration(client, messages, tables.Lasting.Topics, _duties, liveOptions, time, logger);
         CountArrivals(measurements.Counters);
-        var popFilters = new FilterFactory(consumers, liveOptions);
+        var popFilters = new FilterFactory(consumers, liveOptions) { Logger = logger };
         _pop = Started(new PopService(context, Tables, _services.Writer, Replication.Writes, _duties, popFilters, client));
         _lite = Started(new LiteService(context, Tables, Replication.Writes));
         _listeners.ConnectionClosed += _lite.Held.RemoveConnection;

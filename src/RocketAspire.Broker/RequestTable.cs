@@ -49,7 +49,7 @@ internal sealed class RequestTable(
         var options = _liveOptions.Current;
         var admission = new SendAdmission(options.SendQueueCapacity, options.SendQueueBytes);
         var check = new SendCheck(tables.Topics, tables.Groups, clients.Locks, services.Writer, _liveOptions, _time, _logger);
-        var filters = new FilterFactory(clients.Consumers, _liveOptions);
+        var filters = new FilterFactory(clients.Consumers, _liveOptions) { Logger = _logger };
         var liteGroups = new LiteGroups(lite, tables, clients.Consumers);
         List<IRequestProcessor> table =
         [

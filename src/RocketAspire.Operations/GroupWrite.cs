@@ -17,7 +17,8 @@ internal sealed record GroupWrite(BrokerEndpoint Master, SubscriptionGroupConfig
             throw new OperationException(Refusals.WrongValue, string.Join(", ", changed.Keys.Select(static key => key[1..])), problem);
         foreach (var (name, value) in changed)
         {
-            if (name.StartsWith("+lite.", StringComparison.Ordinal)) release.Demand(ApacheRelease.FirstWithLiteTopics, $"{name[1..]}={value}");
+            if (name.StartsWith("+lite.", StringComparison.Ordinal))
+                release.Demand(ApacheRelease.FirstWithLiteTopics, $"{name[1..]}={value}");
             release.Demand(ApacheRelease.FirstWithPriorities, $"{name[1..]}={value}");
         }
 

@@ -75,8 +75,9 @@ public sealed class EmbeddedProxy : IAsyncDisposable
         var clients = new ClientTable(options);
         var names = new BrokerNames();
         var questions = new ClientQuestions(options.Time);
+        var transactions = new TransactionIds(options);
         var connection = Connect(options, loggerFactory, [
-            new CheckTransactionStateProcessor(clients, names, options, logger),
+            new CheckTransactionStateProcessor(clients, names, transactions, options, logger),
             new GetConsumerRunningInfoProcessor(clients, questions, options),
             new ConsumeMessageDirectlyProcessor(clients, questions, options),
             new NotifyUnsubscribeLiteProcessor(clients),
@@ -89,7 +90,7 @@ public sealed class EmbeddedProxy : IAsyncDisposable
         var lite = new SyncLiteSubscriptionCall(cluster, clients, options);
         var rules = options.Access ?? options.AccessOfCluster?.Invoke(new RocketMQAdmin(connection));
         var gate = new AccessGate(rules, logger);
-        var calls = Table(cluster, clients, heartbeats, renewal, lite, gate, questions, options, logger);
+        var calls = Table(cluster, clients, heartbeats, renewal, lite, gate, questions, transactions, options, logger);
         var host = CreateHost(options, loggerFactory, tls, new MessagingCalls(calls, gate, metrics, logger, stopping.Token));
         RemotingListener? remoting;
         try
@@ -123,7 +124,7 @@ public sealed class EmbeddedProxy : IAsyncDisposable
                 logger,
                 stopping.Token
             ),
-            Periodic.RunAsync(options, options.ClientTimeout / 10, _ => Sweep(clients), logger, stopping.Token)
+            Periodic.RunAsync(options, options.ClientTimeout / 10, _ => Sweep(clients, transactions), logger, stopping.Token)
         );
         return new EmbeddedProxy(host, connection, tls, stopping, background, metrics, endpoint) { _remoting = remoting };
     }
@@ -165,6 +166,7 @@ public sealed class EmbeddedProxy : IAsyncDisposable
         SyncLiteSubscriptionCall lite,
         AccessGate gate,
         ClientQuestions questions,
+        TransactionIds transactions,
         ProxyOptions options,
         ILogger logger
     )
@@ -175,12 +177,12 @@ public sealed class EmbeddedProxy : IAsyncDisposable
         return new(
             routes,
             new QueryAssignmentCall(cluster, routes),
-            new SendMessageCall(cluster, new MessageRouter(cluster, options), newTopics, clients, heartbeats, options),
+            new SendMessageCall(cluster, newTopics, clients, heartbeats, transactions, options, logger),
             new ReceiveMessageCall(cluster, clients, popped, renewal, new Arrivals(cluster, options), options, logger),
             new AckMessageCall(popped, renewal),
             new ChangeInvisibleDurationCall(popped, renewal, options),
             new ForwardMessageToDeadLetterQueueCall(popped, renewal),
-            new EndTransactionCall(cluster, options),
+            new EndTransactionCall(cluster, transactions, options, logger),
             new RecallMessageCall(cluster, options),
             new HeartbeatCall(clients),
             new NotifyClientTerminationCall(clients, lite),
@@ -251,8 +253,9 @@ public sealed class EmbeddedProxy : IAsyncDisposable
         }
     }
 
-    private static Task Sweep(ClientTable clients)
+    private static Task Sweep(ClientTable clients, TransactionIds transactions)
     {
+        transactions.RemoveExpired();
         clients.Sweep();
         return Task.CompletedTask;
     }

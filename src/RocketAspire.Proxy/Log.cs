@@ -52,6 +52,21 @@ internal static partial class Log
     [LoggerMessage(17, LogLevel.Warning, "Message {Message} of {Group} can't go to the dead letters and is delivered again: {Reason}")]
     public static partial void NotGivenUp(ILogger logger, string message, string group, string reason);
 
+    [LoggerMessage(
+        18, LogLevel.Warning,
+        "Transaction {Id} of {Topic} can't be ended: as Apache's proxy, this one takes one end of a transaction, within 30 s of its send "
+            + "or of a check through the same proxy. The broker's next check decides an open transaction")]
+    public static partial void TransactionForgotten(ILogger logger, string id, string topic);
+
+    [LoggerMessage(19, LogLevel.Warning, "The broker refused the end of transaction {Id}, and Apache's proxy tells no client: {Reason}")]
+    public static partial void RefusedEndConfirmed(ILogger logger, string id, string reason);
+
+    [LoggerMessage(
+        20, LogLevel.Warning,
+        "{Count} messages for {Topic} go to any queue with one result, and all get the id, tag and keys of the first, as behind Apache's "
+            + "proxy. Send each message in a call of its own")]
+    public static partial void SentAsOne(ILogger logger, int count, string topic);
+
     [LoggerMessage(9, LogLevel.Warning, "A call is refused since accounts can't be looked up: {Reason}")]
     public static partial void AccountsUnknown(ILogger logger, string reason);
 }

@@ -57,6 +57,11 @@ public sealed record ProxyOptions
     /// </summary>
     public bool AutoCreateTopics { get; init; } = true;
 
+    /// <summary>
+    /// The release whose proxy the gRPC port follows in transactions, batches and unknown topics; null: the more forgiving own rules.
+    /// </summary>
+    public ImitatedRelease? BehaveLike { get; init; }
+
     /// <summary>Whether a topic takes only messages of its kind.</summary>
     public bool ChecksMessageType { get; init; } = true;
 
@@ -92,4 +97,7 @@ public sealed record ProxyOptions
     public TimeSpan RenewInterval { get; init; } = TimeSpan.FromSeconds(5);
 
     public TimeProvider Time { get; init; } = TimeProvider.System;
+
+    /// <summary>Apache's proxy creates neither topics nor ordered groups.</summary>
+    internal bool CreatesTopics => AutoCreateTopics && BehaveLike is null;
 }

@@ -48,6 +48,9 @@ internal sealed record CommandLine
     /// <summary>Ours: the proxy asks its clients for users that the brokers keep.</summary>
     public bool Users { get; init; }
 
+    /// <summary>Ours: the release whose proxy this one follows.</summary>
+    public string? BehaveLike { get; init; }
+
     /// <summary>Ours: a DLedger node's log becomes its group's, and replaces what the other nodes hold.</summary>
     public bool ForceNewGroup { get; init; }
 
@@ -92,6 +95,9 @@ internal sealed record CommandLine
                     break;
                 case "--acl" when command == "proxy":
                     line = line with { AclFile = inline ?? Next(command, args, ref i) };
+                    break;
+                case "--behave-like" when command == "proxy":
+                    line = line with { BehaveLike = inline ?? Next(command, args, ref i) };
                     break;
                 case "--users" when command == "proxy":
                     line = line with { Users = true };

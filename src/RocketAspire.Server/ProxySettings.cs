@@ -33,6 +33,13 @@ internal static class ProxySettings
             options = options with { Listen = new IPEndPoint(options.Listen.Address, port) };
         if (line.Listen is { } listen) options = options with { Listen = listen };
         if (line.Advertise is { } advertise) options = options with { Advertised = advertise.Split(',') };
+        if (line.BehaveLike is { } name)
+        {
+            options = ImitatedRelease.Find(name) is { HasProxy: true } release
+                ? options with { BehaveLike = release }
+                : throw new CommandException(ExitCode.Configuration, $"proxy: --behave-like: '{name}' is no release with a proxy; use 5.3");
+        }
+
         return WithLimits(WithRemoting(options, line, config), config);
     }
 

@@ -49,6 +49,7 @@ public sealed class RocketMQTestProxy : IAsyncDisposable
             Tls = cluster.Certificate?.Settings ?? new TlsSettings { Mode = TlsMode.Disabled },
             Credentials = cluster.Access is null ? null : AccessControl.Own,
             Access = access,
+            BehaveLike = cluster.Release,
             // A topic that a test makes is there for the next call.
             MetadataMaxAge = TimeSpan.FromSeconds(1),
             Time = cluster.Time,

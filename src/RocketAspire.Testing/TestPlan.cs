@@ -107,6 +107,9 @@ internal static class TestPlan
         /// <summary>Clients find a leader at its <see cref="RocketMQTestBroker.Address"/>.</summary>
         public override int? LeaderPort(int ordinal) => null;
 
+        /// <summary>A test server stands for a cluster with Apache's defaults, not for a published one.</summary>
+        public override bool Reads(BrokerConfKey key) => key != BrokerConf.EnableRetryTopicV2 && base.Reads(key);
+
         /// <summary>Kept folders of earlier releases have the store there.</summary>
         internal override string StoreOf(NodePlace place) => place.Folder;
     }

@@ -26,7 +26,7 @@ public sealed class AccountTests
         Assert.DoesNotContain(variables, static line => line.Contains("application", StringComparison.Ordinal));
         Assert.Equal(
             ["Topic:Orders Pub Get", "Topic:RMQ_SYS_TRACE_TOPIC Pub Get", "Topic:payments Sub Get", "Group:parcels Sub Get",
-                "Group:CLIENT_INNER_PRODUCER Sub Get"],
+                "Group:CLIENT_INNER_PRODUCER Sub Get", "Group:parcels+payments Sub Get", "Group:parcels_payments Sub Get"],
             cluster.Resource.Topology!.Access!.Accounts[^1].Policies.Select(static p => $"{p.Resource} {string.Join(' ', p.Actions)}"));
         Assert.All(app.Resources.OfType<ParameterResource>(), static parameter => Assert.True(parameter.Secret));
     }, ("RocketMQ:PortOffset", "0"));

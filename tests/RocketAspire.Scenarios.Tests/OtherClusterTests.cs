@@ -41,6 +41,7 @@ public sealed class OtherClusterTests
         var named = Cluster.FromEnvironment();
         Assert.SkipWhen(named is null, "ROCKETMQ_NAMESRV names no cluster");
         var cluster = await named.InspectAsync(masters: 1, Ct);
+        await using var leftovers = await Leftovers.WatchAsync(cluster);
         var scenarios = Runner.Of(Setup.Defaults).Where(static scenario => !scenario.Needs.Alone).ToList();
         var failures = new List<string>();
         foreach (var address in Addresses(cluster))

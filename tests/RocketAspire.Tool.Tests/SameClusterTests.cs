@@ -48,7 +48,11 @@ public sealed class SameClusterTests
         {
             Assert.Equal(isKept ? null : "2147483648", node.Conf.Get("commitLogSizeLimit"));
             Assert.Equal(Lines(node.Conf, Places), Lines(Read(up.Answer.GetProperty("data").GetString()!), Places));
-            Assert.Equal(Lines(node.Conf, [.. Places, .. OfTestServers]), Lines(Read(server.Folder), [.. Places, .. OfTestServers]));
+            // A test server keeps the release's own name for retry topics.
+            Assert.Equal(release == "5.3" ? "true" : null, node.Conf.Get("enableRetryTopicV2"));
+            Assert.Equal(
+                Lines(node.Conf, [.. Places, .. OfTestServers, "enableRetryTopicV2"]),
+                Lines(Read(server.Folder), [.. Places, .. OfTestServers]));
 
             PropertiesFile Read(string data) => PropertiesFile.Parse(File.ReadAllText(Path.Combine(data, node.Name, "broker.conf")));
         }

@@ -9,7 +9,7 @@ using RocketAspire.Remoting;
 namespace RocketAspire.Broker.AclV2;
 
 /// <summary>Asks for a user's signature and for policies before each request.</summary>
-internal sealed class AclV2Guard(AclV2Store store, AuthOptions options, string cluster, bool checksPopRetriesAsGroup = false)
+internal sealed class AclV2Guard(AclV2Store store, AuthOptions options, string cluster, bool checksGroupsOfRetries = false)
     : IRequestGuard
 {
     private const string Failed = "Authorization failed. Please verify your access rights and try again.";
@@ -29,12 +29,7 @@ internal sealed class AclV2Guard(AclV2Store store, AuthOptions options, string c
         try
         {
             var needs = AclV2Requirements.Of(request, cluster);
-            if (checksPopRetriesAsGroup && request.Code is RequestCode.AckMessage or RequestCode.ChangeMessageInvisibletime
-                && request.ExtFields["topic"] is { } topic && PopTopics.IsRetry(topic))
-            {
-                needs.Add(new(AclV2Resource.Group(topic), AclV2Actions.Sub));
-            }
-
+            if (checksGroupsOfRetries && AclV2Requirements.GroupOfRetry(request) is { } group) needs.Add(new(group, AclV2Actions.Sub));
             return Authorize(metadata, needs, name, remote);
         }
         catch (FastJsonException)

@@ -165,6 +165,21 @@ internal static class AclV2Requirements
         return needs;
     }
 
+    /// <summary>
+    /// The further group that Apache's broker checks for a retry topic: the producer group of a send, and for a popped message the
+    /// topic's name without its prefix. Null for other requests.
+    /// </summary>
+    public static AclV2Resource? GroupOfRetry(RemotingCommand request)
+    {
+        var (topic, group) = request.Code switch
+        {
+            RequestCode.SendMessageV2 or RequestCode.SendBatchMessage => (request.ExtFields["b"], request.ExtFields["a"]),
+            RequestCode.AckMessage or RequestCode.ChangeMessageInvisibletime => (request.ExtFields["topic"], request.ExtFields["topic"]),
+            _ => default,
+        };
+        return topic is not null && PopTopics.IsRetry(topic) && !string.IsNullOrWhiteSpace(group) ? AclV2Resource.Group(group) : null;
+    }
+
     private static void InBody(List<AclV2Requirement> needs, RemotingCommand request)
     {
         var body = request.Body.Span;

@@ -16,6 +16,9 @@ public sealed class ConsumerGroupTable(TimeProvider time)
 
     public ProxiedConsumerTable Proxied { get; } = new(time);
 
+    /// <inheritdoc cref="Settings.ReleaseRules.RepeatsSharedClientIds"/>
+    internal bool RepeatsSharedIds { get; init; }
+
     /// <summary>A group's members or topics changed. Carries the connections to notify, and is raised outside the lock.</summary>
     public event Action<string, IReadOnlyList<RemotingConnection>>? MembersChanged;
 
@@ -47,7 +50,7 @@ public sealed class ConsumerGroupTable(TimeProvider time)
         if (members.Length > 0) MembersChanged?.Invoke(groupName, members);
     }
 
-    /// <summary>The clients' ids, each once; empty when no member of the group is connected.</summary>
+    /// <summary>The clients' ids; empty when no member of the group is connected.</summary>
     /// <remarks>
     /// A client may be connected twice: to a DLedger leader by the group's address, and by the node's own since the time when it followed.
     /// Counted twice, it would leave queues without a consumer.
@@ -56,9 +59,9 @@ public sealed class ConsumerGroupTable(TimeProvider time)
     {
         lock (_gate)
         {
-            return _groups.TryGetValue(groupName, out var group)
-                ? [.. group.Clients.Values.Select(static client => client.ClientId).Distinct(StringComparer.Ordinal)]
-                : [];
+            if (!_groups.TryGetValue(groupName, out var group)) return [];
+            var members = RepeatsSharedIds ? Processes(group) : group.Clients.Values.DistinctBy(static client => client.ClientId);
+            return [.. members.Select(static client => client.ClientId)];
         }
     }
 

@@ -1,6 +1,9 @@
 using System.Collections.Concurrent;
 using System.Diagnostics.CodeAnalysis;
+using Microsoft.Extensions.Logging;
+using Microsoft.Extensions.Logging.Abstractions;
 using RocketAspire.Broker.Clients;
+using RocketAspire.Broker.Logs;
 using RocketAspire.Broker.Settings;
 using RocketAspire.Broker.Tables;
 using RocketAspire.Protocol.Bodies;
@@ -18,6 +21,8 @@ public sealed class FilterFactory(ConsumerGroupTable consumers, LiveOptions live
     private const int MaxKeptLength = 64 * 1024;
 
     private readonly ConcurrentDictionary<string, (SqlExpression? Expression, string? Problem)> _parsed = new(StringComparer.Ordinal);
+
+    internal ILogger Logger { get; init; } = NullLogger.Instance;
 
     /// <summary>The error text for a type of filter that this broker doesn't support.</summary>
     public static string UnsupportedExpression(string expressionType) =>
@@ -70,7 +75,8 @@ public sealed class FilterFactory(ConsumerGroupTable consumers, LiveOptions live
     {
         if (!_parsed.TryGetValue(text, out var known))
         {
-            SqlExpression.TryParse(text, out known.Expression, out known.Problem);
+            SqlExpression.TryParse(text, liveOptions.Current.Rules.SqlOf, out known.Expression, out known.Problem, out var ignored);
+            if (ignored is not null && text.Length <= MaxKeptLength) ReleaseLog.FilterCut(Logger, text, ignored);
             // A client that sends a new expression each time must not fill the memory.
             if (_parsed.Count >= MaxKept) _parsed.Clear();
             if (text.Length <= MaxKeptLength) _parsed[text] = known;

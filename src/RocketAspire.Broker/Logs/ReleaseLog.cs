@@ -34,4 +34,10 @@ internal static partial class ReleaseLog
         204, LogLevel.Warning,
         "The end of transaction {Id} came after its immunity time and is refused" + AsRelease + "The answer to a check decides it")]
     public static partial void EndTooLate(ILogger logger, string id);
+
+    [LoggerMessage(
+        205, LogLevel.Warning,
+        "The filter \"{Filter}\" is read without its end, \"{Ignored}\"" + AsRelease
+            + "Consumers skip the messages that its beginning doesn't select; use only operators of that release")]
+    public static partial void FilterCut(ILogger logger, string filter, string ignored);
 }

@@ -62,12 +62,20 @@ internal sealed class ConsumerSendMsgBackProcessor(
 
         if (options.Rules.DeadLetterNeedsOriginTopic && header.OriginTopic is null && IsDeadLetter(message, header, group))
             return request.CreateResponse(ResponseCode.SystemError, "a send-back to the dead letters needs originTopic");
+        var (name, limit) = IsDeadLetter(message, header, group)
+            ? (TopicNames.Dlq(header.Group), options.Rules.MaxDeadLetterTopicLength)
+            : (retry.TopicName, options.Rules.MaxRetryTopicLength);
+        // The log would take such a message for its delay, and refuse it afterwards.
+        if (name.Length > limit)
+        {
+            return request.CreateResponse(
+                ResponseCode.SystemError,
+                $"the message could not be stored: the name {name} exceeds {limit} characters; give the group a shorter name");
+        }
+
         var record = Prepare(message, header, group, retry);
         var topicSafe = topicsCommit.CommitAsync(ticket);
-        // The log would take such a message for its delay, and refuse it afterwards.
-        var result = record.Topic.Length > PopTopics.MaxRetryLength
-            ? AppendResult.Failed(AppendStatus.TopicTooLong)
-            : writer.Append(record);
+        var result = writer.Append(record);
         var stored = result.IsOk
             ? await writer.WaitCommittedAsync(result, record.Topic, cancellationToken).ConfigureAwait(false)
             : ResponseCode.SystemError;

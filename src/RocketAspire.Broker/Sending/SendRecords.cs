@@ -71,6 +71,8 @@ internal sealed class SendRecords(
     {
         var properties = header.Properties is { Length: > 0 } text ? Encoding.UTF8.GetBytes(text) : [];
         wait = Waits(properties);
+        if (_rules.RefusesInnerNum && !MessageProperties.Find(properties, "INNER_NUM"u8).IsEmpty)
+            return RecordCheck.Illegal("the property INNER_NUM is reserved");
         if (isDeadLetter && !_rules.DeadLettersAtMaximum)
         {
             properties = _rules.DeadLetterDelay is { } delay

@@ -1,4 +1,5 @@
 using RocketAspire.Protocol.Config;
+using RocketAspire.Protocol.Messages;
 using RocketAspire.Protocol.Remoting;
 using RocketAspire.Store;
 
@@ -21,6 +22,7 @@ internal sealed record ReleaseRules
     {
         HasTimers = release.HasPop,
         ReadsFieldsOf5 = release.HasPop,
+        SqlOf = release,
         HasPrioritiesAndLiteTopics = release.HasPriorities && release.HasLiteTopics,
         AppendsBatchProperties = true,
         WrongDelayCode = ResponseCode.SystemError,
@@ -28,6 +30,8 @@ internal sealed record ReleaseRules
         CountsImmuneRounds = true,
         DeliversDelayedTransactions = false,
         AsksForSubscriptions = false,
+        RepeatsSharedClientIds = true,
+        MaxDeadLetterTopicLength = TopicNames.MaxTopicLength,
         ChecksFiltersInHeartbeat = false,
         RefusesBrokenFilterOfPull = false,
     };
@@ -43,6 +47,7 @@ internal sealed record ReleaseRules
         RetriesLeaveTransactions = false,
         HalfMessagesKeepWait = true,
         DeadLettersAtMaximum = true,
+        MaxRetryTopicLength = TopicNames.MaxTopicLength,
         ChecksOwnerOfOffset = false,
         DeletesOffsetsWithTopic = false,
         DeleteOffsetsField = "removeOffset",
@@ -62,9 +67,10 @@ internal sealed record ReleaseRules
         EmptyBodyCode = ResponseCode.SystemError,
         InvalidPullQueueCode = ResponseCode.InvalidParameter,
         MixedTypeCode = ResponseCode.InvalidParameter,
+        RefusesInnerNum = true,
         AddsTransactionId = true,
         RefusesLateTransactionEnd = true,
-        ChecksPopRetriesAsGroup = true,
+        ChecksGroupsOfRetries = true,
         LimitsBytesOfPop = false,
         RegistersUnknownGroups = false,
         CreatesInvalidGroups = false,
@@ -141,6 +147,15 @@ internal sealed record ReleaseRules
     /// <summary>A send-back that would end in the dead letters fails with code 1 when it lacks <c>originTopic</c>.</summary>
     public bool DeadLetterNeedsOriginTopic { get; private init; }
 
+    /// <summary>A send-back fails when the name of the group's retry topic is longer, in characters.</summary>
+    public int MaxRetryTopicLength { get; private init; } = PopTopics.MaxRetryLength;
+
+    /// <summary>A send-back fails when the name of the group's dead letter topic is longer, in characters.</summary>
+    public int MaxDeadLetterTopicLength { get; private init; } = PopTopics.MaxRetryLength;
+
+    /// <summary>A single message with the property INNER_NUM gets code 13.</summary>
+    public bool RefusesInnerNum { get; private init; }
+
     /// <summary>The response code for a DELAY that is no number.</summary>
     public int WrongDelayCode { get; private init; } = ResponseCode.MessageIllegal;
 
@@ -181,6 +196,12 @@ internal sealed record ReleaseRules
     /// <summary>False: the broker refuses the pulls of a consumer until its next heartbeat, instead of asking it.</summary>
     public bool AsksForSubscriptions { get; private init; } = true;
 
+    /// <summary>The release whose SQL92 the broker reads; null: it knows all operators and refuses text after an expression.</summary>
+    public ApacheRelease? SqlOf { get; private init; }
+
+    /// <summary>The members of a group list a client id once for each process that has it, so some queues get no consumer.</summary>
+    public bool RepeatsSharedClientIds { get; private init; }
+
     /// <summary>False: a heartbeat with a refused filter succeeds, and only the pulls fail.</summary>
     public bool ChecksFiltersInHeartbeat { get; private init; } = true;
 
@@ -199,8 +220,11 @@ internal sealed record ReleaseRules
     /// <summary>The response code for a pull from a queue that the topic doesn't have.</summary>
     public int InvalidPullQueueCode { get; private init; } = ResponseCode.SystemError;
 
-    /// <summary>ACL 2.0 takes the retry topic of a popping group for a group of its own, named <c>GROUP_TOPIC</c>.</summary>
-    public bool ChecksPopRetriesAsGroup { get; private init; }
+    /// <summary>
+    /// ACL 2.0 takes the retry topic of a popping group for a group of its own, named <c>GROUP_TOPIC</c> or <c>GROUP+TOPIC</c>, and
+    /// checks the producer group of a send to a retry topic.
+    /// </summary>
+    public bool ChecksGroupsOfRetries { get; private init; }
 
     /// <summary>False: the limit of bytes applies to each queue of a pop, so the answer can exceed what Apache's clients read.</summary>
     public bool LimitsBytesOfPop { get; private init; } = true;

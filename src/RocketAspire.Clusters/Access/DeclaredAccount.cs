@@ -42,7 +42,15 @@ internal sealed record DeclaredAccount(string Name, string Secret, string Variab
         : [
             .. Topics.Select(static one => Allow("Topic:" + one.Topic, one.Sends, one.Reads)),
             .. AllowedGroups.Select(static group => Allow("Group:" + group, sends: false, reads: true)),
+            .. PopRetryGroups.Select(static group => Allow("Group:" + group, sends: false, reads: true)),
         ];
+
+    /// <summary>
+    /// Apache's ACL 2.0 takes the retry topic of a popping group for a group of its own. A consumer needs that group to finish a retry,
+    /// under the name that brokers use with <c>enableRetryTopicV2</c> and under the one without.
+    /// </summary>
+    private IEnumerable<string> PopRetryGroups =>
+        Groups.SelectMany(group => Reads.SelectMany(topic => (string[])[$"{group}+{topic}", $"{group}_{topic}"])).Except(Groups);
 
     public override string ToString() => Name;
 

@@ -252,7 +252,9 @@ public sealed class TopologyPlanner
         if (_plan.IsDataTemporary && _placement.HasOwnEngine) pairs.Add(BrokerConf.CommitLogSizeLimit.With(TemporaryLogBytes));
         pairs.AddRange(_plan.Access?.Settings(_placement.HasUsers, _placement.AccessHomeOf(place)) ?? []);
         // With the older name, group a on topic b_c and group a_b on topic c receive each other's retries from Apache's broker.
-        if (_placement.Release?.Reads(BrokerConf.EnableRetryTopicV2) == true) pairs.Add(BrokerConf.EnableRetryTopicV2.With(true));
+        // Nodes that behave like a release get the same name, because accounts need a right for it.
+        if ((_placement.BehaveLike?.Release ?? _placement.Release)?.Reads(BrokerConf.EnableRetryTopicV2) == true)
+            pairs.Add(BrokerConf.EnableRetryTopicV2.With(true));
         pairs.Add(BrokerConf.StorePathRootDir.With(_placement.StoreOf(place)));
         pairs.Add(BrokerConf.StorePathCommitLog.With(_placement.StoreOf(place) + "/commitlog"));
     }

@@ -140,6 +140,7 @@ internal sealed class EmbeddedEngine : NodeEngine
         List<string> arguments = ["proxy", "-n", topology.NameServerList, "--listen", listen];
         if (ProxyRemotingPort.Find(_proxy!.Resource)?.Port is { } remoting)
             arguments.AddRange(["--remoting-port", remoting.ToString(CultureInfo.InvariantCulture)]);
+        if (_settings.BehaveLike is { } release) arguments.AddRange(["--behave-like", release.Name]);
         if (ProbeAccount.HasUsers(topology)) arguments.Add("--users");
         else if (ProbeAccount.RulesOf(topology, cluster.DataPath) is { } rules) arguments.AddRange(["--acl", rules]);
         if (_executable is null) arguments.Insert(0, _assembly ?? "");

@@ -1,4 +1,5 @@
 using System.Diagnostics.CodeAnalysis;
+using RocketAspire.Protocol.Config;
 
 namespace RocketAspire.Protocol.Filtering;
 
@@ -11,9 +12,15 @@ public sealed class SqlExpression
     private SqlExpression(SqlNode root) => _root = root;
 
     /// <summary>False with position (from 1) and reason when the text is no expression.</summary>
-    public static bool TryParse(string text, [NotNullWhen(true)] out SqlExpression? expression, [NotNullWhen(false)] out string? problem)
+    public static bool TryParse(string text, [NotNullWhen(true)] out SqlExpression? expression, [NotNullWhen(false)] out string? problem) =>
+        TryParse(text, null, out expression, out problem, out _);
+
+    /// <inheritdoc cref="SqlParser.Parse"/>
+    internal static bool TryParse(
+        string text, ApacheRelease? release, [NotNullWhen(true)] out SqlExpression? expression, [NotNullWhen(false)] out string? problem,
+        out string? ignored)
     {
-        expression = SqlParser.Parse(text, out problem) is { } root ? new(root) : null;
+        expression = SqlParser.Parse(text, release, out problem, out ignored) is { } root ? new(root) : null;
         return expression is not null;
     }
 

@@ -1,4 +1,5 @@
 using System.Globalization;
+using RocketAspire.Protocol.Config;
 
 namespace RocketAspire.Protocol.Filtering;
 
@@ -14,7 +15,7 @@ namespace RocketAspire.Protocol.Filtering;
 ///                    | [NOT] ( CONTAINS | STARTSWITH | ENDSWITH ) string }
 /// unary      = ( + | - | NOT ) unary | string | number | TRUE | FALSE | NULL | property | ( or )
 /// </code>
-/// The last row of operators is 5.x's. Unlike Apache's parser this one refuses what follows the end of an expression.
+/// The last row of operators is 5.x's. For a release, the parser ignores what follows the end of an expression, as Apache's does.
 /// Source:
 /// https://github.com/apache/rocketmq/blob/rocketmq-all-4.9.8/filter/src/main/java/org/apache/rocketmq/filter/parser/SelectorParser.java
 /// </remarks>
@@ -23,13 +24,15 @@ internal ref struct SqlParser
     /// <summary>Parentheses, signs and NOTs within one another; also how deep evaluation goes.</summary>
     public const int MaxDepth = 200;
 
+    private readonly ApacheRelease? _release;
     private SqlLexer _lexer;
     private SqlToken _token;
     private SqlToken _next;
     private int _depth;
 
-    private SqlParser(string text)
+    private SqlParser(string text, ApacheRelease? release)
     {
+        _release = release;
         _lexer = new SqlLexer(text);
         _token = _lexer.Next();
         _next = _lexer.Next();
@@ -38,11 +41,14 @@ internal ref struct SqlParser
     /// <summary>Position (from 1) and reason of the first problem; null when there is none.</summary>
     public string? Problem { get; private set; }
 
-    public static SqlNode? Parse(string text, out string? problem)
+    /// <param name="release">The release whose parser this one follows; null: the engine's own rules.</param>
+    /// <param name="ignored">The rest of the text that the release doesn't read; null when it reads all.</param>
+    public static SqlNode? Parse(string text, ApacheRelease? release, out string? problem, out string? ignored)
     {
-        var parser = new SqlParser(text);
+        var parser = new SqlParser(text, release);
         var node = parser.Whole();
         problem = parser.Problem;
+        ignored = problem is null && parser._token.Kind != SqlTokenKind.End ? text[(parser._token.Position - 1)..] : null;
         return problem is null ? node : null;
     }
 
@@ -50,8 +56,9 @@ internal ref struct SqlParser
     {
         var start = _token;
         var node = AsBoolean(Or(), start);
-        if (node is not null && _token.Kind != SqlTokenKind.End) return Unexpected("AND, OR or the end");
-        return node;
+        // Apache's parser looks at the next token, and takes a NOT for the beginning of an operator.
+        var isEnd = _token.Kind == SqlTokenKind.End || (_release is not null && _token.Kind != SqlTokenKind.Wrong && !_token.IsWord("NOT"));
+        return node is null || isEnd ? node : Unexpected("AND, OR or the end");
     }
 
     private SqlNode? Or() => Row("OR", isOr: true);
@@ -131,7 +138,7 @@ internal ref struct SqlParser
             {
                 left = In(left, start, TakeIf("NOT"));
             }
-            else if (SqlOperators.TextMatch(negatable) is { } matches)
+            else if (_release?.HasTextOperators != false && SqlOperators.TextMatch(negatable) is { } matches)
             {
                 var not = TakeIf("NOT");
                 Take();
@@ -250,7 +257,9 @@ internal ref struct SqlParser
 
     private SqlNode? Word(SqlToken token)
     {
-        if (token.Text.ToUpperInvariant() is "AND" or "OR" or "BETWEEN" or "IN" or "IS") return Unexpected("a property, a value or (");
+        var isReserved = token.Text.ToUpperInvariant() is "AND" or "OR" or "BETWEEN" or "IN" or "IS"
+            || (_release?.HasTextOperators == true && SqlOperators.TextMatch(token) is not null);
+        if (isReserved) return Unexpected("a property, a value or (");
         Take();
         if (token.IsWord("TRUE")) return new SqlConstant(SqlValue.True);
         if (token.IsWord("FALSE")) return new SqlConstant(SqlValue.False);

@@ -5,6 +5,7 @@ using RocketAspire.Protocol.Remoting;
 using RocketAspire.Proxy.Clients;
 using RocketAspire.Proxy.Cluster;
 using RocketAspire.Proxy.Messages;
+using RocketAspire.Proxy.Transactions;
 using RocketAspire.Proxy.V2;
 using RocketAspire.Remoting;
 
@@ -18,8 +19,8 @@ namespace RocketAspire.Proxy.Callbacks;
 /// Source:
 /// https://github.com/apache/rocketmq/blob/rocketmq-all-5.3.3/proxy/src/main/java/org/apache/rocketmq/proxy/grpc/v2/channel/GrpcClientChannel.java
 /// </remarks>
-internal sealed class CheckTransactionStateProcessor(ClientTable clients, BrokerNames names, ProxyOptions options, ILogger logger)
-    : IRequestProcessor
+internal sealed class CheckTransactionStateProcessor(
+    ClientTable clients, BrokerNames names, TransactionIds transactions, ProxyOptions options, ILogger logger) : IRequestProcessor
 {
     public int Code => RequestCode.CheckTransactionState;
 
@@ -54,12 +55,8 @@ internal sealed class CheckTransactionStateProcessor(ClientTable clients, Broker
         var command = new RecoverOrphanedTransactionCommand
         {
             Message = MessageToClient.Create(half.Topic, half, receiptHandle: null, attempt: half.ReconsumeTimes + 1, options.Time),
-            TransactionId = new TransactionHandle(
-                brokerName,
-                header.TranStateTableOffset,
-                header.CommitLogOffset,
-                header.TransactionId ?? header.MsgId ?? ""
-            ).ToString(),
+            TransactionId = transactions.Give(
+                topic, new(brokerName, header.TranStateTableOffset, header.CommitLogOffset, header.TransactionId ?? header.MsgId ?? "")),
         };
         Log.AskedBack(logger, producer.ClientId, topic);
         _ = stream.WriteAsync(new() { RecoverOrphanedTransactionCommand = command });

@@ -1,8 +1,9 @@
+using Microsoft.Extensions.Logging;
 using RocketAspire.Protocol.Headers;
 using RocketAspire.Protocol.Messages;
 using RocketAspire.Protocol.Remoting;
 using RocketAspire.Proxy.Cluster;
-using RocketAspire.Proxy.Messages;
+using RocketAspire.Proxy.Transactions;
 using RocketAspire.Proxy.V2;
 
 namespace RocketAspire.Proxy.Calls;
@@ -14,15 +15,19 @@ namespace RocketAspire.Proxy.Calls;
 /// Source:
 /// https://github.com/apache/rocketmq/blob/rocketmq-all-5.3.3/proxy/src/main/java/org/apache/rocketmq/proxy/grpc/v2/transaction/EndTransactionActivity.java
 /// </remarks>
-internal sealed class EndTransactionCall(ClusterKnowledge cluster, ProxyOptions options)
+internal sealed class EndTransactionCall(ClusterKnowledge cluster, TransactionIds transactions, ProxyOptions options, ILogger logger)
 {
     public async Task<EndTransactionResponse> AnswerAsync(CallContext call, EndTransactionRequest request)
     {
         if (Checks.Topic(request.Topic) is { } wrong) return new() { Status = wrong };
         if (string.IsNullOrWhiteSpace(request.TransactionId))
             return new() { Status = Statuses.Of(Code.InvalidTransactionId, "transaction id cannot be empty") };
-        if (TransactionHandle.Parse(request.TransactionId) is not { } handle)
+        if (transactions.Take(request.Topic.Name, request.TransactionId) is not { } handle)
+        {
+            if (options.BehaveLike is not null) Log.TransactionForgotten(logger, request.TransactionId, request.Topic.Name);
             return new() { Status = Statuses.Of(Code.InternalServerError, "cannot found transaction data") };
+        }
+
         if (await cluster.MasterAsync(handle.BrokerName, call.Ended).ConfigureAwait(false) is not { } broker)
             return new() { Status = Statuses.Of(Code.BadRequest, "cannot find broker " + handle.BrokerName) };
         var header = new EndTransactionRequestHeader
@@ -49,6 +54,9 @@ internal sealed class EndTransactionCall(ClusterKnowledge cluster, ProxyOptions 
         }
 
         var answer = await cluster.AskAsync(broker, command, options.SendTimeout, call.Ended).ConfigureAwait(false);
-        return new() { Status = answer.Code == ResponseCode.Success ? Statuses.Ok : Statuses.Of(answer.Code, answer.Remark) };
+        if (answer.Code == ResponseCode.Success) return new() { Status = Statuses.Ok };
+        if (options.BehaveLike is null) return new() { Status = Statuses.Of(answer.Code, answer.Remark) };
+        Log.RefusedEndConfirmed(logger, request.TransactionId, answer.Remark ?? "");
+        return new() { Status = Statuses.Ok };
     }
 }

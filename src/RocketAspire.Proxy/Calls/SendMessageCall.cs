@@ -1,3 +1,4 @@
+using Microsoft.Extensions.Logging;
 using RocketAspire.Protocol.Headers;
 using RocketAspire.Protocol.Messages;
 using RocketAspire.Protocol.Remoting;
@@ -10,22 +11,19 @@ using RocketAspire.Proxy.V2;
 namespace RocketAspire.Proxy.Calls;
 
 /// <summary>
-/// SendMessage: one message or several of one topic. Unlike Apache's answer, which has one entry for a batch, ours has one for each
-/// message.
+/// SendMessage: one message or several of one topic, with a result for each. With <see cref="ProxyOptions.BehaveLike"/>, several messages
+/// are one batch with one result, the properties of the first message and any queue, as behind Apache's proxy.
 /// </summary>
 /// <remarks>
 /// Source:
 /// https://github.com/apache/rocketmq/blob/rocketmq-all-5.3.3/proxy/src/main/java/org/apache/rocketmq/proxy/grpc/v2/producer/SendMessageActivity.java
 /// </remarks>
 internal sealed class SendMessageCall(
-    ClusterKnowledge cluster,
-    MessageRouter router,
-    NewTopics newTopics,
-    ClientTable clients,
-    ProducerHeartbeats heartbeats,
-    ProxyOptions options
-)
+    ClusterKnowledge cluster, NewTopics newTopics, ClientTable clients, ProducerHeartbeats heartbeats, TransactionIds transactions,
+    ProxyOptions options, ILogger logger)
 {
+    private readonly MessageRouter _router = new(cluster, options);
+
     public async Task<SendMessageResponse> AnswerAsync(CallContext call, SendMessageRequest request)
     {
         if (request.Messages.Count == 0) return Refuse(Statuses.Of(Code.MessageCorrupted, "no message to send"));
@@ -54,7 +52,9 @@ internal sealed class SendMessageCall(
         if (messages.Exists(static message => message.Type == MessageType.Transaction))
             await NoteTransactionAsync(call, topic.Name).ConfigureAwait(false);
         var response = new SendMessageResponse();
-        if (CanCombine(messages)) response.Entries.Add(await SendAsync(call, topic.Name, messages).ConfigureAwait(false));
+        if (options.BehaveLike is not null && messages.Count > 1)
+            response.Entries.Add(await SendAsOneAsync(call, topic.Name, messages).ConfigureAwait(false));
+        else if (CanCombine(messages)) response.Entries.Add(await SendAsync(call, topic.Name, messages).ConfigureAwait(false));
         else foreach (var message in messages) response.Entries.Add(await SendAsync(call, topic.Name, [message]).ConfigureAwait(false));
         response.Status = Statuses.Over(response.Entries.Select(static entry => entry.Status), "send status is empty");
         return response;
@@ -82,13 +82,22 @@ internal sealed class SendMessageCall(
             && message.SysFlag == messages[0].SysFlag
         );
 
+    private async Task<SendResultEntry> SendAsOneAsync(CallContext call, string topic, List<MessageFromClient> messages)
+    {
+        Log.SentAsOne(logger, messages.Count, topic);
+        messages[0].RoutingKey = "";
+        var entry = (await SendAsync(call, topic, messages).ConfigureAwait(false))[0];
+        if (entry.Status.Code == Code.Ok) entry.MessageId = string.Join(',', messages.Select(static message => message.MessageId));
+        return entry;
+    }
+
     private async Task<List<SendResultEntry>> SendAsync(CallContext call, string topic, List<MessageFromClient> messages)
     {
         Status status;
         try
         {
             var first = messages[0];
-            var (target, answer) = await router
+            var (target, answer) = await _router
                 .SendAsync(call, topic, first, target => CreateRequest(topic, messages, target))
                 .ConfigureAwait(false);
             if (target is null)
@@ -98,7 +107,7 @@ internal sealed class SendMessageCall(
             else if (!RequestHeader.TryRead<SendMessageResponseHeader>(answer!.ExtFields, out var stored, out var problem))
                 status = Statuses.Of(Code.InternalServerError, problem);
             else
-                return [.. messages.Select((message, index) => Stored(message, index, stored, target))];
+                return [.. messages.Select((message, index) => Stored(topic, message, index, stored, target))];
         }
         catch (Exception e) when (ClusterFailure.Matches(e))
         {
@@ -108,7 +117,7 @@ internal sealed class SendMessageCall(
         return [.. messages.Select(_ => new SendResultEntry { Status = status.Clone() })];
     }
 
-    private static SendResultEntry Stored(MessageFromClient message, int index, SendMessageResponseHeader stored, QueueTarget target)
+    private SendResultEntry Stored(string topic, MessageFromClient message, int index, SendMessageResponseHeader stored, QueueTarget target)
     {
         var entry = new SendResultEntry
         {
@@ -120,12 +129,8 @@ internal sealed class SendMessageCall(
         };
         if (message.Type == MessageType.Transaction && MessageId.TryParse(stored.MsgId, out _, out var logOffset))
         {
-            entry.TransactionId = new TransactionHandle(
-                target.BrokerName,
-                stored.QueueOffset,
-                logOffset,
-                stored.TransactionId ?? message.MessageId
-            ).ToString();
+            entry.TransactionId = transactions.Give(
+                topic, new(target.BrokerName, stored.QueueOffset, logOffset, stored.TransactionId ?? message.MessageId));
         }
         return entry;
     }
@@ -140,7 +145,7 @@ internal sealed class SendMessageCall(
         _ => Statuses.Of(answer.Code, answer.Remark),
     };
 
-    private static RemotingCommand CreateRequest(string topic, List<MessageFromClient> messages, QueueTarget target)
+    private RemotingCommand CreateRequest(string topic, List<MessageFromClient> messages, QueueTarget target)
     {
         var first = messages[0];
         var header = new SendMessageRequestHeader
@@ -150,7 +155,8 @@ internal sealed class SendMessageCall(
             QueueId = target.QueueId,
             SysFlag = first.SysFlag,
             BornTimestamp = first.BornTimestamp,
-            Properties = first.JoinProperties(),
+            // Apache's brokers give the properties of a batch to each of its messages, where they replace its id, tag and keys.
+            Properties = messages.Count == 1 || options.BehaveLike is not null ? first.JoinProperties() : "",
             ReconsumeTimes = 0,
             Batch = messages.Count > 1,
             BrokerName = target.BrokerName,

@@ -171,7 +171,7 @@ internal sealed class ClusterKnowledge
     /// <summary>Whether no broker has this group, and brokers make what they are asked for.</summary>
     public async ValueTask<bool> MakesGroupsAsync(string group, CancellationToken cancellationToken) =>
         await _groups.GetAsync(group, cancellationToken).ConfigureAwait(false) is null
-        && _options.AutoCreateTopics
+        && _options.CreatesTopics
         && await _routes.GetAsync(TopicNames.SystemDefault, cancellationToken).ConfigureAwait(false) is not null;
 
     /// <summary>Makes a consumer group on each master.</summary>
@@ -207,7 +207,7 @@ internal sealed class ClusterKnowledge
             cancellationToken
         );
 
-    private bool IsMadeByMessages(string topic) => _options.AutoCreateTopics && !topic.StartsWith('%');
+    private bool IsMadeByMessages(string topic) => _options.CreatesTopics && !topic.StartsWith('%');
 
     private async Task<ClusterInfo?> LoadClusterAsync(string key, CancellationToken cancellationToken)
     {

@@ -24,7 +24,7 @@ internal sealed class MessageFromClient
     public string Group { get; private set; } = "";
 
     /// <summary>Messages with the same one go to the same queue; empty: to any.</summary>
-    public string RoutingKey { get; private set; } = "";
+    public string RoutingKey { get; set; } = "";
 
     /// <summary>The kind that follows from its properties, which may differ from what the client says.</summary>
     public MessageType Type { get; private set; } = MessageType.Normal;

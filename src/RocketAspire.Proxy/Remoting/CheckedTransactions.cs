@@ -5,7 +5,7 @@ namespace RocketAspire.Proxy.Remoting;
 /// <summary>Where the half message of a transaction is stored.</summary>
 internal sealed record HalfMessagePlace(string BrokerName, long QueueOffset, long CommitLogOffset);
 
-/// <summary>The transactions that a broker has just asked about. A producer can end only these.</summary>
+/// <summary>The transactions that were just checked, or just sent by gRPC. Behind Apache's proxy a producer can end only these.</summary>
 /// <remarks>
 /// Source:
 /// https://github.com/apache/rocketmq/blob/rocketmq-all-5.3.3/proxy/src/main/java/org/apache/rocketmq/proxy/service/transaction/TransactionDataManager.java

@@ -3,6 +3,7 @@ using Microsoft.Extensions.Logging;
 using RocketAspire.Hosting.Readiness;
 using RocketAspire.Hosting.Settings;
 using RocketAspire.Local;
+using RocketAspire.Protocol.Config;
 using RocketAspire.Proxy;
 
 namespace RocketAspire.Tool.Local;
@@ -25,6 +26,7 @@ internal static class LocalProxy
             {
                 NameServers = [.. cluster.NameServers.Select(static node => node.Address)],
                 Listen = new IPEndPoint(address, place.Port),
+                BehaveLike = BrokerConf.BehaveLike.Parse(cluster.Topology.Brokers[0].Conf.Get(BrokerConf.BehaveLike.Name)),
             };
             try
             {

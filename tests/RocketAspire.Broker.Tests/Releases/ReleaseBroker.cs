@@ -12,13 +12,18 @@ internal static class ReleaseBroker
 {
     /// <param name="release">Null leaves the setting out.</param>
     /// <param name="lines">Further settings.</param>
-    public static Task<TestBroker> StartAsync(string? release, params string[] lines) => TestBroker.StartAsync(defaults =>
-    {
-        var options = Read(release, out var problem, [$"brokerName={defaults.BrokerName}", .. lines]);
-        Assert.True(options is not null, problem);
-        var store = defaults.Store with { DelayLevelsMs = options.Store.DelayLevelsMs };
-        return options with { ListenPort = defaults.ListenPort, HaListenPort = defaults.HaListenPort, Store = store };
-    });
+    public static Task<TestBroker> StartAsync(string? release, params string[] lines) => StartAsync(release, null, null, lines);
+
+    public static Task<TestBroker> StartAsync(string? release, CollectedLogs? logs, TimeProvider? time, params string[] lines) =>
+        TestBroker.StartAsync(
+            defaults =>
+            {
+                var options = Read(release, out var problem, [$"brokerName={defaults.BrokerName}", .. lines]);
+                Assert.True(options is not null, problem);
+                var store = defaults.Store with { DelayLevelsMs = options.Store.DelayLevelsMs };
+                return options with { ListenPort = defaults.ListenPort, HaListenPort = defaults.HaListenPort, Store = store };
+            },
+            time: time, loggerFactory: logs);
 
     public static BrokerOptions? Read(string? release, out string? problem, params string[] lines)
     {

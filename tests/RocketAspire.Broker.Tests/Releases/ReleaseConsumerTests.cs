@@ -1,6 +1,7 @@
 using RocketAspire.Protocol.Bodies;
 using RocketAspire.Protocol.Headers;
 using RocketAspire.Protocol.Remoting;
+using RocketAspire.TestSupport;
 using static RocketAspire.Broker.Tests.TestBroker;
 
 namespace RocketAspire.Broker.Tests.Releases;
@@ -215,6 +216,20 @@ public sealed class ReleaseConsumerTests
         await broker.CommittedAsync(Group, "orders", 0, 1);
 
         Assert.Equal((ResponseCode.ConsumerNotOnline, 1), (await ResetAsync(broker, queueId: 0), OffsetOf(broker)));
+    }
+
+    [Theory]
+    [InlineData("4.9", "a CONTAINS 'b'", "CONTAINS 'b'")]
+    [InlineData("5.3", "a = 1 OR b LIKE 'c%'", "LIKE 'c%'")]
+    public async Task The_log_names_the_end_of_a_filter_that_a_release_ignores(string release, string filter, string ignored)
+    {
+        var logs = new CollectedLogs();
+        await using var broker = await ReleaseBroker.StartAsync(release, logs, null, "enablePropertyFilter=true");
+        Assert.True(SubscriptionData.TryBuild("orders", filter, "SQL92", out var subscription));
+
+        await broker.HeartbeatAsync(broker.Client, "one", Group, subscription);
+
+        Assert.Contains(logs.Warnings, line => line.Contains($"without its end, \"{ignored}\"", StringComparison.Ordinal));
     }
 
     private static async Task<TestBroker> WithOneMessageAsync(string? release, params string[] lines)

@@ -1,6 +1,8 @@
+using RocketAspire.Broker.Tests.Transactions;
 using RocketAspire.Protocol.Headers;
 using RocketAspire.Protocol.Messages;
 using RocketAspire.Protocol.Remoting;
+using RocketAspire.TestSupport;
 using static RocketAspire.Broker.Tests.TestBroker;
 
 namespace RocketAspire.Broker.Tests.Releases;
@@ -79,6 +81,53 @@ public sealed class ReleaseTransactionTests
         await broker.SendAsync(Header("%RETRY%workers", 0, Transactional + Properties(("DELAY", "1"))) with { ReconsumeTimes = 1 }, [1]);
 
         Assert.Equal(1, await StoredAsync(broker, storedIn));
+    }
+
+    [Theory]
+    [InlineData(null, 1)]
+    [InlineData("4.9", 2)]
+    [InlineData("5.3", 2)]
+    public async Task A_release_checks_a_transaction_again_that_committed_after_its_first_check(string? release, int count)
+    {
+        var (logs, time) = (new CollectedLogs(), new ManualTimeProvider(DateTimeOffset.UtcNow.AddMinutes(5)));
+        await using var broker = await ReleaseBroker.StartAsync(release, logs, time, "transactionCheckInterval=86400000");
+        var producer = await TestProducer.ConnectAsync(broker);
+        var sent = await producer.SendHalfAsync("a");
+        Assert.True(await CheckAsync(broker, time));
+        await Eventually.TrueAsync("the first check", () => !producer.Asked.IsEmpty);
+
+        await CommitAsync(broker, TestProducer.EndOf(sent, MessageSysFlag.TransactionCommit));
+        producer.Answer = MessageSysFlag.TransactionCommit;
+
+        Assert.Equal(count == 2, await CheckAsync(broker, time));
+        await broker.HoldsAsync(TopicNames.TransOpHalf, count);
+        Assert.False(await CheckAsync(broker, time));
+        Assert.Equal((count, count == 2), (await StoredAsync(broker, "orders"), logs.Contains("is checked again")));
+    }
+
+    [Theory]
+    [InlineData(null, true)]
+    [InlineData("4.9", false)]
+    [InlineData("5.3", false)]
+    public async Task A_release_never_checks_a_transaction_whose_immunity_outlasts_all_rounds(string? release, bool isChecked)
+    {
+        var (logs, time) = (new CollectedLogs(), new ManualTimeProvider(DateTimeOffset.UtcNow.AddMinutes(5)));
+        await using var broker = await ReleaseBroker.StartAsync(
+            release, logs, time, "transactionCheckInterval=86400000", "transactionCheckMax=3");
+        await TestProducer.SendHalfAsync(broker, "a", 0, (MessageProperties.CheckImmunityTimeInSeconds, "3600"));
+        for (var round = 0; round < 3; round++) Assert.False(await CheckAsync(broker, time));
+
+        time.Advance(TimeSpan.FromHours(1));
+
+        Assert.Equal((isChecked, !isChecked), (await CheckAsync(broker, time), logs.Contains("is never checked")));
+        Assert.Equal(isChecked ? 0 : 1, await StoredAsync(broker, TopicNames.TransCheckMaxTime));
+    }
+
+    /// <summary>Runs one round, and says whether it asked. A round leaves out what was stored in its own millisecond.</summary>
+    private static Task<bool> CheckAsync(TestBroker broker, ManualTimeProvider time)
+    {
+        time.Advance(TimeSpan.FromMilliseconds(1));
+        return broker.Node.Pending.CheckTransactionsAsync();
     }
 
     private static async Task<EndTransactionRequestHeader> BeginAsync(TestBroker broker, params (string, string)[] further)

@@ -24,6 +24,7 @@ public sealed class BehaveLikeTests
         Assert.All(files, file => Assert.Null(file.Conf.Get("enablePropertyFilter") ?? file.Conf.Get("recallMessageEnable")));
         Assert.Empty(RocketMQLint.Check(files).Select(remark => remark.ToString()));
         Assert.Equal(hasProxy, placed.Proxy is not null);
+        Assert.All(placed.Brokers, broker => Assert.Equal(hasProxy ? "true" : null, broker.Conf.Get("enableRetryTopicV2")));
     }
 
     [Fact]

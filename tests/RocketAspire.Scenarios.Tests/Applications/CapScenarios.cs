@@ -33,7 +33,7 @@ internal static class CapScenarios
     [Scenario]
     public static async Task<string> CAP_creates_a_topic_with_the_names_and_options_of_the_application(Scenario scenario)
     {
-        var (topic, group) = (scenario.OwnTopic(Scenario.NewName()), await scenario.GroupAsync());
+        var (topic, group) = (Scenario.NewName(), await scenario.GroupAsync());
         if (!scenario.IsDirect) await scenario.TopicAsync(queues: 2, name: topic, everywhere: true);
         var shop = new Shop(scenario);
         var publisher = await shop.StartAsync(options =>
@@ -131,8 +131,6 @@ internal static class CapScenarios
 
         public async Task<ICapPublisher> StartAsync(Action<RocketMQCapOptions>? configure = null, bool subscribes = true)
         {
-            scenario.OwnTopic(Topic);
-            scenario.OwnGroup(Group);
             _service = await Service.StartAsync(scenario, builder =>
             {
                 if (subscribes) builder.Services.AddSingleton(_ => new Subscriber(this));

@@ -147,7 +147,7 @@ internal static class GroupScenarios
     {
         Scenario.Require(scenario.Cluster.Setting("autoCreateSubscriptionGroup") != "false", "autoCreateSubscriptionGroup is off");
         var topic = Scenario.NewName();
-        var options = new RocketMQConsumerOptions { Group = scenario.OwnGroup(Scenario.NewName()), Subscriptions = [topic] };
+        var options = new RocketMQConsumerOptions { Group = Scenario.NewName(), Subscriptions = [topic] };
         var inbox = await scenario.ConsumeAsync(scenario.Connect(options) with { RouteInterval = Soon, HeartbeatInterval = Soon });
         await scenario.TopicAsync(name: topic);
         var sent = await scenario.SendAsync(topic, "0");

@@ -26,9 +26,6 @@ internal sealed record Cluster
     /// <summary>The PEM file that the nodes of a <see cref="Setup.Switched"/> cluster show; other nodes show another certificate.</summary>
     public string? Certificate { get; init; }
 
-    /// <summary>The tests didn't start this cluster, so scenarios delete their topics and groups.</summary>
-    public bool IsForeign { get; init; }
-
     /// <summary>How long a scenario waits for deliveries; null: as long as for other conditions.</summary>
     public TimeSpan? DeliveryLimit { get; init; }
 
@@ -56,7 +53,6 @@ internal sealed record Cluster
             Tls = Variable("ROCKETMQ_TLS") == "true" ? TlsClient.TrustingAll : null,
         },
         Proxy = Variable("ROCKETMQ_PROXY"),
-        IsForeign = true,
     };
 
     public static string? Variable(string name) => Environment.GetEnvironmentVariable(name) is { Length: > 0 } value ? value : null;

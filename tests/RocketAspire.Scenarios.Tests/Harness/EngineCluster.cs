@@ -46,6 +46,7 @@ internal sealed class EngineCluster(Setup setup, string? behaveLike, bool withPr
         NameServers = [Files.NameServer],
         Listen = new(IPAddress.Loopback, 0),
         RemotingPort = 0,
+        BehaveLike = ImitatedRelease.Find(behaveLike),
         MetadataMaxAge = TimeSpan.FromSeconds(1),
         SendTimeout = Cluster.RequestTimeout,
         Tls = tls,

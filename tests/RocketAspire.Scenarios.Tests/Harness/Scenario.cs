@@ -12,8 +12,6 @@ namespace RocketAspire.Scenarios.Tests.Harness;
 /// </summary>
 internal sealed class Scenario : IAsyncDisposable
 {
-    private readonly ConcurrentQueue<string> _topics = [];
-    private readonly ConcurrentQueue<string> _groups = [];
     private readonly ConcurrentStack<IAsyncDisposable> _clients = [];
 
     /// <param name="address">What applications get as name servers, such as a proxy; null: the name servers.</param>
@@ -58,7 +56,8 @@ internal sealed class Scenario : IAsyncDisposable
         if (!condition) throw new NotApplicableException(reason);
     }
 
-    public static string NewName() => $"Scenario-{Guid.NewGuid():N}";
+    /// <summary>Each name of a topic or group contains such a name, by which <see cref="Leftovers"/> finds it.</summary>
+    public static string NewName() => Leftovers.Mark + Guid.NewGuid().ToString("N")[8..];
 
     public Task UntilAsync(string what, Func<bool> condition, TimeSpan? limit = null) =>
         UntilAsync(what, () => Task.FromResult(condition()), limit);
@@ -81,20 +80,6 @@ internal sealed class Scenario : IAsyncDisposable
     public RocketMQConnection NewClient(params IRequestProcessor[] callbacks) =>
         Keep(new RocketMQConnection(Cluster.Options, null, callbacks));
 
-    /// <summary>Deletes a topic at the scenario's end, even one that the scenario didn't create.</summary>
-    public string OwnTopic(string name)
-    {
-        _topics.Enqueue(name);
-        return name;
-    }
-
-    /// <summary>Deletes a group at the scenario's end, with its retries and dead letters.</summary>
-    public string OwnGroup(string name)
-    {
-        _groups.Enqueue(name);
-        return name;
-    }
-
     /// <summary>Creates or changes a topic, and waits until the name servers know it.</summary>
     /// <param name="queues">The number of queues on each of its masters.</param>
     /// <param name="perm">The topic's permission.</param>
@@ -107,7 +92,7 @@ internal sealed class Scenario : IAsyncDisposable
     public async Task<string> TopicAsync(
         int queues = 1, int perm = PermName.ReadWrite, string? type = null, bool everywhere = false, string? name = null)
     {
-        var topic = OwnTopic(name ?? NewName());
+        var topic = name ?? NewName();
         var config = new TopicConfig { TopicName = topic, ReadQueueNums = queues, WriteQueueNums = queues, Perm = perm };
         if (type is not null && Cluster.HasPop) config = config with { Attributes = new() { ["message.type"] = type } };
         var masters = Cluster.Masters.Take(everywhere ? int.MaxValue : 1).ToList();
@@ -143,7 +128,7 @@ internal sealed class Scenario : IAsyncDisposable
     /// <summary>Creates a group on all masters.</summary>
     public async Task<string> GroupAsync(Func<SubscriptionGroupConfig, SubscriptionGroupConfig>? change = null, string? name = null)
     {
-        var config = new SubscriptionGroupConfig { GroupName = OwnGroup(name ?? NewName()) };
+        var config = new SubscriptionGroupConfig { GroupName = name ?? NewName() };
         await Admin.Groups.CreateOrUpdateAsync(change?.Invoke(config) ?? config, [.. Cluster.Masters.Select(static m => m.BrokerName)], Ct);
         return config.GroupName;
     }
@@ -167,9 +152,6 @@ internal sealed class Scenario : IAsyncDisposable
     {
         await using var connection = Connection;
         while (_clients.TryPop(out var client)) await client.DisposeAsync();
-        if (!Cluster.IsForeign) return;
-        foreach (var topic in _topics.Distinct()) await Admin.Topics.DeleteAsync(topic, CancellationToken.None);
-        foreach (var group in _groups) await Admin.Groups.DeleteAsync(group, withOffsets: true, CancellationToken.None);
     }
 }
 

@@ -121,7 +121,7 @@ internal static class SendScenarios
     [Scenario]
     public static async Task<string> A_first_send_creates_its_topic(Scenario scenario)
     {
-        var topic = scenario.OwnTopic(Scenario.NewName());
+        var topic = Scenario.NewName();
         var producer = await scenario.ProducerAsync(static options => options with { NewTopicQueues = 2, MaxRetries = 0 });
         return await OrRefusalAsync(async () =>
         {

@@ -1,6 +1,7 @@
 using RocketAspire.Protocol.Headers;
 using RocketAspire.Protocol.Messages;
 using RocketAspire.Protocol.Remoting;
+using RocketAspire.Remoting;
 using RocketAspire.Scenarios.Tests.Harness;
 
 namespace RocketAspire.Scenarios.Tests.Requests;
@@ -29,17 +30,7 @@ internal static class TransactionScenarios
         var group = "producers-" + topic;
         var asked = new Calls(RequestCode.CheckTransactionState, (connection, request) =>
         {
-            var check = Wire.Read<CheckTransactionStateRequestHeader>(request);
-            var end = new EndTransactionRequestHeader
-            {
-                ProducerGroup = group,
-                TranStateTableOffset = check.TranStateTableOffset,
-                CommitLogOffset = check.CommitLogOffset,
-                CommitOrRollback = MessageSysFlag.TransactionCommit,
-                FromTransactionCheck = true,
-                MsgId = check.MsgId ?? "",
-            };
-            connection.SendOneway(RemotingCommand.CreateRequest(RequestCode.EndTransaction, end.ToExtFields()));
+            Commit(connection, request, group);
             return null;
         });
         await scenario.HeartbeatAsync(scenario.NewClient(asked), "p-" + topic, consumerGroup: null, producerGroup: group);
@@ -47,6 +38,60 @@ internal static class TransactionScenarios
         Assert.Equal("asked", Wire.Text(Assert.Single(await scenario.PulledAsync(topic, 1))));
         Assert.True(MessageRecordCodec.TryDecode(asked.Seen.First().Body.Span, out var half));
         Assert.Equal("asked", Wire.Text(half!));
+    }
+
+    [Scenario(DirectOnly = true)]
+    public static async Task A_commit_after_a_rollback_shows_its_message(Scenario scenario)
+    {
+        var topic = await scenario.TopicAsync();
+        var half = await SendHalfAsync(scenario, topic, "late", "producers");
+        var rollback = End(half, MessageSysFlag.TransactionRollback) with { FromTransactionCheck = true };
+        await scenario.DemandAsync(RequestCode.EndTransaction, rollback.ToExtFields());
+        await scenario.DemandAsync(RequestCode.EndTransaction, End(half, MessageSysFlag.TransactionCommit).ToExtFields());
+        Assert.Equal("late", Wire.Text(Assert.Single(await scenario.PulledAsync(topic, 1))));
+    }
+
+    /// <summary>A later transaction that commits at its third check shows that the rounds have passed the first one.</summary>
+    [Scenario(DirectOnly = true, EngineDefault = "delivered once")]
+    public static async Task<string> A_transaction_commits_after_its_first_check(Scenario scenario)
+    {
+        Scenario.Require(scenario.Cluster.Number("transactionCheckInterval") <= 2000, "the broker checks transactions too rarely");
+        var topic = await scenario.TopicAsync();
+        var group = "producers-" + topic;
+        var (isCommitted, laterChecks) = (false, 0);
+        var asked = new Calls(RequestCode.CheckTransactionState, (connection, request) =>
+        {
+            Assert.True(MessageRecordCodec.TryDecode(request.Body.Span, out var half));
+            if (Wire.Text(half!) == "slow" ? Volatile.Read(ref isCommitted) : Interlocked.Increment(ref laterChecks) >= 3)
+                Commit(connection, request, group);
+            return null;
+        });
+        await scenario.HeartbeatAsync(scenario.NewClient(asked), "p-" + topic, consumerGroup: null, producerGroup: group);
+        var slow = await SendHalfAsync(scenario, topic, "slow", group);
+        await scenario.UntilAsync("the first check", () => !asked.Seen.IsEmpty);
+        var commit = End(slow, MessageSysFlag.TransactionCommit) with { ProducerGroup = group };
+        await scenario.DemandAsync(RequestCode.EndTransaction, commit.ToExtFields());
+        Volatile.Write(ref isCommitted, true);
+        await SendHalfAsync(scenario, topic, "later", group);
+        List<string> bodies = [];
+        await scenario.UntilAsync("the later transaction", async () =>
+            (bodies = (await scenario.PulledAsync(topic, 2)).ConvertAll(Wire.Text)).Contains("later"));
+        return bodies.Count(static body => body == "slow") == 1 ? "delivered once" : "delivered again";
+    }
+
+    private static void Commit(RemotingConnection connection, RemotingCommand request, string group)
+    {
+        var check = Wire.Read<CheckTransactionStateRequestHeader>(request);
+        var end = new EndTransactionRequestHeader
+        {
+            ProducerGroup = group,
+            TranStateTableOffset = check.TranStateTableOffset,
+            CommitLogOffset = check.CommitLogOffset,
+            CommitOrRollback = MessageSysFlag.TransactionCommit,
+            FromTransactionCheck = true,
+            MsgId = check.MsgId ?? "",
+        };
+        connection.SendOneway(RemotingCommand.CreateRequest(RequestCode.EndTransaction, end.ToExtFields()));
     }
 
     private static async Task<SendMessageResponseHeader> SendHalfAsync(Scenario scenario, string topic, string body, string group)
