@@ -94,6 +94,8 @@ internal sealed class RequestTable(
 
     private CurrentQueues Current(IRequestProcessor reader) => new(reader, _store);
 
+    private OutdatedOffsets Outdated() => new(services.Writer.Deleted, _store, _rules);
+
     private UsingTopic Using(IRequestProcessor processor) => new(processor, tables.Topics.Uses);
 
     private IEnumerable<IRequestProcessor> Messages(SendAdmission admission, SendCheck check, LiteService lite)
@@ -126,8 +128,7 @@ internal sealed class RequestTable(
         var inquiry = new SubscriptionInquiry(clients.Consumers, _time);
         var subscriptions = new SubscriptionResolver(clients.Consumers, inquiry, filters);
         var check = new PullCheck(tables.Topics, tables.Groups, subscriptions, filters, _liveOptions);
-        var reader = new PullReader(
-            _store, tables.ConsumerOffsets, measurements.Counters, measurements.Events, _liveOptions, _time, _logger);
+        var reader = new PullReader(_store, tables.ConsumerOffsets, Outdated(), measurements, _liveOptions, _time, _logger);
         PullMessageProcessor Pull(int code) => new(code, check, inquiry, reader, holds, _store, _liveOptions);
         yield return Using(Pull(RequestCode.PullMessage));
         yield return Using(Pull(RequestCode.LitePullMessage));
@@ -188,7 +189,8 @@ internal sealed class RequestTable(
     {
         yield return Current(
             new QueryConsumerOffsetProcessor(tables.ConsumerOffsets, _store, new RecentMessages(_store, _liveOptions), _rules));
-        yield return Using(new UpdateConsumerOffsetProcessor(tables.Topics, tables.Groups, tables.ConsumerOffsets, liteGroups, _rules));
+        yield return Using(
+            new UpdateConsumerOffsetProcessor(tables.Topics, tables.Groups, tables.ConsumerOffsets, liteGroups, Outdated(), _rules));
         yield return Current(new SearchOffsetByTimestampProcessor(_store, _rules));
         yield return Current(new GetMaxOffsetProcessor(_store));
         yield return new GetMinOffsetProcessor(_store);

@@ -34,6 +34,25 @@ public sealed class DeletedTopicTests
     }
 
     [Fact]
+    public async Task A_consumer_that_keeps_its_offset_from_the_deleted_topic_reads_the_new_one_from_its_start()
+    {
+        await using var broker = await TestBroker.StartAsync();
+        await broker.SentAsync("orders", "old");
+        await DeleteAsync(broker, "orders");
+        await broker.SentAsync("orders", "new");
+        await broker.ArrivedAsync("orders", 1);
+        var pull = TestBroker.PullHeader("orders") with { QueueOffset = 40, CommitOffset = 40 };
+
+        var (code, _) = await CommitAsync(broker, pull.ConsumerGroup, "orders", 40);
+        var moved = await broker.PullAsync(pull with { SysFlag = pull.SysFlag | PullSysFlag.CommitOffset });
+
+        Assert.Equal(ResponseCode.SystemError, code);
+        Assert.Equal((ResponseCode.PullOffsetMoved, "0"), (moved.Code, moved.ExtFields["nextBeginOffset"]));
+        Assert.Equal(-1, broker.OffsetOf("orders", group: pull.ConsumerGroup));
+        Assert.Equal((0, null), await CommitAsync(broker, pull.ConsumerGroup, "orders", 1));
+    }
+
+    [Fact]
     public async Task Progress_of_a_deleted_group_is_refused()
     {
         await using var broker = await TestBroker.StartAsync();

@@ -1,4 +1,5 @@
 using RocketAspire.Broker.Lite;
+using RocketAspire.Broker.Pulling;
 using RocketAspire.Broker.Requests;
 using RocketAspire.Broker.Settings;
 using RocketAspire.Broker.Tables;
@@ -10,7 +11,8 @@ namespace RocketAspire.Broker.Offsets;
 
 /// <summary>UPDATE_CONSUMER_OFFSET (15). A slave takes it too: its consumers must not start over while the master is gone.</summary>
 internal sealed class UpdateConsumerOffsetProcessor(
-    TopicConfigTable topics, SubscriptionGroupTable groups, ConsumerOffsetTable offsets, LiteGroups liteGroups, ReleaseRules rules)
+    TopicConfigTable topics, SubscriptionGroupTable groups, ConsumerOffsetTable offsets, LiteGroups liteGroups, OutdatedOffsets outdated,
+    ReleaseRules rules)
     : ImmediateProcessor<UpdateConsumerOffsetRequestHeader>(RequestCode.UpdateConsumerOffset)
 {
     public const string NotLeader = "service not available now: only the group's leader takes offsets";
@@ -49,6 +51,12 @@ internal sealed class UpdateConsumerOffsetProcessor(
 
         // The consumer doesn't know of the reset yet, and its offset would undo it.
         if (offsets.Resets.Has(header.ConsumerGroup, header.Topic, header.QueueId)) return request.CreateResponse(ResponseCode.Success);
+
+        if (outdated.Contains(header.Topic, header.QueueId, header.CommitOffset))
+        {
+            return request.CreateResponse(
+                ResponseCode.SystemError, $"offset {header.CommitOffset} is beyond the end of the queue: its topic was deleted meanwhile");
+        }
 
         // Consumers that pop commit no offsets, so for their queues this request comes from a tool.
         return offsets.Reset(header.ConsumerGroup, header.Topic, header.QueueId, header.CommitOffset)

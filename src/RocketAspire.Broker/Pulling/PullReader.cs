@@ -18,8 +18,8 @@ public readonly record struct PullAnswer(int Code, string Remark, PullMessageRes
 }
 
 /// <summary>Reads a queue for a pull, turns the result into the answer's code, and records the group's progress.</summary>
-public sealed class PullReader(
-    MessageStore store, ConsumerOffsetTable offsets, BrokerCounters counters, EventMetrics events, LiveOptions liveOptions,
+internal sealed class PullReader(
+    MessageStore store, ConsumerOffsetTable offsets, OutdatedOffsets outdated, Measurements measurements, LiveOptions liveOptions,
     TimeProvider time, ILogger logger)
 {
     private readonly long _memoryBytes = GC.GetGCMemoryInfo().TotalAvailableMemoryBytes;
@@ -30,6 +30,7 @@ public sealed class PullReader(
         var result = offsets.Resets.Take(header.ConsumerGroup, header.Topic, header.QueueId) is { } reset
             ? Moved(header, reset)
             : Read(header, group, filter);
+        var (counters, _, events) = measurements;
         counters.GetTook(time.GetElapsedTime(began));
         counters.Got(header.ConsumerGroup, header.Topic, result.Count, result.Body.Length);
         events.Read(header.Topic, header.ConsumerGroup, isRetry: false, result.Count, result.Body.Length);
@@ -42,6 +43,7 @@ public sealed class PullReader(
     public void CommitOffset(PullMessageRequestHeader header)
     {
         if (!header.Has(PullSysFlag.CommitOffset) || header.CommitOffset < 0 || liveOptions.IsSlave) return;
+        if (outdated.Contains(header.Topic, header.QueueId, header.CommitOffset)) return;
         offsets.Commit(header.ConsumerGroup, header.Topic, header.QueueId, header.CommitOffset);
     }
 
@@ -59,6 +61,13 @@ public sealed class PullReader(
             // A slave may simply be behind: the consumer asks the broker that its group reads from, and keeps its offset.
             code = ResponseCode.PullRetryImmediately;
             suggested = group.BrokerId;
+        }
+
+        // The end of the queue would skip all that the new topic has so far.
+        if (code == ResponseCode.PullOffsetMoved && outdated.Contains(header.Topic, header.QueueId, header.QueueOffset))
+        {
+            var committed = offsets.Query(header.ConsumerGroup, header.Topic, header.QueueId);
+            read = read with { NextBeginOffset = Math.Max(read.MinOffset, Math.Min(committed, read.MaxOffset)) };
         }
 
         var next = new PullMessageResponseHeader

@@ -30,6 +30,7 @@ internal sealed record ReleaseRules
         CountsImmuneRounds = true,
         DeliversDelayedTransactions = false,
         AsksForSubscriptions = false,
+        KnowsOutdatedOffsets = false,
         RepeatsSharedClientIds = true,
         MaxDeadLetterTopicLength = TopicNames.MaxTopicLength,
         ChecksFiltersInHeartbeat = false,
@@ -233,6 +234,9 @@ internal sealed record ReleaseRules
 
     /// <summary>False: the broker stores an offset for a group or a topic that doesn't exist.</summary>
     public bool ChecksOwnerOfOffset { get; private init; } = true;
+
+    /// <summary>False: an offset that a consumer has kept from a deleted topic makes its group skip the new topic's messages.</summary>
+    public bool KnowsOutdatedOffsets { get; private init; } = true;
 
     /// <summary>The broker stores an offset for a group that its first consumer will create.</summary>
     public bool TakesOffsetOfNewGroup { get; private init; } = true;
