@@ -28,7 +28,8 @@ public sealed class LeaderDutiesTests
                 var route = await group.RouteAsync();
                 return route.GetValueOrDefault(0) == shared.ToString() && route.Count == 3 - (round == 0 ? 0 : 1);
             });
-            var record = leader.Broker!.Store.ReadQueue("T", 0, 0, 1, 1000, null);
+            leader.Broker!.Store.CatchUp();
+            var record = leader.Broker.Store.ReadQueue("T", 0, 0, 1, 1000, null);
             Assert.Equal(shared, Assert.Single(Protocol.Messages.MessageRecordCodec.DecodeAll(record.Body)).StoreHost);
             if (round > 0) await group.Nodes.First(static node => node.Broker is null).StartAsync();
             await leader.KillAsync();
