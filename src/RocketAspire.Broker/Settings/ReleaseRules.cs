@@ -28,6 +28,7 @@ internal sealed record ReleaseRules
         WrongDelayCode = ResponseCode.SystemError,
         EndsTransactionsOnce = false,
         CountsImmuneRounds = true,
+        GivesUpOldTransactions = true,
         DeliversDelayedTransactions = false,
         AsksForSubscriptions = false,
         KnowsOutdatedOffsets = false,
@@ -179,6 +180,9 @@ internal sealed record ReleaseRules
 
     /// <summary>A round of checks within the immunity time counts towards <c>transactionCheckMax</c>, although it asks nobody.</summary>
     public bool CountsImmuneRounds { get; private init; }
+
+    /// <summary>An open transaction that is older than <c>fileReservedTime</c> is given up without further checks.</summary>
+    public bool GivesUpOldTransactions { get; private init; }
 
     /// <summary>False: the commit of a message with a delay succeeds, and the message never arrives.</summary>
     public bool DeliversDelayedTransactions { get; private init; } = true;

@@ -16,9 +16,9 @@ namespace RocketAspire.Broker.Transactions;
 /// <remarks>
 /// Numbers and order of the decisions are those of
 /// https://github.com/apache/rocketmq/blob/rocketmq-all-4.9.8/broker/src/main/java/org/apache/rocketmq/broker/transaction/queue/TransactionalMessageServiceImpl.java.
-/// Three differences: a copy names its origin, so that an end which crosses with the copying counts; waiting out an immunity isn't
-/// counted as a check; and what can't be moved to the topic of given up messages stays. With <c>behaveLike</c>, only the last one
-/// remains.
+/// Four differences: a copy names its origin, so that an end which crosses with the copying counts; waiting out an immunity isn't
+/// counted as a check; an old half message still gets its checks; and what can't be moved to the topic of given up messages stays. With
+/// <c>behaveLike</c>, only the last one remains.
 /// </remarks>
 internal sealed class TransactionCheckRound(
     MessageStore store, MessageWriter writer, ReplicatedTables tables, ProducerCheck producers, LiveOptions liveOptions,
@@ -111,7 +111,8 @@ internal sealed class TransactionCheckRound(
 
         var asked = (int)Math.Clamp(HalfMessages.Number(half, MessageProperties.TransactionCheckTimes) ?? 0, 0, int.MaxValue);
         var ageMs = Now() - half.BornTimestamp;
-        if (asked >= options.TransactionCheckMax || ageMs > options.FileReservedTime.TotalMilliseconds) return GiveUp(half, origin, asked);
+        var isOld = ageMs > options.FileReservedTime.TotalMilliseconds;
+        if (asked >= options.TransactionCheckMax || (isOld && options.Rules.GivesUpOldTransactions)) return GiveUp(half, origin, asked);
 
         // Stored since the round began: among them are the copies that it makes itself.
         if (half.StoreTimestamp >= startedAt) return Outcome.Later;
@@ -120,7 +121,7 @@ internal sealed class TransactionCheckRound(
         {
             var seconds = HalfMessages.Number(half, MessageProperties.CheckImmunityTimeInSeconds) ?? -1;
             var immuneMs = seconds is < 0 or > int.MaxValue ? timeoutMs : seconds * 1000;
-            if (ageMs < immuneMs)
+            if (ageMs < immuneMs && !isOld)
             {
                 int? counted = options.Rules.CountsImmuneRounds ? asked + 1 : null;
                 if (counted >= options.TransactionCheckMax && !isEnded)

@@ -123,6 +123,22 @@ public sealed class ReleaseTransactionTests
         Assert.Equal(isChecked ? 0 : 1, await StoredAsync(broker, TopicNames.TransCheckMaxTime));
     }
 
+    [Theory]
+    [InlineData(null, true)]
+    [InlineData("4.9", false)]
+    [InlineData("5.3", false)]
+    public async Task A_release_gives_up_a_transaction_that_is_older_than_its_files(string? release, bool isChecked)
+    {
+        var time = new ManualTimeProvider(DateTimeOffset.UtcNow.AddMinutes(5));
+        await using var broker = await ReleaseBroker.StartAsync(release, null, time, "transactionCheckInterval=86400000");
+        var born = time.GetUtcNow().AddDays(-4).ToUnixTimeMilliseconds();
+        await broker.SendAsync(Header("orders") with { Properties = Transactional, BornTimestamp = born }, "m"u8.ToArray());
+        await broker.ArrivedAsync(TopicNames.TransHalf, 1);
+
+        Assert.Equal(isChecked, await CheckAsync(broker, time));
+        Assert.Equal(isChecked ? 0 : 1, await StoredAsync(broker, TopicNames.TransCheckMaxTime));
+    }
+
     /// <summary>Runs one round, and says whether it asked. A round leaves out what was stored in its own millisecond.</summary>
     private static Task<bool> CheckAsync(TestBroker broker, ManualTimeProvider time)
     {
