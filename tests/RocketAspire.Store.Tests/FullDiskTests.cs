@@ -35,6 +35,25 @@ public sealed class FullDiskTests
     }
 
     [Fact]
+    public async Task A_store_keeps_its_queues_when_retention_found_no_room_for_the_restart_point()
+    {
+        var device = new PowerLossDevice();
+        await using (var store = await OpenAsync(device, time: _time))
+        {
+            await SendAsync(store, "Quiet", 3);
+            await SendAsync(store, "Busy", 100);
+            _time.Advance(TimeSpan.FromMilliseconds(Options.CheckpointIntervalMs));
+            device.IsFullFor = static _ => true;
+            Assert.True(await store.DeleteBeforeAsync(Options.CommitLogFileSizeBytes) > 0);
+        }
+
+        await using var again = await OpenAsync(device);
+
+        device.IsFullFor = null;
+        Assert.Equal(3, again.AppendOk(Message("next", "Quiet")).QueueOffset);
+    }
+
+    [Fact]
     public async Task Retention_keeps_the_log_that_unwritten_queue_entries_need_while_it_can_free_older_files()
     {
         var device = new PowerLossDevice();

@@ -105,7 +105,10 @@ internal sealed class DerivedRecovery(
         if (recovered.Mark is { QueueEnds: >= 0 } mark && mark.Safe <= recovered.End)
         {
             foreach (var queue in queues.All) queue.CorrectMin(log.Min);
-            return queues.Totals() == (mark.QueueCount, mark.QueueEnds, mark.QueueBegins) ? cut : RebuildQueues();
+            var (count, ends, begins) = queues.Totals();
+            if (count != mark.QueueCount || ends != mark.QueueEnds) return RebuildQueues();
+            // Retention also deletes files when a full disk keeps the restart point from noting the new starts.
+            return begins == mark.QueueBegins || (begins > mark.QueueBegins && QueuesBeginWithLog(cut)) ? cut : RebuildQueues();
         }
 
         if (queues.All.Any(queue => EndsAtDamage(queue, cut))) return RebuildQueues();
@@ -129,6 +132,21 @@ internal sealed class DerivedRecovery(
         if (end <= cut && EndOf(last) == end) return end;
         // The queues were built from another log.
         return RebuildQueues();
+    }
+
+    /// <summary>Whether no message of the log precedes the start of its queue. It reads the log, but writes nothing.</summary>
+    private bool QueuesBeginWithLog(long end)
+    {
+        var topics = new TopicNamesCache();
+        var scanner = new LogScanner(log.Files, log.MaxRecordSize);
+        scanner.Seek(log.Min);
+        while (scanner.Next(end, checkCrc: false, out var record) == ScanResult.Record)
+        {
+            if (QueueOffsets.IsQueued(record.SysFlag) && record.QueueOffset < queues.Find(topics.Get(record.Topic), record.QueueId)?.Min)
+                return false;
+        }
+
+        return scanner.Position >= end;
     }
 
     /// <summary>A sound entry is removed only because it leads to a record at the cut or beyond it.</summary>
