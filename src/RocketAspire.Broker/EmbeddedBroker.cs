@@ -228,7 +228,7 @@ public sealed class EmbeddedBroker : IAsyncDisposable
         var levels = new DelayLevels(options.Store.DelayLevelsMs);
         var handedOver = TimerCheckpoint.Read(options.ConfigDirectory, device)?.ToProgress() ?? TimerProgress.None;
         var progress = new TimerProgressLog(store, writer, address, handedOver, time, logger);
-        var delivery = new TimerDelivery(store, writer, counters, events, options.Rules.TimedMessagesKeepRealTopic, time, logger);
+        var delivery = new TimerDelivery(store, writer, counters, events, options.Rules, time, logger);
         var services = new StoreServices(
             writer,
             Started(new ScheduleMessageService(store, writer, Tables.DelayOffsets, levels, time, logger)),

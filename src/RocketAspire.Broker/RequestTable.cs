@@ -59,10 +59,10 @@ internal sealed class RequestTable(
             .. Pops(pop, lite),
             .. Lite(pop, lite),
             .. Clients(check, filters),
-            .. Offsets(liteGroups),
-            .. Consumption(liteGroups),
+            .. Offsets(liteGroups, pop.Offsets),
+            .. Consumption(liteGroups, pop.Offsets),
             .. Topics(registration, replication.Writes),
-            .. Groups(liteGroups),
+            .. Groups(liteGroups, pop.Offsets),
             .. Admin(admission, holds, replication),
             .. Acl(acl),
             .. Auth(auth),
@@ -185,10 +185,9 @@ internal sealed class RequestTable(
         yield return new UnlockBatchMqProcessor(clients.Locks);
     }
 
-    private IEnumerable<IRequestProcessor> Offsets(LiteGroups liteGroups)
+    private IEnumerable<IRequestProcessor> Offsets(LiteGroups liteGroups, ReportedOffsets reported)
     {
-        yield return Current(
-            new QueryConsumerOffsetProcessor(tables.ConsumerOffsets, _store, new RecentMessages(_store, _liveOptions), _rules));
+        yield return Current(new QueryConsumerOffsetProcessor(reported, _store, new RecentMessages(_store, _liveOptions), _rules));
         yield return Using(
             new UpdateConsumerOffsetProcessor(tables.Topics, tables.Groups, tables.ConsumerOffsets, liteGroups, Outdated(), _rules));
         yield return Current(new SearchOffsetByTimestampProcessor(_store, _rules));
@@ -198,7 +197,7 @@ internal sealed class RequestTable(
     }
 
     /// <summary>What admin tools ask about consumers, or ask of them.</summary>
-    private IEnumerable<IRequestProcessor> Consumption(LiteGroups liteGroups)
+    private IEnumerable<IRequestProcessor> Consumption(LiteGroups liteGroups, ReportedOffsets reported)
     {
         var topics = tables.Topics;
         var offsets = tables.ConsumerOffsets;
@@ -213,7 +212,8 @@ internal sealed class RequestTable(
         yield return new QuerySubscriptionByConsumerProcessor(clients.Consumers);
         yield return Current(new QueryConsumeTimeSpanProcessor(topics, offsets, liteGroups, _store, _address, _time));
         yield return new QueryCorrectionOffsetProcessor(offsets, _store);
-        yield return new CloneGroupOffsetProcessor(topics, offsets, clients.Consumers, liteGroups, commits.ConsumerOffsets, _liveOptions);
+        yield return new CloneGroupOffsetProcessor(
+            topics, offsets, reported, clients.Consumers, liteGroups, commits.ConsumerOffsets, _liveOptions);
     }
 
     private IEnumerable<IRequestProcessor> Topics(NameServerRegistration registration, IReplicatedWrites writes)
@@ -232,7 +232,7 @@ internal sealed class RequestTable(
         yield return new CleanUnusedTopicProcessor(services.Cleaner);
     }
 
-    private IEnumerable<IRequestProcessor> Groups(LiteGroups liteGroups)
+    private IEnumerable<IRequestProcessor> Groups(LiteGroups liteGroups, ReportedOffsets reported)
     {
         var groups = tables.Groups;
         var offsets = tables.ConsumerOffsets;
@@ -244,7 +244,7 @@ internal sealed class RequestTable(
         yield return new DeleteSubscriptiongroupListProcessor(deletion, _logger);
         yield return new GetSubscriptiongroupConfigProcessor(groups);
         yield return new GetAllSubscriptiongroupConfigProcessor(groups);
-        var stats = new ConsumeStatsReader(tables.Topics, offsets, clients.Consumers, liteGroups, measurements.Stats, _store, _address);
+        var stats = new ConsumeStatsReader(tables.Topics, reported, clients.Consumers, liteGroups, measurements.Stats, _store, _address);
         yield return Current(new GetConsumeStatsProcessor(stats, liteGroups));
         yield return Current(new GetBrokerConsumeStatsProcessor(stats, groups, liteGroups, _address));
     }

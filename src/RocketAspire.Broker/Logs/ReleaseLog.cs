@@ -40,4 +40,28 @@ internal static partial class ReleaseLog
         "The filter \"{Filter}\" is read without its end, \"{Ignored}\"" + AsRelease
             + "Consumers skip the messages that its beginning doesn't select; use only operators of that release")]
     public static partial void FilterCut(ILogger logger, string filter, string ignored);
+
+    [LoggerMessage(
+        210, LogLevel.Warning,
+        "The offset of group {Group} in {Topic}/{QueueId} is set to {Offset}, but its {Count} popped and unfinished messages still return"
+            + AsRelease + "They go to the group's retry topic for pops, which a consumer with queues reads only with ReadPopRetries")]
+    public static partial void InvisibleAfterReset(ILogger logger, string group, string topic, int queueId, long offset, int count);
+
+    [LoggerMessage(
+        211, LogLevel.Warning,
+        "Group {Group} loses retries of {Topic} that its filter \"{Filter}\" doesn't select" + AsRelease
+            + "Let a group finish its retries before its filter changes")]
+    public static partial void RetryFilteredOut(ILogger logger, string group, string topic, string? filter);
+
+    [LoggerMessage(
+        212, LogLevel.Warning,
+        "A pop of group {Group} in {Topic} gets {Bytes} bytes in one answer" + AsRelease
+            + "Apache's clients and proxy close the connection above 16 MiB, and the messages stay invisible; pop fewer messages at once")]
+    public static partial void LargePopAnswer(ILogger logger, string group, string topic, int bytes);
+
+    [LoggerMessage(
+        213, LogLevel.Warning,
+        "Timed messages of one second reach {Topic}/{QueueId} out of order" + AsRelease
+            + "Give messages whose order matters different seconds. The broker logs this only once")]
+    public static partial void TimedMessagesReordered(ILogger logger, string topic, int queueId);
 }

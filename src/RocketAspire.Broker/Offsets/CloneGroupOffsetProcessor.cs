@@ -1,5 +1,6 @@
 using RocketAspire.Broker.Clients;
 using RocketAspire.Broker.Lite;
+using RocketAspire.Broker.Popping;
 using RocketAspire.Broker.Settings;
 using RocketAspire.Broker.Tables;
 using RocketAspire.Protocol.Headers;
@@ -12,6 +13,7 @@ namespace RocketAspire.Broker.Offsets;
 internal sealed class CloneGroupOffsetProcessor(
     TopicConfigTable topics,
     ConsumerOffsetTable offsets,
+    ReportedOffsets reported,
     ConsumerGroupTable consumers,
     LiteGroups liteGroups,
     ITableCommit commit,
@@ -45,7 +47,7 @@ internal sealed class CloneGroupOffsetProcessor(
             }
             if (liteGroups.ParentOf(header.SrcGroup) == topic) liteGroups.Clone(header.SrcGroup, header.DestGroup, topic);
             foreach (var (queueId, offset) in offsets.Offsets(header.SrcGroup, topic))
-                offsets.Reset(header.DestGroup, topic, queueId, offset);
+                offsets.Reset(header.DestGroup, topic, queueId, Math.Max(offset, reported.Query(header.SrcGroup, topic, queueId)));
         }
 
         return await commit.CommitAsync(ticket).ConfigureAwait(false) is { } failed

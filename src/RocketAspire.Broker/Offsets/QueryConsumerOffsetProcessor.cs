@@ -1,7 +1,7 @@
+using RocketAspire.Broker.Popping;
 using RocketAspire.Broker.Pulling;
 using RocketAspire.Broker.Requests;
 using RocketAspire.Broker.Settings;
-using RocketAspire.Broker.Tables;
 using RocketAspire.Protocol.Headers;
 using RocketAspire.Protocol.Remoting;
 using RocketAspire.Remoting;
@@ -11,7 +11,7 @@ namespace RocketAspire.Broker.Offsets;
 
 /// <summary>QUERY_CONSUMER_OFFSET (14): a group's offset in a queue.</summary>
 internal sealed class QueryConsumerOffsetProcessor(
-    ConsumerOffsetTable offsets, MessageStore store, RecentMessages recent, ReleaseRules rules)
+    ReportedOffsets offsets, MessageStore store, RecentMessages recent, ReleaseRules rules)
     : ImmediateProcessor<QueryConsumerOffsetRequestHeader>(RequestCode.QueryConsumerOffset)
 {
     protected override RemotingCommand Process(

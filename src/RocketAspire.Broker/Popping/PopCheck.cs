@@ -44,7 +44,7 @@ internal sealed class PopCheck(
         if (topics.Find(topicName) is not { } found) return NoTopic(topicName);
         if ((found.Perm & PermName.Read) == 0)
             return new(ResponseCode.NoPermission, $"the topic[{topicName}] peeking message is forbidden");
-        if (queueId >= found.ReadQueueNums) return new(ResponseCode.SystemError, IllegalQueue(connection, found, queueId));
+        if (queueId >= found.ReadQueueNums) return new(options.Rules.InvalidReadCode, IllegalQueue(connection, found, queueId));
         if (groups.FindWithinLimit(group, out var full) is not { } config)
             return full ?? new(ResponseCode.SubscriptionGroupNotExist, $"subscription group [{group}] does not exist, {FaqHint.Text}");
         if (!config.ConsumeEnable) return new(ResponseCode.NoPermission, $"subscription group no permission, {group}");

@@ -15,7 +15,8 @@ namespace RocketAspire.Broker.Popping;
 /// A group's offset follows the finished messages, not the delivered ones. A lost log tail therefore causes duplicates and no loss.
 /// </remarks>
 internal sealed class PopLedger(
-    ReviveLog log, ReviveReplay replay, PopMetrics metrics, MessageStore store, ConsumerOffsetTable offsets, BrokerAddress address)
+    ReviveLog log, ReviveReplay replay, PopMetrics metrics, MessageStore store, ConsumerOffsetTable offsets, BrokerAddress address,
+    PopImitation imitation)
 {
     private readonly PopState _state = new();
 
@@ -59,12 +60,21 @@ internal sealed class PopLedger(
         return next < 0 ? null : next;
     }
 
+    /// <summary>The group's offset, or the place behind its popped messages when that is further; -1 when it has neither.</summary>
+    public long PoppedUpTo(string group, string topic, int queueId)
+    {
+        var committed = offsets.Query(group, topic, queueId);
+        if (Find(topic, group, queueId, committed) is null) return committed;
+        var queue = _state.Queue(topic, group, queueId);
+        lock (queue.Gate) return Position(queue) ?? -1;
+    }
+
     /// <summary>The group's first offset in the queue, or its correction. The queue's gate is held.</summary>
     public void Begin(PopQueue queue, long offset)
     {
         offsets.CommitPopped(queue.Group, queue.Topic, queue.QueueId, offset);
         // The log may name the higher position, to which a replay would return.
-        if (queue.Next > offset) queue.IsResetPending = !TryReset(queue, offset);
+        if (queue.Next > offset) queue.IsResetPending = !TryReset(queue, offset, keepsInvisible: false);
         else _state.SetNext(queue, offset);
     }
 
@@ -191,7 +201,11 @@ internal sealed class PopLedger(
     private long ApplyReset(PopQueue queue)
     {
         if (offsets.TakeReset(queue.Group, queue.Topic, queue.QueueId, out var committed) || queue.IsResetPending)
-            queue.IsResetPending = _state.IsChangedByReset(queue, committed) && !TryReset(queue, committed);
+        {
+            queue.IsResetPending =
+                _state.IsChangedByReset(queue, committed) && !TryReset(queue, committed, imitation.KeepsInvisible(queue, committed));
+        }
+
         return committed;
     }
 
@@ -201,11 +215,12 @@ internal sealed class PopLedger(
         return contradiction is null;
     }
 
-    private bool TryReset(PopQueue queue, long offset)
+    private bool TryReset(PopQueue queue, long offset, bool keepsInvisible)
     {
         var reset = Body(new CheckPointKey(queue.Topic, queue.Group, queue.QueueId, offset, 0), [], 0);
         if (!_state.Record(log, reset, []).IsOk) return false;
         metrics.Settled(queue.Topic, queue.Group, PopMetrics.CheckPoint, log.QueueOf(queue.Topic, queue.Group, queue.QueueId));
+        if (keepsInvisible) return true;
         foreach (var checkPoint in _state.Outstanding(queue)) TryFinish(checkPoint.Key, OffsetsLeft(checkPoint));
         return true;
     }

@@ -118,7 +118,9 @@ internal sealed class PopMessageProcessor(
             return new(ResponseCode.PollingTimeout, $"the broker[{options.BrokerIP1}] pop message is timeout too much");
 
         if (header.MaxMsgNums > MaxMessages)
-            return new(ResponseCode.SystemError, $"the broker[{options.BrokerIP1}] pop message's num is greater than {MaxMessages}");
+            return new(options.Rules.InvalidReadCode, $"the broker[{options.BrokerIP1}] pop message's num is greater than {MaxMessages}");
+        if (options.Rules.PopNeedsTimers && !options.TimerWheelEnable)
+            return new(ResponseCode.SystemError, "the release that behaveLike names offers pop only with timerWheelEnable=true");
         if (check.CheckRead(connection, "pop message", header.ConsumerGroup, header.Topic, header.QueueId, out topic) is { } refusal)
             return refusal;
         return check.CheckFilter(header.ConsumerGroup, header.Topic, header.Exp, header.ExpType, out filter);

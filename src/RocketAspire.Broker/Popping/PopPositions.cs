@@ -26,7 +26,9 @@ internal sealed class PopPositions(PopLedger ledger, ConsumerOffsetTable offsets
     public long OfOrder(string group, string topic, int queueId, int initMode)
     {
         ForgetResetForPulls(group, topic, queueId);
-        var committed = offsets.Query(group, topic, queueId);
+        var committed = liveOptions.Current.Rules.OffsetsIgnoreInvisibleMessages
+            ? ledger.PoppedUpTo(group, topic, queueId)
+            : offsets.Query(group, topic, queueId);
         if (committed >= 0) return committed;
         var begin = Initial(topic, queueId, initMode);
         Commit(group, topic, queueId, begin);

@@ -14,7 +14,7 @@ namespace RocketAspire.Broker.Popping;
 /// </remarks>
 internal sealed class PopReader(
     PopQueueReader queues, PopRetryTopics retryTopics, TopicConfigTable topics, SubscriptionGroupTable groups, LiveOptions liveOptions,
-    TimeProvider time)
+    PopImitation imitation, TimeProvider time)
 {
     private int _popped;
 
@@ -32,10 +32,11 @@ internal sealed class PopReader(
             options.Rules.LimitsBytesOfPop
         );
         var turn = PopTurn.Next(topic, groups.Peek(header.ConsumerGroup), header.Order, options.Pop);
-        if (turn.IsRetryFirst) PopRetries(header, batch, turn);
+        if (turn.IsRetryFirst) PopRetries(header, filter, batch, turn);
         if (header.QueueId < 0) PopTopic(header, topic, filter, batch, turn);
         else queues.PopQueue(header, topic.TopicName, header.QueueId, filter, batch);
-        if (!turn.IsRetryFirst && !header.Order && !batch.IsFull) PopRetries(header, batch, turn);
+        if (!turn.IsRetryFirst && !header.Order && !batch.IsFull) PopRetries(header, filter, batch, turn);
+        imitation.CheckSize(header, batch);
         return batch;
     }
 
@@ -59,7 +60,7 @@ internal sealed class PopReader(
     /// <inheritdoc cref="PopRetryTopics.ToRead"/>
     public string[] RetryTopics(string topic, string group) => retryTopics.ToRead(topic, group);
 
-    private void PopRetries(PopMessageRequestHeader header, PopBatch batch, PopTurn turn)
+    private void PopRetries(PopMessageRequestHeader header, IQueueFilter? filter, PopBatch batch, PopTurn turn)
     {
         // The answer can describe only one kind of retry topic for each queue id, so one pop reads only one of the two.
         var retries = RetryTopics(header.Topic, header.ConsumerGroup);
@@ -67,7 +68,8 @@ internal sealed class PopReader(
         for (var i = 0; i < retries.Length; i++)
         {
             if (topics.Find(retries[(turn.Random + i) % retries.Length]) is not { } retry) continue;
-            if (batch.Count == before) PopTopic(header, retry, retryTopics.FilterOf(retry.TopicName), batch, turn);
+            var wanted = imitation.FilterOfRetries(header, filter, retryTopics.FilterOf(retry.TopicName));
+            if (batch.Count == before) PopTopic(header, retry, wanted, batch, turn);
             else for (var queueId = 0; queueId < retry.ReadQueueNums; queueId++) queues.Pass(retry.TopicName, queueId, header, batch);
         }
     }

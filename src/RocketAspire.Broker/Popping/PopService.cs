@@ -49,7 +49,9 @@ internal sealed class PopService : IAsyncDisposable
         _metrics = new PopMetrics(address);
         var log = new ReviveLog(writer, _metrics, address, liveOptions, time);
         var replay = new ReviveReplay(log, writer.Deleted, store, tables.ConsumerOffsets, logger);
-        _ledger = new PopLedger(log, replay, _metrics, store, tables.ConsumerOffsets, address);
+        var rules = liveOptions.Current.Rules;
+        var imitation = new PopImitation(rules, time, logger);
+        _ledger = new PopLedger(log, replay, _metrics, store, tables.ConsumerOffsets, address, imitation);
         RetryTopics = new PopRetryTopics(tables, liveOptions);
         _readiness = new PopReadiness(_ledger, RetryTopics, store, writes, role);
         var retries = new PopRetryWriter(RetryTopics, store, writer, _metrics, tables, liveOptions, address);
@@ -60,11 +62,14 @@ internal sealed class PopService : IAsyncDisposable
         Commit = new PopCommit(writes);
         Positions = new PopPositions(_ledger, tables.ConsumerOffsets, store, liveOptions);
         var queues = new PopQueueReader(_ledger, Orders, Positions, store, liveOptions, address);
-        Reader = new PopReader(queues, RetryTopics, tables.Topics, tables.Groups, liveOptions, time);
+        Reader = new PopReader(queues, RetryTopics, tables.Topics, tables.Groups, liveOptions, imitation, time);
+        Offsets = new ReportedOffsets(tables.ConsumerOffsets, _ledger, _readiness, rules);
         Acks = new PopAcks(_ledger, Orders, HeldPops, tables.ConsumerOffsets, store, writer.Deleted, time);
         tables.ConsumerOffsets.WasReset += Acks.OnReset;
         tables.ConsumerOffsets.Resetting += _readiness.Load;
         tables.ConsumerOffsets.GroupRemoved += ForgetGroup;
+        // At once: after an offset in a new topic of that name, the deletion would look like a reset, which keeps invisible messages.
+        if (rules.OffsetsIgnoreInvisibleMessages) tables.ConsumerOffsets.TopicRemoved += _readiness.CommitOffsets;
         // At once: messages in hand would block the ordered queues of a new topic of that name.
         tables.Topics.Changed += ForgetDeleted;
         Queues = new TopicQueues(client, tables.Topics, address, liveOptions, time);
@@ -78,6 +83,8 @@ internal sealed class PopService : IAsyncDisposable
     }
 
     public PopProgress Progress { get; }
+
+    public ReportedOffsets Offsets { get; }
 
     public PopCheck Check { get; }
 

@@ -41,7 +41,7 @@ public sealed class PullCheck(
         if (header.QueueId < 0 || header.QueueId >= topic.ReadQueueNums)
         {
             return new(
-                options.Rules.InvalidPullQueueCode,
+                options.Rules.InvalidReadCode,
                 $"queueId[{header.QueueId}] is illegal, topic:[{header.Topic}] topicConfig.readQueueNums:[{topic.ReadQueueNums}] "
                     + $"consumer:[/{connection.RemoteAddress}]"
             );

@@ -1,5 +1,6 @@
 using RocketAspire.Broker.Clients;
 using RocketAspire.Broker.Lite;
+using RocketAspire.Broker.Popping;
 using RocketAspire.Broker.Settings;
 using RocketAspire.Broker.Stats;
 using RocketAspire.Broker.Tables;
@@ -11,7 +12,7 @@ namespace RocketAspire.Broker.Reports;
 /// <summary>How far a group is in a topic.</summary>
 internal sealed class ConsumeStatsReader(
     TopicConfigTable topics,
-    ConsumerOffsetTable offsets,
+    ReportedOffsets offsets,
     ConsumerGroupTable consumers,
     LiteGroups liteGroups,
     BrokerStats stats,

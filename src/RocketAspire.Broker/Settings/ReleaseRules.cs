@@ -67,13 +67,17 @@ internal sealed record ReleaseRules
         DeadLetterNeedsOriginTopic = true,
         LargeBatchCode = ResponseCode.SystemError,
         EmptyBodyCode = ResponseCode.SystemError,
-        InvalidPullQueueCode = ResponseCode.InvalidParameter,
+        InvalidReadCode = ResponseCode.InvalidParameter,
         MixedTypeCode = ResponseCode.InvalidParameter,
         RefusesInnerNum = true,
         AddsTransactionId = true,
         RefusesLateTransactionEnd = true,
         ChecksGroupsOfRetries = true,
         LimitsBytesOfPop = false,
+        OffsetsIgnoreInvisibleMessages = true,
+        FiltersPoppedRetries = true,
+        PopNeedsTimers = true,
+        ReordersTimedMessages = true,
         RegistersUnknownGroups = false,
         CreatesInvalidGroups = false,
         TakesOffsetOfNewGroup = false,
@@ -167,6 +171,9 @@ internal sealed record ReleaseRules
     /// <summary>A timed message is delivered with REAL_TOPIC and REAL_QID.</summary>
     public bool TimedMessagesKeepRealTopic { get; private init; }
 
+    /// <summary>The timed messages of one second don't arrive in the order in which they were sent.</summary>
+    public bool ReordersTimedMessages { get; private init; }
+
     // Transactions
 
     /// <summary>An exception to <see cref="RemovesWait"/>.</summary>
@@ -222,8 +229,8 @@ internal sealed record ReleaseRules
     /// <summary>The statistics of a topic also list the queues that are only read. False: only those that are written.</summary>
     public bool TopicStatsListReadQueues { get; private init; }
 
-    /// <summary>The response code for a pull from a queue that the topic doesn't have.</summary>
-    public int InvalidPullQueueCode { get; private init; } = ResponseCode.SystemError;
+    /// <summary>The response code for a pull or a pop from a missing queue, and for a pop of more than 32 messages.</summary>
+    public int InvalidReadCode { get; private init; } = ResponseCode.SystemError;
 
     /// <summary>
     /// ACL 2.0 takes the retry topic of a popping group for a group of its own, named <c>GROUP_TOPIC</c> or <c>GROUP+TOPIC</c>, and
@@ -234,7 +241,16 @@ internal sealed record ReleaseRules
     /// <summary>False: the limit of bytes applies to each queue of a pop, so the answer can exceed what Apache's clients read.</summary>
     public bool LimitsBytesOfPop { get; private init; } = true;
 
+    /// <summary>A pop applies its filter to the group's retries too, and drops those that the filter rejects.</summary>
+    public bool FiltersPoppedRetries { get; private init; }
+
+    /// <summary>With <c>timerWheelEnable=false</c>, a pop gets code 1.</summary>
+    public bool PopNeedsTimers { get; private init; }
+
     // Offsets
+
+    /// <summary>A group's offset passes messages when they are popped, and invisible messages return also after a reset.</summary>
+    public bool OffsetsIgnoreInvisibleMessages { get; private init; }
 
     /// <summary>False: the broker stores an offset for a group or a topic that doesn't exist.</summary>
     public bool ChecksOwnerOfOffset { get; private init; } = true;

@@ -47,6 +47,9 @@ public sealed class ConsumerOffsetTable : ILoggedTable
     /// <summary>The offsets of this group were removed.</summary>
     internal event Action<string>? GroupRemoved;
 
+    /// <summary><see cref="RemoveTopic"/> has removed the offsets of a topic.</summary>
+    internal event Action? TopicRemoved;
+
     /// <summary>Grows when offsets were removed or taken from another node, so that any of them may have moved back.</summary>
     internal long Rewrites => Volatile.Read(ref _rewrites);
 
@@ -138,6 +141,7 @@ public sealed class ConsumerOffsetTable : ILoggedTable
     {
         Resetting?.Invoke();
         Remove(key => key.Topic == topic);
+        TopicRemoved?.Invoke();
     }
 
     /// <summary>Removes all groups' progress in the topics that match.</summary>

@@ -1,6 +1,7 @@
 using System.Globalization;
 using Microsoft.Extensions.Logging;
 using RocketAspire.Broker.Logs;
+using RocketAspire.Broker.Settings;
 using RocketAspire.Broker.Stats;
 using RocketAspire.Broker.Writing;
 using RocketAspire.Protocol.Messages;
@@ -10,10 +11,12 @@ namespace RocketAspire.Broker.Timers;
 
 /// <summary>Moves timed messages from where they wait to their own topics.</summary>
 internal sealed class TimerDelivery(
-    MessageStore store, MessageWriter writer, BrokerCounters counters, EventMetrics events, bool keepsRealTopic, TimeProvider time,
+    MessageStore store, MessageWriter writer, BrokerCounters counters, EventMetrics events, ReleaseRules rules, TimeProvider time,
     ILogger logger)
 {
     private const int ReadBytes = 1;
+
+    private readonly ReversedDelivery? _reversed = rules.ReordersTimedMessages ? new(logger) : null;
 
     // The message whose failed delivery was logged last.
     private long _logged = -1;
@@ -40,6 +43,8 @@ internal sealed class TimerDelivery(
     /// <summary>Delivers a range of the messages. Returns how many were done before the log refused one.</summary>
     public int Deliver(List<TimedMessage> messages, int from, int count, HashSet<string> takenBack)
     {
+        if (_reversed is not null)
+            return _reversed.TryDeliver(messages.GetRange(from, count), offset => TryDeliver(offset, takenBack)) ? count : 0;
         for (var i = 0; i < count; i++)
         {
             var message = messages[from + i];
@@ -48,6 +53,9 @@ internal sealed class TimerDelivery(
 
         return count;
     }
+
+    /// <inheritdoc cref="ReversedDelivery.Forget"/>
+    public void BeginTerm() => _reversed?.Forget();
 
     /// <summary>Null when the message is gone, or damaged.</summary>
     /// <exception cref="IOException">It is damaged here, and another node of the group may still have it.</exception>
@@ -90,6 +98,7 @@ internal sealed class TimerDelivery(
             {
                 counters.TimersDelivered(1);
                 events.TimerDelivered(delivered.Topic);
+                _reversed?.Arrived(delivered.Topic, delivered.QueueId);
                 return true;
             }
 
@@ -132,7 +141,7 @@ internal sealed class TimerDelivery(
         }
 
         var properties = MessageProperties.With(
-            keepsRealTopic ? record.Properties.Span : WithoutRealPlace(record),
+            rules.TimedMessagesKeepRealTopic ? record.Properties.Span : WithoutRealPlace(record),
             MessageProperties.TimerEnqueueMs,
             record.StoreTimestamp.ToString(CultureInfo.InvariantCulture)
         );

@@ -126,6 +126,7 @@ public sealed class TimerMessageService : IAsyncDisposable
             _wheel.Reset(_progress.Read(), _store.QueueBounds(TopicNames.Timer, 0).Min, Now());
             _term = term;
             _unfinished = null;
+            _delivery.BeginTerm();
         }
 
         var now = Now();

@@ -15,6 +15,10 @@ internal static class ReleaseBroker
     public static Task<TestBroker> StartAsync(string? release, params string[] lines) => StartAsync(release, null, null, lines);
 
     public static Task<TestBroker> StartAsync(string? release, CollectedLogs? logs, TimeProvider? time, params string[] lines) =>
+        StartAsync(release, null, logs, time, lines);
+
+    public static Task<TestBroker> StartAsync(
+        string? release, TemporaryFolder? folder, CollectedLogs? logs, TimeProvider? time, string[] lines) =>
         TestBroker.StartAsync(
             defaults =>
             {
@@ -23,7 +27,7 @@ internal static class ReleaseBroker
                 var store = defaults.Store with { DelayLevelsMs = options.Store.DelayLevelsMs };
                 return options with { ListenPort = defaults.ListenPort, HaListenPort = defaults.HaListenPort, Store = store };
             },
-            time: time, loggerFactory: logs);
+            folder, time: time, loggerFactory: logs);
 
     public static BrokerOptions? Read(string? release, out string? problem, params string[] lines)
     {

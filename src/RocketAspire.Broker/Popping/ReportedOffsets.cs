@@ -1,0 +1,19 @@
+using RocketAspire.Broker.Settings;
+using RocketAspire.Broker.Tables;
+
+namespace RocketAspire.Broker.Popping;
+
+/// <summary>
+/// The offsets that consumers and tools learn. A release's offset passes a message when it is popped. The stored one still waits until the
+/// message is finished, so that a lost end of the log loses no message.
+/// </summary>
+internal sealed class ReportedOffsets(ConsumerOffsetTable offsets, PopLedger ledger, PopReadiness readiness, ReleaseRules rules)
+{
+    /// <inheritdoc cref="ConsumerOffsetTable.Query"/>
+    public long Query(string group, string topic, int queueId)
+    {
+        if (!rules.OffsetsIgnoreInvisibleMessages) return offsets.Query(group, topic, queueId);
+        readiness.Load();
+        return ledger.PoppedUpTo(group, topic, queueId);
+    }
+}
