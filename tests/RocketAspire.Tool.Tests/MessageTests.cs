@@ -189,8 +189,8 @@ public sealed class MessageTests(SharedCluster cluster)
         var popper = new PoppingClient(connection, Server.Brokers[0].Address, topic, group);
         await popper.JoinAsync();
         await ToolRun.DoneAsync(Server, "message", "send", topic, "x");
-        Assert.Single(await popper.PopAsync());
         var id = Assert.Single(await Server.GetMessagesAsync(topic, Ct)).MessageId;
+        Assert.Single(await popper.PopAsync());
 
         await ToolRun.DoneAsync(Server, "message", "resend", id, "--topic", topic, "--group", group);
 

@@ -14,6 +14,7 @@ public sealed class GroupDeletion(
         if (liveOptions.IsSlave) return new(ResponseCode.SystemError, Refusal.SlaveRemark);
         if (commits.Groups.Begin(out var ticket) is { } notHere) return notHere;
         if (commits.ConsumerOffsets.Begin(out var offsetsTicket) is { } offsetsNotHere) return offsetsNotHere;
+        if (withProgress && !offsets.PrepareReset()) return new(ResponseCode.SystemBusy, "the broker still reads its log, try again");
         foreach (var group in names) groups.Remove(group);
         if (await commits.Groups.CommitAsync(ticket).ConfigureAwait(false) is { } failed) return failed;
         if (!withProgress) return null;

@@ -40,6 +40,7 @@ public sealed class StoreCleaner(
     private int _busy;
     private int _asked;
     private string? _heldBy;
+    private bool _hasLoggedLimit;
 
     public void Start()
     {
@@ -134,6 +135,8 @@ public sealed class StoreCleaner(
             }
 
             if (lost.Length > 0) Log.UnconsumedDeleted(logger, file.EndOffset, lost, WhyDeleted(plan, file, options));
+            if (!plan.Takes(file, options, time.GetUtcNow()) && !Interlocked.Exchange(ref _hasLoggedLimit, true))
+                Log.SizeLimitReached(logger, options.CommitLogSizeLimit);
             _heldBy = null;
             deleted++;
         }

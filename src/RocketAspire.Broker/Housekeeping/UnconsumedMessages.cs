@@ -43,6 +43,6 @@ internal static class UnconsumedMessages
 
     /// <summary>The broker's own topics hold their files through <see cref="StoreRetention.AddBound"/>. Replies are pushed.</summary>
     private static bool IsForConsumers(string topic) =>
-        topic == TopicNames.BenchmarkTest
+        topic is TopicNames.BenchmarkTest or TopicNames.TransCheckMaxTime
         || !(TopicNames.IsSystem(topic) || topic.EndsWith("_" + TopicNames.ReplyPostfix, StringComparison.Ordinal));
 }

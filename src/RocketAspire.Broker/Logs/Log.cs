@@ -113,6 +113,11 @@ internal static partial class Log
     [LoggerMessage(78, LogLevel.Warning, "Unconsumed messages were deleted with the log file before {EndOffset}: {Lost}. Reason: {Reason}")]
     public static partial void UnconsumedDeleted(ILogger logger, long endOffset, string lost, string reason);
 
+    [LoggerMessage(77, LogLevel.Warning,
+        "The log has passed its commitLogSizeLimit of {Limit} bytes, so the broker deletes its oldest files from now on. Broadcasting "
+        + "consumers and groups that start later can't read these messages. Raise the limit, or set it to 0, to keep them")]
+    public static partial void SizeLimitReached(ILogger logger, long limit);
+
     [LoggerMessage(79, LogLevel.Critical, "The temporary folder {Folder} stays as evidence; report the failure with it, then delete it")]
     public static partial void EvidenceKept(ILogger logger, string folder);
 

@@ -34,6 +34,8 @@ internal sealed class CloneGroupOffsetProcessor(
         // A slave's offsets are its master's.
         if (liveOptions.Current.IsSlave) return request.CreateResponse(ResponseCode.SystemError, Refusal.SlaveRemark);
         if (commit.Begin(out var ticket) is { } notHere) return request.CreateResponse(notHere.Code, notHere.Remark);
+        if (!offsets.PrepareReset())
+            return request.CreateResponse(ResponseCode.ServiceNotAvailable, UpdateConsumerOffsetProcessor.NotLeader);
         foreach (var topic in string.IsNullOrWhiteSpace(header.Topic) ? liteGroups.TopicsOf(header.SrcGroup) : [header.Topic])
         {
             if (topics.Find(topic) is null) continue;

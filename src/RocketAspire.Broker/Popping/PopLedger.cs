@@ -189,10 +189,12 @@ internal sealed class PopLedger(
     }
 
     /// <summary>
-    /// Where the log begins that holds check points which are not done, in bytes; <see cref="long.MaxValue"/> when there are none.
+    /// Where the log begins that holds check points which are not done and their messages, in bytes; <see cref="long.MaxValue"/> when
+    /// there are none.
     /// </summary>
-    public long NeedsFrom() => UndeliveredBound.From(
-        store, log.Topic, _state.Needed().Where(static queue => queue.IsNeeded).Select(static queue => (queue.QueueId, queue.From)));
+    public long NeedsFrom() => _state.Needed().Where(static queue => queue.IsNeeded)
+        .Select(queue => (log.Topic, queue.QueueId, Offset: queue.From)).Concat(_state.FirstInvisible())
+        .Select(first => UndeliveredBound.From(store, first.Topic, [(first.QueueId, first.Offset)])).Append(long.MaxValue).Min();
 
     /// <summary>
     /// Follows a tool, a consumer of the group that pulls, or the deletion of the topic or group. Returns the group's offset, or -1. The

@@ -36,6 +36,7 @@ internal sealed class PopReadiness(
 
             if (_loaded) return null;
             _readableAt ??= store.ConfirmOffset;
+            store.CatchUp();
             if (store.DispatchedOffset < _readableAt)
                 return new(ResponseCode.SystemBusy, "the check points of popped messages are not read yet, try again");
             retryTopics.RestoreMissing(store);
@@ -45,13 +46,11 @@ internal sealed class PopReadiness(
         }
     }
 
-    /// <summary>Loads the ledger before a request sets or removes offsets, because only a loaded ledger notices a reset.</summary>
-    public void Load()
-    {
-        if (Volatile.Read(ref _loaded) || !writes.AcceptsWrites(out _)) return;
-        store.CatchUp();
-        WhyNotReady();
-    }
+    /// <summary>
+    /// Loads the ledger before a request sets or removes offsets, because only a loaded ledger notices a reset. Returns false when the
+    /// check points can't be read yet.
+    /// </summary>
+    public bool Load() => Volatile.Read(ref _loaded) || WhyNotReady() is not { Code: ResponseCode.SystemBusy };
 
     /// <inheritdoc cref="PopLedger.CommitOffsets"/>
     public void CommitOffsets()

@@ -69,6 +69,16 @@ internal sealed class PopState
         }
     }
 
+    /// <summary>The first invisible message of each queue and group.</summary>
+    public List<(string Topic, int QueueId, long Offset)> FirstInvisible()
+    {
+        lock (_gate)
+        {
+            return [.. _queues.Values.Where(static queue => queue.InFlight > 0).Select(static queue =>
+                (queue.Topic, queue.QueueId, queue.Outstanding.SelectMany(static open => open.OffsetsLeft()).Append(long.MaxValue).Min()))];
+        }
+    }
+
     public void Clear()
     {
         lock (_gate)

@@ -73,6 +73,7 @@ internal sealed class ConsumerSendMsgBackProcessor(
                 $"the message could not be stored: the name {name} exceeds {limit} characters; give the group a shorter name");
         }
 
+        if (check.WhyBeingDeleted(name) is { } deleting) return request.CreateResponse(deleting.Code, deleting.Remark);
         var record = Prepare(message, header, group, retry);
         var topicSafe = topicsCommit.CommitAsync(ticket);
         var result = writer.Append(record);

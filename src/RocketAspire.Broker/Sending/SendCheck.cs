@@ -85,8 +85,12 @@ public sealed class SendCheck(
         if (!isDeadLetter) return null;
         topic = DeadLetterTopic(groupName);
         queueId = 0;
-        return null;
+        return WhyBeingDeleted(topic.TopicName);
     }
+
+    /// <summary>A topic that the broker creates on demand can't be created while its deletion runs.</summary>
+    public Refusal? WhyBeingDeleted(string topic) =>
+        topics.WhyBeingDeleted(topic) is { } reason ? new(ResponseCode.SystemBusy, reason) : null;
 
     /// <summary>The group's dead letter topic, created with one queue when it doesn't exist.</summary>
     public TopicConfig DeadLetterTopic(string group) => topics.GetOrCreate(TopicNames.Dlq(group), DlqQueueNums, PermName.ReadWrite, 0);

@@ -41,8 +41,8 @@ public sealed class ConsumerOffsetTable : ILoggedTable
     /// <summary>A request has set an offset with <see cref="Reset"/>: group, topic, queue and offset.</summary>
     internal event Action<string, string, int, long>? WasReset;
 
-    /// <summary>A request is about to set an offset with <see cref="Reset"/>, or to remove those of a topic or a group.</summary>
-    internal event Action? Resetting;
+    /// <summary>Raised by <see cref="PrepareReset"/>, which returns its result.</summary>
+    internal event Func<bool>? Resetting;
 
     /// <summary>The offsets of this group were removed.</summary>
     internal event Action<string>? GroupRemoved;
@@ -70,11 +70,13 @@ public sealed class ConsumerOffsetTable : ILoggedTable
     /// </summary>
     public bool Commit(string group, string topic, int queueId, long offset) => Write(group, topic, queueId, offset, Writer.Consumer);
 
+    /// <summary>Prepares the groups that pop for a reset or a removal of offsets. False: they would miss such a change now.</summary>
+    internal bool PrepareReset() => Resetting?.Invoke() ?? true;
+
     /// <summary>Like <see cref="Commit"/>, but a group that pops also returns to an unchanged offset: it may have popped more.</summary>
     internal bool Reset(string group, string topic, int queueId, long offset)
     {
-        Resetting?.Invoke();
-        if (!Write(group, topic, queueId, offset, Writer.Operator)) return false;
+        if (!PrepareReset() || !Write(group, topic, queueId, offset, Writer.Operator)) return false;
         WasReset?.Invoke(group, topic, queueId, offset);
         return true;
     }
@@ -132,14 +134,14 @@ public sealed class ConsumerOffsetTable : ILoggedTable
 
     public void RemoveGroup(string group)
     {
-        Resetting?.Invoke();
+        PrepareReset();
         Remove(key => key.Group == group);
         GroupRemoved?.Invoke(group);
     }
 
     public void RemoveTopic(string topic)
     {
-        Resetting?.Invoke();
+        PrepareReset();
         Remove(key => key.Topic == topic);
         TopicRemoved?.Invoke();
     }

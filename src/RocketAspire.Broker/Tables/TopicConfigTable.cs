@@ -236,7 +236,7 @@ public sealed class TopicConfigTable : ConfigTable<TopicConfig>
         return null;
     }
 
-    private string? WhyBeingDeleted(string topic) =>
+    internal string? WhyBeingDeleted(string topic) =>
         IsBeingDeleted(topic) ? $"the topic {topic} is being deleted: try again when the deletion has ended" : null;
 
     private string? WhyFull(IEnumerable<string> names) =>

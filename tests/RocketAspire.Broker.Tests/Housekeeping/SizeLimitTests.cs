@@ -1,10 +1,12 @@
 using RocketAspire.Broker.Settings;
+using RocketAspire.Broker.Tests.Popping;
 using RocketAspire.Store;
 using RocketAspire.TestSupport;
 
 namespace RocketAspire.Broker.Tests.Housekeeping;
 
 /// <summary>A broker with <c>commitLogSizeLimit</c>, small files and a clock that the test moves.</summary>
+[Trait("Run", "Long")]
 public sealed class SizeLimitTests : IDisposable
 {
     private const int FileSize = 4096;
@@ -26,6 +28,23 @@ public sealed class SizeLimitTests : IDisposable
 
         Assert.InRange(SizeOf(store), Limit - FileSize, Limit);
         Assert.False(_logs.Contains("nconsumed"), _logs.ToString());
+        Assert.Single(_logs.Warnings, static line => line.StartsWith("The log has passed its", StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public async Task A_finished_message_that_is_hidden_again_keeps_its_file()
+    {
+        await using var broker = await StartAsync(Limit);
+        await broker.SentAsync("orders", "first");
+        var first = Assert.Single(await broker.PoppedAsync(PopClient.PopHeader("orders", queueId: 0), 1));
+        await broker.AckedAsync(first);
+        while (broker.Node.Store.MaxPhysicalOffset <= 3 * Limit) await broker.SentAsync("other", new string('x', 300));
+        await broker.ChangedAsync(first, 86_400_000);
+        _clock.Advance(TimeSpan.FromHours(2));
+
+        await TickUntilAsync("the broker warns", () => _logs.Warnings.Any(static line => line.Contains("pop", StringComparison.Ordinal)));
+
+        Assert.Equal(0, broker.Node.Store.MinPhysicalOffset);
     }
 
     [Fact]
