@@ -15,7 +15,7 @@ internal sealed class UpdateConsumerOffsetProcessor(
     ReleaseRules rules)
     : ImmediateProcessor<UpdateConsumerOffsetRequestHeader>(RequestCode.UpdateConsumerOffset)
 {
-    public const string NotLeader = "service not available now: only the group's leader takes offsets";
+    public const string NotLeader = "service not available now: only the group's leader takes offsets, once it has read its log";
 
     protected override RemotingCommand Process(
         RemotingConnection connection, RemotingCommand request, UpdateConsumerOffsetRequestHeader header)
