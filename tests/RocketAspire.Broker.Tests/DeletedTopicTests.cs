@@ -85,6 +85,21 @@ public sealed class DeletedTopicTests
     }
 
     [Theory]
+    [InlineData(123)]
+    [InlineData(TopicNames.MaxGroupLength)]
+    public async Task The_topics_of_a_group_with_a_long_name_can_be_deleted(int length)
+    {
+        await using var broker = await TestBroker.StartAsync();
+        var group = new string('g', length);
+        await broker.HeartbeatAsync(broker.Client, "c1", group, new SubscriptionData { Topic = "orders", SubVersion = 1 });
+
+        await DeleteAsync(broker, TopicNames.Retry(group));
+        await DeleteAsync(broker, TopicNames.Dlq(group));
+
+        Assert.Null(broker.Node.Tables.Topics.Find(TopicNames.Retry(group)));
+    }
+
+    [Theory]
     [InlineData(false)]
     [InlineData(true)]
     [Trait("Run", "Long")]

@@ -41,7 +41,12 @@ internal sealed class TopicChanges(
 
     /// <summary>Null when the topic may be deleted here. One that isn't there may be.</summary>
     public Refusal? WhyNotDeletable(string topic) =>
-        liveOptions.IsSlave ? new(ResponseCode.SystemError, Refusal.SlaveRemark) : Check(topic);
+        liveOptions.IsSlave ? new(ResponseCode.SystemError, Refusal.SlaveRemark) : IsOfGroup(topic) ? null : Check(topic);
+
+    /// <summary>The broker names a group's retries and dead letters itself, beyond the limits for other topics.</summary>
+    private bool IsOfGroup(string topic) => ((string[])[TopicNames.RetryPrefix, TopicNames.DlqPrefix]).Any(prefix =>
+        topic.StartsWith(prefix, StringComparison.Ordinal)
+        && (topics.Find(topic) is not null || TopicNames.WhyInvalidGroup(topic[prefix.Length..]) is null));
 
     private async ValueTask<Refusal?> TryPutAsync(List<TopicConfig> configs, CancellationToken cancellationToken)
     {
