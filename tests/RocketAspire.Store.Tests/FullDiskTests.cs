@@ -54,6 +54,26 @@ public sealed class FullDiskTests
     }
 
     [Fact]
+    public async Task Entries_that_a_checkpoint_writes_first_when_there_is_room_again_become_readable()
+    {
+        const int Count = 300;
+        var device = new PowerLossDevice();
+        await using var store = await OpenAsync(device, time: _time);
+        await SendAsync(store, "T", 1);
+        device.IsFullFor = static path => path.Contains("consumequeue", StringComparison.Ordinal);
+        for (var i = 1; i < Count; i++) await store.StoreAsync(Message("m"));
+        store.CatchUp();
+        var readable = store.QueueBounds("T", 0).Max;
+        Assert.InRange(readable, 1, Count - 1);
+
+        device.IsFullFor = null;
+        _time.Advance(TimeSpan.FromMilliseconds(Options.CheckpointIntervalMs));
+        store.CatchUp();
+
+        Assert.True(store.QueueBounds("T", 0).Max > readable);
+    }
+
+    [Fact]
     public async Task Retention_keeps_the_log_that_unwritten_queue_entries_need_while_it_can_free_older_files()
     {
         var device = new PowerLossDevice();

@@ -121,7 +121,13 @@ internal sealed class ConsumeQueue : IDisposable
     /// <param name="despiteFullDisk">Keep any number of entries in memory when the disk is full, so that a broker can start.</param>
     public void Publish(bool write, bool despiteFullDisk = false)
     {
-        if (_tail is not { } tail) return;
+        if (_tail is not { } tail)
+        {
+            // After an error here, a checkpoint may have written the entries first.
+            Volatile.Write(ref _max, Next);
+            return;
+        }
+
         EnsureFiles(tail);
         // Entries may stay in memory only for the last file, because only that file is never deleted.
         var mustWrite = write || tail.First / _perFile != (Next - 1) / _perFile;
