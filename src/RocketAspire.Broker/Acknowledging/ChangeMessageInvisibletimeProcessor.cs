@@ -51,7 +51,8 @@ internal sealed class ChangeMessageInvisibletimeProcessor(PopCheck check, PopAck
             header = header with { Topic = PopTopics.Stored(header.Topic, header.ConsumerGroup) };
         if (check.CheckReturn(connection, header.Topic, header.QueueId) is { } refusal) return refusal;
         if (!string.IsNullOrEmpty(header.LiteTopic)) return ChangeLite(header, out changed);
-        if (!acks.IsThere(header.Topic, header.QueueId, header.Offset))
+        // At the end of the queue, a receipt of a deleted topic would make the next message come twice.
+        if (!acks.IsThere(header.Topic, header.QueueId, header.Offset) || !acks.IsThere(header.Topic, header.QueueId, header.Offset + 1))
             return new(ResponseCode.NoMessage, $"offset is illegal, key:{header.Topic}@{header.QueueId}, change:{header.Offset}");
         if (PopReceipt.Parse(header.ExtraInfo) is not { } receipt)
             return new(ResponseCode.MessageIllegal, $"extraInfo is no receipt: {header.ExtraInfo}");

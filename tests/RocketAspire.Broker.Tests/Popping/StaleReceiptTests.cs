@@ -29,6 +29,30 @@ public sealed class StaleReceiptTests
         Assert.Equal(["m0", "m1", "m2"], (await again.PoppedAsync(PopHeader("orders"))).Select(static m => m.Text));
     }
 
+    [Fact]
+    public async Task A_receipt_of_a_deleted_topic_renews_no_message_that_is_yet_to_come()
+    {
+        await using var broker = await StartAsync();
+        await FillAsync(broker, 1);
+        var held = Assert.Single(await broker.PoppedAsync(PopHeader("orders"), 1));
+        await broker.InvokeAsync(RequestCode.DeleteTopicInBroker, new TopicRequestHeader("orders").ToExtFields());
+        await broker.CreateTopicAsync("orders");
+
+        var renewal = new ChangeInvisibleTimeRequestHeader
+        {
+            ConsumerGroup = Group,
+            Topic = "orders",
+            QueueId = held.Record.QueueId,
+            Offset = held.Record.QueueOffset,
+            ExtraInfo = held.Receipt.ToString(),
+            InvisibleTime = 60_000,
+        };
+
+        var response = await broker.InvokeAsync(RequestCode.ChangeMessageInvisibletime, renewal.ToExtFields());
+
+        Assert.Equal(ResponseCode.NoMessage, response.Code);
+    }
+
     [Theory]
     [InlineData(RequestCode.DeleteTopicInBroker)]
     [InlineData(RequestCode.DeleteSubscriptiongroup)]
