@@ -12,6 +12,7 @@ public sealed class PostgreSqlTests(PostgreSqlServer database) : IClassFixture<P
     private static CancellationToken Ct => TestContext.Current.CancellationToken;
 
     [Fact]
+    [Trait("Run", "Long")]
     public async Task An_event_is_sent_when_its_transaction_commits_and_not_when_it_rolls_back()
     {
         var connectionString = await database.CreateDatabaseAsync();

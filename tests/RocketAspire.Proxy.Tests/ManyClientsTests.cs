@@ -14,6 +14,7 @@ public sealed class ManyClientsTests(SharedCluster shared)
     private static CancellationToken Ct => TestContext.Current.CancellationToken;
 
     [Fact]
+    [Trait("Run", "Long")]
     public async Task Waiting_clients_hold_no_threads_and_others_are_served()
     {
         var (topic, idle, group) = (await _cluster.TopicAsync(), await _cluster.TopicAsync(), await _cluster.GroupAsync());

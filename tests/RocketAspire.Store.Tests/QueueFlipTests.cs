@@ -31,11 +31,13 @@ public sealed class QueueFlipTests
 
     [Theory]
     [MemberData(nameof(Readers))]
+    [Trait("Run", "Long")]
     public Task A_bit_that_flips_between_two_runs_changes_no_answer(string reader) => FlipEachAsync(reader, keepsMark: true);
 
     [Theory]
     [InlineData("all")]
     [InlineData("tag")]
+    [Trait("Run", "Long")]
     public Task A_store_without_our_restart_point_survives_it_too(string reader) => FlipEachAsync(reader, keepsMark: false);
 
     [Fact]

@@ -109,6 +109,7 @@ public sealed class ReleaseTransactionTests
     [InlineData(null, true)]
     [InlineData("4.9", false)]
     [InlineData("5.3", false)]
+    [Trait("Run", "Long")]
     public async Task A_release_never_checks_a_transaction_whose_immunity_outlasts_all_rounds(string? release, bool isChecked)
     {
         var (logs, time) = (new CollectedLogs(), new ManualTimeProvider(DateTimeOffset.UtcNow.AddMinutes(5)));
