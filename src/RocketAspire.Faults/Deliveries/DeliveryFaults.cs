@@ -22,7 +22,7 @@ public sealed class DeliveryFaults(IDeliveryPlan plan)
     public bool IsBusy => Volatile.Read(ref _filtering) + _pulls.Rewinds.Count + _pulls.Takeovers.Count + _pops.Count > 0;
 
     /// <summary>A broker that never had a fault pays for one field.</summary>
-    private bool IsNeeded => plan.IsActive ? _wasActive = true : _wasActive && IsBusy;
+    private bool IsNeeded => plan.IsActive ? _wasActive = true : _wasActive && (_pops.HasCopies || IsBusy);
 
     /// <summary>Returns the <c>WrapProcessor</c> for one start of a broker.</summary>
     /// <param name="node">Returns that broker; null while it starts or stops.</param>

@@ -22,7 +22,9 @@ internal sealed class PopFaults(IDeliveryPlan plan)
     // Answers that the next pop gets as well.
     private readonly ConcurrentDictionary<(string Broker, string? Group, string? Topic, string? QueueId), Copy> _copies = new();
 
-    /// <summary>How many answers wait for a second consumer.</summary>
+    public bool HasCopies => !_copies.IsEmpty;
+
+    /// <summary>How many answers wait for a second consumer. It drops old ones, so that a wait ends when no such consumer comes.</summary>
     public int Count
     {
         get
@@ -65,7 +67,7 @@ internal sealed class PopFaults(IDeliveryPlan plan)
     /// <summary>The answer that an earlier pop got too; null when there is none for this one.</summary>
     public RemotingCommand? TakeCopy(string broker, RemotingCommand request)
     {
-        if (Count == 0 || !_copies.TryRemove(KeyOf(broker, request), out var copy)) return null;
+        if (!HasCopies || !_copies.TryRemove(KeyOf(broker, request), out var copy)) return null;
         foreach (var one in copy.Deliveries)
         {
             plan.Fired(DeliveryFault.TwoInstances, one, $"a second pop of group {one.Group} gets it too");

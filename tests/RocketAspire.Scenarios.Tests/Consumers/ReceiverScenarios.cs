@@ -41,7 +41,14 @@ internal static class ReceiverScenarios
             var (topic, producer) = (await scenario.TopicAsync(), await scenario.ProducerAsync());
             var receiver = await StartAsync(scenario, topic, static options => options with { InvisibleTime = 2 * Short });
             await scenario.SendNumbersAsync(producer, topic, 0, Count);
-            var options = await scenario.MemberAsync(topic) with { Group = receiver.Group, Pop = true, Concurrency = 1 };
+            // A retry whose answer crosses the stop of these handlers waits for their invisible time.
+            var options = await scenario.MemberAsync(topic) with
+            {
+                Group = receiver.Group,
+                Pop = true,
+                Concurrency = 1,
+                InvisibleTime = 5 * Short,
+            };
             var handlers = await scenario.ConsumeAsync(options, static (_, _) => new(ConsumeResult.RetryAfter(3)));
             await handlers.NumbersAsync(0, Count);
             await handlers.Consumer.DisposeAsync();
