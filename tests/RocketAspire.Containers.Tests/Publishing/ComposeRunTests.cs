@@ -24,6 +24,8 @@ public sealed class ComposeRunTests : IAsyncDisposable
     [InlineData("controller", Traits = ["Run", "Full"])]
     public async Task Services_send_and_receive_on_declared_topics_while_a_broker_is_killed(string topology)
     {
+        Assert.SkipWhen(
+            topology == "controller" && ApacheImage is null, "the published controller is Apache's: set ROCKETASPIRE_TEST_IMAGE");
         OurImage.Need();
         Programs.Need("docker-compose", "the Compose files aren't started");
         Publish(_folder["out"], "--publish", "compose", "--topology", topology, "--port-offset", $"{_ports.Offset}",

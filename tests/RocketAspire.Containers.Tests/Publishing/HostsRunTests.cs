@@ -20,13 +20,15 @@ public sealed class HostsRunTests : IAsyncDisposable
     [InlineData("controller", 3, Traits = ["Run", "Full"])]
     public async Task Services_send_and_receive_on_declared_topics_while_a_host_is_lost(string topology, int count)
     {
+        var apache = Environment.GetEnvironmentVariable("ROCKETMQ_HOME");
+        Assert.SkipWhen(topology == "controller" && apache is null, "the published controller is Apache's: set ROCKETMQ_HOME");
         Assert.SkipUnless(OperatingSystem.IsLinux() && Environment.IsPrivilegedProcess, "network namespaces need root on Linux");
         Programs.Need("ip", "it creates network namespaces");
         var (code, refusal) = await Programs.RunAsync("/", null, "ip", "link", "add", _bridge, "type", "bridge");
         Assert.SkipWhen(code != 0, "this machine allows no bridge: " + refusal);
         await ShellAsync($"ip addr add {_subnet}254/24 dev {_bridge}; ip link set {_bridge} up");
         for (var number = 1; number <= count; number++) await AddHostAsync(_subnet + number);
-        var home = Environment.GetEnvironmentVariable("ROCKETMQ_HOME") ?? OwnDistribution();
+        var home = apache ?? OwnDistribution();
         string[] release = ApacheRelease.Find(Path.GetFileName(home)) is { } known ? ["--image-tag", known.ToString()] : [];
         Publish(_folder["out"], ["--publish", "hosts", "--topology", topology, "--hosts", string.Join(',', _hosts), .. release]);
         foreach (var host in _hosts) await OnAsync(host, $"ROCKETMQ_HOME={home} sh install.sh");
