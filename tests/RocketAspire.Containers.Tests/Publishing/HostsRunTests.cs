@@ -14,14 +14,15 @@ public sealed class HostsRunTests : IAsyncDisposable
     private readonly List<string> _hosts = [];
 
     [Theory]
-    [InlineData("dledger", 3, Traits = ["Run", "Full"])]
+    [InlineData("dledger", 3)]
     [InlineData("2m-2s-sync", 4, Traits = ["Run", "Full"])]
-    [InlineData("2m-2s-sync", 2)]
+    [InlineData("2m-2s-sync", 2, Traits = ["Run", "Full"])]
     [InlineData("controller", 3, Traits = ["Run", "Full"])]
     public async Task Services_send_and_receive_on_declared_topics_while_a_host_is_lost(string topology, int count)
     {
         var apache = Environment.GetEnvironmentVariable("ROCKETMQ_HOME");
         Assert.SkipWhen(topology == "controller" && apache is null, "the published controller is Apache's: set ROCKETMQ_HOME");
+        Assert.SkipWhen(count == 2 && apache is null, "only Apache's master acknowledges without its slave: set ROCKETMQ_HOME");
         Assert.SkipUnless(OperatingSystem.IsLinux() && Environment.IsPrivilegedProcess, "network namespaces need root on Linux");
         Programs.Need("ip", "it creates network namespaces");
         var (code, refusal) = await Programs.RunAsync("/", null, "ip", "link", "add", _bridge, "type", "bridge");
