@@ -193,6 +193,8 @@ public sealed class ConfigurationTests
     [Theory]
     [InlineData("listenPort=abc\n", ResponseCode.SystemError)]
     [InlineData("namesrvAddr=nowhere\n", ResponseCode.SystemError)]
+    [InlineData("mappedFileSizeCommitLog=1234560\n", ResponseCode.SystemError)]
+    [InlineData("mappedFileSizeConsumeQueue=1234560\n", ResponseCode.SystemError)]
     [InlineData("autoCreateTopicEnable=false\nmessageDelayLevel=soon\n", ResponseCode.SystemError)]
     [InlineData("brokerConfigPath=/etc/passwd\n", ResponseCode.NoPermission)]
     public async Task A_wrong_or_forbidden_setting_changes_nothing(string update, int code)

@@ -86,6 +86,9 @@ internal sealed class UpdateBrokerConfigProcessor(
         var merged = Merge(before.File, known);
         var settings = BrokerSettings.Read(merged, out _);
 
+        if (WhyStoreWouldNotOpen(BrokerSettings.Read(before.File, out _), settings, before) is { } mismatch)
+            return request.CreateResponse(ResponseCode.SystemError, mismatch);
+
         // Problems that the file had before are not the caller's fault.
         if (BrokerOptionsReader.Read(settings, null, before.FilePath, out var problem) is null
             && BrokerOptionsReader.Read(BrokerSettings.Read(before.File, out _), null, before.FilePath, out _) is not null)
@@ -105,6 +108,17 @@ internal sealed class UpdateBrokerConfigProcessor(
         Log.SettingsChanged(logger, connection.RemoteAddress, string.Join(',', update.Lines.Select(static line => line.Key)));
         foreach (var note in notes) Log.SettingNotInForce(logger, note);
         return request.CreateResponse(ResponseCode.Success, notes.Count == 0 ? null : string.Join("; ", notes));
+    }
+
+    /// <summary>A store opens only with the file sizes that it was written with.</summary>
+    private static string? WhyStoreWouldNotOpen(BrokerSettings old, BrokerSettings wanted, BrokerOptions running)
+    {
+        var (log, queue) = (BrokerConf.MappedFileSizeCommitLog, BrokerConf.MappedFileSizeConsumeQueue);
+        var changesLog = wanted.Get(log) != old.Get(log) && wanted.Get(log) != running.Store.CommitLogFileSizeBytes;
+        var changesQueue = wanted.Get(queue) != old.Get(queue) && wanted.Get(queue) != running.Store.ConsumeQueueFileSizeBytes;
+        return changesLog || changesQueue
+            ? "mappedFileSizeCommitLog and mappedFileSizeConsumeQueue can't change for an existing store: set them before the first start"
+            : null;
     }
 
     /// <summary>Changes the lines of these settings; what its author wrote beside them stays.</summary>
