@@ -68,7 +68,7 @@ internal static class GroupOps
         return new(() => OffsetOps.BacklogAsync(call, name, null), async () =>
         {
             await call.Admin.Groups.DeleteAsync(name, withOffsets, call.Token).ConfigureAwait(false);
-            await ReadBack.CheckEachAsync(call, $"group {name} was not deleted on all brokers",
+            await ReadBack.CheckEachAsync(call, $"group {name} was deleted, but a client may have created it again",
                 masters.Select(static one => one.Master.Address),
                 async address => (await MasterTables.GroupsAsync(call, address).ConfigureAwait(false)).ContainsKey(name)
                     ? new(Refusals.StillThere, address, name)

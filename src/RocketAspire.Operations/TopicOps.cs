@@ -74,7 +74,7 @@ internal static class TopicOps
             {
                 await call.Admin.Topics.DeleteAsync(name, call.Token).ConfigureAwait(false);
                 await ReadBack.CheckEachAsync(
-                    call, $"topic {name} was not deleted on all brokers", masters.Select(static one => one.Address),
+                    call, $"topic {name} was deleted, but a client may have created it again", masters.Select(static one => one.Address),
                     async address => (await MasterTables.TopicsAsync(call, address).ConfigureAwait(false)).ContainsKey(name)
                         ? new(Refusals.StillThere, address, name)
                         : null).ConfigureAwait(false);

@@ -38,7 +38,8 @@ internal static partial class StoreLog
     [LoggerMessage(11, LogLevel.Warning, "Record at {Position} has topic '{Topic}', which can't name a folder; it gets no queue")]
     public static partial void TopicUnusable(ILogger logger, long position, string topic);
 
-    [LoggerMessage(12, LogLevel.Warning, "Entry {QueueOffset} of {Topic}/{QueueId} doesn't lead to its record at {Position}; skipped")]
+    [LoggerMessage(12, LogLevel.Warning,
+        "Entry {QueueOffset} of {Topic}/{QueueId} doesn't lead to its record at {Position}; it is skipped unless it can be rebuilt")]
     public static partial void EntryMismatch(ILogger logger, string topic, int queueId, long queueOffset, long position);
 
     [LoggerMessage(13, LogLevel.Information, "Log cut from {From} to {To}")]

@@ -155,7 +155,7 @@ public sealed class StoreCleaner(
         var age = Math.Abs(time.GetUtcNow().ToUnixTimeMilliseconds() - file.LastStored);
         if (IsLogLarger(Math.Min(limit, long.MaxValue / 2) * 2) && age >= LeastUnconsumedAge.TotalMilliseconds) return true;
         if (UnconsumedMessages.Before(file.EndOffset, store, tables).FirstOrDefault().Whose is not { } whose) return true;
-        TellHeld(file, $"unconsumed messages of {whose}; they are deleted when the log reaches twice its commitLogSizeLimit");
+        TellHeld(file, $"unconsumed messages of {whose}; above twice the commitLogSizeLimit, they are deleted after an hour");
         return false;
     }
 
