@@ -17,6 +17,9 @@ internal sealed class SimCluster
     private readonly Lock _gate = new();
     private int _term;
 
+    // The term of a leader that has answered after a later term began, until its successor is asked.
+    private int? _outdatedTerm;
+
     public SimCluster(Plan plan, SimClock clock, History history, IRequestProcessor producer)
     {
         (_clock, _history) = (clock, history);
@@ -65,6 +68,8 @@ internal sealed class SimCluster
     private async Task<RemotingCommand?> CallAsync(Func<SimNode, RemotingClient?> clientOf, int code, ExtFields? fields, byte[]? body)
     {
         if (Writer is not { } node || clientOf(node) is not { } client) return null;
+        var term = node.Broker?.RaftStatus?.Term ?? 0;
+        NoteSuccessor(node, term);
         var request = RemotingCommand.CreateRequest(code, fields, body);
         var call = client.InvokeAsync(node.Address, request, NoTimeout, CancellationToken.None).AsTask();
         try
@@ -79,6 +84,7 @@ internal sealed class SimCluster
         finally
         {
             NoteElection();
+            lock (_gate) _outdatedTerm = term < _term ? term : _outdatedTerm;
         }
     }
 
@@ -116,6 +122,18 @@ internal sealed class SimCluster
         ? $"{node}: {broker.Replication.Role}, log {broker.Store.MinPhysicalOffset} to {broker.Store.MaxPhysicalOffset}, queues up to "
             + $"{broker.Store.DispatchedOffset} {broker.RaftStatus?.Reason}{broker.StoreProblem}"
         : $"{node}: down"));
+
+    /// <summary>A term begins before its leader is elected. The progress that the old leader takes meanwhile is lost too.</summary>
+    private void NoteSuccessor(SimNode node, int term)
+    {
+        lock (_gate)
+        {
+            if (_outdatedTerm is not { } outdated || term <= outdated) return;
+            _outdatedTerm = null;
+            _history.Add($"{node} replaces the leader of term {outdated}, which has answered during the election");
+            Elected?.Invoke();
+        }
+    }
 
     private void NoteElection()
     {
