@@ -72,6 +72,15 @@ public sealed class StoreRetention
     /// </summary>
     public bool KeepQueueEnds() => _idle.Write();
 
+    /// <summary>The ends of the queues whose messages have all expired. A copy of the log may not tell them.</summary>
+    public byte[] EndsOfExpiredQueues() => _idle.OfExpired();
+
+    /// <summary>
+    /// Continues queues where another node's <see cref="EndsOfExpiredQueues"/> says, unless they are further. Only for the node that takes
+    /// writes. False when the log refused the ends.
+    /// </summary>
+    public bool ContinueQueuesAt(byte[] ends) => _idle.WriteCopied(ends);
+
     /// <summary>The oldest files, without the one that is written to.</summary>
     /// <param name="most">How many are wanted at most.</param>
     public IReadOnlyList<LogFile> OldestFiles(int most)

@@ -22,6 +22,7 @@ internal sealed class MasterCatchUp(
     private int _term;
     private long _loggedDamage = -1;
     private TablePieces? _tablesBack;
+    private byte[]? _queueEndsBack;
     private long _progressLoggedAt;
     private (long SlaveId, string Reason) _lastRefusal;
     private volatile bool _opened;
@@ -209,7 +210,12 @@ internal sealed class MasterCatchUp(
 
     private void ReplaceTables(long slaveId, IReadOnlyList<TableCopy> copies)
     {
-        foreach (var copy in copies) tables.FirstOrDefault(table => table.FileName == copy.Name)?.RestoreFromJson(copy.Content.Span);
+        foreach (var copy in copies)
+        {
+            if (copy.Name == TableBundle.QueueEnds) _queueEndsBack = copy.Content.ToArray();
+            else tables.FirstOrDefault(table => table.FileName == copy.Name)?.RestoreFromJson(copy.Content.Span);
+        }
+
         // Large tables take seconds, which must not count as the slave's silence.
         _gate.OnProgress(slaveId, Now);
     }
@@ -263,6 +269,12 @@ internal sealed class MasterCatchUp(
             StayClosed($"the record that opens term {term} can't be written: {why}");
             return;
         }
+        if (_queueEndsBack is { } ends && !store.Retention.ContinueQueuesAt(ends))
+        {
+            StayClosed("the ends of the queues that a slave sent back can't be written");
+            return;
+        }
+        _queueEndsBack = null;
         _opened = true;
         ReplicationLog.Opened(logger, marker.PhysicalOffset, term);
     }

@@ -248,10 +248,12 @@ internal sealed class SlaveSession(
         ReplicationLog.CopyingBack(logger, master.Remoting, copy.From, copy.To);
         try
         {
-            if (wantsTables)
+            List<TableCopy> copies = wantsTables ? [.. tables.Select(table => new TableCopy(table.FileName, 0, table.ToJson()))] : [];
+            // With each attempt, because a master that has restarted meanwhile has forgotten them.
+            if (store.MinPhysicalOffset > 0) copies.Add(new(TableBundle.QueueEnds, 0, store.Retention.EndsOfExpiredQueues()));
+            if (copies.Count > 0)
             {
-                var bundle = TableBundle.Encode(tables.Select(table => new TableCopy(table.FileName, 0, table.ToJson())));
-                foreach (var request in CopyBackProcessor.CreateTablesRequests(options.BrokerId, bundle))
+                foreach (var request in CopyBackProcessor.CreateTablesRequests(options.BrokerId, TableBundle.Encode(copies)))
                     await SendBackAsync(master, request, cancellationToken).ConfigureAwait(false);
             }
             var buffer = new byte[CopyBackPieceBytes];

@@ -13,6 +13,9 @@ public static class TableBundle
     /// <summary>The name of content that is a <see cref="Tables.TableDelta"/>, which names its table itself.</summary>
     internal const string Changes = "changes";
 
+    /// <summary>The name of the ends of expired queues, which a slave sends back with its log. Older masters ignore it.</summary>
+    internal const string QueueEnds = "queueEnds";
+
     private const int MaxNameBytes = 256;
 
     public static byte[] Encode(IEnumerable<TableCopy> tables)

@@ -51,6 +51,18 @@ internal sealed class IdleQueues(CommitLog log, QueueTable queues)
         }
     }
 
+    /// <summary>The ends of the queues that have no message in the log any more.</summary>
+    public byte[] OfExpired()
+    {
+        var active = ActiveFrom(log.Min);
+        lock (log.Gate) return QueueEnds.Encode(Idle(log.NextOffsets, active), int.MaxValue).Single();
+    }
+
+    /// <summary>Appends those of another node's ends that are beyond this log's. False when the log refused them.</summary>
+    public bool WriteCopied(byte[] copied) =>
+        log.AppendFromOffsets(next => QueueEnds.Decode(copied).FindAll(end => end.Next > next.Next(end.Queue))
+            is { Count: > 0 } ends ? QueueEnds.Encode(ends, MostBytes).Select(LogMarker.OfQueueEnds) : []);
+
     /// <summary>At a start: each queue goes on where the log's records of ends say, unless it has a later message.</summary>
     /// <param name="readChecked">Reads an entry, and mends it if it is damaged.</param>
     public void Restore(Func<ConsumeQueue, long, QueueEntry?> readChecked)
@@ -69,16 +81,21 @@ internal sealed class IdleQueues(CommitLog log, QueueTable queues)
         }
     }
 
+    private static IEnumerable<(QueueKey Queue, long Next)> Idle(QueueOffsets next, HashSet<QueueKey> active) =>
+        next.All.Where(end => end.Next > 0 && !active.Contains(end.Queue));
+
     private bool Append(long lastFile)
     {
-        var active = queues.All
-            .Where(queue => queue.Last()?.PhysicalOffset >= lastFile)
-            .Select(static queue => new QueueKey(queue.Topic, queue.QueueId))
-            .ToHashSet();
-        return log.AppendFromOffsets(next => QueueEnds
-            .Encode(next.All.Where(end => end.Next > 0 && !active.Contains(end.Queue)), MostBytes)
-            .Select(LogMarker.OfQueueEnds));
+        var active = ActiveFrom(lastFile);
+        return log.AppendFromOffsets(next => QueueEnds.Encode(Idle(next, active), MostBytes).Select(LogMarker.OfQueueEnds));
     }
+
+    private HashSet<QueueKey> ActiveFrom(long position) =>
+    [
+        .. queues.All
+            .Where(queue => queue.Last()?.PhysicalOffset >= position)
+            .Select(static queue => new QueueKey(queue.Topic, queue.QueueId)),
+    ];
 
     private bool IsUnfilled((QueueKey Queue, long Next) end) => end.Next > (queues.Find(end.Queue.Topic, end.Queue.QueueId)?.Max ?? 0);
 

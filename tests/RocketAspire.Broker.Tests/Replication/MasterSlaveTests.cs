@@ -112,6 +112,27 @@ public sealed class MasterSlaveTests : IAsyncDisposable
     }
 
     [Fact]
+    public async Task A_wiped_master_continues_a_queue_whose_messages_only_its_slave_has_deleted()
+    {
+        var (master, slave) = await StartPairAsync();
+        var idle = ReplicaNode.Message("rare", "Idle");
+        for (var i = 0; i < 3; i++) Assert.True(master.Store.Append(idle).IsOk);
+        for (var i = 0; i < 3; i++) master.Append(new string('y', 30_000));
+        await CaughtUpAsync(master, slave);
+        await Eventually.TrueAsync("the slave's oldest file to be gone", async () =>
+            await slave.Store.DeleteBeforeAsync(ReplicaNode.LogFileBytes) == ReplicaNode.LogFileBytes
+        );
+
+        await master.StopAsync();
+        master.Wipe();
+        await master.StartAsync();
+        await WritableAsync(master);
+
+        Assert.Equal(3, master.Store.Append(idle).QueueOffset);
+        await Eventually.TrueAsync("the slave to hold the message", () => slave.Store.QueueBounds("Idle", 0).Max == 4);
+    }
+
+    [Fact]
     public async Task A_wiped_master_that_is_killed_while_copying_still_waits_for_the_rest()
     {
         var (master, slave) = await StartPairAsync();

@@ -164,9 +164,9 @@ internal sealed class ReplicaNode(int seed = 0) : IAsyncDisposable
 
     public async ValueTask DisposeAsync() => await StopAsync();
 
-    public static MessageRecord Message(string text) => new()
+    public static MessageRecord Message(string text, string topic = "T") => new()
     {
-        Topic = "T",
+        Topic = topic,
         BornHost = new(IPAddress.Loopback, 1),
         StoreHost = new(IPAddress.Loopback, 2),
         Body = Encoding.UTF8.GetBytes(text),
