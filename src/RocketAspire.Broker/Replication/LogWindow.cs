@@ -35,8 +35,8 @@ internal static class LogWindow
             length = Math.Min(one.Length - at, SectorBytes - (int)((from + at) % SectorBytes));
             var mine = one.Slice(at, length);
             var theirs = other.Slice(at, length);
-            if (!mine.ContainsAnyExcept((byte)0) || !theirs.ContainsAnyExcept((byte)0)) continue;
-            for (var i = 0; i < length; i++)
+            // A node that cut its log within a zeroed sector has copied the rest of that sector from the other one.
+            for (var i = Math.Max(LeadingZeros(mine), LeadingZeros(theirs)); i < length; i++)
             {
                 if (mine[i] != theirs[i]) flipped += int.IsPow2(mine[i] ^ theirs[i]) ? 1 : MostFlippedBytes + 1;
                 else if (mine[i] != 0) equal++;
@@ -45,4 +45,8 @@ internal static class LogWindow
 
         return flipped <= MostFlippedBytes && equal >= LeastEqualBytes ? from + one.CommonPrefixLength(other) : null;
     }
+
+    /// <summary>A single zero before other bytes is no sign of a zeroed sector.</summary>
+    private static int LeadingZeros(ReadOnlySpan<byte> bytes) =>
+        bytes is [0, not 0, ..] ? 0 : bytes.Length - bytes.TrimStart((byte)0).Length;
 }

@@ -15,6 +15,13 @@ public sealed class LogWindowTests
     public void A_zeroed_sector_is_damage() => Assert.Equal(1024, DamageAt(static bytes => bytes.AsSpan(24, 512).Clear()));
 
     [Fact]
+    public void A_zeroed_sector_whose_end_was_copied_back_is_damage() =>
+        Assert.Equal(1024, DamageAt(static bytes => bytes.AsSpan(24, 164).Clear()));
+
+    [Fact]
+    public void Zeros_within_a_sector_are_another_log() => Assert.Null(DamageAt(static bytes => bytes.AsSpan(25, 164).Clear()));
+
+    [Fact]
     public void Another_byte_is_another_log() => Assert.Null(DamageAt(static bytes => bytes[1999] ^= 3));
 
     [Fact]
