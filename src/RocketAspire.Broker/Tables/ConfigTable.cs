@@ -63,9 +63,17 @@ public abstract class ConfigTable<TConfig> : ILoggedTable, IPacedTable
         ReplaceFromJson(json);
         lock (Gate)
         {
-            var missing = Array.FindAll(own, entry => Get(entry.Key) is null);
-            if (missing.Length == 0) return;
-            foreach (var (name, config) in missing) Set(name, config);
+            var isChanged = false;
+            foreach (var (name, config) in own)
+            {
+                var copied = Get(name);
+                var kept = copied is null ? config : Merge(name, config, copied);
+                if (copied is not null && AreEqual(kept, copied)) continue;
+                Set(name, kept);
+                isChanged = true;
+            }
+
+            if (!isChanged) return;
             MoveOn();
         }
 
@@ -155,6 +163,21 @@ public abstract class ConfigTable<TConfig> : ILoggedTable, IPacedTable
     private protected abstract byte[] Encode(TConfig config);
 
     private protected abstract TConfig Read(FastJsonElement json, string name);
+
+    /// <summary>The entry of a master whose slave has sent back one of the same name. What an administrator has set stays.</summary>
+    private protected abstract TConfig Merge(string name, TConfig own, TConfig copied);
+
+    /// <summary>A request names only the attributes that it changes, so the other ones come from the copy.</summary>
+    private protected static SortedDictionary<string, string>? MergeAttributes(
+        SortedDictionary<string, string>? own, SortedDictionary<string, string>? copied)
+    {
+        if (own is null || copied is null) return own ?? copied;
+        var merged = new SortedDictionary<string, string>(copied, StringComparer.Ordinal);
+        foreach (var (key, value) in own) merged[key] = value;
+        return merged;
+    }
+
+    private protected bool AreEqual(TConfig one, TConfig other) => Encode(one).AsSpan().SequenceEqual(Encode(other));
 
     /// <summary>Whether an entry of this name counts against the table's limit. The answer for a name never changes.</summary>
     private protected abstract bool IsCounted(string name);

@@ -15,7 +15,7 @@ public interface IReplicatedTable
     /// </summary>
     void ReplaceFromJson(ReadOnlySpan<byte> json);
 
-    /// <summary>Takes a slave's copy over on its master. Settings that only the master has stay.</summary>
+    /// <summary>Takes a slave's copy over on its master. Settings that an administrator gave the master stay.</summary>
     void RestoreFromJson(ReadOnlySpan<byte> json) => ReplaceFromJson(json);
 
     /// <summary>Raised after each change, on the changing thread: handlers only note it.</summary>

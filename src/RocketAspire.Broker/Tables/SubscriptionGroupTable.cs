@@ -109,6 +109,10 @@ public sealed class SubscriptionGroupTable : ConfigTable<SubscriptionGroupConfig
 
     private protected override SubscriptionGroupConfig Read(FastJsonElement json, string name) => SubscriptionGroupConfig.Read(json, name);
 
+    // A consumer creates its group with the default settings.
+    private protected override SubscriptionGroupConfig Merge(string name, SubscriptionGroupConfig own, SubscriptionGroupConfig copied) =>
+        AreEqual(own, new() { GroupName = name }) ? copied : own with { Attributes = MergeAttributes(own.Attributes, copied.Attributes) };
+
     private protected override void OnRemoved(string name)
     {
         while (_deletions.TryPeek(out var old) && _time.GetElapsedTime(old.At) > DeletionMemory)

@@ -213,6 +213,10 @@ public sealed class TopicConfigTable : ConfigTable<TopicConfig>
 
     private protected override TopicConfig Read(FastJsonElement json, string name) => TopicConfig.Read(json, name);
 
+    // A master that waits for its slave takes no send, so only an administrator creates its ordinary topics.
+    private protected override TopicConfig Merge(string name, TopicConfig own, TopicConfig copied) =>
+        IsCounted(name) ? own with { Attributes = MergeAttributes(own.Attributes, copied.Attributes) } : copied;
+
     private protected override bool CopyMayWait(string name) => name.StartsWith(TopicNames.RetryPrefix, StringComparison.Ordinal);
 
     // The broker needs these to keep messages, so the limit never refuses them.
