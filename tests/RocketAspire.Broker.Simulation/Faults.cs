@@ -107,6 +107,8 @@ internal sealed class Faults(World world, PopConsumer lite)
         if (!node.Device.KeepPower()) await node.EndAsync(ending = Ending.PowerLoss);
         if (!isWriter) return;
         lite.LoseReceipts();
+        world.Lite.Expire(world.Clock.Elapsed);
+        world.Lite.IndexLost();
         if (!isClean) world.Model.ProgressForgotten(keepsLog: ending == Ending.Kill && node.Device.IsFullFor is null);
     }
 

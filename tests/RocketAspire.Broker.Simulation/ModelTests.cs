@@ -58,6 +58,22 @@ public sealed class ModelTests
         Breaks(Rule.NothingWrong, () => Deliver(Popping, message));
     }
 
+    [Theory]
+    [InlineData(60_000, true, true)]
+    [InlineData(60_000, false, false)]
+    [InlineData(60_001, true, false)]
+    public void An_expired_lite_topic_returns_only_with_a_new_index_and_a_clock_in_its_lifetime(long backTo, bool restarts, bool mayRepeat)
+    {
+        var (lite, reader) = (new LiteLifetimes(_model, expire: true), _model.Subscriptions[^1]);
+        var message = new SentMessage(_model.NextId, reader.Topic, 0, SentMessage.MinBodyBytes) { LiteTopic = "anna" };
+        _model.Sending(message);
+        lite.Acknowledged(message, 0);
+        lite.Expire(95_000);
+        if (restarts) lite.IndexLost();
+        lite.ClockWentBack(backTo);
+        Assert.Equal(mayRepeat, reader[message].MayRepeat);
+    }
+
     [Fact]
     public void An_offset_is_given_out_once()
     {

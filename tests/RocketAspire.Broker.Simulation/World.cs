@@ -54,6 +54,8 @@ internal sealed class World
         History.Add($"the clock jumps by {by.TotalSeconds} s");
         if (by < TimeSpan.Zero) Model.ClockGoesBack();
         Cluster.Jump(by);
+        Lite.Expire(Clock.Elapsed);
+        if (by < TimeSpan.Zero) Lite.ClockWentBack(Clock.Now);
     }
 
     private bool IsDeleted(SentMessage message) =>

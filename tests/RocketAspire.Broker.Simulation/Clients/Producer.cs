@@ -210,7 +210,7 @@ internal sealed class Producer(World world)
         {
             if (!MessageId.TryParse(id, out _, out var position)) throw new ViolationException(Rule.NothingWrong, $"{id} is no id");
             world.Model.Acknowledged(messages[index], header.QueueOffset + index, position);
-            if (messages[index].LiteTopic is not null) world.Lite.Acknowledged(messages[index]);
+            if (messages[index].LiteTopic is not null) world.Lite.Acknowledged(messages[index], world.Clock.Now);
         }
 
         if (header.RecallHandle is { } handle) _recallable.Add((messages[0], handle));
