@@ -77,7 +77,21 @@ internal sealed class TopicRemover(
             if (isOwn && !isOfPullingGroup && !PopRetryTopics.IsReadByAnother(offsets, older, group)) retries.Add(older);
         }
 
-        return retries.FindAll(retry => tables.Topics.Find(retry) is not null || stored.Contains(retry));
+        var existing = tables.Topics.Names.Union(stored).ToHashSet();
+        return [.. retries.Where(existing.Contains).Union(existing.Where(retry => IsOnlyOf(topic, retry)))];
+    }
+
+    /// <summary>Judges by the name, because a group that was deleted with its offsets leaves no other trace of its retries.</summary>
+    private bool IsOnlyOf(string topic, string retry)
+    {
+        var start = TopicNames.RetryPrefix.Length;
+        return PopTopics.IsRetry(retry)
+            && retry.Length > start + topic.Length + 1
+            && retry == PopTopics.Retry(topic, retry[start..^(topic.Length + 1)], PopTopics.IsRetryV2(retry))
+            && tables.Groups.Peek(retry[start..]) is null
+            && tables.ConsumerOffsets.GroupsOf(retry).All(group => PopTopics.Normal(retry, group) == topic)
+            && !tables.Groups.Names.Select(group => PopTopics.Normal(retry, group))
+                .Any(other => other != retry && other != topic && tables.Topics.Find(other) is not null);
     }
 
     /// <summary>Whether the store may yet drop the topic's queues at this record. A later term has either applied or cut it.</summary>

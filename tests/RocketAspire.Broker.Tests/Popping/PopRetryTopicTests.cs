@@ -53,6 +53,38 @@ public sealed class PopRetryTopicTests
         await GetsOnlyAsync(broker, "billing", "eu_Invoices");
     }
 
+    [Fact]
+    public async Task Deleting_a_topic_keeps_the_retries_of_another_group_that_has_no_offset_in_them()
+    {
+        await using var broker = await StartAsync();
+        await FailAsync(broker, "billing", "eu_Invoices", Shared);
+        broker.Node.Tables.ConsumerOffsets.RemoveTopic(Shared);
+
+        Assert.Equal(0, (await broker.InvokeAsync(RequestCode.DeleteTopicInBroker, new TopicRequestHeader("Invoices").ToExtFields())).Code);
+
+        Assert.Equal(1, broker.Node.Store.QueueBounds(Shared, 0).Max);
+    }
+
+    [Theory]
+    [InlineData(7, false)]
+    [InlineData(7, true)]
+    [InlineData(TopicNames.MaxGroupLength, true)]
+    public async Task Deleting_a_topic_deletes_the_retries_of_a_group_that_was_deleted_with_its_offsets(int nameLength, bool isBack)
+    {
+        await using var broker = await StartAsync();
+        var group = new string('g', nameLength);
+        await FailAsync(broker, group, "Invoices", PopTopics.StoredRetry("Invoices", group, v2: false));
+        await Eventually.TrueAsync("no message is invisible", () => !broker.Node.Pending.Invisible.Any());
+        var withOffsets = new DeleteSubscriptionGroupRequestHeader(group, true);
+        Assert.Equal(0, (await broker.InvokeAsync(RequestCode.DeleteSubscriptiongroup, withOffsets.ToExtFields())).Code);
+        if (isBack) await broker.CreateGroupAsync(group);
+
+        Assert.Equal(0, (await broker.InvokeAsync(RequestCode.DeleteTopicInBroker, new TopicRequestHeader("Invoices").ToExtFields())).Code);
+
+        await broker.CreateTopicAsync("Invoices");
+        await GetsNothingAsync(broker, group, "Invoices");
+    }
+
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
