@@ -2,7 +2,6 @@ using System.Net;
 using RocketAspire.Broker.AclV1;
 using RocketAspire.Broker.Settings;
 using RocketAspire.Protocol.Bodies;
-using RocketAspire.Protocol.Messages;
 using RocketAspire.Protocol.Remoting;
 using RocketAspire.Remoting;
 
