@@ -127,7 +127,8 @@ public sealed class ConsumerMetricsTests
         await using var broker = await StartAsync(new Faults.FaultyDevice(new FileSystemDevice(), faults));
         using var metrics = new MetricsListener(broker);
         await broker.SentAsync("orders", "m");
-        await broker.PoppedAsync(PopHeader("orders", invisibleMs: Soon), 1);
+        // The disk must be full before this time ends, also on a busy machine.
+        await broker.PoppedAsync(PopHeader("orders", invisibleMs: 5000), 1);
         faults.IsFull = true;
         await Eventually.TrueAsync("the message to be overdue", () => Lag() == 1);
         await Eventually.TrueAsync("its delay to grow", () => metrics.Collect("pop_revive_latency").Max(static queue => queue.Value) > 50);
