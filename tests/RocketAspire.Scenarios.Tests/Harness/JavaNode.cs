@@ -23,6 +23,8 @@ internal sealed class JavaNode : IAsyncDisposable
         [
             // Java 8 doesn't know --add-opens.
             "-Xms32m", "-Xmx512m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-XX:-UsePerfData", "-XX:+IgnoreUnrecognizedVMOptions",
+            // The default is the heap's size. Large messages exhaust that, and the broker then stops answering pops.
+            "-XX:MaxDirectMemorySize=4g",
             .. Packages.Select(static package => $"--add-opens=java.base/{package}=ALL-UNNAMED"),
             $"-Duser.home={home}", $"-Djava.io.tmpdir={home}", "-Djava.net.preferIPv4Stack=true",
             "-cp", Path.Combine(home, "conf") + Path.PathSeparator + Path.Combine(distribution, "lib", "*"),
