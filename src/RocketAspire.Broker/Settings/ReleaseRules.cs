@@ -185,7 +185,9 @@ internal sealed record ReleaseRules
     /// </summary>
     public bool EndsTransactionsOnce { get; private init; } = true;
 
-    /// <summary>A round of checks within the immunity time counts towards <c>transactionCheckMax</c>, although it asks nobody.</summary>
+    /// <summary>
+    /// A round of checks within the immunity time counts towards <c>transactionCheckMax</c>, although the broker sends no check.
+    /// </summary>
     public bool CountsImmuneRounds { get; private init; }
 
     /// <summary>An open transaction that is older than <c>fileReservedTime</c> is given up without further checks.</summary>
