@@ -91,7 +91,7 @@ public sealed class EmbeddedProxy : IAsyncDisposable
         var rules = options.Access ?? options.AccessOfCluster?.Invoke(new RocketMQAdmin(connection));
         var gate = new AccessGate(rules, logger);
         var calls = Table(cluster, clients, heartbeats, renewal, lite, gate, questions, transactions, options, logger);
-        var host = CreateHost(options, loggerFactory, tls, new MessagingCalls(calls, gate, metrics, logger, stopping.Token));
+        var host = CreateHost(options, loggerFactory, tls, new(calls, gate, metrics, new CallTraces(options), logger, stopping.Token));
         RemotingListener? remoting;
         try
         {

@@ -67,6 +67,12 @@ internal static partial class Log
             + "proxy. Send each message in a call of its own")]
     public static partial void SentAsOne(ILogger logger, int count, string topic);
 
+    [LoggerMessage(
+        21, LogLevel.Warning,
+        "Producer {Client} names {Topics} in its settings, and its account may not send there. Apache's proxy would refuse each telemetry "
+            + "stream of this producer until it restarts, so that it gets no transaction checks")]
+    public static partial void ForbiddenTopics(ILogger logger, string client, string topics);
+
     [LoggerMessage(9, LogLevel.Warning, "A call is refused since accounts can't be looked up: {Reason}")]
     public static partial void AccountsUnknown(ILogger logger, string reason);
 }

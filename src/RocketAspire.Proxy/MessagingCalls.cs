@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using Google.Protobuf;
 using Grpc.Core;
 using Microsoft.Extensions.Logging;
@@ -30,7 +31,8 @@ internal sealed record GrpcCalls(
 /// The service <c>apache.rocketmq.v2.MessagingService</c>. Each failure is a status in the answer; what Apache's proxy doesn't
 /// implement either is UNIMPLEMENTED.
 /// </summary>
-internal sealed class MessagingCalls(GrpcCalls calls, AccessGate gate, ProxyMetrics metrics, ILogger logger, CancellationToken stopping)
+internal sealed class MessagingCalls(
+    GrpcCalls calls, AccessGate gate, ProxyMetrics metrics, CallTraces traces, ILogger logger, CancellationToken stopping)
     : MessagingService.MessagingServiceBase
 {
     public override Task<QueryRouteResponse> QueryRoute(QueryRouteRequest request, ServerCallContext context) =>
@@ -118,12 +120,9 @@ internal sealed class MessagingCalls(GrpcCalls calls, AccessGate gate, ProxyMetr
             wrong = await RefuseAsync(call, request).ConfigureAwait(false);
             if (wrong is null)
             {
-                metrics.End(
-                    began,
-                    nameof(ReceiveMessage),
-                    await calls.ReceiveMessage.AnswerAsync(call, request, responseStream).ConfigureAwait(false),
-                    isLongPolling: true
-                );
+                var sent = await calls.ReceiveMessage.AnswerAsync(call, request, responseStream).ConfigureAwait(false);
+                metrics.End(began, nameof(ReceiveMessage), sent, isLongPolling: true);
+                traces.End(call, request, sent);
             }
         }
         catch (OperationCanceledException) when (call.IsLeftByProxy)
@@ -139,8 +138,10 @@ internal sealed class MessagingCalls(GrpcCalls calls, AccessGate gate, ProxyMetr
             wrong = Failed(context, e);
         }
 
-        if (wrong is not null) metrics.End(began, nameof(ReceiveMessage), wrong);
-        if (wrong is not null && !call.Gone.IsCancellationRequested)
+        if (wrong is null) return;
+        metrics.End(began, nameof(ReceiveMessage), wrong);
+        traces.End(call, request, wrong);
+        if (!call.Gone.IsCancellationRequested)
             await responseStream.WriteAsync(new() { Status = wrong }, call.Gone).ConfigureAwait(false);
     }
 
@@ -151,7 +152,16 @@ internal sealed class MessagingCalls(GrpcCalls calls, AccessGate gate, ProxyMetr
     )
     {
         using var ended = CancellationTokenSource.CreateLinkedTokenSource(context.CancellationToken, stopping);
-        await calls.Telemetry.RunAsync(CallContext.Of(context, stopping, ended.Token), requestStream, responseStream).ConfigureAwait(false);
+        var call = CallContext.Of(context, stopping, ended.Token);
+        try
+        {
+            traces.End(call, null, await calls.Telemetry.RunAsync(call, requestStream, responseStream).ConfigureAwait(false));
+        }
+        catch (RpcException e)
+        {
+            Activity.Current?.SetStatus(ActivityStatusCode.Error, e.Status.Detail);
+            throw;
+        }
     }
 
     private async Task<T> AnswerAsync<T>(
@@ -186,6 +196,7 @@ internal sealed class MessagingCalls(GrpcCalls calls, AccessGate gate, ProxyMetr
         }
 
         if (began != 0) metrics.End(began, context.Method[(context.Method.LastIndexOf('/') + 1)..], response);
+        traces.End(call, request, response);
         return response;
     }
 

@@ -65,7 +65,7 @@ internal sealed class ProxyMetrics : IDisposable
     public void End(long began, string method, IMessage answer, bool isLongPolling = false)
     {
         if (began == 0) return;
-        var status = answer as Status ?? answer.Descriptor.FindFieldByName("status")?.Accessor.GetValue(answer) as Status;
+        var status = Statuses.In(answer);
         _latency.Record(
             Stopwatch.GetElapsedTime(began).TotalMilliseconds,
             [

@@ -96,6 +96,9 @@ public sealed record ProxyOptions
     /// <summary>How often messages are looked through whose invisibility this proxy prolongs.</summary>
     public TimeSpan RenewInterval { get; init; } = TimeSpan.FromSeconds(5);
 
+    /// <summary>Whether traces also show the successful calls that concern no message, such as heartbeats and route queries.</summary>
+    public bool TracesHousekeeping { get; init; }
+
     public TimeProvider Time { get; init; } = TimeProvider.System;
 
     /// <summary>Apache's proxy creates neither topics nor ordered groups.</summary>

@@ -1,3 +1,4 @@
+using Google.Protobuf;
 using Google.Protobuf.Reflection;
 using RocketAspire.Client;
 using RocketAspire.Protocol.Remoting;
@@ -19,6 +20,10 @@ internal static class Statuses
     private static readonly EnumDescriptor ClientTypes = DefinitionReflection.Descriptor.FindTypeByName<EnumDescriptor>(nameof(ClientType));
 
     public static Status Ok => Of(Code.Ok);
+
+    /// <summary>The status of an answer, or the status itself.</summary>
+    public static Status? In(IMessage answer) =>
+        answer as Status ?? answer.Descriptor.FindFieldByName("status")?.Accessor.GetValue(answer) as Status;
 
     /// <param name="message">Null: the code's name.</param>
     public static Status Of(Code code, string? message = null) => new() { Code = code, Message = message ?? NameOf(code) };
@@ -63,7 +68,7 @@ internal static class Statuses
     }
 
     /// <summary>As the protocol's definition spells it.</summary>
-    private static string NameOf(Code code) => Codes.FindValueByNumber((int)code)?.Name ?? code.ToString();
+    public static string NameOf(Code code) => Codes.FindValueByNumber((int)code)?.Name ?? code.ToString();
 
     /// <summary>As the protocol's definition spells it.</summary>
     public static string NameOf(ClientType type) => ClientTypes.FindValueByNumber((int)type)?.Name ?? "UNRECOGNIZED";

@@ -1,13 +1,16 @@
+using System.Diagnostics;
 using System.Net;
 using System.Runtime.CompilerServices;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Hosting;
+using Microsoft.AspNetCore.Http;
 using Microsoft.AspNetCore.Server.Kestrel.Transport.Sockets;
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
+using OpenTelemetry.Instrumentation.AspNetCore;
 using OpenTelemetry.Metrics;
 using OpenTelemetry.Resources;
 using RocketAspire.Platform;
@@ -23,6 +26,10 @@ namespace RocketAspire.Server;
 internal sealed record ObservabilityOptions(string Node, int? HealthPort, IPEndPoint? Prometheus = null, Uri? MetricsTarget = null)
 {
     public bool HasOtlp { get; } = !string.IsNullOrWhiteSpace(Environment.GetEnvironmentVariable("OTEL_EXPORTER_OTLP_ENDPOINT"));
+
+    /// <summary>Whether traces also show successful requests that concern no message.</summary>
+    public bool TracesHousekeeping { get; } =
+        bool.TryParse(Environment.GetEnvironmentVariable("ROCKETMQ_TRACE_HOUSEKEEPING"), out var isOn) && isOn;
 
     public bool IsWanted => HealthPort is not null || Prometheus is not null || MetricsTarget is not null || HasOtlp;
 }
@@ -79,7 +86,9 @@ internal static class Observability
         AddNode(builder, options);
         builder.Services.AddHealthChecks().AddCheck(
             options.Node, () => whyNot() is { } problem ? HealthCheckResult.Unhealthy(problem) : HealthCheckResult.Healthy());
+        builder.Services.PostConfigure<AspNetCoreTraceInstrumentationOptions>(static tracing => tracing.Filter = null);
         var app = builder.Build();
+        if (!options.TracesHousekeeping) app.Use(TraceOnlyFailuresAsync);
         if (options.Prometheus is { } only)
         {
             app.UseOpenTelemetryPrometheusScrapingEndpoint(context =>
@@ -88,6 +97,14 @@ internal static class Observability
         }
         if (options.HealthPort is not null) app.MapDefaultEndpoints();
         return app;
+    }
+
+    /// <summary>This host serves only health probes and scrapes.</summary>
+    private static async Task TraceOnlyFailuresAsync(HttpContext context, RequestDelegate next)
+    {
+        await next(context).ConfigureAwait(false);
+        if (context.Response.StatusCode < StatusCodes.Status400BadRequest && Activity.Current is { } span)
+            span.ActivityTraceFlags &= ~ActivityTraceFlags.Recorded;
     }
 
     private static IHost CreateHost(ObservabilityOptions options)

@@ -15,6 +15,7 @@ internal static class ProxyCommand
         var config = ProxyConfigFile.Read(line.ProxyConfigFile);
         var options = ProxySettings.Read(line, config);
         var observed = ProxySettings.ReadObservability(line, config, options);
+        options = options with { TracesHousekeeping = observed.TracesHousekeeping };
         var located = ProxyAccounts.Locate(line, config);
         options = ProxyAccounts.WithUsers(options with { Credentials = ProxyAccounts.Own(config, located) }, line, config);
         using var stop = new StopSignal();

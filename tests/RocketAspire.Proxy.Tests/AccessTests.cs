@@ -3,6 +3,7 @@ using Microsoft.Extensions.Logging.Abstractions;
 using RocketAspire.Broker.AclV1;
 using RocketAspire.Broker.Settings;
 using RocketAspire.Protocol.Bodies;
+using RocketAspire.Protocol.Config;
 using RocketAspire.Protocol.Remoting;
 using RocketAspire.Proxy.Access;
 using RocketAspire.Proxy.V2;
@@ -161,6 +162,46 @@ public sealed class AccessTests : IAsyncLifetime
         await stream.RequestStream.CompleteAsync();
         refused.Dispose();
         stream.Dispose();
+    }
+
+    [Fact]
+    public async Task A_producer_keeps_its_telemetry_stream_after_a_forbidden_send()
+    {
+        using var user = Client("AppUser", Secret);
+        using var stream = (await user.TellAsync(Caller.Producer("Open"))).Stream;
+        Refused("No default permission for topic:Closed", (await user.SendAsync(Caller.Text("Closed", "no"))).Status);
+
+        // From now on the official clients name that topic in their settings.
+        await stream.RequestStream.WriteAsync(new() { Settings = Caller.Producer("Open", "Closed") }, ProxyCluster.Ct);
+        Assert.True(await stream.ResponseStream.MoveNext(ProxyCluster.Ct));
+        Assert.Equal(Code.Ok, stream.ResponseStream.Current.Status.Code);
+        Assert.Equal("Open", Assert.Single(stream.ResponseStream.Current.Settings.Publishing.Topics).Name);
+        Refused("No default permission for topic:Closed", (await user.SendAsync(Caller.Text("Closed", "no"))).Status);
+        using var wrongSecret = Client("AppUser", "87654321");
+        Assert.Equal(Code.Unauthorized, await TellAsync(wrongSecret));
+    }
+
+    [Theory]
+    [InlineData(null)]
+    [InlineData("5.3")]
+    public async Task An_unknown_producer_with_a_forbidden_topic_is_refused_once_and_as_Apaches_proxy_always(string? release)
+    {
+        var proxy = await _cluster.StartProxyAsync(options => options with
+        {
+            Credentials = new("operator", Secret),
+            Access = new PlainRules(_accounts),
+            BehaveLike = release is null ? null : ImitatedRelease.Find(release),
+        });
+        using var user = new Caller(proxy) { Sign = static headers => Caller.Signed(headers, "AppUser", Secret) };
+        Assert.Equal(Code.Unauthorized, await TellAsync(user));
+        Assert.Equal(release is null ? Code.Ok : Code.Unauthorized, await TellAsync(user));
+    }
+
+    private static async Task<Code> TellAsync(Caller producer)
+    {
+        var (stream, answer) = await producer.TellAsync(Caller.Producer("Open", "Closed"));
+        stream.Dispose();
+        return answer.Status.Code;
     }
 
     [Fact]

@@ -26,7 +26,8 @@ internal sealed class TelemetryCall(
     ProxyOptions options
 )
 {
-    public async Task RunAsync(
+    /// <returns>The status with which the stream has ended.</returns>
+    public async Task<Status> RunAsync(
         CallContext call,
         IAsyncStreamReader<TelemetryCommand> requests,
         IServerStreamWriter<TelemetryCommand> responses
@@ -39,7 +40,7 @@ internal sealed class TelemetryCall(
             await foreach (var command in requests.ReadAllAsync(call.Ended).ConfigureAwait(false))
             {
                 if (session is not null) clients.Touch(session);
-                if (await gate.RefuseAsync(call, command).ConfigureAwait(false) is { } refused)
+                if (await AdmitAsync(call, command).ConfigureAwait(false) is { } refused)
                 {
                     // Apache's proxy ends the stream with the command alone, which the Java client doesn't read: it would wait for settings
                     // until that times out.
@@ -51,10 +52,9 @@ internal sealed class TelemetryCall(
 
                 if (string.IsNullOrWhiteSpace(call.ClientId))
                 {
-                    await stream
-                        .WriteAsync(new() { Status = Statuses.Of(Code.ClientIdRequired, "client id cannot be empty") })
-                        .ConfigureAwait(false);
-                    return;
+                    var status = Statuses.Of(Code.ClientIdRequired, "client id cannot be empty");
+                    await stream.WriteAsync(new() { Status = status }).ConfigureAwait(false);
+                    return status;
                 }
 
                 if (command.CommandCase == TelemetryCommand.CommandOneofCase.Settings)
@@ -75,6 +75,26 @@ internal sealed class TelemetryCall(
         {
             session?.Detach(stream);
         }
+
+        return Statuses.Ok;
+    }
+
+    /// <summary>
+    /// A producer adds each topic that it tries to its settings, and never removes one. Apache's proxy then refuses all its streams, so it
+    /// reconnects every second and gets no transaction checks. This proxy refuses only a producer that it doesn't know yet, whose start
+    /// must fail with the reason. For a known one it leaves the forbidden topics out.
+    /// </summary>
+    /// <returns>Null when the command is admitted.</returns>
+    private async Task<Status?> AdmitAsync(CallContext call, TelemetryCommand command)
+    {
+        var refused = await gate.RefuseAsync(call, command).ConfigureAwait(false);
+        if (refused?.Code != Code.Unauthorized || options.BehaveLike is not null) return refused;
+        if (string.IsNullOrWhiteSpace(call.ClientId)) return refused;
+        if (command.Settings is not { Publishing: not null } settings || Refuse(settings) is not null) return refused;
+        if (!await gate.RemoveForbiddenTopicsAsync(call, settings.Publishing).ConfigureAwait(false)) return refused;
+        if (clients.IsThere(call.ClientId)) return null;
+        clients.GetOrAdd(call.ClientId).Settings = settings;
+        return refused;
     }
 
     private async Task<ClientSession> TakeAsync(CallContext call, Settings settings, TelemetryStream stream)

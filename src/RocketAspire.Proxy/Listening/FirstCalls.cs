@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using System.Net;
 using System.Net.Http.Headers;
 using System.Net.Sockets;
@@ -25,7 +26,8 @@ internal static class FirstCalls
     {
         var address = !endpoint.Address.Equals(IPAddress.Any) && !endpoint.Address.Equals(IPAddress.IPv6Any) ? endpoint.Address
             : endpoint.AddressFamily == AddressFamily.InterNetworkV6 ? IPAddress.IPv6Loopback : IPAddress.Loopback;
-        using var handler = new SocketsHttpHandler { UseProxy = false };
+        // Most of these calls are refused on purpose, so neither side records a span.
+        using var handler = new SocketsHttpHandler { UseProxy = false, ActivityHeadersPropagator = null };
         // The proxy calls itself, so the certificate needs no check.
         handler.SslOptions.RemoteCertificateValidationCallback = static (_, certificate, _, _) => certificate is not null;
         using var client = new HttpClient(handler)
@@ -48,6 +50,7 @@ internal static class FirstCalls
                     VersionPolicy = HttpVersionPolicy.RequestVersionExact,
                 };
                 request.Headers.TE.Add(new("trailers"));
+                request.Headers.Add("traceparent", $"00-{ActivityTraceId.CreateRandom()}-{ActivitySpanId.CreateRandom()}-00");
                 if (method == "QueryRoute") request.Headers.Add("x-mq-client-id", "first-call");
                 using var response = await client.SendAsync(request, cancellationToken).ConfigureAwait(false);
             }
