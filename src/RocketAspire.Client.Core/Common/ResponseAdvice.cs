@@ -5,6 +5,9 @@ namespace RocketAspire.Client.Common;
 /// <summary>Maps response codes to advice for the user.</summary>
 internal static class ResponseAdvice
 {
+    private const string ByReference =
+        "if an AppHost generated the account, add WithReference for this topic or consumer group to the service there";
+
     public static string? For(int requestCode, int code, string? remark) =>
         (requestCode, code) switch
         {
@@ -40,6 +43,13 @@ internal static class ResponseAdvice
             ResponseCode.SystemError
             or ResponseCode.NoPermission when remark?.Contains("signature", StringComparison.OrdinalIgnoreCase) == true =>
                 "check the secret key",
+            // ACL 1.0 doesn't name the account. An AppHost names the account of a service "service-NAME".
+            ResponseCode.SystemError when remark?.Contains("permission for topic", StringComparison.Ordinal) == true
+                || remark?.Contains("permission for group", StringComparison.Ordinal) == true =>
+                "check the access key and the account's permissions; " + ByReference,
+            ResponseCode.SystemError or ResponseCode.NoPermission when remark?.StartsWith("User:service-", StringComparison.Ordinal) == true
+                && remark.Contains("has no permission", StringComparison.Ordinal) =>
+                ByReference + "; otherwise check the user's policies",
             ResponseCode.SystemError when remark?.Contains("acl", StringComparison.OrdinalIgnoreCase) == true =>
                 "check the access key and the account's permissions",
             ResponseCode.SystemBusy or ResponseCode.FlowControl => "the broker is overloaded: send fewer messages concurrently, or add "
