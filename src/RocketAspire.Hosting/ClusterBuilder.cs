@@ -88,6 +88,9 @@ internal sealed class ClusterBuilder : IResourceAnnotation
     /// <summary>The topics file that the settings name; null: none.</summary>
     public string? TopicsPath => _settings.Get(ClusterOptions.Topics);
 
+    /// <summary>The keys of the broker settings whose values come from secret parameters.</summary>
+    public IEnumerable<string> SecretSettings => _plan.SecretSettings;
+
     public TimeSpan ReadyLimit => _settings.ReadyLimit ?? Engine.ReadyLimit;
 
     /// <summary>What keeps the cluster as it is planned from starting; null when nothing does.</summary>

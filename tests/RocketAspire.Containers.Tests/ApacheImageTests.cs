@@ -29,7 +29,7 @@ public sealed partial class ApacheImageTests : IDisposable
     }
 
     [Fact]
-    public async Task Nodes_run_Apaches_scripts_with_a_small_heap_no_mounted_settings_and_their_own_address()
+    public async Task Nodes_run_Apaches_scripts_with_a_small_heap_mounted_settings_and_their_own_address()
     {
         var nodes = await NodesAsync("--topology", "dledger");
         Assert.Equal(6, nodes.Count);
@@ -42,7 +42,7 @@ public sealed partial class ApacheImageTests : IDisposable
             Assert.Equal((endpoint.Port, false), (endpoint.TargetPort, endpoint.IsProxied));
         });
         var broker = nodes.Single(n => n.Name == "broker-a-n1");
-        Assert.Equal(StartFiles.Command("mqbroker", "-c", StartFiles.NodeFile), await ArgumentsAsync(broker));
+        Assert.Equal(["sh", "/etc/rocketmq/run-node.sh", "mqbroker", "-c", "/etc/rocketmq/broker-a-n1.conf"], await ArgumentsAsync(broker));
         Assert.StartsWith("-Xms256m -Xmx512m ", (string)(await EnvironmentAsync(broker))["JAVA_OPT_EXT"], StringComparison.Ordinal);
         var address = broker.Identity.Address;
         var conf = broker.Identity.Cluster.Topology!.Brokers.Single(b => b.Name == "broker-a-n1").Conf;
@@ -54,6 +54,7 @@ public sealed partial class ApacheImageTests : IDisposable
         Assert.Null(broker.Identity.Cluster.Topology.Brokers[0].LeaderAddress);
         var runtime = await RuntimeArgumentsAsync(broker);
         Assert.Contains($":ip={conf.Get("brokerIP1")}", runtime, StringComparison.Ordinal);
+        Assert.Contains("/broker-a-n1/container,target=/etc/rocketmq,readonly ", runtime, StringComparison.Ordinal);
         // What closes its files in order needs no recovery.
         Assert.Contains("--stop-timeout 40", runtime, StringComparison.Ordinal);
     }
@@ -91,7 +92,7 @@ public sealed partial class ApacheImageTests : IDisposable
         // --add-host resolves the name of the container without a DNS server, for whose answer a JVM would wait when it starts.
         Assert.Contains("--hostname namesrv-1 --add-host namesrv-1:127.0.0.1", lines[0], StringComparison.Ordinal);
         Assert.Contains("--env JAVA_OPT_EXT ", lines[0], StringComparison.Ordinal);
-        Assert.EndsWith(" sh mqnamesrv -c /tmp/rocketmq/node.conf", lines[0], StringComparison.Ordinal);
+        Assert.EndsWith("/run-node.sh mqnamesrv -c /etc/rocketmq/namesrv-1.conf", lines[0], StringComparison.Ordinal);
         Assert.Equal(6, lines.Select(static l => Store().Match(l).Groups[1].Value).Where(static s => s.Length > 0).Distinct().Count());
     }
 
@@ -123,7 +124,7 @@ public sealed partial class ApacheImageTests : IDisposable
         Assert.Equal(8082, dashboard.Annotations.OfType<EndpointAnnotation>().Single().Port);
         Assert.DoesNotContain(":8082", cluster.ConsoleUrl!, StringComparison.Ordinal);
         var proxy = builder.Resources.OfType<ContainerResource>().Single(r => r.Name == "rocketmq-proxy");
-        Assert.Equal(["mqproxy", "-pc", "/tmp/rocketmq/rmq-proxy.json"], (await ArgumentsAsync(proxy))[4..]);
+        Assert.Equal(["mqproxy", "-pc", "/etc/rocketmq/rmq-proxy.json"], (await ArgumentsAsync(proxy))[2..]);
         Assert.DoesNotContain(cluster.Nodes, n => n == (IResource)proxy);
     }
 

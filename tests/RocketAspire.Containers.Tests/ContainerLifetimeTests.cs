@@ -91,14 +91,16 @@ public sealed partial class ContainerLifetimeTests
             echo 'trap "sleep 1; echo orderly; exit 7" TERM; echo up; while :; do sleep 0.1; done' >/tmp/main
             echo 'sh /tmp/main; true' >/tmp/run; echo 'sh /tmp/run; true' >/tmp/bin/mqnamesrv; exec "$@"
             """;
-        StartFiles.Write(folder["start.env"], (StartFiles.NodeFile, ""), new("c", [], []), null, []);
+        var files = new StartFiles(ContainerProgram.Find(null));
+        await files.ProbeAsync(folder.Path, "proxy", OurImage.Name, [], TestContext.Current.CancellationToken);
+        files.Write(new("c", [], []), folder.Path, [], proxy: "{}", admitsPeers: false);
         await OurImage.RunAsync("rm", "--force", Name);
         try
         {
             var start = await OurImage.RunAsync(
             [
-                "run", "--detach", "--name", Name, "--network", "none", "--no-healthcheck", "--env-file", folder["start.env"],
-                OurImage.Name, "sh", "-c", Scripts, "sh", .. StartFiles.Command("mqnamesrv", "-c", StartFiles.NodeFile),
+                "run", "--detach", "--name", Name, "--network", "none", "--no-healthcheck", .. files.Options(folder.Path, "proxy"),
+                OurImage.Name, "sh", "-c", Scripts, "sh", .. files.Command("mqnamesrv", "-c", "unread.conf"),
             ]);
             Assert.True(start.IsGood, start.Reason);
             await Eventually.TrueAsync("the program to be up", async () =>

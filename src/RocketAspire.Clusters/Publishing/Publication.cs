@@ -16,11 +16,7 @@ internal sealed class Publication
         Secrets = new(plan, topology, fileOf);
         Nodes = [.. NodeFile.Of(topology).Select(node => node with { Conf = Secrets.Strip(node.Conf) })];
         Setup = SetupScript.Of(plan, topology, HasProxy);
-        Rules = topology.Access is { } access && !topology.Brokers[0].HasUsers
-            ? AccountFiles.Rules(
-                new($"${{{PublishedSecrets.KeyVariable}}}", $"${{{PublishedSecrets.SecretVariable}}}"),
-                access.Accounts.Select(static account => account with { Secret = $"${{{account.Variable}}}" }))
-            : null;
+        Rules = PublishedSecrets.RulesOf(topology);
     }
 
     public static string AccessText => HostScripts.Read("Shared." + AccessScript);

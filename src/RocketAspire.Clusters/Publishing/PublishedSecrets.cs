@@ -8,8 +8,8 @@ using RocketAspire.Protocol.Remoting;
 namespace RocketAspire.Hosting.Publishing;
 
 /// <summary>
-/// The secrets of a published cluster. They stand only in one environment file, and <c>access.sh</c> adds them to a private copy of a
-/// node's settings.
+/// The secrets of a published cluster, and of local containers. They stand only in an environment file, and <c>access.sh</c> adds them to
+/// a private copy of a node's settings.
 /// </summary>
 internal sealed class PublishedSecrets
 {
@@ -24,9 +24,18 @@ internal sealed class PublishedSecrets
     /// <param name="fileOf">The name of a broker's settings file.</param>
     /// <exception cref="RocketMQSettingException">An account can't be written to an environment file.</exception>
     public PublishedSecrets(ClusterPlan plan, ClusterTopology topology, Func<BrokerNode, string> fileOf)
+        : this(plan.SecretSettings, topology, fileOf, topology.Access?.Nodes ?? HandWrittenAccount(topology))
     {
-        _fromParameters = [.. plan.Settings.Where(static setting => setting.IsSecret).Select(static setting => setting.Key)];
-        Nodes = topology.Access?.Nodes ?? HandWrittenAccount(topology);
+    }
+
+    /// <param name="fromParameters">The keys whose values come from secret parameters.</param>
+    /// <param name="fileOf">The name of a broker's settings file.</param>
+    /// <param name="nodes">The account with which the nodes sign.</param>
+    public PublishedSecrets(
+        IEnumerable<string> fromParameters, ClusterTopology topology, Func<BrokerNode, string> fileOf, AclCredentials? nodes)
+    {
+        _fromParameters = [.. fromParameters];
+        Nodes = nodes;
         var lines = string.Concat(
             from broker in topology.Brokers
             from line in broker.Conf.Lines
@@ -45,6 +54,13 @@ internal sealed class PublishedSecrets
 
     /// <summary>The variables that a node with ACL 2.0 needs.</summary>
     public IReadOnlyList<string> OfNodes { get; }
+
+    /// <summary>The accounts of ACL 1.0 with variables in the place of their secrets; null with ACL 2.0, and without accounts.</summary>
+    public static string? RulesOf(ClusterTopology topology) => topology.Access is { } access && !topology.Brokers[0].HasUsers
+        ? AccountFiles.Rules(
+            new($"${{{KeyVariable}}}", $"${{{SecretVariable}}}"),
+            access.Accounts.Select(static account => account with { Secret = $"${{{account.Variable}}}" }))
+        : null;
 
     /// <summary>Compose reads <c>.env</c> by itself.</summary>
     public static string FileName(PublishTarget target) => target == PublishTarget.Compose ? ".env" : "secrets.env";

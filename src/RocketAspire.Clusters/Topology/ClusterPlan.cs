@@ -58,6 +58,9 @@ public sealed record ClusterPlan
     /// <summary>In the order in which they were given; a later one wins.</summary>
     public ImmutableArray<BrokerSetting> Settings { get; init; } = [];
 
+    /// <summary>The keys whose values come from secret parameters.</summary>
+    internal IEnumerable<string> SecretSettings => Settings.Where(static setting => setting.IsSecret).Select(static setting => setting.Key);
+
     internal ImmutableArray<DeclaredTopic> Topics { get; init; } = [];
 
     internal ImmutableArray<DeclaredGroup> ConsumerGroups { get; init; } = [];

@@ -21,7 +21,7 @@ public sealed class ContainerPlacement(
     /// <summary>What is a name server's own.</summary>
     public const string NameServerFolder = Home + "/namesrv";
 
-    /// <summary>A path for a mounted settings file. The AppHost mounts none; it passes settings in the environment.</summary>
+    /// <summary>A path for a mounted settings file. The AppHost mounts its own files at <c>/etc/rocketmq</c>.</summary>
     public const string ConfigFile = Home + "/conf/node.conf";
 
     /// <summary>Name servers have the numbers below it.</summary>

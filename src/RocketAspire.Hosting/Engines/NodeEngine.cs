@@ -133,7 +133,7 @@ internal abstract class NodeEngine(IDistributedApplicationBuilder app)
     protected virtual void AddCommands(IResourceBuilder<IRocketMQNode> builder, IReadOnlyList<(string Node, string Peer)> others) =>
         NodeCommands.AddTo(builder, others);
 
-    protected static void AddAll(IList<object> arguments, IEnumerable<string> more)
+    public static void AddAll(IList<object> arguments, IEnumerable<string> more)
     {
         foreach (var argument in more) arguments.Add(argument);
     }

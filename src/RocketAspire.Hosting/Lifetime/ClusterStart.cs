@@ -102,8 +102,9 @@ internal sealed class ClusterStart : IDisposable
         try
         {
             if (_isPrepared || _cluster.Topology is not { } topology) return;
-            await _plan.Engine.PrepareAsync(topology, _cluster.DataPath, cancellationToken).ConfigureAwait(false);
+            // The engine writes files that the containers of the lock's holder have mounted.
             if (!_cluster.IsDataTemporary) _lock.Take(_cluster.DataPath);
+            await _plan.Engine.PrepareAsync(topology, _cluster.DataPath, cancellationToken).ConfigureAwait(false);
             DataFolder.Write(_plan.Planned!, _cluster.DataPath, _cluster.Notices.Warn);
             if (topology.Access is not null && !_plan.Engine.CopiesCanSign(topology)) _cluster.Notices.Warn(Unsigned);
             _isPrepared = true;

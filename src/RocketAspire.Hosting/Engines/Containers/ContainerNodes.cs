@@ -5,7 +5,6 @@ using RocketAspire.Hosting.Doctor;
 using RocketAspire.Hosting.Lifetime;
 using RocketAspire.Hosting.Publishing;
 using RocketAspire.Hosting.Publishing.Containers;
-using RocketAspire.Hosting.Readiness;
 using RocketAspire.Hosting.Settings;
 using RocketAspire.Hosting.Topology;
 using RocketAspire.Protocol.Config;
@@ -36,7 +35,10 @@ internal sealed class ContainerNodes : NodeEngine
     private readonly ContainerOptionalResources _optional;
     private readonly Dictionary<string, IResourceBuilder<RocketMQContainerResource>> _containers = new(StringComparer.OrdinalIgnoreCase);
     private readonly SharedNetwork? _shared;
-    private Notices _notices = new();
+    private readonly StartFiles _files;
+
+    // Known from the first plan on, which precedes the start.
+    private RocketMQClusterResource _cluster = null!;
     private string? _dashboardPortTaken;
     private int _portOffset;
 
@@ -56,7 +58,8 @@ internal sealed class ContainerNodes : NodeEngine
         _slot = previous?._slot ?? ContainerSlot.Take(_program, Caretaker.Of(app));
         _network = ContainerNetwork.Choose(settings, _program, _slot);
         _image = ContainerImage.Look(_program, settings.Containers.FullImage);
-        _optional = new ContainerOptionalResources(app, _program, settings.Containers, Join);
+        _files = new StartFiles(_program);
+        _optional = new ContainerOptionalResources(app, _program, settings.Containers, _files, Join);
         _shared = _network.Reach == ContainerReach.Shared ? new(_program, _slot) : null;
     }
 
@@ -117,7 +120,7 @@ internal sealed class ContainerNodes : NodeEngine
         if (_shared is not null) await _slot.ClaimContainersAsync([SharedNetwork.Name], cancellationToken).ConfigureAwait(false);
         if (_network.Reach != ContainerReach.Host) await _slot.CreateNetworkAsync(cancellationToken).ConfigureAwait(false);
         ContainerStores.OpenFolders(topology, dataPath);
-        WriteFiles(topology, dataPath);
+        await WriteFilesAsync(topology, dataPath, cancellationToken).ConfigureAwait(false);
         if (_volumeOf is { } volumeOf)
         {
             string[] volumes = [.. names.Select(volumeOf)];
@@ -126,9 +129,10 @@ internal sealed class ContainerNodes : NodeEngine
         }
 
         if (_shared is not null) await _shared.StartAsync(_image.Name, SharedPorts(topology), cancellationToken).ConfigureAwait(false);
-        _notices.Say($"{_program.Name} runs {_image.Name}; {_network.Why}");
+        _cluster.Notices.Say($"{_program.Name} runs {_image.Name}; {_network.Why}");
+        _cluster.Notices.Say(_files.Describe(dataPath));
         if (!_network.IsOpen || topology.Access is not null) return;
-        _notices.Warn($"each machine that reaches {_network.Host} may use {topology.ClusterName} without an account");
+        _cluster.Notices.Warn($"each machine that reaches {_network.Host} may use {topology.ClusterName} without an account");
     }
 
     /// <summary>Containers reach the shared network at its address on the cluster's, where only the proxy can serve them.</summary>
@@ -145,17 +149,22 @@ internal sealed class ContainerNodes : NodeEngine
 
     protected override IEnumerable<IResource> OptionalResources => _optional.Added.Values;
 
-    private void WriteFiles(ClusterTopology topology, string dataPath)
+    /// <exception cref="RocketMQSettingException">A file can't be written.</exception>
+    private async Task WriteFilesAsync(ClusterTopology topology, string dataPath, CancellationToken cancellationToken)
     {
-        var account = ProbeAccount.Of(topology, dataPath)?.Credentials;
-        foreach (var node in topology.NameServers) Write(node.Name, (StartFiles.NodeFile, node.Conf.Write()), null);
-        foreach (var node in topology.Brokers) Write(node.Name, (StartFiles.NodeFile, node.Conf.Write()), node.BrokerName);
-        if (_optional.Added.ContainsKey(ContainerOptionalResources.Proxy))
-            Write(ContainerOptionalResources.Proxy, (ProxyFile.Name, ProxyFile.Write(topology, _portOffset, null, _shared?.Address)), null);
-
-        void Write(string node, (string, string) settings, string? group) => StartFiles.Write(
-            StartFiles.PathOf(dataPath, node), settings, topology, account,
-            topology.Brokers.Where(b => b.BrokerName == group && _network.Reach == ContainerReach.OwnAddress).Select(static b => b.Host));
+        var hasProxy = _optional.Added.ContainsKey(ContainerOptionalResources.Proxy);
+        var proxy = hasProxy ? ProxyFile.Write(topology, _portOffset, null, _shared?.Address) : null;
+        try
+        {
+            var (first, admitsPeers) = (topology.NameServers[0].Name, _network.Reach == ContainerReach.OwnAddress);
+            await _files.ProbeAsync(dataPath, first, _image.Name, _slot.Label, cancellationToken).ConfigureAwait(false);
+            _files.Write(topology, dataPath, ClusterBuilder.Of(_cluster).SecretSettings, proxy, admitsPeers);
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            throw new RocketMQSettingException(
+                $"the containers' settings can't be written: {e.Message.ReplaceLineEndings(" ")}", RocketMQSettingException.Machine);
+        }
     }
 
     /// <summary>The ports that clients use. Proxy and dashboard lose only themselves when theirs is taken.</summary>
@@ -170,7 +179,7 @@ internal sealed class ContainerNodes : NodeEngine
         if (!_optional.Added.ContainsKey(ContainerOptionalResources.Proxy)) return ports;
         var proxy = ProxyFile.GrpcPort + _portOffset;
         if (PortCheck.WhyTaken(IPAddress.Loopback, proxy) is not { } reason) return [.. ports, proxy];
-        _notices.WarnOfPart($"proxy: port {proxy} {reason}, so only containers reach the proxy");
+        _cluster.Notices.WarnOfPart($"proxy: port {proxy} {reason}, so only containers reach the proxy");
         return ports;
     }
 
@@ -189,7 +198,7 @@ internal sealed class ContainerNodes : NodeEngine
 
     protected override void AddOptionalResources(IResourceBuilder<RocketMQClusterResource> cluster, ClusterTopology topology)
     {
-        _notices = cluster.Resource.Notices;
+        _cluster = cluster.Resource;
         _optional.AddDashboard(
             cluster.Resource, () => _shared is null ? ContainerOptionalResources.DashboardPortTaken() : _dashboardPortTaken);
         if (_settings.Containers.Proxy) _optional.AddProxy(cluster.Resource, _image.Name, _portOffset);
@@ -240,17 +249,16 @@ internal sealed class ContainerNodes : NodeEngine
         if (_shared is null) runtime.AddRange(["--hostname", name]);
         // The host's DNS doesn't know the container's name. A JVM repeats the lookup, for more than a minute when no answer comes.
         if (_network.Reach == ContainerReach.Host) runtime.AddRange(["--add-host", $"{name}:{RocketMQSettings.Loopback}"]);
-        if (Directory.Exists("/sys/fs/selinux")) runtime.AddRange(["--security-opt", "label=disable"]);
         if (!_image.IsOurs)
         {
             foreach (var (variable, value) in NodeMemory.Of(_settings.Containers.Heap).Variables)
                 container.WithEnvironment(variable, (string?)value);
         }
 
-        container.WithArgs(StartFiles.Command(first.Broker is null ? "mqnamesrv" : "mqbroker", "-c", StartFiles.NodeFile))
-            .WithArgs(context => AddAll(context.Args, plan().LeaderArguments))
+        var (launcher, file) = (first.Broker is null ? "mqnamesrv" : "mqbroker", StartFiles.FileOf(first.Name));
+        container.WithArgs(context => AddAll(context.Args, [.. _files.Command(launcher, "-c", file), .. plan().LeaderArguments]))
             .WithContainerRuntimeArgs(context =>
-                AddAll(context.Args, [.. runtime, "--env-file", StartFiles.PathOf(plan().DataPath, first.Name), .. Network(plan())]));
+                AddAll(context.Args, [.. runtime, .. _files.Options(plan().DataPath, first.Name), .. Network(plan())]));
         IResourceBuilder<IRocketMQNode> added = _network.IsOneNamespace
             ? App.AddResource(new RocketMQProcessResource(name, first.Identity, _program.Name, first.DataPath))
                 .Runs(_program, container.Resource)

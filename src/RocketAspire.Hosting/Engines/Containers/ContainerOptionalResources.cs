@@ -11,7 +11,7 @@ namespace RocketAspire.Hosting.Engines.Containers;
 /// </summary>
 /// <param name="join">Gives a container its name and its place in the network, and adds it to the model.</param>
 internal sealed class ContainerOptionalResources(
-    IDistributedApplicationBuilder app, ContainerProgram program, ContainerSettings settings,
+    IDistributedApplicationBuilder app, ContainerProgram program, ContainerSettings settings, StartFiles files,
     Func<IResourceBuilder<ContainerResource>, string, IResourceBuilder<IResourceWithEndpoints>> join)
 {
     public const string Proxy = "proxy";
@@ -54,12 +54,8 @@ internal sealed class ContainerOptionalResources(
         if (Added.ContainsKey(Proxy)) return;
         var port = ProxyFile.GrpcPort + portOffset;
         var container = app.CreateResourceBuilder(new ContainerResource($"{cluster.Name}-{Proxy}")).WithImage(image)
-            .WithArgs(StartFiles.Command("mqproxy", "-pc", ProxyFile.Name))
-            .WithContainerRuntimeArgs(context =>
-            {
-                context.Args.Add("--env-file");
-                context.Args.Add(StartFiles.PathOf(cluster.DataPath, Proxy));
-            })
+            .WithArgs(context => NodeEngine.AddAll(context.Args, files.Command("mqproxy", "-pc", ProxyFile.Name)))
+            .WithContainerRuntimeArgs(context => NodeEngine.AddAll(context.Args, files.Options(cluster.DataPath, Proxy)))
             .WithEndpoint("grpc", e => (e.Port, e.TargetPort, e.UriScheme, e.IsProxied) = (port, port, "http", false));
         foreach (var (variable, value) in NodeMemory.Of(settings.Heap).Variables) container.WithEnvironment(variable, (string?)value);
         var proxy = join(container, Proxy).WithIconName("GlobeArrowForward").WithTypeLabel("RocketMQ proxy")

@@ -1,51 +1,128 @@
 using System.Text;
 using RocketAspire.Hosting.Publishing;
 using RocketAspire.Hosting.Publishing.Containers;
+using RocketAspire.Hosting.Readiness;
 using RocketAspire.Hosting.Topology;
 using RocketAspire.Platform;
-using RocketAspire.Protocol.Remoting;
 
 namespace RocketAspire.Hosting.Engines.Containers;
 
 /// <summary>
-/// Brings settings and scripts into a container through an environment file, which the engine's program reads on this machine. An engine
-/// in a virtual machine can't mount each folder, and the container's user couldn't read a private file.
+/// Gives each container what a published one gets: its settings and scripts in a read-only mount, and its secrets in a private environment
+/// file, which the engine's program reads on this machine. Where the engine can't mount the folder, that file also carries the other files.
 /// </summary>
-internal static class StartFiles
+internal sealed class StartFiles(ContainerProgram program)
 {
-    public const string NodeFile = "node.conf";
+    /// <summary>SELinux keeps a container from the user's files, and a new label would remain on them.</summary>
+    public static readonly string[] MountOptions = Directory.Exists("/sys/fs/selinux") ? ["--security-opt", "label=disable"] : [];
 
-    private const string Folder = "/tmp/rocketmq";
+    private const string FolderName = "container";
+    private const string UnpackedFolder = "/tmp/rocketmq";
     private const string Variable = "ROCKETMQ_START";
+    private const string Unpack = $"echo ${Variable} | base64 -d >/tmp/start.sh && . /tmp/start.sh";
 
-    /// <summary>Unpacks the files, and runs the script that published containers run.</summary>
-    public static string[] Command(string launcher, string option, string file) =>
-        ["sh", "-c", $"echo ${Variable} | base64 -d >/tmp/start.sh && . /tmp/start.sh", "sh", launcher, option, $"{Folder}/{file}"];
+    // The image's user is not the owner, and the umask may have removed these bits.
+    private const UnixFileMode Readable = (UnixFileMode)0b110_100_100;
+    private const UnixFileMode Listable = (UnixFileMode)0b111_101_101;
 
-    public static string PathOf(string dataPath, string node) => Path.Combine(dataPath, node, "container.env");
+    private string? _whyNotMounted;
 
-    /// <param name="peers">The addresses that ACL 1.0 admits without an account.</param>
+    public static string FileOf(string node) => node + ".conf";
+
+    /// <summary>Runs the script that published containers run.</summary>
+    public string[] Command(string launcher, string option, string file) => _whyNotMounted is null
+        ? ["sh", $"{ContainerFiles.ConfigFolder}/{ContainerFiles.RunScript}", launcher, option, $"{ContainerFiles.ConfigFolder}/{file}"]
+        : ["sh", "-c", Unpack, "sh", launcher, option, $"{UnpackedFolder}/{file}"];
+
+    /// <summary>The engine's options for one container. They depend on <see cref="ProbeAsync"/>, so read them when it starts.</summary>
+    public string[] Options(string dataPath, string node) =>
+        [.. MountOptions, .. _whyNotMounted is null ? Mount(FolderOf(dataPath, node)) : [], "--env-file", EnvironmentOf(dataPath, node)];
+
+    /// <summary>One line that tells the user where the files are.</summary>
+    public string Describe(string dataPath) => _whyNotMounted is null
+        ? $"settings: each container mounts {FolderOf(dataPath, "NODE")} read-only at {ContainerFiles.ConfigFolder}"
+        : $"settings: each container gets a copy of {FolderOf(dataPath, "NODE")}, because {program.Name} can't mount it: {_whyNotMounted}";
+
+    /// <summary>
+    /// Lets a container read a new file as the image's user. A remote engine or a virtual machine may lack the folder, or have another one
+    /// at the same path.
+    /// </summary>
+    /// <param name="options">More options of the container.</param>
     /// <exception cref="IOException">The file can't be written.</exception>
-    public static void Write(
-        string path, (string Name, string Text) settings, ClusterTopology topology, AclCredentials? account,
-        IEnumerable<string> peers)
+    public async Task ProbeAsync(string dataPath, string node, string image, string[] options, CancellationToken cancellationToken)
     {
-        var files = ContainerFiles.Scripts.Where(static file => file.Name != ContainerFiles.HealthScript).Append(settings).ToList();
-        if (topology.Access is { } access && !topology.Brokers[0].HasUsers)
-            files.Add((AccountFiles.RulesName, AccountFiles.Rules(access.Nodes, access.Accounts)));
-        var script = new StringBuilder($"mkdir -p {Folder}\n");
-        foreach (var (name, text) in files) script.Append("echo " + Encode(text) + $" | base64 -d >{Folder}/" + name + "\n");
-        script.Append($"unset {Variable}\nexec sh {Folder}/{ContainerFiles.RunScript} \"$@\"\n");
-        List<string> lines = [$"{Variable}={Encode(script.ToString())}", "ROCKETMQ_PEERS=" + string.Join(' ', peers)];
-        if (account is not null)
+        var (folder, token) = (FolderOf(dataPath, node), Guid.NewGuid().ToString("N"));
+        Replace(folder, [("probe", token)]);
+        var answer = await program.RunAsync(
+            [
+                "run", "--rm", "--no-healthcheck", "--network", "none", .. options, .. MountOptions, .. Mount(folder),
+                "--entrypoint", "cat", image, ContainerFiles.ConfigFolder + "/probe",
+            ],
+            cancellationToken).ConfigureAwait(false);
+        _whyNotMounted = !answer.IsGood ? answer.Reason : answer.Output.Trim() == token ? null : "a container sees another folder there";
+    }
+
+    /// <summary>Writes the files of each node, and of the proxy.</summary>
+    /// <param name="secretSettings">The keys whose values come from secret parameters.</param>
+    /// <param name="proxy">The proxy's settings; null without a proxy.</param>
+    /// <param name="admitsPeers">Whether ACL 1.0 admits the nodes of a group by their addresses, without an account.</param>
+    /// <exception cref="IOException">A file can't be written.</exception>
+    public void Write(ClusterTopology topology, string dataPath, IEnumerable<string> secretSettings, string? proxy, bool admitsPeers)
+    {
+        var account = ProbeAccount.Of(topology, dataPath)?.Credentials;
+        var secrets = new PublishedSecrets(secretSettings, topology, static broker => FileOf(broker.Name), account);
+        var rules = PublishedSecrets.RulesOf(topology);
+        (string, string)[] access = rules is null ? [] : [(AccountFiles.RulesName, rules)];
+        (string, string)[] variables = [.. secrets.All.Where(pair => rules is not null || secrets.OfNodes.Contains(pair.Name))];
+        foreach (var node in topology.NameServers) Write(dataPath, node.Name, [(FileOf(node.Name), node.Conf.Write())], []);
+        foreach (var node in topology.Brokers)
         {
-            lines.Add($"{PublishedSecrets.KeyVariable}={account.AccessKey}");
-            lines.Add($"{PublishedSecrets.SecretVariable}={account.SecretKey}");
+            var peers = topology.Brokers.Where(one => admitsPeers && one.BrokerName == node.BrokerName).Select(static one => one.Host);
+            Write(dataPath, node.Name, [(FileOf(node.Name), secrets.Strip(node.Conf).Write()), .. access],
+                [("ROCKETMQ_PEERS", string.Join(' ', peers)), .. variables]);
         }
 
-        Directory.CreateDirectory(Path.GetDirectoryName(path)!);
-        SystemFiles.Current.WritePrivateText(path, string.Concat(lines.Select(static line => line + "\n")));
+        if (proxy is not null) Write(dataPath, ContainerOptionalResources.Proxy, [(ProxyFile.Name, proxy), .. access], [.. variables]);
     }
+
+    private void Write(string dataPath, string node, List<(string Name, string Text)> files, List<(string Name, string Value)> variables)
+    {
+        files.AddRange(ContainerFiles.Scripts.Where(static file => file.Name != ContainerFiles.HealthScript));
+        Replace(FolderOf(dataPath, node), files);
+        if (_whyNotMounted is not null)
+        {
+            var copies = files.Select(static file => $"echo {Encode(file.Text)} | base64 -d >{UnpackedFolder}/{file.Name}\n");
+            var run = $"exec sh {UnpackedFolder}/{ContainerFiles.RunScript} \"$@\"";
+            variables.Add((Variable, Encode($"mkdir -p {UnpackedFolder}\n{string.Concat(copies)}unset {Variable}\n{run}\n")));
+        }
+
+        var lines = variables.Select(static variable => $"{variable.Name}={variable.Value}\n");
+        SystemFiles.Current.WritePrivateText(EnvironmentOf(dataPath, node), string.Concat(lines));
+    }
+
+    /// <summary>Removes the files of an earlier run, because the script turns on ACL 1.0 when it finds its accounts.</summary>
+    private static void Replace(string folder, List<(string Name, string Text)> files)
+    {
+        Directory.CreateDirectory(folder);
+        foreach (var earlier in Directory.GetFiles(folder)) SystemFiles.Current.DeleteFile(earlier);
+        foreach (var (name, text) in files) File.WriteAllText(Path.Combine(folder, name), text);
+        try
+        {
+            SystemFiles.Current.SetMode(folder, Listable);
+            foreach (var (name, _) in files) SystemFiles.Current.SetMode(Path.Combine(folder, name), Readable);
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            // exFAT and some network shares have no modes. The probe shows whether the image's user can read there.
+        }
+    }
+
+    private static string FolderOf(string dataPath, string node) => Path.Combine(dataPath, node, FolderName);
+
+    private static string EnvironmentOf(string dataPath, string node) => Path.Combine(dataPath, node, "container.env");
+
+    /// <summary>Unlike <c>--volume</c>, this form takes a drive letter, and creates no missing folder on a remote machine.</summary>
+    private static string[] Mount(string folder) => ["--mount", $"type=bind,source={folder},target={ContainerFiles.ConfigFolder},readonly"];
 
     private static string Encode(string text) => Convert.ToBase64String(Encoding.UTF8.GetBytes(text));
 }

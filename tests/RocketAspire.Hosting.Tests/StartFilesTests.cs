@@ -1,0 +1,79 @@
+using System.Text;
+using RocketAspire.Hosting.Access;
+using RocketAspire.Hosting.Engines.Containers;
+using RocketAspire.Hosting.Topology;
+using RocketAspire.Protocol.Config;
+using RocketAspire.TestSupport;
+
+namespace RocketAspire.Hosting.Tests;
+
+/// <summary>The files of local containers, without a container engine.</summary>
+public sealed class StartFilesTests : IDisposable
+{
+    private readonly TemporaryFolder _data = new();
+
+    public void Dispose() => _data.Dispose();
+
+    [Theory]
+    [InlineData("4.9.8")]
+    [InlineData("5.3.3")]
+    public void Mounted_files_are_readable_for_the_images_user_and_have_no_secret(string release)
+    {
+        Write(new StartFiles(new("podman")), release);
+
+        var mounted = Directory.GetDirectories(_data.Path).SelectMany(static node => Directory.GetFiles(node + "/container")).ToList();
+        Assert.Contains("listenPort=10911", File.ReadAllText(_data["broker-a/container/broker-a.conf"]), StringComparison.Ordinal);
+        Assert.All(mounted, static file => Assert.DoesNotContain("hidden", File.ReadAllText(file), StringComparison.Ordinal));
+        var variables = File.ReadAllLines(_data["broker-a/container.env"]).Select(static l => l.Split('=', 2))
+            .ToDictionary(static parts => parts[0], static parts => parts[1]);
+        Assert.Equal("hidden-nodes", variables["ROCKETMQ_NODES_SECRET"]);
+        Assert.Equal(release == "4.9.8" ? "hidden-shop" : null, variables.GetValueOrDefault("SHOP_SECRET"));
+        var settings = Encoding.ASCII.GetString(Convert.FromBase64String(variables["ROCKETMQ_SECRET_SETTINGS"]));
+        Assert.Equal("broker-a.conf:regionId=hidden-region\n", settings);
+        Assert.DoesNotContain("ROCKETMQ_START", variables.Keys);
+        if (OperatingSystem.IsWindows()) return;
+        foreach (var file in mounted) Assert.True(File.GetUnixFileMode(file).HasFlag(UnixFileMode.OtherRead), file);
+        Assert.Equal(UnixFileMode.UserRead | UnixFileMode.UserWrite, File.GetUnixFileMode(_data["broker-a/container.env"]));
+    }
+
+    [Fact]
+    public void The_accounts_of_an_earlier_run_with_ACL_1_are_removed()
+    {
+        Write(new StartFiles(new("podman")), "4.9.8");
+        Assert.True(File.Exists(_data["broker-a/container/plain_acl.yml"]));
+        Write(new StartFiles(new("podman")), "5.3.3");
+        Assert.False(File.Exists(_data["broker-a/container/plain_acl.yml"]));
+    }
+
+    [Theory]
+    [InlineData("false", "exit code 1")]
+    [InlineData("true", "a container sees another folder there")]
+    public async Task An_engine_that_does_not_return_the_probe_gets_the_files_in_the_environment(string program, string reason)
+    {
+        Assert.SkipWhen(OperatingSystem.IsWindows(), "Windows has no such programs");
+        var files = new StartFiles(new(program));
+        await files.ProbeAsync(_data.Path, "namesrv-1", "image", [], TestContext.Current.CancellationToken);
+        Write(files, "5.3.3");
+
+        Assert.EndsWith("can't mount it: " + reason, files.Describe(_data.Path), StringComparison.Ordinal);
+        Assert.DoesNotContain("--mount", files.Options(_data.Path, "broker-a"));
+        Assert.Contains("ROCKETMQ_START=", File.ReadAllText(_data["broker-a/container.env"]), StringComparison.Ordinal);
+        Assert.False(File.Exists(_data["namesrv-1/container/probe"]));
+    }
+
+    private void Write(StartFiles files, string release)
+    {
+        var plan = ClusterPlan.Named("single", "c")! with
+        {
+            Settings = [new(null, "regionId", "hidden-region") { IsSecret = true }],
+            Access = new ClusterAccess("hidden-nodes", [new("service-shop", "hidden-shop", "SHOP_SECRET")]),
+        };
+        var placement = new ContainerPlacement("127.0.0.1", "0.0.0.0", static _ => "", 0, hasLeaderAddress: false)
+        {
+            ImageRelease = ApacheRelease.OfImage("apache/rocketmq:" + release),
+        };
+        var topology = TopologyPlanner.Place(plan, placement, out var problems);
+        Assert.Empty(problems);
+        files.Write(topology!, _data.Path, plan.SecretSettings, "{}", admitsPeers: false);
+    }
+}
