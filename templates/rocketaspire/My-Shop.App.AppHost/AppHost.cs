@@ -10,10 +10,20 @@ var tracking = rocketmq.AddConsumerGroup("tracking").WithSubscription(shipments)
 builder.AddProject<Projects.My_Shop_App_Api>("api")
     .WithReference(orders).WaitFor(orders)
     .WithReference(tracking).WaitFor(tracking)
-    .WithHttpHealthCheck("/health");
+    .WithHttpHealthCheck("/health")
+    .OnResourceReady((api, _, _) => Console.Out.WriteLineAsync(NextStep(api.GetEndpoint("http").Url)));
 
 builder.AddProject<Projects.My_Shop_App_Worker>("worker")
     .WithReference(shipping).WaitFor(shipping)
     .WithReference(shipments).WaitFor(shipments);
 
 builder.Build().Run();
+
+static string NextStep(string api) => $$"""
+
+    next: place an order in another terminal, with bash or with PowerShell:
+              curl {{api}}/orders -H 'Content-Type: application/json' -d '{"id":1,"item":"lamp"}'
+              Invoke-RestMethod {{api}}/orders -Method Post -ContentType application/json -Body '{"id":1,"item":"lamp"}'
+          see its state at {{api}}/orders/1, and its trace in the dashboard; Ctrl+C stops everything
+
+    """;
