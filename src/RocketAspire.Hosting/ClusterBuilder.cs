@@ -230,7 +230,7 @@ internal sealed class ClusterBuilder : IResourceAnnotation
     /// <param name="volume">What containers keep their stores in instead, each in a volume whose name begins so.</param>
     public void UseDataPath(string path, string? volume = null)
     {
-        if (_settings.DataPath is not null || !_runs) return;
+        if (_settings.DataPath is not null || _settings.Get(ClusterOptions.TemporaryData) == true || !_runs) return;
         Try(() =>
         {
             var (cluster, folder) = (_cluster.Resource, DataFolder.Open(path, _app.AppHostAssembly));

@@ -44,8 +44,17 @@ internal sealed record ClusterRequest(RocketMQSettings Settings, bool MayPublish
         if (given.Exists(s => s.Name == ClusterOptions.Engine.Name && s.Value != "embedded" && !chosen.Contains(s)))
             given.RemoveAll(s => s.Name == ClusterOptions.BehaveLike.Name && chosen.Contains(s));
         var settings = RocketMQSettings.Read(given);
+        if (settings.Get(ClusterOptions.TemporaryData) == true)
+        {
+            if (given.Find(static s => s.Name == ClusterOptions.DataPath.Name && s.Shown.StartsWith('-')) is { } kept)
+                throw new RocketMQSettingException($"{kept.Shown}: keeps the data, and --temporary-data removes it; leave one of them out");
+            settings = settings with { DataPath = null };
+        }
+
         if (settings.ProxyRemoting == true && !HasOwnProxy(settings))
             throw new RocketMQSettingException("--proxy-remoting: needs the proxy of the embedded engine; leave the setting out");
+        if (settings.Get(ClusterOptions.TraceHousekeeping) == true && (!HasOwnProxy(settings) || settings.Telemetry == false))
+            throw new RocketMQSettingException("--trace-housekeeping: needs telemetry and the proxy of the embedded engine; leave it out");
         // In an application --output-path is Aspire's own switch, too.
         var isForeign = app.ExecutionContext.IsPublishMode || (kind == HostKind.Application && settings.Publish is null);
         return new(settings, !isForeign)

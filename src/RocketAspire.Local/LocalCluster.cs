@@ -39,7 +39,7 @@ public abstract class LocalCluster<TNode> : IAsyncDisposable
 
     public ClusterTopology Topology => _placed.Topology;
 
-    /// <summary>One line for each setting that an administrator changed in an earlier run and that this run doesn't keep.</summary>
+    /// <summary>Lines about the changed settings and the stores of earlier runs that this run doesn't use.</summary>
     public ICollection<string> DroppedChanges { get; } = [];
 
     public string Folder => _placed.Folder;

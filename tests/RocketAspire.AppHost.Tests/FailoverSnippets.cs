@@ -15,7 +15,7 @@ public sealed class FailoverSnippets
         using var limit = new CancellationTokenSource(TimeSpan.FromMinutes(3));
         var ct = limit.Token;
         await using var builder = await DistributedApplicationTestingBuilder
-            .CreateAsync<Projects.RocketAspire_AppHost>(["--topology", "dledger"], ct);
+            .CreateAsync<Projects.RocketAspire_AppHost>(["--topology", "dledger", "--temporary-data=true"], ct);
         await using var app = await builder.BuildAsync(ct);
         await app.StartAsync(ct);
         var rocketmq = app.GetRocketMQ("rocketmq");

@@ -1,3 +1,4 @@
+using Microsoft.Extensions.Configuration;
 using RocketAspire.Hosting.Settings;
 using RocketAspire.TestSupport;
 using static RocketAspire.Hosting.Tests.TestModel;
@@ -84,6 +85,48 @@ public sealed class DataTests
             var conf = cluster.WithDataPath(folder["data"]).WithBrokerSetting("maxMessageSize", "6000").Resource.Topology!.Brokers[0].Conf;
             Assert.Equal(("999", "6000"), (conf.Get("fileReservedTime"), conf.Get("maxMessageSize")));
         }, null);
+    }
+
+    [Fact]
+    public void The_switch_for_temporary_data_wins_over_calls_and_settings_files()
+    {
+        using var folder = new TemporaryFolder();
+        var volume = "rocketaspire-test-" + Guid.NewGuid().ToString("N");
+        Model(["--temporary-data=true"], cluster =>
+        {
+            cluster.WithDataPath(folder["call"]).WithDataVolume(volume).WithProxy(false);
+            Assert.Equal((true, null), (cluster.Resource.IsDataTemporary, cluster.Resource.DataVolume));
+            Assert.Null(ClusterBuilder.Of(cluster).Problem);
+        }, ("RocketMQ:DataPath", folder["all"]), ("RocketMQ:rocketmq:DataPath", folder["own"]));
+        Assert.Empty(Directory.GetFileSystemEntries(folder.Path));
+        Assert.False(Directory.Exists(DataVolume.FolderOf(volume)));
+    }
+
+    [Fact]
+    public void Switches_for_kept_and_for_temporary_data_are_refused_together() => Model(["--data-path", "kept", "--temporary-data"],
+        static cluster => Assert.StartsWith("--data-path: keeps", ClusterBuilder.Of(cluster).Problem?.Message, StringComparison.Ordinal));
+
+    [Theory]
+    [InlineData("--ROCKETMQ:DATAPATH")]
+    [InlineData("--rocketmq:datapath")]
+    [InlineData("--RocketMQ:data-path")]
+    [InlineData("--ROCKETMQ:ROCKETMQ:DATAPATH")]
+    [InlineData("--DATA-PATH")]
+    public void The_name_of_the_data_folders_setting_ignores_case(string name)
+    {
+        using var folder = new TemporaryFolder();
+        Keep(static _ => { }, folder["data"], $"{name}={folder["data"]}");
+    }
+
+    [Fact]
+    public void Each_key_ignores_case_and_takes_the_booleans_of_a_JSON_file()
+    {
+        using var configuration = new ConfigurationManager();
+        configuration.AddInMemoryCollection(
+            ClusterOptions.All.Select(static option => KeyValuePair.Create($"ROCKETMQ:{option.Key.ToUpperInvariant()}", (string?)"False")));
+        var given = new SettingsReader().ReadOwn(configuration, "rocketmq", Assert.Fail).ToDictionary(static setting => setting.Name);
+        Assert.All(ClusterOptions.All, option =>
+            Assert.Equal(option is ClusterOption<bool?> ? "false" : "False", given[option.Name].Value));
     }
 
     /// <summary>The model of a cluster whose data outlives the application.</summary>

@@ -33,6 +33,9 @@ internal static class ClusterOptions
     public static readonly ClusterOption<string?> DataPath = Add("data-path", Folder,
         "Keeps the data there (default: a temporary folder, removed at the end)", InUp);
 
+    public static readonly ClusterOption<bool?> TemporaryData = Add("temporary-data", Flag,
+        "Uses a temporary folder, also when the AppHost's code or its settings keep the data; for tests");
+
     public static readonly ClusterOption<string?> Host = Add("host",
         Text("ADDRESS", "an IP address", static text => IPAddress.TryParse(text, out _)),
         "The address that clients receive (default: 127.0.0.1; for containers, an address that they reach)", InUp | InPublish);
@@ -76,6 +79,9 @@ internal static class ClusterOptions
 
     public static readonly ClusterOption<bool?> Telemetry = Add("telemetry", TrueOrFalse,
         "Nodes and proxy send metrics, logs and traces to the dashboard (default: with --sample)");
+
+    public static readonly ClusterOption<bool?> TraceHousekeeping = Add("trace-housekeeping", Flag,
+        "As --telemetry true, and traces also show heartbeats, route queries and empty polls that succeed");
 
     public static readonly ClusterOption<bool?> Proxy = Add("proxy", TrueOrFalse,
         "The proxy for clients of RocketMQ 5, at port 8081 plus the port offset (on, unless Apache's nodes run)", InUp | InPublish);

@@ -11,7 +11,7 @@ internal static class DataFolder
     /// <summary>A start writes a few megabytes; less room than this and the first messages already fail.</summary>
     private const long LeastFreeBytes = 64L * 1024 * 1024;
 
-    private const string BrokerFile = "broker.conf";
+    public const string BrokerFile = "broker.conf";
 
     /// <summary>Opens the folder the user wants kept.</summary>
     /// <exception cref="RocketMQSettingException">It can't be used; one line says why.</exception>
@@ -59,7 +59,7 @@ internal static class DataFolder
     }
 
     /// <summary>Writes each node's file into its folder. A setting that an administrator changed stays, unless the plan sets it.</summary>
-    /// <param name="report">Gets one line for each change that doesn't stay.</param>
+    /// <param name="report">Gets one line for each change that doesn't stay, and for kept stores that the topology doesn't use.</param>
     /// <returns>The topology with the changes that stay. A node in this process must start with these settings.</returns>
     /// <exception cref="RocketMQSettingException">A file can't be written.</exception>
     public static ClusterTopology Write(ClusterTopology planned, string dataPath, Action<string> report)
@@ -67,6 +67,7 @@ internal static class DataFolder
         try
         {
             AccountFiles.Write(planned);
+            foreach (var line in UnusedStores.Describe(planned, dataPath)) report(line);
             return WithChanges(planned, dataPath, (node, file) => file.Write(line => report($"{node}: {line}")));
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)

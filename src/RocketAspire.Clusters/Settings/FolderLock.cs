@@ -17,8 +17,9 @@ internal sealed class FolderLock : IDisposable
         }
         catch (IOException)
         {
+            var inTest = holder == "AppHost" ? "; in a test, pass --temporary-data=true" : "";
             throw new RocketMQSettingException(
-                $"{folder} is the data folder of another {holder} that runs; stop that, or use --data-path with another folder",
+                $"{folder} is the data folder of another {holder} that runs; stop that, or use --data-path with another folder{inTest}",
                 RocketMQSettingException.Machine
             );
         }

@@ -18,7 +18,9 @@ internal sealed class EmbeddedEngine : NodeEngine
     private RocketMQSettings _settings;
     private IResourceBuilder<ExecutableResource>? _proxy;
 
-    private bool SendsTelemetry => _settings.Telemetry ?? _settings.Sample;
+    private bool TracesHousekeeping => _settings.Get(ClusterOptions.TraceHousekeeping) == true;
+
+    private bool SendsTelemetry => _settings.Telemetry ?? (_settings.Sample || TracesHousekeeping);
 
     public EmbeddedEngine(IDistributedApplicationBuilder app, RocketMQSettings settings)
         : base(app)
@@ -128,6 +130,7 @@ internal sealed class EmbeddedEngine : NodeEngine
             return Task.CompletedTask;
         });
         if (SendsTelemetry) proxy.WithOtlpExporter();
+        if (TracesHousekeeping) proxy.WithEnvironment("ROCKETMQ_TRACE_HOUSEKEEPING", "true");
         if (!_settings.Doctor) ProxyAddress.TellWhenReady(App, proxy.Resource, place, cluster.Notices);
         return proxy;
     }

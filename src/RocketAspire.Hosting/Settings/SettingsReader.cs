@@ -24,6 +24,7 @@ internal sealed class SettingsReader
     [
         ClusterOptions.Topology, ClusterOptions.BehaveLike, ClusterOptions.PortOffset, ClusterOptions.NameServers,
         ClusterOptions.ReadyLimit, ClusterOptions.ProxyRemoting, ClusterOptions.DataPath, ClusterOptions.Publish,
+        ClusterOptions.TemporaryData,
     ];
 
     private readonly HashSet<string> _remarks = [];
@@ -107,9 +108,10 @@ internal sealed class SettingsReader
         // A child with keys of its own is the section of one cluster.
         foreach (var child in section.GetChildren().Where(static child => !child.GetChildren().Any()))
         {
-            if (ClusterOptions.Find(Hyphenated(child.Key)) is not { } option)
+            var key = child.Key.Replace("-", "", StringComparison.Ordinal);
+            if (ClusterOptions.All.FirstOrDefault(one => one.Key.Equals(key, StringComparison.OrdinalIgnoreCase)) is not { } option)
                 Unknown($"{section.Path}:{child.Key}", child.Key, ClusterOptions.All.Select(static o => o.Key), "", onUnknown);
-            else if (child.Value is { } value) yield return new GivenSetting(option.Name, $"{section.Path}:{option.Key}", value);
+            else if (child.Value is { } value) yield return Given(option, $"{section.Path}:{option.Key}", value);
         }
     }
 
@@ -130,7 +132,9 @@ internal sealed class SettingsReader
             }
 
             var bare = name[2..];
-            var option = ClusterOptions.Find(bare);
+            var option = ClusterOptions.Find(bare.ToLowerInvariant());
+            // An application may have a switch such as --Host of its own.
+            if (isShared && option?.Name != bare && !OnlyOurs.Contains(option)) option = null;
             if (option is null && !Foreign.Contains(bare, StringComparer.OrdinalIgnoreCase)
                 && !bare.Contains(':', StringComparison.Ordinal))
             {
@@ -140,7 +144,7 @@ internal sealed class SettingsReader
                 : i + 1 < args.Count && !args[i + 1].StartsWith("--", StringComparison.Ordinal) ? args[++i]
                 : null;
             if (option is null) continue;
-            var setting = new GivenSetting(bare, name, value ?? "true");
+            var setting = Given(option, name, value ?? "true");
             var problem = value is null && !option.IsFlag ? $"{name}: a value is missing" : null;
             var reason = problem is null ? WhyNotOurs(option, setting, hasImage) : "it has no value";
             if (isShared && !OnlyOurs.Contains(option) && reason is not null)
@@ -148,8 +152,13 @@ internal sealed class SettingsReader
             else yield return problem is null ? setting : throw new RocketMQSettingException(problem);
         }
 
-        bool Has(ClusterOption option) => args.Exists(arg => arg.Split('=')[0] == "--" + option.Name);
+        bool Has(ClusterOption option) =>
+            args.Exists(arg => arg.Split('=')[0].Equals("--" + option.Name, StringComparison.OrdinalIgnoreCase));
     }
+
+    /// <summary>.NET's configuration turns the <c>true</c> of a JSON file into <c>True</c>.</summary>
+    private static GivenSetting Given(ClusterOption option, string shown, string value) =>
+        new(option.Name, shown, option is ClusterOption<bool?> && bool.TryParse(value, out var isOn) ? isOn ? "true" : "false" : value);
 
     /// <summary>Why a switch with a common name can't be meant for a cluster; null when it can.</summary>
     private static string? WhyNotOurs(ClusterOption option, GivenSetting setting, bool hasImage)
@@ -180,7 +189,4 @@ internal sealed class SettingsReader
             // An application's own --help is no slip of --heap.
             near is not null && word != "help");
     }
-
-    private static string Hyphenated(string pascal) =>
-        string.Concat(pascal.Select((c, i) => char.IsUpper(c) ? (i > 0 ? "-" : "") + char.ToLowerInvariant(c) : c.ToString()));
 }

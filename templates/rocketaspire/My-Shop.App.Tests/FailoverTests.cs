@@ -7,14 +7,15 @@ using RocketAspire.Hosting;
 
 namespace My_Shop.App.Tests;
 
-/// <summary>Runs the whole AppHost, on free ports.</summary>
+/// <summary>Runs the whole AppHost, on free ports and with temporary data, also when the AppHost keeps yours.</summary>
 public sealed class FailoverTests
 {
     [Fact(Timeout = 180_000)]
     public async Task Each_accepted_order_ships_although_the_leader_dies()
     {
         var token = TestContext.Current.CancellationToken;
-        await using var builder = await DistributedApplicationTestingBuilder.CreateAsync<Projects.My_Shop_App_AppHost>(token);
+        await using var builder = await DistributedApplicationTestingBuilder.CreateAsync<Projects.My_Shop_App_AppHost>(
+            ["--temporary-data=true"], token);
         await using var app = await builder.BuildAsync(token);
         await app.StartAsync(token);
         await app.ResourceNotifications.WaitForResourceHealthyAsync("api", token);

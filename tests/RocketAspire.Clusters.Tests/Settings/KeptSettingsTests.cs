@@ -75,6 +75,33 @@ public sealed class KeptSettingsTests : IDisposable
         Assert.Empty(_reported);
     }
 
+    [Theory]
+    [InlineData("2m-2s-sync dledger", "broker-a, broker-a-s, broker-b, broker-b-s belong to the topology 2m-2s-sync and")]
+    [InlineData("2m-2s-async single", "broker-a-s, broker-b, broker-b-s belong to the topology 2m-2s-async and")]
+    [InlineData("2m-2s-sync 2m-noslave", "broker-a-s, broker-b-s belong to the topology 2m-2s-sync or 2m-2s-async and")]
+    [InlineData("single controller", "broker-a belong to the topology single and")]
+    [InlineData("dledger 2m-noslave single", "broker-a-n0, broker-a-n1, broker-a-n2 belong to the topology dledger and",
+        "broker-b belong to the topology 2m-noslave and")]
+    [InlineData("own single", "shop belong to other broker groups and")]
+    [InlineData("single 2m-2s-sync")]
+    public void Each_start_names_the_kept_stores_that_its_topology_leaves_unused(string runs, params string[] lines)
+    {
+        var own = ClusterPlan.Named("single", "c")! with { Groups = [new MasterSlaveGroup("shop", 0, Replication.Async)] };
+        foreach (var topology in runs.Split(' ')) Run(topology);
+        Assert.Equal(lines.Select(static line => "the kept stores of " + line), _reported.Select(static l => l.Split(" lie unused")[0]));
+        string[] first = [.. _reported];
+        Run(runs.Split(' ')[^1]);
+        Assert.Equal(first, _reported);
+
+        void Run(string topology)
+        {
+            _reported.Clear();
+            var placement = new LocalPlacement("127.0.0.1", 0, _folder["data"]);
+            var planned = TopologyPlanner.Place(ClusterPlan.Named(topology, "c") ?? own, placement, out _)!;
+            DataFolder.Write(planned, _folder["data"], _reported.Add);
+        }
+    }
+
     private static KeyValuePair<string, string> Pair(string setting) => new(setting.Split('=')[0], setting.Split('=')[1]);
 
     private void Change(string setting) =>
