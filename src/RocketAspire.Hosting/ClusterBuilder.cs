@@ -156,14 +156,13 @@ internal sealed class ClusterBuilder : IResourceAnnotation
             builder.Try(() => HostKinds.ReaderOf(app).CheckSections(app.Configuration, refuses, cluster.Resource.Notices.Warn));
             return Task.CompletedTask;
         });
-        // The first notes that a node starts, the second may refuse it.
-        ClusterReadiness.Attach(cluster);
+        // Before a node starts, the first delays it for the cluster's waits, the second notes it, and ClusterStart may refuse it.
         ClusterLife.Attach(cluster);
+        ClusterReadiness.Attach(cluster);
         ClusterCommands.Attach(cluster);
         DeclaredResources.Attach(cluster);
         var prepare = ClusterStart.Attach(cluster, builder);
         ContainerClients.Attach(cluster, () => builder.Engine.ClientNetwork, prepare);
-        ProxyClients.Attach(cluster);
         StandaloneHost.Attach(app, () => caretaker.AllEndedUnreported);
         ClusterReporter.Attach(app);
         ClusterDisplay.Attach(cluster);

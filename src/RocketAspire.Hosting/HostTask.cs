@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.DependencyInjection.Extensions;
 using Microsoft.Extensions.Hosting;
@@ -14,35 +15,47 @@ internal static class HostTask
     /// <param name="work">Its token is cancelled when the application stops.</param>
     public static void Start(IServiceProvider services, string name, Func<CancellationToken, Task> work)
     {
-        var stopping = services.GetRequiredService<HostEnd>().Token;
-        var logger = services.GetRequiredService<ILoggerFactory>().CreateLogger(typeof(HostTask).Namespace!);
-        _ = Task.Run(RunAsync, CancellationToken.None);
+        var stopping = StoppingOf(services);
+        _ = Task.Run(() => TryAsync(services, name, () => work(stopping)), CancellationToken.None);
+    }
 
-        async Task RunAsync()
+    /// <summary>Runs one pass of a loop, which goes on when the pass fails. A failure that repeats is logged once.</summary>
+    public static async Task TryAsync(IServiceProvider services, string name, Func<Task> pass)
+    {
+        HostEnd? end = null;
+        try
         {
-            try
-            {
-                await work(stopping).ConfigureAwait(false);
-            }
-            catch (Exception e)
-            {
-                if (!stopping.IsCancellationRequested && e is not ObjectDisposedException) Log.WorkFailed(logger, e, name);
-            }
+            end = services.GetRequiredService<HostEnd>();
+            await pass().ConfigureAwait(false);
+        }
+        catch (Exception e)
+        {
+            if (end is { Token.IsCancellationRequested: false } && e is not ObjectDisposedException && end.IsNews(name, e))
+                Log.WorkFailed(end.Logger, e, name);
         }
     }
+
+    /// <summary>The token that is cancelled when the application stops.</summary>
+    public static CancellationToken StoppingOf(IServiceProvider services) => services.GetRequiredService<HostEnd>().Token;
 
     /// <summary>A test disposes its application without stopping it. Probes that went on would reach the next test's cluster.</summary>
     private sealed class HostEnd : IDisposable
     {
         private readonly CancellationTokenSource _source;
+        private readonly ConcurrentDictionary<(string Work, Type Failure), bool> _logged = [];
 
-        public HostEnd(IHostApplicationLifetime lifetime)
+        public HostEnd(IHostApplicationLifetime lifetime, ILoggerFactory loggers)
         {
+            Logger = loggers.CreateLogger(typeof(HostTask).Namespace!);
             _source = CancellationTokenSource.CreateLinkedTokenSource(lifetime.ApplicationStopping);
             Token = _source.Token;
         }
 
         public CancellationToken Token { get; }
+
+        public ILogger Logger { get; }
+
+        public bool IsNews(string work, Exception failure) => _logged.TryAdd((work, failure.GetType()), true);
 
         public void Dispose()
         {

@@ -7,6 +7,6 @@ internal static partial class Log
     [LoggerMessage(Message = "{Line}")]
     public static partial void NodeLine(ILogger logger, LogLevel level, string line);
 
-    [LoggerMessage(Level = LogLevel.Error, Message = "RocketMQ: {Work} has stopped because of an error")]
+    [LoggerMessage(Level = LogLevel.Error, Message = "RocketMQ: {Work} has failed")]
     public static partial void WorkFailed(ILogger logger, Exception exception, string work);
 }

@@ -3,6 +3,7 @@ using System.Globalization;
 using Aspire.Hosting.ApplicationModel;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
+using RocketAspire.Hosting.Lifetime;
 using RocketAspire.Hosting.Readiness;
 
 namespace RocketAspire.Hosting;
@@ -93,23 +94,28 @@ public sealed class RocketMQClusterHandle
         ThrowIfBroken();
         if (Resource.Existing is not null) throw new InvalidOperationException($"the AppHost doesn't run the nodes of {Resource.Name}");
         await SetStateAsync(KnownResourceStates.Stopping).ConfigureAwait(false);
-        var state = KnownResourceStates.Running;
         try
         {
             foreach (var kind in Nodes.GroupBy(static node => node.Resource.IsNameServer).OrderBy(static kind => kind.Key))
                 await Task.WhenAll(kind.Select(node => node.StopAsync(cancellationToken))).ConfigureAwait(false);
-            state = KnownResourceStates.Finished;
         }
-        finally
+        catch
         {
-            await SetStateAsync(state).ConfigureAwait(false);
+            await SetStateAsync(KnownResourceStates.Running).ConfigureAwait(false);
+            throw;
         }
+
+        await ClusterLife.Of(Resource).FinishAsync(_services, cancellationToken).ConfigureAwait(false);
     }
 
     /// <summary>Starts each node that doesn't run, and waits until the cluster is healthy.</summary>
     public async Task StartAsync(CancellationToken cancellationToken = default)
     {
         ThrowIfBroken();
+        // As for any resource, a start ends the cluster's own waits.
+        await Notifications.PublishUpdateAsync(
+            Resource, static s => s.State?.Text == KnownResourceStates.Waiting ? s with { State = KnownResourceStates.Starting } : s)
+            .ConfigureAwait(false);
         await Task.WhenAll(Nodes.Select(node => node.StartAsync(cancellationToken))).ConfigureAwait(false);
         await WaitUntilHealthyAsync(cancellationToken).ConfigureAwait(false);
     }

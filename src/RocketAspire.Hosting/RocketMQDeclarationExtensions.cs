@@ -81,8 +81,10 @@ public static class RocketMQDeclarationExtensions
     /// <summary>Adds a topic or group to the model. The caller then updates the cluster's plan.</summary>
     internal static IResourceBuilder<T> Declare<T>(this IResourceBuilder<RocketMQClusterResource> cluster, T resource) where T : IResource
     {
-        var (type, icon) = resource is RocketMQTopicResource ? ("Topic", "ChatMultiple") : ("Consumer group", "PeopleTeam");
-        var child = cluster.ApplicationBuilder.AddResource(resource).WithIconName(icon).WithTypeLabel(type)
+        // The dashboard sorts by type: both follow the nodes, which are of the type Container or Executable.
+        var (type, label, icon) =
+            resource is RocketMQTopicResource ? ("Topic", "Topic", "ChatMultiple") : ("Group", "Consumer group", "PeopleTeam");
+        var child = cluster.ApplicationBuilder.AddResource(resource).WithIconName(icon).WithTypeLabel(label)
             .WithInitialState(new() { ResourceType = type, Properties = [] });
         cluster.Resource.Declared.Add(resource);
         return cluster.Resource.HasAnnotationOfType<ClusterReadiness>() ? child.WithHealthCheck(ClusterReadiness.KeyOf(resource)) : child;

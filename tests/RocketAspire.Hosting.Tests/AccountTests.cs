@@ -31,6 +31,23 @@ public sealed class AccountTests
         Assert.All(app.Resources.OfType<ParameterResource>(), static parameter => Assert.True(parameter.Secret));
     }, ("RocketMQ:PortOffset", "0"));
 
+    [Fact]
+    public void The_AppHost_names_each_difference_between_the_rights_and_the_connection_strings_of_a_service() => Model([], cluster =>
+    {
+        var (app, orders, payments) = (cluster.ApplicationBuilder, cluster.AddTopic("orders"), cluster.AddTopic("payments").Resource);
+        var shop = app.AddExecutable("shop", "shop", "/").WithReference(orders);
+        object[] referred = [new ConnectionStringReference(orders.Resource, optional: false), "text"];
+        Assert.Empty(Differences(referred));
+        Assert.All((object[])[payments, payments.ConnectionStringExpression, ReferenceExpression.Create($"x {payments}")], value =>
+            Assert.Contains("add WithReference(payments)", Assert.Single(Differences([.. referred, value])), StringComparison.Ordinal));
+
+        shop.WithReferenceRelationship(cluster);
+        Assert.Contains("remove WithReferenceRelationship(rocketmq)", Assert.Single(Differences(referred)), StringComparison.Ordinal);
+        Assert.Empty(Differences([.. referred, payments, cluster.Resource]));
+
+        List<string> Differences(object[] values) => [.. ServiceConnections.DifferencesOf(shop.Resource, cluster.Resource, values, true)];
+    });
+
     [Theory]
     [InlineData("5.3", "authenticationEnabled")]
     [InlineData("4.9", "aclEnable")]

@@ -1,13 +1,11 @@
 using System.Net.Sockets;
 using Aspire.Hosting.ApplicationModel;
-using Microsoft.Extensions.DependencyInjection;
-using Microsoft.Extensions.Diagnostics.HealthChecks;
 
 namespace RocketAspire.Hosting.Connections;
 
 /// <summary>
-/// Services that refer to a cluster and wait for it. The proxy starts when the cluster is ready, and clients of RocketMQ 5 give up when
-/// they find no proxy at their start.
+/// A wait for a cluster includes its proxy. The proxy starts when the cluster is ready, and clients of RocketMQ 5 give up when they find
+/// no proxy at their start.
 /// </summary>
 internal static class ProxyClients
 {
@@ -15,24 +13,6 @@ internal static class ProxyClients
 
     // The HTTP/2 client preface with an empty SETTINGS frame. A server answers with its own SETTINGS frame.
     private static readonly byte[] Greeting = [.. "PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n"u8, 0, 0, 0, 4, 0, 0, 0, 0, 0];
-
-    /// <summary>Delays these services until the proxy answers, fails or times out. Some of them need no proxy.</summary>
-    public static void Attach(IResourceBuilder<RocketMQClusterResource> cluster)
-    {
-        var app = cluster.ApplicationBuilder;
-        app.Eventing.Subscribe<BeforeStartEvent>((_, _) =>
-        {
-            foreach (var client in ServiceConnections.ServicesOf(app, cluster.Resource).Where(r => WaitsFor(r, cluster.Resource)))
-            {
-                app.Eventing.Subscribe<BeforeResourceStartedEvent>(
-                    client,
-                    (start, cancellationToken) => WaitAsync(cluster.Resource, start.Services, cancellationToken)
-                );
-            }
-
-            return Task.CompletedTask;
-        });
-    }
 
     /// <summary>Whether a proxy answers there. An open port is not enough: container engines open it early.</summary>
     public static async Task<bool> AnswersAsync(string host, int port, CancellationToken cancellationToken)
@@ -51,16 +31,11 @@ internal static class ProxyClients
         }
     }
 
-    private static bool WaitsFor(IResource resource, IResource cluster) =>
-        resource.Annotations.OfType<WaitAnnotation>().Any(w => w.Resource == cluster);
-
-    private static async Task WaitAsync(RocketMQClusterResource cluster, IServiceProvider services, CancellationToken cancellationToken)
+    /// <summary>Returns when the proxy answers, fails or times out. Some services need no proxy.</summary>
+    public static async Task WaitAsync(
+        RocketMQClusterResource cluster, ResourceNotificationService notifications, CancellationToken cancellationToken)
     {
         if (cluster.Proxy is not { } proxy || !ClusterBuilder.Of(cluster).HasInModel(proxy.Resource)) return;
-        var notifications = services.GetRequiredService<ResourceNotificationService>();
-        var ready = await notifications.WaitForResourceAsync(cluster.Name, static e => IsUsable(e) || HasEnded(e), cancellationToken)
-            .ConfigureAwait(false);
-        if (HasEnded(ready)) return;
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         // Apache's proxy is a JVM, and starts as slowly as a node.
         limit.CancelAfter(ClusterBuilder.Of(cluster).ReadyLimit);
@@ -79,8 +54,6 @@ internal static class ProxyClients
             // The proxy's log gives the reason for the delay.
         }
     }
-
-    private static bool IsUsable(ResourceEvent e) => e.Snapshot.HealthStatus is HealthStatus.Healthy or HealthStatus.Degraded;
 
     private static bool HasEnded(ResourceEvent e) =>
         e.Snapshot.State?.Text is { } state && KnownResourceStates.TerminalStates.Contains(state);

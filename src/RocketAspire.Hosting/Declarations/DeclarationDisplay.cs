@@ -1,13 +1,15 @@
 using System.Collections.Immutable;
 using System.Globalization;
 using Aspire.Hosting.ApplicationModel;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Diagnostics.HealthChecks;
 using RocketAspire.Hosting.Readiness;
 using RocketAspire.Operations;
 
 namespace RocketAspire.Hosting.Declarations;
 
 /// <summary>Shows the figures of topics and groups in the dashboard, with a link to their pages in the console.</summary>
-internal sealed class DeclarationDisplay(RocketMQClusterResource cluster, ResourceNotificationService notifications)
+internal sealed class DeclarationDisplay(RocketMQClusterResource cluster, IServiceProvider services)
 {
     private const string Unknown = "unknown";
 
@@ -19,7 +21,8 @@ internal sealed class DeclarationDisplay(RocketMQClusterResource cluster, Resour
         using var timer = new PeriodicTimer(Interval);
         do
         {
-            foreach (var child in cluster.Declared) await ShowAsync(call, child).ConfigureAwait(false);
+            foreach (var child in cluster.Declared)
+                await HostTask.TryAsync(services, "the display of topics and groups", () => ShowAsync(call, child)).ConfigureAwait(false);
         }
         while (await timer.WaitForNextTickAsync(call.Token).ConfigureAwait(false));
     }
@@ -30,10 +33,13 @@ internal sealed class DeclarationDisplay(RocketMQClusterResource cluster, Resour
             ? (group.GroupName, "consumers", await FiguresAsync(call, group).ConfigureAwait(false))
             : child is RocketMQTopicResource topic ? (topic.TopicName, "topics", await FiguresAsync(call, topic).ConfigureAwait(false))
             : throw new ArgumentException("neither a topic nor a group", nameof(child));
+        var readiness = ClusterReadiness.Of(cluster);
+        var works = readiness.CheckOf(ClusterReadiness.KeyOf(child))?.Read().Status == HealthStatus.Healthy ? readiness.StillWorks() : null;
+        var summary = string.Join(", ", figures.Select(static f => $"{f.Label} {f.Value}"));
         List<ResourcePropertySnapshot> properties =
         [
             // The dashboard's list shows this property.
-            new(CustomResourceKnownProperties.Source, $"{name}: {string.Join(", ", figures.Select(static f => $"{f.Label} {f.Value}"))}"),
+            new(CustomResourceKnownProperties.Source, works is null ? $"{name}: {summary}" : $"{name} {works}: {summary}"),
             .. figures.Select(static f => new ResourcePropertySnapshot("rocketmq." + f.Key, f.Value)
             {
                 DisplayName = char.ToUpperInvariant(f.Label[0]) + f.Label[1..],
@@ -43,7 +49,7 @@ internal sealed class DeclarationDisplay(RocketMQClusterResource cluster, Resour
         ImmutableArray<UrlSnapshot> links = cluster.ConsoleUrl is { } console
             ? [new(null, $"{console}/{page}/{Uri.EscapeDataString(name)}", IsInternal: false) { DisplayProperties = new("Console") }]
             : [];
-        await notifications.PublishUpdateAsync(child, s => s with
+        await services.GetRequiredService<ResourceNotificationService>().PublishUpdateAsync(child, s => s with
         {
             Properties = [.. s.Properties.Where(old => !properties.Exists(one => one.Name == old.Name)), .. properties],
             Urls = [.. s.Urls.Where(old => !links.Any(link => link.Url == old.Url)), .. links],

@@ -23,7 +23,7 @@ internal sealed class DeclaredResources(RocketMQClusterResource cluster, Cluster
         app.Eventing.Subscribe<BeforeStartEvent>((e, _) =>
         {
             if (cluster.Resource.Declared.Count == 0 || ClusterBuilder.Of(cluster).Problem is not null) return Task.CompletedTask;
-            var display = new DeclarationDisplay(cluster.Resource, e.Services.GetRequiredService<ResourceNotificationService>());
+            var display = new DeclarationDisplay(cluster.Resource, e.Services);
             var commands = new DeclarationCommands(declared.Connection, display);
             foreach (var child in cluster.Resource.Declared)
             {
@@ -39,8 +39,13 @@ internal sealed class DeclaredResources(RocketMQClusterResource cluster, Cluster
     private void Register(HealthCheckServiceOptions options)
     {
         foreach (var child in cluster.Declared)
-            new CurrentHealth(() => _sync.HealthOf(child), () => _sync.IsUnchecked(child)).AddTo(options, child);
+            readiness.AddCheck(options, child, new(() => HealthOf(child), () => _sync.IsUnchecked(child)));
     }
+
+    private HealthCheckResult HealthOf(IResource child) =>
+        _sync.HealthOf(child) is var own && own.Status == HealthStatus.Healthy && readiness.StillWorks() is { } text
+            ? HealthCheckResult.Healthy($"{child.Name} {text}")
+            : own;
 
     private OperationContext Connection(CancellationToken cancellationToken) =>
         (_call ?? throw new InvalidOperationException($"{cluster.Name} is not ready yet")) with { Token = cancellationToken };

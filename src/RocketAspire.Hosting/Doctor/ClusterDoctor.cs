@@ -86,6 +86,8 @@ internal sealed class ClusterDoctor
         var findings = await Examination
             .RunAsync(ready, token => ExamineAsync(cluster, engine, ready, token), _time, stopping)
             .ConfigureAwait(false);
+        // On a busy machine the cluster may have become ready during the examination.
+        if (!_isAsked && ClusterReadiness.Of(cluster).WasReady) return false;
         // One write keeps the report together while other threads print.
         cluster.Notices.Say(string.Join(Environment.NewLine, DoctorReport.Lines(findings, showsOk: _isAsked).Select(l => l.TrimEnd())));
         return DoctorReport.HasFailed(findings);
@@ -126,7 +128,8 @@ internal sealed class ClusterDoctor
     {
         var nodes = cluster.Nodes.Select(static n => n.Name).ToHashSet(StringComparer.Ordinal);
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(stopping);
-        limit.CancelAfter(ControlPlaneLimit);
+        // What the cluster itself waits for may take any time.
+        if (!cluster.HasAnnotationOfType<WaitAnnotation>()) limit.CancelAfter(ControlPlaneLimit);
         try
         {
             await foreach (var e in notifications.WatchAsync(limit.Token).ConfigureAwait(false))

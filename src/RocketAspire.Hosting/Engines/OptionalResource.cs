@@ -7,6 +7,8 @@ namespace RocketAspire.Hosting.Engines;
 /// <summary>A resource that accompanies a cluster, such as the console. The cluster works without it.</summary>
 internal static class OptionalResource
 {
+    private static readonly TimeSpan StartLimit = TimeSpan.FromSeconds(5);
+
     /// <summary>
     /// Refuses the resource's start while its port is taken. The cluster runs without the resource.
     /// </summary>
@@ -34,13 +36,20 @@ internal static class OptionalResource
         var resource = optional.Resource;
         var app = optional.ApplicationBuilder;
         var wasStarted = 0;
-        app.Eventing.Subscribe<ResourceReadyEvent>(cluster, (e, cancellationToken) =>
+        app.Eventing.Subscribe<ResourceReadyEvent>(cluster, (e, _) =>
         {
             // The AppHost may have taken it out of the model.
             if (!app.Resources.Contains(resource) || Interlocked.Exchange(ref wasStarted, 1) != 0) return Task.CompletedTask;
             var commands = e.Services.GetRequiredService<ResourceCommandService>();
-            HostTask.Start(e.Services, $"the start of {resource.Name}",
-                _ => commands.ExecuteCommandAsync(resource, KnownResourceCommands.StartCommand, cancellationToken));
+            HostTask.Start(e.Services, $"the start of {resource.Name}", async stopping =>
+            {
+                if (stopping.IsCancellationRequested) return;
+                // Aspire logs a stack trace when its control plane stops during a start, so the application's end waits for this one.
+                var start = new Task<Task>(() => commands.ExecuteCommandAsync(resource, KnownResourceCommands.StartCommand));
+                using var delay = stopping.Register(() => Task.WaitAny([start.Unwrap()], StartLimit));
+                start.Start();
+                await start.Unwrap().ConfigureAwait(false);
+            });
             return Task.CompletedTask;
         });
         return optional.WithExplicitStart();

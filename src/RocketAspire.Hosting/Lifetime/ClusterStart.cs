@@ -79,7 +79,6 @@ internal sealed class ClusterStart : IDisposable
 
     private async Task CheckAsync(IRocketMQNode node, CancellationToken cancellationToken)
     {
-        _cluster.Refusals.TryRemove(node.Name, out _);
         _cluster.KilledByCommand.TryRemove(node.Name, out _);
         try
         {

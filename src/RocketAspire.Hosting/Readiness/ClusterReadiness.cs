@@ -26,6 +26,7 @@ internal sealed class ClusterReadiness : IResourceAnnotation
     private readonly TaskCompletionSource _started = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly TaskCompletionSource _firstReady = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly ConcurrentDictionary<IRocketMQNode, string> _impaired = [];
+    private readonly ConcurrentDictionary<string, CurrentHealth> _checks = new(StringComparer.Ordinal);
     private ExistingProbe? _existing;
 
     private ClusterReadiness(RocketMQClusterResource cluster) => _cluster = cluster;
@@ -83,6 +84,12 @@ internal sealed class ClusterReadiness : IResourceAnnotation
         app.Eventing.Subscribe<ResourceReadyEvent>(cluster.Resource, (_, _) => Task.FromResult(readiness.WasAnnounced = true));
     }
 
+    /// <summary>Null for a check that the AppHost has added.</summary>
+    public CurrentHealth? CheckOf(string key) => _checks.GetValueOrDefault(key);
+
+    public void AddCheck(HealthCheckServiceOptions options, IResource resource, CurrentHealth check) =>
+        options.Registrations.Add(new(KeyOf(resource), _checks[KeyOf(resource)] = check, failureStatus: null, ["rocketmq"]));
+
     public NodeStatus StatusOf(IRocketMQNode node) => Of(node).Status;
 
     /// <summary>Null for a name server.</summary>
@@ -119,6 +126,11 @@ internal sealed class ClusterReadiness : IResourceAnnotation
         return WasReady && CanStore ? HealthCheckResult.Degraded(problems) : HealthCheckResult.Unhealthy(problems);
     }
 
+    /// <summary>For a topic or group that is in place. Aspire adds the health of the cluster to its own. Null while all is well.</summary>
+    public string? StillWorks() => Health().Status == HealthStatus.Degraded
+        ? $"still works on {string.Join(", ", Masters.Select(static master => master.Node))}"
+        : null;
+
     /// <summary>What is wrong with these nodes, in one line; null when nothing is.</summary>
     public string? ProblemsOf(IEnumerable<IRocketMQNode> nodes)
     {
@@ -135,8 +147,8 @@ internal sealed class ClusterReadiness : IResourceAnnotation
 
     private void Register(HealthCheckServiceOptions options)
     {
-        foreach (var node in _cluster.Nodes) new CurrentHealth(() => HealthOf(node), () => !StatusOf(node).WasReady).AddTo(options, node);
-        new CurrentHealth(Health, () => !WasReady).AddTo(options, _cluster);
+        foreach (var node in _cluster.Nodes) AddCheck(options, node, new(() => HealthOf(node), () => !StatusOf(node).WasReady));
+        AddCheck(options, _cluster, new(Health, () => !WasReady));
     }
 
     public HealthCheckResult HealthOf(IRocketMQNode node) => Reason(node, StatusOf(node)) is { } reason

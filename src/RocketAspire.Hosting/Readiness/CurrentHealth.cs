@@ -1,5 +1,4 @@
 using System.Diagnostics;
-using Aspire.Hosting.ApplicationModel;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
 
 namespace RocketAspire.Hosting.Readiness;
@@ -10,15 +9,10 @@ namespace RocketAspire.Hosting.Readiness;
 /// </summary>
 internal sealed class CurrentHealth(Func<HealthCheckResult> read, Func<bool> isStarting) : IHealthCheck
 {
-    public const string Tag = "rocketmq";
-
     private static readonly TimeSpan LongestWait = TimeSpan.FromSeconds(5);
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(10);
 
     public HealthCheckResult Read() => read();
-
-    public void AddTo(HealthCheckServiceOptions options, IResource resource) =>
-        options.Registrations.Add(new(ClusterReadiness.KeyOf(resource), this, failureStatus: null, [Tag]));
 
     public async Task<HealthCheckResult> CheckHealthAsync(HealthCheckContext context, CancellationToken cancellationToken = default)
     {

@@ -4,10 +4,11 @@ using Aspire.Hosting.ApplicationModel;
 using Microsoft.Extensions.DependencyInjection;
 using RocketAspire.Hosting.Lifetime;
 using RocketAspire.Hosting.Readiness;
+using RocketAspire.Hosting.Waiting;
 
 namespace RocketAspire.Hosting.Reporting;
 
-/// <summary>Publishes the states, roles and health of a cluster's resources after each change.</summary>
+/// <summary>Shows the roles, faults and health of a cluster's resources after each change. No start depends on it.</summary>
 internal sealed class ClusterDisplay : IClusterDisplay
 {
     private const string Question = """{"status":true}""";
@@ -15,28 +16,28 @@ internal sealed class ClusterDisplay : IClusterDisplay
     /// <summary>Tests and users can use fault control directly, so this class polls each broker for its faults.</summary>
     private static readonly TimeSpan BetweenQuestions = TimeSpan.FromSeconds(2);
 
-    private static readonly TimeSpan LongestPause = TimeSpan.FromMilliseconds(500);
-
-    /// <summary>A cluster that takes longer is shown as running, so that its health tells what is missing.</summary>
-    private static readonly TimeSpan UsualStartTime = TimeSpan.FromSeconds(5);
-
     private readonly RocketMQClusterResource _cluster;
     private readonly ClusterReadiness _readiness;
     private readonly ConcurrentDictionary<IRocketMQNode, (long Asked, FaultsInForce Faults)> _faults = [];
-    private readonly WakeSignal _wake = new();
-    private readonly Lock _gate = new();
-    private Task _showing = Task.CompletedTask;
     private ResourceNotificationService _notifications = null!;
     private HealthDisplay _health = null!;
-    private List<WaitGate> _gates = [];
-    private long? _startingSince;
+    private PassLoop _loop = null!;
 
     private ClusterDisplay(RocketMQClusterResource cluster) => (_cluster, _readiness) = (cluster, ClusterReadiness.Of(cluster));
 
     public static void Attach(IResourceBuilder<RocketMQClusterResource> cluster)
     {
-        var display = new ClusterDisplay(cluster.Resource);
-        cluster.WithAnnotation(display).ApplicationBuilder.Eventing.Subscribe<BeforeStartEvent>(display.StartAsync);
+        var (display, eventing) = (new ClusterDisplay(cluster.Resource), cluster.ApplicationBuilder.Eventing);
+        cluster.WithAnnotation(display);
+        eventing.Subscribe<BeforeStartEvent>((e, _) =>
+        {
+            display._notifications = e.Services.GetRequiredService<ResourceNotificationService>();
+            display._health = new(display._notifications, display._readiness);
+            display._loop = new(e.Services, $"the display of {cluster.Resource.Name}", display.ShowAllAsync);
+            return Task.CompletedTask;
+        });
+        // Until this event, other handlers may change the model.
+        eventing.Subscribe<InitializeResourceEvent>(cluster.Resource, display.StartAsync);
     }
 
     public async Task ShowAsync(IRocketMQNode? changed, CancellationToken cancellationToken)
@@ -49,77 +50,41 @@ internal sealed class ClusterDisplay : IClusterDisplay
             await _readiness.AskAgainAsync(changed, cancellationToken).ConfigureAwait(false);
         }
 
-        Task showing;
-        // One pass follows the other, so that an older result never replaces a newer one.
-        lock (_gate) showing = _showing = _showing.ContinueWith(_ => ShowAllAsync(), TaskScheduler.Default).Unwrap();
-        await showing.WaitAsync(cancellationToken).ConfigureAwait(false);
+        await ClusterStates.Of(_cluster).UpdateAsync(cancellationToken).ConfigureAwait(false);
+        await _loop.PassAsync(cancellationToken).ConfigureAwait(false);
     }
 
-    private Task StartAsync(BeforeStartEvent e, CancellationToken cancellationToken)
+    private Task StartAsync(InitializeResourceEvent e, CancellationToken cancellationToken)
     {
-        _notifications = e.Services.GetRequiredService<ResourceNotificationService>();
-        _health = new(e.Services);
-        _gates = WaitGate.Insert(e, [_cluster, .. _cluster.Declared], _wake.Set);
-        _readiness.Changed += _wake.Set;
-        HostTask.Start(e.Services, "the watch of the cluster's resources", WatchAsync);
-        HostTask.Start(e.Services, "the display of states", async stopping =>
-        {
-            while (true)
-            {
-                await _wake.WaitAsync(LongestPause, stopping).ConfigureAwait(false);
-                await ShowAsync(null, stopping).ConfigureAwait(false);
-            }
-        });
-        HostTask.Start(e.Services, "the display of faults", async stopping =>
+        const string Name = "the display of faults";
+        _loop.Start(_cluster);
+        HostTask.Start(e.Services, Name, async stopping =>
         {
             using var timer = new PeriodicTimer(BetweenQuestions);
             while (await timer.WaitForNextTickAsync(stopping).ConfigureAwait(false))
-                await Task.WhenAll(_cluster.Nodes.Select(node => AskAsync(node, stopping))).ConfigureAwait(false);
+            {
+                await HostTask.TryAsync(e.Services, Name, () => Task.WhenAll(_cluster.Nodes.Select(node => AskAsync(node, stopping))))
+                    .ConfigureAwait(false);
+            }
         });
         return Task.CompletedTask;
-    }
-
-    private async Task WatchAsync(CancellationToken stopping)
-    {
-        await foreach (var e in _notifications.WatchAsync(stopping).ConfigureAwait(false))
-            if (e.Resource == _cluster || _cluster.Nodes.Contains(e.Resource) || _cluster.Declared.Contains(e.Resource)) _wake.Set();
     }
 
     private async Task ShowAllAsync()
     {
         foreach (var node in _cluster.Nodes) await ShowNodeAsync(node).ConfigureAwait(false);
-        if (Snapshot(_cluster) is not { State.Text: { } state }) return;
-        if (state != KnownResourceStates.Starting || !_readiness.Started.IsCompleted)
-        {
-            _startingSince = null;
-        }
-        else if (_readiness.IsReady || Stopwatch.GetElapsedTime(_startingSince ??= Stopwatch.GetTimestamp()) > UsualStartTime)
-        {
-            // Aspire asks for a resource's health as soon as it runs, and then rarely: so the cluster runs once it is ready.
-            await _notifications
-                .PublishUpdateAsync(_cluster, s => s.State?.Text == state ? s with { State = KnownResourceStates.Running } : s)
-                .ConfigureAwait(false);
-        }
-
-        foreach (var child in _cluster.Declared) await SetStateAsync(child, ChildState()).ConfigureAwait(false);
         foreach (var resource in (IResource[])[.. _cluster.Nodes, _cluster, .. _cluster.Declared])
             await _health.ShowAsync(resource).ConfigureAwait(false);
-        foreach (var gate in _gates)
-        {
-            if (Snapshot(gate.Target) is { } target)
-                await SetStateAsync(gate, gate.StateFor(target, _health.Of(gate.Target), _health.Of(_cluster))).ConfigureAwait(false);
-        }
+        if (Snapshot(_cluster) is not { } shown) return;
+        // The dashboard's list shows the source, so the row of the cluster names the nodes that it lacks.
+        var problems = _readiness.WasReady && NodeStates.IsRunning(shown) ? _readiness.ProblemsOf(_cluster.Nodes) : null;
+        if (shown.Properties.FirstOrDefault(IsSource)?.Value as string == problems) return;
+        ResourcePropertySnapshot[] source = problems is null ? [] : [new(CustomResourceKnownProperties.Source, problems)];
+        await _notifications.PublishUpdateAsync(_cluster, s => s with { Properties = [.. s.Properties.RemoveAll(IsSource), .. source] })
+            .ConfigureAwait(false);
+
+        static bool IsSource(ResourcePropertySnapshot property) => property.Name == CustomResourceKnownProperties.Source;
     }
-
-    /// <summary>A topic or group has the state of its cluster, but runs only after the cluster has been ready.</summary>
-    private string ChildState() =>
-        Snapshot(_cluster)!.State!.Text is var state && state == KnownResourceStates.Running && !_readiness.WasReady
-            ? KnownResourceStates.Starting
-            : state;
-
-    private Task SetStateAsync(IResource resource, string state) => Snapshot(resource)?.State?.Text == state
-        ? Task.CompletedTask
-        : _notifications.PublishUpdateAsync(resource, s => s with { State = state });
 
     private async Task ShowNodeAsync(IRocketMQNode node)
     {

@@ -20,6 +20,7 @@ internal sealed partial class ClusterReporter
 {
     public const string ReadyState = "Ready";
 
+    private const string Name = "the report of the nodes' states";
     private const int LastLines = 10;
 
     private static readonly TimeSpan QuietLog = TimeSpan.FromMilliseconds(150);
@@ -68,7 +69,7 @@ internal sealed partial class ClusterReporter
         {
             // A test's process is older than the AppHost in it.
             var reporter = new ClusterReporter(e.Services, e.Model, app.AppHostAssembly == Assembly.GetEntryAssembly());
-            HostTask.Start(e.Services, "the report of the nodes' states", reporter.RunAsync);
+            HostTask.Start(e.Services, Name, reporter.RunAsync);
             return Task.CompletedTask;
         });
     }
@@ -84,21 +85,7 @@ internal sealed partial class ClusterReporter
         try
         {
             await foreach (var e in _services.GetRequiredService<ResourceNotificationService>().WatchAsync(stopping).ConfigureAwait(false))
-            {
-                switch (e.Resource)
-                {
-                    case IRocketMQNode node:
-                        await ShowNodeAsync(node, e).ConfigureAwait(false);
-                        if (_clusters.ContainsKey(node.Cluster) && !stopping.IsCancellationRequested) _leaders.Show(node.Cluster);
-                        break;
-                    case RocketMQClusterResource cluster:
-                        await ShowClusterAsync(cluster, e.Snapshot).ConfigureAwait(false);
-                        break;
-                    case ProjectResource project:
-                        ShowService(project, e.Snapshot);
-                        break;
-                }
-            }
+                await HostTask.TryAsync(_services, Name, () => ShowAsync(e)).ConfigureAwait(false);
         }
         catch (OperationCanceledException)
         {
@@ -106,6 +93,15 @@ internal sealed partial class ClusterReporter
         }
         await _view.CloseAsync().ConfigureAwait(false);
         if (_outcome is { EndsHost: true, HasFailed: false }) _view.Line("Stopping.");
+    }
+
+    private async Task ShowAsync(ResourceEvent e)
+    {
+        if (e.Resource is ProjectResource project) ShowService(project, e.Snapshot);
+        if (e.Resource is RocketMQClusterResource cluster) await ShowClusterAsync(cluster, e.Snapshot).ConfigureAwait(false);
+        if (e.Resource is not IRocketMQNode node) return;
+        await ShowNodeAsync(node, e).ConfigureAwait(false);
+        if (_clusters.ContainsKey(node.Cluster) && !_lifetime.ApplicationStopping.IsCancellationRequested) _leaders.Show(node.Cluster);
     }
 
     private async Task ShowNodeAsync(IRocketMQNode node, ResourceEvent e)
@@ -156,7 +152,8 @@ internal sealed partial class ClusterReporter
         if (node.Cluster.Refusals.TryGetValue(node.Name, out var refusal))
         {
             // A problem of the whole cluster is printed once, not for each node.
-            if (_refusals.Add((node.Cluster, refusal)) && ClusterBuilder.Of(node.Cluster).Problem is null)
+            var isOwn = ClusterBuilder.Of(node.Cluster).Problem is null && !ClusterLife.Of(node.Cluster).HasFailed;
+            if (_refusals.Add((node.Cluster, refusal)) && isOwn)
                 node.Cluster.Notices.Outage(node, $"{node.Name} can't start: {refusal}");
             return;
         }

@@ -1,3 +1,4 @@
+using System.Reflection;
 using System.Runtime.CompilerServices;
 using Aspire.Hosting;
 
@@ -24,13 +25,11 @@ internal static class HostKinds
 {
     private static readonly ConditionalWeakTable<DistributedApplicationOptions, Launch> Launches = [];
 
-    public static HostKind Of(IDistributedApplicationBuilder app)
-    {
-        var options = OptionsOf(app);
-        // Aspire's testing library sets both options. The process is the test's then, and a cluster must not end it.
-        var isInTest = options is { AssemblyName: not null, EnableResourceLogging: true };
-        return LaunchOf(options).Kind is var kind && kind == HostKind.Cluster && isInTest ? HostKind.Application : kind;
-    }
+    /// <summary>An AppHost that runs inside another program, such as a test, must not end the process.</summary>
+    public static HostKind Of(IDistributedApplicationBuilder app) =>
+        LaunchOf(OptionsOf(app)).Kind is var kind && kind == HostKind.Cluster && app.AppHostAssembly != Assembly.GetEntryAssembly()
+            ? HostKind.Application
+            : kind;
 
     /// <summary>The one reader of this AppHost's settings.</summary>
     public static SettingsReader ReaderOf(IDistributedApplicationBuilder app) => LaunchOf(OptionsOf(app)).Reader;

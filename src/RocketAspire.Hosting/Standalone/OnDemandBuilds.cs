@@ -26,9 +26,22 @@ internal static class OnDemandBuilds
     {
         var (app, notices) = (cluster.ApplicationBuilder, cluster.Resource.Notices);
         if (Find(app, program) is not { } project) return;
-        app.Eventing.Subscribe<BeforeResourceStartedEvent>(resource, async (_, cancellationToken) =>
+        app.Eventing.Subscribe<BeforeResourceStartedEvent>(resource, async (e, cancellationToken) =>
         {
-            if (project.IsCurrent) return;
+            var stopping = HostTask.StoppingOf(e.Services);
+            using var either = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, stopping);
+            try
+            {
+                if (!project.IsCurrent) await UpdateAsync(either.Token).ConfigureAwait(false);
+            }
+            catch (OperationCanceledException) when (stopping.IsCancellationRequested)
+            {
+                // Aspire would log it with a stack trace.
+            }
+        });
+
+        async Task UpdateAsync(CancellationToken cancellationToken)
+        {
             // The projects share references, and so do two AppHosts of one checkout.
             using var turn = await TakeTurnAsync(app.AppHostDirectory, cancellationToken).ConfigureAwait(false);
             if (project.IsCurrent) return;
@@ -38,7 +51,7 @@ internal static class OnDemandBuilds
             var problem = $"{title} doesn't start, because its build failed; try {project.Command}";
             notices.WarnOfPart(problem + Environment.NewLine + output.TrimEnd());
             throw new RocketMQSettingException(problem, RocketMQSettingException.Machine);
-        });
+        }
     }
 
     private static OnDemandProject? Find(IDistributedApplicationBuilder app, string program)
