@@ -1,5 +1,6 @@
 using System.Globalization;
 using RocketAspire.Protocol.Bodies;
+using RocketAspire.Protocol.Config;
 
 namespace RocketAspire.Operations;
 
@@ -16,6 +17,12 @@ internal static class BrokerRuntime
 
         /// <summary>The used part of the commit log's disk, 0 to 1.</summary>
         public double? DiskUsed => First(runtime, "commitLogDiskRatio") is >= 0 and var used ? used : null;
+
+        /// <summary>The release that the broker names, such as <c>V5_3_3</c>.</summary>
+        public ApacheRelease? Release => ApacheRelease.Find(runtime.GetValueOrDefault("brokerVersionDesc", "").Replace('_', '.'));
+
+        /// <summary>A broker that declares <see cref="BrokerCapabilities"/> lacks the defects of the release that it names.</summary>
+        public bool DeclaresCapabilities => runtime.ContainsKey(BrokerCapabilities.ResetsSingleQueues);
 
         /// <inheritdoc cref="BrokerCapabilities.ResetsSingleQueues"/>
         public bool ResetsSingleQueues => runtime.GetValueOrDefault(BrokerCapabilities.ResetsSingleQueues) == "true";

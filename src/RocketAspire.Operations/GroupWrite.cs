@@ -15,16 +15,13 @@ internal sealed record GroupWrite(BrokerEndpoint Master, SubscriptionGroupConfig
             .ToDictionary(static one => "+" + one.Key.TrimStart('+'), static one => one.Value, StringComparer.Ordinal);
         if (TopicAttributes.TryChangeGroup(before?.Attributes, changed, isNew: before is null, out _) is { } problem)
             throw new OperationException(Refusals.WrongValue, string.Join(", ", changed.Keys.Select(static key => key[1..])), problem);
-        foreach (var (name, value) in changed)
-        {
-            if (name.StartsWith("+lite.", StringComparison.Ordinal))
-                release.Demand(ApacheRelease.FirstWithLiteTopics, $"{name[1..]}={value}");
-            release.Demand(ApacheRelease.FirstWithPriorities, $"{name[1..]}={value}");
-        }
-
+        foreach (var (name, value) in changed) release.Demand(FirstReleaseWith(name[1..]), $"{name[1..]}={value}");
         if (wanted.ConsumeMessageOrderly) release.Demand(ApacheRelease.FirstWithPop, "consumeMessageOrderly");
         return new(release.Broker, wanted with { Attributes = changed.Count == 0 ? null : new(changed, StringComparer.Ordinal) });
     }
+
+    public static ApacheRelease FirstReleaseWith(string attribute) =>
+        attribute.StartsWith("lite.", StringComparison.Ordinal) ? ApacheRelease.FirstWithLiteTopics : ApacheRelease.FirstWithPriorities;
 
     /// <summary>Returns what the master's table doesn't show of this write; null when it shows all.</summary>
     public OperationException? Missing(IReadOnlyDictionary<string, SubscriptionGroupConfig> table) =>

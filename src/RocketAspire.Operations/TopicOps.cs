@@ -150,14 +150,14 @@ internal static class TopicOps
     }
 
     /// <summary>Warns of a defect of two releases: their slaves stop copying topics when one has an attribute.</summary>
-    public static async Task NoteSlavesAsync(OperationContext call, IEnumerable<TopicWrite> writes)
+    private static async Task NoteSlavesAsync(OperationContext call, IEnumerable<TopicWrite> writes)
     {
         foreach (var master in writes.Where(static one => one.After.Attributes is not null).Select(static one => one.Master).Distinct())
         {
             var nodes = await call.Admin.Brokers.ListAsync(call.Token).ConfigureAwait(false);
             if (!nodes.Any(node => node.BrokerName == master.BrokerName && !node.IsMaster)) continue;
             var runtime = await call.Admin.Brokers.GetRuntimeInfoAsync(master.Address, call.Token).ConfigureAwait(false);
-            if (runtime.GetValueOrDefault("brokerVersionDesc") is "V5_3_2" or "V5_3_3")
+            if (runtime.Release?.FailsToCopyKinds == true)
             {
                 call.Note(
                     $"slaves of RocketMQ 5.3.2 and 5.3.3, as those of {master.BrokerName}, lose topics when one has a kind or attribute");

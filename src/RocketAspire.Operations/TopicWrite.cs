@@ -19,17 +19,22 @@ internal sealed record TopicWrite(BrokerEndpoint Master, TopicConfig? Before, To
             throw new OperationException(Refusals.WrongValue, string.Join(", ", changed.Keys), problem);
         foreach (var (name, value) in changed.ToList())
         {
-            var isKind = name == TopicAttributes.MessageType;
-            if (name == TopicAttributes.LiteExpiration || (isKind && value == TopicAttributes.LiteType))
-                release.Demand(ApacheRelease.FirstWithLiteTopics, $"{name}={value}");
-            if (isKind && value == TopicAttributes.PriorityType) release.Demand(ApacheRelease.FirstWithPriorities, $"{name}={value}");
-            if (!isKind) release.Demand(ApacheRelease.FirstWithPop, $"{name}={value}");
+            release.Demand(FirstReleaseWith(name, value), $"{name}={value}");
             if (release.Is50 || !changed.Remove(name) || value == "NORMAL") continue;
             call.Note($"{release.Broker.BrokerName} is older than RocketMQ 5.0 and stores no kind; its topics take each kind");
         }
 
         return new(release.Broker, before, wanted with { Attributes = changed.Count == 0 ? null : new(changed, StringComparer.Ordinal) });
     }
+
+    /// <summary>The first release with an attribute. The older kinds work on each, because its topics then take all.</summary>
+    public static ApacheRelease FirstReleaseWith(string attribute, string value) => (attribute, value) switch
+    {
+        (TopicAttributes.LiteExpiration, _) or (TopicAttributes.MessageType, TopicAttributes.LiteType) => ApacheRelease.FirstWithLiteTopics,
+        (TopicAttributes.MessageType, TopicAttributes.PriorityType) => ApacheRelease.FirstWithPriorities,
+        (TopicAttributes.MessageType, _) => ApacheRelease.Oldest,
+        _ => ApacheRelease.FirstWithPop,
+    };
 
     public Task SendAsync(OperationContext call) => call.Admin.Topics.CreateOrUpdateAsync(Master.Address, After, call.Token);
 

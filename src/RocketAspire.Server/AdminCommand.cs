@@ -69,18 +69,29 @@ internal sealed class AdminCommand(RocketMQConnection connection, Dictionary<str
 
     private int Number(string option) => int.Parse(Given(option), CultureInfo.InvariantCulture);
 
+    private SortedDictionary<string, string>? Attributes(string option) =>
+        TopicAttributes.TryParse(options.GetValueOrDefault(option), out var changes) is { } problem
+            ? throw new CommandException(ExitCode.Configuration, $"admin: {option}: {problem}")
+            : changes;
+
     private TopicConfig Topic() => new()
     {
         TopicName = Given("-t"),
         ReadQueueNums = Number("-r"),
         WriteQueueNums = Number("-w"),
-        Attributes = options.GetValueOrDefault("-a")?.Split('=') is [['+', .. var key], var value] ? new() { [key] = value } : null,
+        Perm = options.ContainsKey("-p") ? Number("-p") : PermName.ReadWrite,
+        Attributes = Attributes("-a"),
     };
 
     private SubscriptionGroupConfig Group()
     {
-        var isOrdered = options.GetValueOrDefault("-o") == "true";
-        var group = new SubscriptionGroupConfig { GroupName = Given("-g"), ConsumeMessageOrderly = isOrdered };
+        var group = new SubscriptionGroupConfig
+        {
+            GroupName = Given("-g"),
+            ConsumeMessageOrderly = options.GetValueOrDefault("-o") == "true",
+            ConsumeEnable = options.GetValueOrDefault("-s") != "false",
+            Attributes = Attributes("--attributes"),
+        };
         return options.ContainsKey("-r") ? group with { RetryMaxTimes = Number("-r") } : group;
     }
 

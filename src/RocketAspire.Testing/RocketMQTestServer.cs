@@ -1,6 +1,8 @@
 using System.Runtime.CompilerServices;
 using RocketAspire.Client;
 using RocketAspire.Client.Messages;
+using RocketAspire.Hosting;
+using RocketAspire.Hosting.Settings;
 using RocketAspire.Hosting.Topology;
 using RocketAspire.Local;
 using RocketAspire.Protocol.Bodies;
@@ -75,14 +77,12 @@ public sealed class RocketMQTestServer : IAsyncDisposable
         if (options.WaitTimeout != Timeout.InfiniteTimeSpan)
             ArgumentOutOfRangeException.ThrowIfLessThan(options.WaitTimeout, TimeSpan.Zero);
         ArgumentOutOfRangeException.ThrowIfLessThan(options.PopHandlerTime, TimeSpan.Zero);
-        var declared = TestDeclarations.Read(options);
         var server = new RocketMQTestServer(
             await TestCluster.StartAsync(options, PortRange.Default, cancellationToken).ConfigureAwait(false), options);
         try
         {
             if (server._cluster.Access is { } access) await access.CompleteAsync(server.Admin, cancellationToken).ConfigureAwait(false);
-            if (declared is not null)
-                await TestDeclarations.ApplyAsync(server, declared, options.Namespace, cancellationToken).ConfigureAwait(false);
+            if (options.TopicsFile is { } path) await server.LoadAsync(path, cancellationToken).ConfigureAwait(false);
             return server;
         }
         catch
@@ -126,17 +126,14 @@ public sealed class RocketMQTestServer : IAsyncDisposable
 
     /// <summary>Makes a topic that takes only messages of one type, as it does behind Apache's proxy and in the clouds.</summary>
     /// <exception cref="ArgumentException">No topic can have this name, kind or number of queues.</exception>
-    /// <exception cref="RocketMQTestServerException">The server behaves like 4.9, whose topics have no type.</exception>
+    /// <exception cref="RocketMQTestServerException">The server behaves like a release without this kind. 4.9 has none.</exception>
     public async Task CreateTopicAsync(string topic, TopicKind kind, int queues = 4, CancellationToken cancellationToken = default)
     {
         var declared = new DeclaredTopic(FullName(topic)) { Kind = kind, Queues = queues };
         if (declared.Problem is { } problem) throw new ArgumentException(problem, nameof(topic));
         if (Running.Release is { HasProxy: false } release)
             throw new RocketMQTestServerException($"The topics of RocketMQ {release} have no type. Leave out the kind of topic {topic}.");
-        var existing = View.Topics.Serving().Select(serving => serving.Node.Tables.Topics.Find(declared.Name)).FirstOrDefault();
-        if ((declared.ChangeOf(existing) ?? existing) is { } config)
-            await Admin.Topics.CreateOrUpdateAsync(config, cancellationToken: cancellationToken).ConfigureAwait(false);
-        Running.Types.Set(declared.Name, kind);
+        await _cluster.DeclareAsync(new([declared], null, null), cancellationToken).ConfigureAwait(false);
     }
 
     /// <summary>Makes a consumer group on each master. Both settings concern consumers that pop, such as those of gRPC.</summary>
@@ -148,7 +145,7 @@ public sealed class RocketMQTestServer : IAsyncDisposable
         var declared = new DeclaredGroup(FullName(group)) { IsOrdered = isOrdered, MaxRetries = maxRetries };
         return declared.Problem is { } problem
             ? throw new ArgumentException(problem, nameof(group))
-            : Admin.Groups.CreateOrUpdateAsync(declared.ChangeOf(null)!, cancellationToken: cancellationToken);
+            : Admin.Groups.CreateOrUpdateAsync(declared.On(null, Running.Abilities), cancellationToken: cancellationToken);
     }
 
     /// <summary>Sends a message with the server's own producer, which may send to all topics.</summary>
@@ -307,5 +304,21 @@ public sealed class RocketMQTestServer : IAsyncDisposable
     {
         ArgumentException.ThrowIfNullOrEmpty(name, parameter);
         return Namespaces.Wrap(_options.Namespace, name);
+    }
+
+    private async Task LoadAsync(string path, CancellationToken cancellationToken)
+    {
+        try
+        {
+            var file = TopicsFile.Read(Path.GetFullPath(path), path);
+            var declared = new DeclarationSet(
+                [.. file.Topics?.Select(one => one with { Name = FullName(one.Name) }) ?? []],
+                [.. file.Groups?.Select(one => one with { Name = FullName(one.Name) }) ?? []], null);
+            await _cluster.DeclareAsync(declared, cancellationToken).ConfigureAwait(false);
+        }
+        catch (Exception e) when (e is RocketMQSettingException or RocketMQTestServerException)
+        {
+            throw new RocketMQTestServerException($"RocketMQTestServerOptions.TopicsFile: {e.Message}");
+        }
     }
 }

@@ -2,6 +2,8 @@ using System.Diagnostics;
 using RocketAspire.Client;
 using RocketAspire.Faults;
 using RocketAspire.Hosting;
+using RocketAspire.Hosting.Declarations;
+using RocketAspire.Hosting.Topology;
 using RocketAspire.Local;
 using RocketAspire.Protocol.Config;
 using RocketAspire.Remoting;
@@ -57,6 +59,8 @@ internal sealed class TestCluster : IAsyncDisposable
     /// <summary>Null: the nodes behave like no particular release.</summary>
     public ImitatedRelease? Release { get; }
 
+    public BrokerAbilities Abilities => _nodes.Topology.Abilities;
+
     public NodeLogs Logs { get; }
 
     /// <summary>The brokers' clock.</summary>
@@ -104,6 +108,18 @@ internal sealed class TestCluster : IAsyncDisposable
             if (Explain(node.Name, e) is { } explained) throw explained;
             throw;
         }
+    }
+
+    /// <summary>Gives each master the topics and groups. A topic with a kind then takes only messages of that kind.</summary>
+    /// <exception cref="RocketMQTestServerException">One of them doesn't work on the release that the nodes behave like.</exception>
+    public async Task DeclareAsync(DeclarationSet declared, CancellationToken cancellationToken)
+    {
+        if (Abilities.Problems(declared.Topics ?? [], declared.Groups ?? []).FirstOrDefault() is { } problem)
+            throw new RocketMQTestServerException(problem);
+        await DeclarationChanges.ApplyAsync(Clients.Connection, Abilities, declared, static _ => { }, cancellationToken)
+            .ConfigureAwait(false);
+        foreach (var topic in declared.Topics ?? [])
+            if (topic.Kind is { } kind && Abilities.StoresKinds) Types.Set(topic.Name, kind);
     }
 
     public Task StopNameServerAsync() => _nodes.NameServers[0].StopAsync();

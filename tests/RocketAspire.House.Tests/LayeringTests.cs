@@ -36,7 +36,7 @@ public sealed class LayeringTests
             "RocketAspire.Faults",
             "RocketAspire.ServiceDefaults",
         ],
-        ["RocketAspire.Clusters"] = ["RocketAspire.Client"],
+        ["RocketAspire.Clusters"] = ["RocketAspire.Client", "RocketAspire.Operations"],
         ["RocketAspire.Local"] = ["RocketAspire.Clusters", "RocketAspire.NameServer", "RocketAspire.Broker"],
         ["RocketAspire.Hosting"] = ["RocketAspire.Client", "RocketAspire.Clusters", "RocketAspire.Operations"],
         ["RocketAspire.Tool"] = ["RocketAspire.Operations", "RocketAspire.Local", "RocketAspire.Proxy"],

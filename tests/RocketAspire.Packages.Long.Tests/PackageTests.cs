@@ -37,7 +37,6 @@ public sealed class PackageTests : IDisposable
                 "PACKAGE.md",
                 "build/RocketAspire.Hosting.targets",
                 "lib/net10.0/RocketAspire.Hosting.dll",
-                "lib/net10.0/RocketAspire.Operations.dll",
                 "tools/server/RocketAspire.Server.dll",
                 "tools/server/RocketAspire.Server.runtimeconfig.json",
                 "tools/server/RocketAspire.Broker.dll",
@@ -49,6 +48,7 @@ public sealed class PackageTests : IDisposable
         {
             Assert.Contains(name, names);
         }
+        Assert.DoesNotContain("lib/net10.0/RocketAspire.Operations.dll", names);
         await using var spec = await package.GetEntry("RocketAspire.Hosting.nuspec")!.OpenAsync(TestContext.Current.CancellationToken);
         var metadata = (await XDocument.LoadAsync(spec, LoadOptions.None, TestContext.Current.CancellationToken)).Root!.Elements().Single();
         string Value(string name) => metadata.Elements().Single(e => e.Name.LocalName == name).Value;
@@ -56,6 +56,14 @@ public sealed class PackageTests : IDisposable
         var needed = metadata.Descendants().Where(e => e.Name.LocalName == "dependency").Select(e => (string?)e.Attribute("id")).ToList();
         Assert.Contains("RocketAspire.Client", needed);
         Assert.DoesNotContain("RocketAspire.Server", needed);
+    }
+
+    [Fact]
+    public async Task The_clusters_package_carries_the_admin_operations()
+    {
+        await Feed.FillAsync(_folder, "RocketAspire.Clusters");
+        using var package = ZipFile.OpenRead(Directory.GetFiles(_folder["feed"], "RocketAspire.Clusters.*.nupkg").Single());
+        Assert.NotNull(package.GetEntry("lib/net10.0/RocketAspire.Operations.dll"));
     }
 
     [Fact]

@@ -81,6 +81,30 @@ public sealed class DeclarationTests : IDisposable
         Assert.Empty((await JsonSchema.FromJsonAsync((await ToolRun.OfAsync("export", "--schema")).Output, Ct)).Validate(AsJson(Popping)));
     }
 
+    [Theory]
+    [InlineData("4.9", "topics: [{name: Urgent, kind: priority}]", "has no topics of the kind Priority; use RocketMQ 5.4 or later, or ")]
+    [InlineData("4.9", "groups: [{name: parcels, pop: true}]", "has no pop; use RocketMQ 5.0 or later, or ")]
+    [InlineData("5.3", "topics: [{name: Chats, kind: lite}]", "has no topics of the kind Lite; use RocketMQ 5.5 or later, or ")]
+    [InlineData("5.3", "groups: [{name: g, attributes: {priority.factor: 50}}]", "has no attribute priority.factor; use RocketMQ 5.4")]
+    public async Task Apply_up_publishing_the_test_server_and_an_AppHost_refuse_the_same(string release, string text, string reason)
+    {
+        var file = Write(text);
+        await using var server = await RocketMQTestServer.StartAsync(new() { BehaveLike = release }, Ct);
+        (await ToolRun.OfAsync(server, "apply", file)).Failed(1, reason);
+        (await ToolRun.OfAsync("up", "--port-offset", "auto", "--behave-like", release, "--topics", file)).Failed(2, reason);
+        var tag = release == "4.9" ? "4.9.8" : "5.3.3";
+        (await ToolRun.OfAsync("publish", "compose", "--image-tag", tag, "--topics", file, "--output-path", _folder["out"]))
+            .Failed(2, reason);
+        var refused = await Assert.ThrowsAsync<RocketMQTestServerException>(() =>
+            RocketMQTestServer.StartAsync(new() { BehaveLike = release, TopicsFile = file }, Ct));
+        Assert.Contains(reason, refused.Message, StringComparison.Ordinal);
+
+        var builder = DistributedApplication.CreateBuilder(["--port-offset", "auto", "--data-path", _folder["data"]]);
+        var cluster = builder.AddRocketMQ("rocketmq").BehaveLike(release).WithTopicsFile(file);
+        await using var app = builder.Build();
+        Assert.Contains(reason, Assert.Throws<ArgumentException>(() => cluster.GetTopic("Absent")).Message, StringComparison.Ordinal);
+    }
+
     [Fact]
     public async Task Nothing_is_deleted_or_shrunk_without_a_switch()
     {

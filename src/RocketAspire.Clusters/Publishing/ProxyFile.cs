@@ -17,8 +17,7 @@ internal static class ProxyFile
     /// <param name="portOffset">The proxy tells clients the port that it listens on, so it must be the published one.</param>
     /// <param name="metricsPort">Null: no metrics.</param>
     /// <param name="remotingHost">The host that routes of the remoting port name; null: the proxy's own.</param>
-    /// <param name="checksKinds">Whether the proxy refuses a message that doesn't fit the kind of its topic.</param>
-    public static string Write(ClusterTopology topology, int portOffset, int? metricsPort, string? remotingHost, bool checksKinds = true)
+    public static string Write(ClusterTopology topology, int portOffset, int? metricsPort, string? remotingHost)
     {
         var file = new JsonObject
         {
@@ -30,7 +29,7 @@ internal static class ProxyFile
             ["maxMessageSize"] = topology.Brokers.Max(static broker => broker.Settings.Get(BrokerConf.MaxMessageSize)),
             ["maxDelayTimeMills"] = topology.Brokers.Max(static broker => broker.Settings.Get(BrokerConf.TimerMaxDelaySec)) * 1000L,
         };
-        if (!checksKinds) file["enableTopicMessageTypeCheck"] = false;
+        if (!topology.Abilities.StoresKinds) file["enableTopicMessageTypeCheck"] = false;
         if (remotingHost is not null) file["remotingAccessAddr"] = remotingHost;
         if (metricsPort is { } port)
             (file["metricsExporterType"], file["metricsPromExporterHost"], file["metricsPromExporterPort"]) = ("PROM", "0.0.0.0", port);

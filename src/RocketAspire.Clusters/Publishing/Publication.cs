@@ -1,4 +1,5 @@
 using RocketAspire.Hosting.Publishing.Hosts;
+using RocketAspire.Hosting.Settings;
 using RocketAspire.Hosting.Topology;
 
 namespace RocketAspire.Hosting.Publishing;
@@ -40,22 +41,21 @@ internal sealed class Publication
     /// <summary>RocketMQ 4 has no proxy.</summary>
     public bool HasProxy => !Request.WithoutProxy && Request.Release?.HasPop != false;
 
-    /// <summary>False where the release would lose topics because of their kinds.</summary>
-    public bool StoresKinds => Request.Release?.FailsToCopyKinds != true
-        || Topology.Brokers.DistinctBy(static broker => broker.BrokerName).Count() == Topology.Brokers.Length;
-
     /// <summary>The secrets that a broker or a proxy needs.</summary>
     public IEnumerable<string> NodeVariables => Rules is null ? Secrets.OfNodes : Secrets.All.Select(static pair => pair.Name);
 
     /// <param name="remotingHost">The host that routes of the remoting port name; null: the proxy's own.</param>
     public string ProxySettings(int portOffset, int metricsPort, string? remotingHost = null) =>
-        ProxyFile.Write(Topology, portOffset, metricsPort, remotingHost, StoresKinds);
+        ProxyFile.Write(Topology, portOffset, metricsPort, remotingHost);
 
     /// <summary>The files beside each format's own.</summary>
     public IEnumerable<PublishedFile> CommonFiles()
     {
         yield return new(".gitattributes", "# Linux reads these files, also after a checkout on Windows.\n* text=auto eol=lf\n");
-        if (Setup is not null || Rules is not null) yield return new(DeclarationsFile.Name, DeclarationsFile.Of(Plan));
+        List<ListedAccount> accounts =
+            [.. Plan.Access?.Accounts.Select(static one => new ListedAccount(one.Name, one.IsAdministrator, one.Policies)) ?? []];
+        if (Setup is not null || Rules is not null)
+            yield return new("topics.yml", TopicsFile.Write(new(Plan.Topics, Plan.ConsumerGroups, accounts)));
         if (Secrets.All.Count == 0) yield break;
         yield return Secrets.FileFor(Request.Target);
         yield return new(".gitignore", PublishedSecrets.FileName(Request.Target) + "\n");

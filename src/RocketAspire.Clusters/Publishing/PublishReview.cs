@@ -1,7 +1,5 @@
-using RocketAspire.Client;
 using RocketAspire.Hosting.Settings;
 using RocketAspire.Hosting.Topology;
-using RocketAspire.Protocol.Bodies;
 using RocketAspire.Protocol.Config;
 
 namespace RocketAspire.Hosting.Publishing;
@@ -9,33 +7,21 @@ namespace RocketAspire.Hosting.Publishing;
 /// <summary>Compares a cluster that is to be published with what its release can do, and with a local run.</summary>
 internal static class PublishReview
 {
-    /// <summary>Refuses what the release would ignore.</summary>
+    /// <summary>Refuses the settings that the release would ignore.</summary>
     /// <returns>Null when the cluster may be published.</returns>
-    public static string? Problem(ClusterPlan plan, ClusterTopology topology, ApacheRelease? release) =>
+    public static string? Problem(ClusterTopology topology, ApacheRelease? release) =>
         release >= ApacheRelease.FirstWithoutAclFiles && HasAclFiles(topology)
             ? $"aclEnable: RocketMQ {release} has no ACL 1.0 and would serve every client; use WithAuthentication"
         : release < ApacheRelease.FirstWithUsers && topology.Brokers.Any(static broker => broker.HasUsers)
             ? $"authenticationEnabled: RocketMQ {release} has no ACL 2.0 and would serve every client; use WithAuthentication"
-        : plan.Topics.FirstOrDefault(one => (one.Kind == TopicKind.Lite && release < ApacheRelease.FirstWithLiteTopics)
-            || (one.Kind == TopicKind.Priority && release < ApacheRelease.FirstWithPriorities)) is { } topic
-            ? $"topic {topic.Name}: RocketMQ {release} has no topics of the kind {topic.Kind}; use a later --image-tag"
-        : release?.HasPop == false && plan.ConsumerGroups.FirstOrDefault(static one => one.Pops == true) is { } group
-            ? $"group {group.Name}: RocketMQ {release} has no pop; use a later --image-tag, or let the group consume by queues"
         : release?.HasPop == false && topology.HasControllers
-            ? $"controller groups: RocketMQ {release} has no controllers; use 5.0 or later, or a DLedger group"
+            ? $"enableControllerMode: RocketMQ {release} has no controllers; use 5.0 or later, or a DLedger group"
         : null;
 
     /// <summary>The lines of the summary about accounts, differences and settings.</summary>
     public static IEnumerable<string> Notes(Publication cluster)
     {
         foreach (var line in Access(cluster)) yield return line;
-        var plan = cluster.Plan;
-        if (plan.Topics.Any(static one => one.Permission is not (null or PermName.ReadWrite) || !one.Attributes.IsEmpty)
-            || plan.ConsumerGroups.Any(static one => one.MayConsume == false || !one.Attributes.IsEmpty))
-        {
-            yield return $"setup.sh sets no permission, consume or attributes; run rocketmq apply {DeclarationsFile.Name} after it";
-        }
-
         foreach (var line in Differences(cluster)) yield return "unlike in development: " + line;
         var given = cluster.Request.Given.Where(static one => one.Name != ClusterOptions.OutputPath.Name).ToList();
         if (given.Count > 0)
@@ -64,7 +50,8 @@ internal static class PublishReview
         else if (!release.Value.HasPop) yield return $"RocketMQ {release} has no proxy, delivery times, recall, pop or metrics";
         if (release < ApacheRelease.FirstWithPriorities) yield return $"RocketMQ {release} has no priorities and no Lite topics";
         else if (release < ApacheRelease.FirstWithLiteTopics) yield return $"RocketMQ {release} has no Lite topics";
-        if (!cluster.StoresKinds) yield return $"slaves of RocketMQ {release} can't copy kinds, so topics have none and nothing checks one";
+        if (topology.Abilities.FailsToCopyAttributes)
+            yield return $"slaves of RocketMQ {release} can't copy kinds, so topics have none and nothing checks one";
         if (topology.Brokers.Any(static broker => broker.Settings.Get(BrokerConf.EnableAutoInSyncReplicas)))
         {
             yield return "while its slave is gone or lags, a master acknowledges with one copy, so that sends go on without a host "

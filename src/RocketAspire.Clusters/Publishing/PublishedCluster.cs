@@ -31,7 +31,7 @@ internal sealed record PublishedCluster(IReadOnlyList<PublishedFile> Files, IRea
     {
         plan = ProductionSettings.AddTo(plan, Place(plan, request), request);
         var topology = Place(plan, request);
-        if (PublishReview.Problem(plan, topology, request.Release) is { } problem) throw new RocketMQSettingException(problem);
+        if (PublishReview.Problem(topology, request.Release) is { } problem) throw new RocketMQSettingException(problem);
         var cluster = new Publication(plan, topology, request, broker =>
             (request.Target == PublishTarget.Kubernetes ? KubernetesPublisher.PodOf(broker.Host) : broker.Name) + ".properties");
         var made = request.Target switch

@@ -2,6 +2,7 @@ using System.Globalization;
 using System.Text;
 using RocketAspire.Hosting.Publishing.Hosts;
 using RocketAspire.Hosting.Topology;
+using RocketAspire.Protocol.Bodies;
 using RocketAspire.Protocol.Config;
 
 namespace RocketAspire.Hosting.Publishing;
@@ -23,10 +24,25 @@ internal static class SetupScript
         var groups = topology.Brokers.DistinctBy(static broker => broker.BrokerName).Count();
         var text = new StringBuilder(HostScripts.Read("Shared." + Name)).Append('\n');
         Call("await_cluster", topology.ClusterName, topology.NameServerList, topology.Brokers.Length, groups);
-        foreach (var topic in plan.Topics) Call("topic", topic.Name, topic.Queues, topic.Kind?.ToString().ToUpperInvariant());
-        foreach (var group in plan.ConsumerGroups) Call("group", group.Name, group.IsOrdered == true ? "true" : "false", group.MaxRetries);
-        if (hasProxy && topology.Brokers.Any(static broker => !broker.Settings.Get(BrokerConf.AutoCreateSubscriptionGroup)))
-            Call("group", GroupOfProxies, "false", null);
+        foreach (var topic in plan.Topics)
+        {
+            var config = topic.On(null, topology.Abilities);
+            // The attribute also replaces another kind that an existing topic has.
+            var attributes = topic.Attributes.Over(
+                topology.Abilities.StoresKinds && topic.Type is { } type ? new() { [TopicAttributes.MessageType] = type } : null);
+            var changeable =
+                attributes.Where(static one => TopicAttributes.TryChange(null, new[] { one }.Signed(), isNew: false, out _) is null);
+            Call("topic", topic.Name, topic.Queues, config.WriteQueueNums, config.Perm, Changes(attributes), Changes(changeable));
+        }
+
+        var ofProxies = hasProxy && topology.Brokers.Any(static broker => !broker.Settings.Get(BrokerConf.AutoCreateSubscriptionGroup));
+        foreach (var group in ofProxies ? plan.ConsumerGroups.Add(new(GroupOfProxies)) : plan.ConsumerGroups)
+        {
+            var config = group.On(null, topology.Abilities);
+            Call("group", group.Name, Text(config.ConsumeMessageOrderly), config.RetryMaxTimes, Text(config.ConsumeEnable),
+                Changes(config.Attributes ?? []));
+        }
+
         foreach (var account in users)
         {
             text.Append(CultureInfo.InvariantCulture, $"user '{account.Name}' {account.User.UserType} \"${account.Variable}\"\n");
@@ -48,8 +64,16 @@ internal static class SetupScript
         if (!plan.ConsumerGroups.IsEmpty) Call("copied", ["-g", .. plan.ConsumerGroups.Select(static group => group.Name)]);
         return text.Append("echo 'the cluster is set up'\n").ToString();
 
-        // Names are checked, and contain no quote.
         void Call(string function, params object?[] arguments) => text.Append(function)
-            .AppendJoin("", arguments.Select(static one => string.Create(CultureInfo.InvariantCulture, $" '{one}'"))).Append('\n');
+            .AppendJoin("", arguments.Select(static one => $" '{Escaped(one)}'")).Append('\n');
     }
+
+    private static string Text(bool value) => value ? "true" : "false";
+
+    private static string? Escaped(object? value) =>
+        Convert.ToString(value, CultureInfo.InvariantCulture)?.Replace("'", @"'\''", StringComparison.Ordinal);
+
+    /// <summary><c>+key=value,+key=value</c>.</summary>
+    private static string Changes(IEnumerable<KeyValuePair<string, string>> attributes) =>
+        string.Join(',', attributes.Select(static one => $"+{one.Key}={one.Value}"));
 }

@@ -7,7 +7,10 @@ using YamlDotNet.RepresentationModel;
 
 namespace RocketAspire.Hosting.Settings;
 
-/// <summary>Reads a YAML file of topics, groups and permissions. <c>topics.schema.json</c> describes the same for editors.</summary>
+/// <summary>
+/// Reads and writes a YAML file of topics, groups and permissions, without secrets. Each key is one row of a table here;
+/// <c>topics.schema.json</c> describes the same keys for editors.
+/// </summary>
 internal static class TopicsFile
 {
     public static readonly IReadOnlyDictionary<string, int> Permissions =
@@ -20,6 +23,62 @@ internal static class TopicsFile
 
     private static readonly string[] Kinds = ["normal", "fifo", "delay", "transaction", "priority", "lite"];
     private static readonly string[] Actions = ["Pub", "Sub", "Create", "Update", "Delete", "Get", "List", "All"];
+
+    private static readonly Item<DeclaredTopic> Topic = new("name", static name => new(name), static one => one.Name, Check,
+    [
+        new("queues",
+            static (one, map, key) => one with { Queues = map.Number(key, 1, DeclaredTopic.MaxQueues) },
+            static one => one.Queues),
+        new("kind",
+            static (one, map, key) => one with { Kind = map.Choice(key, Kinds) is { } kind ? Enum.Parse<TopicKind>(kind, true) : null },
+            static one => one.Kind?.ToString().ToLowerInvariant()),
+        new("permission",
+            static (one, map, key) => one with { Permission = map.Choice(key, [.. Permissions.Keys]) is { } p ? Permissions[p] : null },
+            static one => Permissions.FirstOrDefault(pair => pair.Value == one.Permission).Key),
+        new("brokers", static (one, map, key) => one with { Brokers = map.Texts(key) }, static one => ListOf(one.Brokers)),
+        new("attributes", static (one, map, key) => one with { Attributes = map.Pairs(key) }, static one => MapOf(one.Attributes)),
+    ]);
+
+    private static readonly Item<(string Topic, string Tags)> Subscription =
+        new("topic", static topic => (topic, "*"), static one => one.Topic, static (_, _) => { },
+            [new("tags", static (one, map, key) => (one.Topic, map.Text(key) ?? one.Tags), static one => one.Tags)]);
+
+    private static readonly Item<DeclaredGroup> Group = new("name", static name => new(name), static one => one.Name, Check,
+    [
+        new("ordered", static (one, map, key) => one with { IsOrdered = map.Truth(key) }, static one => one.IsOrdered),
+        new("pop", static (one, map, key) => one with { Pops = map.Truth(key) }, static one => one.Pops),
+        new("maxRetries",
+            static (one, map, key) => one with { MaxRetries = map.Number(key, 0, int.MaxValue) },
+            static one => one.MaxRetries),
+        new("consume", static (one, map, key) => one with { MayConsume = map.Truth(key) }, static one => one.MayConsume),
+        new("attributes", static (one, map, key) => one with { Attributes = map.Pairs(key) }, static one => MapOf(one.Attributes)),
+        new("subscriptions",
+            static (one, map, key) => one with { Subscriptions = [.. Subscription.Read(map, key) ?? []] },
+            static one => Subscription.Write(one.Subscriptions)),
+    ]);
+
+    private static readonly Item<PolicyEntryInfo> Rule =
+        new("resource", static resource => new(resource, [], [], AclInfo.Allow), static one => one.Resource!, Check,
+        [
+            new("actions",
+                static (one, map, key) => one with { Actions = [.. map.Texts(key).Select(action => map.OneOf(key, action, Actions))] },
+                static one => one.Actions),
+            new("deny",
+                static (one, map, key) => map.Truth(key) == true ? one with { Decision = AclInfo.Deny } : one,
+                static one => AclInfo.Deny.Equals(one.Decision, StringComparison.OrdinalIgnoreCase) ? true : null),
+            new("from", static (one, map, key) => one with { SourceIps = map.Texts(key) }, static one => ListOf(one.SourceIps)),
+        ]);
+
+    private static readonly Item<ListedAccount> Account =
+        new("name", static name => new(name, null, null), static one => one.Name, static (_, _) => { },
+        [
+            new("administrator",
+                static (one, map, key) => one with { IsAdministrator = map.Truth(key) },
+                static one => one.IsAdministrator == true ? true : null),
+            new("permissions",
+                static (one, map, key) => one with { Permissions = Rule.Read(map, key) },
+                static one => Rule.Write(one.Permissions)),
+        ]);
 
     public static string Schema
     {
@@ -59,11 +118,14 @@ internal static class TopicsFile
             "accounts", "$schema");
         if (root.Text("version") is { } version and not "1")
             throw root.Wrong("version", $"version {version} is unknown; this release reads version 1");
-        return new(
-            root.Items("topics", ["name", "queues", "kind", "permission", "brokers", "attributes"], TopicOf),
-            root.Items("groups", ["name", "ordered", "pop", "maxRetries", "consume", "attributes", "subscriptions"], GroupOf),
-            root.Items("accounts", ["name", "administrator", "permissions"], AccountOf));
+        return new(Topic.Read(root, "topics"), Group.Read(root, "groups"), Account.Read(root, "accounts"));
     }
+
+    public static string Write(DeclarationSet set) => Yaml.Write(Yaml.Map(
+        ("version", 1),
+        ("topics", Topic.Write(set.Topics)),
+        ("groups", Group.Write(set.Groups)),
+        ("accounts", Account.Write(set.Accounts))));
 
     private static YamlNode Parse(string text, string shown)
     {
@@ -94,56 +156,53 @@ internal static class TopicsFile
         };
     }
 
-    private static DeclaredTopic TopicOf(YamlFields fields)
+    private static void Check(DeclaredTopic topic, YamlFields fields)
     {
-        var topic = new DeclaredTopic(fields.Required("name"))
-        {
-            Queues = fields.Number("queues", 1, DeclaredTopic.MaxQueues),
-            Kind = fields.Choice("kind", Kinds) is { } kind ? Enum.Parse<TopicKind>(kind, ignoreCase: true) : null,
-            Permission = fields.Choice("permission", [.. Permissions.Keys]) is { } permission ? Permissions[permission] : null,
-            Brokers = fields.Texts("brokers"),
-            Attributes = fields.Pairs("attributes"),
-        };
         var wrong = topic.Kind is not null && topic.Attributes.ContainsKey(TopicAttributes.MessageType)
             ? $"{TopicAttributes.MessageType} repeats the kind"
-            : TopicAttributes.TryChange(null, Signed(topic.Attributes), isNew: true, out _);
-        return wrong is not null ? throw fields.Wrong("attributes", "attributes: " + wrong)
-            : topic.Problem is { } problem ? throw fields.Wrong("name", problem)
-            : topic;
+            : TopicAttributes.TryChange(null, topic.Attributes.Signed(), isNew: true, out _);
+        if (wrong is not null) throw fields.Wrong("attributes", "attributes: " + wrong);
+        if (topic.Problem is { } problem) throw fields.Wrong("name", problem);
     }
 
-    private static DeclaredGroup GroupOf(YamlFields fields)
+    private static void Check(DeclaredGroup group, YamlFields fields)
     {
-        var group = new DeclaredGroup(fields.Required("name"))
-        {
-            IsOrdered = fields.Truth("ordered"),
-            Pops = fields.Truth("pop"),
-            MaxRetries = fields.Number("maxRetries", 0, int.MaxValue),
-            MayConsume = fields.Truth("consume"),
-            Attributes = fields.Pairs("attributes"),
-            Subscriptions =
-                [.. fields.Items("subscriptions", ["topic", "tags"], static one => (one.Required("topic"), one.Text("tags") ?? "*")) ?? []],
-        };
-        return TopicAttributes.TryChangeGroup(null, Signed(group.Attributes), isNew: true, out _) is { } wrong
-            ? throw fields.Wrong("attributes", "attributes: " + wrong)
-            : group.Problem is { } problem ? throw fields.Wrong("name", problem) : group;
+        if (TopicAttributes.TryChangeGroup(null, group.Attributes.Signed(), isNew: true, out _) is { } wrong)
+            throw fields.Wrong("attributes", "attributes: " + wrong);
+        if (group.Problem is { } problem) throw fields.Wrong("name", problem);
     }
 
-    private static ListedAccount AccountOf(YamlFields fields) => new(
-        fields.Required("name"), fields.Truth("administrator"),
-            fields.Items("permissions", ["resource", "actions", "deny", "from"], RuleOf));
-
-    private static PolicyEntryInfo RuleOf(YamlFields fields)
+    private static void Check(PolicyEntryInfo rule, YamlFields fields)
     {
-        var resource = fields.Required("resource");
+        var resource = rule.Resource!;
         if (resource != "*" && resource.Split(':', 2) is not ["Topic" or "Group" or "Cluster" or "Namespace", { Length: > 0 }])
             throw fields.Wrong("resource", $"resource: '{resource}' is not allowed; write Topic:name, Group:name, Cluster:name or \"*\"");
-        return fields.Texts("actions") is [_, ..] actions
-            ? new(resource, [.. actions.Select(one => fields.OneOf("actions", one, Actions))], fields.Texts("from"),
-                fields.Truth("deny") == true ? AclInfo.Deny : AclInfo.Allow)
-            : throw fields.Wrong(null, "actions is missing");
+        if (rule.Actions.Count == 0) throw fields.Wrong(null, "actions is missing");
     }
 
-    private static Dictionary<string, string> Signed(IEnumerable<KeyValuePair<string, string>> attributes) =>
-        attributes.ToDictionary(static one => "+" + one.Key, static one => one.Value);
+    private static string[]? ListOf(IReadOnlyList<string>? texts) => texts is null or [] ? null : [.. texts];
+
+    private static Dictionary<string, string>? MapOf(IReadOnlyDictionary<string, string> pairs) =>
+        pairs.Count == 0 ? null : pairs.ToDictionary();
+
+    /// <param name="Read">Returns the item with the key's value from the map.</param>
+    /// <param name="Write">Returns the key's value; null leaves the key out.</param>
+    private sealed record Key<T>(string Name, Func<T, YamlFields, string, T> Read, Func<T, object?> Write);
+
+    /// <summary>The format of a list's items.</summary>
+    /// <param name="nameKey">The key that names an item.</param>
+    /// <param name="check">Throws for a mistake that no single key shows.</param>
+    private sealed class Item<T>(string nameKey, Func<string, T> create, Func<T, string> nameOf, Action<T, YamlFields> check, Key<T>[] keys)
+    {
+        public List<T>? Read(YamlFields parent, string list) => parent.Items(list, [nameKey, .. keys.Select(static key => key.Name)], map =>
+        {
+            var item = keys.Aggregate(create(map.Required(nameKey)), (one, key) => key.Read(one, map, key.Name));
+            check(item, map);
+            return item;
+        });
+
+        public object[]? Write(IReadOnlyList<T>? items) => items is null or []
+            ? null
+            : [.. items.Select(item => Yaml.Map([(nameKey, nameOf(item)), .. keys.Select(key => (key.Name, key.Write(item)))]))];
+    }
 }

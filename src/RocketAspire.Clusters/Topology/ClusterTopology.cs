@@ -85,6 +85,9 @@ public sealed record ClusterTopology(string ClusterName, ImmutableArray<NameServ
     /// <inheritdoc cref="ClusterPlan.Access"/>
     internal ClusterAccess? Access { get; init; }
 
+    /// <summary>The kinds of topics and modes of groups that work on its brokers.</summary>
+    internal BrokerAbilities Abilities { get; init; } = BrokerAbilities.OfEngine;
+
     /// <summary>The list that clients take: <c>ip:port;ip:port</c>.</summary>
     public string NameServerList => string.Join(';', NameServers.Select(n => n.Address));
 

@@ -32,21 +32,17 @@ internal sealed record DeclaredGroup(string Name)
             ? $"group {Name} subscribes to {twice} twice; join the tags with || in one subscription"
             : null;
 
-    /// <summary>Returns the request that gives a master this group; null when the master has it as declared.</summary>
-    /// <param name="existing">What the master has now.</param>
-    public SubscriptionGroupConfig? ChangeOf(SubscriptionGroupConfig? existing)
+    /// <summary>Returns all settings that a master has with this declaration. RocketMQ 4 stores no order.</summary>
+    /// <param name="existing">The settings that stay where the declaration has none; null: those of a new group.</param>
+    public SubscriptionGroupConfig On(SubscriptionGroupConfig? existing, BrokerAbilities brokers)
     {
         var group = existing ?? new() { GroupName = Name };
-        group = group with
+        return group with
         {
-            ConsumeMessageOrderly = IsOrdered ?? group.ConsumeMessageOrderly,
+            ConsumeMessageOrderly = brokers.Release.HasPop && (IsOrdered ?? group.ConsumeMessageOrderly),
             RetryMaxTimes = MaxRetries ?? group.RetryMaxTimes,
             ConsumeEnable = MayConsume ?? group.ConsumeEnable,
+            Attributes = Attributes.IsEmpty ? group.Attributes : Attributes.Over(group.Attributes),
         };
-        // A request lists changes of attributes, not the attributes.
-        var changes = Attributes.Except(group.Attributes ?? []).ToDictionary(static one => "+" + one.Key, static one => one.Value);
-        return group.Equals(existing) && changes.Count == 0
-            ? null
-            : group with { Attributes = changes.Count == 0 ? null : new(changes, StringComparer.Ordinal) };
     }
 }

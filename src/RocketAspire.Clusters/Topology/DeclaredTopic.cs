@@ -34,28 +34,26 @@ internal sealed record DeclaredTopic(string Name)
             or TopicKind.Lite) ? $"topic {Name}: the kind {Kind} is not allowed; allowed: Normal, Fifo, Delay, Transaction, Priority, Lite"
         : null;
 
-    /// <summary>Returns the request that gives a master this topic; null when the master has it as declared.</summary>
-    /// <param name="existing">What the master has now.</param>
-    public TopicConfig? ChangeOf(TopicConfig? existing)
+    /// <summary>The kind as the value of <see cref="TopicAttributes.MessageType"/>.</summary>
+    public string? Type => Kind?.ToString().ToUpperInvariant();
+
+    /// <summary>Returns all settings that a master has with this declaration.</summary>
+    /// <param name="existing">The settings that stay where the declaration has none; null: those of a new topic.</param>
+    public TopicConfig On(TopicConfig? existing, BrokerAbilities brokers)
     {
         var topic = existing ?? new() { TopicName = Name, ReadQueueNums = 0, WriteQueueNums = DefaultQueues };
         var queues = Queues ?? topic.WriteQueueNums;
-        // A topic without the attribute is normal, and slaves of RocketMQ 5.3.2 and 5.3.3 fail to copy a topic that has one.
-        var type = Kind?.ToString().ToUpperInvariant();
-        var changesType = type is not null && type != (topic.Attributes?.GetValueOrDefault(TopicAttributes.MessageType) ?? "NORMAL");
-        var attributes =
-            new SortedDictionary<string, string>(Attributes.Except(topic.Attributes ?? []).ToDictionary(), StringComparer.Ordinal);
-        if (changesType) attributes[TopicAttributes.MessageType] = type!;
-        var permission = (topic.Perm & ~PermName.ReadWrite) | (Permission ?? topic.Perm);
-        if (attributes.Count == 0 && permission == topic.Perm && queues == topic.WriteQueueNums && queues <= topic.ReadQueueNums)
-            return null;
+        var attributes = Attributes.Over(topic.Attributes);
+        // A topic without the attribute is normal.
+        if (brokers.StoresKinds && Kind is { } kind && kind != TopicSummary.KindOf(topic with { Order = false }))
+            attributes[TopicAttributes.MessageType] = Type!;
         return topic with
         {
             WriteQueueNums = queues,
             // Consumers must still read the messages of queues that producers no longer use.
-            ReadQueueNums = Math.Max(queues, topic.ReadQueueNums),
-            Perm = permission,
-            Attributes = attributes.Count > 0 ? attributes : null,
+            ReadQueueNums = Queues is null && topic.ReadQueueNums > 0 ? topic.ReadQueueNums : Math.Max(queues, topic.ReadQueueNums),
+            Perm = (topic.Perm & ~PermName.ReadWrite) | (Permission ?? topic.Perm),
+            Attributes = attributes.Count > 0 ? attributes : topic.Attributes,
         };
     }
 

@@ -52,19 +52,22 @@ public sealed class TopologyPlanner
         problems = [.. plan.Problems(), .. WithoutControllers(plan, placement)];
         if (problems.Count > 0) return null;
         var planner = new TopologyPlanner(plan, placement);
-        var topology = new ClusterTopology(plan.ClusterName, planner.NameServers(), planner.Brokers(out var refused))
+        var brokers = planner.Brokers(out var refused);
+        var topology = new ClusterTopology(plan.ClusterName, planner.NameServers(), brokers)
         {
             Proxy = placement.Proxy,
             Access = plan.Access,
+            Abilities = BrokerAbilities.Of(placement, brokers),
         };
-        problems = [.. refused, .. topology.Problems(placement.RunsApache)];
+        problems =
+            [.. refused, .. topology.Problems(placement.RunsApache), .. topology.Abilities.Problems(plan.Topics, plan.ConsumerGroups)];
         return problems.Count > 0 ? null : topology;
     }
 
     private static string NameServerName(int index) => string.Create(CultureInfo.InvariantCulture, $"namesrv-{index + 1}");
 
     private static IEnumerable<string> WithoutControllers(ClusterPlan plan, Placement placement) =>
-        placement.Reads(BrokerConf.EnableControllerMode)
+        placement.Reads(BrokerConf.EnableControllerMode) && placement.Release?.HasPop != false
             ? []
             : plan.Groups.OfType<ControllerGroup>().Select(static group =>
                 $"controller group {group.Name}: this release of RocketMQ has no controllers; use 5.0 or later, or a DLedger group");

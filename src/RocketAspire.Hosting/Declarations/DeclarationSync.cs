@@ -1,6 +1,8 @@
 using System.Collections.Concurrent;
+using System.Diagnostics;
 using Aspire.Hosting.ApplicationModel;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
+using RocketAspire.Client;
 using RocketAspire.Hosting.Readiness;
 using RocketAspire.Operations;
 using RocketAspire.Protocol.Bodies;
@@ -11,20 +13,30 @@ namespace RocketAspire.Hosting.Declarations;
 /// Gives each master the declared topics and groups when it starts or gains the lead, and later creates deleted ones.
 /// On an existing cluster it only checks them.
 /// </summary>
+/// <remarks>A pass asks the name servers for routes. It reads a master's large tables only when these have changed, or seldom.</remarks>
 internal sealed class DeclarationSync(RocketMQClusterResource cluster, ClusterReadiness readiness)
 {
-    private static readonly TimeSpan Steady = TimeSpan.FromSeconds(5);
+    private static readonly Pace Own = new(TimeSpan.FromMilliseconds(250), TimeSpan.FromSeconds(5), TimeSpan.FromMinutes(1));
 
-    /// <summary>An existing cluster may serve production, and its tables may be large.</summary>
-    private static readonly TimeSpan SteadyWhenExisting = TimeSpan.FromMinutes(1);
+    /// <summary>An existing cluster may serve production.</summary>
+    private static readonly Pace Existing = new(TimeSpan.FromSeconds(5), TimeSpan.FromMinutes(1), TimeSpan.FromMinutes(10));
 
-    private static readonly TimeSpan AfterProblem = TimeSpan.FromMilliseconds(250);
+    /// <summary>How long the tables of a master count while a topic or group has a problem.</summary>
+    private static readonly TimeSpan TableAgeWithProblem = TimeSpan.FromSeconds(30);
 
-    // The result for each child on each master: null when the child is in place. A restarted master is another key.
-    private readonly ConcurrentDictionary<(IResource Child, LiveMaster Master), string?> _results = [];
-    private readonly ConcurrentDictionary<(IResource Child, LiveMaster Master), bool> _held = [];
-    private readonly HashSet<(IResource Child, LiveMaster Master)> _applied = [];
+    // The result for each child on each master. A restarted master is another key.
+    private readonly ConcurrentDictionary<(IResource Child, LiveMaster Master), Result> _results = [];
+    private readonly Dictionary<LiveMaster, MasterRun> _runs = [];
     private readonly WakeSignal _wake = new();
+
+    // The routes of the present pass, by topic and name server.
+    private readonly Dictionary<(string Topic, string? NameServer), TopicRouteData?> _routes = [];
+    private List<string> _told = [];
+    private bool _isAnnounced;
+
+    private bool IsExisting => cluster.Existing is not null;
+
+    private IEnumerable<RocketMQTopicResource> Topics => cluster.Declared.OfType<RocketMQTopicResource>();
 
     /// <summary>Whether a master has not been asked for the child yet.</summary>
     public bool IsUnchecked(IResource child) => readiness.Masters.Any(master => !_results.ContainsKey((child, master)));
@@ -33,104 +45,239 @@ internal sealed class DeclarationSync(RocketMQClusterResource cluster, ClusterRe
     {
         var masters = readiness.Masters.ToList();
         // A consumer can't work without its topics.
-        var problems = masters.Count == 0 ? ["no master takes messages"] : (
-            from needed in TopicsOf(child).Prepend(child)
-            from master in Concerned(needed, masters)
-            select _results.GetValueOrDefault((needed, master), $"{Title(needed)} is not on {master.Node} yet")).OfType<string>().ToList();
-        return problems.Count == 0 ? HealthCheckResult.Healthy() : HealthCheckResult.Unhealthy(string.Join("; ", problems));
+        var problems = masters.Count == 0
+            ? ["no master takes messages"]
+            : TopicsOf(child).Prepend(child).SelectMany(needed => ProblemsOf(needed, masters)).Select(static one => one.Problem).ToList();
+        return problems.Count == 0 ? HealthCheckResult.Healthy() : HealthCheckResult.Unhealthy(string.Join("; ", problems.Distinct()));
     }
 
     public async Task RunAsync(OperationContext call)
     {
         readiness.Changed += _wake.Set;
-        while (true)
+        var pace = IsExisting ? Existing : Own;
+        for (string? failure = null; ;)
         {
-            var masters = readiness.Masters.ToList();
-            foreach (var gone in _results.Keys.Where(key => !masters.Contains(key.Master))) _results.TryRemove(gone, out _);
-            _applied.RemoveWhere(key => !masters.Contains(key.Master));
-            foreach (var master in masters) await SyncAsync(call, master).ConfigureAwait(false);
-            await IClusterDisplay.Of(cluster).ShowAsync(null, call.Token).ConfigureAwait(false);
-            var (afterProblem, usual) = cluster.Existing is null ? (AfterProblem, Steady) : (Steady, SteadyWhenExisting);
-            await _wake.WaitAsync(_results.Values.Any(static problem => problem is not null) ? afterProblem : usual, call.Token)
-                .ConfigureAwait(false);
+            try
+            {
+                await PassAsync(call, pace).ConfigureAwait(false);
+                failure = null;
+            }
+            catch (Exception e) when (!call.Token.IsCancellationRequested && e is not ObjectDisposedException)
+            {
+                if (failure != e.Message) cluster.Notices.Warn($"{cluster.Name}: a check of topics and groups failed: {e.Message}");
+                failure = e.Message;
+            }
+
+            var isSound = failure is null && _results.Values.All(static result => result.Problem is null);
+            await _wake.WaitAsync(isSound ? pace.Usual : pace.AfterProblem, call.Token).ConfigureAwait(false);
         }
     }
 
     private static string Title(IResource child) =>
         child is RocketMQTopicResource topic ? "topic " + topic.TopicName : "group " + ((RocketMQConsumerGroupResource)child).GroupName;
 
+    private static bool Has(DeclaredMaster master, IResource child) => child is RocketMQTopicResource topic
+        ? master.Tables.Topics.ContainsKey(topic.TopicName)
+        : master.Tables.Groups.ContainsKey(((RocketMQConsumerGroupResource)child).GroupName);
+
     private IEnumerable<IResource> TopicsOf(IResource child) => child is RocketMQConsumerGroupResource group
-        ? cluster.Declared.OfType<RocketMQTopicResource>().Where(t => group.Declaration.Subscriptions.Any(one => one.Topic == t.TopicName))
+        ? Topics.Where(topic => group.Declaration.Subscriptions.Any(one => one.Topic == topic.TopicName))
         : [];
 
-    /// <summary>The masters that must have the child. An existing cluster may keep a topic on some of its brokers only.</summary>
-    private List<LiveMaster> Concerned(IResource child, List<LiveMaster> masters)
+    /// <summary>The results of the masters that must have the child. An existing cluster may keep a topic on some brokers only.</summary>
+    private IEnumerable<Result> ProblemsOf(IResource child, List<LiveMaster> masters)
     {
-        if (cluster.Existing is null) return masters;
-        var holders = masters.FindAll(master => TopicsOf(child).Prepend(child).Any(one => _held.GetValueOrDefault((one, master))));
-        return holders.Count > 0 ? holders : masters;
+        var holders = masters.FindAll(
+            master => IsExisting && TopicsOf(child).Prepend(child).Any(one => _results.GetValueOrDefault((one, master))?.IsHeld == true));
+        return (holders.Count > 0 ? holders : masters)
+            .Select(master => _results.GetValueOrDefault((child, master)) ?? new($"{Title(child)} is not on {master.Node} yet"))
+            .Where(static result => result.Problem is not null);
     }
 
-    private async Task SyncAsync(OperationContext call, LiveMaster master)
+    private async Task PassAsync(OperationContext call, Pace pace)
     {
-        MasterTables? tables = null;
-        foreach (var child in cluster.Declared)
+        var masters = readiness.Masters.ToList();
+        foreach (var gone in _results.Keys.Where(key => !masters.Contains(key.Master))) _results.TryRemove(gone, out _);
+        foreach (var gone in _runs.Keys.Except(masters).ToList()) _runs.Remove(gone);
+        _routes.Clear();
+        foreach (var master in masters)
         {
+            var run = _runs[master] = _runs.GetValueOrDefault(master) ?? new();
             try
             {
-                tables ??= await MasterTables.ReadAsync(call, master.Address).ConfigureAwait(false);
-                if (cluster.Existing is null && await ApplyAsync(call, master, child, tables).ConfigureAwait(false))
-                    tables = await MasterTables.ReadAsync(call, master.Address).ConfigureAwait(false);
-                var problem = await CheckAsync(call, master, child, tables).ConfigureAwait(false);
-                _results[(child, master)] = problem is null ? null : $"{Title(child)} {problem}";
+                await SyncAsync(call, master, run, pace).ConfigureAwait(false);
             }
             catch (Exception e) when (!call.Token.IsCancellationRequested)
             {
                 // What was confirmed stays: the cluster's own health reports a master that doesn't answer.
-                if (_results.GetValueOrDefault((child, master), "") is not null)
-                    _results[(child, master)] = $"{Title(child)} on {master.Node}: {e.Message}";
-                if (e is TimeoutException or IOException) return;
+                foreach (var child in cluster.Declared.Where(one => _results.GetValueOrDefault((one, master)) is not { Problem: null }))
+                    _results[(child, master)] = new($"{Title(child)} on {master.Node}: {e.Message}") { IsLasting = IsExisting };
+                if (!IsExisting) run.ReadAt = null;
             }
         }
+
+        if (masters.Count > 0) Tell(masters);
+        await IClusterDisplay.Of(cluster).ShowAsync(null, call.Token).ConfigureAwait(false);
+    }
+
+    private async Task SyncAsync(OperationContext call, LiveMaster master, MasterRun run, Pace pace)
+    {
+        var routes = await RoutesAsync(call, master).ConfigureAwait(false);
+        var hasProblem = cluster.Declared.Any(child => ProblemsOf(child, [.. readiness.Masters]).Any());
+        var age = run.Failures.Values.Any(static one => !one.IsLasting) ? pace.AfterProblem
+            : hasProblem ? TableAgeWithProblem
+            : pace.TableAge;
+        if (run.ReadAt is not { } readAt || Stopwatch.GetElapsedTime(readAt) >= age || !routes.SequenceEqual(run.Routes))
+        {
+            // A read that fails counts too, so that an existing master is not asked again in each pass.
+            (run.ReadAt, run.Routes) = (Stopwatch.GetTimestamp(), routes);
+            await ReadAsync(call, master, run).ConfigureAwait(false);
+            if (!IsExisting && await ApplyAsync(call, run).ConfigureAwait(false))
+            {
+                await ReadAsync(call, master, run).ConfigureAwait(false);
+                _routes.Clear();
+                run.Routes = routes = await RoutesAsync(call, master).ConfigureAwait(false);
+            }
+        }
+
+        if (run.Read is not { } read) return;
+        foreach (var child in cluster.Declared) _results[(child, master)] = Check(child, master, run, read, routes);
+    }
+
+    private async Task ReadAsync(OperationContext call, LiveMaster master, MasterRun run)
+    {
+        var broker = new BrokerEndpoint("", master.Group, 0, master.Address);
+        var reading = run.Read is { } known
+            ? DeclaredMaster.ReadAsync(call, broker, known.Abilities)
+            : DeclaredMaster.ReadAsync(call, broker, Topics.Select(static topic => topic.Declaration));
+        run.Read = await reading.ConfigureAwait(false);
     }
 
     /// <summary>An administrator's change stays until the master's next start.</summary>
-    /// <returns>Whether it has changed the master.</returns>
-    private async Task<bool> ApplyAsync(OperationContext call, LiveMaster master, IResource child, MasterTables tables)
+    /// <returns>Whether it has sent a change.</returns>
+    private async Task<bool> ApplyAsync(OperationContext call, MasterRun run)
     {
-        var isNew = !_applied.Contains((child, master));
-        var change = child switch
+        var (master, hasSent) = (run.Read!, false);
+        var due = cluster.Declared.Where(child => !run.Applied.Contains(child) || !Has(master, child)).ToArray();
+        // After a failure each child goes alone, so that one that the broker refuses doesn't hold back the others.
+        var batches = run.Failures.Count > 0 ? due.Chunk(1) : [due];
+        run.Failures.Clear();
+        foreach (var batch in batches)
         {
-            RocketMQTopicResource topic when tables.Topics.GetValueOrDefault(topic.TopicName) is var existing && (isNew || existing is null)
-                && topic.Declaration.ChangeOf(existing) is { } config => call.Admin.CreateTopicAsync(master.Address, config, call.Token),
-            RocketMQConsumerGroupResource group when tables.Groups.GetValueOrDefault(group.GroupName) is var existing
-                && (isNew || existing is null) && group.Declaration.ChangeOf(existing) is { } config =>
-                MasterTables.WriteAsync(call, master.Address, config),
-            _ => null,
-        };
-        if (change is not null) await change.ConfigureAwait(false);
-        _applied.Add((child, master));
-        return change is not null;
-    }
+            var changes = new DeclarationChanges(call, [master]);
+            foreach (var child in batch)
+            {
+                var problem = child is RocketMQTopicResource topic
+                    ? changes.Add(topic.Declaration, master).Problem
+                    : changes.Add(((RocketMQConsumerGroupResource)child).Declaration, master).Problem;
+                if (problem is not null) run.Failures[child] = new(problem.Message) { IsLasting = true };
+            }
 
-    private async Task<string?> CheckAsync(OperationContext call, LiveMaster master, IResource child, MasterTables tables)
-    {
-        var missing = $"is missing on {master.Node}" + (cluster.Existing is null ? "" : ", and the AppHost creates nothing there");
-        var topic = child as RocketMQTopicResource;
-        var config = topic is null ? null : tables.Topics.GetValueOrDefault(topic.TopicName);
-        var isHeld = config is not null || (child is RocketMQConsumerGroupResource group && tables.Groups.ContainsKey(group.GroupName));
-        if (cluster.Existing is not null) _held[(child, master)] = isHeld;
-        if (topic is null || config is null) return isHeld ? null : missing;
-        if (cluster.Existing is not null) return topic.Declaration.DifferenceOf(config) is { } other ? $"{other} on {master.Node}" : null;
-        foreach (var nameServer in readiness.NameServers)
-        {
-            if (!IsIn(await call.Admin.GetRouteAsync(nameServer, topic.TopicName, call.Token).ConfigureAwait(false)))
-                return $"has no route to {master.Node} yet";
+            try
+            {
+                hasSent |= !changes.IsEmpty;
+                await changes.ApplyAsync().ConfigureAwait(false);
+                run.Applied.UnionWith(batch.Except(run.Failures.Keys));
+            }
+            catch (RocketMQPartialChangeException e) when (e.Failed[0].Reason is RocketMQResponseException or OperationException)
+            {
+                foreach (var child in batch) run.Failures.TryAdd(child, new(e.Failed[0].Reason.Message));
+            }
         }
 
-        return null;
+        return hasSent;
+    }
 
-        bool IsIn(TopicRouteData? route) =>
-            route?.QueueDatas.Any(queues => queues.BrokerName == master.Group && queues.WriteQueueNums == config.WriteQueueNums) == true;
+    private Result Check(IResource child, LiveMaster master, MasterRun run, DeclaredMaster read, List<Route> routes)
+    {
+        var (topic, isHeld) = (child as RocketMQTopicResource, Has(read, child));
+        var whyNot = topic is null
+            ? read.Abilities.WhyNot(((RocketMQConsumerGroupResource)child).Declaration)
+            : read.Abilities.WhyNot(topic.Declaration);
+        if (whyNot is not null) return new(whyNot) { IsHeld = isHeld, IsLasting = true };
+        if (run.Failures.TryGetValue(child, out var failure))
+            return failure with { Problem = $"{Title(child)} on {master.Node}: {failure.Problem}" };
+        var config = topic is null ? null : read.Tables.Topics.GetValueOrDefault(topic.TopicName);
+        var problem = !isHeld ? $"is missing on {master.Node}" + (IsExisting ? ", and the AppHost creates nothing there" : "")
+            : topic is null || config is null ? null
+            : IsExisting ? topic.Declaration.DifferenceOf(config) is { } other ? $"{other} on {master.Node}" : null
+            : routes.Exists(one => one.Topic == topic.TopicName && one.WriteQueues != config.WriteQueueNums)
+                ? $"has no route to {master.Node} yet"
+                : null;
+        return new(problem is null ? null : $"{Title(child)} {problem}") { IsHeld = isHeld, IsLasting = IsExisting };
+    }
+
+    /// <summary>Each name server of the AppHost must have a route. Of an existing cluster, the first one that answers counts.</summary>
+    private async Task<List<Route>> RoutesAsync(OperationContext call, LiveMaster master)
+    {
+        var routes = new List<Route>();
+        foreach (var topic in Topics.Select(static one => one.TopicName))
+        {
+            foreach (var nameServer in IsExisting ? [null] : readiness.NameServers.ToList<string?>())
+            {
+                if (!_routes.TryGetValue((topic, nameServer), out var route))
+                {
+                    var asking = nameServer is null
+                        ? call.Admin.GetRouteAsync(topic, call.Token)
+                        : call.Admin.GetRouteAsync(nameServer, topic, call.Token);
+                    route = _routes[(topic, nameServer)] = await asking.ConfigureAwait(false);
+                }
+
+                routes.Add(new(topic, route?.QueueDatas.FirstOrDefault(one => one.BrokerName == master.Group)?.WriteQueueNums));
+            }
+        }
+
+        return routes;
+    }
+
+    /// <summary>Names each problem that no further pass removes, once, because services wait for its topic or group.</summary>
+    private void Tell(List<LiveMaster> masters)
+    {
+        var problems = cluster.Declared.Select(child => (child.Name, Results: ProblemsOf(child, masters).ToList())).ToList();
+        List<string> lines =
+        [
+            .. from child in problems
+               let lasting = child.Results.Where(static one => one.IsLasting).Select(static one => one.Problem).Distinct().ToList()
+               where lasting.Count > 0
+               select $"{child.Name} is not ready, so services that wait for it don't start: {string.Join("; ", lasting)}. "
+                   + "Change the declaration or the cluster",
+        ];
+        foreach (var line in lines.Except(_told)) cluster.Notices.Warn(line);
+        var isReady = IsExisting && readiness.IsReady && problems.TrueForAll(static child => child.Results.Count == 0);
+        if (isReady && !_isAnnounced) cluster.Notices.Say($"{cluster.Name} is ready: the existing cluster has all that is declared");
+        (_told, _isAnnounced) = (lines, isReady || (_isAnnounced && lines.Count == 0));
+    }
+
+    /// <param name="AfterProblem">The pause between passes while a child has a problem.</param>
+    /// <param name="TableAge">How long the tables of a master count while nothing is wrong and no route changes.</param>
+    private sealed record Pace(TimeSpan AfterProblem, TimeSpan Usual, TimeSpan TableAge);
+
+    /// <param name="WriteQueues">Null: the name server has no route to the master.</param>
+    private sealed record Route(string Topic, int? WriteQueues);
+
+    /// <param name="Problem">Null: the child is in place.</param>
+    private sealed record Result(string? Problem)
+    {
+        public bool IsHeld { get; init; }
+
+        /// <summary>Whether only a user can remove the problem.</summary>
+        public bool IsLasting { get; init; }
+    }
+
+    /// <summary>What is known of one master since its start or its election.</summary>
+    private sealed class MasterRun
+    {
+        public DeclaredMaster? Read { get; set; }
+
+        /// <summary>Null: the next pass reads the tables.</summary>
+        public long? ReadAt { get; set; }
+
+        /// <summary>The routes to the master when its tables were read.</summary>
+        public List<Route> Routes { get; set; } = [];
+
+        public HashSet<IResource> Applied { get; } = [];
+
+        /// <summary>The children that the last changes didn't bring into place.</summary>
+        public Dictionary<IResource, Result> Failures { get; } = [];
     }
 }

@@ -1,13 +1,13 @@
 using System.CommandLine;
 using System.Diagnostics;
 using RocketAspire.Client;
+using RocketAspire.Hosting.Declarations;
 using RocketAspire.Hosting.Settings;
 using RocketAspire.Hosting.Topology;
 using RocketAspire.Local;
 using RocketAspire.Remoting;
 using RocketAspire.Store;
 using RocketAspire.Tool.Connections;
-using RocketAspire.Tool.Declarations;
 using RocketAspire.Tool.Local;
 using RocketAspire.Tool.Operations;
 using RocketAspire.Tool.Output;
@@ -48,12 +48,12 @@ internal sealed class UpCommand
         try
         {
             await using var cluster =
-                new InProcessCluster(LocalPlan.Place(settings, folder.Path, out var offset), new() { Logs = _ => warnings });
+                new InProcessCluster(LocalPlan.Place(settings, topics, folder.Path, out var offset), new() { Logs = _ => warnings });
             foreach (var dropped in cluster.DroppedChanges) await _host.Errors.WriteLineAsync(dropped).ConfigureAwait(false);
             await cluster.StartAsync(Timeout.InfiniteTimeSpan, cancellationToken).ConfigureAwait(false);
             await using var proxy = await LocalProxy.StartAsync(cluster, warnings, _host.Errors, cancellationToken).ConfigureAwait(false);
             var options = LocalPlan.ClientOf(cluster);
-            if (topics is not null) await LoadAsync(options, topics, cancellationToken).ConfigureAwait(false);
+            if (topics is not null) await LoadAsync(options, cluster.Topology, topics, cancellationToken).ConfigureAwait(false);
             warnings.Started(isReady: true);
             _host.ClusterStarted?.Invoke(cluster);
             await using var console = settings.Console ? StartConsole(options, folder, offset) : null;
@@ -100,12 +100,15 @@ internal sealed class UpCommand
         return first;
     }
 
-    private async Task LoadAsync(RocketMQClientOptions options, DeclarationSet topics, CancellationToken cancellationToken)
+    /// <summary>Each master gets each topic, because the file names the brokers of another cluster.</summary>
+    private async Task LoadAsync(
+        RocketMQClientOptions options, ClusterTopology topology, DeclarationSet file, CancellationToken cancellationToken)
     {
         await using var session = new ClusterSession(options) { Name = LocalPlan.ClusterName };
         session.NoteFound += text => _host.Errors.WriteLine("--topics: " + text);
         var call = new OperationCall(session, new(new Dictionary<string, IReadOnlyList<string>>()), _host, cancellationToken);
-        await DeclarationOperations.LoadAsync(call, topics).ConfigureAwait(false);
+        if (file.Accounts is [_, ..]) call.Note("a local cluster leaves out the accounts of the file");
+        await DeclarationChanges.ApplyAsync(call.Connection, topology.Abilities, file, call.Note, cancellationToken).ConfigureAwait(false);
     }
 
     /// <summary>Null when the console can't start. The cluster runs without it then, and a line says why.</summary>

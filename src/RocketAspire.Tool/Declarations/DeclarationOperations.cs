@@ -1,5 +1,4 @@
 using System.Runtime.ExceptionServices;
-using RocketAspire.Hosting.Publishing;
 using RocketAspire.Hosting.Settings;
 using RocketAspire.Hosting.Topology;
 using RocketAspire.Tool.Operations;
@@ -37,27 +36,16 @@ internal static class DeclarationOperations
         },
     ];
 
-    /// <summary>Gives a local cluster the topics and groups of a file. Its brokers have other names, and it has no accounts.</summary>
-    public static async Task LoadAsync(OperationCall call, DeclarationSet file)
-    {
-        if (file.Accounts is [_, ..]) call.Note("a local cluster leaves out the accounts of the file");
-        var drift = await CompareAsync(
-            call, new([.. file.Topics?.Select(static one => one with { Brokers = [] }) ?? []], file.Groups, null), mayShrink: true)
-                .ConfigureAwait(false);
-        if (drift.Obstacles is [var first, ..]) ExceptionDispatchInfo.Throw(first);
-        foreach (var step in drift.Steps) await step().ConfigureAwait(false);
-    }
-
     private static async Task<IAnswer> ExportAsync(OperationCall call)
     {
         call.Host!.Output.Write(call.Get(Schema) ? TopicsFile.Schema
-            : DeclarationsFile.Of(await DescribeAsync(call).ConfigureAwait(false)));
+            : TopicsFile.Write(await DescribeAsync(call).ConfigureAwait(false)));
         return new WrittenAnswer();
     }
 
     private static async Task<DeclarationSet> DescribeAsync(OperationCall call)
     {
-        var live = await LiveTables.ReadAsync(call).ConfigureAwait(false);
+        var live = await LiveTables.ReadAsync(call, []).ConfigureAwait(false);
         var accounts = call.Get(WithoutAccounts) ? null : await LiveAccounts.ReadAsync(call).ConfigureAwait(false);
         if (accounts is { Version: > 0, Nodes: [] }) call.Note("these brokers list no accounts, so the file has none");
         return new([.. live.TopicNames.Select(name => live.DescribeTopic(name, call.Note))],
@@ -66,7 +54,7 @@ internal static class DeclarationOperations
 
     private static async Task<IAnswer> DiffAsync(OperationCall call)
     {
-        var drift = await CompareAsync(call, Read(call), call.Get(Shrink)).ConfigureAwait(false);
+        var drift = await CompareAsync(call, Read(call)).ConfigureAwait(false);
         foreach (var obstacle in drift.Obstacles) call.Note("apply would refuse: " + obstacle.Message);
         if (drift.Count > 0 || drift.Obstacles.Count > 0) call.Session.ExitCode = ToolExit.Failed;
         return Answer(drift, "differ from the file").With("cluster", call.Session.Name);
@@ -74,7 +62,7 @@ internal static class DeclarationOperations
 
     private static async Task<Proposal> ApplyAsync(OperationCall call)
     {
-        var drift = await CompareAsync(call, Read(call), call.Get(Shrink)).ConfigureAwait(false);
+        var drift = await CompareAsync(call, Read(call)).ConfigureAwait(false);
         if (drift.Obstacles is [var first, ..]) ExceptionDispatchInfo.Throw(first);
         return new(() => Task.FromResult<IAnswer>(Answer(drift, "would change")), async () =>
         {
@@ -104,12 +92,11 @@ internal static class DeclarationOperations
         return call.Get(WithoutAccounts) ? file with { Accounts = null } : file;
     }
 
-    private static async Task<Drift> CompareAsync(OperationCall call, DeclarationSet file, bool mayShrink)
+    private static async Task<Drift> CompareAsync(OperationCall call, DeclarationSet file)
     {
         var drift = new Drift();
-        var tables = new TableDrift(call, await LiveTables.ReadAsync(call).ConfigureAwait(false), drift, mayShrink, call.Get(Prune));
-        if (file.Topics is { } topics) await tables.AddTopicsAsync(topics).ConfigureAwait(false);
-        if (file.Groups is { } groups) await tables.AddGroupsAsync(groups).ConfigureAwait(false);
+        var tables = await LiveTables.ReadAsync(call, file.Topics ?? []).ConfigureAwait(false);
+        await new TableDrift(call, tables, drift, call.Get(Shrink), call.Get(Prune)).AddAsync(file).ConfigureAwait(false);
         if (file.Accounts is not { } accounts) return drift;
         var live = await LiveAccounts.ReadAsync(call).ConfigureAwait(false);
         await new AccountDrift(call, live, drift, call.Get(Prune)).AddAsync(accounts).ConfigureAwait(false);

@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using RocketAspire.Client;
+using RocketAspire.Hosting.Declarations;
 using RocketAspire.Hosting.Topology;
 using RocketAspire.Operations;
 using RocketAspire.Protocol.Bodies;
@@ -8,7 +9,7 @@ using RocketAspire.Protocol.Messages;
 namespace RocketAspire.Tool.Declarations;
 
 /// <summary>The applications' topics and groups on each master of a cluster.</summary>
-internal sealed record LiveTables(IReadOnlyList<(BrokerRelease Release, MasterTables Tables)> Masters)
+internal sealed record LiveTables(IReadOnlyList<DeclaredMaster> Masters)
 {
     /// <summary>Apache's proxies and clients create these for themselves.</summary>
     private static readonly string[] OfApache =
@@ -18,7 +19,7 @@ internal sealed record LiveTables(IReadOnlyList<(BrokerRelease Release, MasterTa
     public IEnumerable<string> TopicNames => Masters.SelectMany(static one => one.Tables.Topics.Values)
         .Where(static one => TopicSummary.KindOf(one) is not (TopicKind.System or TopicKind.Retry or TopicKind.DeadLetter))
         .Select(static one => one.TopicName).Where(static name => !name.StartsWith("RMQ_SYS_", StringComparison.Ordinal))
-        .Except(Masters.SelectMany(static one => Lookup.OwnTopics(one.Release.Broker.Cluster, one.Release.Broker.BrokerName)))
+        .Except(Masters.SelectMany(static one => Lookup.OwnTopics(one.Broker.Cluster, one.Broker.BrokerName)))
         .Except(OfApache).Order(StringComparer.Ordinal);
 
     public IEnumerable<string> Groups => Masters.SelectMany(static one => one.Tables.Groups.Keys)
@@ -29,10 +30,9 @@ internal sealed record LiveTables(IReadOnlyList<(BrokerRelease Release, MasterTa
     private bool Is50 => Masters.All(static one => one.Release.Is50);
 
     /// <summary>Each master must answer, because a missing one would look like drift or hide it.</summary>
-    public static async Task<LiveTables> ReadAsync(OperationContext call) => new(await Task.WhenAll(
-        (await Lookup.AllMastersAsync(call, []).ConfigureAwait(false)).Select(async master => (
-            await BrokerRelease.OfAsync(call, master).ConfigureAwait(false),
-            await MasterTables.ReadAsync(call, master.Address).ConfigureAwait(false)))).ConfigureAwait(false));
+    public static async Task<LiveTables> ReadAsync(OperationContext call, IReadOnlyList<DeclaredTopic> declared) => new(await Task.WhenAll(
+        (await Lookup.AllMastersAsync(call, []).ConfigureAwait(false)).Select(master => DeclaredMaster.ReadAsync(call, master, declared)))
+        .ConfigureAwait(false));
 
     /// <summary>Leaves out a setting on which the brokers disagree, so that applying the result changes nothing.</summary>
     public DeclaredTopic DescribeTopic(string name, Action<string> note)
@@ -51,7 +51,7 @@ internal sealed record LiveTables(IReadOnlyList<(BrokerRelease Release, MasterTa
             Queues = queues is >= 1 and <= DeclaredTopic.MaxQueues ? queues : null,
             Kind = isMixed || (kind == TopicKind.Normal && !Is50) ? null : kind,
             Permission = Agreed(configs.Select(static one => one.Perm & PermName.ReadWrite), "permission"),
-            Brokers = holders.Count == Masters.Count ? [] : holders.ConvertAll(static one => one.Release.Broker.BrokerName),
+            Brokers = holders.Count == Masters.Count ? [] : holders.ConvertAll(static one => one.Broker.BrokerName),
             Attributes = isMixed ? attributes : attributes.Remove(TopicAttributes.MessageType),
         };
 

@@ -22,9 +22,14 @@ internal static class LocalPlan
 
     /// <summary>Places the cluster at its usual ports, or at free ones when the user leaves the choice.</summary>
     /// <exception cref="RocketMQSettingException">The ports are taken, or the plan can't work.</exception>
-    public static PlacedCluster Place(RocketMQSettings settings, string folder, out int portOffset)
+    public static PlacedCluster Place(RocketMQSettings settings, DeclarationSet? declared, string folder, out int portOffset)
     {
-        var plan = Of(settings, DefaultTopology) with { IsDataTemporary = settings.DataPath is null };
+        var plan = Of(settings, DefaultTopology) with
+        {
+            IsDataTemporary = settings.DataPath is null,
+            Topics = [.. declared?.Topics ?? []],
+            ConsumerGroups = [.. declared?.Groups ?? []],
+        };
         var bind = Placement(0).BindAddress ?? "0.0.0.0";
         if (settings.PortOffset is not { } offset)
         {

@@ -19,20 +19,21 @@ public sealed class DeclaredTopicTests
     [InlineData(TopicKind.Normal)]
     public void A_normal_topic_gets_no_attribute_that_a_slave_may_fail_to_copy(TopicKind? kind)
     {
-        var topic = new DeclaredTopic("Orders") { Kind = kind }.ChangeOf(null)!;
+        var topic = new DeclaredTopic("Orders") { Kind = kind }.On(null, BrokerAbilities.OfEngine);
         Assert.Equal((4, 4, null), (topic.ReadQueueNums, topic.WriteQueueNums, topic.Attributes));
     }
 
     [Fact]
-    public void What_is_not_declared_stays_as_it_is() => Assert.Null(new DeclaredTopic("Orders").ChangeOf(Existing));
+    public void What_is_not_declared_stays_as_it_is() =>
+        Assert.Equal(Existing, new DeclaredTopic("Orders").On(Existing, BrokerAbilities.OfEngine));
 
     [Fact]
-    public void Fewer_queues_hide_no_message_and_repeat_no_attribute()
+    public void Fewer_queues_hide_no_message()
     {
         var declared = new DeclaredTopic("Orders") { Queues = 2, Kind = TopicKind.Fifo };
-        var topic = declared.ChangeOf(Existing)!;
-        Assert.Equal((8, 2, null), (topic.ReadQueueNums, topic.WriteQueueNums, topic.Attributes));
-        Assert.Null(declared.ChangeOf(topic with { Attributes = Existing.Attributes }));
+        var topic = declared.On(Existing, BrokerAbilities.OfEngine);
+        Assert.Equal(Existing with { WriteQueueNums = 2 }, topic);
+        Assert.Equal(topic, declared.On(topic, BrokerAbilities.OfEngine));
     }
 
     [Fact]

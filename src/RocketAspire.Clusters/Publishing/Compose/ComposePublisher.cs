@@ -2,7 +2,7 @@ using System.Globalization;
 using RocketAspire.Hosting.Engines;
 using RocketAspire.Hosting.Publishing.Containers;
 using RocketAspire.Hosting.Topology;
-using static RocketAspire.Hosting.Publishing.Containers.Yaml;
+using static RocketAspire.Hosting.Settings.Yaml;
 
 namespace RocketAspire.Hosting.Publishing.Compose;
 

@@ -1,7 +1,7 @@
 using RocketAspire.Hosting.Publishing.Containers;
 using RocketAspire.Hosting.Settings;
 using RocketAspire.Hosting.Topology;
-using static RocketAspire.Hosting.Publishing.Containers.Yaml;
+using static RocketAspire.Hosting.Settings.Yaml;
 using static RocketAspire.Hosting.Publishing.Kubernetes.PodParts;
 
 namespace RocketAspire.Hosting.Publishing.Kubernetes;

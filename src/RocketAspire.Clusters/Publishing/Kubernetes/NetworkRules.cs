@@ -1,4 +1,4 @@
-using static RocketAspire.Hosting.Publishing.Containers.Yaml;
+using static RocketAspire.Hosting.Settings.Yaml;
 using static RocketAspire.Hosting.Publishing.Kubernetes.PodParts;
 
 namespace RocketAspire.Hosting.Publishing.Kubernetes;

@@ -1,6 +1,6 @@
 using RocketAspire.Hosting.Engines;
 using RocketAspire.Hosting.Publishing.Containers;
-using static RocketAspire.Hosting.Publishing.Containers.Yaml;
+using static RocketAspire.Hosting.Settings.Yaml;
 
 namespace RocketAspire.Hosting.Publishing.Kubernetes;
 

@@ -1,7 +1,7 @@
 using System.Security.Cryptography;
 using System.Text;
 using RocketAspire.Hosting.Publishing.Containers;
-using static RocketAspire.Hosting.Publishing.Containers.Yaml;
+using static RocketAspire.Hosting.Settings.Yaml;
 using static RocketAspire.Hosting.Publishing.Kubernetes.PodParts;
 
 namespace RocketAspire.Hosting.Publishing.Kubernetes;

@@ -106,33 +106,35 @@ is_stored() {
   grep -qF "\"$1\"" "$work/stored"
 }
 
-# topic NAME QUEUES KIND: an empty value keeps that of an existing topic.
+# topic NAME QUEUES NEW_QUEUES PERMISSION NEW_ATTRIBUTES ATTRIBUTES: without QUEUES an existing topic keeps its own.
+# Brokers refuse some attributes for an existing topic, also with the value that it has.
 topic() {
-  reads='' writes=$2 kind=$3 end=$(($(date +%s) + ${SETUP_SECONDS:-600}))
+  reads='' writes=$3 attributes=$5 end=$(($(date +%s) + ${SETUP_SECONDS:-600}))
   # A name server that has just started has no routes yet, so only the masters can tell that a topic is new.
   while [ -z "$reads" ] && is_stored "$1"; do
     [ "$(date +%s)" -lt "$end" ] || fail "the route of topic $1 can't be read"
     show topicRoute -t "$1"
-    reads=$(largest readQueueNums) writes=${2:-$(largest writeQueueNums)}
+    reads=$(largest readQueueNums) writes=${2:-$(largest writeQueueNums)} attributes=$6
     [ -n "$reads" ] || sleep 2
   done
-  writes=${writes:-4}
   # Consumers must still read the queues that producers no longer use.
   [ "${reads:-0}" -ge "$writes" ] || reads=$writes
-  [ -n "$is_5" ] || kind=
+  # The installed release may differ from the one that this script was written for.
+  [ -n "$is_5" ] || attributes=
   # A slave of these releases loses its topics when its master has one with an attribute.
-  if [ -n "$kind" ] && [ -n "$copies" ] && ls "$ROCKETMQ_HOME"/lib/rocketmq-common-5.3.[23].jar >/dev/null 2>&1; then
-    [ "$kind" = NORMAL ] || echo "this release can't copy the kind $kind, so $1 has none; proxies need enableTopicMessageTypeCheck=false"
-    kind=
+  if [ -n "$attributes" ] && [ -n "$copies" ] && ls "$ROCKETMQ_HOME"/lib/rocketmq-common-5.3.[23].jar >/dev/null 2>&1; then
+    [ "$attributes" = +message.type=NORMAL ] ||
+      echo "this release can't copy $attributes, so $1 lacks it; proxies need enableTopicMessageTypeCheck=false"
+    attributes=
   fi
-  admin "$masters" updateTopic -c "$cluster" -t "$1" -r "$reads" -w "$writes" ${kind:+-a "+message.type=$kind"} ||
+  admin "$masters" updateTopic -c "$cluster" -t "$1" -r "$reads" -w "$writes" -p "$4" ${attributes:+-a "$attributes"} ||
     fail "topic $1 is not on all masters"
   echo "topic $1"
 }
 
-# group NAME ORDERED RETRIES
+# group NAME ORDERED RETRIES CONSUMES ATTRIBUTES
 group() {
-  admin "$masters" updateSubGroup -c "$cluster" -g "$1" -m true -d true ${is_5:+-o "$2"} ${3:+-r "$3"} ||
+  admin "$masters" updateSubGroup -c "$cluster" -g "$1" -m true -d true ${is_5:+-o "$2"} -r "$3" -s "$4" ${5:+--attributes "$5"} ||
     fail "group $1 is not on all masters"
   echo "group $1"
 }

@@ -1,0 +1,50 @@
+using RocketAspire.Client;
+using RocketAspire.Hosting.Topology;
+using RocketAspire.Operations;
+using RocketAspire.Protocol.Config;
+
+namespace RocketAspire.Hosting.Declarations;
+
+/// <summary>A running master that gets declarations: what it can do, and the topics and groups that it has.</summary>
+internal sealed record DeclaredMaster(BrokerEndpoint Broker, BrokerAbilities Abilities, MasterTables Tables)
+{
+    public BrokerRelease Release => new(Broker, Abilities.Release);
+
+    /// <param name="topics">The declared topics. Without a kind or an attribute among them, the release alone decides.</param>
+    public static async Task<DeclaredMaster> ReadAsync(OperationContext call, BrokerEndpoint broker, IEnumerable<DeclaredTopic> topics)
+    {
+        var release = await BrokerRelease.OfAsync(call, broker).ConfigureAwait(false);
+        var abilities = new BrokerAbilities($"the release of {broker.BrokerName}", release.Least);
+        if (release.Is50 && topics.Any(static one => one.Kind is not (null or TopicKind.Normal) || !one.Attributes.IsEmpty))
+            abilities = await WithDefectsAsync(call, broker, abilities).ConfigureAwait(false);
+        return await ReadAsync(call, broker, abilities).ConfigureAwait(false);
+    }
+
+    public static async Task<DeclaredMaster> ReadAsync(OperationContext call, BrokerEndpoint broker, BrokerAbilities abilities) =>
+        new(broker, abilities, await MasterTables.ReadAsync(call, broker.Address).ConfigureAwait(false));
+
+    private static async Task<BrokerAbilities> WithDefectsAsync(OperationContext call, BrokerEndpoint broker, BrokerAbilities abilities)
+    {
+        try
+        {
+            var runtime = await call.Admin.Brokers.GetRuntimeInfoAsync(broker.Address, call.Token).ConfigureAwait(false);
+            if (runtime.DeclaresCapabilities) return abilities;
+            var settings = await call.Admin.Brokers.GetConfigAsync(broker.Address, call.Token).ConfigureAwait(false);
+            var nodes = await call.Admin.Brokers.ListAsync(call.Token).ConfigureAwait(false);
+            var isDLedger = settings.GetValueOrDefault(BrokerConf.EnableDLegerCommitLog.Name) == "true";
+            // The settings also tell of a slave that is down.
+            var hasCopies = isDLedger || settings.GetValueOrDefault(BrokerConf.TotalReplicas.Name) is not (null or "1")
+                || nodes.Any(node => node.BrokerName == broker.BrokerName && !node.IsMaster);
+            return abilities with
+            {
+                HasApacheDLedger = isDLedger,
+                FailsToCopyAttributes = hasCopies && runtime.Release?.FailsToCopyKinds == true,
+            };
+        }
+        catch (RocketMQResponseException e) when (e.Code == Protocol.Remoting.ResponseCode.NoPermission)
+        {
+            call.Note($"the account may not read the settings of {broker.BrokerName}, so only its release is checked");
+            return abilities;
+        }
+    }
+}

@@ -1,0 +1,96 @@
+using RocketAspire.Client;
+using RocketAspire.Operations;
+using RocketAspire.Protocol.Bodies;
+using RocketAspire.Protocol.Config;
+
+namespace RocketAspire.Hosting.Topology;
+
+/// <summary>
+/// Decides whether a kind of topic and a mode of a group work on brokers of one release and topology. The plan asks before a node starts or
+/// a file is written, and a running cluster is asked before it gets a declaration.
+/// </summary>
+/// <param name="Name">The subject of a refusal, such as "RocketMQ 4.9.8".</param>
+/// <param name="Release">The least release that the brokers have.</param>
+internal sealed record BrokerAbilities(string Name, ApacheRelease Release)
+{
+    public static BrokerAbilities OfEngine { get; } = new("the embedded engine", ApacheRelease.OfEngine);
+
+    /// <summary>Whether the brokers write Apache's DLedger log, which fills no Lite topics (apache/rocketmq issue 10307).</summary>
+    public bool HasApacheDLedger { get; init; }
+
+    /// <summary>Whether there are slaves or followers with the defect of <see cref="ApacheRelease.FailsToCopyKinds"/>.</summary>
+    public bool FailsToCopyAttributes { get; init; }
+
+    /// <summary>Whether our nodes only imitate the release. They copy kinds, and their proxy checks them.</summary>
+    public bool IsImitated { get; init; }
+
+    /// <summary>Where brokers store no kind, a topic takes each kind of message, and a proxy must not check it.</summary>
+    public bool StoresKinds => Release.HasPop && (IsImitated || !FailsToCopyAttributes);
+
+    /// <summary>Each topic goes to all masters, so the weakest group decides. An image of an unknown release counts as recent.</summary>
+    public static BrokerAbilities Of(Placement placement, IReadOnlyList<BrokerNode> brokers)
+    {
+        if (placement is { HasOwnEngine: true, BehaveLike: null } && !brokers.Any(static one => ImitationOf(one) is not null))
+            return OfEngine;
+        var imitated = placement.BehaveLike ?? brokers.Select(ImitationOf).FirstOrDefault(static one => one is not null);
+        var release = imitated?.Release ?? placement.Release;
+        return new(release is null ? "Apache RocketMQ" : $"RocketMQ {release}", release ?? ApacheRelease.OfEngine)
+        {
+            HasApacheDLedger = brokers.Any(static one => one.IsDLedger),
+            FailsToCopyAttributes =
+                release?.FailsToCopyKinds == true && brokers.CountBy(static one => one.BrokerName).Any(static group => group.Value > 1),
+            IsImitated = imitated is not null,
+        };
+    }
+
+    /// <summary>One line for each declaration that can't work, with the reason and the alternative.</summary>
+    public IEnumerable<string> Problems(IEnumerable<DeclaredTopic> topics, IEnumerable<DeclaredGroup> groups) =>
+        topics.Select(WhyNot).Concat(groups.Select(WhyNot)).OfType<string>();
+
+    /// <returns>Null when the topic works.</returns>
+    public string? WhyNot(DeclaredTopic topic)
+    {
+        var type = topic.Type ?? topic.Attributes.GetValueOrDefault(TopicAttributes.MessageType);
+        var why = type switch
+        {
+            TopicAttributes.PriorityType => Lacks(
+                $"topics of the kind {TopicKind.Priority}", ApacheRelease.FirstWithPriorities, "give urgent messages a topic of their own"),
+            TopicAttributes.LiteType => Lacks(
+                $"topics of the kind {TopicKind.Lite}", ApacheRelease.FirstWithLiteTopics, "use a Fifo topic with sharding keys")
+                ?? (HasApacheDLedger
+                    ? $"with DLedger, {Name} acknowledges the messages of Lite topics and never delivers them; use masters with slaves, "
+                        + "or a Fifo topic with sharding keys"
+                    : null),
+            _ => null,
+        };
+        foreach (var (name, value) in topic.Attributes)
+        {
+            why ??= Lacks($"attribute {name}", TopicWrite.FirstReleaseWith(name, value), "leave it out")
+                ?? (FailsToCopyAttributes
+                    ? $"slaves and followers of {Name} lose their topics when one has the attribute {name}; use another release, or "
+                        + "leave it out"
+                    : null);
+        }
+
+        return why is null ? null : $"topic {topic.Name}: {why}";
+    }
+
+    /// <returns>Null when the group works.</returns>
+    public string? WhyNot(DeclaredGroup group)
+    {
+        var why = group.Pops == true ? Lacks("pop", ApacheRelease.FirstWithPop, "let the group consume by queues") : null;
+        foreach (var name in group.Attributes.Keys) why ??= Lacks($"attribute {name}", GroupWrite.FirstReleaseWith(name), "leave it out");
+        return why is null ? null : $"group {group.Name}: {why}";
+    }
+
+    /// <summary>Why brokers that work with the topic don't get its kind; null when they do.</summary>
+    public string? WhyWithoutKind(DeclaredTopic topic) =>
+        StoresKinds || topic.Kind is null or TopicKind.Normal || WhyNot(topic) is not null ? null
+        : Release.HasPop ? $"slaves of {Name} can't copy a kind, so topics get none; a proxy needs enableTopicMessageTypeCheck=false"
+        : $"{Name} stores no kind; its topics take each kind";
+
+    private static ImitatedRelease? ImitationOf(BrokerNode broker) => broker.Settings.Get(BrokerConf.BehaveLike);
+
+    private string? Lacks(string what, ApacheRelease first, string alternative) =>
+        Release < first ? $"{Name} has no {what}; use RocketMQ {first.Major}.{first.Minor} or later, or {alternative}" : null;
+}
