@@ -1,4 +1,5 @@
 using System.Diagnostics.CodeAnalysis;
+using RocketAspire.Remoting.Tls;
 
 namespace RocketAspire.Client;
 
@@ -20,8 +21,12 @@ internal static class ConnectionKeys
     public const string MaxRetries = "MaxRetries";
     public const string AccessKey = "AccessKey";
     public const string SecretKey = "SecretKey";
+    public const string UseTls = "UseTls";
+    public const string TlsTrustCertPath = "TlsTrustCertPath";
+    public const string TlsTrustAny = "TlsTrustAny";
 
-    private static readonly string[] All = [NameServers, Topic, Group, Subscriptions, Ordered, Pop, MaxRetries, AccessKey, SecretKey];
+    private static readonly string[] All =
+        [NameServers, Topic, Group, Subscriptions, Ordered, Pop, MaxRetries, AccessKey, SecretKey, UseTls, TlsTrustCertPath, TlsTrustAny];
 
     /// <summary>Whether the text begins with a key. No list of addresses does.</summary>
     public static bool AreIn([NotNullWhen(true)] string? text) =>
@@ -51,8 +56,28 @@ internal static class ConnectionKeys
             rest = rest[(end + quote)..^1];
         }
 
-        problem = values.ContainsKey(NameServers) ? null : $"the connection string has no key {NameServers}";
+        problem = values.ContainsKey(NameServers) ? TlsProblem(values) : $"the connection string has no key {NameServers}";
         return problem is null;
+    }
+
+    public static bool IsTrue(IReadOnlyDictionary<string, string> values, string key) =>
+        bool.TryParse(values.GetValueOrDefault(key), out var isTrue) && isTrue;
+
+    /// <summary>Null when the keys don't turn TLS on.</summary>
+    /// <exception cref="InvalidDataException">The file of the roots can't be used.</exception>
+    public static TlsClient? TlsOf(IReadOnlyDictionary<string, string> values) =>
+        !IsTrue(values, UseTls) ? null
+        : IsTrue(values, TlsTrustAny) ? TlsClient.TrustingAll
+        : TlsClient.Checking(values.GetValueOrDefault(TlsTrustCertPath));
+
+    private static string? TlsProblem(Dictionary<string, string> values)
+    {
+        foreach (var key in (string[])[UseTls, TlsTrustAny])
+            if (values.TryGetValue(key, out var value) && !bool.TryParse(value, out _)) return $"{key} allows only true and false";
+        var (trustsAny, hasRoots) = (IsTrue(values, TlsTrustAny), values.ContainsKey(TlsTrustCertPath));
+        return trustsAny && hasRoots ? $"the connection string has both {TlsTrustAny} and {TlsTrustCertPath}; leave one out"
+            : (trustsAny || hasRoots) && !IsTrue(values, UseTls) ? $"the connection string names whom to trust, but lacks {UseTls}=true"
+            : null;
     }
 
     private static string? Find(string key) => Array.Find(All, known => known.Equals(key.Trim(), StringComparison.OrdinalIgnoreCase));

@@ -2,6 +2,7 @@ using System.Diagnostics.CodeAnalysis;
 using System.Globalization;
 using RocketAspire.Protocol.Input;
 using RocketAspire.Protocol.Remoting;
+using RocketAspire.Remoting.Tls;
 
 namespace RocketAspire.Client;
 
@@ -44,6 +45,12 @@ public static class NameServerList
                 return false;
             }
 
+            if (ConnectionKeys.IsTrue(values, ConnectionKeys.UseTls))
+            {
+                problem = "the connection string asks for TLS, which would be lost here; pass name servers and TLS separately";
+                return false;
+            }
+
             connectionString = values[ConnectionKeys.NameServers];
         }
 
@@ -71,16 +78,18 @@ public static class NameServerList
         return true;
     }
 
-    /// <summary>Separates the account of a connection string with keys from its name servers. Another text stays as it is.</summary>
+    /// <summary>Separates account and TLS of a connection string with keys from its name servers. Another text stays as it is.</summary>
     /// <exception cref="FormatException">The string has only one of the account's two keys.</exception>
-    internal static (string NameServers, AclCredentials? Account) SplitAccount(string connectionString)
+    /// <exception cref="InvalidDataException">The file of the trusted roots can't be used.</exception>
+    internal static (string NameServers, AclCredentials? Account, TlsClient? Tls) Split(string connectionString)
     {
         if (!ConnectionKeys.AreIn(connectionString) || !ConnectionKeys.TryParse(connectionString, out var values, out _))
-            return (connectionString, null);
+            return (connectionString, null, null);
+        var tls = ConnectionKeys.TlsOf(values);
         return (values.GetValueOrDefault(ConnectionKeys.AccessKey), values.GetValueOrDefault(ConnectionKeys.SecretKey)) switch
         {
-            (null, null) => (connectionString, null),
-            ({ Length: > 0 } name, { Length: > 0 } secret) => (values[ConnectionKeys.NameServers], new(name, secret)),
+            (null, null) => (tls is null ? connectionString : values[ConnectionKeys.NameServers], null, tls),
+            ({ Length: > 0 } name, { Length: > 0 } secret) => (values[ConnectionKeys.NameServers], new(name, secret), tls),
             _ => throw new FormatException("the connection string needs both AccessKey and SecretKey, and one is missing"),
         };
     }

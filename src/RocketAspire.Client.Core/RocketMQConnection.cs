@@ -80,8 +80,9 @@ public sealed class RocketMQConnection : IAsyncDisposable
     /// <exception cref="FormatException">The string is invalid; the one-line message describes the problem.</exception>
     public static RocketMQConnection Create(string connectionString, ILoggerFactory? loggerFactory = null)
     {
-        var (nameServers, account) = NameServerList.SplitAccount(connectionString);
-        return new(new RocketMQClientOptions { NameServers = NameServerList.Parse(nameServers), Credentials = account }, loggerFactory);
+        var (nameServers, account, tls) = NameServerList.Split(connectionString);
+        var options = new RocketMQClientOptions { NameServers = NameServerList.Parse(nameServers), Credentials = account, Tls = tls };
+        return new(options, loggerFactory);
     }
 
     /// <summary>Sends a request to one node and returns its response, including error codes.</summary>

@@ -12,6 +12,7 @@ public abstract record RocketMQEndpointOptions
 {
     private readonly string? _namespaceOfAddress;
     private readonly AclCredentials? _accountOfAddress;
+    private readonly TlsClient? _tlsOfAddress;
 
     /// <summary>
     /// The name servers as <c>127.0.0.1:9876;127.0.0.1:9877</c>, the remoting port of a proxy, or the address of a managed service; not
@@ -23,7 +24,7 @@ public abstract record RocketMQEndpointOptions
         get;
         init
         {
-            (field, _accountOfAddress) = NameServerList.SplitAccount(value);
+            (field, _accountOfAddress, _tlsOfAddress) = NameServerList.Split(value);
             _namespaceOfAddress = Namespaces.OfInstance(NameServerList.Parse(field)[0]);
         }
     } = "";
@@ -79,8 +80,8 @@ public abstract record RocketMQEndpointOptions
     /// <inheritdoc cref="RocketMQClientOptions.CredentialsProvider"/>
     public Func<CancellationToken, ValueTask<AclCredentials>>? CredentialsProvider { get; init; }
 
-    /// <summary>TLS settings; null: unencrypted connections.</summary>
-    public TlsClient? Tls { get; init; }
+    /// <summary>TLS settings; null: those of the connection string, or else unencrypted connections.</summary>
+    public TlsClient? Tls { get => field ?? _tlsOfAddress; init; }
 
     /// <inheritdoc cref="RocketMQClientOptions.SerializeType"/>
     public SerializeType SerializeType { get; init; } = SerializeType.RocketMQ;

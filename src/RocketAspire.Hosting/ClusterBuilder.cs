@@ -139,6 +139,7 @@ internal sealed class ClusterBuilder : IResourceAnnotation
             cluster.Resource.Notices.Start(cluster.Resource, e.Services);
             if (builder._runs) builder.Complete();
             ServiceConnections.Adapt(app, cluster.Resource);
+            ProxyClients.WarnOfMissingProxy(app, cluster.Resource);
             return Task.CompletedTask;
         });
         if (app.ExecutionContext.IsPublishMode) return PublishStep.Attach(cluster, builder, PublishedConnection.Attach(cluster, builder));
@@ -383,7 +384,8 @@ internal sealed class ClusterBuilder : IResourceAnnotation
         {
             Engine.Leave(_cluster.Resource);
             (Planned, _cluster.Resource.Topology, _cluster.Resource.Nodes) = (null, null, []);
-            _problems = [.. Finished.DeclarationProblems()];
+            var isByCall = _chosen.Exists(static one => one.Name == ClusterOptions.Proxy.Name && one.Value == "true");
+            _problems = [.. Finished.DeclarationProblems(), .. ProxyClients.Problems(_cluster.Resource.Existing!, _settings, isByCall)];
         }
         else
         {

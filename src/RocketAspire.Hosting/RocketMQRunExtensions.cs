@@ -77,7 +77,7 @@ public static class RocketMQRunExtensions
     public static IResourceBuilder<RocketMQClusterResource> RunAsExisting(
         this IResourceBuilder<RocketMQClusterResource> builder, IResourceBuilder<ParameterResource> nameServers,
         IResourceBuilder<ParameterResource>? accessKey = null, IResourceBuilder<ParameterResource>? secretKey = null) =>
-        ClusterBuilder.Of(builder).Runs ? builder.AsExisting(nameServers, accessKey, secretKey) : builder;
+        ClusterBuilder.Of(builder).Runs ? builder.AsExisting(nameServers, accessKey, secretKey) : builder.AfterExisting(isInForce: false);
 
     /// <summary>Publishes the application for a cluster that exists, and writes no files of a cluster.</summary>
     /// <inheritdoc cref="RunAsExisting"/>
@@ -85,7 +85,7 @@ public static class RocketMQRunExtensions
     public static IResourceBuilder<RocketMQClusterResource> PublishAsExisting(
         this IResourceBuilder<RocketMQClusterResource> builder, IResourceBuilder<ParameterResource> nameServers,
         IResourceBuilder<ParameterResource>? accessKey = null, IResourceBuilder<ParameterResource>? secretKey = null) =>
-        ClusterBuilder.Of(builder).Runs ? builder : builder.AsExisting(nameServers, accessKey, secretKey);
+        ClusterBuilder.Of(builder).Runs ? builder.AfterExisting(isInForce: false) : builder.AsExisting(nameServers, accessKey, secretKey);
 
     /// <summary>Runs and publishes the application for a cluster that exists.</summary>
     /// <inheritdoc cref="RunAsExisting"/>
@@ -99,7 +99,7 @@ public static class RocketMQRunExtensions
         ConnectionAccount? account =
             accessKey is null ? null : new(ReferenceExpression.Create($"{accessKey}"), ReferenceExpression.Create($"{secretKey!}"));
         ClusterBuilder.Of(builder).UseExisting(new(nameServers.Resource, account));
-        return builder;
+        return builder.AfterExisting(isInForce: true);
     }
 
     private static string Text(bool value) => value ? "true" : "false";

@@ -30,6 +30,9 @@ public sealed class DeclarationTests
         await app.RocketMQ.WaitUntilHealthyAsync(Ct);
         await using var connection = RocketMQConnection.Create(await app.ConnectionStringAsync("rocketmq"));
         await AssertOnBothMastersAsync(new(connection));
+        var admin = new RocketMQAdmin(connection);
+        await admin.Topics.DeleteAsync("Orders", Ct);
+        await Eventually.TrueAsync("the topic to return", async () => await admin.GetRouteAsync("Orders", Ct) is { QueueDatas.Count: 2 });
 
         var refused = await app.TryAsync("orders", "send-message", ("body", "x"));
         Assert.Equal("key: Orders keeps the order of each key; give one", refused.Message);

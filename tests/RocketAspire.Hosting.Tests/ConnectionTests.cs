@@ -64,6 +64,27 @@ public sealed class ConnectionTests
     });
 
     [Fact]
+    public void Services_get_the_proxy_and_the_TLS_of_the_existing_cluster_that_is_in_force() => Model(["--proxy=true"], cluster =>
+    {
+        var app = cluster.ApplicationBuilder;
+        Assert.Throws<InvalidOperationException>(() => cluster.WithExistingTls());
+        cluster.RunAsExisting(app.AddParameter("servers", "192.0.2.1:9876"));
+        Assert.StartsWith(
+            "--proxy: the AppHost starts no proxy for an existing cluster; name the cluster's own with WithExistingProxy",
+            ClusterBuilder.Of(cluster).Problem?.Message, StringComparison.Ordinal);
+        cluster.WithExistingProxy(app.AddParameter("proxy", "192.0.2.1:8081")).WithExistingTls(trustAny: true)
+            .PublishAsExisting(app.AddParameter("others", "192.0.2.2:9876")).WithExistingTls("/etc/roots.pem");
+        Assert.Null(ClusterBuilder.Of(cluster).Problem);
+        Assert.Equal(
+            [
+                """ConnectionStrings__orders=NameServers="192.0.2.1:9876";Topic=orders;UseTls=true;TlsTrustAny=true""",
+                "ORDERS_NAMESERVERS=192.0.2.1:9876", "ORDERS_PROXYENDPOINT=192.0.2.1:8081", "ORDERS_TLSTRUSTANY=true",
+                "ORDERS_TOPIC=orders", "ORDERS_USETLS=true",
+            ],
+            Environment(cluster.AddTopic("orders"), KnownNetworkIdentifiers.LocalhostNetwork));
+    });
+
+    [Fact]
     public void A_container_gets_the_way_that_Aspire_made_to_this_machines_loopback_address() => Model(["--port-offset=0"], cluster =>
     {
         Allocate(cluster);

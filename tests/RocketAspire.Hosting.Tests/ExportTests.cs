@@ -13,7 +13,7 @@ public sealed class ExportTests
         Type[] extensions =
         [
             typeof(RocketMQBuilderExtensions), typeof(RocketMQPublishingExtensions), typeof(RocketMQRunExtensions),
-            typeof(RocketMQDeclarationExtensions),
+            typeof(RocketMQDeclarationExtensions), typeof(RocketMQExistingExtensions),
         ];
         var calls = extensions.SelectMany(static t =>
             t.GetMethods(BindingFlags.Public | BindingFlags.Static | BindingFlags.DeclaredOnly)).ToList();

@@ -14,6 +14,9 @@ internal static class KeyedConnection
         settings.ConnectionString = values[ConnectionKeys.NameServers];
         settings.AccessKey = values.GetValueOrDefault(ConnectionKeys.AccessKey) ?? settings.AccessKey;
         settings.SecretKey = values.GetValueOrDefault(ConnectionKeys.SecretKey) ?? settings.SecretKey;
+        if (ConnectionKeys.IsTrue(values, ConnectionKeys.UseTls)) settings.UseTls = true;
+        if (ConnectionKeys.IsTrue(values, ConnectionKeys.TlsTrustAny)) settings.TlsTrustAny = true;
+        settings.TlsTrustCertPath = values.GetValueOrDefault(ConnectionKeys.TlsTrustCertPath) ?? settings.TlsTrustCertPath;
         // Behind a proxy, a restarted producer gets the checks of its open transactions only for the topics that it names.
         if (settings is RocketMQProducerSettings producer && values.TryGetValue(ConnectionKeys.Topic, out var topic)
             && !producer.TransactionTopics.Contains(topic))

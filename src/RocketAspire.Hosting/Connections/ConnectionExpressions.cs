@@ -39,6 +39,7 @@ internal static class ConnectionExpressions
         ReferenceExpression? nameServers = null)
     {
         (account, nameServers) = (account ?? cluster.Account, nameServers ?? NameServers(cluster));
+        keys = keys.Concat(cluster.Existing?.Tls.Select(static pair => (pair.Key, pair.Value)) ?? []);
         if (!keys.Any() && account is null) return nameServers;
         var builder = new ReferenceExpressionBuilder();
         builder.Append($"{ConnectionKeys.NameServers}=\"{nameServers}\"");
@@ -62,6 +63,12 @@ internal static class ConnectionExpressions
         {
             yield return new(ConnectionKeys.AccessKey, name);
             yield return new(ConnectionKeys.SecretKey, secret);
+        }
+
+        if (cluster.Existing is { } existing)
+        {
+            if (existing.Proxy is { } named) yield return new(ProxyEndpoint, ReferenceExpression.Create($"{named}"));
+            foreach (var (key, value) in existing.Tls) yield return new(key, ReferenceExpression.Create($"{value}"));
         }
 
         foreach (var property in cluster.PublishedProperties) yield return property;

@@ -1,5 +1,7 @@
 using System.Net.Sockets;
+using Aspire.Hosting;
 using Aspire.Hosting.ApplicationModel;
+using RocketAspire.Hosting.Settings;
 
 namespace RocketAspire.Hosting.Connections;
 
@@ -9,10 +11,32 @@ namespace RocketAspire.Hosting.Connections;
 /// </summary>
 internal static class ProxyClients
 {
+    private const string Remedy = "name the cluster's own with WithExistingProxy";
+
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(50);
 
     // The HTTP/2 client preface with an empty SETTINGS frame. A server answers with its own SETTINGS frame.
     private static readonly byte[] Greeting = [.. "PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n"u8, 0, 0, 0, 4, 0, 0, 0, 0, 0];
+
+    /// <summary>The AppHost starts no proxy for an existing cluster, so it refuses a setting that asks for one.</summary>
+    /// <param name="isByCall">Whether <c>WithProxy</c> asks for it. That call may be meant for runs with the AppHost's own nodes.</param>
+    public static IEnumerable<string> Problems(ExistingCluster existing, RocketMQSettings settings, bool isByCall)
+    {
+        if (settings.Get(ClusterOptions.Proxy) == true && existing.Proxy is null && !isByCall)
+            yield return $"--proxy: the AppHost starts no proxy for an existing cluster; {Remedy}, or leave the setting out";
+        if (settings.ProxyRemoting == true)
+            yield return "--proxy-remoting: an existing cluster has its own proxy; give its remoting address as the name servers";
+    }
+
+    /// <summary>Services in other languages usually have a client of RocketMQ 5.</summary>
+    public static void WarnOfMissingProxy(IDistributedApplicationBuilder app, RocketMQClusterResource cluster)
+    {
+        if (cluster.Existing is not { Proxy: null }) return;
+        var others = ServiceConnections.ServicesOf(app, cluster).FindAll(static service => service is not ProjectResource);
+        if (others.Count == 0) return;
+        var names = string.Join(", ", others.Select(static service => service.Name));
+        cluster.Notices.Warn($"{cluster.Name}: no proxy address for {names}; for a client of RocketMQ 5, {Remedy}");
+    }
 
     /// <summary>Whether a proxy answers there. An open port is not enough: container engines open it early.</summary>
     public static async Task<bool> AnswersAsync(string host, int port, CancellationToken cancellationToken)

@@ -62,6 +62,7 @@ internal sealed class WebConsole(IResourceBuilder<RocketMQClusterResource> clust
             var nameServers = (object?)cluster.Resource.Existing?.NameServers ?? topology!.NameServerList;
             foreach (var arg in (object[])["--namesrv", nameServers, "--urls", Url, "--data", History(cluster.Resource)])
                 context.Args.Add(arg);
+            foreach (var arg in cluster.Resource.Existing?.ConsoleArguments ?? []) context.Args.Add(arg);
             if (topology is null) return;
             // The console uses the probes' account. It gets the file's path, so that the secret appears in no process list.
             if (ProbeAccount.Of(topology, cluster.Resource.DataPath) is { Credentials: not null, IsFile: true } account

@@ -1,4 +1,5 @@
 using RocketAspire.Client;
+using RocketAspire.Remoting.Tls;
 
 namespace RocketAspire.Hosting.Readiness;
 
@@ -26,9 +27,21 @@ internal sealed class ExistingProbe(ExistingCluster cluster, Action changed)
             return;
         }
 
+        TlsClient? tls;
+        try
+        {
+            tls = ConnectionKeys.TlsOf(cluster.Tls);
+        }
+        catch (InvalidDataException e)
+        {
+            Show(new($"WithExistingTls: {e.Message}", []));
+            return;
+        }
+
         Options = new()
         {
             NameServers = nameServers,
+            Tls = tls,
             Credentials = cluster.Account is var (name, secret)
                 ? new(await name.GetValueAsync(stopping).ConfigureAwait(false) ?? "",
                     await secret.GetValueAsync(stopping).ConfigureAwait(false) ?? "")

@@ -194,7 +194,7 @@ internal sealed partial class ClusterReporter
             if (_order.TrueForAll(node => _clusters.ContainsKey(node.Cluster))) await _view.CloseAsync().ConfigureAwait(false);
             var kept = cluster.IsDataTemporary ? "removed at the end" : "kept";
             cluster.Notices.Say(
-                cluster.Existing is not null ? $"{cluster.Name} is ready: the existing cluster answers" : string.Create(
+                cluster.Existing is not null ? ExistingCluster.FirstLine(cluster) : string.Create(
                     CultureInfo.InvariantCulture,
                     $"{cluster.Name} is ready in {elapsed.TotalSeconds:0.00} s; name servers: {cluster.Topology?.NameServerList}; store: "
                         + $"{cluster.DataPath} ({kept})"

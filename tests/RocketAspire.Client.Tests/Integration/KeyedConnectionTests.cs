@@ -32,6 +32,17 @@ public sealed class KeyedConnectionTests
     }
 
     [Fact]
+    public async Task Settings_options_and_connections_use_its_TLS_and_a_list_of_addresses_refuses_it()
+    {
+        const string Text = "NameServers=a:9876;UseTls=true;TlsTrustAny=true";
+        await using var connection = RocketMQConnection.Create(Text);
+        Assert.All([Read(Text).Tls(null), new RocketMQProducerOptions { NameServers = Text, Group = "shop" }.Tls, connection.Options.Tls],
+            static tls => Assert.Same(Remoting.Tls.TlsClient.TrustingAll, tls));
+        Assert.Equal("roots.pem", Read("NameServers=a:9876;UseTls=true;TlsTrustCertPath=roots.pem").TlsTrustCertPath);
+        Assert.Throws<FormatException>(static () => NameServerList.Parse(Text));
+    }
+
+    [Fact]
     public void Code_replaces_a_wrong_string_and_may_use_keys_too()
     {
         var settings = Read("NameServers=a:9876;Ordered=yes");
@@ -55,6 +66,8 @@ public sealed class KeyedConnectionTests
     [InlineData("Group=a;SecretKey=hidden", "the connection string has no key NameServers")]
     [InlineData("NameServers=;SecretKey=hidden", "no name servers")]
     [InlineData("NameServers=a:9876;Ordered=yes", "Ordered=yes: allowed are true and false")]
+    [InlineData("NameServers=a:9876;UseTls=yes", "UseTls allows only true and false")]
+    [InlineData("NameServers=a:9876;TlsTrustAny=true", "lacks UseTls=true")]
     [InlineData("NameServers=a:9876;MaxRetries=-1", "MaxRetries=-1: allowed is a whole number")]
     public void A_wrong_string_is_reported_without_its_secret(string text, string problem)
     {

@@ -1,0 +1,62 @@
+using Aspire.Hosting;
+using Aspire.Hosting.ApplicationModel;
+using RocketAspire.Client;
+
+namespace RocketAspire.Hosting;
+
+/// <summary>Describes the existing cluster of the preceding <c>AsExisting</c>, <c>RunAsExisting</c> or <c>PublishAsExisting</c>.</summary>
+public static class RocketMQExistingExtensions
+{
+    /// <summary>Names the proxy of the existing cluster. Services in other languages get its address as <c>PROXYENDPOINT</c>.</summary>
+    /// <param name="endpoint">The gRPC address as <c>host:port</c>.</param>
+    /// <exception cref="InvalidOperationException">No call before this one names an existing cluster.</exception>
+    [AspireExport]
+    public static IResourceBuilder<RocketMQClusterResource> WithExistingProxy(
+        this IResourceBuilder<RocketMQClusterResource> builder, IResourceBuilder<ParameterResource> endpoint)
+    {
+        ArgumentNullException.ThrowIfNull(endpoint);
+        return Change(builder, nameof(WithExistingProxy), existing => existing with { Proxy = endpoint.Resource });
+    }
+
+    /// <summary>Services, console and health checks connect to the existing cluster with TLS.</summary>
+    /// <param name="trustCertPath">A PEM file of trusted roots, in a run relative to the AppHost's folder; null: the system's.</param>
+    /// <param name="trustAny">Accepts every certificate, as Apache's client does by default.</param>
+    /// <exception cref="ArgumentException">Both <paramref name="trustCertPath"/> and <paramref name="trustAny"/> are given.</exception>
+    /// <exception cref="InvalidOperationException">No call before this one names an existing cluster.</exception>
+    [AspireExport]
+    public static IResourceBuilder<RocketMQClusterResource> WithExistingTls(
+        this IResourceBuilder<RocketMQClusterResource> builder, string? trustCertPath = null, bool trustAny = false)
+    {
+        if (trustAny && trustCertPath is not null)
+            throw new ArgumentException("trustAny accepts every certificate; give it or trustCertPath, not both", nameof(trustAny));
+        var keys = new Dictionary<string, string> { [ConnectionKeys.UseTls] = "true" };
+        if (trustAny) keys[ConnectionKeys.TlsTrustAny] = "true";
+        if (trustCertPath is not null)
+        {
+            keys[ConnectionKeys.TlsTrustCertPath] = ClusterBuilder.Of(builder).Runs
+                ? Path.GetFullPath(trustCertPath, builder.ApplicationBuilder.AppHostDirectory)
+                : trustCertPath;
+        }
+
+        return Change(builder, nameof(WithExistingTls), existing => existing with { Tls = keys });
+    }
+
+    /// <summary>Records a call that names an existing cluster.</summary>
+    /// <param name="isInForce">False when the call is for the other one of running and publishing.</param>
+    internal static IResourceBuilder<RocketMQClusterResource> AfterExisting(
+        this IResourceBuilder<RocketMQClusterResource> builder, bool isInForce) =>
+        builder.WithAnnotation(new PrecedingCall(isInForce), ResourceAnnotationMutationBehavior.Replace);
+
+    private static IResourceBuilder<RocketMQClusterResource> Change(
+        IResourceBuilder<RocketMQClusterResource> builder, string call, Func<ExistingCluster, ExistingCluster> change)
+    {
+        if (!builder.Resource.TryGetLastAnnotation<PrecedingCall>(out var preceding))
+            throw new InvalidOperationException($"call {call} after AsExisting, RunAsExisting or PublishAsExisting");
+        if (!preceding.IsInForce) return builder;
+        builder.Resource.Existing = change(builder.Resource.Existing!);
+        ClusterBuilder.Of(builder).Plan();
+        return builder;
+    }
+
+    private sealed record PrecedingCall(bool IsInForce) : IResourceAnnotation;
+}
