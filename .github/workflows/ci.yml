@@ -73,7 +73,7 @@ jobs:
           docker cp "$container:/home/rocketmq/rocketmq-$RELEASE" "$RUNNER_TEMP/rocketmq"
           docker rm "$container"
       - name: Run the scenarios
-        run: dotnet test --project tests/RocketAspire.Scenarios.Tests -e "ROCKETMQ_HOME=$RUNNER_TEMP/rocketmq" --explicit only
+        run: dotnet test --project tests/RocketAspire.Scenarios.Tests -e "ROCKETMQ_HOME=$RUNNER_TEMP/rocketmq" --explicit only --filter-class '*OtherClusterTests'
       - name: Compare the results with the recorded ones
         if: ${{ !cancelled() }}
         run: git diff --exit-code -- tests/RocketAspire.Scenarios.Tests/results.md

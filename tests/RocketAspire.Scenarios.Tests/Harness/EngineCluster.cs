@@ -1,6 +1,7 @@
 using System.Net;
 using Microsoft.Extensions.Logging.Abstractions;
 using RocketAspire.Broker.AclV2;
+using RocketAspire.Client;
 using RocketAspire.Hosting.Topology;
 using RocketAspire.Local;
 using RocketAspire.Protocol.Config;
@@ -39,6 +40,10 @@ internal sealed class EngineCluster(Setup setup, string? behaveLike, bool withPr
         return cluster with { Proxy = proxy.RemotingEndpoint!.ToString(), ProxyGrpc = proxy.Endpoint.ToString() };
     }
 
+    /// <summary>The rules of a proxy that asks the brokers for their users.</summary>
+    public static IAccessRules UsersOf(RocketMQAdmin admin) => new BrokerUsers(
+        new AclV2RemoteUsers(name => admin.Users.FindAsync(name), authentication: true, authorization: true, TimeProvider.System));
+
     private static PropertiesFile Parse(string[] lines) => PropertiesFile.Parse(string.Join('\n', lines));
 
     private ProxyOptions ProxyOptionsOf(TlsSettings tls) => new()
@@ -51,8 +56,7 @@ internal sealed class EngineCluster(Setup setup, string? behaveLike, bool withPr
         SendTimeout = Cluster.RequestTimeout,
         Tls = tls,
         Credentials = Files.Account,
-        AccessOfCluster = Files.Account is null ? null : static admin => new BrokerUsers(
-            new AclV2RemoteUsers(name => admin.Users.FindAsync(name), authentication: true, authorization: true, TimeProvider.System)),
+        AccessOfCluster = Files.Account is null ? null : UsersOf,
     };
 
     private sealed class BrokerUsers(AclV2RemoteUsers users) : IAccessRules

@@ -18,7 +18,7 @@ internal sealed class JavaNode : IAsyncDisposable
     public JavaNode(string distribution, string home, IEnumerable<string> arguments)
     {
         foreach (var logSettings in Directory.EnumerateFiles(Path.Combine(distribution, "conf"), "*.xml"))
-            File.Copy(logSettings, Path.Combine(home, "conf", Path.GetFileName(logSettings)));
+            File.Copy(logSettings, Path.Combine(home, "conf", Path.GetFileName(logSettings)), overwrite: true);
         string[] all =
         [
             // Java 8 doesn't know --add-opens.
