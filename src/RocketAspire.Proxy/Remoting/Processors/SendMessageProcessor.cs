@@ -1,4 +1,5 @@
 using System.Text;
+using RocketAspire.Protocol.Bodies;
 using RocketAspire.Protocol.Headers;
 using RocketAspire.Protocol.Messages;
 using RocketAspire.Protocol.Remoting;
@@ -44,6 +45,7 @@ internal sealed class SendMessageProcessor(
                 options.ChecksMessageType
                 && !properties.ContainsKey(MessageProperties.TransferFlag)
                 && await cluster.RefuseTypeAsync(header.Topic, type, cancellationToken).ConfigureAwait(false) is { } refusal
+                && !await FitsLaterTypeAsync(header.Topic, properties, cancellationToken).ConfigureAwait(false)
             )
             {
                 return refusal;
@@ -52,6 +54,17 @@ internal sealed class SendMessageProcessor(
         }
 
         return await forwarder.ForwardAsync(request, Forwarder.DefaultTimeout, cancellationToken).ConfigureAwait(false);
+    }
+
+    /// <summary>5.3.3 knows neither priorities nor Lite topics. By its rules, no message would fit a topic of these types.</summary>
+    private async ValueTask<bool> FitsLaterTypeAsync(
+        string topic, Dictionary<string, string> properties, CancellationToken cancellationToken)
+    {
+        var type = TypeOf(properties) != "NORMAL" ? null
+            : properties.ContainsKey(MessageProperties.Priority) ? TopicAttributes.PriorityType
+            : properties.ContainsKey(MessageProperties.LiteTopic) ? TopicAttributes.LiteType
+            : null;
+        return type is not null && await cluster.RefuseTypeAsync(topic, type, cancellationToken).ConfigureAwait(false) is null;
     }
 
     private static string TypeOf(Dictionary<string, string> properties)
