@@ -69,6 +69,7 @@ internal sealed class RequestTable(
             .. betweenNodes,
         ];
         table.RemoveAll(processor => _rules.MissingRequests.Contains(processor.Code));
+        if (replication is MasterReplication master) table = table.ConvertAll(processor => NeedsWholeLog.Around(processor, master));
         return _rules.SlaveAnswersBusy ? table.ConvertAll(processor => BusyOnSlave.Around(processor, _liveOptions)) : table;
     }
 

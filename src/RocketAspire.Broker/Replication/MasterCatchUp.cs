@@ -15,7 +15,7 @@ internal sealed class MasterCatchUp(
 {
     private readonly CancellationTokenSource _stopping = new();
 
-    // Guards everything below but _opened and _reason, which are read by every send.
+    // Guards everything below but _opened, _reason and _wholeAt, which are read by every send or pull.
     private readonly SemaphoreSlim _turn = new(1, 1);
     private MasterGate _gate = new(GateState.Closed, 1, 1, TimeSpan.Zero);
     private long? _copiedFrom;
@@ -28,6 +28,9 @@ internal sealed class MasterCatchUp(
     private volatile bool _opened;
     private volatile string _reason = "replication hasn't started";
 
+    // The queues are current when they have followed the log up to here.
+    private long _wholeAt;
+
     /// <summary>This master's term has begun: it takes writes.</summary>
     public bool IsOpen => _opened;
 
@@ -35,6 +38,19 @@ internal sealed class MasterCatchUp(
     public string Reason => _opened ? "" : _reason;
 
     private TimeSpan Now => time.GetElapsedTime(0);
+
+    /// <summary>A topic's deletion is on the disk before it is answered, so a power loss alone brings no deleted topic back.</summary>
+    private bool HasLostLog => state.Current.LostLog || store.LostBytes > 0 || store.MaxPhysicalOffset == store.MinPhysicalOffset;
+
+    /// <summary>Null unless this master has lost bytes of its log and its queues don't have them back yet.</summary>
+    public string? WhyQueuesAreOutdated()
+    {
+        var wholeAt = Volatile.Read(ref _wholeAt);
+        if (store.DispatchedOffset >= wholeAt) return null;
+        if (wholeAt == long.MaxValue) return _reason;
+        store.CatchUp();
+        return store.DispatchedOffset >= wholeAt ? null : "this master's queues don't have all messages that a slave sent back yet";
+    }
 
     /// <summary>Opens the master at once if it can't have lost data. Otherwise it records that it is waiting.</summary>
     public async Task StartAsync(CancellationToken cancellationToken)
@@ -50,6 +66,7 @@ internal sealed class MasterCatchUp(
             await OpenAsync(0).ConfigureAwait(false);
             return;
         }
+        if (HasLostLog) Volatile.Write(ref _wholeAt, long.MaxValue);
         await TryNoteWaitingAsync().ConfigureAwait(false);
         NoteReason();
     }
@@ -227,7 +244,8 @@ internal sealed class MasterCatchUp(
     }
 
     /// <summary>The next start must wait too, although it may find a log that looks whole.</summary>
-    private Task NoteWaitingAsync() => state.UpdateAsync(static current => current with { AwaitingSlave = true }, _stopping.Token);
+    private Task NoteWaitingAsync() =>
+        state.UpdateAsync(current => current with { AwaitingSlave = true, LostLog = HasLostLog }, _stopping.Token);
 
     private async Task TryNoteWaitingAsync()
     {
@@ -249,12 +267,14 @@ internal sealed class MasterCatchUp(
     {
         if (_copiedFrom is not null)
             await store.WaitFlushedAsync(store.MaxPhysicalOffset, Timeout.InfiniteTimeSpan, _stopping.Token).ConfigureAwait(false);
+        if (_wholeAt == long.MaxValue) Volatile.Write(ref _wholeAt, store.ConfirmOffset);
         // An attempt that found no room has written no record of its term, so the next one uses the same.
         if (_term == 0) _term = state.Current.LastTerm + 1;
         var term = _term = Math.Max(_term, Math.Max(store.Terms.Last, heardTerm) + 1);
         try
         {
-            await state.UpdateAsync(now => now with { AwaitingSlave = false, LastTerm = term }, _stopping.Token).ConfigureAwait(false);
+            await state.UpdateAsync(now => now with { AwaitingSlave = false, LostLog = false, LastTerm = term }, _stopping.Token)
+                .ConfigureAwait(false);
         }
         catch (StorageFullException e)
         {

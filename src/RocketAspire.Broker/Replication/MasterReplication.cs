@@ -83,6 +83,9 @@ internal sealed class MasterReplication : IMasterSlaveReplication, IReplicatedWr
         return _catchUp.IsOpen;
     }
 
+    /// <inheritdoc cref="MasterCatchUp.WhyQueuesAreOutdated"/>
+    public string? WhyQueuesAreOutdated() => _catchUp.WhyQueuesAreOutdated();
+
     public ValueTask<ReplicationAck> WaitReplicatedAsync(AppendResult appended, CancellationToken cancellationToken, bool onlyAnswers) =>
         _acks.WaitAsync(appended.EndOffset, cancellationToken, onlyAnswers);
 

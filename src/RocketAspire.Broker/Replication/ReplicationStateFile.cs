@@ -28,6 +28,9 @@ public sealed record ReplicationState
     /// </summary>
     public bool AwaitingSlave { get; init; }
 
+    /// <summary>A master's: it waits for bytes that were on its disk, and not only for those that a power loss may have taken.</summary>
+    internal bool LostLog { get; init; }
+
     /// <summary>The highest term that this node has seen, so that no term is reused after its marker is lost.</summary>
     public int LastTerm { get; init; }
 
@@ -40,6 +43,7 @@ public sealed record ReplicationState
             json.WriteBoolean("sessionOpen", SessionOpen);
             json.WriteNumber("confirmedOffset", ConfirmedOffset);
             json.WriteBoolean("awaitingSlave", AwaitingSlave);
+            if (LostLog) json.WriteBoolean("lostLog", true);
             json.WriteNumber("lastTerm", LastTerm);
             json.WriteStartArray("knownSlaves");
             foreach (var slave in KnownSlaves) json.WriteNumberValue(slave);
@@ -61,6 +65,7 @@ public sealed record ReplicationState
                 SessionOpen = root.GetProperty("sessionOpen").GetBoolean(),
                 ConfirmedOffset = root.GetProperty("confirmedOffset").GetInt64(),
                 AwaitingSlave = root.GetProperty("awaitingSlave").GetBoolean(),
+                LostLog = root.TryGetProperty("lostLog", out var lost) && lost.GetBoolean(),
                 LastTerm = root.GetProperty("lastTerm").GetInt32(),
                 KnownSlaves = [.. root.GetProperty("knownSlaves").EnumerateArray().Select(slave => slave.GetInt64())],
             };

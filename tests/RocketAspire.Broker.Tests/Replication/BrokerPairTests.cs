@@ -9,6 +9,7 @@ using RocketAspire.Protocol.Headers;
 using RocketAspire.Protocol.Remoting;
 using RocketAspire.Store;
 using RocketAspire.TestSupport;
+using RocketAspire.TestSupport.Disks;
 
 namespace RocketAspire.Broker.Tests.Replication;
 
@@ -79,6 +80,60 @@ public sealed class BrokerPairTests : IAsyncDisposable
     }
 
     [Fact]
+    public async Task A_master_that_lost_the_deletion_of_a_topic_names_no_offsets_until_its_slave_has_sent_it_back()
+    {
+        var device = new PowerLossDevice();
+        using var folder = new TemporaryFolder();
+        var master = await StartAsync(FlushMode.Sync, BrokerRole.SyncMaster, null, folder, device);
+        var slave = await StartAsync(FlushMode.Sync, BrokerRole.Slave, master);
+        await SentAsync(master);
+        for (var i = 0; i < 3; i++) await master.SentAsync("Orders", $"old {i}");
+        var lostFrom = master.Node.Store.MaxPhysicalOffset;
+        await master.InvokeAsync(RequestCode.DeleteTopicInBroker, new TopicRequestHeader("Orders").ToExtFields());
+        await master.SentAsync("Orders", "new");
+        var lostBytes = master.Node.Store.MaxPhysicalOffset - lostFrom;
+        await master.DisposeAsync();
+        using (var log = device.Open(Path.Combine(folder["store"], "commitlog", $"{0:D20}"), create: false))
+            log.Write(lostFrom, new byte[lostBytes]);
+
+        // The second start finds a log that looks whole.
+        for (var start = 0; start < 2; start++)
+        {
+            await master.DisposeAsync();
+            master = await StartAsync(FlushMode.Sync, BrokerRole.SyncMaster, null, folder, device);
+            var commit = new UpdateConsumerOffsetRequestHeader("billing", "Orders", 0, 3).ToExtFields();
+            RemotingCommand[] answers =
+            [
+                await master.PullAsync(TestBroker.PullHeader("Orders")),
+                await master.InvokeAsync(RequestCode.GetMaxOffset, new ExtFields { ["topic"] = "Orders", ["queueId"] = "0" }),
+                await master.InvokeAsync(RequestCode.UpdateConsumerOffset, commit),
+            ];
+            Assert.All(answers, static answer => Assert.Equal(ResponseCode.ServiceNotAvailable, answer.Code));
+        }
+
+        slave.Node.MasterSlave!.OnRegistered(master.Address, master.Node.MasterSlave!.HaServerAddress);
+        await SentAsync(master);
+        Assert.Equal("new", TestBroker.Text(Assert.Single(await master.PulledAsync("Orders"))));
+    }
+
+    [Fact]
+    public async Task A_master_that_only_lost_its_power_serves_pulls_without_its_slave()
+    {
+        var device = new PowerLossDevice();
+        using var folder = new TemporaryFolder();
+        var master = await StartAsync(FlushMode.Sync, BrokerRole.SyncMaster, null, folder, device);
+        await StartAsync(FlushMode.Sync, BrokerRole.Slave, master);
+        await SentAsync(master);
+        await master.CreateTopicAsync("Orders");
+        await master.SentAsync("Orders", "one");
+
+        master = await StartAsync(FlushMode.Sync, BrokerRole.SyncMaster, null, folder, device.PowerCycle(), "another boot");
+
+        Assert.Equal(ResponseCode.ServiceNotAvailable, (await master.SendAsync("Orders", "two")).Code);
+        Assert.Equal("one", TestBroker.Text(Assert.Single(await master.PulledAsync("Orders"))));
+    }
+
+    [Fact]
     public async Task Master_and_slave_tell_how_replication_stands()
     {
         var (master, slave) = await StartPairAsync(FlushMode.Async);
@@ -117,6 +172,10 @@ public sealed class BrokerPairTests : IAsyncDisposable
         var answer = await master.SendAsync("T", "too early");
         Assert.Equal(ResponseCode.ServiceNotAvailable, answer.Code);
         Assert.Contains("slave", answer.Remark, StringComparison.Ordinal);
+
+        // The slave's tables would bring the group back.
+        var deletion = new DeleteSubscriptionGroupRequestHeader("billing", true).ToExtFields();
+        Assert.Equal(ResponseCode.ServiceNotAvailable, (await master.InvokeAsync(RequestCode.DeleteSubscriptiongroup, deletion)).Code);
     }
 
     [Fact]
@@ -199,7 +258,9 @@ public sealed class BrokerPairTests : IAsyncDisposable
         return (master, await StartAsync(flush, BrokerRole.Slave, master));
     }
 
-    private async Task<TestBroker> StartAsync(FlushMode flush, BrokerRole role, TestBroker? master)
+    private async Task<TestBroker> StartAsync(
+        FlushMode flush, BrokerRole role, TestBroker? master, TemporaryFolder? folder = null, PowerLossDevice? device = null,
+        string bootId = "boot")
     {
         var (port, haPort) = (ReplicaNode.FreePort(), ReplicaNode.FreePort());
         var broker = await TestBroker.StartAsync(options => options with
@@ -211,8 +272,8 @@ public sealed class BrokerPairTests : IAsyncDisposable
             BrokerId = role == BrokerRole.Slave ? 1 : 0,
             TotalReplicas = 2,
             InSyncReplicas = 2,
-            Store = options.Store with { Flush = flush },
-        });
+            Store = options.Store with { Flush = flush, BootId = () => bootId },
+        }, folder, device);
         _brokers.Add(broker);
         if (master is not null) broker.Node.MasterSlave!.OnRegistered(master.Address, master.Node.MasterSlave!.HaServerAddress);
         return broker;
