@@ -72,6 +72,10 @@ internal static partial class StoreLog
     [LoggerMessage(23, LogLevel.Critical, "An internal check failed, so this node stores nothing more: {Reason}")]
     public static partial void InvariantBroken(ILogger logger, string reason, Exception? cause);
 
+    [LoggerMessage(24, LogLevel.Warning,
+        "The record at {Position} may be a damaged one of {Topic}/{QueueId}, so that queue leaves out offset {QueueOffset}")]
+    public static partial void OffsetSkipped(ILogger logger, long position, string topic, int queueId, long queueOffset);
+
     [LoggerMessage(18, LogLevel.Warning, "{Source} is used, the newest copy that is whole. Damaged: {Damage}")]
     public static partial void CopyUsed(ILogger logger, string source, string damage);
 }

@@ -80,6 +80,7 @@ public sealed class DamageTests
     [InlineData(false, true, false)]
     [InlineData(false, false, true)]
     [InlineData(false, true, true)]
+    [InlineData(true, false, true)]
     public async Task Terms_outlive_damage_to_a_marker_or_its_queue_or_the_file_that_keeps_them(bool marker, bool queue, bool file)
     {
         var device = new PowerLossDevice();
@@ -99,6 +100,55 @@ public sealed class DamageTests
         if (file) Change(device, TermsFilePath, 0);
         await using var again = await OpenAsync(device);
         Assert.Equal([new TermEntry(3, 0), new TermEntry(7, seven.PhysicalOffset)], again.Terms.Entries);
+    }
+
+    [Theory]
+    [InlineData(0, false)]
+    [InlineData(90, false)]
+    [InlineData(100, false)]
+    [InlineData(100, true)]
+    public async Task A_term_outlives_a_damaged_marker_that_the_file_of_terms_does_not_cover(int at, bool killed)
+    {
+        var device = new PowerLossDevice();
+        await using (var store = await OpenAsync(device))
+        {
+            store.AppendTermMarker(3);
+            await store.StoreAsync(Message("one"));
+            if (killed) device = device.ProcessKilled();
+        }
+
+        Change(device, FirstLogFile, at);
+        if (!killed) Change(device, TermsFilePath, 0);
+        for (var start = 0; start < 2; start++)
+        {
+            await using var again = await OpenAsync(device);
+            Assert.Equal([new TermEntry(3, 0)], again.Terms.Entries);
+        }
+    }
+
+    [Fact]
+    public async Task An_outdated_copy_of_the_terms_adds_no_term_that_was_cut()
+    {
+        var device = new PowerLossDevice();
+        byte[] outdated;
+        AppendResult seven;
+        await using (var store = await OpenAsync(device))
+        {
+            store.AppendTermMarker(3);
+            seven = store.AppendTermMarker(7);
+        }
+
+        await using (var store = await OpenAsync(device))
+        {
+            outdated = device.Content(TermsFilePath)!;
+            await store.TruncateAsync(seven.PhysicalOffset);
+            await store.StoreAsync(Message("one"));
+        }
+
+        using (var copy = device.Open(TermsFilePath + ".bak", create: false)) copy.Write(0, outdated);
+        Change(device, TermsFilePath, 0);
+        await using var again = await OpenAsync(device);
+        Assert.Equal([new TermEntry(3, 0)], again.Terms.Entries);
     }
 
     [Theory]

@@ -38,6 +38,7 @@ internal sealed class Dispatcher : IDisposable
     private readonly TopicNamesCache _topics = new();
     private readonly HashSet<ConsumeQueue> _touched = [];
     private readonly HashSet<QueueKey> _endInDamage = [];
+    private readonly HashSet<long> _misplaced = [];
 
     // Where the last record of each queue began when the start first met it. Asking the queue costs a read.
     private readonly Dictionary<ConsumeQueue, long> _lastAtStart = [];
@@ -97,9 +98,11 @@ internal sealed class Dispatcher : IDisposable
 
     /// <summary>Dispatches what a start finds in the log.</summary>
     /// <param name="hasRestartPoint">Whether the next start could dispatch these records again. If so, entries may stay in memory.</param>
-    public void Recover(bool hasRestartPoint)
+    /// <param name="misplaced">Where records begin whose offset 0 is known to be wrong. They don't make a queue begin anew.</param>
+    public void Recover(bool hasRestartPoint, IEnumerable<long> misplaced)
     {
         _hasRestartPoint = hasRestartPoint;
+        _misplaced.UnionWith(misplaced);
         Drain();
         _lastAtStart.Clear();
     }
@@ -356,6 +359,7 @@ internal sealed class Dispatcher : IDisposable
 
         // Only records that were read from a disk, this node's or another's, can have a damaged offset.
         var placing = isOwn ? Placing.Right : new PlaceCheck(_log).Judge(queue, record);
+        if (placing == Placing.BeginsAnew && _misplaced.Remove(record.PhysicalOffset)) placing = Placing.Damaged;
         switch (placing)
         {
             case Placing.Damaged:

@@ -21,6 +21,7 @@ internal sealed class DerivedRecovery(
 {
     private readonly QueueMender _mender = new(log, dispatcher, logger);
     private readonly Dictionary<QueueKey, long> _formerEnds = [];
+    private readonly DoubtfulPlaces _doubtful = new(log, logger);
 
     public LostPlaces Run(RecoveredLog recovered, bool unclean, bool machineStop, CheckpointTimes times, Action<long> confirm)
     {
@@ -31,7 +32,8 @@ internal sealed class DerivedRecovery(
         var from = boundaries.AtOrBefore(Math.Max(log.Min, Math.Min(views.DispatchFrom, views.IndexFrom)));
         var (last, timestamp) = boundaries.LastBefore(from);
         dispatcher.Seek(from, last, timestamp, views.IndexFrom);
-        dispatcher.Recover(hasRestartPoint: recovered.Mark is { QueueEnds: >= 0 } && views.DispatchFrom >= recovered.ScannedFrom);
+        var hasRestartPoint = recovered.Mark is { QueueEnds: >= 0 } && views.DispatchFrom >= recovered.ScannedFrom;
+        dispatcher.Recover(hasRestartPoint, _doubtful.FalseFirsts);
         return Complete(recovered);
     }
 
@@ -51,6 +53,7 @@ internal sealed class DerivedRecovery(
         // The system keeps what a killed process wrote. Only a power loss can leave stale entries after a queue's end.
         if (IsTailLost(recovered)) OpenKeepingEnds(recovered.End + recovered.LostBytes, cut, machineStop);
         else queues.Open(cut, cutAlways: machineStop);
+        _doubtful.Read(Math.Max(cut, log.Min), queues, mark, machineStop);
         var from = QueuesFrom(recovered, cut);
         var confirmed = Math.Min(cut, recovered.End);
         var indexFrom = index is null ? recovered.End : IndexFrom(recovered, unclean, machineStop, times, cut);
@@ -79,7 +82,7 @@ internal sealed class DerivedRecovery(
         }
 
         AddTerms(recovered, termsFile.Terms, termsFile);
-        var ahead = _formerEnds.Keys.Union(dispatcher.QueuesThatEndInDamage)
+        var ahead = _formerEnds.Keys.Union(dispatcher.QueuesThatEndInDamage).Union(_doubtful.Skip(log.NextOffsets))
             .Select(key => (Queue: key, Next: log.NextOffsets.Next(key)))
             .Where(end => end.Next > (queues.Find(end.Queue.Topic, end.Queue.QueueId)?.Next ?? 0));
         return new LostPlaces(IsTailLost(recovered) ? recovered.End + recovered.LostBytes : 0, [.. ahead]);
@@ -228,7 +231,12 @@ internal sealed class DerivedRecovery(
         var isComplete = isWhole && recovered.Mark is not null;
         var before = isComplete ? recovered.ScannedFrom : log.Min;
         var found = written.Where(term => term.StartOffset < before).ToList();
-        if (!isComplete) found.AddRange(OfMarkers(queues.Find(TopicNames.TermMarker, 0)) ?? OfLog());
+        if (!isComplete)
+        {
+            var noted = written.Where(term => term.StartOffset >= log.Min && term.StartOffset < log.Max).ToList();
+            var marked = OfMarkers(queues.Find(TopicNames.TermMarker, 0));
+            found.AddRange(marked is not null && noted.TrueForAll(marked.Contains) ? marked : OfLog(noted));
+        }
 
         // The scan has already added the terms after the restart point. The older ones are sorted in before them.
         found.AddRange(terms.Entries);
@@ -270,16 +278,24 @@ internal sealed class DerivedRecovery(
     }
 
     /// <summary>Reads the terms by scanning the whole log.</summary>
-    private List<TermEntry> OfLog()
+    /// <param name="noted">Terms of a file that may be outdated. They count where damage hides what the log says.</param>
+    private List<TermEntry> OfLog(List<TermEntry> noted)
     {
         var found = new List<TermEntry>();
-        var topics = new TopicNamesCache();
         var scanner = new LogScanner(log.Files, log.MaxRecordSize);
         scanner.Seek(log.Min);
-        while (scanner.NextBehindDamage(log.Max, out var record))
+        while (scanner.Next(log.Max, checkCrc: true, out var record) is var result and not ScanResult.End)
         {
-            if (LogMarker.Read(topics.Get(record.Topic), record.Body, record.PhysicalOffset) is { Term: { } term } && record.HasGoodCrc)
-                found.Add(new TermEntry(term, record.PhysicalOffset));
+            if (result == ScanResult.Record)
+            {
+                if (TermMarker.Read(record) is { } term) found.Add(new TermEntry(term, record.PhysicalOffset));
+                continue;
+            }
+
+            var damage = scanner.Position;
+            var end = scanner.TrySkipDamage(log.Max) ? scanner.Position : log.Max;
+            found.AddRange(noted.Where(term => term.StartOffset >= damage && term.StartOffset < end));
+            if (end == log.Max) break;
         }
 
         return found;

@@ -116,6 +116,7 @@ internal sealed class LogRecovery(IStorageDevice device, CommitLog log, TermTabl
                 lastStored = record.StoreTimestamp;
                 log.NextOffsets.Observe(topic, record);
                 LogMarker.Read(topic, record.Body, record.PhysicalOffset)?.Apply(terms, log.NextOffsets);
+                if (TermMarker.Read(record) is { } term) terms.Add(term, record.PhysicalOffset);
             }
 
             var end = scanner.Position;
