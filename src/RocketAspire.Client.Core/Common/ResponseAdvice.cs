@@ -25,6 +25,8 @@ internal static class ResponseAdvice
                 "this node is no controller; one inside a name server has a port of its own (controllerDLegerPeers)",
             (RequestCode.AckMessage or RequestCode.ChangeMessageInvisibletime, ResponseCode.NoPermission) =>
                 "to settle a message that came again, the account also needs Sub on the group GROUP_TOPIC, with your two names",
+            (RequestCode.AckMessage or RequestCode.ChangeMessageInvisibletime, ResponseCode.NoMessage) =>
+                "the broker no longer has the message, so nothing is left to settle: its topic was deleted, or the message has expired",
             (_, ResponseCode.ControllerNotLeader) => "another controller leads now: try again",
             (_, ResponseCode.ControllerElectMasterFailed) => "only a replica that runs and is in sync can become the master",
             (_, ResponseCode.NoPermission) when remark?.Contains("black list", StringComparison.Ordinal) == true =>

@@ -26,6 +26,23 @@ public sealed class ReceiverTests
     }
 
     [Fact]
+    public async Task Settling_a_message_of_a_deleted_topic_says_that_the_message_is_gone()
+    {
+        await using var cluster = await EmbeddedCluster.StartAsync();
+        var topic = await cluster.TopicAsync(1);
+        await cluster.SendAsync(topic, Numbers(2));
+        var receiver = await cluster.JoinAsync(cluster.Receiving(topic));
+        await receiver.OneAsync();
+        var second = await receiver.OneAsync();
+        await cluster.Admin.Topics.DeleteAsync(topic, Ct);
+        await cluster.TopicAsync(1, topic);
+
+        var e = await Assert.ThrowsAsync<RocketMQResponseException>(async () => await receiver.CompleteAsync(second, Ct));
+
+        Assert.Contains("the broker no longer has the message", e.Advice, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task Many_tasks_share_one_receiver_and_each_message_reaches_one_of_them()
     {
         await using var cluster = await EmbeddedCluster.StartAsync("broker-a", "broker-b");
