@@ -69,6 +69,20 @@ public sealed class FailureTests(SharedCluster cluster)
         (await ToolRun.OfAsync(server, "topic", "update", "Half", "--permission", "r")).Failed(3, "is gone", "rocketmq broker list");
     }
 
+    [Theory]
+    [InlineData("topic", RequestCode.DeleteTopicInBroker)]
+    [InlineData("group", RequestCode.DeleteSubscriptiongroup)]
+    [Trait("Run", "Long")]
+    public async Task What_exists_again_after_its_deletion_is_reported_as_created_again(string kind, int request)
+    {
+        await using var server = await RocketMQTestServer.StartAsync(cancellationToken: Ct);
+        await ToolRun.DoneAsync(server, kind, "create", "Back");
+        // The tool can't tell this from a client that creates it again right after the answer.
+        server.Broker.Requests.Refuse(ResponseCode.Success, null, request);
+        (await ToolRun.OfAsync(server, kind, "delete", "Back"))
+            .Failed(1, $"{kind} Back was deleted, but a client may have created it again", "still has Back");
+    }
+
     [Fact]
     public async Task A_message_that_may_be_stored_is_not_sent_again()
     {
