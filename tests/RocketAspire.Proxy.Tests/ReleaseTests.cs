@@ -37,7 +37,9 @@ public sealed class ReleaseTests(SharedCluster shared)
 
         var (stream, _) = await caller.TellAsync(Caller.Producer(topic));
         using var told = stream;
-        Assert.True(await stream.ResponseStream.MoveNext(ProxyCluster.Ct), "the stream ended");
+        // The broker's check may overtake the answer to the settings.
+        while (stream.ResponseStream.Current.RecoverOrphanedTransactionCommand is null)
+            Assert.True(await stream.ResponseStream.MoveNext(ProxyCluster.Ct), "the stream ended");
         Assert.Equal(half.MessageId, stream.ResponseStream.Current.RecoverOrphanedTransactionCommand.TransactionId);
         Assert.Equal(Code.Ok, await EndAsync(caller, topic, half.TransactionId, TransactionResolution.Commit));
     }

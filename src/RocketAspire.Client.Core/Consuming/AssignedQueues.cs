@@ -96,6 +96,13 @@ internal sealed class AssignedQueues(
         foreach (var queue in _queues.Values) queue.IsPaused = true;
     }
 
+    /// <summary>Returns when no pull can follow any more. A late one would carry an older progress, and set the last one back.</summary>
+    public async ValueTask EndPullsAsync(TimeSpan limit)
+    {
+        foreach (var queue in _queues.Values) queue.Drop();
+        await Task.WhenAll(_fetching.Values).WaitAsync(limit).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+    }
+
     /// <summary>Removes all queues, whose progress has been persisted.</summary>
     public async ValueTask DropAllAsync(TimeSpan limit)
     {

@@ -104,6 +104,7 @@ internal sealed class ConsumerSession : GroupSession
             // The locks are renewed until here, because handlers may have run until now.
             if (_renew is not null) await _renew.DisposeAsync().ConfigureAwait(false);
             await _persist.DisposeAsync().ConfigureAwait(false);
+            await Queues.EndPullsAsync(TimeSpan.FromSeconds(1)).ConfigureAwait(false);
             await PersistAsync(CancellationToken.None).ConfigureAwait(false);
         }
         finally

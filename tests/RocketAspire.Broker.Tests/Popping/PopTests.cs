@@ -10,6 +10,8 @@ namespace RocketAspire.Broker.Tests.Popping;
 
 public sealed class PopTests
 {
+    private readonly StoppableClock _clock = new();
+
     [Fact]
     public async Task Popped_messages_are_invisible_to_others_and_the_answer_tells_their_receipts()
     {
@@ -45,11 +47,13 @@ public sealed class PopTests
     [Fact]
     public async Task Acknowledged_messages_move_the_groups_offset_and_never_come_again()
     {
-        await using var broker = await StartAsync();
+        await using var broker = await StartAsync(time: _clock);
         await FillAsync(broker, 3);
+        _clock.Stop();
         var popped = await broker.PoppedAsync(PopHeader("orders", invisibleMs: Soon), 3);
         await broker.AckedAsync(popped[0]);
         await broker.AckedAsync(popped[2]);
+        _clock.Resume();
 
         var again = Assert.Single(await broker.PoppedAsync(PopHeader("orders"), 1));
         Assert.Equal("m1", again.Text);
@@ -114,10 +118,12 @@ public sealed class PopTests
     [Fact]
     public async Task A_longer_invisible_time_counts_and_the_old_receipt_no_more()
     {
-        await using var broker = await StartAsync();
+        await using var broker = await StartAsync(time: _clock);
         await FillAsync(broker, 2);
+        _clock.Stop();
         var popped = await broker.PoppedAsync(PopHeader("orders", invisibleMs: Soon), 2);
         var longer = await broker.ChangedAsync(popped[0], 60_000);
+        _clock.Resume();
         Assert.Equal((0L, 60_000L), (longer.Receipt.StartOffset, longer.Receipt.InvisibleTime));
         // The other one comes again, this one doesn't.
         Assert.Equal("m1", Assert.Single(await broker.PoppedAsync(PopHeader("orders"), 1)).Text);
@@ -142,8 +148,9 @@ public sealed class PopTests
     [Fact]
     public async Task Several_are_acknowledged_at_once()
     {
-        await using var broker = await StartAsync();
+        await using var broker = await StartAsync(time: _clock);
         await FillAsync(broker, 5);
+        _clock.Stop();
         var popped = await broker.PoppedAsync(PopHeader("orders", invisibleMs: Soon), 5);
         var receipt = popped[0].Receipt;
         var body = new BatchAckBody(
@@ -151,6 +158,7 @@ public sealed class PopTests
             [new(Group, "orders", "0", receipt.StartOffset, 0, receipt.ReviveQid, receipt.PopTime, receipt.InvisibleTime, [0, 1, 2, 4, 77])]
         );
         Assert.Equal(0, (await broker.InvokeAsync(RequestCode.BatchAckMessage, null, body.Encode())).Code);
+        _clock.Resume();
 
         Assert.Equal("m3", Assert.Single(await broker.PoppedAsync(PopHeader("orders"), 1)).Text);
         Assert.Equal(
@@ -291,8 +299,10 @@ public sealed class PopTests
     internal static Task<TestBroker> StartAsync(
         Func<PopOptions, PopOptions>? change = null,
         TemporaryFolder? folder = null,
-        Func<BrokerOptions, BrokerOptions>? options = null
-    ) => StartedAsync(TestBroker.StartAsync(o => (options?.Invoke(o) ?? o) with { Pop = change?.Invoke(QuickPop) ?? QuickPop }, folder));
+        Func<BrokerOptions, BrokerOptions>? options = null,
+        TimeProvider? time = null
+    ) => StartedAsync(
+        TestBroker.StartAsync(o => (options?.Invoke(o) ?? o) with { Pop = change?.Invoke(QuickPop) ?? QuickPop }, folder, time: time));
 
     internal static async Task FillAsync(TestBroker broker, int messages)
     {

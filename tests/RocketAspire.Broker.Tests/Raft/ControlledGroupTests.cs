@@ -29,6 +29,7 @@ public sealed class ControlledGroupTests
         Assert.Equal(next.Address, elected.ExtFields["masterAddress"]);
         Assert.True(elected.ExtFields.GetInt32("masterEpoch", 0) > before.MasterEpoch);
         Assert.Same(next, await group.LedAsync(before.MasterEpoch!.Value));
+        await group.TrueAsync("the controller to know the new master", async () => (await AskAsync(group))?.MasterBrokerId == IdOf(next));
 
         Assert.Equal(ResponseCode.ControllerMasterStillExist, (await ElectAsync(group, IdOf(next))).Code);
         Assert.Equal(ResponseCode.ControllerElectMasterFailed, (await ElectAsync(group, 9)).Code);
