@@ -95,6 +95,9 @@ public sealed class RocketMQClusterHandle
     {
         ThrowIfBroken();
         if (Resource.Existing is not null) throw new InvalidOperationException($"the AppHost doesn't run the nodes of {Resource.Name}");
+        // Aspire would take the new state for a forced start.
+        if (StateOf(Resource)!.State?.Text == KnownResourceStates.Waiting)
+            throw new InvalidOperationException($"{Resource.Name} still waits for another resource, so none of its nodes runs");
         await SetStateAsync(KnownResourceStates.Stopping).ConfigureAwait(false);
         try
         {

@@ -70,15 +70,21 @@ public sealed class WaitTests : IAsyncDisposable
     [Theory]
     [InlineData(WaitBehavior.WaitOnResourceUnavailable)]
     [InlineData(WaitBehavior.StopOnResourceUnavailable, Traits = ["Run", "Full"])]
-    public async Task A_ready_handler_that_fails_fails_the_services_that_wait(WaitBehavior behavior)
+    public async Task A_ready_handler_that_fails_fails_the_services_that_wait_until_a_restart(WaitBehavior behavior)
     {
+        var hasData = false;
         foreach (var target in Targets.Except(["rocketmq"]))
-            Of(target).OnResourceReady(static (_, _, _) => throw new InvalidOperationException("no seed data"));
+            Of(target).OnResourceReady((_, _, _) => Volatile.Read(ref hasData) ? Task.CompletedTask : throw new IOException("no data"));
         Waiters("ready", (waiter, target) => waiter.WaitFor(target, behavior));
         await BeginAsync();
 
         await AllAsync("ready", KnownResourceStates.FailedToStart, except: "rocketmq");
         await UntilAsync("ready-rocketmq", KnownResourceStates.Running);
+
+        Volatile.Write(ref hasData, true);
+        await RocketMQ.RestartAsync(Ct);
+        await RunAsync("ready-stock", KnownResourceCommands.StartCommand);
+        await UntilAsync("ready-stock", KnownResourceStates.Running);
     }
 
     [Theory]
@@ -100,6 +106,11 @@ public sealed class WaitTests : IAsyncDisposable
 
         foreach (var kind in (string[])["ready", "started", "ended"]) await AllAsync(kind, KnownResourceStates.FailedToStart);
         await AllAsync("patient", KnownResourceStates.Waiting);
+        foreach (var target in Targets)
+        {
+            await Assert.ThrowsAsync<DistributedApplicationException>(() => _app.ResourceNotifications
+                .WaitForResourceHealthyAsync(target, WaitBehavior.StopOnResourceUnavailable, Ct).WaitAsync(Limit, Ct));
+        }
     }
 
     [Theory]
@@ -118,6 +129,7 @@ public sealed class WaitTests : IAsyncDisposable
         await BeginAsync();
 
         foreach (var target in Targets) await UntilAsync(target, KnownResourceStates.Waiting);
+        await Assert.ThrowsAsync<InvalidOperationException>(() => RocketMQ.StopAsync(Ct));
         await RunAsync("first", KnownResourceCommands.StartCommand);
         await UntilAsync(Plain, KnownResourceStates.Running);
         await RocketMQ.WaitUntilHealthyAsync(Ct);

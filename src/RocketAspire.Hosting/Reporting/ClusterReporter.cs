@@ -126,7 +126,9 @@ internal sealed partial class ClusterReporter
         var before = _rows.GetValueOrDefault(node);
         if (before == row) return;
         _rows[node] = row;
-        if (!(hasEnded && _lifetime.ApplicationStopping.IsCancellationRequested))
+        // One line reports a node that a command has killed.
+        var isKilled = isBad && _clusters.ContainsKey(node.Cluster) && node.Cluster.KilledByCommand.ContainsKey(node.Name);
+        if (!isKilled && !(hasEnded && _lifetime.ApplicationStopping.IsCancellationRequested))
             _view.Show([.. _order.Where(_rows.ContainsKey).Select(n => _rows[n])], row);
         // A node that a command or the application stopped hasn't failed. A restarted container shows that only by exit code 0.
         var wasStopped =
@@ -215,6 +217,7 @@ internal sealed partial class ClusterReporter
             !isReady
             && snapshot.State?.Text == KnownResourceStates.Running
             && snapshot.HealthReports.FirstOrDefault(r => r.Description is { Length: > 0 })?.Description is { } missing
+            && !IsOnlyKilled(cluster)
             && IsWorthALine(missing)
         )
         {
@@ -233,6 +236,16 @@ internal sealed partial class ClusterReporter
             if (cluster.KilledByCommand.IsEmpty) cluster.Notices.Outage(cluster, $"{cluster.Name} {state}: {reason}");
             else cluster.Notices.Say($"{cluster.Name} {state}: {reason}");
         }
+    }
+
+    /// <summary>Whether the cluster lacks only nodes that the user has killed. The reporter has named each of them.</summary>
+    private bool IsOnlyKilled(RocketMQClusterResource cluster)
+    {
+        var others = cluster.Nodes.Where(node => !cluster.KilledByCommand.ContainsKey(node.Name));
+        var readiness = ClusterReadiness.Of(cluster);
+        if (cluster.KilledByCommand.IsEmpty || !_clusters.ContainsKey(cluster)) return false;
+        _lost.Add(cluster);
+        return others.All(node => readiness.StatusOf(node).Own is null);
     }
 
     private void ShowNextStep(RocketMQClusterResource cluster, string nameServers)

@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using Aspire.Hosting.ApplicationModel;
 using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Hosting;
 using RocketAspire.Hosting.Readiness;
 
 namespace RocketAspire.Hosting.Waiting;
@@ -45,27 +46,34 @@ internal sealed class ClusterStates : IResourceAnnotation
         eventing.Subscribe<ResourceReadyEvent>((e, _) =>
         {
             foreach (var gate in states._gates.Where(gate => gate.Target == e.Resource)) gate.Readiness?.NoteEvent();
-            return states._gates.Find(gate => gate == e.Resource)?.Readiness?.Outcome ?? Task.CompletedTask;
+            return Task.CompletedTask;
         });
+        cluster.ApplicationBuilder.Services.AddSingleton<IHostedService>(
+            new LateSubscriptions(() => eventing.Subscribe<BeforeResourceStartedEvent>(states.AdmitAsync)));
         return states;
     }
 
     /// <summary>Returns when the states show all that is known of the cluster.</summary>
     public Task UpdateAsync(CancellationToken cancellationToken) => _loop.PassAsync(cancellationToken);
 
+    /// <summary>Follows Aspire's waits of a resource. A gate that doesn't run shows that the user has forced the start.</summary>
+    private async Task AdmitAsync(BeforeResourceStartedEvent e, CancellationToken cancellationToken)
+    {
+        foreach (var gate in _gates.IntersectBy(e.Resource.Annotations.OfType<WaitAnnotation>().Select(w => w.Resource), gate => gate))
+        {
+            if (gate.Readiness is { } readiness && Snapshot(gate)?.State?.Text == KnownResourceStates.Running)
+                await readiness.AdmitAsync(cancellationToken).ConfigureAwait(false);
+        }
+    }
+
     private async Task PublishAsync()
     {
         var readiness = ClusterReadiness.Of(_cluster);
         if (Snapshot(_cluster) is not { State.Text: { } state }) return;
-        if (state != KnownResourceStates.Starting || !readiness.Started.IsCompleted || !MayRun())
+        var nodes = _cluster.Nodes.Select(node => Snapshot(node) ?? new() { ResourceType = "", Properties = [] }).ToList();
+        if (NextOf(state, readiness, nodes.Count > 0 && nodes.TrueForAll(NodeStates.HasEnded)) is { } next)
         {
-            _startingSince = null;
-        }
-        else if (readiness.IsReady || Stopwatch.GetElapsedTime(_startingSince ??= Stopwatch.GetTimestamp()) > UsualStartTime)
-        {
-            // Aspire asks for a resource's health as soon as it runs, and then rarely: so the cluster runs once it is ready.
-            await _notifications
-                .PublishUpdateAsync(_cluster, s => s.State?.Text == state ? s with { State = KnownResourceStates.Running } : s)
+            await _notifications.PublishUpdateAsync(_cluster, s => s.State?.Text == state ? s with { State = next } : s)
                 .ConfigureAwait(false);
         }
 
@@ -74,9 +82,22 @@ internal sealed class ClusterStates : IResourceAnnotation
         if (state is NodeStates.Checking || state == KnownResourceStates.Running)
             state = readiness.WasReady ? KnownResourceStates.Running : KnownResourceStates.Starting;
         foreach (var child in _cluster.Declared) await SetAsync(child, (state, null)).ConfigureAwait(false);
-        var nodes = _cluster.Nodes.Select(node => Snapshot(node) ?? new() { ResourceType = "", Properties = [] }).ToList();
         foreach (var gate in _gates)
             await SetAsync(gate, gate.StateFor(Snapshot(gate.Target)!, nodes, readiness.WasReady)).ConfigureAwait(false);
+    }
+
+    /// <summary>The next state of the cluster; null when it keeps this one.</summary>
+    private string? NextOf(string state, ClusterReadiness readiness, bool haveAllEnded)
+    {
+        var isStarting = state == KnownResourceStates.Starting && readiness.Started.IsCompleted && MayRun();
+        _startingSince = isStarting ? _startingSince ?? Stopwatch.GetTimestamp() : null;
+        if (haveAllEnded && !readiness.WasReady && (state == KnownResourceStates.Starting || state == KnownResourceStates.Running))
+            return KnownResourceStates.FailedToStart;
+        if (state == KnownResourceStates.FailedToStart && !haveAllEnded && MayRun()) return KnownResourceStates.Starting;
+        // Aspire asks for a resource's health as soon as it runs, and then rarely: so the cluster runs once it is ready.
+        return isStarting && (readiness.IsReady || Stopwatch.GetElapsedTime(_startingSince!.Value) > UsualStartTime)
+            ? KnownResourceStates.Running
+            : null;
     }
 
     private Task SetAsync(IResource resource, (string State, int? ExitCode) next) =>

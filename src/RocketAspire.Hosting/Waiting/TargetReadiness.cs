@@ -25,22 +25,27 @@ internal sealed class TargetReadiness(RocketMQClusterResource cluster, IResource
     private volatile bool _wasRaised;
     private long? _usableSince;
 
-    /// <summary>Fails when a ready handler of the target has failed. The gate's handler returns it, so Aspire fails the waits.</summary>
-    public Task Outcome => _outcome ?? Task.CompletedTask;
+    private bool HasSucceeded => _outcome is { IsCompletedSuccessfully: true };
 
     /// <summary>Call it before the other handlers of the target's ready event.</summary>
     public void NoteEvent() => _wasRaised = true;
 
-    /// <summary>The target has ended, and its handlers run again after its next start.</summary>
-    public void ForgetFailure()
+    /// <summary>The target has ended. Unless its handlers have succeeded, services wait for those of its next start.</summary>
+    public void NoteEnd()
     {
-        if (Outcome.IsFaulted) _outcome = null;
+        if (!HasSucceeded) (_outcome, _wasRaised, _usableSince) = (null, false, null);
     }
+
+    /// <summary>Completes a wait that the gate has ended.</summary>
+    /// <exception cref="DistributedApplicationException">A ready handler has failed.</exception>
+    public Task AdmitAsync(CancellationToken cancellationToken) => _outcome is { IsFaulted: true } failure ? failure
+        : target == cluster ? ProxyClients.WaitAsync(cluster, _notifications, cancellationToken)
+        : Task.CompletedTask;
 
     public void Start() => HostTask.Start(services, $"the wait for {target.Name}", async stopping =>
     {
         Exception? known = null;
-        while (_outcome is not { IsCompletedSuccessfully: true })
+        while (!HasSucceeded)
         {
             // Aspire keeps the failure of a handler until the handlers of the next start have ended.
             known = await ObserveAsync(
@@ -75,16 +80,16 @@ internal sealed class TargetReadiness(RocketMQClusterResource cluster, IResource
         try
         {
             await handlers.ConfigureAwait(false);
-            if (target == cluster) await ProxyClients.WaitAsync(cluster, _notifications, stopping).ConfigureAwait(false);
             _outcome = Task.CompletedTask;
             return null;
         }
         catch (Exception e) when (!stopping.IsCancellationRequested)
         {
-            var failure = new DistributedApplicationException($"a ready handler of {target.Name} failed: {e.Message}", e);
             // The end of the target cancels its handlers.
-            if (e != known && _notifications.TryGetCurrentState(target.Name, out var now) && NodeStates.IsRunning(now.Snapshot))
-                _outcome = Task.FromException(failure);
+            var runs = _notifications.TryGetCurrentState(target.Name, out var now) && NodeStates.IsRunning(now.Snapshot);
+            if (e == known || !runs || HasSucceeded) return e;
+            _outcome = Task.FromException(new DistributedApplicationException(
+                $"a ready handler of {target.Name} failed; restart {cluster.Name} to run it again: {e.Message}", e));
             return e;
         }
         finally

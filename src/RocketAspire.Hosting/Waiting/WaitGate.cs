@@ -27,7 +27,8 @@ internal sealed class WaitGate(string name, IResource target, TargetReadiness? r
                 var gate = gates.Find(one => one.Target == wait.Resource && one.Readiness is not null == needsHealth)
                     ?? Add(wait.Resource, needsHealth ? new(cluster, wait.Resource, e.Services, changed) : null);
                 waiter.Annotations.Remove(wait);
-                waiter.Annotations.Add(new WaitAnnotation(gate, wait.WaitType, wait.ExitCode) { WaitBehavior = wait.WaitBehavior });
+                var type = needsHealth ? WaitType.WaitUntilStarted : wait.WaitType;
+                waiter.Annotations.Add(new WaitAnnotation(gate, type, wait.ExitCode) { WaitBehavior = wait.WaitBehavior });
             }
         }
 
@@ -55,17 +56,22 @@ internal sealed class WaitGate(string name, IResource target, TargetReadiness? r
     {
         if (NodeStates.HasEnded(shown))
         {
-            readiness?.ForgetFailure();
+            readiness?.NoteEnd();
             return (shown.State!.Text, null);
         }
 
         if (shown.State?.Text == KnownResourceStates.Stopping) return (KnownResourceStates.Starting, null);
         var ended = nodes.FindAll(NodeStates.HasEnded);
-        var haveAllEnded = ended.Count > 0 && ended.Count == nodes.Count;
         // A cluster gets ready for the first time only with all of its nodes, and its topics and groups run only after that.
         var needsAll = readiness is not null || target is IResourceWithParent;
-        if (!wasReady && (haveAllEnded || (ended.Count > 0 && needsAll))) return (KnownResourceStates.FailedToStart, null);
-        if (haveAllEnded) return (KnownResourceStates.Exited, ended.Select(static node => node.ExitCode).MaxBy(static code => code != 0));
+        if (!wasReady && ended.Count > 0 && needsAll) return (KnownResourceStates.FailedToStart, null);
+        if (ended.Count > 0 && ended.Count == nodes.Count)
+        {
+            return ended.Exists(static node => node.State!.Text == KnownResourceStates.FailedToStart)
+                ? (KnownResourceStates.FailedToStart, null)
+                : (KnownResourceStates.Exited, ended.Select(static node => node.ExitCode ?? 0).MaxBy(static code => code != 0));
+        }
+
         var runs = NodeStates.IsRunning(shown) && (nodes.Count == 0 || nodes.Exists(NodeStates.IsRunning));
         return (runs && readiness?.EndsWaits(shown) != false ? KnownResourceStates.Running : KnownResourceStates.Starting, null);
     }

@@ -11,11 +11,11 @@ internal sealed record ContainerAnswer(int ExitCode, string Output, string Error
 {
     public bool IsGood => ExitCode == 0;
 
-    /// <summary>The last line of output that isn't empty.</summary>
+    /// <summary>The last line of output that is neither empty nor Docker's advice to read its help.</summary>
     public string Reason =>
         (Error.Length > 0 ? Error : Output)
             .Split('\n', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries)
-            .LastOrDefault()
+            .LastOrDefault(static line => !line.Contains(" --help'", StringComparison.Ordinal))
         ?? $"exit code {ExitCode}";
 }
 
