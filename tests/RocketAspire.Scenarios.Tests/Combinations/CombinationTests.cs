@@ -50,17 +50,21 @@ public sealed class CombinationTests
     public Task Each_slow_row_carries_a_message() => RunAllAsync(Slow, RowsAtOnce, static one => new CombinedEngine(one));
 
     /// <summary>Explicit, because a row starts up to seven JVMs, and many machines have ROCKETMQ_HOME set.</summary>
-    [Theory(Explicit = true)]
-    [InlineData(false)]
-    [InlineData(true)]
-    public Task The_rows_of_the_release_in_ROCKETMQ_HOME_carry_a_message(bool afterSetupScript)
+    [Fact(Explicit = true)]
+    public Task The_rows_of_the_release_in_ROCKETMQ_HOME_carry_a_message() => RunOnApacheAsync(usesScript: false);
+
+    /// <inheritdoc cref="The_rows_of_the_release_in_ROCKETMQ_HOME_carry_a_message"/>
+    [Fact(Explicit = true)]
+    public Task The_published_setup_script_prepares_the_release_in_ROCKETMQ_HOME() => RunOnApacheAsync(usesScript: true);
+
+    private static Task RunOnApacheAsync(bool usesScript)
     {
         var home = Cluster.Variable("ROCKETMQ_HOME");
         Assert.True(home is not null, "set ROCKETMQ_HOME to the folder of an unpacked Apache RocketMQ");
         var distribution = Path.GetFullPath(home);
         var release = ApacheCluster.ReleaseOf(distribution).ToString(2);
         var rows = Quick.Concat(Slow).Where(row => new Combination(row).Release?.Name == release);
-        return RunAllAsync(rows, 1, one => new CombinedApache(one, distribution, afterSetupScript));
+        return RunAllAsync(rows, 1, one => new CombinedApache(one, distribution, usesScript));
     }
 
     private static HashSet<(string, string)> PairsOf(string[] rows) => [.. rows.SelectMany(static row => new Combination(row).Pairs)];
