@@ -44,7 +44,7 @@ public sealed class DeclarationTests
 
         var master = app.RocketMQ.GetNode("broker-b");
         await master.KillAsync(Ct);
-        await ShownAsync(app, "parcels: backlog unknown, members unknown, dead letters unknown");
+        await ShownAsync(app, "parcels still works on broker-a: backlog unknown, members unknown, dead letters unknown");
         Directory.Delete(app.RocketMQ.Resource.Topology!.Brokers[1].StoreDirectory, recursive: true);
         await master.StartAsync(Ct);
         await app.RocketMQ.WaitUntilHealthyAsync(Ct);
@@ -120,7 +120,7 @@ public sealed class DeclarationTests
             Assert.Equal(figures, Shown());
         }
 
-        object? Shown() => app.Property(figures.Split(':')[0], CustomResourceKnownProperties.Source);
+        object? Shown() => app.Property(figures.Split(':', ' ')[0], CustomResourceKnownProperties.Source);
     }
 
     private sealed class FailsOnce(ConcurrentQueue<string> handled) : IRocketMQMessageHandler

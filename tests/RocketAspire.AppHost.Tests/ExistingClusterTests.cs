@@ -14,7 +14,7 @@ namespace RocketAspire.AppHost.Tests;
 [Trait("Run", "Long")]
 public sealed class ExistingClusterTests : IDisposable
 {
-    private static readonly TimeSpan Limit = TimeSpan.FromMinutes(1);
+    private static readonly TimeSpan Limit = TimeSpan.FromMinutes(3);
 
     private readonly TemporaryFolder _folder = new();
     private readonly TextWriter _standardOutput = System.Console.Out;

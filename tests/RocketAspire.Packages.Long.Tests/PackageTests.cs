@@ -37,6 +37,7 @@ public sealed class PackageTests : IDisposable
                 "PACKAGE.md",
                 "build/RocketAspire.Hosting.targets",
                 "lib/net10.0/RocketAspire.Hosting.dll",
+                "lib/net10.0/RocketAspire.Operations.dll",
                 "tools/server/RocketAspire.Server.dll",
                 "tools/server/RocketAspire.Server.runtimeconfig.json",
                 "tools/server/RocketAspire.Broker.dll",
@@ -48,7 +49,6 @@ public sealed class PackageTests : IDisposable
         {
             Assert.Contains(name, names);
         }
-        Assert.DoesNotContain("lib/net10.0/RocketAspire.Operations.dll", names);
         await using var spec = await package.GetEntry("RocketAspire.Hosting.nuspec")!.OpenAsync(TestContext.Current.CancellationToken);
         var metadata = (await XDocument.LoadAsync(spec, LoadOptions.None, TestContext.Current.CancellationToken)).Root!.Elements().Single();
         string Value(string name) => metadata.Elements().Single(e => e.Name.LocalName == name).Value;
