@@ -144,7 +144,7 @@ public sealed record ConsoleOptions
         problem = null;
         try
         {
-            return string.IsNullOrEmpty(file) ? null : TlsClient.Checking(file);
+            return string.IsNullOrEmpty(file) ? null : TlsClient.Checking(file == "system" ? null : file);
         }
         catch (InvalidDataException e)
         {

@@ -17,6 +17,7 @@ internal static class ConsoleSwitches
           --account FILE       account for the cluster, like tools.yml; or --access-key and --secret-key
           --tls, --vip         connect to brokers with TLS, at their VIP port
           --trust FILE         accept only certificates that lead to the roots in this PEM file; includes --tls
+          --trust system       the same with the roots of this machine
           --ends-with-input    ends when standard input closes, as it does when the starting program ends
           --data DIR           folder for charts, alerts, audit log and sessions; off: store none
           --settings FILE      further clusters and alerts, which pages change too (default: a file in the folder of --data)

@@ -15,9 +15,9 @@ internal sealed record ExistingCluster(ParameterResource NameServers, Connection
     /// <summary>The keys of its connection strings that turn TLS on; empty without TLS.</summary>
     public IReadOnlyDictionary<string, string> Tls { get; init; } = new Dictionary<string, string>();
 
-    public IEnumerable<string> ConsoleArguments => Tls.TryGetValue(ConnectionKeys.TlsTrustCertPath, out var roots)
-        ? ["--trust=" + roots]
-        : Tls.Count > 0 ? ["--tls=true"] : [];
+    public IEnumerable<string> ConsoleArguments => Tls.Count == 0 ? []
+        : Tls.ContainsKey(ConnectionKeys.TlsTrustAny) ? ["--tls=true"]
+        : ["--trust=" + Tls.GetValueOrDefault(ConnectionKeys.TlsTrustCertPath, "system")];
 
     /// <summary>What the terminal says when the cluster answers. With declarations it is ready only after their check.</summary>
     public static string FirstLine(RocketMQClusterResource cluster) => cluster.Declared.Count == 0

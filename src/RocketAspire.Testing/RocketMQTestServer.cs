@@ -142,10 +142,10 @@ public sealed class RocketMQTestServer : IAsyncDisposable
     public Task CreateGroupAsync(
         string group, bool isOrdered = false, int? maxRetries = null, CancellationToken cancellationToken = default)
     {
-        var declared = new DeclaredGroup(FullName(group)) { IsOrdered = isOrdered, MaxRetries = maxRetries };
+        var declared = new DeclaredGroup(FullName(group)) { IsOrdered = isOrdered, MaxRetries = maxRetries ?? 16, MayConsume = true };
         return declared.Problem is { } problem
             ? throw new ArgumentException(problem, nameof(group))
-            : Admin.Groups.CreateOrUpdateAsync(declared.On(null, Running.Abilities), cancellationToken: cancellationToken);
+            : _cluster.DeclareAsync(new(null, [declared], null), cancellationToken);
     }
 
     /// <summary>Sends a message with the server's own producer, which may send to all topics.</summary>

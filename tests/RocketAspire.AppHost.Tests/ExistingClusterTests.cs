@@ -57,7 +57,7 @@ public sealed class ExistingClusterTests : IDisposable
         Assert.DoesNotContain(_terminal.All, static line => line.Contains("is ready", StringComparison.Ordinal));
 
         await CreateAsync(queues: 4);
-        await SaidAsync("rocketmq is ready: the existing cluster has all that is declared");
+        await SaidAsync("rocketmq is ready: the existing cluster has the declared topics and groups");
         await using var producer =
             await RocketMQProducer.StartAsync(new() { NameServers = await app.ConnectionStringAsync("orders"), Group = "shop" }, Ct);
         Assert.True((await producer.SendAsync(new("Orders", "lamp"u8.ToArray()), Ct)).IsAcknowledged);

@@ -108,6 +108,16 @@ public sealed class ConnectionTests
         Assert.Contains($"ORDERS_NAMESERVERS=tunnel.test:{InTunnel(remoting)}", variables);
         Assert.Equal(("127.0.0.1", "127.0.0.1"), (remoting.TargetHost, ClusterBuilder.Of(cluster).BindAddress));
         Assert.Contains("it gets the proxy", ContainerClients.Obstacle(shop.Resource, cluster.Resource), StringComparison.Ordinal);
+        shop.WithReference(cluster.AddConsumerGroup("parcels").WithPop());
+        Assert.Contains("consumer of parcels fails", ContainerClients.Obstacle(shop.Resource, cluster.Resource), StringComparison.Ordinal);
+    });
+
+    [Fact]
+    public void The_console_of_an_existing_cluster_checks_certificates_unless_all_are_trusted() => Model([], cluster =>
+    {
+        cluster.AsExisting(cluster.ApplicationBuilder.AddParameter("name-servers", "192.0.2.1:9876"));
+        Assert.Equal(["--trust=system"], cluster.WithExistingTls().Resource.Existing!.ConsoleArguments);
+        Assert.Equal(["--tls=true"], cluster.WithExistingTls(trustAny: true).Resource.Existing!.ConsoleArguments);
     });
 
     [Fact]

@@ -51,8 +51,10 @@ internal sealed class DeclarationChanges(OperationContext call, IReadOnlyList<De
     public DeclarationChange<TopicConfig> Add(DeclaredTopic topic, DeclaredMaster master, int? readQueues = null)
     {
         var before = master.Tables.Topics.GetValueOrDefault(topic.Name);
+        // The attributes of another master must not reach slaves that fail to copy them.
         var model = before ?? masters.Select(one => one.Tables.Topics.GetValueOrDefault(topic.Name)).OfType<TopicConfig>()
-            .Select(static one => one with { ReadQueueNums = 0 }).FirstOrDefault();
+            .Select(one => one with { ReadQueueNums = 0, Attributes = master.Abilities.StoresKinds ? one.Attributes : null })
+            .FirstOrDefault();
         var after = topic.On(model, master.Abilities);
         after = after with { ReadQueueNums = readQueues ?? after.ReadQueueNums };
         if (master.Abilities.WhyWithoutKind(topic) is { } note) call.Note(note);

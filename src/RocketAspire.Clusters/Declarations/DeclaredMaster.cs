@@ -10,13 +10,12 @@ internal sealed record DeclaredMaster(BrokerEndpoint Broker, BrokerAbilities Abi
 {
     public BrokerRelease Release => new(Broker, Abilities.Release);
 
-    /// <param name="topics">The declared topics. Without a kind or an attribute among them, the release alone decides.</param>
+    /// <param name="topics">The declared topics. Without one, the release alone decides.</param>
     public static async Task<DeclaredMaster> ReadAsync(OperationContext call, BrokerEndpoint broker, IEnumerable<DeclaredTopic> topics)
     {
         var release = await BrokerRelease.OfAsync(call, broker).ConfigureAwait(false);
         var abilities = new BrokerAbilities($"the release of {broker.BrokerName}", release.Least);
-        if (release.Is50 && topics.Any(static one => one.Kind is not (null or TopicKind.Normal) || !one.Attributes.IsEmpty))
-            abilities = await WithDefectsAsync(call, broker, abilities).ConfigureAwait(false);
+        if (release.Is50 && topics.Any()) abilities = await WithDefectsAsync(call, broker, abilities).ConfigureAwait(false);
         return await ReadAsync(call, broker, abilities).ConfigureAwait(false);
     }
 

@@ -51,17 +51,22 @@ internal sealed record DeclaredTopic(string Name)
         {
             WriteQueueNums = queues,
             // Consumers must still read the messages of queues that producers no longer use.
-            ReadQueueNums = Queues is null && topic.ReadQueueNums > 0 ? topic.ReadQueueNums : Math.Max(queues, topic.ReadQueueNums),
+            ReadQueueNums = Math.Max(queues, topic.ReadQueueNums),
             Perm = (topic.Perm & ~PermName.ReadWrite) | (Permission ?? topic.Perm),
             Attributes = attributes.Count > 0 ? attributes : topic.Attributes,
         };
     }
 
-    /// <summary>How an existing topic contradicts the declaration; null when it doesn't. RocketMQ 4 stores no kind.</summary>
-    public string? DifferenceOf(TopicConfig existing) =>
+    /// <summary>How an existing topic contradicts the declaration; null when it doesn't.</summary>
+    /// <param name="checksKinds">
+    /// Whether a topic without a kind counts as normal, as it does for a proxy. Otherwise it takes each kind that needs no attribute.
+    /// </param>
+    public string? DifferenceOf(TopicConfig existing, bool checksKinds = false) =>
         Queues is { } queues && queues != existing.WriteQueueNums ? $"has {existing.WriteQueueNums} queues instead of {queues}"
-        : Kind is { } kind && existing.Attributes?.GetValueOrDefault(TopicAttributes.MessageType) is { } type
-            && type is not ("MIXED" or "UNSPECIFIED") && TopicSummary.KindOf(existing) != kind
+        : Kind is { } kind && TopicSummary.KindOf(existing) != kind
+            && (existing.Attributes?.GetValueOrDefault(TopicAttributes.MessageType) is { } type
+                ? type is not ("MIXED" or "UNSPECIFIED")
+                : checksKinds || kind is TopicKind.Priority or TopicKind.Lite)
             ? $"has the kind {TopicSummary.KindOf(existing)} instead of {kind}"
             : null;
 }

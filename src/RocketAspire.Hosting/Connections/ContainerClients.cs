@@ -59,11 +59,18 @@ internal static class ContainerClients
     /// <summary>Says which clients in a container can't reach the cluster, and the remedy; null when all can.</summary>
     internal static string? Obstacle(IResource client, RocketMQClusterResource cluster) => !MissesBrokers(client, cluster) ? null
         : $"{client.Name} is a container, and the brokers of {cluster.Name} tell clients a loopback address, which is the container itself "
-            + (AddressesFor(client, cluster).Count > 0 ? "there: it gets the proxy, which serves the .NET client and clients of RocketMQ 5"
+            + (AddressesFor(client, cluster).Count > 0
+                ? PoppingGroupOf(client, cluster) is { } group
+                    ? $"there: it gets the proxy, where only clients of RocketMQ 5 can pop, so a .NET consumer of {group.Name} fails"
+                    : "there: it gets the proxy, which serves the .NET client and clients of RocketMQ 5"
                 : cluster.Proxy is { } proxy && ClusterBuilder.Of(cluster).HasInModel(proxy.Resource)
                     ? "there: only clients of RocketMQ 5 work in it, at the proxy (connection property ProxyEndpoint)"
                     : "there: no client works in it")
             + "; to let all clients connect, start the AppHost with --host and an address of this machine that containers reach";
+
+    private static RocketMQConsumerGroupResource? PoppingGroupOf(IResource client, RocketMQClusterResource cluster) =>
+        ServiceConnections.ReferencesOf(client, cluster).OfType<RocketMQConsumerGroupResource>()
+            .FirstOrDefault(static group => group.Declaration.Pops == true);
 
     /// <summary>A container that doesn't wait for the cluster may start before the first node does.</summary>
     private static void Join(
@@ -98,7 +105,7 @@ internal static class ContainerClients
     {
         Log.NodeLine(services.GetRequiredService<ResourceLoggerService>().GetLogger(client), LogLevel.Warning, line);
         // Most containers work through the proxy.
-        if (AddressesFor(client, cluster).Count > 0) cluster.Notices.Say(line);
+        if (AddressesFor(client, cluster).Count > 0 && PoppingGroupOf(client, cluster) is null) cluster.Notices.Say(line);
         else cluster.Notices.Warn(line);
     }
 }

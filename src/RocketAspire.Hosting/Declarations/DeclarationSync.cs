@@ -33,6 +33,7 @@ internal sealed class DeclarationSync(RocketMQClusterResource cluster, ClusterRe
     private readonly Dictionary<(string Topic, string? NameServer), TopicRouteData?> _routes = [];
     private List<string> _told = [];
     private bool _isAnnounced;
+    private bool _hasNamedRelease;
 
     private bool IsExisting => cluster.Existing is not null;
 
@@ -131,7 +132,8 @@ internal sealed class DeclarationSync(RocketMQClusterResource cluster, ClusterRe
         var age = run.Failures.Values.Any(static one => !one.IsLasting) ? pace.AfterProblem
             : hasProblem ? TableAgeWithProblem
             : pace.TableAge;
-        if (run.ReadAt is not { } readAt || Stopwatch.GetElapsedTime(readAt) >= age || !routes.SequenceEqual(run.Routes))
+        if (run.ReadAt is not { } readAt || Stopwatch.GetElapsedTime(readAt) >= age || !routes.SequenceEqual(run.Routes)
+            || await LacksGroupAsync(call, master).ConfigureAwait(false))
         {
             // A read that fails counts too, so that an existing master is not asked again in each pass.
             (run.ReadAt, run.Routes) = (Stopwatch.GetTimestamp(), routes);
@@ -148,13 +150,28 @@ internal sealed class DeclarationSync(RocketMQClusterResource cluster, ClusterRe
         foreach (var child in cluster.Declared) _results[(child, master)] = Check(child, master, run, read, routes);
     }
 
+    /// <summary>No route shows that a group was deleted. A consumer would soon create it again, without the declared settings.</summary>
+    private async Task<bool> LacksGroupAsync(OperationContext call, LiveMaster master)
+    {
+        var declared = cluster.Declared.OfType<RocketMQConsumerGroupResource>().Where(_runs[master].Applied.Contains).ToList();
+        if (declared.Count == 0) return false;
+        var groups = await MasterTables.GroupsAsync(call, master.Address).ConfigureAwait(false);
+        return declared.Exists(group => !groups.ContainsKey(group.GroupName));
+    }
+
     private async Task ReadAsync(OperationContext call, LiveMaster master, MasterRun run)
     {
         var broker = new BrokerEndpoint("", master.Group, 0, master.Address);
         var reading = run.Read is { } known
             ? DeclaredMaster.ReadAsync(call, broker, known.Abilities)
             : DeclaredMaster.ReadAsync(call, broker, Topics.Select(static topic => topic.Declaration));
-        run.Read = await reading.ConfigureAwait(false);
+        var (isFirst, read) = (run.Read is null, run.Read = await reading.ConfigureAwait(false));
+        if (!isFirst || _hasNamedRelease || cluster.Topology?.Abilities.StoresKinds != true) return;
+        // The plan takes an image of an unknown release for a recent one, so its proxy checks kinds.
+        if (Topics.Select(topic => read.Abilities.WhyWithoutKind(topic.Declaration)).OfType<string>().FirstOrDefault() is not { } why)
+            return;
+        _hasNamedRelease = true;
+        cluster.Notices.Warn($"{cluster.Name}: {why}. The AppHost arranges that when the tag of the image names the release");
     }
 
     /// <summary>An administrator's change stays until the master's next start.</summary>
@@ -165,10 +182,12 @@ internal sealed class DeclarationSync(RocketMQClusterResource cluster, ClusterRe
         var due = cluster.Declared.Where(child => !run.Applied.Contains(child) || !Has(master, child)).ToArray();
         // After a failure each child goes alone, so that one that the broker refuses doesn't hold back the others.
         var batches = run.Failures.Count > 0 ? due.Chunk(1) : [due];
+        // A master that returns empty starts from the settings of the others, as with `rocketmq apply`.
+        List<DeclaredMaster> models = run.Applied.Count > 0 ? [master] : [.. _runs.Values.Select(one => one.Read).OfType<DeclaredMaster>()];
         run.Failures.Clear();
         foreach (var batch in batches)
         {
-            var changes = new DeclarationChanges(call, [master]);
+            var changes = new DeclarationChanges(call, models);
             foreach (var child in batch)
             {
                 var problem = child is RocketMQTopicResource topic
@@ -202,9 +221,10 @@ internal sealed class DeclarationSync(RocketMQClusterResource cluster, ClusterRe
         if (run.Failures.TryGetValue(child, out var failure))
             return failure with { Problem = $"{Title(child)} on {master.Node}: {failure.Problem}" };
         var config = topic is null ? null : read.Tables.Topics.GetValueOrDefault(topic.TopicName);
+        var hasProxy = cluster.Existing?.Proxy is not null && read.Abilities.StoresKinds;
         var problem = !isHeld ? $"is missing on {master.Node}" + (IsExisting ? ", and the AppHost creates nothing there" : "")
             : topic is null || config is null ? null
-            : IsExisting ? topic.Declaration.DifferenceOf(config) is { } other ? $"{other} on {master.Node}" : null
+            : IsExisting ? topic.Declaration.DifferenceOf(config, hasProxy) is { } other ? $"{other} on {master.Node}" : null
             : routes.Exists(one => one.Topic == topic.TopicName && one.WriteQueues != config.WriteQueueNums)
                 ? $"has no route to {master.Node} yet"
                 : null;
@@ -248,7 +268,8 @@ internal sealed class DeclarationSync(RocketMQClusterResource cluster, ClusterRe
         ];
         foreach (var line in lines.Except(_told)) cluster.Notices.Warn(line);
         var isReady = IsExisting && readiness.IsReady && problems.TrueForAll(static child => child.Results.Count == 0);
-        if (isReady && !_isAnnounced) cluster.Notices.Say($"{cluster.Name} is ready: the existing cluster has all that is declared");
+        if (isReady && !_isAnnounced)
+            cluster.Notices.Say($"{cluster.Name} is ready: the existing cluster has the declared topics and groups");
         (_told, _isAnnounced) = (lines, isReady || (_isAnnounced && lines.Count == 0));
     }
 

@@ -25,11 +25,11 @@ internal sealed class PopConsumer(World world, Subscription reader) : Consumer(w
 
     public override async Task<bool> ReceiveAsync(int most, long invisibleMs)
     {
-        if (!World.ReadyTopics.Contains(Reader.Topic) || World.Cluster.Writer is null) return false;
+        if (!World.ReadyTopics.Contains(Reader.Topic) || World.Cluster.Writer is not { } writer) return false;
         var isLite = Reader.Reading == Reading.Lite;
         var answer = isLite ? await PopLiteAsync(most, invisibleMs) : await PopAsync(most, invisibleMs);
         // The answer lacks the messages of a check point whose write has failed, but that check point may have reached the disk.
-        Reader.HasLostAnswer |= World.Cluster.HasLostPower;
+        Reader.HasLostAnswer |= writer.Device.IsOff;
         if (answer?.Code is ResponseCode.PollingTimeout or ResponseCode.SystemBusy) return false;
         if (answer?.Code != ResponseCode.Success)
         {

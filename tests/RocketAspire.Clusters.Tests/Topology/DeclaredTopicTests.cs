@@ -43,4 +43,16 @@ public sealed class DeclaredTopicTests
         Assert.Equal("has the kind Fifo instead of Delay", declared.DifferenceOf(Existing));
         Assert.Null(declared.DifferenceOf(Existing with { Attributes = null }));
     }
+
+    [Theory]
+    [InlineData(TopicKind.Delay, true)]
+    [InlineData(TopicKind.Lite, false)]
+    [InlineData(TopicKind.Priority, false)]
+    public void A_topic_without_a_kind_differs_where_the_kind_has_an_effect(TopicKind kind, bool checksKinds) => Assert.Equal(
+        $"has the kind Normal instead of {kind}",
+        new DeclaredTopic("Orders") { Kind = kind }.DifferenceOf(Existing with { Attributes = null }, checksKinds));
+
+    [Fact]
+    public void Consumers_read_each_queue_that_producers_use() =>
+        Assert.Equal(Existing, new DeclaredTopic("Orders").On(Existing with { ReadQueueNums = 2 }, BrokerAbilities.OfEngine));
 }
