@@ -14,7 +14,7 @@ internal sealed record DeclaredMaster(BrokerEndpoint Broker, BrokerAbilities Abi
     public static async Task<DeclaredMaster> ReadAsync(OperationContext call, BrokerEndpoint broker, IEnumerable<DeclaredTopic> topics)
     {
         var release = await BrokerRelease.OfAsync(call, broker).ConfigureAwait(false);
-        var abilities = new BrokerAbilities($"the release of {broker.BrokerName}", release.Least);
+        var abilities = new BrokerAbilities($"broker {broker.BrokerName}", release.Least);
         if (release.Is50 && topics.Any()) abilities = await WithDefectsAsync(call, broker, abilities).ConfigureAwait(false);
         return await ReadAsync(call, broker, abilities).ConfigureAwait(false);
     }

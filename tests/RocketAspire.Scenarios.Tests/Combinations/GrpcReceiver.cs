@@ -108,7 +108,7 @@ internal sealed class GrpcReceiver(string address, Combination combination, Time
 
     private CallOptions Options()
     {
-        Metadata headers = new() { { "x-mq-client-id", "shop" }, { "x-mq-client-version", "5.2.1" }, { "x-mq-language", "DOT_NET" } };
+        Metadata headers = new() { { "x-mq-client-id", "shop" }, { "x-mq-client-version", "5.2.1" }, { "x-mq-language", "DOTNET" } };
         if (combination.Account is { } account)
         {
             var now = DateTime.UtcNow.ToString("yyyyMMdd'T'HHmmss'Z'", CultureInfo.InvariantCulture);
