@@ -14,7 +14,7 @@ namespace RocketAspire.AppHost.Tests;
 [Trait("Run", "Long")]
 public sealed class ExistingClusterTests : IDisposable
 {
-    private static readonly TimeSpan Limit = TimeSpan.FromMinutes(3);
+    private static readonly TimeSpan Limit = TimeSpan.FromMinutes(1);
 
     private readonly TemporaryFolder _folder = new();
     private readonly TextWriter _standardOutput = System.Console.Out;
@@ -38,7 +38,7 @@ public sealed class ExistingClusterTests : IDisposable
         var placed = PlacedCluster.InFreeBlock(TestPlans.Of([TestPlans.Master("a")]), _folder.Path);
         await using var existing = new InProcessCluster(placed, new()
         {
-            Tls = new TlsSettings { Mode = TlsMode.Enforcing },
+            Tls = new TlsSettings { Mode = TlsMode.Enforcing, UseTls = true },
             ConfigureBroker = (_, options) => options with { WrapProcessor = processor => new Counted(processor, _requests) },
         });
         await existing.StartAsync(Limit, Ct);
