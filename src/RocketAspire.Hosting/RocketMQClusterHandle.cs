@@ -3,7 +3,6 @@ using System.Globalization;
 using Aspire.Hosting.ApplicationModel;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
-using RocketAspire.Hosting.Declarations;
 using RocketAspire.Hosting.Lifetime;
 using RocketAspire.Hosting.Readiness;
 
@@ -48,8 +47,7 @@ public sealed class RocketMQClusterHandle
         Resource.Nodes,
         () => Resource.Refusals.FirstOrDefault() is { Key: not null } refused
             ? throw new InvalidOperationException($"{refused.Key} can't start: {refused.Value}")
-            : _readiness is { IsReady: true, WasAnnounced: true } && IsHealthy(Resource) && Resource.Declared.TrueForAll(IsHealthy)
-                && DeclarationSync.HasAllInPlace(Resource),
+            : _readiness is { IsReady: true, WasAnnounced: true } && IsHealthy(Resource) && Resource.Declared.TrueForAll(IsHealthy),
         cancellationToken);
 
     /// <summary>

@@ -14,7 +14,7 @@ namespace RocketAspire.Hosting.Declarations;
 /// On an existing cluster it only checks them.
 /// </summary>
 /// <remarks>A pass asks the name servers for routes. It reads a master's large tables only when these have changed, or seldom.</remarks>
-internal sealed class DeclarationSync(RocketMQClusterResource cluster, ClusterReadiness readiness) : IResourceAnnotation
+internal sealed class DeclarationSync(RocketMQClusterResource cluster, ClusterReadiness readiness)
 {
     private static readonly Pace Own = new(TimeSpan.FromMilliseconds(250), TimeSpan.FromSeconds(5), TimeSpan.FromMinutes(1));
 
@@ -38,10 +38,6 @@ internal sealed class DeclarationSync(RocketMQClusterResource cluster, ClusterRe
     private bool IsExisting => cluster.Existing is not null;
 
     private IEnumerable<RocketMQTopicResource> Topics => cluster.Declared.OfType<RocketMQTopicResource>();
-
-    /// <summary>Aspire may still show the health that topics and groups had before an empty master returned.</summary>
-    public static bool HasAllInPlace(RocketMQClusterResource cluster) => cluster.Annotations.OfType<DeclarationSync>()
-        .All(sync => cluster.Declared.TrueForAll(child => sync.HealthOf(child).Status == HealthStatus.Healthy));
 
     /// <summary>Whether a master has not been asked for the child yet.</summary>
     public bool IsUnchecked(IResource child) => readiness.Masters.Any(master => !_results.ContainsKey((child, master)));

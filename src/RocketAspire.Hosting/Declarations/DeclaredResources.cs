@@ -19,7 +19,6 @@ internal sealed class DeclaredResources(RocketMQClusterResource cluster, Cluster
     public static void Attach(IResourceBuilder<RocketMQClusterResource> cluster)
     {
         var (app, declared) = (cluster.ApplicationBuilder, new DeclaredResources(cluster.Resource, ClusterReadiness.Of(cluster.Resource)));
-        cluster.WithAnnotation(declared._sync);
         app.Services.Configure<HealthCheckServiceOptions>(declared.Register);
         app.Eventing.Subscribe<BeforeStartEvent>((e, _) =>
         {
