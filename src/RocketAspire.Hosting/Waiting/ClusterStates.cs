@@ -13,21 +13,20 @@ internal sealed class ClusterStates : IResourceAnnotation
     private static readonly TimeSpan UsualStartTime = TimeSpan.FromSeconds(5);
 
     private readonly RocketMQClusterResource _cluster;
+    private readonly Func<bool> _mayRun;
     private ResourceNotificationService _notifications = null!;
     private PassLoop _loop = null!;
     private List<WaitGate> _gates = [];
     private long? _startingSince;
 
-    private ClusterStates(RocketMQClusterResource cluster) => _cluster = cluster;
-
-    /// <summary>Whether the handlers that precede the cluster's start have ended.</summary>
-    public Func<bool> MayRun { get; set; } = static () => true;
+    private ClusterStates(RocketMQClusterResource cluster, Func<bool> mayRun) => (_cluster, _mayRun) = (cluster, mayRun);
 
     public static ClusterStates Of(RocketMQClusterResource cluster) => cluster.Annotations.OfType<ClusterStates>().Single();
 
-    public static ClusterStates Attach(IResourceBuilder<RocketMQClusterResource> cluster)
+    /// <param name="mayRun">Whether the handlers that precede the cluster's start have ended.</param>
+    public static void Attach(IResourceBuilder<RocketMQClusterResource> cluster, Func<bool> mayRun)
     {
-        var (states, eventing) = (new ClusterStates(cluster.Resource), cluster.ApplicationBuilder.Eventing);
+        var (states, eventing) = (new ClusterStates(cluster.Resource, mayRun), cluster.ApplicationBuilder.Eventing);
         cluster.WithAnnotation(states);
         eventing.Subscribe<BeforeStartEvent>((e, _) =>
         {
@@ -50,7 +49,6 @@ internal sealed class ClusterStates : IResourceAnnotation
         });
         cluster.ApplicationBuilder.Services.AddSingleton<IHostedService>(
             new LateSubscriptions(() => eventing.Subscribe<BeforeResourceStartedEvent>(states.AdmitAsync)));
-        return states;
     }
 
     /// <summary>Returns when the states show all that is known of the cluster.</summary>
@@ -89,11 +87,11 @@ internal sealed class ClusterStates : IResourceAnnotation
     /// <summary>The next state of the cluster; null when it keeps this one.</summary>
     private string? NextOf(string state, ClusterReadiness readiness, bool haveAllEnded)
     {
-        var isStarting = state == KnownResourceStates.Starting && readiness.Started.IsCompleted && MayRun();
+        var isStarting = state == KnownResourceStates.Starting && readiness.Started.IsCompleted && _mayRun();
         _startingSince = isStarting ? _startingSince ?? Stopwatch.GetTimestamp() : null;
         if (haveAllEnded && !readiness.WasReady && (state == KnownResourceStates.Starting || state == KnownResourceStates.Running))
             return KnownResourceStates.FailedToStart;
-        if (state == KnownResourceStates.FailedToStart && !haveAllEnded && MayRun()) return KnownResourceStates.Starting;
+        if (state == KnownResourceStates.FailedToStart && !haveAllEnded && _mayRun()) return KnownResourceStates.Starting;
         // Aspire asks for a resource's health as soon as it runs, and then rarely: so the cluster runs once it is ready.
         return isStarting && (readiness.IsReady || Stopwatch.GetElapsedTime(_startingSince!.Value) > UsualStartTime)
             ? KnownResourceStates.Running
