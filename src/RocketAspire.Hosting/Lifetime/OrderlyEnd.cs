@@ -15,7 +15,9 @@ internal delegate Task EndNodes(IReadOnlyList<ResourceEvent> nodes, Cancellation
 /// Stops nodes for the commands Stop and Restart and at the end of the AppHost. Aspire's control plane alone would give a process
 /// only 6 s, and a container 10 s.
 /// </summary>
-internal sealed class OrderlyEnd(DistributedApplicationModel model, ResourceNotificationService notifications, IOptions<HostOptions> host)
+internal sealed class OrderlyEnd(
+    DistributedApplicationModel model, ResourceNotificationService notifications, IOptions<HostOptions> host,
+    IHostApplicationLifetime lifetime)
     : IHostedLifecycleService
 {
     /// <summary>
@@ -64,6 +66,8 @@ internal sealed class OrderlyEnd(DistributedApplicationModel model, ResourceNoti
     /// <summary>Ends all nodes at once, before the control plane begins its shutdown, and within the host's shutdown timeout.</summary>
     async Task IHostedLifecycleService.StoppingAsync(CancellationToken cancellationToken)
     {
+        // A host's StopAsync signals the stop only after this phase, so probes and terminal would report the nodes as lost.
+        lifetime.StopApplication();
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         if (host.Value.ShutdownTimeout > Reserve) limit.CancelAfter(host.Value.ShutdownTimeout - Reserve);
         try

@@ -27,6 +27,13 @@ internal sealed class ExistingProbe(ExistingCluster cluster, Action changed)
             return;
         }
 
+        if (cluster.Proxy is { } proxy && await proxy.GetValueAsync(stopping).ConfigureAwait(false) is var address
+            && (!NameServerList.TryParse(address, out _, out _) || address!.Contains("://", StringComparison.Ordinal)))
+        {
+            Show(new($"{proxy.Name}: write the address of the proxy as host:port, such as 127.0.0.1:8081", []));
+            return;
+        }
+
         TlsClient? tls;
         try
         {

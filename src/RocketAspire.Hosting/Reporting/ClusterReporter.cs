@@ -238,14 +238,15 @@ internal sealed partial class ClusterReporter
         }
     }
 
-    /// <summary>Whether the cluster lacks only nodes that the user has killed. The reporter has named each of them.</summary>
+    /// <summary>Whether the cluster works on without the nodes that the user has killed. The reporter has named each of them.</summary>
     private bool IsOnlyKilled(RocketMQClusterResource cluster)
     {
         var others = cluster.Nodes.Where(node => !cluster.KilledByCommand.ContainsKey(node.Name));
         var readiness = ClusterReadiness.Of(cluster);
         if (cluster.KilledByCommand.IsEmpty || !_clusters.ContainsKey(cluster)) return false;
         _lost.Add(cluster);
-        return others.All(node => readiness.StatusOf(node).Own is null);
+        var mayWork = readiness.CanStore || others.Any(node => readiness.BrokerOf(node) is { HasElectedMaster: true });
+        return mayWork && others.All(node => readiness.StatusOf(node).Own is null);
     }
 
     private void ShowNextStep(RocketMQClusterResource cluster, string nameServers)

@@ -88,8 +88,9 @@ internal sealed class TargetReadiness(RocketMQClusterResource cluster, IResource
             // The end of the target cancels its handlers.
             var runs = _notifications.TryGetCurrentState(target.Name, out var now) && NodeStates.IsRunning(now.Snapshot);
             if (e == known || !runs || HasSucceeded) return e;
-            _outcome = Task.FromException(new DistributedApplicationException(
-                $"a ready handler of {target.Name} failed; restart {cluster.Name} to run it again: {e.Message}", e));
+            var line = $"a ready handler of {target.Name} failed; restart {cluster.Name} to run it again: {e.Message}";
+            _outcome = Task.FromException(new DistributedApplicationException(line, e));
+            cluster.Notices.Warn(line);
             return e;
         }
         finally

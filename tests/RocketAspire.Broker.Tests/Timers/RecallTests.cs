@@ -15,8 +15,10 @@ public sealed class RecallTests
     [Trait("Run", "Long")]
     public async Task A_message_that_is_taken_back_never_comes()
     {
-        await using var broker = await TestBroker.StartAsync(Enabled);
-        var due = $"{Now + 2500}";
+        var clock = new StoppableClock();
+        await using var broker = await TestBroker.StartAsync(Enabled, time: clock);
+        clock.Stop();
+        var due = $"{clock.GetUtcNow().ToUnixTimeMilliseconds() + 2500}";
         var gone = await broker.SentAsync(
             "orders",
             "gone",
@@ -24,6 +26,7 @@ public sealed class RecallTests
         );
         await broker.SentAsync("orders", "stays", properties: TestBroker.Properties(("UNIQ_KEY", "u2"), ("TIMER_DELIVER_MS", due)));
         var response = await RecallAsync(broker, "orders", gone.RecallHandle!);
+        clock.Resume();
         Assert.Equal((0, null, "u1"), (response.Code, response.Remark, response.ExtFields["msgId"]));
         Assert.Equal(["stays"], (await broker.ArrivedAsync("orders", 1)).Select(TestBroker.Text));
         await broker.SentAsync("orders", "after", properties: TestBroker.Properties(("TIMER_DELAY_MS", "1")));

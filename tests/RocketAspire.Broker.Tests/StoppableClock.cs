@@ -1,8 +1,8 @@
 using System.Diagnostics;
 
-namespace RocketAspire.Broker.Tests.Popping;
+namespace RocketAspire.Broker.Tests;
 
-/// <summary>The system's clock, which a test stops so that a short invisible time doesn't end between two of its requests.</summary>
+/// <summary>The system's clock, which a test stops so that a short delay does not end between two of its requests.</summary>
 internal sealed class StoppableClock : TimeProvider
 {
     private readonly DateTimeOffset _start = System.GetUtcNow();
