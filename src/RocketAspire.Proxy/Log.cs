@@ -75,4 +75,11 @@ internal static partial class Log
 
     [LoggerMessage(9, LogLevel.Warning, "A call is refused since accounts can't be looked up: {Reason}")]
     public static partial void AccountsUnknown(ILogger logger, string reason);
+
+    [LoggerMessage(
+        22,
+        LogLevel.Warning,
+        "Group {Group} and all other gRPC consumers get no messages: with accounts, the brokers of the release that "
+            + "--behave-like names reject each pop of its proxy (apache/rocketmq issue 9862). RocketMQ 5.4 doesn't")]
+    public static partial void ReleaseRejectsPops(ILogger logger, string group);
 }

@@ -46,6 +46,7 @@ internal static class PublishReview
     {
         var (topology, release) = (cluster.Topology, cluster.Request.Release);
         if (cluster.HasProxy) yield return "the proxy creates no topic or group, so clients of RocketMQ 5 need declared ones";
+        if (cluster.HasProxy && topology.Abilities.WhyNoGrpcConsumers is { } why) yield return why;
         if (release is null) yield return "the release isn't known, so the settings are those of RocketMQ 5.3 and later (--image-tag)";
         else if (!release.Value.HasPop) yield return $"RocketMQ {release} has no proxy, delivery times, recall, pop or metrics";
         if (release < ApacheRelease.FirstWithPriorities) yield return $"RocketMQ {release} has no priorities and no Lite topics";

@@ -106,6 +106,7 @@ internal sealed class ClusterStart : IDisposable
             await _plan.Engine.PrepareAsync(topology, _cluster.DataPath, cancellationToken).ConfigureAwait(false);
             DataFolder.Write(_plan.Planned!, _cluster.DataPath, _cluster.Notices.Warn);
             if (topology.Access is not null && !_plan.Engine.CopiesCanSign(topology)) _cluster.Notices.Warn(Unsigned);
+            if (_cluster.Proxy is not null && topology.Abilities.WhyNoGrpcConsumers is { } why) _cluster.Notices.WarnOfPart(why);
             _isPrepared = true;
         }
         finally

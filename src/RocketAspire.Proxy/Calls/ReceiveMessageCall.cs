@@ -3,6 +3,7 @@ using Grpc.Core;
 using Microsoft.Extensions.Logging;
 using RocketAspire.Client.Popping;
 using RocketAspire.Protocol.Bodies;
+using RocketAspire.Protocol.Config;
 using RocketAspire.Protocol.Headers;
 using RocketAspire.Protocol.Messages;
 using RocketAspire.Protocol.Remoting;
@@ -38,6 +39,7 @@ internal sealed class ReceiveMessageCall(
     private static readonly TimeSpan AnswerReserve = TimeSpan.FromSeconds(2);
 
     private int _turn = Random.Shared.Next();
+    private int _hasExplained;
 
     /// <summary>What one pop is about.</summary>
     private sealed record Pop(
@@ -66,7 +68,10 @@ internal sealed class ReceiveMessageCall(
         try
         {
             (status, pop) = await CheckAsync(call, request).ConfigureAwait(false);
-            if (pop is not null) status = await PopAsync(call, request, pop, messages).ConfigureAwait(false);
+            if (pop is not null && options.BehaveLike == ImitatedRelease.V5_3 && options.AccessOfCluster is not null)
+                status = await FindNothingAsync(call, pop).ConfigureAwait(false);
+            else if (pop is not null)
+                status = await PopAsync(call, request, pop, messages).ConfigureAwait(false);
         }
         catch (Exception e) when (ClusterFailure.Matches(e))
         {
@@ -75,6 +80,14 @@ internal sealed class ReceiveMessageCall(
 
         await HandOverAsync(call, writer, status, pop, messages).ConfigureAwait(false);
         return status;
+    }
+
+    /// <summary>The release reports no error either, so the log says why.</summary>
+    private async Task<Status> FindNothingAsync(CallContext call, Pop pop)
+    {
+        if (Interlocked.Exchange(ref _hasExplained, 1) == 0) Log.ReleaseRejectsPops(logger, pop.Group);
+        await Task.Delay(TimeSpan.FromMilliseconds(pop.PollMs), options.Time, call.Ended).ConfigureAwait(false);
+        return Statuses.Of(Code.MessageNotFound, "no new message");
     }
 
     private async Task<(Status Wrong, Pop? Pop)> CheckAsync(CallContext call, ReceiveMessageRequest request)

@@ -92,8 +92,8 @@ internal sealed class Combination(string row)
     {
         try
         {
-            PlacedCluster.InBlock(Plan(), PortRange.Default.First, "data", Release);
-            return null;
+            var abilities = PlacedCluster.InBlock(Plan(), PortRange.Default.First, "data", Release).Abilities;
+            return UsesProxy && Pops ? abilities.WhyNoGrpcConsumers : null;
         }
         catch (RocketMQSettingException e)
         {

@@ -22,34 +22,34 @@ internal static class CombinationRows
         "2m-noslave 4.9 open auto fifo queues fresh direct",
         "2m-noslave 5.3 open auto delay ordered fresh proxy",
         "2m-noslave 5.3 accounts auto normal queues fresh direct",
-        "2m-noslave 5.3 accounts auto transaction pop kept proxy",
+        "2m-noslave 5.3 open auto transaction pop kept proxy",
         "2m-2s-sync engine open auto delay pop fresh direct",
         "2m-2s-sync engine open auto lite pop fresh direct",
         "2m-2s-sync engine accounts declared priority ordered-pop kept proxy",
         "2m-2s-sync 4.9 accounts auto normal queues fresh direct",
         "2m-2s-sync 4.9 accounts auto transaction ordered kept direct",
-        "2m-2s-sync 5.3 accounts declared fifo ordered-pop fresh proxy",
+        "2m-2s-sync 5.3 open declared fifo ordered-pop fresh proxy",
         "2m-2s-async engine open auto normal ordered-pop kept proxy",
         "2m-2s-async engine open declared lite ordered-pop fresh direct",
         "2m-2s-async engine accounts auto priority ordered kept direct",
         "2m-2s-async 4.9 open declared transaction queues fresh direct",
         "2m-2s-async 5.3 accounts auto fifo pop fresh direct",
-        "2m-2s-async 5.3 accounts auto delay ordered-pop kept proxy",
+        "2m-2s-async 5.3 open auto delay ordered-pop kept proxy",
         "dledger engine open auto lite ordered fresh proxy",
         "dledger engine accounts auto priority pop fresh direct",
         "dledger 4.9 open declared fifo queues fresh direct",
         "dledger 4.9 accounts declared delay queues kept direct",
         "dledger 5.3 open declared normal ordered-pop fresh direct",
-        "dledger 5.3 accounts auto transaction pop kept proxy",
+        "dledger 5.3 open auto transaction pop kept proxy",
         "controller engine open auto priority queues fresh direct",
         "controller engine accounts declared lite ordered-pop kept direct",
         "controller 5.3 open auto transaction ordered-pop fresh direct",
         "controller 5.3 open declared delay ordered fresh proxy",
-        "controller 5.3 accounts auto normal pop fresh proxy",
+        "controller 5.3 open auto normal pop fresh proxy",
         "controller 5.3 accounts auto fifo queues kept proxy",
     ];
 
-    /// <summary>Each has one pair that can't work.</summary>
+    /// <summary>Each has one pair that can't work. The last one fails only with three values together.</summary>
     public static readonly string[] Refused =
     [
         "single 4.9 open auto normal queues fresh proxy",
@@ -60,5 +60,6 @@ internal static class CombinationRows
         "single 5.3 open auto priority queues fresh direct",
         "single 5.3 open auto lite queues fresh direct",
         "controller 4.9 open auto normal queues fresh direct",
+        "single 5.3 accounts auto normal pop fresh proxy",
     ];
 }

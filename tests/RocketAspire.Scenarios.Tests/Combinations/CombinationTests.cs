@@ -41,6 +41,19 @@ public sealed class CombinationTests
     public void A_refusal_names_the_reason_and_the_alternative(string row) =>
         Assert.Matches("RocketMQ.* has no .+; (use|leave out) .+, or ", new Combination(row).Refusal());
 
+    [Fact]
+    [Trait("Run", "Long")]
+    public async Task With_accounts_the_imitation_of_5_3_gives_a_gRPC_consumer_no_message_either()
+    {
+        var combination = new Combination(Refused[^1]);
+        await using var cluster = new CombinedEngine(combination);
+        await cluster.StartAsync();
+        await new CombinedService(combination, cluster).SendAsync();
+        using var consumer = new GrpcReceiver(cluster.Proxy!.Value.Grpc, combination, cluster.Limit);
+        await consumer.StartAsync();
+        Assert.Null(await consumer.ReceiveAsync());
+    }
+
     [Theory]
     [MemberData(nameof(QuickRows))]
     public Task A_quick_row_carries_a_message(string row) => RunAsync(row, static one => new CombinedEngine(one));

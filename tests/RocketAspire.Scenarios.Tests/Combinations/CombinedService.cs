@@ -34,7 +34,7 @@ internal sealed class CombinedService(Combination combination, CombinedCluster c
         RouteInterval = Second,
     };
 
-    private async Task SendAsync()
+    public async Task SendAsync()
     {
         var options = new RocketMQProducerOptions
         {

@@ -49,24 +49,27 @@ internal sealed class GrpcReceiver(string address, Combination combination, Time
     public async Task<SystemProperties> NextAsync(string body)
     {
         Message? message = null;
-        await Eventually.TrueAsync("a message through gRPC", async () =>
-        {
-            using var call = Service.ReceiveMessage(new()
-            {
-                Group = Group,
-                MessageQueue = new(_queues[_turn++ % _queues.Count]) { Id = -1 },
-                FilterExpression = All,
-                BatchSize = 1,
-                InvisibleDuration = Duration.FromTimeSpan(limit),
-                LongPollingTimeout = Duration.FromTimeSpan(TimeSpan.FromSeconds(5)),
-            }, Options());
-            var parts = await call.ResponseStream.ReadAllAsync().ToListAsync();
-            var status = parts.Single(static part => part.Status is not null).Status;
-            if (status.Code != Code.MessageNotFound) Check(status);
-            return (message = parts.Find(static part => part.Message is not null)?.Message) is not null;
-        }, limit);
+        await Eventually.TrueAsync("a message through gRPC", async () => (message = await ReceiveAsync()) is not null, limit);
         Assert.Equal(body, message!.Body.ToStringUtf8());
         return message.SystemProperties;
+    }
+
+    /// <returns>Null when a long poll finds no message.</returns>
+    public async Task<Message?> ReceiveAsync()
+    {
+        using var call = Service.ReceiveMessage(new()
+        {
+            Group = Group,
+            MessageQueue = new(_queues[_turn++ % _queues.Count]) { Id = -1 },
+            FilterExpression = All,
+            BatchSize = 1,
+            InvisibleDuration = Duration.FromTimeSpan(limit),
+            LongPollingTimeout = Duration.FromTimeSpan(TimeSpan.FromSeconds(5)),
+        }, Options());
+        var parts = await call.ResponseStream.ReadAllAsync().ToListAsync();
+        var status = parts.Single(static part => part.Status is not null).Status;
+        if (status.Code != Code.MessageNotFound) Check(status);
+        return parts.Find(static part => part.Message is not null)?.Message;
     }
 
     public async Task RetryAsync(SystemProperties message)
