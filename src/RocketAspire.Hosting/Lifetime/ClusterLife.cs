@@ -27,7 +27,8 @@ internal sealed class ClusterLife(RocketMQClusterResource cluster, IDistributedA
     {
         var (resource, eventing) = (cluster.Resource, cluster.ApplicationBuilder.Eventing);
         var life = new ClusterLife(resource, eventing);
-        ClusterStates.Attach(cluster.WithAnnotation(life), () => life is { _hasConnectionStrings: true, _start.IsCompletedSuccessfully: true });
+        ClusterStates.Attach(
+            cluster.WithAnnotation(life), () => life is { _hasConnectionStrings: true, _start.IsCompletedSuccessfully: true });
         eventing.Subscribe<BeforeStartEvent>((_, _) =>
         {
             // The cluster's health includes its nodes, and they would wait for themselves.
