@@ -1,6 +1,5 @@
 using System.Text;
 using System.Text.Json.Nodes;
-using RocketAspire.Hosting;
 using RocketAspire.Hosting.Settings;
 using RocketAspire.Hosting.Topology;
 

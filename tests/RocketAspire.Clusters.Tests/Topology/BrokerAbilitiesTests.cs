@@ -1,6 +1,5 @@
 using System.Collections.Immutable;
 using RocketAspire.Client;
-using RocketAspire.Hosting;
 using RocketAspire.Hosting.Publishing;
 using RocketAspire.Hosting.Settings;
 using RocketAspire.Hosting.Topology;

@@ -1,8 +1,8 @@
 using RocketAspire.Hosting.Publishing.Containers;
 using RocketAspire.Hosting.Settings;
 using RocketAspire.Hosting.Topology;
-using static RocketAspire.Hosting.Settings.Yaml;
 using static RocketAspire.Hosting.Publishing.Kubernetes.PodParts;
+using static RocketAspire.Hosting.Settings.Yaml;
 
 namespace RocketAspire.Hosting.Publishing.Kubernetes;
 

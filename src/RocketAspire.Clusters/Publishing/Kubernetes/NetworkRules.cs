@@ -1,5 +1,5 @@
-using static RocketAspire.Hosting.Settings.Yaml;
 using static RocketAspire.Hosting.Publishing.Kubernetes.PodParts;
+using static RocketAspire.Hosting.Settings.Yaml;
 
 namespace RocketAspire.Hosting.Publishing.Kubernetes;
 

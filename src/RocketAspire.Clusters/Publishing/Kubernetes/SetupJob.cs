@@ -1,8 +1,8 @@
 using System.Security.Cryptography;
 using System.Text;
 using RocketAspire.Hosting.Publishing.Containers;
-using static RocketAspire.Hosting.Settings.Yaml;
 using static RocketAspire.Hosting.Publishing.Kubernetes.PodParts;
+using static RocketAspire.Hosting.Settings.Yaml;
 
 namespace RocketAspire.Hosting.Publishing.Kubernetes;
 
