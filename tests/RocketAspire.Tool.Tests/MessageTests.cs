@@ -186,10 +186,11 @@ public sealed class MessageTests(SharedCluster cluster)
         var (group, topic) = (new string('g', 200), new string('T', 100));
         await Server.CreateTopicAsync(topic, cancellationToken: Ct);
         await using var connection = new RocketMQConnection(new() { NameServers = NameServerList.Parse(Server.ConnectionString) });
-        var popper = new PoppingClient(connection, Server.Brokers[0].Address, topic, group);
-        await popper.JoinAsync();
         await ToolRun.DoneAsync(Server, "message", "send", topic, "x");
-        var id = Assert.Single(await Server.GetMessagesAsync(topic, Ct)).MessageId;
+        var sent = Assert.Single(await Server.GetMessagesAsync(topic, Ct));
+        var (id, broker) = (sent.MessageId, Server.Brokers.Single(one => one.Name == sent.Queue.BrokerName));
+        var popper = new PoppingClient(connection, broker.Address, topic, group);
+        await popper.JoinAsync();
         Assert.Single(await popper.PopAsync());
 
         await ToolRun.DoneAsync(Server, "message", "resend", id, "--topic", topic, "--group", group);

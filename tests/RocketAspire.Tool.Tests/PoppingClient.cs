@@ -1,7 +1,6 @@
 using RocketAspire.Client;
 using RocketAspire.Protocol.Messages;
 using RocketAspire.Protocol.Remoting;
-using RocketAspire.TestSupport;
 
 namespace RocketAspire.Tool.Tests;
 
@@ -19,21 +18,13 @@ internal sealed class PoppingClient(RocketMQConnection connection, string broker
     /// <summary>The messages stay invisible for longer than a test runs.</summary>
     public async Task<List<MessageRecord>> PopAsync()
     {
-        List<MessageRecord>? messages = null;
-        await Eventually.TrueAsync("the broker to serve pops", async () => (messages = await TryPopAsync()) is not null);
-        return messages!;
-    }
-
-    private async Task<List<MessageRecord>?> TryPopAsync()
-    {
         var answer = await connection.AskAsync(broker, RemotingCommand.CreateRequest(RequestCode.PopMessage, new()
         {
             { "consumerGroup", group }, { "topic", topic }, { "queueId", -1 }, { "maxMsgNums", 32 }, { "invisibleTime", 3_600_000 },
             { "pollTime", 0 }, { "bornTime", DateTimeOffset.UtcNow.ToUnixTimeMilliseconds() }, { "initMode", 0 }, { "expType", "TAG" },
             { "exp", "*" }, { "order", false },
         }), Ct);
-        // A broker that has just started asks for a retry until it has read its check points.
-        return answer.Code == ResponseCode.SystemBusy ? null : MessageRecordCodec.DecodeAll(answer.Body);
+        return MessageRecordCodec.DecodeAll(answer.Body);
     }
 
     public Task GiveUpAsync(MessageRecord message) => AskAsync(RequestCode.ConsumerSendMsgBack, new()
