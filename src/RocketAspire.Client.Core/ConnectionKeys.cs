@@ -76,7 +76,8 @@ internal static class ConnectionKeys
             if (values.TryGetValue(key, out var value) && !bool.TryParse(value, out _)) return $"{key} allows only true and false";
         var (trustsAny, hasRoots) = (IsTrue(values, TlsTrustAny), values.ContainsKey(TlsTrustCertPath));
         return trustsAny && hasRoots ? $"the connection string has both {TlsTrustAny} and {TlsTrustCertPath}; leave one out"
-            : (trustsAny || hasRoots) && !IsTrue(values, UseTls) ? $"the connection string names whom to trust, but lacks {UseTls}=true"
+            : (trustsAny || hasRoots) && !IsTrue(values, UseTls)
+                ? $"the connection string has {(trustsAny ? TlsTrustAny : TlsTrustCertPath)}, but lacks {UseTls}=true"
             : null;
     }
 
