@@ -17,6 +17,8 @@ internal static class BrokerOps
             .ConfigureAwait(false);
         if (mayWrite)
         {
+            if (DrainMark.IsOn(await MasterTables.TopicsAsync(call, master.Address).ConfigureAwait(false)))
+                throw new OperationException(Refusals.Drained, brokerName);
             var settings = await call.Admin.Brokers.GetConfigAsync(master.Address, call.Token).ConfigureAwait(false);
             if (int.TryParse(settings.GetValueOrDefault("brokerPermission"), CultureInfo.InvariantCulture, out var bits)
                 && (bits & PermName.Write) == 0)

@@ -52,6 +52,7 @@ internal static class Refusals
     public const string NoRule = "account {0} has no rule for {1}";
     public const string HiddenAccount = "{0} lists no accounts, so the change could replace settings of account {1}";
     public const string ReadOnlyBroker = "the setting brokerPermission of {0} forbids writes";
+    public const string Drained = "broker group {0} is drained";
     public const string NoPriorities = "topic {0} is not of the kind priority, so brokers would ignore the priority";
     public const string NoRetries = "group {0} reads no retries, so a copy reaches it only through its topic";
     public const string UnknownClients = "group {0} has no client that shows whether it pulls or pops; start one, or resend to the topic";

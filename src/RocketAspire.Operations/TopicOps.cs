@@ -17,8 +17,14 @@ internal static class TopicOps
         var masters = await HoldersAsync(call, name, await Lookup.AllMastersAsync(call, brokers).ConfigureAwait(false))
             .ConfigureAwait(false);
         if (masters.Any(static one => one.Topic is not null)) throw new OperationException(Refusals.TopicExists, name);
+        if (masters.FirstOrDefault(static one => one.IsDrained).Master is { } drained
+            && (brokers.Count > 0 || masters.All(static one => one.IsDrained)))
+        {
+            throw new OperationException(Refusals.Drained, drained.BrokerName);
+        }
+
         if (topic.WriteQueueNums > topic.ReadQueueNums) throw new OperationException(Refusals.UnreadQueues, name);
-        IReadOnlyList<TopicWrite> writes = await Task.WhenAll(masters.Select(async one =>
+        IReadOnlyList<TopicWrite> writes = await Task.WhenAll(masters.Where(static one => !one.IsDrained).Select(async one =>
             TopicWrite.Of(call, await BrokerRelease.OfAsync(call, one.Master).ConfigureAwait(false), null, topic))).ConfigureAwait(false);
         await NoteSlavesAsync(call, writes).ConfigureAwait(false);
         return new(() => Task.FromResult(writes), () => WriteAsync(call, $"topic {name} was not created on all brokers", writes));
@@ -37,13 +43,16 @@ internal static class TopicOps
         var chosen = await Lookup.AllMastersAsync(call, brokers.Count > 0 ? brokers : route.QueueDatas.Select(static one => one.BrokerName))
             .ConfigureAwait(false);
         var masters = await HoldersAsync(call, name, chosen).ConfigureAwait(false);
+        if (masters.FirstOrDefault(static one => one is { IsDrained: true, Topic: null }).Master is { } drained)
+            throw new OperationException(Refusals.Drained, drained.BrokerName);
         var model = masters.FirstOrDefault(static one => one.Topic is not null).Topic
             ?? await SettingsAsync(call, name).ConfigureAwait(false);
         var shrinks = masters.Any(one => one.Topic is { } old && edit(old, 0).ReadQueueNums < old.ReadQueueNums);
         var unread = shrinks ? await UnreadAsync(call, name).ConfigureAwait(false) : [];
         var writes = await Task.WhenAll(masters.Select(async one => TopicWrite.Of(
             call, await BrokerRelease.OfAsync(call, one.Master).ConfigureAwait(false), one.Topic,
-            edit(one.Topic ?? model, LeastQueues(unread, one.Master.BrokerName, one.Topic))))).ConfigureAwait(false);
+            edit(one.Topic ?? model, LeastQueues(unread, one.Master.BrokerName, one.Topic))).ClosedIf(one.IsDrained)))
+            .ConfigureAwait(false);
         var lost = unread.Where(queue => writes.Any(one =>
             one.Master.BrokerName == queue.Queue.BrokerName && queue.Queue.QueueId >= one.After.ReadQueueNums)).ToList();
         if (!isForced && lost.Sum(static queue => queue.Skipped) is > 0 and var hidden)
@@ -85,7 +94,7 @@ internal static class TopicOps
     public static async Task<TopicConfig> SettingsAsync(OperationContext call, string name)
     {
         var topics = await call.Reader.Topics.ListAsync(call.Token).ConfigureAwait(false);
-        return topics.FirstOrDefault(one => one.Name == name)?.Configs.Values.First()
+        return topics.FirstOrDefault(one => one.Name == name)?.Configs.Values.Select(DrainMark.Open).First()
             ?? throw Lookup.Missing(Refusals.NoTopic, name, topics.Select(static one => one.Name));
     }
 
@@ -168,6 +177,7 @@ internal static class TopicOps
     /// <summary>Brokers refuse to change their internal topics.</summary>
     private static async Task RefuseReservedAsync(OperationContext call, string name)
     {
+        if (name == DrainMark.Topic) throw new OperationException(Refusals.InvalidName, name, "it marks drained broker groups");
         if (!TopicNames.IsSystem(name)) return;
         var master = (await Lookup.MastersAsync(call, []).ConfigureAwait(false))[0];
         var settings = await call.Admin.Brokers.GetConfigAsync(master.Address, call.Token).ConfigureAwait(false);
@@ -175,10 +185,13 @@ internal static class TopicOps
             throw new OperationException(Refusals.InvalidName, name, "it belongs to RocketMQ itself");
     }
 
-    private static async Task<(BrokerEndpoint Master, TopicConfig? Topic)[]> HoldersAsync(
+    /// <summary>A drained master's topic appears as it was before the drain.</summary>
+    private static async Task<(BrokerEndpoint Master, TopicConfig? Topic, bool IsDrained)[]> HoldersAsync(
         OperationContext call, string name, IEnumerable<BrokerEndpoint> masters) => await Task.WhenAll(masters.Select(async master =>
-        (master, (await MasterTables.TopicsAsync(call, master.Address).ConfigureAwait(false)).GetValueOrDefault(name))))
-            .ConfigureAwait(false);
+        {
+            var table = await MasterTables.TopicsAsync(call, master.Address).ConfigureAwait(false);
+            return (master, table.TryGetValue(name, out var topic) ? DrainMark.Open(topic) : null, DrainMark.IsOn(table));
+        })).ConfigureAwait(false);
 
     private static async Task<IReadOnlyList<OffsetMove>> QueuesAsync(OperationContext call, string name) =>
         [.. (await call.Admin.Topics.GetStatusAsync(name, call.Token).ConfigureAwait(false))

@@ -36,6 +36,9 @@ internal sealed record TopicWrite(BrokerEndpoint Master, TopicConfig? Before, To
         _ => ApacheRelease.FirstWithPop,
     };
 
+    /// <summary>A change must not open a topic of a drained group.</summary>
+    public TopicWrite ClosedIf(bool isDrained) => isDrained ? this with { After = DrainMark.Close(After) } : this;
+
     public Task SendAsync(OperationContext call) => call.Admin.Topics.CreateOrUpdateAsync(Master.Address, After, call.Token);
 
     /// <summary>Returns what the master's table doesn't show of this write; null when it shows all.</summary>

@@ -7,7 +7,7 @@ namespace RocketAspire.Tool.Tests;
 public sealed class CatalogueTests
 {
     /// <summary>Tests of their own cover these, because they need accounts, controllers, connected clients or much time.</summary>
-    private static readonly string[] Elsewhere = ["account", "controller", "message tail", "group why"];
+    private static readonly string[] Elsewhere = ["account", "controller", "message tail", "group why", "broker drain"];
 
     /// <summary>
     /// The exit codes on 4.9, on 5.3, on a release with all features, and there while the master of broker-b is down. A dash leaves the

@@ -57,6 +57,7 @@ internal sealed class DeclarationChanges(OperationContext call, IReadOnlyList<De
             .FirstOrDefault();
         var after = topic.On(model, master.Abilities);
         after = after with { ReadQueueNums = readQueues ?? after.ReadQueueNums };
+        if (master.IsDrained) return new(after, after, null);
         if (master.Abilities.WhyWithoutKind(topic) is { } note) call.Note(note);
         return Checked(
             before, after, master.Abilities.WhyNot(topic), () => _topics.Add(TopicWrite.Of(call, master.Release, before, after)));

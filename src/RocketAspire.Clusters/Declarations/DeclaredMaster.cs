@@ -8,6 +8,9 @@ namespace RocketAspire.Hosting.Declarations;
 /// <summary>A running master that gets declarations: what it can do, and the topics and groups that it has.</summary>
 internal sealed record DeclaredMaster(BrokerEndpoint Broker, BrokerAbilities Abilities, MasterTables Tables)
 {
+    /// <summary>Declarations leave its topics alone. <see cref="Tables"/> has them as they were before the drain.</summary>
+    public bool IsDrained => DrainMark.IsOn(Tables.Topics);
+
     public BrokerRelease Release => new(Broker, Abilities.Release);
 
     /// <param name="topics">The declared topics. Without one, the release alone decides.</param>
@@ -19,8 +22,12 @@ internal sealed record DeclaredMaster(BrokerEndpoint Broker, BrokerAbilities Abi
         return await ReadAsync(call, broker, abilities).ConfigureAwait(false);
     }
 
-    public static async Task<DeclaredMaster> ReadAsync(OperationContext call, BrokerEndpoint broker, BrokerAbilities abilities) =>
-        new(broker, abilities, await MasterTables.ReadAsync(call, broker.Address).ConfigureAwait(false));
+    public static async Task<DeclaredMaster> ReadAsync(OperationContext call, BrokerEndpoint broker, BrokerAbilities abilities)
+    {
+        var tables = await MasterTables.ReadAsync(call, broker.Address).ConfigureAwait(false);
+        return new(broker, abilities,
+            tables with { Topics = tables.Topics.ToDictionary(static one => one.Key, static one => DrainMark.Open(one.Value)) });
+    }
 
     private static async Task<BrokerAbilities> WithDefectsAsync(OperationContext call, BrokerEndpoint broker, BrokerAbilities abilities)
     {

@@ -210,6 +210,7 @@ internal sealed class DeclarationSync(RocketMQClusterResource cluster, ClusterRe
     private Result Check(IResource child, LiveMaster master, MasterRun run, DeclaredMaster read, List<Route> routes)
     {
         var (topic, isHeld) = (child as RocketMQTopicResource, Has(read, child));
+        if (topic is not null && read.IsDrained) return new(null) { IsHeld = isHeld };
         var whyNot = topic is null
             ? read.Abilities.WhyNot(((RocketMQConsumerGroupResource)child).Declaration)
             : read.Abilities.WhyNot(topic.Declaration);

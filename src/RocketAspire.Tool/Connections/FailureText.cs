@@ -59,6 +59,7 @@ internal static partial class FailureText
             Refusals.UnreadQueues => (ToolExit.Failed, "give at least as many read queues"),
             Refusals.HiddenAccount => (ToolExit.Failed, "give all its settings and permissions, and --force"),
             Refusals.ReadOnlyBroker => (ToolExit.Failed, "use rocketmq broker set {0} brokerPermission=6"),
+            Refusals.Drained => (ToolExit.Failed, "use another one, or rocketmq broker drain {0} --undo"),
             Refusals.NoPriorities => (ToolExit.Failed, "create such a topic with rocketmq topic create --kind priority"),
             Refusals.NotRevived => (ToolExit.Unreachable, "look at the group before you resend again"),
             Refusals.TopicExists => (ToolExit.Failed, "change it with rocketmq topic update"),

@@ -20,7 +20,7 @@ internal sealed record LiveTables(IReadOnlyList<DeclaredMaster> Masters)
         .Where(static one => TopicSummary.KindOf(one) is not (TopicKind.System or TopicKind.Retry or TopicKind.DeadLetter))
         .Select(static one => one.TopicName).Where(static name => !name.StartsWith("RMQ_SYS_", StringComparison.Ordinal))
         .Except(Masters.SelectMany(static one => Lookup.OwnTopics(one.Broker.Cluster, one.Broker.BrokerName)))
-        .Except(OfApache).Order(StringComparer.Ordinal);
+        .Except([.. OfApache, DrainMark.Topic]).Order(StringComparer.Ordinal);
 
     public IEnumerable<string> Groups => Masters.SelectMany(static one => one.Tables.Groups.Keys)
         .Where(static name => !GroupNames.IsSystem(name) && !name.StartsWith("RocketAspire", StringComparison.Ordinal))
@@ -51,7 +51,8 @@ internal sealed record LiveTables(IReadOnlyList<DeclaredMaster> Masters)
             Queues = queues is >= 1 and <= DeclaredTopic.MaxQueues ? queues : null,
             Kind = isMixed || (kind == TopicKind.Normal && !Is50) ? null : kind,
             Permission = Agreed(configs.Select(static one => one.Perm & PermName.ReadWrite), "permission"),
-            Brokers = holders.Count == Masters.Count ? [] : holders.ConvertAll(static one => one.Broker.BrokerName),
+            Brokers = Masters.Except(holders).All(static one => one.IsDrained) ? []
+                : holders.ConvertAll(static one => one.Broker.BrokerName),
             Attributes = isMixed ? attributes : attributes.Remove(TopicAttributes.MessageType),
         };
 

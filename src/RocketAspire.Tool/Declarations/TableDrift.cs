@@ -67,6 +67,7 @@ internal sealed class TableDrift(OperationContext call, LiveTables live, Drift d
     /// <summary>Applies the rules of <c>--shrink</c>. Returns the read queues that the master keeps; null when it loses none.</summary>
     private async Task<int?> ReadQueuesAsync(DeclaredTopic topic, DeclaredMaster master)
     {
+        if (master.IsDrained) return null;
         if (master.Tables.Topics.GetValueOrDefault(topic.Name) is not { } old || topic.Queues is not { } queues) return null;
         var reads = Math.Max(queues, old.ReadQueueNums);
         if (queues < old.WriteQueueNums && !mayShrink)

@@ -8,6 +8,9 @@ internal sealed class AnswerFacts(string? headline = null) : IAnswer
 
     public string? Headline { get; } = headline;
 
+    /// <summary>A sentence below the values that names the next step; in JSON the value <c>next</c>.</summary>
+    public string? Next { get; init; }
+
     /// <summary>In a preview, the number of messages that the change loses or repeats; null: it concerns no stored message.</summary>
     public long? Stake { get; init; }
 

@@ -36,6 +36,8 @@ internal sealed class AnswerWriter(ToolHost host, bool asJson)
             host.Output.WriteLine(CellText.Heading(name) + ":");
             Write(value as AnswerTable ?? Pairs((IReadOnlyDictionary<string, string>)value!), isPart: true);
         }
+
+        if (facts.Next is { } next) host.Output.WriteLine(Environment.NewLine + CellText.OneLine(next));
     }
 
     private static AnswerTable Pairs(IReadOnlyDictionary<string, string> pairs)

@@ -41,6 +41,7 @@ internal static class JsonText
             Value(writer, value, limits);
         }
 
+        if (facts.Next is { } next) writer.WriteString("next", next);
         writer.WriteEndObject();
     }
 

@@ -1,0 +1,40 @@
+using RocketAspire.Protocol.Bodies;
+using RocketAspire.Protocol.Messages;
+
+namespace RocketAspire.Operations;
+
+/// <summary>
+/// How a broker group records that it is drained. All of it stands in the table of topics, which survives restarts and which slaves and
+/// followers copy. The published <c>setup.sh</c> reads the same name and flag.
+/// </summary>
+internal static class DrainMark
+{
+    /// <summary>A read-only topic that only drained groups have.</summary>
+    public const string Topic = "RocketAspireDrained";
+
+    /// <summary>
+    /// A bit of a topic's system flag that brokers store and don't use: the drain has closed this topic. On <see cref="Topic"/> it says
+    /// that the drain has turned the automatic creation of topics off.
+    /// </summary>
+    public const int Flag = 1 << 16;
+
+    /// <summary>Whether the master with this table of topics belongs to a drained group.</summary>
+    public static bool IsOn(IReadOnlyDictionary<string, TopicConfig> topics) => topics.ContainsKey(Topic);
+
+    public static bool IsWritable(TopicConfig topic) => (topic.Perm & PermName.Write) != 0 && topic.WriteQueueNums > 0;
+
+    /// <summary>
+    /// Returns the topic outside of the write routes. A retry topic keeps its permission, without which brokers refuse failed messages.
+    /// </summary>
+    public static TopicConfig Close(TopicConfig topic) =>
+        !IsWritable(topic) ? topic
+        : PopTopics.IsRetry(topic.TopicName) ? topic with { WriteQueueNums = 0, TopicSysFlag = topic.TopicSysFlag | Flag }
+        : topic with { Perm = topic.Perm & ~PermName.Write, TopicSysFlag = topic.TopicSysFlag | Flag };
+
+    /// <summary>Returns the topic as it was before <see cref="Close"/>.</summary>
+    public static TopicConfig Open(TopicConfig topic) =>
+        (topic.TopicSysFlag & Flag) == 0 || topic.TopicName == Topic ? topic
+        : PopTopics.IsRetry(topic.TopicName)
+            ? topic with { WriteQueueNums = topic.ReadQueueNums, TopicSysFlag = topic.TopicSysFlag & ~Flag }
+            : topic with { Perm = topic.Perm | PermName.Write, TopicSysFlag = topic.TopicSysFlag & ~Flag };
+}

@@ -1,0 +1,239 @@
+using RocketAspire.Client;
+using RocketAspire.Operations.Lag;
+using RocketAspire.Protocol.Bodies;
+using RocketAspire.Protocol.Config;
+using RocketAspire.Protocol.Headers;
+using RocketAspire.Protocol.Messages;
+using RocketAspire.Protocol.Remoting;
+
+namespace RocketAspire.Operations.Draining;
+
+/// <summary>Why a group can't leave the write routes.</summary>
+internal enum DrainObstacle
+{
+    /// <summary>No other group is left.</summary>
+    LastGroup,
+
+    /// <summary>The remaining groups lack these topics.</summary>
+    MissingTopics,
+
+    /// <summary>The remaining groups have these topics, but their routes lead no producer there.</summary>
+    ClosedTopics,
+
+    /// <summary>The name servers' lists of ordered queues name the group for these topics.</summary>
+    OrderedRoutes,
+
+    /// <summary>A remaining master lacks these consumer groups, and creates none by itself.</summary>
+    MissingGroups,
+}
+
+/// <summary>The checked changes that take a broker group out of the write routes. Applying them again changes nothing.</summary>
+internal sealed class DrainPlan
+{
+    private static readonly string AutoCreate = BrokerConf.AutoCreateTopicEnable.Name;
+
+    private readonly OperationContext _call;
+    private readonly DrainCluster _cluster;
+    private readonly List<TopicWrite> _topics = [];
+    private readonly List<GroupWrite> _groups = [];
+    private readonly List<(DrainNode Node, string Topic, string Group, int QueueId)> _starts = [];
+    private readonly List<(DrainObstacle, string)> _obstacles = [];
+
+    private DrainPlan(OperationContext call, DrainCluster cluster) => (_call, _cluster) = (call, cluster);
+
+    /// <summary>Nothing may be applied unless this is empty.</summary>
+    public ILookup<DrainObstacle, string> Obstacles => _obstacles.Distinct().ToLookup(static one => one.Item1, static one => one.Item2);
+
+    /// <summary>The topics that leave the write routes.</summary>
+    public IEnumerable<TopicConfig> Closed => _cluster.Writable.Where(DrainNode.IsSent);
+
+    public IEnumerable<string> CopiedTopics => _topics.Select(static one => one.After.TopicName).Distinct();
+
+    public IEnumerable<string> CopiedGroups => _groups.Select(static one => one.After.GroupName).Distinct();
+
+    /// <param name="copies">The remaining groups get the topics and consumer groups that they lack.</param>
+    public static async Task<DrainPlan> MakeAsync(OperationContext call, DrainCluster cluster, bool copies)
+    {
+        var plan = new DrainPlan(call, cluster);
+        if (cluster.Remaining.Count == 0) plan._obstacles.Add((DrainObstacle.LastGroup, cluster.Source.Name));
+        await plan.AddTopicsAsync(copies).ConfigureAwait(false);
+        foreach (var node in cluster.Remaining) await plan.AddGroupsAsync(node, copies).ConfigureAwait(false);
+        return plan;
+    }
+
+    /// <summary>Returns the change that gives a drained group its permissions back. The preview lists the topics.</summary>
+    public static async Task<PlannedChange<IReadOnlyList<string>>> UndoAsync(OperationContext call, string group)
+    {
+        var master = (await Lookup.AllMastersAsync(call, [group]).ConfigureAwait(false))[0];
+        var table = await MasterTables.TopicsAsync(call, master.Address).ConfigureAwait(false);
+        List<TopicWrite> writes = [.. table.Values.Where(static one => DrainMark.Open(one) != one)
+            .Select(one => new TopicWrite(master, one, DrainMark.Open(one) with { Attributes = null }))];
+        IReadOnlyList<string> names = [.. writes.Select(static one => one.After).Where(DrainNode.IsSent)
+            .Select(static one => one.TopicName).Order(StringComparer.Ordinal)];
+        return new(() => Task.FromResult(names), async () =>
+        {
+            await TopicOps.WriteAsync(call, $"not all topics of {master.BrokerName} are writable again", writes).ConfigureAwait(false);
+            if (!table.TryGetValue(DrainMark.Topic, out var mark)) return;
+            if ((mark.TopicSysFlag & DrainMark.Flag) != 0)
+            {
+                var nodes = await call.Admin.Brokers.ListAsync(call.Token).ConfigureAwait(false);
+                await SetAutoCreateAsync(call, nodes.Where(one => one.BrokerName == master.BrokerName), "true").ConfigureAwait(false);
+                // Apache's broker takes this bit from its template when it refuses to create a topic.
+                if (table.TryGetValue(TopicNames.SystemDefault, out var template) && (template.Perm & PermName.Inherit) == 0)
+                    call.Note($"{master.BrokerName} has refused a new topic while it was drained, and no longer creates topics by itself");
+            }
+
+            // The mark goes last, so that an interrupted call can be repeated.
+            await RemoveMarkAsync(call, master).ConfigureAwait(false);
+        });
+    }
+
+    /// <summary>The remaining groups are ready for producers and consumers before the first topic closes.</summary>
+    public async Task ApplyAsync()
+    {
+        if (_obstacles.Count > 0) throw new InvalidOperationException("a plan with obstacles can't be applied");
+        var source = _cluster.Source;
+        await GroupOps.WriteAsync(_call, "the consumer groups were not copied to all brokers", _groups).ConfigureAwait(false);
+        await TopicOps.WriteAsync(_call, "the topics were not copied to all brokers", _topics).ConfigureAwait(false);
+        await LagRequests.MapAsync(_starts, StartAsync).ConfigureAwait(false);
+        await CopyModesAsync().ConfigureAwait(false);
+
+        var before = source.Tables.Topics.GetValueOrDefault(DrainMark.Topic);
+        var mark = before ?? new() { TopicName = DrainMark.Topic, ReadQueueNums = 1, WriteQueueNums = 1, Perm = PermName.Read };
+        if (source.Has(AutoCreate)) mark = mark with { TopicSysFlag = DrainMark.Flag };
+        var failure = $"{source.Name} was not taken out of all write routes";
+        if (mark != before) await TopicOps.WriteAsync(_call, failure, [new(source.Broker, before, mark)]).ConfigureAwait(false);
+        // No request changes the template of new topics, so its route keeps this group. Producers go on to another one when it refuses.
+        if ((mark.TopicSysFlag & DrainMark.Flag) != 0)
+            await SetAutoCreateAsync(_call, _cluster.Copies.Append(source.Broker), "false").ConfigureAwait(false);
+        await TopicOps.WriteAsync(_call, failure,
+            [.. _cluster.Writable.Select(one => new TopicWrite(source.Broker, one, DrainMark.Close(one) with { Attributes = null }))])
+            .ConfigureAwait(false);
+    }
+
+    private static Task SetAutoCreateAsync(OperationContext call, IEnumerable<BrokerEndpoint> nodes, string value)
+    {
+        return ReadBack.OnEachAsync(call, $"{AutoCreate} was not changed on all nodes", nodes.Select(static one => one.Address),
+            async address =>
+            {
+                if (await CheckAsync(address).ConfigureAwait(false) is null) return;
+                await call.Admin.Brokers.UpdateConfigAsync(address, new Dictionary<string, string> { [AutoCreate] = value }, call.Token)
+                    .ConfigureAwait(false);
+            }, CheckAsync);
+
+        async Task<OperationException?> CheckAsync(string address) => ReadBack.FirstDifference(address, (AutoCreate, value,
+            (await call.Admin.Brokers.GetConfigAsync(address, call.Token).ConfigureAwait(false)).GetValueOrDefault(AutoCreate)));
+    }
+
+    private static async Task RemoveMarkAsync(OperationContext call, BrokerEndpoint master)
+    {
+        await ReadBack.OnEachAsync(call, $"{master.BrokerName} still counts as drained", [master.Address],
+            address => DeleteAsync(address, RequestCode.DeleteTopicInBroker),
+            async address => DrainMark.IsOn(await MasterTables.TopicsAsync(call, address).ConfigureAwait(false))
+                ? new(Refusals.StillThere, address, DrainMark.Topic)
+                : null).ConfigureAwait(false);
+        // Nothing reads the route of the mark, so other drained groups can lose theirs too.
+        foreach (var nameServer in call.Connection.NameServers)
+            await DeleteAsync(nameServer, RequestCode.DeleteTopicInNamesrv).ConfigureAwait(false);
+
+        Task DeleteAsync(string address, int code) => call.Connection.DemandAsync(
+            address, RemotingCommand.CreateRequest(code, new TopicRequestHeader(DrainMark.Topic).ToExtFields()), call.Token).AsTask();
+    }
+
+    private async Task AddTopicsAsync(bool copies)
+    {
+        var (source, stranded) = (_cluster.Source, _cluster.Stranded.ToList());
+        var ofCluster = _cluster.Remaining.Where(one => one.Broker.Cluster == source.Broker.Cluster).ToList();
+        foreach (var topic in stranded)
+        {
+            var lacking = (ofCluster.Count > 0 ? ofCluster : _cluster.Remaining)
+                .Where(one => !one.Tables.Topics.ContainsKey(topic.TopicName)).ToList();
+            if (lacking.Count == 0 || !copies)
+                _obstacles.Add((lacking.Count == 0 ? DrainObstacle.ClosedTopics : DrainObstacle.MissingTopics, topic.TopicName));
+            foreach (var node in copies ? lacking : []) _topics.Add(await CopyAsync(topic, node).ConfigureAwait(false));
+        }
+
+        foreach (var (topic, _, route) in await DrainCluster.RoutesAsync(_call, Closed).ConfigureAwait(false))
+        {
+            var writers = DrainCluster.WritersOf(route).ToList();
+            if (!string.IsNullOrEmpty(route.OrderTopicConf) && writers.Contains(source.Name))
+                _obstacles.Add((DrainObstacle.OrderedRoutes, topic));
+            else if (!stranded.Exists(one => one.TopicName == topic) && !_cluster.Remaining.Any(one => writers.Contains(one.Name)))
+                _obstacles.Add((DrainObstacle.ClosedTopics, topic));
+        }
+    }
+
+    private async Task<TopicWrite> CopyAsync(TopicConfig topic, DrainNode node)
+    {
+        if (topic.Attributes is not null)
+        {
+            var runtime = await _call.Admin.Brokers.GetRuntimeInfoAsync(node.Broker.Address, _call.Token).ConfigureAwait(false);
+            var brokers = await _call.Admin.Brokers.ListAsync(_call.Token).ConfigureAwait(false);
+            if (!runtime.DeclaresCapabilities && runtime.Release?.FailsToCopyKinds == true
+                && (node.Has(BrokerConf.EnableDLegerCommitLog.Name) || brokers.Count(one => one.BrokerName == node.Name) > 1))
+            {
+                _call.Note($"the slaves of {node.Name} can't copy kinds and attributes, so topic {topic.TopicName} lacks them there");
+                topic = topic with { Attributes = null };
+            }
+        }
+
+        return TopicWrite.Of(_call, await BrokerRelease.OfAsync(_call, node.Broker).ConfigureAwait(false), null, topic);
+    }
+
+    private async Task AddGroupsAsync(DrainNode node, bool copies)
+    {
+        var source = _cluster.Source;
+        foreach (var name in source.SentTopics.Select(static one => one.TopicName))
+        {
+            var topic = node.Tables.Topics.GetValueOrDefault(name)
+                ?? _topics.Find(one => one.Master == node.Broker && one.After.TopicName == name)?.After;
+            if (topic is null) continue;
+            // The offsets of a deleted group stay behind.
+            foreach (var group in source.Readers[name].Select(source.Tables.Groups.GetValueOrDefault).OfType<SubscriptionGroupConfig>())
+            {
+                if (!node.Tables.Groups.ContainsKey(group.GroupName)
+                    && !_groups.Exists(one => one.Master == node.Broker && one.After.GroupName == group.GroupName))
+                {
+                    if (copies || node.Has(BrokerConf.AutoCreateSubscriptionGroup.Name))
+                        _groups.Add(GroupWrite.Of(await BrokerRelease.OfAsync(_call, node.Broker).ConfigureAwait(false), null, group));
+                    else
+                        _obstacles.Add((DrainObstacle.MissingGroups, group.GroupName));
+                }
+
+                if (GroupAttributes.LiteTopicOf(group) == name) continue;
+                _starts.AddRange(Enumerable.Range(0, topic.ReadQueueNums).Where(id => node.OffsetOf(name, group.GroupName, id) is null)
+                    .Select(id => (node, name, group.GroupName, id)));
+            }
+        }
+    }
+
+    /// <summary>A consumer without an offset may begin at the end of a queue, and skip what producers have sent there meanwhile.</summary>
+    private async Task<long> StartAsync((DrainNode Node, string Topic, string Group, int QueueId) start)
+    {
+        var (address, topic) = (start.Node.Broker.Address, start.Topic);
+        var first = Math.Max(0, await _call.Admin.GetMinOffsetAsync(address, topic, start.QueueId, _call.Token).ConfigureAwait(false));
+        await _call.Admin.Groups.SetOffsetAsync(address, topic, start.QueueId, start.Group, first, _call.Token).ConfigureAwait(false);
+        return first;
+    }
+
+    /// <summary>A consumer asks any broker of its topic whether it pops.</summary>
+    private async Task CopyModesAsync()
+    {
+        var source = _cluster.Source.Broker;
+        if (!Closed.Any() || !(await BrokerRelease.OfAsync(_call, source).ConfigureAwait(false)).Is50) return;
+        var modes = await MasterTables.ModesAsync(_call, source.Address).ConfigureAwait(false);
+        foreach (var node in modes.Count == 0 ? [] : _cluster.Remaining)
+        {
+            if (!(await BrokerRelease.OfAsync(_call, node.Broker).ConfigureAwait(false)).Is50) continue;
+            var own = await MasterTables.ModesAsync(_call, node.Broker.Address).ConfigureAwait(false);
+            var tables = await MasterTables.ReadAsync(_call, node.Broker.Address).ConfigureAwait(false);
+            foreach (var mode in modes.ExceptBy(own.Select(Key), Key)
+                .Where(one => tables.Topics.ContainsKey(one.Topic) && tables.Groups.ContainsKey(one.ConsumerGroup)))
+            {
+                await _call.Admin.Groups.SetRequestModeAsync(node.Broker.Address, mode, _call.Token).ConfigureAwait(false);
+            }
+        }
+
+        static (string, string) Key(MessageRequestMode mode) => (mode.Topic, mode.ConsumerGroup);
+    }
+}
