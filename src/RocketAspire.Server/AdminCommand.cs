@@ -1,16 +1,16 @@
 using System.Globalization;
+using System.Text;
 using RocketAspire.Client;
 using RocketAspire.Protocol.Bodies;
 using RocketAspire.Protocol.Config;
 using RocketAspire.Protocol.Remoting;
+using RocketAspire.Remoting.Tls;
 
 namespace RocketAspire.Server;
 
 /// <summary>The commands of <c>mqadmin</c> that a published <c>setup.sh</c> calls, so that it also runs in our own image.</summary>
 internal sealed class AdminCommand(RocketMQConnection connection, Dictionary<string, string> options)
 {
-    private const string HomeOption = "-Drocketmq.home.dir=";
-
     private readonly RocketMQAdmin _admin = new(connection);
 
     /// <param name="args">The name of the command, then its options, each with a value except the last.</param>
@@ -19,7 +19,7 @@ internal sealed class AdminCommand(RocketMQConnection connection, Dictionary<str
         if (args.Length == 0) throw new CommandException(ExitCode.Configuration, "admin: the command is missing");
         var options = args[1..].Chunk(2).ToDictionary(static pair => pair[0], static pair => pair[^1], StringComparer.Ordinal);
         var nameServers = NameServerList.Parse(options.GetValueOrDefault("-n") ?? Environment.GetEnvironmentVariable("NAMESRV_ADDR"));
-        var connection = new RocketMQConnection(new() { NameServers = nameServers, Credentials = Account() });
+        var connection = new RocketMQConnection(new() { NameServers = nameServers, Credentials = Account(), Tls = Tls() });
         await using (connection.ConfigureAwait(false))
         {
             try
@@ -37,11 +37,18 @@ internal sealed class AdminCommand(RocketMQConnection connection, Dictionary<str
     /// <summary>Apache's tool reads <c>conf/tools.yml</c> of the home that an option of its JVM names.</summary>
     private static AclCredentials? Account()
     {
-        var home = Environment.GetEnvironmentVariable("JAVA_OPT")?.Split(' ')
-            .LastOrDefault(static option => option.StartsWith(HomeOption, StringComparison.Ordinal))?[HomeOption.Length..];
+        var home = JavaProperty("rocketmq.home.dir");
         var path = Path.Combine(home ?? Environment.GetEnvironmentVariable("ROCKETMQ_HOME") ?? "", "conf", ToolsFile.Name);
         return File.Exists(path) ? ToolsFile.Parse(File.ReadAllText(path)) : null;
     }
+
+    private static TlsClient? Tls() => JavaProperty("tls.enable") != "true" ? null
+        : JavaProperty("tls.client.trustCertPath") is { } roots && JavaProperty("tls.client.authServer") == "true"
+            ? TlsClient.Checking(roots)
+            : TlsClient.TrustingAll;
+
+    private static string? JavaProperty(string name) => Environment.GetEnvironmentVariable("JAVA_OPT")?.Split(' ')
+        .LastOrDefault(option => option.StartsWith($"-D{name}=", StringComparison.Ordinal))?.Split('=', 2)[1];
 
     private Task RunAsync(string command) => command switch
     {
@@ -50,6 +57,10 @@ internal sealed class AdminCommand(RocketMQConnection connection, Dictionary<str
         "exportMetadata" => ExportAsync(),
         "listAcl" => ListPoliciesAsync(),
         "listUser" => ListUsersAsync(),
+        "getBrokerConfig" => ShowSettingsAsync(),
+        "updateTopicList" => OnEachAsync(Send(RequestCode.UpdateAndCreateTopicList, null, ListOf("topicConfigList")), onlyMasters: true),
+        "updateSubGroupList" =>
+            OnEachAsync(Send(RequestCode.UpdateAndCreateSubscriptiongroupList, null, ListOf("groupConfigList")), onlyMasters: true),
         "updateTopic" => OnEachAsync(address => _admin.CreateTopicAsync(address, Topic()), onlyMasters: true),
         "updateSubGroup" => OnEachAsync(Send(RequestCode.UpdateAndCreateSubscriptiongroup, null, Group().Encode()), onlyMasters: true),
         "updateUser" when options.ContainsKey("-p") == options.ContainsKey("-t") =>
@@ -74,6 +85,8 @@ internal sealed class AdminCommand(RocketMQConnection connection, Dictionary<str
             ? throw new CommandException(ExitCode.Configuration, $"admin: {option}: {problem}")
             : changes;
 
+    private byte[] ListOf(string key) => Encoding.UTF8.GetBytes($$"""{"{{key}}":{{File.ReadAllText(Given("-f"))}}}""");
+
     private TopicConfig Topic() => new()
     {
         TopicName = Given("-t"),
@@ -97,7 +110,8 @@ internal sealed class AdminCommand(RocketMQConnection connection, Dictionary<str
 
     private AclInfo Policies() => new(Given("-s"),
     [
-        new(AclInfo.Custom, [.. Given("-r").Split(',').Select(one => new PolicyEntryInfo(one, Given("-a").Split(','), [], Given("-d")))]),
+        new(AclInfo.Custom, [.. Given("-r").Split(',').Select(one => new PolicyEntryInfo(
+            one, Given("-a").Split(','), options.GetValueOrDefault("-i")?.Split(',') ?? [], Given("-d")))]),
     ]);
 
     private Func<string, Task> Send(int code, ExtFields? fields, byte[]? body) => async address =>
@@ -150,17 +164,30 @@ internal sealed class AdminCommand(RocketMQConnection connection, Dictionary<str
         Console.WriteLine($"export {file} success");
     }
 
+    private async Task ShowSettingsAsync()
+    {
+        foreach (var (key, value) in await _admin.Brokers.GetConfigAsync(Given("-b")).ConfigureAwait(false))
+            Console.WriteLine($"{key} = {value}");
+    }
+
     private async Task ListPoliciesAsync()
     {
-        foreach (var acl in await _admin.Users.ListPoliciesAsync(Given("-b")).ConfigureAwait(false))
+        var all = await _admin.Users.ListPoliciesAsync(Given("-b")).ConfigureAwait(false);
+        Console.WriteLine("#Subject #PolicyType #Resource #Actions #SourceIp #Decision");
+        foreach (var acl in all)
         {
-            foreach (var policy in acl.Policies)
-                foreach (var entry in policy.Entries) Console.WriteLine($"{acl.Subject} {policy.PolicyType} {entry.Resource}");
+            foreach (var (type, entry) in acl.Policies.SelectMany(static one => one.Entries.Select(entry => (one.PolicyType, entry))))
+            {
+                Console.WriteLine($"{acl.Subject} {type} {entry.Resource} [{string.Join(", ", entry.Actions)}] "
+                    + $"[{string.Join(", ", entry.SourceIps)}] {entry.Decision}");
+            }
         }
     }
 
     private async Task ListUsersAsync()
     {
-        foreach (var user in await _admin.Users.ListAsync(Given("-b")).ConfigureAwait(false)) Console.WriteLine(user.Username);
+        var users = await _admin.Users.ListAsync(Given("-b")).ConfigureAwait(false);
+        Console.WriteLine("#UserName #Password #UserType #UserStatus");
+        foreach (var user in users) Console.WriteLine($"{user.Username} {user.Password ?? "null"} {user.UserType} {user.UserStatus}");
     }
 }
