@@ -18,6 +18,15 @@ if [ "$(id -u)" = 0 ] && command -v apt-get >/dev/null; then
     ls /usr/lib/postgresql/*/bin/initdb >/dev/null 2>&1 || packages+=(postgresql)
   fi
   [ ${#packages[@]} = 0 ] || { apt-get update -qq && apt-get install -y -qq --no-install-recommends "${packages[@]}"; }
+  # promtool checks the published alert rules. Older releases have it only in the package prometheus, which would start a server.
+  if ! command -v promtool >/dev/null; then
+    (
+      folder=$(mktemp -d) && cd "$folder" || exit
+      trap 'rm -rf "$folder"' EXIT
+      apt-get update -qq && { apt-get download -qq promtool 2>/dev/null || apt-get download -qq prometheus; } &&
+        dpkg-deb -x ./*.deb . && install usr/bin/promtool /usr/local/bin/
+    ) || echo "promtool can't be installed"
+  fi
 fi
 
 $takes_all || exit 0

@@ -136,7 +136,7 @@ public sealed class HostFilesTests : IDisposable
                 : Array.Empty<string>()
         );
         Assert.Equal(
-            [".gitattributes", "10.0.0.1", "10.0.0.2", "README.md"],
+            [".gitattributes", "10.0.0.1", "10.0.0.2", "README.md", "alerts.yml"],
             Directory.EnumerateFileSystemEntries(_folder["out"]).Select(Path.GetFileName).Order(StringComparer.Ordinal)
         );
     }

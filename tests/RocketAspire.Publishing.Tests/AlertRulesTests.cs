@@ -1,0 +1,128 @@
+using System.Text.Json;
+using System.Text.RegularExpressions;
+using RocketAspire.Hosting;
+using RocketAspire.TestSupport;
+using YamlDotNet.Serialization;
+
+namespace RocketAspire.Publishing.Tests;
+
+/// <summary>The published rules of Prometheus, checked with promtool and against what Apache RocketMQ 5.3.3 has served.</summary>
+public sealed partial class AlertRulesTests : IDisposable
+{
+    private const string Cluster = "cluster=\"shop\"";
+    private const string Group = $"{Cluster},node_id=\"broker-a\",consumer_group=\"g\",topic=\"t\",is_system=\"false\"";
+
+    private readonly TemporaryFolder _folder = new();
+
+    public static TheoryData<string> Targets => ["compose", "kubernetes", "hosts --hosts 10.0.0.1,10.0.0.2"];
+
+    public void Dispose() => _folder.Dispose();
+
+    [Theory]
+    [MemberData(nameof(Targets))]
+    public void Each_metric_and_label_is_one_that_Apache_serves(string target)
+    {
+        var served = File.ReadAllLines(Path.Combine(AppContext.BaseDirectory, "metrics-5.3.3.txt"));
+        var selectors = Expressions(Publish(target)).SelectMany(static one => Selector().Matches(one)).ToList();
+        Assert.NotEmpty(selectors);
+        foreach (var selector in selectors)
+        {
+            var series = Assert.Single(served, line => Regex.IsMatch(line, $"^{selector.Groups["name"].Value}{{"));
+            Assert.All(Label().Matches(selector.Groups["labels"].Value), label => Assert.Matches($"[{{,]{label.Value}=", series));
+        }
+    }
+
+    [Theory]
+    [MemberData(nameof(Targets))]
+    public void RocketMQ_4_gets_only_rules_that_need_none_of_its_metrics(string target)
+    {
+        var text = Publish(target + " --image-tag 4.9.8");
+        Assert.DoesNotContain(Expressions(text), static one => one.Contains("rocketmq_", StringComparison.Ordinal));
+        Assert.Contains("RocketMQ 4 has none", text, StringComparison.Ordinal);
+        Assert.Contains("RocketMQDiskFilling", text, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [MemberData(nameof(Targets))]
+    public async Task A_sound_cluster_raises_no_alert_and_each_fault_raises_its_own(string target)
+    {
+        Programs.Need("promtool", "alert rules aren't checked");
+        Publish(target);
+        var (sound, faulty) = (Series(isSound: true), Series(isSound: false));
+        string[] alerts =
+        [
+            "Backlog", "BacklogOld", "BrokerLost", "ConsumersGone", "DeadLetters", "DiskFilling", "ProxyLost",
+            .. target == "kubernetes" ? ["PodLost"] : (string[])[],
+        ];
+        var tests = new { rule_files = (string[])["alerts.yml"], tests = new[] { Case(sound, []), Case(faulty, alerts) } };
+        await File.WriteAllTextAsync(_folder["out/test.yml"], JsonSerializer.Serialize(tests), TestContext.Current.CancellationToken);
+        foreach (var command in (string[])["check rules --lint-fatal alerts.yml", "test rules test.yml"])
+        {
+            var (code, output) = await Programs.RunAsync(_folder["out"], null, "promtool", command.Split(' '));
+            Assert.True(code == 0, output);
+        }
+
+        static object Case(IEnumerable<(string Name, string Values)> series, string[] firing) => new
+        {
+            interval = "1m",
+            input_series = series.Select(static one => new { series = one.Name, values = one.Values }),
+            promql_expr_test = new[]
+            {
+                new
+                {
+                    expr = "count by (alertname) (ALERTS{alertstate=\"firing\"})",
+                    eval_time = "30m",
+                    exp_samples = firing.Select(static name => new { labels = $"{{alertname=\"RocketMQ{name}\"}}", value = 1 }),
+                },
+            },
+        };
+    }
+
+    /// <summary>A lost node's series just end, as they do when its target vanishes. The root disk is full, but holds no store.</summary>
+    private static IEnumerable<(string, string)> Series(bool isSound)
+    {
+        var (lost, free) = (isSound ? "1x30" : "1x10", isSound ? "50x30" : "10x30");
+        foreach (var (node, values) in ((string, string)[])[("a1", "6x30"), ("a2", "6x30"), ("b1", "6x30"), ("b2", lost)])
+            yield return ($"rocketmq_broker_permission{{{Cluster},node_id=\"broker-{node[0]}\",instance=\"{node}\"}}", values);
+        foreach (var proxy in (string[])["p1", "p2"])
+            yield return ($"rocketmq_proxy_up{{cluster=\"DefaultCluster\",instance=\"{proxy}\"}}", lost);
+        foreach (var node in (string[])["a1", "a2"])
+        {
+            yield return ($"rocketmq_consumer_lag_messages{{{Group},instance=\"{node}\"}}", isSound ? "6000x30" : "20000x30");
+            yield return ($"rocketmq_consumer_lag_latency_milliseconds{{{Group},instance=\"{node}\"}}", isSound ? "900x30" : "900000x30");
+        }
+
+        yield return ($"rocketmq_consumer_lag_messages{{{Cluster},consumer_group=\"other\",is_system=\"false\"}}", lost);
+        yield return ($"rocketmq_send_to_dlq_messages_total{{{Group}}}", isSound ? "1x30" : "_x25 1x5");
+        foreach (var (host, mount, values) in ((string, string, string)[])
+            [("10.0.0.1", "/", "1x30"), ("10.0.0.1", "/var", free), ("10.0.0.1", "/data", free), ("10.0.0.2", "/", "50x30")])
+        {
+            yield return ($"node_filesystem_avail_bytes{{instance=\"{host}:9100\",mountpoint=\"{mount}\"}}", values);
+            yield return ($"node_filesystem_size_bytes{{instance=\"{host}:9100\",mountpoint=\"{mount}\"}}", "100x30");
+        }
+
+        const string Claim = "{namespace=\"rocketmq\",persistentvolumeclaim=\"data-broker-a-0\"}";
+        yield return ("kubelet_volume_stats_available_bytes" + Claim, free);
+        yield return ("kubelet_volume_stats_capacity_bytes" + Claim, "100x30");
+        yield return ("kube_statefulset_replicas{namespace=\"rocketmq\",statefulset=\"namesrv\"}", "2x30");
+        yield return ("kube_statefulset_status_replicas_ready{namespace=\"rocketmq\",statefulset=\"namesrv\"}", isSound ? "2x30" : "1x30");
+    }
+
+    private static IEnumerable<string> Expressions(string text) =>
+        new DeserializerBuilder().Build().Deserialize<Dictionary<string, List<Dictionary<string, object>>>>(text)["groups"]
+            .SelectMany(static group => (List<object>)group["rules"])
+            .Select(static rule => (string)((Dictionary<object, object>)rule)["expr"]);
+
+    [GeneratedRegex("""(?<name>rocketmq_\w+)\{(?<labels>[^}]*)|__name__=~"(?<name>rocketmq_[^"]+)"(?<labels>[^}]*)""")]
+    private static partial Regex Selector();
+
+    [GeneratedRegex(@"\w+(?==)")]
+    private static partial Regex Label();
+
+    private string Publish(string target)
+    {
+        Published.To(_folder["out"], ["--topology", "2m-2s-sync", "--publish", .. target.Split(' ')],
+            static cluster => cluster.WithBrokerSetting("brokerClusterName", "shop"));
+        return File.ReadAllText(_folder["out/alerts.yml"]);
+    }
+}
