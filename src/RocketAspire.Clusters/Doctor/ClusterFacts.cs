@@ -15,6 +15,9 @@ internal sealed record ClusterFacts
     /// <summary>Whether the AppHost wrote the brokers' files; otherwise a broker's file is what it says itself.</summary>
     public bool IsGenerated { get; init; } = true;
 
+    /// <summary>The broker groups that the caller knows of.</summary>
+    public IReadOnlyList<string> ExpectedGroups { get; init; } = [];
+
     /// <summary>Null when the nodes run elsewhere.</summary>
     public MachineFacts? Machine { get; init; }
 }
@@ -30,6 +33,9 @@ internal sealed record NameServerFacts(string Name, string Address, string? Unre
 
     /// <summary>The broker groups that have a master, and to which its routes allow no writes.</summary>
     public ImmutableArray<string> Closed { get; init; } = [];
+
+    /// <summary>The broker groups that its lists and routes name, with or without nodes.</summary>
+    public IReadOnlyList<string> Mentioned { get; init; } = [];
 }
 
 /// <summary>What a broker says and what is found at its place.</summary>
@@ -49,7 +55,7 @@ internal sealed record BrokerFacts(BrokerNode Node)
 
     public IReadOnlyDictionary<string, string> Runtime { get; init; } = ImmutableDictionary<string, string>.Empty;
 
-    /// <summary>How far its time of day is ahead of this machine's; null when it doesn't tell. Exact to about a second.</summary>
+    /// <summary>How far its clock is at least ahead of this machine's, or behind; null when unknown. Exact to about a second.</summary>
     public TimeSpan? ClockAhead { get; init; }
 
     /// <summary>Its other ports that were tried.</summary>

@@ -59,10 +59,14 @@ public static class DoctorCommand
 
     /// <summary>Examines a cluster that runs already.</summary>
     /// <param name="options">How to reach it.</param>
-    public static async Task<IReadOnlyList<DoctorFinding>> ExamineAsync(
+    public static Task<IReadOnlyList<DoctorFinding>> ExamineAsync(
         RocketMQClientOptions options,
         CancellationToken cancellationToken = default
-    )
+    ) => ExamineAsync(options, [], cancellationToken);
+
+    /// <param name="expectedGroups">Broker groups that must run. Name servers forget a group whose nodes have all stopped.</param>
+    internal static async Task<IReadOnlyList<DoctorFinding>> ExamineAsync(
+        RocketMQClientOptions options, IReadOnlyList<string> expectedGroups, CancellationToken cancellationToken)
     {
         var connection = new RocketMQConnection(options);
         await using (connection.ConfigureAwait(false))
@@ -71,7 +75,7 @@ public static class DoctorCommand
             var facts = await new FactsCollector(connection, TimeProvider.System)
                 .CollectAsync(topology, storesAreHere: false, cancellationToken)
                 .ConfigureAwait(false);
-            return DoctorChecks.Examine(facts with { IsGenerated = false });
+            return DoctorChecks.Examine(facts with { IsGenerated = false, ExpectedGroups = expectedGroups });
         }
     }
 

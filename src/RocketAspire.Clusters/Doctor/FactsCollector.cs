@@ -1,7 +1,9 @@
 using System.Globalization;
 using System.Net.Sockets;
 using RocketAspire.Client;
+using RocketAspire.Hosting.Doctor.Checks;
 using RocketAspire.Hosting.Topology;
+using RocketAspire.Operations;
 using RocketAspire.Protocol.Bodies;
 using RocketAspire.Protocol.Config;
 using RocketAspire.Protocol.Remoting;
@@ -13,6 +15,7 @@ namespace RocketAspire.Hosting.Doctor;
 internal sealed class FactsCollector(RocketMQConnection connection, TimeProvider time)
 {
     private const string LogEnd = "commitLogMaxOffset";
+    private const int ClockAttempts = 3;
 
     private static readonly TimeSpan ConnectLimit = TimeSpan.FromSeconds(2);
     private static readonly TimeSpan CatchUpLimit = TimeSpan.FromSeconds(5);
@@ -44,7 +47,8 @@ internal sealed class FactsCollector(RocketMQConnection connection, TimeProvider
             var closed = new List<string>();
             foreach (var (name, _) in sees.BrokerAddrTable.Where(static group => group.Value.BrokerAddrs.ContainsKey(0)))
                 if (await IsClosedAsync(node, name, cancellationToken).ConfigureAwait(false)) closed.Add(name);
-            return new(node.Name, node.Address, null, sees) { Closed = [.. closed] };
+            var mentioned = await KnownGroups.OfAsync(_admin, node.Address, sees, cancellationToken).ConfigureAwait(false);
+            return new(node.Name, node.Address, null, sees) { Closed = [.. closed], Mentioned = mentioned };
         }
         catch (Exception e) when (IsSilence(e) || e is RocketMQException)
         {
@@ -65,9 +69,14 @@ internal sealed class FactsCollector(RocketMQConnection connection, TimeProvider
         var facts = new BrokerFacts(node) { Store = storeIsHere ? StoreProbe.Look(node.StoreDirectory) : null };
         try
         {
-            var before = time.GetUtcNow();
-            var runtime = await _admin.GetBrokerRuntimeInfoAsync(node.Address, cancellationToken).ConfigureAwait(false);
-            facts = facts with { Runtime = runtime, ClockAhead = BrokerClock.Ahead(runtime, before, time.GetUtcNow()) };
+            // The first request also opens the connection, and a slow answer says little about the clock.
+            for (var attempt = 0; attempt < ClockAttempts && facts.ClockAhead is null; attempt++)
+            {
+                var before = time.GetUtcNow();
+                var runtime = await _admin.GetBrokerRuntimeInfoAsync(node.Address, cancellationToken).ConfigureAwait(false);
+                facts = facts with { Runtime = runtime, ClockAhead = ClockCheck.LeastAhead(runtime, before, time.GetUtcNow()) };
+            }
+
             var answer = await connection
                 .DemandAsync(node.Address, RemotingCommand.CreateRequest(RequestCode.GetBrokerConfig), cancellationToken)
                 .ConfigureAwait(false);

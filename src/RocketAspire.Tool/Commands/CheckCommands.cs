@@ -31,11 +31,13 @@ internal static class CheckCommands
 
     public static Command Doctor(ToolHost host, ConnectionOptions connection, Option<string> output)
     {
-        var command = new Command("doctor", "Examines a running cluster and says what to do about each problem") { output };
+        var expect = new Option<string[]>("--expect") { Description = "A broker group that must be running; repeat it for several" };
+        var command = new Command("doctor", "Examines a running cluster and says what to do about each problem") { expect, output };
         connection.AddTo(command);
         command.SetAction(async (line, cancellationToken) =>
         {
-            var findings = await DoctorCommand.ExamineAsync(connection.Read(line).ToOptions(host), cancellationToken).ConfigureAwait(false);
+            var findings = await DoctorCommand
+                .ExamineAsync(connection.Read(line).ToOptions(host), line.GetValue(expect) ?? [], cancellationToken).ConfigureAwait(false);
             if (line.GetValue(output) == RootCommands.Json) host.Output.WriteLine(JsonText.Of(DoctorOperation.ToTable(findings)));
             else
                 foreach (var text in DoctorReport.Lines(findings)) host.Output.WriteLine(text.TrimEnd());

@@ -110,6 +110,7 @@ internal sealed class OperationCommand
         var given = new InputValues(_values.ToDictionary(static one => one.Input.Name, one => one.Read(line), StringComparer.Ordinal));
         given.Check(_operation.Inputs, static input => input.IsPositional ? input.Name : "--" + input.Name, readsInput: true);
         var (options, name, _) = _connection.Read(line).Resolve(_host);
+        options = options with { Credentials = options.Credentials ?? _operation.DefaultAccount?.Invoke(given) };
         var session = new ClusterSession(options) { Name = name };
         await using (session.ConfigureAwait(false))
         {

@@ -9,7 +9,7 @@ namespace RocketAspire.Tool.Declarations;
 /// Compares the accounts of a file with each node. No account is ever deleted, because that could lock the operators out.
 /// </summary>
 /// <param name="prunes">Permissions that the file lacks are deleted.</param>
-internal sealed class AccountDrift(OperationCall call, LiveAccounts live, Drift drift, bool prunes)
+internal sealed class AccountDrift(OperationCall call, LiveAccounts live, Drift drift, bool prunes, SecretsBeside secrets)
 {
     private const string Subject = "account";
 
@@ -17,6 +17,12 @@ internal sealed class AccountDrift(OperationCall call, LiveAccounts live, Drift 
     {
         if (live.Version == 0 && accounts.Count > 0) call.Note("the cluster has no accounts, so those of the file are left out");
         if (live.Version == 0) return;
+        if (live.Nodes.Count == 0 && secrets.IsPublished)
+        {
+            call.Note("these brokers list no accounts, so the file's are not compared; they read theirs from the published files");
+            return;
+        }
+
         if (live.Nodes.Count == 0)
         {
             throw new ToolException(
@@ -127,7 +133,7 @@ internal sealed class AccountDrift(OperationCall call, LiveAccounts live, Drift 
         var plain = name.Select(static sign => char.IsAsciiLetterOrDigit(sign) ? char.ToUpperInvariant(sign) : '_');
         var variable = "ROCKETMQ_SECRET_OF_" + string.Concat(plain);
         return call.Host!.Variable(variable) is { Length: > 0 } secret ? secret
-            : throw ToolException.WrongArgument(
+            : secrets.Of(name) ?? throw ToolException.WrongArgument(
                 $"the brokers need the secret of account {name}; set {variable}, or add --without-accounts");
     }
 

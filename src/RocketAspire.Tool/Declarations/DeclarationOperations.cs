@@ -1,6 +1,8 @@
 using System.Runtime.ExceptionServices;
+using RocketAspire.Client.Admin;
 using RocketAspire.Hosting.Settings;
 using RocketAspire.Hosting.Topology;
+using RocketAspire.Operations;
 using RocketAspire.Tool.Operations;
 using RocketAspire.Tool.Output;
 
@@ -17,6 +19,9 @@ internal static class DeclarationOperations
 
     private static readonly Input<bool> WithoutAccounts = Inputs.Flag("without-accounts", "leave accounts and permissions out");
 
+    private static readonly Input<string> Expect =
+        Inputs.Many("expect", "a broker group that must be running; repeat it for several", InputSubject.Broker);
+
     public static IReadOnlyList<Operation> Operations { get; } =
     [
         new("", "export", "Writes topics, groups and permissions as YAML, without secrets.", ExportAsync)
@@ -26,12 +31,14 @@ internal static class DeclarationOperations
         },
         new("", "diff", "Compares the cluster with such a file; exit code 1 when apply would change something.", DiffAsync)
         {
-            Inputs = [File, Shrink, Prune, WithoutAccounts],
+            Inputs = [File, Shrink, Prune, WithoutAccounts, Expect],
+            DefaultAccount = static values => new SecretsBeside(values.Find(File.Name)[0]).Account,
             IsLocal = true,
         },
         new("", "apply", "Gives the cluster what such a file declares; it deletes and shrinks only with a switch.", ApplyAsync)
         {
-            Inputs = [File, Shrink, Prune, WithoutAccounts],
+            Inputs = [File, Shrink, Prune, WithoutAccounts, Expect],
+            DefaultAccount = static values => new SecretsBeside(values.Find(File.Name)[0]).Account,
             IsLocal = true,
         },
     ];
@@ -82,7 +89,8 @@ internal static class DeclarationOperations
     private static AnswerFacts Answer(Drift drift, string verb) => new AnswerFacts(
         drift.Count > 0 ? $"{drift.Count} of the topics, groups and accounts {verb}"
         : drift.Obstacles.Count > 0 ? "the file doesn't fit this cluster"
-        : "the cluster has all that the file declares").With("differences", drift.ToTable());
+        : "the registered broker groups have all that the file declares")
+        .With("brokers", drift.Brokers).With("differences", drift.ToTable());
 
     private static DeclarationSet Read(OperationCall call)
     {
@@ -94,12 +102,36 @@ internal static class DeclarationOperations
 
     private static async Task<Drift> CompareAsync(OperationCall call, DeclarationSet file)
     {
-        var drift = new Drift();
         var tables = await LiveTables.ReadAsync(call, file.Topics ?? []).ConfigureAwait(false);
+        var drift = new Drift { Brokers = [.. tables.Masters.Select(static one => one.Broker.BrokerName)] };
+        await DemandAllAsync(call, drift.Brokers).ConfigureAwait(false);
         await new TableDrift(call, tables, drift, call.Get(Shrink), call.Get(Prune)).AddAsync(file).ConfigureAwait(false);
         if (file.Accounts is not { } accounts) return drift;
         var live = await LiveAccounts.ReadAsync(call).ConfigureAwait(false);
-        await new AccountDrift(call, live, drift, call.Get(Prune)).AddAsync(accounts).ConfigureAwait(false);
+        await new AccountDrift(call, live, drift, call.Get(Prune), new(call.Need(File))).AddAsync(accounts).ConfigureAwait(false);
         return drift;
+    }
+
+    /// <summary>The name server that listed the masters may have forgotten a group that another one, or the user, knows.</summary>
+    private static async Task DemandAllAsync(OperationCall call, IReadOnlyList<string> compared)
+    {
+        var known = await Task.WhenAll(call.Connection.NameServers.Select(async nameServer =>
+        {
+            try
+            {
+                var sees = await call.Admin.GetClusterInfoAsync(nameServer, call.Token).ConfigureAwait(false);
+                return await KnownGroups.OfAsync(call.Admin, nameServer, sees, call.Token).ConfigureAwait(false);
+            }
+            catch (Exception e) when (AdminCalls.IsRefusal(e))
+            {
+                call.Note($"name server {nameServer} doesn't answer, and may know further broker groups");
+                return [];
+            }
+        })).ConfigureAwait(false);
+        if (known.SelectMany(static names => names).Concat(call.All(Expect)).Except(compared).FirstOrDefault() is { } gone)
+        {
+            throw new ToolException(ToolExit.Unreachable,
+                $"broker group {gone} is not registered at each name server, so it can't be compared; start it, and see rocketmq doctor");
+        }
     }
 }

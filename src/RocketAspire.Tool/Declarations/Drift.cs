@@ -23,6 +23,9 @@ internal sealed class Drift
 {
     private readonly List<Difference> _differences = [];
 
+    /// <summary>The broker groups that were compared.</summary>
+    public required IReadOnlyList<string> Brokers { get; init; }
+
     /// <summary>In the order in which they must run.</summary>
     public List<Func<Task>> Steps { get; } = [];
 

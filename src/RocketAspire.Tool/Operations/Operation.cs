@@ -1,4 +1,5 @@
 using RocketAspire.Operations;
+using RocketAspire.Protocol.Remoting;
 using RocketAspire.Tool.Output;
 
 namespace RocketAspire.Tool.Operations;
@@ -33,6 +34,9 @@ internal sealed record Operation(string Noun, string Verb, string Summary, Func<
 
     /// <summary>It uses files or standard streams of the command line's process, so assistants don't get it.</summary>
     public bool IsLocal { get; init; }
+
+    /// <summary>Returns the account that signs when the user gives none.</summary>
+    public Func<InputValues, AclCredentials?>? DefaultAccount { get; init; }
 
     public bool IsChange => PreviewAsync is not null;
 }

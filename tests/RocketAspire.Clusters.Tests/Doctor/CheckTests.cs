@@ -240,6 +240,15 @@ public sealed class CheckTests
     }
 
     [Fact]
+    public void A_group_without_nodes_fails_when_a_route_or_the_caller_knows_it()
+    {
+        const string Gone = "no node of broker-c is registered: its messages can't be consumed";
+        var facts = SoundFacts.Of();
+        Fails("name servers", Gone, facts with { ExpectedGroups = ["broker-a", "broker-c"] });
+        Fails("name servers", Gone, facts with { NameServers = [.. facts.NameServers.Select(n => n with { Mentioned = ["broker-c"] })] });
+    }
+
+    [Fact]
     public void A_copy_that_lags_is_to_be_watched_and_one_that_stands_still_fails()
     {
         var facts = SoundFacts.Of();

@@ -1,4 +1,5 @@
 using RocketAspire.Hosting.Doctor;
+using RocketAspire.Hosting.Doctor.Checks;
 using RocketAspire.Protocol.Bodies;
 using RocketAspire.TestSupport;
 
@@ -23,6 +24,19 @@ public sealed class FactCollectionTests : IDisposable
         Assert.Equal(start + new TimeSpan(1, 2, 3, 4, 500), BrokerClock.Of(told));
         Assert.Null(BrokerClock.Of(new Dictionary<string, string> { ["bootTimestamp"] = "1700000000250" }));
         Assert.Null(BrokerClock.Of(new Dictionary<string, string> { ["bootTimestamp"] = "1700000000250", ["runtime"] = "long" }));
+    }
+
+    [Theory]
+    [InlineData(0, 9, null)]
+    [InlineData(-9, 0, null)]
+    [InlineData(-1, 0.5, 0.0)]
+    [InlineData(40, 49, -40.0)]
+    [InlineData(-5, -4, 4.0)]
+    public void A_slow_answer_is_no_offset_of_the_clock(double asked, double answered, double? ahead)
+    {
+        var told = new Dictionary<string, string> { ["bootTimestamp"] = "0", ["runtime"] = "[ 0 days, 1 hours, 0 minutes, 0 seconds ]" };
+        var now = BrokerClock.Of(told)!.Value;
+        Assert.Equal(ahead, ClockCheck.LeastAhead(told, now.AddSeconds(asked), now.AddSeconds(answered))?.TotalSeconds);
     }
 
     [Fact]

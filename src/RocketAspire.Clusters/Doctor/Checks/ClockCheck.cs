@@ -1,4 +1,5 @@
 using System.Globalization;
+using RocketAspire.Protocol.Bodies;
 
 namespace RocketAspire.Hosting.Doctor.Checks;
 
@@ -17,6 +18,17 @@ internal static class ClockCheck
     {
         var told = facts.Brokers.Where(b => b.ClockAhead is not null).ToList();
         return Bad(told).OrOk(Name, told.Count, $"{DoctorChecks.Count(told.Count, "clock")} of brokers and this machine's agree");
+    }
+
+    /// <summary>
+    /// Returns the offset that the round trip can't explain, because the broker has read its clock at any moment of it. Null: the answer
+    /// has no time, or was too slow to show that the clocks agree.
+    /// </summary>
+    public static TimeSpan? LeastAhead(IReadOnlyDictionary<string, string> runtime, DateTimeOffset asked, DateTimeOffset answered)
+    {
+        if (BrokerClock.Of(runtime) is not { } told) return null;
+        var least = told > answered ? told - answered : told < asked ? told - asked : TimeSpan.Zero;
+        return answered - asked > Noticeable && least.Duration() <= Noticeable ? null : least;
     }
 
     private static IEnumerable<DoctorFinding> Bad(List<BrokerFacts> told)

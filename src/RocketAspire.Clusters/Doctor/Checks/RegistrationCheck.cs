@@ -15,13 +15,24 @@ internal static class RegistrationCheck
                 facts.NameServers.Count(n => n.Sees is not null),
                 $"{DoctorChecks.Count(facts.Brokers.Length, "broker")} known to "
                     + $"{DoctorChecks.Count(facts.NameServers.Count(n => n.Sees is not null), "name server")}, each with its number and "
-                    + $"address"
+                    + $"address" + (facts.IsGenerated || facts.ExpectedGroups.Count > 0 ? "" : Unexpected(facts))
             );
+
+    private static string Unexpected(ClusterFacts facts) =>
+        $"; they form {string.Join(", ", facts.Brokers.Select(static b => b.Node.BrokerName).Distinct())}"
+        + ", and a stopped group would not show";
 
     private static IEnumerable<DoctorFinding> Bad(ClusterFacts facts)
     {
         if (facts.Brokers.Length == 0 && facts.NameServers.Any(static n => n.Sees is not null))
             yield return DoctorFinding.Fail(Name, "no broker is registered", "start a broker whose namesrvAddr names these name servers");
+        foreach (var gone in facts.NameServers.SelectMany(static n => n.Mentioned).Concat(facts.ExpectedGroups)
+            .Except(facts.Brokers.Select(static b => b.Node.BrokerName)))
+        {
+            yield return DoctorFinding.Fail(
+                Name, $"no node of {gone} is registered: its messages can't be consumed", "start its nodes, or look at what they log");
+        }
+
         foreach (var group in facts.Brokers.Select(b => b.Node).GroupBy(b => b.BrokerName, StringComparer.Ordinal))
             foreach (var finding in Missing([.. group])) yield return finding;
         foreach (var n in facts.NameServers)

@@ -1,0 +1,53 @@
+using RocketAspire.Testing;
+using RocketAspire.TestSupport;
+
+namespace RocketAspire.Tool.Tests;
+
+/// <summary><c>apply</c>, <c>diff</c> and <c>doctor</c> on a cluster that was published.</summary>
+public sealed class PublishedFolderTests
+{
+    private static CancellationToken Ct => TestContext.Current.CancellationToken;
+
+    [Theory]
+    [InlineData("secrets.env")]
+    [InlineData(".env")]
+    public async Task The_secrets_beside_the_file_sign_in_and_give_new_accounts_their_secrets(string secrets)
+    {
+        await using var server = await RocketMQTestServer.StartAsync(
+            new() { AclVersion = 2, Accounts = [new("nodes-1234", "secret-of-nodes")] }, Ct);
+        await server.Admin.Users.UpdateAsync(new("nodes-1234", UserType: "Super"), Ct);
+        using var folder = new TemporaryFolder();
+        await File.WriteAllTextAsync(folder["topics.yml"],
+            "topics:\n  - name: Orders\naccounts:\n  - {name: administrator, administrator: true}\n  - name: service-administrator\n", Ct);
+        Assert.Equal(5, (await ToolRun.OfAsync(server, "diff", folder["topics.yml"])).ExitCode);
+        await File.WriteAllLinesAsync(folder[secrets],
+        [
+            "ROCKETMQ_NODES_KEY=nodes-1234", "ROCKETMQ_NODES_SECRET=secret-of-nodes", "MY_MQ_SERVICE_ADMINISTRATOR_SECRET=of-service",
+            "MY_MQ_ADMINISTRATOR_SECRET='of-administrator'",
+        ], Ct);
+
+        await ToolRun.DoneAsync(server, "apply", folder["topics.yml"]);
+        await ToolRun.DoneAsync(server, "diff", folder["topics.yml"], "--access-key", "administrator", "--secret-key", "of-administrator");
+        var given = await ToolRun.OfAsync(server, "diff", folder["topics.yml"], "--access-key", "other", "--secret-key", "x");
+        Assert.Equal(5, given.ExitCode);
+    }
+
+    [Fact]
+    public async Task A_group_that_another_name_server_or_the_user_knows_must_be_there()
+    {
+        await using var whole = await RocketMQTestServer.StartAsync(new() { Masters = 2 }, Ct);
+        await using var half = await RocketMQTestServer.StartAsync(new(), Ct);
+        using var folder = new TemporaryFolder();
+        await File.WriteAllTextAsync(folder["topics.yml"], "topics: []\n", Ct);
+        var same = await ToolRun.DoneAsync(half, "diff", folder["topics.yml"], "--output", "json");
+        Assert.Equal("broker-a", Assert.Single(same.Json.GetProperty("brokers").EnumerateArray()).GetString());
+        (await ToolRun.OfAsync(half, "diff", folder["topics.yml"], "--expect", "broker-b")).Failed(3, "broker-b");
+        var doctor = await ToolRun.OfAsync(half, "doctor", "--expect", "broker-b");
+        Assert.Equal(1, doctor.ExitCode);
+        Assert.Contains("no node of broker-b is registered", doctor.Output, StringComparison.Ordinal);
+
+        // Either name server may list the masters, and only the complete list may succeed.
+        var both = await ToolRun.OfAsync("diff", folder["topics.yml"], "-n", $"{half.ConnectionString};{whole.ConnectionString}");
+        Assert.Contains("broker-b", both.ExitCode == 0 ? both.Output : both.Errors, StringComparison.Ordinal);
+    }
+}
