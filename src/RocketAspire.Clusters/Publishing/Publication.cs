@@ -52,7 +52,7 @@ internal sealed class Publication
     public IEnumerable<PublishedFile> CommonFiles()
     {
         yield return new(".gitattributes", "# Linux reads these files, also after a checkout on Windows.\n* text=auto eol=lf\n");
-        yield return AlertRules.Of(this);
+        yield return AlertRulesFile.Of(this);
         List<ListedAccount> accounts =
             [.. Plan.Access?.Accounts.Select(static one => new ListedAccount(one.Name, one.IsAdministrator, one.Policies)) ?? []];
         if (Setup is not null || Rules is not null)

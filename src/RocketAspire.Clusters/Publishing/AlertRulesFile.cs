@@ -8,7 +8,7 @@ namespace RocketAspire.Hosting.Publishing;
 
 /// <summary>The rules with which Prometheus reports a lost node, backlog, dead letters and a filling disk.</summary>
 /// <remarks>They select by the labels that the nodes report, so they work with any names of scrape jobs.</remarks>
-internal static class AlertRules
+internal static class AlertRulesFile
 {
     public const string Name = "alerts.yml";
 
