@@ -13,9 +13,11 @@ if [ "$(id -u)" = 0 ] && command -v apt-get >/dev/null; then
   command -v npm >/dev/null || packages+=(nodejs npm)
   command -v shellcheck >/dev/null || packages+=(shellcheck)
   if $takes_all; then
-    # Tests open the console in a browser, in Chinese too, and CAP stores its events in a database.
+    # Tests open the console in a browser, in Chinese too, and CAP and the outbox store their messages in databases.
     command -v chromium-headless-shell >/dev/null || packages+=(chromium-headless-shell fonts-wqy-zenhei)
     ls /usr/lib/postgresql/*/bin/initdb >/dev/null 2>&1 || packages+=(postgresql)
+    # Only the programs, without a service that starts.
+    command -v mariadb-install-db >/dev/null || packages+=(mariadb-server-core mariadb-client-core)
   fi
   [ ${#packages[@]} = 0 ] || { apt-get update -qq && apt-get install -y -qq --no-install-recommends "${packages[@]}"; }
   # promtool checks the published alert rules. Older releases have it only in the package prometheus, which would start a server.

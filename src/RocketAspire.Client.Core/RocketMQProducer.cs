@@ -58,6 +58,9 @@ public sealed class RocketMQProducer : IRocketMQProducer, IAsyncDisposable
     /// <inheritdoc cref="RocketMQProducerOptions.Serializer"/>
     public IPayloadSerializer Serializer => _options.Serializer;
 
+    /// <inheritdoc cref="RocketMQProducerOptions.MaxMessageBytes"/>
+    internal int MaxMessageBytes => _options.MaxMessageBytes;
+
     /// <inheritdoc cref="TransactionRegistration.Problem"/>
     internal string? TransactionProblem => _registration?.Problem;
 

@@ -54,6 +54,9 @@ public sealed class RocketMQConsumerSettings : RocketMQClientSettings, IGroupSet
     /// <summary>Registers the classes of the middleware, which the container then checks and disposes as it does handlers.</summary>
     internal Action<IServiceCollection>? AddMiddlewareServices { get; private set; }
 
+    /// <summary>Registers what a middleware needs beside its class, such as a hosted service.</summary>
+    internal void AddServices(Action<IServiceCollection> add) => AddMiddlewareServices += add;
+
     /// <summary>Runs middleware around this registration's handler. The first one that is added is the outermost.</summary>
     /// <typeparam name="T">Becomes a scoped service, unless the application registers it itself.</typeparam>
     public RocketMQConsumerSettings Use<[DynamicallyAccessedMembers(DynamicallyAccessedMemberTypes.PublicConstructors)] T>()

@@ -51,17 +51,29 @@ public sealed class PostgreSqlServer : IAsyncLifetime
 
         await RunAsync(Path.Combine(Programs, "initdb"), User, "--no-sync", "--auth=trust", "--username=postgres", "--no-locale",
             "--encoding=UTF8", "--pgdata=" + Data);
-        await RunAsync(Path.Combine(Programs, "pg_ctl"), User, "start", "--wait", "--pgdata=" + Data, "--log=" + Path.Combine(Data, "log"),
-            $"--options=-F -h 127.0.0.1 -p {_port} -c unix_socket_directories=''");
+        await StartAsync();
+    }
+
+    /// <summary>Ends the server without a checkpoint, and starts it again.</summary>
+    public async Task CrashAsync()
+    {
+        await StopAsync();
+        await StartAsync();
     }
 
     public async ValueTask DisposeAsync()
     {
         if (_folder is null) return;
-        if (File.Exists(Path.Combine(Data, "postmaster.pid")))
-            await RunAsync(Path.Combine(Programs!, "pg_ctl"), User, "stop", "--wait", "--mode=immediate", "--pgdata=" + Data);
+        if (File.Exists(Path.Combine(Data, "postmaster.pid"))) await StopAsync();
         _folder.Dispose();
     }
+
+    private Task StartAsync() => RunAsync(
+        Path.Combine(Programs!, "pg_ctl"), User, "start", "--wait", "--pgdata=" + Data, "--log=" + Path.Combine(Data, "log"),
+        $"--options=-F -h 127.0.0.1 -p {_port} -c unix_socket_directories=''");
+
+    private Task StopAsync() =>
+        RunAsync(Path.Combine(Programs!, "pg_ctl"), User, "stop", "--wait", "--mode=immediate", "--pgdata=" + Data);
 
     private static async Task RunAsync(string program, string? user, params string[] args)
     {

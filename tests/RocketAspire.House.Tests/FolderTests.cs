@@ -7,7 +7,8 @@ public sealed partial class FolderTests
 {
     // Types that users of these packages know by their full names keep them wherever their files lie: they are in the package's root
     // namespace, or in that of the library that they extend.
-    private static readonly string[] Released = ["RocketAspire.Cap", "RocketAspire.Client", "RocketAspire.Clusters", "RocketAspire.Hosting"];
+    private static readonly string[] Released =
+        ["RocketAspire.Cap", "RocketAspire.Client", "RocketAspire.Clusters", "RocketAspire.EntityFrameworkCore", "RocketAspire.Hosting"];
 
     // Samples and templates have names of their own. The others extend another project's namespace, or keep frameworks apart in one folder.
     private static readonly string[] Others = ["RocketAspire.Testing.Proxy", "RocketAspire.Docs.Tests"];

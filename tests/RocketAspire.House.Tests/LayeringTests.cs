@@ -19,6 +19,7 @@ public sealed class LayeringTests
         ["RocketAspire.Client.Core"] = ["RocketAspire.Remoting"],
         ["RocketAspire.Client"] = ["RocketAspire.Client.Core"],
         ["RocketAspire.Cap"] = ["RocketAspire.Client"],
+        ["RocketAspire.EntityFrameworkCore"] = ["RocketAspire.Client"],
         ["RocketAspire.Proxy"] = ["RocketAspire.Client"],
         ["RocketAspire.Testing"] =
         [
@@ -42,6 +43,7 @@ public sealed class LayeringTests
         ["RocketAspire.Tool"] = ["RocketAspire.Operations", "RocketAspire.Local", "RocketAspire.Proxy"],
         ["RocketAspire.Bench"] = ["RocketAspire.Client", "RocketAspire.Server", "RocketAspire.Local", "RocketAspire.Testing"],
         ["RocketAspire.Benchmarks"] = ["RocketAspire.Client", "RocketAspire.Store"],
+        ["RocketAspire.OutboxBench"] = ["RocketAspire.Cap", "RocketAspire.EntityFrameworkCore"],
         ["RocketAspire.Testing.Proxy"] = ["RocketAspire.Testing", "RocketAspire.Proxy"],
         ["RocketAspire.AppHost"] =
             ["RocketAspire.Hosting", "RocketAspire.Server", "RocketAspire.Console", "OrderApi", "OrderWorker", "OrderNotifier"],

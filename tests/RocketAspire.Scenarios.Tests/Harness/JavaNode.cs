@@ -30,7 +30,7 @@ internal sealed class JavaNode : IAsyncDisposable
             "-cp", Path.Combine(home, "conf") + Path.PathSeparator + Path.Combine(distribution, "lib", "*"),
             .. arguments,
         ];
-        var java = Cluster.Variable("JAVA_HOME") is { } javaHome ? Path.Combine(javaHome, "bin", "java") : "java";
+        var java = Environment.GetEnvironmentVariable("JAVA_HOME") is { Length: > 0 } jdk ? Path.Combine(jdk, "bin", "java") : "java";
         var start = new ProcessStartInfo(java, all)
         {
             RedirectStandardOutput = true,

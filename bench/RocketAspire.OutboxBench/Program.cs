@@ -1,0 +1,24 @@
+using RocketAspire.OutboxBench;
+
+switch (args)
+{
+    case ["compare", var nameServers, var postgres, .. var names] when names.All(Contestants.Names.Contains):
+        foreach (var name in names is [] ? Contestants.Names : names)
+        {
+            await using var stage = new Stage(nameServers, postgres);
+            await Comparison.RunAsync(stage, name);
+        }
+
+        return 0;
+    case ["backlog", var nameServers, var postgres, var rows, .. var rest] when int.TryParse(rows, out var ready) && ready > 0
+        && int.TryParse(rest.SingleOrDefault("0"), out var held):
+        await using (var stage = new Stage(nameServers, postgres)) await Drain.RunAsync(stage, ready, held);
+        return 0;
+    default:
+        Console.Error.WriteLine($"""
+            compare NAMESERVERS POSTGRES [{string.Join(" | ", Contestants.Names)}]...
+            backlog NAMESERVERS POSTGRES ROWS [BLOCKED_ROWS]
+            POSTGRES is a connection string of a user who may create databases. The runs leave their topics in the cluster.
+            """);
+        return 2;
+}

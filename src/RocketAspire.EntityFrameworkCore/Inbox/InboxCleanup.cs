@@ -1,0 +1,53 @@
+using Microsoft.EntityFrameworkCore;
+using Microsoft.Extensions.Hosting;
+using Microsoft.Extensions.Logging;
+using RocketAspire.EntityFrameworkCore.Tables;
+
+namespace RocketAspire.EntityFrameworkCore.Inbox;
+
+/// <summary>Checks the context at the start, and then removes expired keys.</summary>
+internal sealed class InboxCleanup<TContext>(IServiceProvider services, ILogger<RocketMQInbox<TContext>> logger, TimeProvider? time = null)
+    : BackgroundService
+    where TContext : DbContext
+{
+    private static readonly TimeSpan Interval = TimeSpan.FromMinutes(1);
+
+    private readonly ContextSource _contexts = new(services, typeof(TContext));
+    private readonly TimeProvider _time = time ?? TimeProvider.System;
+
+    public override async Task StartAsync(CancellationToken cancellationToken)
+    {
+        await _contexts.CheckAsync().ConfigureAwait(false);
+        await base.StartAsync(cancellationToken).ConfigureAwait(false);
+    }
+
+    protected override async Task ExecuteAsync(CancellationToken stoppingToken)
+    {
+        while (!stoppingToken.IsCancellationRequested)
+        {
+            try
+            {
+                // A batch that isn't full is the last one, or another instance is removing the same keys.
+                var removed = await _contexts.RunAsync(db => RemoveBatchAsync(db, stoppingToken)).ConfigureAwait(false);
+                if (removed == InboxKeys.BatchRows) continue;
+            }
+            catch (Exception e)
+            {
+                if (!stoppingToken.IsCancellationRequested) Log.CleanupFailed(logger, _contexts.Name, e.Message, e);
+            }
+
+            await Task.Delay(Interval, _time, stoppingToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        }
+    }
+
+    /// <summary>Deletes by primary key, because a delete of a range would lock the gaps into which handlers insert.</summary>
+    private async Task<int> RemoveBatchAsync(DbContext db, CancellationToken token)
+    {
+        var nowMs = _time.GetUtcNow().ToUnixTimeMilliseconds();
+        var expired = db.Set<InboxRow>().Where(row => row.ExpiresAtMs <= nowMs);
+        var ids = await expired.OrderBy(static row => row.ExpiresAtMs).Select(static row => row.Id).Take(InboxKeys.BatchRows)
+            .ToListAsync(token).ConfigureAwait(false);
+        // After a pause of this instance, a key may have been removed and handled anew.
+        return ids.Count == 0 ? 0 : await expired.Where(row => ids.Contains(row.Id)).ExecuteDeleteAsync(token).ConfigureAwait(false);
+    }
+}

@@ -1,0 +1,107 @@
+using Microsoft.EntityFrameworkCore;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Logging;
+using RocketAspire.Client;
+using RocketAspire.Client.Messages;
+using RocketAspire.EntityFrameworkCore.Tables;
+
+namespace RocketAspire.EntityFrameworkCore.Inbox;
+
+/// <summary>Runs a handler call in one transaction with the keys of its messages.</summary>
+internal sealed class InboxTransaction<TContext>(ILogger<RocketMQInbox<TContext>> logger, TimeProvider? time = null)
+    where TContext : DbContext
+{
+    public async ValueTask<ConsumeResult> RunAsync(
+        RocketMQHandlerContext call, RocketMQHandlerDelegate next, Func<RocketMQReceivedMessage, string> keyOf, TimeSpan retention,
+        CancellationToken token)
+    {
+        var db = call.Services.GetRequiredService<TContext>();
+        if (db.Database.CurrentTransaction is not null || db.ChangeTracker.HasChanges())
+        {
+            throw new InvalidOperationException(
+                $"a middleware has begun a transaction or left unsaved changes in {typeof(TContext).Name}, which the inbox can't repeat: "
+                + "add this middleware after UseInbox");
+        }
+
+        var nowMs = (time ?? TimeProvider.System).GetUtcNow().ToUnixTimeMilliseconds();
+        var keys = call.Messages.Select(message => (Message: message, Row: RowOf(message))).DistinctBy(static one => one.Row.Id).ToList();
+        try
+        {
+            // When the answer to a commit is lost, the strategy's next attempt finds the keys and skips the handler.
+            return await db.Database.CreateExecutionStrategy().ExecuteAsync(
+                attempt => AttemptAsync(db, call, next, keys, attempt), token).ConfigureAwait(false);
+        }
+        catch (Exception e) when (ContextSource.WhyTableIsMissing(db, e) is { } remedy)
+        {
+            throw new InvalidOperationException(remedy, e);
+        }
+
+        InboxRow RowOf(RocketMQReceivedMessage message) => keyOf(message) is { } key && !string.IsNullOrWhiteSpace(key)
+            ? new InboxRow
+            {
+                Id = InboxKeys.IdOf(call.Group, key),
+                ConsumerGroup = call.Group,
+                MessageKey = DeadLetters.Fit(key),
+                HandledAtMs = nowMs,
+                ExpiresAtMs = nowMs + (long)retention.TotalMilliseconds,
+            }
+            : throw new InvalidOperationException(
+                $"the inbox key of message {message.MessageId} is empty: let the function of UseInbox return a key for each message");
+    }
+
+    private async Task<ConsumeResult> AttemptAsync(
+        TContext db, RocketMQHandlerContext call, RocketMQHandlerDelegate next, List<(RocketMQReceivedMessage Message, InboxRow Row)> keys,
+        CancellationToken token)
+    {
+        var isCommitted = false;
+        try
+        {
+            var fresh = await InboxKeys.BeginAsync(db, keys.ConvertAll(static one => one.Row), token).ConfigureAwait(false);
+            if (fresh.Count < call.Messages.Count)
+            {
+                Log.DuplicatesSkipped(logger, call.Group, call.Messages.Count - fresh.Count, call.Messages[0].MessageId);
+                if (fresh.Count == 0) return ConsumeResult.Success;
+                call = call with { Messages = [.. keys.Where(one => fresh.Contains(one.Row)).Select(static one => one.Message)] };
+            }
+
+            var transaction = db.Database.CurrentTransaction!;
+            var result = await next(call, token).ConfigureAwait(false);
+            if (result.Action != ConsumeAction.Success) return result;
+            // PostgreSQL answers the commit of a failed transaction with success. Any statement before it reveals the failure.
+            var isIntact = db.Database.CurrentTransaction == transaction
+                && (await SaveAsync(db, token).ConfigureAwait(false) > 0
+                    || await InboxKeys.FindAsync(db, [fresh[0].Id], token).ConfigureAwait(false) is [_]);
+            if (!isIntact)
+            {
+                throw new InvalidOperationException(
+                    $"the handler of message {call.Messages[0].MessageId} has ended the inbox's transaction: leave the commit to the "
+                    + "inbox, and return a result other than Success to roll back");
+            }
+
+            await transaction.CommitAsync(token).ConfigureAwait(false);
+            isCommitted = true;
+            return result;
+        }
+        finally
+        {
+            // Neither the next attempt nor an outer middleware may save what this attempt has left.
+            if (!isCommitted) db.ChangeTracker.Clear();
+            if (db.Database.CurrentTransaction is { } open) await open.DisposeAsync().ConfigureAwait(false);
+        }
+    }
+
+    /// <summary>A failure rolls back the whole transaction, so a savepoint would only cost a round trip.</summary>
+    private static async Task<int> SaveAsync(TContext db, CancellationToken token)
+    {
+        var usesSavepoints = db.Database.AutoSavepointsEnabled;
+        db.Database.AutoSavepointsEnabled = false;
+        try
+        {
+            return await db.SaveChangesAsync(token).ConfigureAwait(false);
+        }
+        finally
+        {
+            db.Database.AutoSavepointsEnabled = usesSavepoints;
+        }
+    }
+}

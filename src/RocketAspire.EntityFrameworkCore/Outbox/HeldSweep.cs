@@ -1,0 +1,34 @@
+namespace RocketAspire.EntityFrameworkCore.Outbox;
+
+/// <summary>The relay's place in its pass over the held keys. A pass reads at most one page of each key.</summary>
+internal sealed class HeldSweep(TimeSpan interval, TimeProvider time)
+{
+    private const int MaxIntervals = 30;
+
+    private long _endedAt;
+    private TimeSpan _pause;
+    private int _pages;
+    private bool _isRepeated;
+
+    public long NextKey { get; private set; } = 1;
+
+    public bool IsDue => _pause == TimeSpan.Zero || time.GetElapsedTime(_endedAt) >= _pause;
+
+    /// <summary>Makes sure that a whole pass follows at once.</summary>
+    public void Restart() => (_pause, _isRepeated) = (TimeSpan.Zero, _pages > 0);
+
+    public void Passed(List<PendingMessage> page, bool hasSent)
+    {
+        _pages++;
+        _isRepeated |= hasSent;
+        if (page.Count == OutboxStore.PageRows)
+        {
+            NextKey = page[^1].KeyHash + 1;
+            return;
+        }
+
+        // The pause grows with the pass, so that many held keys don't keep the database busy.
+        _pause = _isRepeated ? TimeSpan.Zero : interval * Math.Min(_pages, MaxIntervals);
+        (NextKey, _endedAt, _pages, _isRepeated) = (1, time.GetTimestamp(), 0, false);
+    }
+}

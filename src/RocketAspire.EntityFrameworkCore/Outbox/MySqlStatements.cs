@@ -1,0 +1,40 @@
+using Microsoft.EntityFrameworkCore;
+using RocketAspire.EntityFrameworkCore.Tables;
+
+namespace RocketAspire.EntityFrameworkCore.Outbox;
+
+/// <summary>
+/// Changes rows by their primary key on MySQL and MariaDB. These scan a small table instead of using the key, and the scan waits for the
+/// row of each open transaction. So one slow request would stop the relay. EF has no hint for an index.
+/// </summary>
+internal static class MySqlStatements
+{
+    public static bool AreNeeded(DbContext db) => db.Database.ProviderName?.Contains("MySql", StringComparison.OrdinalIgnoreCase) == true;
+
+    public static Task<int> DeleteAsync(DbContext db, IReadOnlyCollection<PendingMessage> messages, CancellationToken token)
+    {
+        var names = new SqlNames(db, typeof(OutboxRow));
+        return RunAsync(db, names, $"DELETE r FROM {names.Table} r FORCE INDEX (PRIMARY)", [], messages, token);
+    }
+
+    /// <summary>Holds the rows, and sets further properties.</summary>
+    public static Task<int> HoldAsync(
+        DbContext db, IReadOnlyCollection<PendingMessage> messages, (string Property, object Value)[] values, CancellationToken token)
+    {
+        var names = new SqlNames(db, typeof(OutboxRow));
+        var update = $"UPDATE {names.Table} r FORCE INDEX (PRIMARY) "
+            + $"SET {names.Column(nameof(OutboxRow.HeldKey))} = {names.Column(nameof(OutboxRow.KeyHash))}"
+            + string.Concat(values.Select((one, i) => $", {names.Column(one.Property)} = {{{i}}}"));
+        return RunAsync(db, names, update, [.. values.Select(static one => one.Value)], messages, token);
+    }
+
+    private static Task<int> RunAsync(
+        DbContext db, SqlNames names, string start, object[] values, IReadOnlyCollection<PendingMessage> messages, CancellationToken token)
+    {
+        var ids = string.Join(", ", messages.Select(static one => one.Id));
+        var places = string.Join(", ", Enumerable.Range(values.Length, messages.Count).Select(static i => $"{{{i}}}"));
+        var sql = $"{start} WHERE {names.Column(nameof(OutboxRow.Id))} IN ({ids}) "
+            + $"AND {names.Column(nameof(OutboxRow.MessageId))} IN ({places})";
+        return db.Database.ExecuteSqlRawAsync(sql, [.. values, .. messages.Select(static one => one.MessageId)], token);
+    }
+}

@@ -1,0 +1,102 @@
+using System.Buffers.Binary;
+using System.Diagnostics;
+using System.Security.Cryptography;
+using System.Text;
+using System.Text.Json;
+using System.Text.Json.Serialization;
+using RocketAspire.Client;
+using RocketAspire.Client.Messages;
+using RocketAspire.Client.Telemetry;
+using RocketAspire.EntityFrameworkCore.Tables;
+
+namespace RocketAspire.EntityFrameworkCore.Outbox;
+
+/// <summary>Converts a message to its row and back. All that depends on the time or the caller is fixed when the row is written.</summary>
+internal static partial class OutboxCodec
+{
+    // So that the number after each hash fits into a long.
+    private const long HashMask = long.MaxValue >> 1;
+
+    /// <exception cref="ArgumentException">Brokers don't accept such a message.</exception>
+    public static OutboxRow Write(RocketMQMessage message, string id, string connection, DateTimeOffset now)
+    {
+        if (!message.WaitUntilStored)
+        {
+            throw new ArgumentException(
+                "the outbox deletes a message only when a broker has stored it: leave WaitUntilStored true", nameof(message));
+        }
+
+        var wire = MessageRules.PropertiesOf(message, id);
+        var count = wire.Count;
+        TelemetryObserver.Inject(Activity.Current, wire);
+        // Throws for properties that are too large.
+        MessageRules.Text(wire);
+        var properties = message.Properties.Concat(wire.Skip(count)).ToDictionary(StringComparer.Ordinal);
+        var headers = JsonSerializer.Serialize(
+            new Headers(
+                message.Tag, message.Keys.Count == 0 ? null : message.Keys, message.Flag, properties.Count == 0 ? null : properties,
+                message.ShardingKey, message.LiteTopic, message.DelayLevel, message.DeliverAt ?? now + message.DeliverAfter,
+                message.Priority),
+            Json.Default.Headers);
+        return new OutboxRow
+        {
+            Connection = connection,
+            KeyHash = HashOf(message),
+            MessageId = id,
+            Topic = message.Topic,
+            Headers = headers,
+            Body = message.Body.ToArray(),
+            SizeBytes = (headers.Length * sizeof(char)) + message.Body.Length,
+            CreatedAtMs = now.ToUnixTimeMilliseconds(),
+        };
+    }
+
+    /// <exception cref="JsonException">The headers are damaged.</exception>
+    public static RocketMQMessage Read(string id, string topic, string headers, byte[] body)
+    {
+        var read = JsonSerializer.Deserialize(headers, Json.Default.Headers) ?? throw new JsonException("the headers are null");
+        return new RocketMQMessage(topic, body)
+        {
+            MessageId = id,
+            Tag = read.Tag,
+            Keys = read.Keys ?? [],
+            Flag = read.Flag,
+            Properties = read.Properties ?? [],
+            ShardingKey = read.ShardingKey,
+            LiteTopic = read.LiteTopic,
+            DelayLevel = read.DelayLevel,
+            DeliverAt = read.DeliverAt,
+            Priority = read.Priority,
+        };
+    }
+
+    /// <summary>Null also for damaged headers, so that an operator can list such a row.</summary>
+    public static string? ShardingKeyOf(string headers)
+    {
+        try
+        {
+            return JsonSerializer.Deserialize(headers, Json.Default.Headers)?.ShardingKey;
+        }
+        catch (JsonException)
+        {
+            return null;
+        }
+    }
+
+    public static bool HasKey(long keyHash) => long.IsOddInteger(keyHash);
+
+    /// <summary>Two keys with the same hash only wait for each other. A lite topic is ordered like a sharding key.</summary>
+    private static long HashOf(RocketMQMessage message)
+    {
+        if ((message.ShardingKey ?? message.LiteTopic) is not { } key) return Random.Shared.NextInt64(2, HashMask) & ~1;
+        return (BinaryPrimitives.ReadInt64BigEndian(SHA256.HashData(Encoding.UTF8.GetBytes($"{message.Topic} {key}"))) & HashMask) | 1;
+    }
+
+    private sealed record Headers(
+        string? Tag, IReadOnlyList<string>? Keys, int Flag, Dictionary<string, string>? Properties, string? ShardingKey, string? LiteTopic,
+        int? DelayLevel, DateTimeOffset? DeliverAt, int? Priority);
+
+    [JsonSourceGenerationOptions(DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingDefault)]
+    [JsonSerializable(typeof(Headers))]
+    private sealed partial class Json : JsonSerializerContext;
+}

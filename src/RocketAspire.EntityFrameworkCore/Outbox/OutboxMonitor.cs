@@ -1,0 +1,75 @@
+using System.Diagnostics.Metrics;
+using Microsoft.EntityFrameworkCore;
+using Microsoft.EntityFrameworkCore.Infrastructure;
+using Microsoft.EntityFrameworkCore.ValueGeneration;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Hosting;
+using RocketAspire.EntityFrameworkCore.Tables;
+
+namespace RocketAspire.EntityFrameworkCore.Outbox;
+
+/// <summary>Checks the context at the start, and then reads the backlog for the metrics while they have a listener.</summary>
+internal sealed class OutboxMonitor(OutboxTarget target, IServiceProvider services) : BackgroundService
+{
+    public const string MeterName = "RocketAspire.EntityFrameworkCore";
+
+    // The query reads all rows, so it runs less often than the relay's.
+    private const int PollsPerReading = 10;
+
+    private volatile RocketMQOutboxStatus? _status;
+
+    public override async Task StartAsync(CancellationToken cancellationToken)
+    {
+        await target.Contexts.CheckAsync(Check).ConfigureAwait(false);
+        await base.StartAsync(cancellationToken).ConfigureAwait(false);
+    }
+
+    protected override async Task ExecuteAsync(CancellationToken stoppingToken)
+    {
+        var meter = services.GetRequiredService<IMeterFactory>().Create(MeterName);
+        Instrument[] gauges =
+        [
+            Gauge(meter, "pending", "{message}", "Messages that no broker has acknowledged.", static status => status.Pending),
+            Gauge(meter, "failed", "{message}", "Pending messages whose last send failed.", static status => status.Failed),
+            Gauge(meter, "refused", "{message}", "Failed messages whose cause won't pass by itself.", static status => status.Refused),
+            Gauge(meter, "oldest.age", "s", "Age of the oldest pending message.", static status => status.OldestAge.TotalSeconds),
+        ];
+        var interval = target.Settings.PollInterval * PollsPerReading;
+        while (!stoppingToken.IsCancellationRequested)
+        {
+            try
+            {
+                var isRead = gauges.Any(static gauge => gauge.Enabled);
+                _status = isRead ? await target.Store.GetStatusAsync(stoppingToken).ConfigureAwait(false) : null;
+            }
+            catch (Exception)
+            {
+                // An unknown backlog has no value. The relay and the health check report the cause.
+                _status = null;
+            }
+
+            await Task.Delay(interval, target.Time, stoppingToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        }
+    }
+
+    private static void Check(DbContext db)
+    {
+        OutboxInterceptor.Of(db);
+        var rows = db.Model.FindEntityType(typeof(OutboxRow))!;
+        var id = rows.FindPrimaryKey()!.Properties[0];
+        if (!db.GetService<IValueGeneratorSelector>().TrySelect(id, rows, out var ids) || ids is not { GeneratesTemporaryValues: false })
+            return;
+        throw new InvalidOperationException(
+            $"the model of {db.GetType().Name} gives the outbox ids from blocks (HiLo), which would change the order of messages: call "
+            + "UseHiLo for the keys of your own entities instead of the whole model");
+    }
+
+    private ObservableGauge<double> Gauge(Meter meter, string name, string unit, string text, Func<RocketMQOutboxStatus, double> read)
+    {
+        KeyValuePair<string, object?>[] tags =
+            [new("rocketmq.outbox.context", target.Contexts.Name), new("rocketmq.outbox.connection", target.Connection)];
+        return meter.CreateObservableGauge($"rocketmq.outbox.{name}", Measure, unit, text);
+
+        IEnumerable<Measurement<double>> Measure() => _status is { } status ? [new(read(status), tags)] : [];
+    }
+}

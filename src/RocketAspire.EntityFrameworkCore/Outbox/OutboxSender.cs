@@ -1,0 +1,111 @@
+using System.Collections.Concurrent;
+using System.Diagnostics;
+using Microsoft.Extensions.Logging;
+using RocketAspire.Client;
+using RocketAspire.Client.Messages;
+
+namespace RocketAspire.EntityFrameworkCore.Outbox;
+
+/// <summary>Sends one round of rows, the keys in parallel and the rows of each key in turn, and then records the results.</summary>
+/// <param name="maySend">False: the relay stops or has lost its lease.</param>
+internal sealed class OutboxSender(OutboxTarget target, Func<bool> maySend, ILogger logger) : IDisposable
+{
+    private const int MaxLargeSends = 4;
+
+    private readonly SemaphoreSlim _largeSends = new(MaxLargeSends);
+    private readonly ConcurrentQueue<PendingMessage> _sent = new();
+    private readonly ConcurrentQueue<Failure> _failed = new();
+
+    /// <summary>The rows that a broker has acknowledged.</summary>
+    public IReadOnlyCollection<PendingMessage> Sent => _sent;
+
+    /// <summary>The cluster took no message, and the cause wasn't a topic or a message.</summary>
+    public bool IsClusterDown => _sent.IsEmpty && _failed.Any(static failure => failure.IsOutage);
+
+    public Task SendAsync(IEnumerable<PendingMessage> page, CancellationToken token) =>
+        Task.WhenAll(page.GroupBy(static row => row.KeyHash).Select(key => SendKeyAsync(key, token)));
+
+    public async Task RecordAsync(CancellationToken token)
+    {
+        if (!_sent.IsEmpty) await target.Store.DeleteAsync(_sent, token).ConfigureAwait(false);
+        // The texts of an outage differ only in their details, and one statement for each row would be slow.
+        foreach (var same in _failed.GroupBy(static one => (one.Row.Topic, one.Row.Attempts, one.IsRefused ? one.Error : null)))
+        {
+            var (first, rows, settings) = (same.First(), same.Select(static one => one.Row).ToList(), target.Settings);
+            var delay = TimeSpan.FromMilliseconds(Math.Min(
+                settings.PollInterval.TotalMilliseconds * Math.Pow(2, first.Row.Attempts), settings.MaxRetryDelay.TotalMilliseconds));
+            await target.Store.FailAsync(rows, DeadLetters.Fit(first.Error), first.IsRefused, delay, token).ConfigureAwait(false);
+            var level = first.Row.Attempts > 0 ? LogLevel.Debug : first.IsRefused ? LogLevel.Error : LogLevel.Warning;
+            Log.SendFailed(logger, level, target, rows.Count, first.Row.Topic, first.Row.MessageId, first.Error);
+        }
+    }
+
+    public void Dispose() => _largeSends.Dispose();
+
+    /// <summary>A row leaves only when the one before it is acknowledged or gone. The order depends on this rule alone.</summary>
+    private async Task SendKeyAsync(IEnumerable<PendingMessage> rows, CancellationToken token)
+    {
+        foreach (var row in rows)
+        {
+            if (row.RetryAtMs > target.Time.GetUtcNow().ToUnixTimeMilliseconds()) return;
+            if (!await (row.Body is null ? SendLargeAsync(row, token) : SendOneAsync(row, token)).ConfigureAwait(false)) return;
+            _sent.Enqueue(row);
+        }
+    }
+
+    private async Task<bool> SendLargeAsync(PendingMessage row, CancellationToken token)
+    {
+        await _largeSends.WaitAsync(CancellationToken.None).ConfigureAwait(false);
+        try
+        {
+            // During an outage each send waits for its timeout, and a page of large messages would wait for 125 of these in turn.
+            return maySend() && !IsClusterDown
+                && (await target.Store.ReadLargeAsync(row, token).ConfigureAwait(false) is not { } whole
+                    || await SendOneAsync(whole, token).ConfigureAwait(false));
+        }
+        finally
+        {
+            _largeSends.Release();
+        }
+    }
+
+    private async Task<bool> SendOneAsync(PendingMessage row, CancellationToken token)
+    {
+        if (!maySend()) return false;
+        try
+        {
+            var message = OutboxCodec.Read(row.MessageId, row.Topic, row.Headers!, row.Body!);
+            using var span = ContinueTrace(message);
+            var result = await target.Producer.SendAsync(message, token).ConfigureAwait(false);
+            if (result.IsAcknowledged) return true;
+            Fail($"the broker stored the message less safely than it is configured to: {result.Status} {result.Remark}", false, true);
+        }
+        catch (OperationCanceledException) when (token.IsCancellationRequested)
+        {
+            // The row stays as it is for the next relay.
+        }
+        catch (RocketMQException e)
+        {
+            Fail(e.Explanation, !e.IsTransient, e.IsTransient && e is not RocketMQTopicNotFoundException);
+        }
+        catch (Exception e)
+        {
+            Fail(e.Message, e is ArgumentException or System.Text.Json.JsonException, false);
+        }
+
+        return false;
+
+        void Fail(string error, bool isRefused, bool isOutage) =>
+            _failed.Enqueue(new(row with { Headers = null, Body = null }, error, isRefused, isOutage));
+    }
+
+    /// <summary>Makes the span of each attempt a part of the publisher's trace.</summary>
+    private static Activity? ContinueTrace(RocketMQMessage message) =>
+        ClientTelemetry.Source.HasListeners() && ActivityContext.TryParse(
+            message.Properties.GetValueOrDefault(ClientTelemetry.TraceParent),
+            message.Properties.GetValueOrDefault(ClientTelemetry.TraceState), isRemote: true, out var parent)
+            ? ClientTelemetry.Source.StartActivity($"outbox {message.Topic}", ActivityKind.Internal, parent)
+            : null;
+
+    private sealed record Failure(PendingMessage Row, string Error, bool IsRefused, bool IsOutage);
+}

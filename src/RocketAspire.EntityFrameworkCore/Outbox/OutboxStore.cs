@@ -1,0 +1,142 @@
+using System.Linq.Expressions;
+using Microsoft.EntityFrameworkCore;
+using RocketAspire.EntityFrameworkCore.Tables;
+
+namespace RocketAspire.EntityFrameworkCore.Outbox;
+
+/// <summary>A row as the relay reads it.</summary>
+internal sealed record PendingMessage(long Id, long KeyHash, string MessageId, string Topic, int Attempts, long RetryAtMs)
+{
+    /// <summary>Null for a large message, which the relay reads only when it sends it.</summary>
+    public string? Headers { get; init; }
+
+    /// <inheritdoc cref="Headers"/>
+    public byte[]? Body { get; init; }
+}
+
+/// <summary>
+/// The statements on the rows of one connection. Each is a transaction of its own and can be repeated, so a paused relay holds no lock,
+/// and a lost answer does no harm.
+/// </summary>
+/// <remarks>
+/// The relay's queries select a range of <see cref="OutboxRow.HeldKey"/> and sort by it, so that only the index gives their order. With
+/// an equality, planners choose the primary key, and then pass over all held rows in each query.
+/// </remarks>
+internal sealed class OutboxStore(ContextSource contexts, string connection, TimeProvider time)
+{
+    public const int PageRows = 500;
+
+    // A page then takes at most 8 MB.
+    private const int MaxInlineBytes = 16 * 1024;
+    private const int HeldKeysPerQuery = 100;
+
+    /// <summary>Returns null for an empty outbox, 0 when a row is ready, and another number when all rows are held.</summary>
+    public Task<long?> PeekAsync(CancellationToken token) =>
+        RunAsync(rows => rows.OrderBy(static row => row.HeldKey).Select(static row => (long?)row.HeldKey).FirstOrDefaultAsync(token));
+
+    /// <summary>Always reads from the start, because a row with a lower id can appear at any time.</summary>
+    public Task<List<PendingMessage>> ReadReadyAsync(CancellationToken token) => ReadAsync(static row => row.HeldKey <= 0, token);
+
+    /// <summary>Returns held rows by key, and those of one key in their order.</summary>
+    public Task<List<PendingMessage>> ReadHeldAsync(long fromKey, CancellationToken token) =>
+        ReadAsync(row => row.HeldKey >= fromKey, token);
+
+    /// <summary>Returns those of the keys that have held rows. It skips through the index, so the number of rows doesn't matter.</summary>
+    public async Task<HashSet<long>> FindHeldKeysAsync(IEnumerable<long> keys, CancellationToken token)
+    {
+        HashSet<long> held = [];
+        for (var open = keys.Distinct().Order().ToList(); open is [var first, ..];)
+        {
+            var found = await RunAsync(rows => rows.Where(row => row.HeldKey >= first).OrderBy(static row => row.HeldKey)
+                .Select(static row => row.HeldKey).Take(HeldKeysPerQuery).ToListAsync(token)).ConfigureAwait(false);
+            held.UnionWith(found.Where(key => open.BinarySearch(key) >= 0));
+            if (found.Count < HeldKeysPerQuery) break;
+            open.RemoveAll(key => key <= found[^1]);
+        }
+
+        return held;
+    }
+
+    /// <summary>Null: another relay has sent the message, or an operator has discarded it.</summary>
+    public Task<PendingMessage?> ReadLargeAsync(PendingMessage message, CancellationToken token) => contexts.RunAsync(async db =>
+        await Only(db, [message]).Select(static row => new { row.Headers, row.Body }).SingleOrDefaultAsync(token).ConfigureAwait(false)
+            is { } row ? message with { Headers = row.Headers, Body = row.Body } : null);
+
+    public Task DeleteAsync(IReadOnlyCollection<PendingMessage> messages, CancellationToken token) => contexts.RunAsync(db =>
+        MySqlStatements.AreNeeded(db) ? MySqlStatements.DeleteAsync(db, messages, token) : Only(db, messages).ExecuteDeleteAsync(token));
+
+    /// <summary>Moves rows behind the held rows of their keys.</summary>
+    public Task HoldAsync(IReadOnlyCollection<PendingMessage> messages, CancellationToken token) => contexts.RunAsync(db =>
+        MySqlStatements.AreNeeded(db) ? MySqlStatements.HoldAsync(db, messages, [], token) : Only(db, messages)
+            .ExecuteUpdateAsync(static set => set.SetProperty(static row => row.HeldKey, static row => row.KeyHash), token));
+
+    /// <summary>Holds rows whose sends failed in the same manner and equally often.</summary>
+    public Task FailAsync(IReadOnlyList<PendingMessage> messages, string error, bool isRefused, TimeSpan delay, CancellationToken token)
+    {
+        var (attempts, retryAtMs) = (messages[0].Attempts + 1, (time.GetUtcNow() + delay).ToUnixTimeMilliseconds());
+        (string, object)[] values =
+        [
+            (nameof(OutboxRow.Attempts), attempts), (nameof(OutboxRow.RetryAtMs), retryAtMs), (nameof(OutboxRow.Error), error),
+            (nameof(OutboxRow.IsRefused), isRefused),
+        ];
+        return contexts.RunAsync(db => MySqlStatements.AreNeeded(db)
+            ? MySqlStatements.HoldAsync(db, messages, values, token)
+            : Only(db, messages).ExecuteUpdateAsync(
+                set => set.SetProperty(static row => row.HeldKey, static row => row.KeyHash)
+                    .SetProperty(static row => row.Attempts, attempts).SetProperty(static row => row.RetryAtMs, retryAtMs)
+                    .SetProperty(static row => row.Error, error).SetProperty(static row => row.IsRefused, isRefused),
+                token));
+    }
+
+    public async Task<RocketMQOutboxStatus> GetStatusAsync(CancellationToken token)
+    {
+        var sums = await RunAsync(rows => rows.GroupBy(static row => row.Connection).Select(static all => new
+        {
+            Pending = all.LongCount(),
+            Failed = all.LongCount(static row => row.Attempts > 0),
+            Refused = all.LongCount(static row => row.IsRefused),
+            OldestMs = all.Min(static row => row.CreatedAtMs),
+        }).SingleOrDefaultAsync(token)).ConfigureAwait(false);
+        if (sums is null) return new(0, 0, 0, TimeSpan.Zero);
+        var ageMs = Math.Max(0, time.GetUtcNow().ToUnixTimeMilliseconds() - sums.OldestMs);
+        return new(sums.Pending, sums.Failed, sums.Refused, TimeSpan.FromMilliseconds(ageMs));
+    }
+
+    public async Task<IReadOnlyList<RocketMQOutboxFailure>> GetFailuresAsync(int limit, CancellationToken token) =>
+        await RunAsync(rows => rows.Where(static row => row.HeldKey > 0 && row.Attempts > 0).OrderBy(static row => row.Id).Take(limit)
+            .Select(static row => new RocketMQOutboxFailure(
+                row.Id, row.MessageId, row.Topic, OutboxCodec.ShardingKeyOf(row.Headers), TimeOf(row.CreatedAtMs), row.Attempts, row.Error!,
+                row.IsRefused))
+            .ToListAsync(token)).ConfigureAwait(false);
+
+    public async Task<bool> RetryAsync(long id, CancellationToken token) =>
+        await RunAsync(rows => rows.Where(row => row.Id == id && row.Attempts > 0)
+            .ExecuteUpdateAsync(static set => set.SetProperty(static row => row.RetryAtMs, 0), token)).ConfigureAwait(false) > 0;
+
+    public async Task<bool> DiscardAsync(long id, CancellationToken token) =>
+        await RunAsync(rows => rows.Where(row => row.Id == id && row.Attempts > 0).ExecuteDeleteAsync(token)).ConfigureAwait(false) > 0;
+
+    private static DateTimeOffset TimeOf(long ms) => DateTimeOffset.FromUnixTimeMilliseconds(ms);
+
+    /// <summary>A database that was restored or has failed over can give an id again, so the message's id must match too.</summary>
+    private static IQueryable<OutboxRow> Only(DbContext db, IReadOnlyCollection<PendingMessage> messages)
+    {
+        var (ids, messageIds) = (messages.Select(static one => one.Id).ToList(), messages.Select(static one => one.MessageId).ToList());
+        return db.Set<OutboxRow>().Where(row => ids.Contains(row.Id) && messageIds.Contains(row.MessageId));
+    }
+
+    private Task<List<PendingMessage>> ReadAsync(Expression<Func<OutboxRow, bool>> range, CancellationToken token) => RunAsync(rows => rows
+        .Where(range).OrderBy(static row => row.HeldKey).ThenBy(static row => row.Id).Take(PageRows)
+        .Select(static row => new PendingMessage(row.Id, row.KeyHash, row.MessageId, row.Topic, row.Attempts, row.RetryAtMs)
+        {
+            Headers = row.SizeBytes <= MaxInlineBytes ? row.Headers : null,
+            Body = row.SizeBytes <= MaxInlineBytes ? row.Body : null,
+        })
+        .ToListAsync(token));
+
+    private Task<T> RunAsync<T>(Func<IQueryable<OutboxRow>, Task<T>> query)
+    {
+        var name = connection;
+        return contexts.RunAsync(db => query(db.Set<OutboxRow>().Where(row => row.Connection == name)));
+    }
+}

@@ -1,0 +1,43 @@
+using System.Runtime.CompilerServices;
+using Microsoft.EntityFrameworkCore;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.DependencyInjection.Extensions;
+using RocketAspire.Client;
+using RocketAspire.EntityFrameworkCore;
+using RocketAspire.EntityFrameworkCore.Inbox;
+
+namespace Microsoft.Extensions.Hosting;
+
+/// <summary>Adds an inbox to a consumer.</summary>
+public static class RocketMQInboxExtensions
+{
+    private static readonly TimeSpan DefaultRetention = TimeSpan.FromDays(7);
+    private static readonly ConditionalWeakTable<RocketMQConsumerSettings, Type> Added = [];
+
+    /// <summary>
+    /// Runs the handler in a transaction of its scope's <typeparamref name="TContext"/>, together with the message's key. The inbox saves
+    /// and commits when the handler succeeds, and otherwise rolls back. It skips a message whose key the group has already handled.
+    /// </summary>
+    /// <param name="key">Returns a key that names the event among all events of the group; null: the message's id.</param>
+    /// <param name="retention">How long the inbox keeps a key; null: 7 days.</param>
+    /// <exception cref="InvalidOperationException">The consumer already has an inbox.</exception>
+    public static RocketMQConsumerSettings UseInbox<TContext>(
+        this RocketMQConsumerSettings consumer, Func<RocketMQReceivedMessage, string>? key = null, TimeSpan? retention = null)
+        where TContext : DbContext
+    {
+        ArgumentNullException.ThrowIfNull(consumer);
+        var keptFor = retention ?? DefaultRetention;
+        ArgumentOutOfRangeException.ThrowIfLessThanOrEqual(keptFor, TimeSpan.Zero, nameof(retention));
+        if (!Added.TryAdd(consumer, typeof(TContext)))
+            throw new InvalidOperationException("the consumer already has an inbox, and a handler has one transaction: call UseInbox once");
+        consumer.AddServices(static services =>
+        {
+            services.TryAddSingleton<InboxTransaction<TContext>>();
+            services.TryAddSingleton(static provider => new RocketMQInbox<TContext>(new(provider, typeof(TContext))));
+            services.AddHostedService<InboxCleanup<TContext>>();
+        });
+        key ??= static message => message.MessageId;
+        return consumer.Use((call, next, token) =>
+            call.Services.GetRequiredService<InboxTransaction<TContext>>().RunAsync(call, next, key, keptFor, token));
+    }
+}

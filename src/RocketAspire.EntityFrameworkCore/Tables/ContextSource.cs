@@ -1,0 +1,69 @@
+using System.Data.Common;
+using Microsoft.EntityFrameworkCore;
+using Microsoft.Extensions.DependencyInjection;
+using OpenTelemetry;
+
+namespace RocketAspire.EntityFrameworkCore.Tables;
+
+/// <summary>Gives each piece of background work a context of the application, in a scope of its own.</summary>
+internal sealed class ContextSource(IServiceProvider services, Type type)
+{
+    public string Name => type.Name;
+
+    /// <exception cref="InvalidOperationException">The model lacks the tables.</exception>
+    public static void CheckModel(DbContext db)
+    {
+        if (db.Model.FindEntityType(typeof(OutboxRow)) is not null) return;
+        throw new InvalidOperationException(
+            $"the model of {db.GetType().Name} lacks the tables of the outbox and the inbox: call modelBuilder.AddRocketMQTables() in "
+            + "its OnModelCreating, and add a migration");
+    }
+
+    /// <summary>Returns the remedy when the error says that the database lacks one of the tables, and otherwise null.</summary>
+    public static string? WhyTableIsMissing(DbContext db, Exception error)
+    {
+        // The codes are those of PostgreSQL and MySQL, and the texts those of SQLite and SQL Server.
+        if (error.GetBaseException() is not DbException cause
+            || !(cause.SqlState is "42P01" or "42S02" || Names("no such table") || Names("Invalid object name")))
+        {
+            return null;
+        }
+
+        Type[] rows = [typeof(OutboxLeaseRow), typeof(OutboxRow), typeof(InboxRow)];
+        return rows.Select(row => db.Model.FindEntityType(row)?.GetTableName()).OfType<string>().FirstOrDefault(Names) is { } table
+            ? $"the database of {db.GetType().Name} lacks the table {table}: add a migration (dotnet ef migrations add RocketMQ) and "
+                + "apply it (dotnet ef database update). EnsureCreated adds no table to a database that exists"
+            : null;
+
+        bool Names(string text) => cause.Message.Contains(text, StringComparison.OrdinalIgnoreCase);
+    }
+
+    /// <summary>Checks the registration and the model, but not the database, whose migration may run after the start.</summary>
+    /// <exception cref="InvalidOperationException">The application lacks the context, or its model lacks the tables.</exception>
+    public async Task CheckAsync(Action<DbContext>? check = null) => await RunAsync(db =>
+    {
+        CheckModel(db);
+        check?.Invoke(db);
+        return Task.FromResult(true);
+    }).ConfigureAwait(false);
+
+    public async Task<T> RunAsync<T>(Func<DbContext, Task<T>> work)
+    {
+        // Each poll would otherwise be a trace of its own.
+        using var untraced = SuppressInstrumentationScope.Begin();
+        var scope = services.CreateAsyncScope();
+        await using (scope.ConfigureAwait(false))
+        {
+            var db = (DbContext?)scope.ServiceProvider.GetService(type) ?? throw new InvalidOperationException(
+                $"the outbox or inbox needs {Name} as a service: add it with AddDbContext, AddDbContextPool or an Aspire integration");
+            try
+            {
+                return await work(db).ConfigureAwait(false);
+            }
+            catch (Exception e) when (WhyTableIsMissing(db, e) is { } remedy)
+            {
+                throw new InvalidOperationException(remedy, e);
+            }
+        }
+    }
+}

@@ -1,0 +1,181 @@
+using System.Collections.Concurrent;
+using System.Diagnostics.Metrics;
+using Microsoft.EntityFrameworkCore;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Diagnostics.HealthChecks;
+using Microsoft.Extensions.Hosting;
+using RocketAspire.Client;
+using RocketAspire.EntityFrameworkCore.Tables;
+using RocketAspire.EntityFrameworkCore.Tests.Support;
+using RocketAspire.Protocol.Remoting;
+using RocketAspire.TestSupport;
+
+namespace RocketAspire.EntityFrameworkCore.Tests;
+
+public abstract partial class DatabaseTests
+{
+    [Fact]
+    public async Task Three_instances_send_each_message_once_and_those_of_a_key_in_order()
+    {
+        await using var site = await StartAsync();
+        IHost[] shops = [await site.StartAsync(), await site.StartAsync(), await site.StartAsync()];
+        string[] keys = ["ann", "bob"];
+        await Task.WhenAll(keys.Select(async key =>
+        {
+            for (var i = 0; i < 6; i++) await shops[i % shops.Length].PublishAsync(key, Enumerable.Range(i * 10, 10));
+        }));
+
+        await shops[0].WaitForAsync(0);
+        foreach (var key in keys) Assert.Equal(Enumerable.Range(0, 60), await site.IdsAsync(key: key));
+    }
+
+    /// <param name="noticesPause">False: the relay's clock has stood still, so it takes its lease for valid.</param>
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task A_paused_relay_is_replaced_and_later_only_repeats_messages(bool noticesPause)
+    {
+        await using var site = await StartAsync();
+        var (clock, hangs, resumes) = (new ManualTimeProvider(DateTimeOffset.UtcNow), false, new TaskCompletionSource());
+        var paused = await site.StartAsync(builder =>
+        {
+            builder.Services.AddSingleton<TimeProvider>(clock);
+            builder.BeforeSends(_ => (hangs = true, resumes.Task).Task);
+        });
+        await paused.PublishAsync("ann", 1, 2, 3);
+        await Eventually.TrueAsync("the first send", () => hangs);
+        var other = await site.StartAsync(outbox: static outbox => outbox.LeaseTime = TimeSpan.FromMilliseconds(300));
+        await other.PublishAsync("ann", 4);
+        await other.WaitForAsync(0);
+        await using var db = site.Open();
+        // The other relay seems to be sending. The paused one must not release its lease, and may take it only after the lease time.
+        await other.StopAsync(Ct);
+        await db.Set<OutboxLeaseRow>().ExecuteUpdateAsync(static set => set.SetProperty(static row => row.Owner, "other"), Ct);
+        await other.PublishAsync("ann", 5);
+
+        if (noticesPause) clock.Advance(TimeSpan.FromMinutes(1));
+        resumes.SetResult();
+        await site.RocketMQ.WaitForMessagesAsync("Orders", noticesPause ? 5 : 7, cancellationToken: Ct);
+        await paused.StopAsync(Ct);
+        if (!noticesPause) Assert.Equal("other", (await db.Set<OutboxLeaseRow>().SingleAsync(Ct)).Owner);
+        await db.Set<OutboxLeaseRow>().ExecuteDeleteAsync(Ct);
+        await (await site.StartAsync()).WaitForAsync(0);
+        var ids = await site.IdsAsync();
+        Assert.Equal([1, 2, 3, 4, 5], ids.Distinct());
+        Assert.Equal((int[])(noticesPause ? [1, 5] : [1, 2, 3, 5]), ids[^(noticesPause ? 2 : 4)..]);
+    }
+
+    [Fact]
+    public async Task A_refused_message_blocks_only_its_key_shows_in_health_and_metrics_and_can_be_discarded()
+    {
+        await using var site = await StartAsync();
+        var shop = await site.StartAsync();
+        var gauges = new ConcurrentDictionary<string, double>();
+        using var listener = new MeterListener();
+        var meters = shop.Services.GetRequiredService<IMeterFactory>();
+        listener.InstrumentPublished = (gauge, _) =>
+        {
+            if (gauge.Meter.Scope == meters) listener.EnableMeasurementEvents(gauge);
+        };
+        listener.SetMeasurementEventCallback<double>((gauge, value, _, _) => gauges[gauge.Name] = value);
+        listener.Start();
+        await shop.SaveAsync(static db =>
+        {
+            db.Publish(new OrderPlaced(1), "ann");
+            db.Publish(RocketMQMessage.Of("Orders", new OrderPlaced(2)) with { DeliverAfter = TimeSpan.FromDays(400) }, "ann");
+            db.Publish(new OrderPlaced(3), "ann");
+        });
+        await shop.WaitForAsync(2, failed: 1);
+        await shop.PublishAsync("ann", 4);
+        await shop.PublishAsync("bob", 5);
+        await shop.PublishAsync(null, 6);
+
+        await shop.WaitForAsync(3, failed: 1);
+        Assert.Equal([1, 5, 6], (await site.IdsAsync()).Order());
+        var failure = Assert.Single(await shop.Outbox().GetFailuresAsync(cancellationToken: Ct));
+        Assert.Equal(("Orders", "ann", true), (failure.Topic, failure.ShardingKey, failure.IsRefused));
+        var health = await shop.HealthAsync();
+        Assert.Equal((HealthStatus.Degraded, 3L, 1L), (health.Status, health.Data["pending"], health.Data["refused"]));
+        Assert.Contains($"code {ResponseCode.MessageIllegal}", health.Description);
+        await Eventually.TrueAsync("the metrics", () =>
+        {
+            listener.RecordObservableInstruments();
+            return gauges.GetValueOrDefault("rocketmq.outbox.pending") == 3 && gauges["rocketmq.outbox.refused"] == 1
+                && gauges["rocketmq.outbox.oldest.age"] > 0;
+        });
+
+        Assert.False(await shop.Outbox().DiscardAsync(failure.Id + 1, Ct));
+        Assert.True(await shop.Outbox().DiscardAsync(failure.Id, Ct));
+        await shop.WaitForAsync(0);
+        Assert.Equal([1, 3, 4], await site.IdsAsync(key: "ann"));
+        Assert.Equal(HealthStatus.Healthy, (await shop.HealthAsync()).Status);
+    }
+
+    [Theory]
+    [InlineData(ResponseCode.MessageIllegal)]
+    [InlineData(ResponseCode.NoPermission)]
+    public async Task A_retry_sends_a_refused_message_before_the_later_ones_of_its_key(int refusal)
+    {
+        await using var site = await StartAsync();
+        var shop = await site.StartAsync(outbox: static outbox => outbox.PollInterval = outbox.MaxRetryDelay = TimeSpan.FromDays(1));
+        site.RocketMQ.Broker.Requests.Refuse(refusal);
+        await shop.PublishAsync("ann", 1, 2);
+        await shop.WaitForAsync(2, failed: 1);
+        site.RocketMQ.Broker.Requests.Heal();
+        await shop.PublishAsync("ann", 3);
+
+        Assert.True(await shop.Outbox().RetryAsync((await shop.Outbox().GetFailuresAsync(1, Ct))[0].Id, Ct));
+        await shop.WaitForAsync(0);
+        Assert.Equal([1, 2, 3], await site.IdsAsync());
+    }
+
+    [Fact]
+    public async Task More_than_a_page_of_blocked_rows_holds_no_other_topic_back_and_leaves_in_order_when_the_topic_exists()
+    {
+        await using var site = await StartAsync(autoCreation: false);
+        var shop = await site.StartAsync(outbox: static outbox => outbox.MaxRetryDelay = TimeSpan.FromMilliseconds(100));
+        // One key has more rows than a page, and there are more keys than one query for held keys returns.
+        static string KeyOf(int id) => id < 520 ? "ann" : $"key-{id % 120}";
+        await shop.SaveAsync(static db =>
+        {
+            for (var id = 0; id < 760; id++) db.Publish(RocketMQMessage.Of("Later", new OrderPlaced(id)), KeyOf(id));
+        });
+        await shop.PublishAsync("ann", 1);
+        await shop.WaitForAsync(760, failed: 121);
+        Assert.Equal([1], await site.IdsAsync());
+
+        await site.RocketMQ.CreateTopicAsync("Later", cancellationToken: Ct);
+        await shop.WaitForAsync(0);
+        var sent = await site.IdsAsync("Later");
+        Assert.Equal(760, sent.Count);
+        Assert.All(sent.GroupBy(KeyOf), static key => Assert.Equal(key.Order(), key));
+    }
+
+    [Fact]
+    public async Task A_row_stays_until_a_send_is_acknowledged()
+    {
+        await using var site = await StartAsync();
+        var shop = await site.StartAsync(outbox: static outbox => outbox.MaxRetryDelay = TimeSpan.FromMilliseconds(20));
+        site.RocketMQ.Broker.Requests.Refuse(ResponseCode.SystemError);
+        await shop.PublishAsync(null, 1);
+        await shop.WaitForAsync(1, failed: 1);
+        Assert.False((await shop.Outbox().GetFailuresAsync(1, Ct))[0].IsRefused);
+
+        site.RocketMQ.Broker.Requests.Heal();
+        await shop.WaitForAsync(0);
+        Assert.Equal([1], await site.IdsAsync());
+    }
+
+    [Fact]
+    public async Task A_relay_does_not_delete_another_message_that_got_the_id_of_its_row()
+    {
+        await using var site = await StartAsync();
+        await using var db = site.Open();
+        var shop = await site.StartAsync(builder => builder.BeforeSends(
+            _ => db.Set<OutboxRow>().ExecuteUpdateAsync(static set => set.SetProperty(static row => row.MessageId, "restored"), Ct)));
+        await shop.PublishAsync(null, 1);
+
+        await shop.WaitForAsync(0);
+        Assert.Contains(await site.RocketMQ.GetMessagesAsync("Orders", Ct), static message => message.MessageId == "restored");
+    }
+}

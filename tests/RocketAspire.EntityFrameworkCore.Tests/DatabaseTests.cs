@@ -1,0 +1,226 @@
+using System.Diagnostics;
+using Microsoft.EntityFrameworkCore;
+using Microsoft.EntityFrameworkCore.Infrastructure;
+using Microsoft.EntityFrameworkCore.Storage;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Diagnostics.HealthChecks;
+using Microsoft.Extensions.Hosting;
+using RocketAspire.Client;
+using RocketAspire.EntityFrameworkCore.Tests.Support;
+using RocketAspire.Testing;
+using RocketAspire.TestSupport;
+
+namespace RocketAspire.EntityFrameworkCore.Tests;
+
+/// <summary>The rules of the outbox and the inbox, which hold on each database. This part is about publishing.</summary>
+public abstract partial class DatabaseTests
+{
+    protected static CancellationToken Ct => TestContext.Current.CancellationToken;
+
+    [Fact]
+    public async Task A_message_is_saved_with_its_order_or_not_at_all_and_a_repeated_save_stores_it_once()
+    {
+        await using var site = await StartAsync();
+        var shop = await site.StartAsync();
+        await shop.SaveAsync(static db => db.Add(new Order(1)));
+        await shop.RequestAsync<ShopDb>(async db =>
+        {
+            var taken = db.Add(new Order(1));
+            db.Publish(new OrderPlaced(2));
+            await Assert.ThrowsAsync<DbUpdateException>(() => db.SaveChangesAsync(Ct));
+            Assert.Equal(0, (await shop.Outbox().GetStatusAsync(Ct)).Pending);
+            Assert.Empty(await site.IdsAsync());
+            taken.State = EntityState.Detached;
+            db.Add(new Order(2));
+            await db.SaveChangesAsync(Ct);
+            await db.SaveChangesAsync(Ct);
+        });
+
+        await shop.WaitForAsync(0);
+        Assert.Equal([2], await site.IdsAsync());
+    }
+
+    [Theory]
+    [InlineData("save")]
+    [InlineData("conflict")]
+    [InlineData("transaction")]
+    public async Task Code_that_is_repeated_after_a_failure_publishes_its_messages_once(string failure)
+    {
+        await using var site = await StartAsync();
+        var (shop, attempts) = (await site.StartAsync(), 0);
+        await shop.SaveAsync(static db => db.Add(new Order(9)));
+        await shop.RequestAsync<ShopDb>(db =>
+        {
+            db.Publish(new OrderPlaced(0), "ann");
+            return db.Database.CreateExecutionStrategy().ExecuteAsync(async () =>
+            {
+                await using var transaction = failure == "transaction" ? await db.Database.BeginTransactionAsync(Ct) : null;
+                foreach (var id in (int[])[1, 1, 2]) db.Publish(new OrderPlaced(id), "ann");
+                if (++attempts == 1)
+                {
+                    var wrong = failure == "save" ? db.Add(new Order(9)) : db.Remove(new Order(8));
+                    if (transaction is null) await Assert.ThrowsAnyAsync<DbUpdateException>(() => db.SaveChangesAsync(Ct));
+                    wrong.State = EntityState.Detached;
+                    throw new TimeoutException();
+                }
+
+                await db.SaveChangesAsync(Ct);
+                if (transaction is not null) await transaction.CommitAsync(Ct);
+            });
+        });
+
+        await shop.WaitForAsync(0);
+        Assert.Equal([0, 1, 1, 2], await site.IdsAsync());
+    }
+
+    [Fact]
+    public async Task A_pooled_context_forgets_what_its_last_request_did_not_save()
+    {
+        await using var site = await StartAsync();
+        var shop = await site.StartAsync(outbox: static outbox => outbox.DisableRelay = true);
+        await shop.RequestAsync<ShopDb>(static db => Task.FromResult(db.Publish(new OrderPlaced(1))));
+        await shop.PublishAsync(null, 2);
+
+        await (await site.StartAsync()).WaitForAsync(0);
+        Assert.Equal([2], await site.IdsAsync());
+    }
+
+    [Fact]
+    public async Task A_save_and_the_commit_of_an_own_transaction_wake_the_relay_and_a_rollback_sends_nothing()
+    {
+        await using var site = await StartAsync();
+        var shop = await site.StartAsync(outbox: static outbox => outbox.PollInterval = TimeSpan.FromDays(1));
+        foreach (var id in (int[])[1, 2, 3])
+        {
+            await shop.RequestAsync<ShopDb>(db => db.Database.CreateExecutionStrategy().ExecuteAsync(async () =>
+            {
+                await using var transaction = await db.Database.BeginTransactionAsync(Ct);
+                db.Publish(new OrderPlaced(id), "ann");
+                await db.SaveChangesAsync(Ct);
+                Assert.DoesNotContain(id, await site.IdsAsync());
+                if (id != 2) await transaction.CommitAsync(Ct);
+            }));
+            await shop.WaitForAsync(0);
+        }
+
+        await shop.RequestAsync<ShopDb>(static db =>
+        {
+            db.Publish(new OrderPlaced(4), "ann");
+            return Task.FromResult(db.SaveChanges());
+        });
+        await shop.WaitForAsync(0);
+        Assert.Equal([1, 3, 4], await site.IdsAsync());
+    }
+
+    [Fact]
+    public async Task A_save_whose_commit_loses_its_answer_has_one_effect()
+    {
+        await using var site = await StartAsync();
+        var shop = await site.StartAsync(Packing(new Script()));
+        await shop.RequestAsync<ShopDb>(db =>
+        {
+            db.Database.AutoTransactionBehavior = AutoTransactionBehavior.Always;
+            db.Publish(new OrderPlaced(1), "ann");
+            site.Commits.LoseNext();
+            return db.SaveChangesAsync(Ct);
+        });
+
+        await SettleAsync(site, shop);
+        Assert.Equal([1, 1], await site.IdsAsync());
+        Assert.Equal([1], await site.ParcelsAsync());
+    }
+
+    [Fact]
+    public async Task A_message_keeps_its_id_members_delivery_time_and_trace_through_a_failed_attempt()
+    {
+        await using var site = await StartAsync();
+        var attempts = new List<RocketMQMessage>();
+        var shop = await site.StartAsync(builder => builder.BeforeSends(message =>
+        {
+            attempts.Add(message);
+            return attempts.Count == 1 ? throw new RocketMQBrokerNotFoundException(null) : Task.CompletedTask;
+        }));
+        var message = new RocketMQMessage("Orders", Enumerable.Range(0, 100_000).Select(static i => (byte)i).ToArray())
+        {
+            Tag = "placed",
+            Keys = ["a", "b"],
+            Flag = 7,
+            ShardingKey = "张三",
+            Properties = new Dictionary<string, string> { ["note"] = "灯" + new string('x', 1000) },
+            DeliverAfter = TimeSpan.FromMilliseconds(1),
+        };
+        using var request = new Activity("request").AddBaggage("tenant", "north").Start();
+        var (id, began) = ("", DateTimeOffset.UtcNow);
+        await shop.SaveAsync(db => id = db.Publish(message));
+
+        await shop.WaitForAsync(0);
+        await site.RocketMQ.AdvanceAsync(TimeSpan.FromSeconds(2), Ct);
+        var received = Assert.Single(await site.RocketMQ.WaitForMessagesAsync("Orders", cancellationToken: Ct));
+        Assert.Equal((id, "placed", 7, "张三"), (received.MessageId, received.Tag, received.Flag, received.ShardingKey));
+        Assert.Equal(message.Keys, received.Keys);
+        Assert.Equal(message.Body.ToArray(), received.Body.ToArray());
+        Assert.Equal(message.Properties["note"], received.Property("note"));
+        Assert.Equal((request.Id, "tenant=north"), (received.Property("traceparent"), received.Property("baggage")));
+        Assert.Equal(2, attempts.Count);
+        Assert.Equal((id, attempts[1].DeliverAt), (attempts[0].MessageId, attempts[0].DeliverAt));
+        Assert.InRange(attempts[0].DeliverAt!.Value, began, DateTimeOffset.UtcNow);
+    }
+
+    [Fact]
+    public async Task Two_contexts_on_one_database_send_to_two_clusters()
+    {
+        await using var site = await StartAsync();
+        await using var other = await RocketMQTestServer.StartAsync(cancellationToken: Ct);
+        var shop = await site.StartAsync(builder =>
+        {
+            builder.Configuration["ConnectionStrings:other"] = other.ConnectionString;
+            builder.AddKeyedRocketMQOutbox<ShopDb>("other");
+            builder.AddKeyedRocketMQOutbox<BillingDb>("other", static outbox => outbox.PollInterval = TimeSpan.FromMilliseconds(20));
+            builder.AddRocketMQOutbox<GuestDb>("rocketmq");
+            site.AddContext<BillingDb>(builder);
+            site.AddContext<GuestDb>(builder);
+        });
+        await shop.RequestAsync<BillingDb>(static db => db.GetService<IRelationalDatabaseCreator>().CreateTablesAsync(Ct));
+        await shop.SaveAsync(static db => _ = (db.Publish(new OrderPlaced(1)), db.PublishTo("other", new OrderPlaced(2))));
+        await shop.RequestAsync<BillingDb>(static db => (db.Publish(new OrderPlaced(3)), db.SaveChangesAsync(Ct)).Item2);
+        await shop.RequestAsync<GuestDb>(static db => (db.Publish(new OrderPlaced(4)), db.SaveChangesAsync(Ct)).Item2);
+
+        await shop.WaitForAsync(0);
+        Assert.Equal([1, 4], (await site.IdsAsync()).Order());
+        var there = await other.WaitForMessagesAsync("Orders", 2, cancellationToken: Ct);
+        Assert.Equal([2, 3], there.Select(static message => message.Read<OrderPlaced>().Id).Order());
+        Assert.NotNull(shop.Services.GetKeyedService<RocketMQOutbox<ShopDb>>("other"));
+    }
+
+    [Fact]
+    public async Task Missing_tables_name_the_remedy_and_the_service_recovers_after_the_migration()
+    {
+        const string Remedy = "dotnet ef migrations add";
+        await using var site = await StartAsync(createsTables: false);
+        var shop = await site.StartAsync(Packing(new Script()));
+        Assert.Contains(Remedy, (await Assert.ThrowsAsync<DbUpdateException>(() => shop.PublishAsync(null, 1))).Message);
+        var health = await shop.HealthAsync();
+        Assert.Equal(HealthStatus.Unhealthy, health.Status);
+        Assert.Contains(Remedy, health.Description);
+        await Eventually.TrueAsync("the relay's error", () => site.Logs.Contains("for rocketmq, and tries again: the database of ShopDb"));
+        var inbox = await Assert.ThrowsAsync<InvalidOperationException>(() => HandleAsync(shop, new Script(), Received(1)));
+        Assert.Contains("RocketMQInbox: add a migration", inbox.Message);
+
+        await shop.RequestAsync<ShopDb>(static db => db.Database.EnsureCreatedAsync(Ct));
+        await shop.PublishAsync(null, 2);
+        await SettleAsync(site, shop);
+        Assert.Equal([2], await site.ParcelsAsync());
+    }
+
+    protected abstract Task<Action<DbContextOptionsBuilder>> CreateDatabaseAsync();
+
+    private protected async Task<Site> StartAsync(bool createsTables = true, bool autoCreation = true)
+    {
+        var useDatabase = await CreateDatabaseAsync();
+        var site = new Site(await RocketMQTestServer.StartAsync(new() { AutoCreation = autoCreation }, Ct), useDatabase);
+        await site.RocketMQ.CreateTopicAsync("Orders", cancellationToken: Ct);
+        await using var db = site.Open();
+        if (createsTables) await db.Database.EnsureCreatedAsync(Ct);
+        return site;
+    }
+}

@@ -1,0 +1,40 @@
+using Microsoft.EntityFrameworkCore;
+using RocketAspire.Cap.Tests;
+using RocketAspire.EntityFrameworkCore.Tests.Support;
+using RocketAspire.TestSupport;
+
+namespace RocketAspire.EntityFrameworkCore.Tests;
+
+public sealed class SqliteTests : DatabaseTests, IDisposable
+{
+    private readonly TemporaryFolder _folder = new();
+
+    public void Dispose() => _folder.Dispose();
+
+    protected override Task<Action<DbContextOptionsBuilder>> CreateDatabaseAsync() =>
+        Task.FromResult<Action<DbContextOptionsBuilder>>(options => options.UseSqlite(
+            $"Data Source={_folder["shop.db"]};Pooling=False", static sqlite => sqlite.ExecutionStrategy(static d => new QuickRetries(d))));
+}
+
+[Trait("Run", "Long")]
+public sealed class PostgreSqlTests(PostgreSqlServer server) : DatabaseServerTests, IClassFixture<PostgreSqlServer>
+{
+    protected override async Task<Action<DbContextOptionsBuilder>> CreateDatabaseAsync()
+    {
+        // Idle connections of earlier tests would use up those of the server.
+        var connection = await server.CreateDatabaseAsync() + ";Connection Idle Lifetime=1;Connection Pruning Interval=1";
+        return options => options.UseNpgsql(connection, static npgsql => npgsql.EnableRetryOnFailure());
+    }
+}
+
+[Trait("Run", "Long")]
+public sealed class MariaDbTests(MariaDbServer server) : DatabaseServerTests, IClassFixture<MariaDbServer>
+{
+    protected override async Task<Action<DbContextOptionsBuilder>> CreateDatabaseAsync()
+    {
+        var connection = await server.CreateDatabaseAsync();
+        await MySqlConnector.MySqlConnection.ClearAllPoolsAsync();
+        var version = await ServerVersion.AutoDetectAsync(connection);
+        return options => options.UseMySql(connection, version, static mysql => mysql.EnableRetryOnFailure());
+    }
+}

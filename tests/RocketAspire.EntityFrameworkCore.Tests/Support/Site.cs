@@ -1,0 +1,126 @@
+using Microsoft.EntityFrameworkCore;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Diagnostics.HealthChecks;
+using Microsoft.Extensions.Hosting;
+using Microsoft.Extensions.Logging;
+using RocketAspire.Client;
+using RocketAspire.Testing;
+using RocketAspire.TestSupport;
+
+namespace RocketAspire.EntityFrameworkCore.Tests.Support;
+
+/// <summary>A database, a cluster, and the instances of a service that use both.</summary>
+internal sealed class Site(RocketMQTestServer rocketmq, Action<DbContextOptionsBuilder> useDatabase) : IAsyncDisposable
+{
+    private readonly List<IHost> _hosts = [];
+
+    public RocketMQTestServer RocketMQ => rocketmq;
+
+    public CollectedLogs Logs { get; } = new();
+
+    public LostCommits Commits { get; } = new();
+
+    /// <summary>A context from outside of the service.</summary>
+    public ShopDb Open()
+    {
+        var options = new DbContextOptionsBuilder<ShopDb>();
+        useDatabase(options);
+        return new ShopDb(options.Options);
+    }
+
+    /// <summary>Starts an instance with an outbox that polls quickly.</summary>
+    public Task<IHost> StartAsync(Action<HostApplicationBuilder>? more = null, Action<RocketMQOutboxSettings>? outbox = null) =>
+        StartBareAsync(builder =>
+        {
+            builder.AddRocketMQOutbox<ShopDb>("rocketmq", (static one => one.PollInterval = TimeSpan.FromMilliseconds(20)) + outbox);
+            more?.Invoke(builder);
+        });
+
+    public async Task<IHost> StartBareAsync(Action<HostApplicationBuilder> configure)
+    {
+        var builder = Host.CreateEmptyApplicationBuilder(null);
+        builder.ConfigureContainer(new DefaultServiceProviderFactory(new() { ValidateScopes = true, ValidateOnBuild = true }));
+        builder.Configuration["ConnectionStrings:rocketmq"] = rocketmq.ConnectionString;
+        builder.Services.AddSingleton<ILoggerFactory>(Logs);
+        AddContext<ShopDb>(builder);
+        configure(builder);
+        var host = builder.Build();
+        _hosts.Add(host);
+        await host.StartAsync(TestContext.Current.CancellationToken);
+        return host;
+    }
+
+    public void AddContext<T>(HostApplicationBuilder builder)
+        where T : DbContext => builder.Services.AddDbContextPool<T>(options => useDatabase(options.AddInterceptors(Commits)));
+
+    /// <summary>Returns the ids in the messages of a topic, in the order of their queues.</summary>
+    public async Task<List<int>> IdsAsync(string topic = "Orders", string? key = null) =>
+    [
+        .. (await rocketmq.GetMessagesAsync(topic, TestContext.Current.CancellationToken))
+            .Where(message => key is null || message.ShardingKey == key).OrderBy(static message => message.QueueOffset)
+            .Select(static message => message.Read<OrderPlaced>().Id),
+    ];
+
+    public async Task<List<int>> ParcelsAsync()
+    {
+        await using var db = Open();
+        return await db.Parcels.Select(static parcel => parcel.OrderId).OrderBy(static id => id).ToListAsync();
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        foreach (var host in _hosts)
+        {
+            await host.StopAsync();
+            await ((IAsyncDisposable)host).DisposeAsync();
+        }
+
+        await rocketmq.DisposeAsync();
+    }
+}
+
+internal static class Instances
+{
+    public static RocketMQOutbox<ShopDb> Outbox(this IHost host) => host.Services.GetRequiredService<RocketMQOutbox<ShopDb>>();
+
+    public static async Task WaitForAsync(this IHost host, long pending, long failed = 0)
+    {
+        try
+        {
+            await Eventually.TrueAsync(
+                $"{pending} pending and {failed} failed messages",
+                async () => await host.Outbox().GetStatusAsync() is var status && (status.Pending, status.Failed) == (pending, failed));
+        }
+        catch (TimeoutException e)
+        {
+            Assert.Fail($"{e.Message}; {await host.Outbox().GetStatusAsync()} {string.Join(' ', await host.Outbox().GetFailuresAsync(3))}\n"
+                + string.Join('\n', ((CollectedLogs)host.Services.GetRequiredService<ILoggerFactory>()).Warnings.TakeLast(5)));
+        }
+    }
+
+    public static async Task<HealthReportEntry> HealthAsync(this IHost host) =>
+        (await host.Services.GetRequiredService<HealthCheckService>()
+            .CheckHealthAsync(static check => check.Tags.Contains("rocketmq-outbox"))).Entries.Values.Single();
+
+    /// <summary>Runs a request with a context of its own.</summary>
+    public static async Task RequestAsync<T>(this IHost host, Func<T, Task> work)
+        where T : DbContext
+    {
+        await using var scope = host.Services.CreateAsyncScope();
+        await work(scope.ServiceProvider.GetRequiredService<T>());
+    }
+
+    public static Task SaveAsync(this IHost host, Action<ShopDb> change) => host.RequestAsync<ShopDb>(db =>
+    {
+        change(db);
+        return db.SaveChangesAsync();
+    });
+
+    public static Task PublishAsync(this IHost host, string? key, params IEnumerable<int> ids) => host.SaveAsync(db =>
+    {
+        foreach (var id in ids) db.Publish(new OrderPlaced(id), key);
+    });
+
+    public static void BeforeSends(this HostApplicationBuilder builder, Func<RocketMQMessage, Task> before) =>
+        builder.Services.AddSingleton(services => GuardedProducer.Around(services.GetRequiredService<RocketMQProducer>(), before));
+}
