@@ -15,12 +15,8 @@ internal static class RegistrationCheck
                 facts.NameServers.Count(n => n.Sees is not null),
                 $"{DoctorChecks.Count(facts.Brokers.Length, "broker")} known to "
                     + $"{DoctorChecks.Count(facts.NameServers.Count(n => n.Sees is not null), "name server")}, each with its number and "
-                    + $"address" + (facts.IsGenerated || facts.ExpectedGroups.Count > 0 ? "" : Unexpected(facts))
+                    + $"address"
             );
-
-    private static string Unexpected(ClusterFacts facts) =>
-        $"; they form {string.Join(", ", facts.Brokers.Select(static b => b.Node.BrokerName).Distinct())}"
-        + ", and a stopped group would not show";
 
     private static IEnumerable<DoctorFinding> Bad(ClusterFacts facts)
     {
