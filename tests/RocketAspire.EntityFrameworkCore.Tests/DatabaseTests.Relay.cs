@@ -151,6 +151,24 @@ public abstract partial class DatabaseTests
         Assert.All(sent.GroupBy(KeyOf), static key => Assert.Equal(key.Order(), key));
     }
 
+    [Theory]
+    [InlineData(true, 1)]
+    [InlineData(false, 100)]
+    public async Task The_rows_of_a_key_share_requests_and_go_alone_when_the_broker_refuses_a_batch(bool takesBatches, int alone)
+    {
+        await using var site = await StartAsync();
+        var sends = 0;
+        var shop = await site.StartAsync(builder => builder.BeforeSends(_ => Task.FromResult(Interlocked.Increment(ref sends))));
+        if (!takesBatches) site.RocketMQ.Broker.Requests.Refuse(ResponseCode.MessageIllegal, null, RequestCode.SendBatchMessage);
+        List<string> ids = [];
+        await shop.SaveAsync(db => ids.AddRange(Enumerable.Range(0, 100).Select(id => db.Publish(new OrderPlaced(id), "ann"))));
+
+        await shop.WaitForAsync(0);
+        var stored = await site.RocketMQ.GetMessagesAsync("Orders", Ct);
+        Assert.Equal(ids, stored.OrderBy(static message => message.QueueOffset).Select(static message => message.MessageId));
+        Assert.Equal(alone, sends);
+    }
+
     [Fact]
     public async Task A_row_stays_until_a_send_is_acknowledged()
     {

@@ -64,7 +64,10 @@ internal sealed class OutboxRelay(OutboxTarget target, ILogger logger) : Backgro
             Round round;
             try
             {
-                do round = await RunRoundAsync(stopping).ConfigureAwait(false);
+                do
+                {
+                    round = await RunRoundAsync(stopping).ConfigureAwait(false);
+                }
                 while (round != Round.ClusterDown && !stopping.IsCancellationRequested && (target.Signal.Take() || round == Round.More)
                     && await _lease.KeepAsync(_statements.Token).ConfigureAwait(false));
             }
@@ -117,7 +120,10 @@ internal sealed class OutboxRelay(OutboxTarget target, ILogger logger) : Backgro
     {
         try
         {
-            do await sending.WaitAsync(_lease.RenewalInterval, target.Time).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            do
+            {
+                await sending.WaitAsync(_lease.RenewalInterval, target.Time).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            }
             while (!sending.IsCompleted && await _lease.KeepAsync(_statements.Token).ConfigureAwait(false));
         }
         finally

@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using System.Diagnostics;
+using System.Text.Json;
 using Microsoft.Extensions.Logging;
 using RocketAspire.Client;
 using RocketAspire.Client.Messages;
@@ -12,6 +13,9 @@ internal sealed class OutboxSender(OutboxTarget target, Func<bool> maySend, ILog
 {
     private const int MaxLargeSends = 4;
 
+    // A batch then has at most 1 MB.
+    private const int MaxBatchRows = 64;
+
     private readonly SemaphoreSlim _largeSends = new(MaxLargeSends);
     private readonly ConcurrentQueue<PendingMessage> _sent = new();
     private readonly ConcurrentQueue<Failure> _failed = new();
@@ -23,7 +27,7 @@ internal sealed class OutboxSender(OutboxTarget target, Func<bool> maySend, ILog
     public bool IsClusterDown => _sent.IsEmpty && _failed.Any(static failure => failure.IsOutage);
 
     public Task SendAsync(IEnumerable<PendingMessage> page, CancellationToken token) =>
-        Task.WhenAll(page.GroupBy(static row => row.KeyHash).Select(key => SendKeyAsync(key, token)));
+        Task.WhenAll(page.GroupBy(static row => row.KeyHash).Select(key => SendKeyAsync([.. key], token)));
 
     public async Task RecordAsync(CancellationToken token)
     {
@@ -42,14 +46,55 @@ internal sealed class OutboxSender(OutboxTarget target, Func<bool> maySend, ILog
 
     public void Dispose() => _largeSends.Dispose();
 
-    /// <summary>A row leaves only when the one before it is acknowledged or gone. The order depends on this rule alone.</summary>
-    private async Task SendKeyAsync(IEnumerable<PendingMessage> rows, CancellationToken token)
+    /// <summary>A row leaves only with or after the acknowledgement of the one before it. The order depends on this rule alone.</summary>
+    private async Task SendKeyAsync(List<PendingMessage> rows, CancellationToken token)
     {
-        foreach (var row in rows)
+        var triesBatches = true;
+        for (var next = 0; next < rows.Count;)
         {
+            // The first row goes alone, because brokers check less in a batch.
+            if (next > 0 && triesBatches && BatchOf(rows.Skip(next)) is { Count: > 1 } batch)
+            {
+                triesBatches = await SendBatchAsync(batch, token).ConfigureAwait(false);
+                if (triesBatches) batch.ForEach(_ => _sent.Enqueue(rows[next++]));
+                continue;
+            }
+
+            var row = rows[next++];
             if (row.RetryAtMs > target.Time.GetUtcNow().ToUnixTimeMilliseconds()) return;
             if (!await (row.Body is null ? SendLargeAsync(row, token) : SendOneAsync(row, token)).ConfigureAwait(false)) return;
             _sent.Enqueue(row);
+        }
+    }
+
+    /// <summary>Returns the first messages that a batch can contain.</summary>
+    private static List<RocketMQMessage> BatchOf(IEnumerable<PendingMessage> rows)
+    {
+        try
+        {
+            return
+            [
+                .. rows.Take(MaxBatchRows).TakeWhile(static row => row is { Body: not null, Attempts: 0 })
+                    .Select(static row => OutboxCodec.Read(row.MessageId, row.Topic, row.Headers!, row.Body!))
+                    .TakeWhile(static message => message is { DelayLevel: null, DeliverAt: null, LiteTopic: null }),
+            ];
+        }
+        catch (Exception e) when (e is JsonException or ArgumentException)
+        {
+            return [];
+        }
+    }
+
+    /// <summary>False: the rows must go one by one, which finds the one that fails and its reason.</summary>
+    private async Task<bool> SendBatchAsync(List<RocketMQMessage> batch, CancellationToken token)
+    {
+        try
+        {
+            return maySend() && (await target.Producer.SendBatchAsync(batch, token).ConfigureAwait(false)).IsAcknowledged;
+        }
+        catch (Exception)
+        {
+            return false;
         }
     }
 
@@ -90,7 +135,7 @@ internal sealed class OutboxSender(OutboxTarget target, Func<bool> maySend, ILog
         }
         catch (Exception e)
         {
-            Fail(e.Message, e is ArgumentException or System.Text.Json.JsonException, false);
+            Fail(e.Message, e is ArgumentException or JsonException, false);
         }
 
         return false;

@@ -1,3 +1,4 @@
+using RocketAspire.Client;
 using RocketAspire.Scenarios.Tests.Harness;
 using RocketAspire.TestSupport;
 
@@ -18,6 +19,12 @@ internal sealed class ApacheNodes(string distribution) : IAsyncDisposable
         _nameServer = Start("namesrv", "NamesrvStartup", $"listenPort={_ports.NameServer}");
         await _nameServer.StartedAsync();
         await RestartBrokerAsync();
+        // A broker also reports its start when its first registration has timed out.
+        await using var connection = new RocketMQConnection(new RocketMQClientOptions { NameServers = [NameServer] });
+        await Eventually.TrueAsync(
+            "the broker's registration",
+            async () => (await new RocketMQAdmin(connection).GetClusterInfoAsync()).BrokerAddrTable.Count > 0,
+            TimeSpan.FromMinutes(2));
     }
 
     /// <summary>Kills the broker if it runs.</summary>

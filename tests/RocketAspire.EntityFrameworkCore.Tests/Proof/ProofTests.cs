@@ -18,7 +18,7 @@ namespace RocketAspire.EntityFrameworkCore.Tests.Proof;
 [Trait("Run", "Long")]
 public sealed class ProofTests(PostgreSqlServer server) : IClassFixture<PostgreSqlServer>
 {
-    private static readonly TimeSpan Limit = TimeSpan.FromMinutes(5);
+    private static readonly TimeSpan Limit = TimeSpan.FromMinutes(10);
 
     // Twice the lease of the shop's relays.
     private static readonly TimeSpan Pause = TimeSpan.FromSeconds(4);
@@ -127,14 +127,14 @@ public sealed class ProofTests(PostgreSqlServer server) : IClassFixture<PostgreS
             $"{orders} orders in {watch.Elapsed.TotalSeconds:0} s, {messages - orders} sent again, {link.LostAnswers} answers lost");
     }
 
-    /// <summary>Spreads the faults over the orders, so that each of them meets running work.</summary>
+    /// <summary>Spreads the faults over the parcels, so that each of them meets running work.</summary>
     private async Task InjectFaultsAsync(ProofDb db, ShopProcesses shops, int orders, int rounds, Func<Task> restartBroker)
     {
         const int Kinds = 4;
         for (var step = 0; step < rounds * Kinds; step++)
         {
             var (due, instance) = (orders * (step + 1) / ((rounds * Kinds) + 2), step % Seller.Instances);
-            await UntilAsync(shops, $"{due} orders", async () => await db.Sales.CountAsync(Ct) >= due && await db.Packings.AnyAsync(Ct));
+            await UntilAsync(shops, $"{due} parcels", async () => await db.Packings.CountAsync(Ct) >= due);
             if (step % Kinds == 0) await PauseSenderAsync(db, shops);
             else if (step % Kinds == 1) await restartBroker();
             else if (step % Kinds == 2) await server.CrashAsync();
