@@ -72,6 +72,9 @@ public sealed class StoreRetention
     /// </summary>
     public bool KeepQueueEnds() => _idle.Write();
 
+    /// <summary>Whether the confirmed log from this physical offset on tells the ends of the queues that have no message there.</summary>
+    public bool HasQueueEndsFrom(long physicalOffset) => _idle.AreConfirmedFrom(physicalOffset);
+
     /// <summary>The ends of the queues whose messages have all expired. A copy of the log may not tell them.</summary>
     public byte[] EndsOfExpiredQueues() => _idle.OfExpired();
 

@@ -51,6 +51,25 @@ public sealed class IdleQueueTests
     }
 
     [Fact]
+    public async Task Ends_count_when_they_are_committed_and_are_written_again_after_a_cut()
+    {
+        await using var store = await OpenAsync(new PowerLossDevice(), Options with { Confirm = ConfirmMode.Manual });
+        var committed = (await store.StoreAsync(Message("m", "Quiet"))).EndOffset;
+        store.SetConfirmOffset(committed);
+        Assert.True(store.Retention.KeepQueueEnds());
+        var end = store.MaxPhysicalOffset;
+        Assert.False(store.Retention.HasQueueEndsFrom(committed));
+
+        await store.TruncateAsync(committed);
+
+        Assert.True(store.Retention.KeepQueueEnds());
+        Assert.Equal(end, store.MaxPhysicalOffset);
+        store.SetConfirmOffset((await store.StoreAsync(Message("m"))).EndOffset);
+        await store.SeesAsync(1);
+        Assert.True(store.Retention.HasQueueEndsFrom(committed));
+    }
+
+    [Fact]
     public async Task Places_of_a_damaged_tail_are_not_given_out_again()
     {
         var device = new PowerLossDevice();

@@ -41,6 +41,7 @@ public sealed class StoreCleaner(
     private int _asked;
     private string? _heldBy;
     private bool _hasLoggedLimit;
+    private bool _hasWaitedForEnds;
 
     public void Start()
     {
@@ -126,6 +127,7 @@ public sealed class StoreCleaner(
             if (!plan.Takes(file, options, time.GetUtcNow()) && !SizeLimitTakes(file, options.CommitLogSizeLimit)) break;
             if (deleted > 0) await Task.Delay(options.DeleteCommitLogFilesInterval, time, _stop.Token).ConfigureAwait(false);
             KeepQueueEnds();
+            if (WaitsForQueueEnds(file, plan)) break;
             var isNeeded = store.Retention.LowestNeeded().Offset < file.EndOffset;
             var lost = isNeeded ? "" : UnconsumedMessages.Describe(UnconsumedMessages.Before(file.EndOffset, store, tables));
             if (isNeeded || await store.DeleteBeforeAsync(file.EndOffset).ConfigureAwait(false) < file.EndOffset)
@@ -168,6 +170,18 @@ public sealed class StoreCleaner(
     private void KeepQueueEnds()
     {
         if (writes.AcceptsWrites(out _)) store.Retention.KeepQueueEnds();
+    }
+
+    /// <summary>
+    /// Any node of a group may lead later, and a node that lags then gets only the files that the leader still has. So the group must have
+    /// committed the ends of idle queues before a node deletes their messages. A nearly full disk waits for one round only.
+    /// </summary>
+    private bool WaitsForQueueEnds(LogFile file, RetentionPlan plan)
+    {
+        if (liveOptions.Current.Raft is null || store.Retention.HasQueueEndsFrom(file.EndOffset)) return _hasWaitedForEnds = false;
+        if (_hasWaitedForEnds && plan.AtOnce) return false;
+        if (_hasWaitedForEnds) TellHeld(file, "idle queues, until the leader begins to delete files and the group commits their offsets");
+        return _hasWaitedForEnds = true;
     }
 
     /// <summary>Logs once for each part that holds a file back, not in each round.</summary>

@@ -23,6 +23,8 @@ internal sealed class IdleQueues(CommitLog log, QueueTable queues)
     /// <summary>Appends the ends, once in each log file. False when the log refused them. One caller at a time.</summary>
     public bool Write()
     {
+        // A node that lost the lead may have cut the ends off its log again.
+        if (!AreConfirmedFrom(_writtenIn) && !ArePending()) _writtenIn = -1;
         // A second time when the log has moved to a new file meanwhile, and no third: the ends alone may fill a file.
         for (var (round, file) = (0, LastFile); file != _writtenIn; (round, file) = (round + 1, LastFile))
         {
@@ -32,6 +34,9 @@ internal sealed class IdleQueues(CommitLog log, QueueTable queues)
 
         return true;
     }
+
+    /// <summary>Whether the log has a confirmed record of ends at this position or behind it.</summary>
+    public bool AreConfirmedFrom(long position) => queues.Find(TopicNames.QueueEnds, 0)?.Last()?.PhysicalOffset >= position;
 
     /// <summary>Appends the ends of queues whose last records are lost, and fills the log up to where it ended.</summary>
     public void WriteLost(LostPlaces lost)
@@ -83,6 +88,11 @@ internal sealed class IdleQueues(CommitLog log, QueueTable queues)
 
     private static IEnumerable<(QueueKey Queue, long Next)> Idle(QueueOffsets next, HashSet<QueueKey> active) =>
         next.All.Where(end => end.Next > 0 && !active.Contains(end.Queue));
+
+    private bool ArePending()
+    {
+        lock (log.Gate) return log.NextOffsets.Next(new(TopicNames.QueueEnds, 0)) > (queues.Find(TopicNames.QueueEnds, 0)?.Max ?? 0);
+    }
 
     private bool Append(long lastFile)
     {

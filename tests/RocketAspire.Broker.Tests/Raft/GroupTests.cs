@@ -166,6 +166,37 @@ public sealed class GroupTests
         await group.AgreedAsync(sent.TakeLast(20).ToList());
     }
 
+    [Fact]
+    [Trait("Run", "Long")]
+    public async Task No_node_deletes_the_messages_of_an_idle_queue_before_the_group_has_committed_its_end()
+    {
+        await using var group = await TestGroup.StartAsync(change: static o => o with
+        {
+            Store = o.Store with { CommitLogFileSizeBytes = 4096, MaxMessageSizeBytes = 2048 },
+            Retention = o.Retention with { FileReservedTime = TimeSpan.Zero },
+        });
+        var leader = await group.LedAsync();
+        Assert.Equal(ResponseCode.Success, await group.SendAsync(leader, "idle", queueId: 1));
+        await group.AgreedAsync(await group.SentAsync("busy", 100));
+        var follower = group.Nodes.First(node => node != leader);
+
+        for (var round = 0; round < 5; round++)
+        {
+            await DeleteAsync(follower);
+            await Task.Delay(100, TestContext.Current.CancellationToken);
+        }
+
+        Assert.Equal(0, follower.Broker!.Store.MinPhysicalOffset);
+        await group.TrueAsync("all nodes to delete files", async () =>
+        {
+            await Task.WhenAll(group.Nodes.Select(DeleteAsync));
+            return group.Nodes.All(static node => node.Broker!.Store.MinPhysicalOffset > 0);
+        });
+        Assert.True(follower.Broker.Store.Retention.HasQueueEndsFrom(follower.Broker.Store.MinPhysicalOffset));
+
+        Task DeleteAsync(GroupNode node) => group.InvokeAsync(node, RemotingCommand.CreateRequest(RequestCode.DeleteExpiredCommitlog));
+    }
+
     private static async Task KnowsAsync(TestGroup group, GroupNode leader) =>
         await Eventually.TrueAsync(
             $"the route to name {leader.Peer.Id} as leader and the running others under their numbers",
