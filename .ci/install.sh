@@ -34,5 +34,10 @@ fi
 $takes_all || exit 0
 .ci/podman.sh || echo "containers: Podman can't be installed"
 .ci/systems.sh || echo "systems: Wine and qemu can't be installed"
+# Only a test of the whole set starts Kubernetes' API server.
+if [ "${1:-}" = --all ] && [ ! -x artifacts/kubernetes/bin/kube-apiserver ]; then
+  micromamba create -q -y -p "$PWD/artifacts/kubernetes" -c conda-forge kubernetes-server=1.34 kubernetes-client=1.34 etcd ||
+    echo "Kubernetes' API server can't be installed"
+fi
 # As on a developer's machine. Without a trusted certificate, Aspire's control plane makes an RSA key at each start of an AppHost.
 dotnet dev-certs https --trust --quiet || echo "The developer certificate is trusted only by .NET or not at all"

@@ -1,4 +1,5 @@
 using RocketAspire.Protocol.Remoting;
+using RocketAspire.Remoting;
 using RocketAspire.Remoting.Tls;
 
 namespace RocketAspire.Client;
@@ -62,4 +63,7 @@ public sealed record RocketMQClientOptions
     public SerializeType SerializeType { get; init; } = SerializeType.RocketMQ;
 
     public TimeProvider Time { get; init; } = TimeProvider.System;
+
+    /// <summary>Lets the command line reach nodes through forwarded ports; null: plain sockets.</summary>
+    internal IPeerNetwork? Network { get; init; }
 }

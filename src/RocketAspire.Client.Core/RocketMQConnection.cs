@@ -43,7 +43,7 @@ public sealed class RocketMQConnection : IAsyncDisposable
                 Credentials = options.Credentials,
                 CurrentCredentials = _credentials is null ? null : () => _credentials.Current,
                 Tls = options.Tls,
-                Network = ClientScope.Current?.Network ?? PeerNetwork.Direct,
+                Network = options.Network ?? ClientScope.Current?.Network ?? PeerNetwork.Direct,
             },
             loggerFactory,
             callbacks);

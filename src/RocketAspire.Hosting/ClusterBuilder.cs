@@ -9,6 +9,7 @@ using RocketAspire.Hosting.Engines;
 using RocketAspire.Hosting.Faults;
 using RocketAspire.Hosting.Lifetime;
 using RocketAspire.Hosting.Publishing;
+using RocketAspire.Hosting.Publishing.Records;
 using RocketAspire.Hosting.Readiness;
 using RocketAspire.Hosting.Reporting;
 using RocketAspire.Hosting.Settings;
@@ -45,7 +46,6 @@ internal sealed class ClusterBuilder : IResourceAnnotation
     // Nothing of a cluster that is written down starts here: its nodes are placed when that is done.
     private readonly bool _runs;
     private RocketMQSettings _settings;
-    private RocketMQSettings _publishedAs = new();
     private RocketMQSettingException? _settingsProblem;
     private RocketMQSettingException? _engineProblem;
     private ClusterPlan _plan;
@@ -54,6 +54,7 @@ internal sealed class ClusterBuilder : IResourceAnnotation
     private bool _wantsProxyRemoting;
     private int? _proxyRemotingPort;
     private string? _distributionHome;
+    private IReadOnlyCollection<string>? _generatedSecrets;
     private IReadOnlyList<string> _problems = [];
 
     private ClusterBuilder(IDistributedApplicationBuilder app, IResourceBuilder<RocketMQClusterResource> cluster)
@@ -76,6 +77,8 @@ internal sealed class ClusterBuilder : IResourceAnnotation
     }
 
     public NodeEngine Engine { get; private set; }
+
+    public PublishChoices Publishing { get; } = new();
 
     /// <summary>The cluster's topology without the settings that administrators changed; null while the plan can't work.</summary>
     public ClusterTopology? Planned { get; private set; }
@@ -186,8 +189,13 @@ internal sealed class ClusterBuilder : IResourceAnnotation
     /// <param name="call">The method that messages name.</param>
     public void Choose(string call, params IEnumerable<(ClusterOption Option, string? Value)> options)
     {
+        List<GivenSetting> chosen =
+            [.. from one in options where one.Value is not null select new GivenSetting(one.Option.Name, call, one.Value!)];
+        Publishing.AddOfRuns(call, chosen);
         if (!_runs || _settingsProblem is not null) return;
-        _chosen.AddRange(from one in options where one.Value is not null select new GivenSetting(one.Option.Name, call, one.Value!));
+        // The tag of RunAsContainer wins over the pinned release, in whichever order they come.
+        _chosen.RemoveAll(one => one.Shown == call && call == PublishChoices.ReleaseCall);
+        _chosen.InsertRange(call == PublishChoices.ReleaseCall ? 0 : _chosen.Count, chosen);
         Try(() => _settings = ClusterRequest.Read(_app, _cluster.Resource, _chosen).Settings);
         ChooseEngine();
         Plan();
@@ -197,6 +205,7 @@ internal sealed class ClusterBuilder : IResourceAnnotation
     public void UseDistribution(string call, string? home)
     {
         _distributionHome = home is null ? null : Path.GetFullPath(home, _app.AppHostDirectory);
+        Publishing.DistributionHome = _distributionHome;
         Choose(call, (ClusterOptions.Engine, "distribution"));
     }
 
@@ -230,6 +239,7 @@ internal sealed class ClusterBuilder : IResourceAnnotation
     /// <param name="volume">What containers keep their stores in instead, each in a volume whose name begins so.</param>
     public void UseDataPath(string path, string? volume = null)
     {
+        Publishing.AddOfRuns(volume is null ? "WithDataPath or WithDataBindMount" : "WithDataVolume", []);
         if (_settings.DataPath is not null || _settings.Get(ClusterOptions.TemporaryData) == true || !_runs) return;
         Try(() =>
         {
@@ -244,6 +254,7 @@ internal sealed class ClusterBuilder : IResourceAnnotation
     public void UseProxyRemoting(int? port)
     {
         (_wantsProxyRemoting, _proxyRemotingPort) = (true, port);
+        if (port is not null) Publishing.AddOfRuns("the port of WithProxyRemoting", []);
         if (_runs && _settings.ProxyRemoting is null && !ClusterRequest.HasOwnProxy(_settings))
             _cluster.Resource.Notices.Warn($"{Name}: WithProxyRemoting has no effect without the proxy of the embedded engine");
         Plan();
@@ -257,35 +268,36 @@ internal sealed class ClusterBuilder : IResourceAnnotation
             OnDemandBuilds.BuildBeforeStart(_cluster, service, service.GetProjectMetadata().ProjectPath, service.Name);
     }
 
-    /// <summary>The wish to publish it with what is to be published; null when it is to run.</summary>
-    /// <exception cref="RocketMQSettingException">What was asked for doesn't make a cluster that could work.</exception>
-    public (PublishRequest Request, PublishedCluster Content)? ToPublish() =>
+    /// <summary>The output folder as the user gave it; null when the cluster is to run.</summary>
+    /// <exception cref="RocketMQSettingException">The settings are wrong, or the cluster isn't to be published.</exception>
+    public string? OutputPath() =>
         _runs || _app.ExecutionContext.IsPublishMode ? null
         : _settingsProblem is not null || _publish is null ? throw _settingsProblem!
-        : PublishStep.Publishes(_cluster.Resource)
-            ? (_publish, PublishedCluster.Make(_publish.Beside(_hasOwnPorts ? 0 : Number), Completed()))
+        : PublishStep.Publishes(_cluster.Resource) ? _publish.OutputPath
         : throw new RocketMQSettingException($"--publish: the AppHost excludes {Name}, or names an existing cluster for it");
 
-    /// <summary>For what Aspire publishes it, unless the settings say it; it has no meaning for a run.</summary>
-    public void PublishAs(PublishTarget target, string[] hosts)
-    {
-        List<GivenSetting> given = [new("publish", nameof(PublishAs), RocketMQSettings.PublishTargets[(int)target])];
-        if (hosts.Length > 0) given.Add(new("hosts", nameof(PublishAs), string.Join(',', hosts)));
-        _publishedAs = RocketMQSettings.Read(given);
-    }
+    /// <summary>What <c>--publish</c> writes into the folder.</summary>
+    /// <exception cref="RocketMQSettingException">What was asked for doesn't make a cluster that could work.</exception>
+    public PublishedCluster ToPublish(FormerFolder folder) =>
+        Publish(_publish!.With(Publishing.Over(_settings)).Beside(_hasOwnPorts ? 0 : Number), folder);
 
     /// <summary>What is to be published with the application.</summary>
     /// <param name="environment">Where the application is to run; null when no cluster can run there.</param>
     /// <exception cref="RocketMQSettingException">What was asked for doesn't make a cluster that could work.</exception>
-    public PublishedCluster BesideApplication(PublishTarget? environment)
+    public PublishedCluster BesideApplication(PublishTarget? environment, FormerFolder folder)
     {
         if (_settingsProblem is not null) throw _settingsProblem;
-        var settings = _settings.Publish is null && _settings.Hosts.IsEmpty
-            ? _settings with { Publish = _publishedAs.Publish, Hosts = _publishedAs.Hosts }
-            : _settings;
         var usual = environment ?? PublishTarget.Compose;
-        return PublishedCluster.Make(PublishRequest.BesideApplication(settings, usual, Name, Number * PortBlock.Step), Completed());
+        return Publish(PublishRequest.BesideApplication(Publishing.Over(_settings), usual, Name, Number * PortBlock.Step), folder);
     }
+
+    /// <summary>Makes the secrets of the folder the values of their parameters. Only the first call has an effect.</summary>
+    public IReadOnlyCollection<string> KeepSecrets(FormerFolder folder) =>
+        _generatedSecrets ??= KeptSecrets.Apply(_cluster.Resource, _app.Configuration, folder.Secrets);
+
+    private PublishedCluster Publish(PublishRequest request, FormerFolder folder) =>
+        PublishedCluster.Make(Publishing.Describe(request, _settings).Into(folder) with { GeneratedSecrets = KeepSecrets(folder) },
+            Completed());
 
     /// <summary>Adds what only the finished model and the parameters' values tell.</summary>
     /// <exception cref="RocketMQSettingException">A parameter has no value, or a wrong one.</exception>

@@ -74,6 +74,18 @@ public static class RocketMQBuilderExtensions
         return builder;
     }
 
+    /// <summary>One master with its slaves, beside the groups added by such calls before.</summary>
+    /// <param name="group">Its <c>brokerName</c>.</param>
+    /// <param name="slaves">0 to 9; at least 1 with <see cref="Replication.Sync"/>.</param>
+    /// <param name="replication">Whether the master's answer waits for a slave and the disk.</param>
+    [AspireExport]
+    public static IResourceBuilder<RocketMQClusterResource> WithMasterSlaveGroup(
+        this IResourceBuilder<RocketMQClusterResource> builder, string group, int slaves, Replication replication)
+    {
+        ClusterBuilder.Of(builder).UseGroups(before => [.. before, new MasterSlaveGroup(group, slaves, replication)]);
+        return builder;
+    }
+
     /// <summary>A group of nodes that elect their leader, beside the groups added by such calls before.</summary>
     /// <param name="group">Its <c>brokerName</c>.</param>
     /// <param name="nodes">3, 5 or 7.</param>

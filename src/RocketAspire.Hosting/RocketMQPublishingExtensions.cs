@@ -1,6 +1,9 @@
+using System.Globalization;
 using Aspire.Hosting;
 using Aspire.Hosting.ApplicationModel;
 using RocketAspire.Hosting.Publishing;
+using RocketAspire.Hosting.Settings;
+using RocketAspire.Protocol.Config;
 
 namespace RocketAspire.Hosting;
 
@@ -22,7 +25,53 @@ public static class RocketMQPublishingExtensions
     )
     {
         ArgumentNullException.ThrowIfNull(hosts);
-        ClusterBuilder.Of(builder).PublishAs(target, hosts);
+        ClusterBuilder.Of(builder).Publishing.SetTarget(target, hosts);
+        return builder;
+    }
+
+    /// <summary>
+    /// Pins the release of Apache RocketMQ that is published, and that <c>RunAsContainer</c> starts unless it names a tag. Without this
+    /// call, a published cluster keeps its release, and a new one gets that of the default image.
+    /// </summary>
+    /// <param name="release">Such as <c>5.3.3</c>; it becomes the tag of the image.</param>
+    /// <exception cref="RocketMQSettingException">It names no supported release.</exception>
+    [AspireExport]
+    public static IResourceBuilder<RocketMQClusterResource> WithRelease(this IResourceBuilder<RocketMQClusterResource> builder,
+        string release)
+    {
+        if (ApacheRelease.Find(release ?? "") is not { IsSupported: true } || release!.Any(char.IsWhiteSpace))
+            throw new RocketMQSettingException(
+                $"{nameof(WithRelease)}: '{release}' is not allowed; allowed: a release from 4.9.0 on, such as 5.3.3");
+        ClusterBuilder.Of(builder).Choose(PublishChoices.ReleaseCall, (ClusterOptions.ImageTag, release));
+        return builder;
+    }
+
+    /// <summary>Chooses the machine of a node that is published for hosts. A published node can't move away from its data.</summary>
+    /// <param name="node">Such as <c>broker-a-s</c> or <c>namesrv-2</c>.</param>
+    /// <param name="host">One of the hosts' addresses.</param>
+    /// <exception cref="RocketMQSettingException">The host is no IPv4 address.</exception>
+    [AspireExport]
+    public static IResourceBuilder<RocketMQClusterResource> PublishOnHost(
+        this IResourceBuilder<RocketMQClusterResource> builder, string node, string host)
+    {
+        ClusterBuilder.Of(builder).Publishing.Add(nameof(PublishOnHost), (ClusterOptions.NodeHosts, $"{node}={host}"));
+        return builder;
+    }
+
+    /// <summary>Sets the resources of published nodes. A second call changes only the values that it gives.</summary>
+    /// <param name="heap">Options of the JVM for each node, such as <c>-Xms4g -Xmx4g</c>; the memory of containers follows from it.</param>
+    /// <param name="brokerCpus">The processors of each broker.</param>
+    /// <param name="claimSize">The volume of each new broker on Kubernetes, such as <c>100Gi</c>.</param>
+    /// <param name="claimClass">The storage class of new volumes on Kubernetes.</param>
+    /// <exception cref="RocketMQSettingException">A value is not allowed.</exception>
+    [AspireExport]
+    public static IResourceBuilder<RocketMQClusterResource> PublishWithResources(
+        this IResourceBuilder<RocketMQClusterResource> builder, string? heap = null, int? brokerCpus = null, string? claimSize = null,
+        string? claimClass = null)
+    {
+        ClusterBuilder.Of(builder).Publishing.Add(nameof(PublishWithResources), (ClusterOptions.Heap, heap),
+            (ClusterOptions.BrokerCpus, brokerCpus?.ToString(CultureInfo.InvariantCulture)), (ClusterOptions.ClaimSize, claimSize),
+            (ClusterOptions.ClaimClass, claimClass));
         return builder;
     }
 }

@@ -62,7 +62,7 @@ public static class RocketMQRunExtensions
         this IResourceBuilder<RocketMQClusterResource> builder, bool enabled = true) =>
         Choose(builder, nameof(WithProxy), (ClusterOptions.Proxy, Text(enabled)));
 
-    /// <summary>Whether Apache's dashboard runs beside nodes in containers. By default it does, except in a test.</summary>
+    /// <summary>Whether Apache's dashboard runs beside nodes in containers, and is published. By default yes, except in a test.</summary>
     [AspireExport]
     public static IResourceBuilder<RocketMQClusterResource> WithApacheDashboard(
         this IResourceBuilder<RocketMQClusterResource> builder, bool enabled = true) =>

@@ -16,6 +16,9 @@ public sealed record NameServerOptions
     /// <summary>The file that keeps the KV configuration over restarts; null keeps it in memory only.</summary>
     public string? KvConfigPath { get; init; }
 
+    /// <summary>The node only reports it, as Apache's does with each line of its file.</summary>
+    internal string? PublishedRevision { get; init; }
+
     /// <summary>The file to which changed settings are written, beside what else it holds; null keeps them in memory only.</summary>
     public string? ConfigStorePath { get; init; }
 
@@ -75,6 +78,9 @@ public sealed record NameServerOptions
                 case "behaveLike":
                     options = options with { BehaveLike = ImitatedRelease.Find(value) };
                     if (NameServerConf.BehaveLike.Check(value) is { } unknown) problems.Add($"behaveLike: {unknown}");
+                    break;
+                case "publishedRevision":
+                    options = options with { PublishedRevision = value };
                     break;
                 case "rocketmqHome":
                     break;

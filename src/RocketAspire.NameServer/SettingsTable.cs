@@ -20,6 +20,7 @@ internal sealed class SettingsTable(NameServerOptions options)
         all[NameServerConf.KvConfigPath.Name] = options.KvConfigPath ?? "";
         all[NameServerConf.ListenPort.Name] = NameServerConf.ListenPort.Format(options.Listen[0].Port);
         foreach (var (name, value) in Current.Pairs) all[name] = value;
+        if (options.PublishedRevision is { } revision) all["publishedRevision"] = revision;
         if (options.Controller is { } controller)
         {
             // As with Apache's, so that administrators find the controllers.

@@ -58,10 +58,9 @@ public sealed partial class ConsoleTests
             var (code, output, errors) = await AppHostProcess.RunAsync(args);
             Assert.Equal((0, ""), (code, errors));
             Assert.StartsWith($"rocketmq is written to {folder}:{Environment.NewLine}", output, StringComparison.Ordinal);
-            Assert.Equal(
-                (2, "", $"--output-path {folder}: isn't empty; nothing is overwritten{Environment.NewLine}"),
-                await AppHostProcess.RunAsync(args)
-            );
+            (code, output, errors) = await AppHostProcess.RunAsync(args);
+            Assert.Equal((0, ""), (code, errors));
+            Assert.Contains("nothing changes since the last publish", output, StringComparison.Ordinal);
         }
         finally
         {

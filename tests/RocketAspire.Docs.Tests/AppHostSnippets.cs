@@ -43,6 +43,27 @@ namespace RocketAspire.Docs.Tests
             rocketmq.PublishAs(PublishTarget.Hosts, "10.0.0.1", "10.0.0.2");
         }
 
+        public static void Adopt(IDistributedApplicationBuilder builder)
+        {
+            var rocketmq = builder.AddRocketMQ("rocketmq")
+                .WithNameServers(2)
+                .WithMasterSlaveGroup("broker-a", slaves: 1, Replication.Sync)
+                .WithMasterSlaveGroup("broker-b", slaves: 1, Replication.Sync)
+                .WithBrokerSetting("maxMessageSize", "65536")
+                .WithRelease("5.3.3")
+                .PublishAs(PublishTarget.Hosts, "10.0.0.1", "10.0.0.2");
+
+            rocketmq.WithDLedger("broker-c", nodes: 3).PublishAs(PublishTarget.Hosts, "10.0.0.1", "10.0.0.2", "10.0.0.3");
+
+            rocketmq.WithRelease("5.3.3")
+                .PublishOnHost("broker-a-s", "10.0.0.2")
+                .PublishWithResources(heap: "-Xms4g -Xmx4g", brokerCpus: 4);
+
+            rocketmq.WithBrokerSetting("tls.server.mode", "enforcing")
+                .WithBrokerSetting("tls.server.certPath", "certificates/server.crt")
+                .WithBrokerSetting("tls.server.keyPath", "certificates/server.key");
+        }
+
         public static void Run(string[] args)
         {
             var builder = DistributedApplication.CreateBuilder(args);

@@ -92,9 +92,9 @@ public sealed class RefusalTests : IDisposable
         if (exists) Directory.CreateDirectory(_folder["out"]);
         // The second file needs a folder where the first one lies.
         var error = Assert.Throws<RocketMQSettingException>(() =>
-            OutputFolder.Write("out", _folder["out"], [new PublishedFile("a", "1"), new PublishedFile("a/b", "2")])
+            OutputFolder.Renew(_folder["out"], [new PublishedFile("a", "1"), new PublishedFile("a/b", "2")])
         );
-        Assert.StartsWith("--output-path out: can't be written: ", error.Message, StringComparison.Ordinal);
+        Assert.StartsWith($"{_folder["out"]}: can't be written: ", error.Message, StringComparison.Ordinal);
         Assert.Equal(exists ? [_folder["out"]] : [], Directory.EnumerateFileSystemEntries(_folder.Path, "*", SearchOption.AllDirectories));
     }
 
@@ -104,8 +104,8 @@ public sealed class RefusalTests : IDisposable
         Directory.CreateDirectory(_folder["out"]);
         if (!OperatingSystem.IsWindows())
             File.SetUnixFileMode(_folder["out"], UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute);
-        OutputFolder.Write("out", _folder["out"], [new PublishedFile("a/b", "1"), new PublishedFile("c", "2", IsExecutable: true)]);
-        Assert.Equal([("a/b", "1"), ("c", "2")], Published.Files(_folder["out"]));
+        OutputFolder.Renew(_folder["out"], [new PublishedFile("a/b", "1"), new PublishedFile("c", "2", IsExecutable: true)]);
+        Assert.Equal([(".rocketaspire-files", "a/b\nc\n"), ("a/b", "1"), ("c", "2")], Published.Files(_folder["out"]));
         if (!OperatingSystem.IsWindows())
         {
             Assert.Equal(UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.UserExecute, File.GetUnixFileMode(_folder["out"]));

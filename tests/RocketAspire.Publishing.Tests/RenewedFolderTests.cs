@@ -4,7 +4,7 @@ using RocketAspire.TestSupport;
 
 namespace RocketAspire.Publishing.Tests;
 
-/// <summary>A folder that is published again and again beside an application.</summary>
+/// <summary>A folder that is published again and again.</summary>
 public sealed class RenewedFolderTests : IDisposable
 {
     private readonly TemporaryFolder _folder = new();
@@ -44,10 +44,7 @@ public sealed class RenewedFolderTests : IDisposable
         Directory.CreateDirectory(Out);
         File.WriteAllText(Path.Combine(Out, "mine"), "x");
         var error = Assert.Throws<RocketMQSettingException>(() => OutputFolder.Renew(Out, [new("mine", "1")]));
-        Assert.Equal(
-            $"{Out}: holds files that no earlier publish wrote; nothing is overwritten: move them, or choose another --output-path",
-            error.Message
-        );
+        Assert.Equal($"{Out}: isn't empty; nothing is overwritten", error.Message);
         Assert.Equal([("mine", "x")], Published.Files(Out));
     }
 

@@ -61,7 +61,8 @@ public sealed class CheckTests(SharedCluster cluster)
         Assert.Equal((0, ""), (run.ExitCode, run.Errors));
         Assert.Contains("next: ", run.Output, StringComparison.Ordinal);
         Assert.True(File.Exists(Path.Combine(folder["out"], file)));
-        (await ToolRun.OfAsync(["publish", kind, "--output-path", folder["out"], .. hosts])).Failed(2, folder["out"]);
+        Assert.Contains("nothing changes", (await ToolRun.OfAsync(["publish", kind, "--output-path", folder["out"], .. hosts])).Output,
+            StringComparison.Ordinal);
         (await ToolRun.OfAsync(["publish", kind, .. hosts])).Failed(2, "--output-path DIR is missing");
     }
 }

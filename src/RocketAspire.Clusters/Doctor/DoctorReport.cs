@@ -6,7 +6,7 @@ namespace RocketAspire.Hosting.Doctor;
 internal static class DoctorReport
 {
     /// <param name="showsOk">Whether to include the checks that passed.</param>
-    public static IEnumerable<string> Lines(IReadOnlyList<DoctorFinding> findings, bool showsOk = true)
+    public static IEnumerable<string> Lines(IReadOnlyList<DoctorFinding> findings, bool showsOk = true, string command = "doctor")
     {
         foreach (var finding in findings)
         {
@@ -16,7 +16,7 @@ internal static class DoctorReport
 
         yield return string.Create(
             CultureInfo.InvariantCulture,
-            $"doctor: {Count(findings, DoctorSeverity.Ok)} ok, {Count(findings, DoctorSeverity.Warn)} to watch, "
+            $"{command}: {Count(findings, DoctorSeverity.Ok)} ok, {Count(findings, DoctorSeverity.Warn)} to watch, "
                 + $"{Count(findings, DoctorSeverity.Fail)} failed"
         );
     }

@@ -30,7 +30,11 @@ internal sealed record NodeFile(
     IReadOnlyList<NodePort> Ports
 )
 {
+    public const string NameServerRole = "NAMESRV";
     public const string ProxyRole = "PROXY";
+
+    private static readonly string[] StoreKeys =
+        ["storePathRootDir", "storePathCommitLog", "storePathDLedgerCommitLog", "kvConfigPath", "controllerStorePath"];
 
     public bool IsNameServer => Group is null;
 
@@ -46,6 +50,15 @@ internal sealed record NodeFile(
         ? BrokerConf.MetricsPromExporterPort.Parse(Conf.Get(BrokerConf.MetricsPromExporterPort.Name))
         : null;
 
+    /// <summary>The folders that it writes its data to, each with the setting that names it.</summary>
+    public IEnumerable<(string Key, string Folder)> Stores =>
+        from key in StoreKeys
+        let path = Conf.Get(key)?.Trim()
+        where path is { Length: > 0 }
+        select (key, key == NameServerConf.KvConfigPath.Name ? path[..Math.Max(0, path.LastIndexOf('/'))] : path.TrimEnd('/'));
+
+    public static bool IsInside(string path, string folder) => (path + "/").StartsWith(folder + "/", StringComparison.Ordinal);
+
     /// <summary>Name servers first, then brokers, in the topology's order.</summary>
     public static IReadOnlyList<NodeFile> Of(ClusterTopology topology) =>
         [
@@ -53,7 +66,7 @@ internal sealed record NodeFile(
                 n.Name,
                 null,
                 n.Host,
-                "NAMESRV",
+                NameServerRole,
                 n.Name + ".conf",
                 n.Conf,
                 n.Port,

@@ -1,207 +1,168 @@
 using System.Text;
+using RocketAspire.Hosting.Publishing.Records;
 using RocketAspire.Platform;
 
 namespace RocketAspire.Hosting.Publishing;
 
-/// <summary>Writes a folder whole or not at all.</summary>
-internal static class OutputFolder
+/// <summary>
+/// Replaces the files of an earlier publish, all or none. The folder itself and the user's files stay where they are, because it may be
+/// a checkout, a mount point or a shell's current folder.
+/// </summary>
+internal sealed class OutputFolder
 {
-    private static readonly UTF8Encoding Utf8 = new(encoderShouldEmitUTF8Identifier: false);
+    /// <summary>Names the files that the last publish wrote, one a line: no others are replaced.</summary>
+    public const string ListName = ".rocketaspire-files";
 
-    private static readonly string[] GitFiles = [".gitignore", ".gitattributes"];
-
-    /// <summary>Names the files that <see cref="Renew"/> wrote, one a line: no others are replaced.</summary>
-    private const string ListName = ".rocketaspire-files";
-
+    private const string StagingName = ".rocketaspire-publish";
     private const UnixFileMode Readable = UnixFileMode.UserRead | UnixFileMode.UserWrite | UnixFileMode.GroupRead | UnixFileMode.OtherRead;
     private const UnixFileMode Runnable = UnixFileMode.UserExecute | UnixFileMode.GroupExecute | UnixFileMode.OtherExecute;
 
-    /// <param name="shown">The folder as the user gave it.</param>
-    /// <param name="path">The folder's full path; it must be missing or empty.</param>
-    /// <param name="files">What it will hold.</param>
-    /// <exception cref="RocketMQSettingException">It can't be written, or isn't empty; it is as it was before.</exception>
-    public static void Write(string shown, string path, IReadOnlyList<PublishedFile> files)
+    private static readonly UTF8Encoding Utf8 = new(encoderShouldEmitUTF8Identifier: false);
+    private static readonly string[] GitFiles = [".gitignore", ".gitattributes"];
+
+    private readonly string _shown;
+    private readonly string _path;
+    private readonly PublishedFile[] _files;
+    private readonly string[] _removed;
+
+    /// <summary>Checks that the folder can take the files, and changes nothing.</summary>
+    /// <param name="shown">The folder in messages.</param>
+    /// <exception cref="RocketMQSettingException">The folder or one of its files is the user's own.</exception>
+    public OutputFolder(string shown, FormerFolder folder, IReadOnlyList<PublishedFile> files)
     {
+        (_shown, _path) = (shown, folder.Path);
         try
         {
-            if (File.Exists(path)) throw new RocketMQSettingException($"--output-path {shown}: is a file");
-            if (!Directory.Exists(path))
-            {
-                WriteBeside(path, files);
-                return;
-            }
-            if (Directory.EnumerateFileSystemEntries(path).Any())
-                throw new RocketMQSettingException($"--output-path {shown}: isn't empty; nothing is overwritten");
-            WriteInside(path, files);
-        }
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
-        {
-            throw new RocketMQSettingException($"--output-path {shown}: can't be written: {e.Message.ReplaceLineEndings(" ")}");
-        }
-    }
-
-    /// <summary>
-    /// Writes a folder that an earlier publish may have written: its files are replaced, and files that the user added stay. A folder of
-    /// the user's own is left alone.
-    /// </summary>
-    /// <param name="path">The folder's full path.</param>
-    /// <param name="files">What it will hold.</param>
-    /// <exception cref="RocketMQSettingException">It can't be written, or isn't ours; it is as it was before.</exception>
-    public static void Renew(string path, IReadOnlyList<PublishedFile> files)
-    {
-        PublishedFile[] all = [.. files, new(ListName, string.Concat(files.Select(f => f.Path + "\n")))];
-        var list = Path.Combine(path, ListName);
-        if (!File.Exists(list))
-        {
-            if (Directory.Exists(path) && Directory.EnumerateFileSystemEntries(path).Any())
-            {
+            if (File.Exists(_path)) throw new RocketMQSettingException($"{shown}: is a file");
+            var former = File.Exists(At(ListName)) ? FormerFolder.ReadText(At(ListName)).Split('\n') : folder.UnlistedFiles;
+            if (former is null && !IsEmpty(_path)) throw NotOurs(shown);
+            var merged = GitFiles.Aggregate(PublishedSecrets.WithOwnVariables(_path, [.. files]), WithFormerLines);
+            // The record goes last: after a crash, the next publish begins with the same nodes again.
+            _files = [.. merged.Append(new(ListName, string.Concat(files.Select(static file => file.Path + "\n"))))
+                .OrderBy(static file => file.Path == RecordFile.Name)];
+            string[] ours = [.. former ?? [], .. GitFiles, ListName, RecordFile.Name, PublishedSecrets.FileName(PublishTarget.Compose)];
+            if (Array.Find(_files, file => !ours.Contains(file.Path) && File.Exists(At(file.Path)) && !IsThere(file)) is { } own)
                 throw new RocketMQSettingException(
-                    $"{path}: holds files that no earlier publish wrote; nothing is overwritten: move them, or choose another --output-path"
-                );
-            }
-            Write(path, path, all);
-            return;
-        }
-
-        try
-        {
-            Exchange(path, File.ReadAllLines(list), all);
+                    $"{shown}: no earlier publish wrote its {own.Path}; nothing is overwritten: move this file");
+            _removed = [.. (former ?? []).Except(_files.Select(static file => file.Path)).Where(IsInside)];
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
-            throw new RocketMQSettingException($"{path}: can't be written: {e.Message.ReplaceLineEndings(" ")}");
+            throw Failure(e);
         }
     }
 
-    private static void Exchange(string path, string[] former, PublishedFile[] files)
-    {
-        files = GitFiles.Aggregate(PublishedSecrets.WithOwnVariables(path, files), (all, name) => WithFormerLines(path, name, all));
-        var added = files.Select(f => f.Path).Except([.. former, .. GitFiles, ListName, PublishedSecrets.FileName(PublishTarget.Compose)]);
-        if (added.FirstOrDefault(name => File.Exists(Path.Combine(path, name))) is { } own)
-            throw new RocketMQSettingException($"{path}: no earlier publish wrote its {own}; nothing is overwritten: move this file");
-        var staging = StagingFor(path);
-        var old = staging + "-old";
-        try
-        {
-            Fill(staging, files);
-            var replaced = former.Concat(files.Select(f => f.Path)).ToHashSet(StringComparer.Ordinal);
-            foreach (var file in Directory.EnumerateFiles(path, "*", SearchOption.AllDirectories))
-            {
-                var name = Path.GetRelativePath(path, file);
-                if (replaced.Contains(name.Replace(Path.DirectorySeparatorChar, '/'))) continue;
-                Directory.CreateDirectory(Path.GetDirectoryName(Path.Combine(staging, name))!);
-                File.Copy(file, Path.Combine(staging, name));
-            }
+    /// <summary>Files that git or a file manager adds don't count.</summary>
+    public static bool IsEmpty(string path) => !Directory.Exists(path) || Directory.EnumerateFileSystemEntries(path)
+        .All(static entry => Path.GetFileName(entry) is ".git" or ".gitkeep" or ".DS_Store" or StagingName);
 
-            SystemFiles.Current.Move(path, old);
-            try
-            {
-                SystemFiles.Current.Move(staging, path);
-            }
-            catch
-            {
-                SystemFiles.Current.Move(old, path);
-                throw;
-            }
-        }
-        catch
+    public static RocketMQSettingException NotOurs(string shown) => new($"{shown}: isn't empty; nothing is overwritten");
+
+    /// <summary>Checks and writes in one step.</summary>
+    /// <exception cref="RocketMQSettingException">The folder can't be used; it is as it was before.</exception>
+    public static void Renew(string path, IReadOnlyList<PublishedFile> files) =>
+        new OutputFolder(path, FormerFolder.Open(path), files).Write();
+
+    /// <exception cref="RocketMQSettingException">The folder can't be written; it is as it was before.</exception>
+    public void Write()
+    {
+        var (staging, isNew, undo) = (At(StagingName), !Directory.Exists(_path), new Stack<Action>());
+        try
         {
             Remove(staging);
-            throw;
+            Directory.CreateDirectory(_path);
+            // The copies of secrets in it must not be readable.
+            SystemFiles.Current.CreatePrivateFolder(staging);
+            var changed = Array.FindAll(_files, file => !IsThere(file));
+            foreach (var file in changed) Fill(Path.Combine(staging, "new", file.Path), file);
+            foreach (var file in changed) Exchange(file.Path, Path.Combine(staging, "new", file.Path), undo);
+            foreach (var name in _removed) Exchange(name, null, undo);
+            foreach (var file in _files.Except(changed)) SetMode(At(file.Path), file);
         }
-
-        Remove(old);
-    }
-
-    /// <summary>A line that went away would show the user's private file, or the secrets of another kind of output, to git.</summary>
-    private static PublishedFile[] WithFormerLines(string folder, string name, PublishedFile[] files)
-    {
-        if (!File.Exists(Path.Combine(folder, name))) return files;
-        var former = File.ReadAllLines(Path.Combine(folder, name));
-        var added = files.Where(file => file.Path == name).SelectMany(file => file.Text.Split('\n', StringSplitOptions.RemoveEmptyEntries));
-        // The last line wins in both files, so the user's come last.
-        var text = string.Concat(added.Except(former).Concat(former).Select(static line => line + "\n"));
-        return [.. files.Where(file => file.Path != name), new(name, text)];
-    }
-
-    private static void WriteBeside(string path, IReadOnlyList<PublishedFile> files)
-    {
-        var staging = StagingFor(path);
-        Directory.CreateDirectory(Path.GetDirectoryName(staging)!);
-        try
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
-            Fill(staging, files);
-            SystemFiles.Current.Move(staging, path);
+            while (undo.TryPop(out var step)) Try(step);
+            Remove(isNew ? _path : staging);
+            throw Failure(e);
         }
-        catch
-        {
-            Remove(staging);
-            throw;
-        }
+
+        Remove(staging);
+        foreach (var name in _removed) RemoveEmptyFolders(At(name));
     }
 
-    /// <summary>The user's empty folder stays, because it may be a mount point or a shell's current folder.</summary>
-    private static void WriteInside(string path, IReadOnlyList<PublishedFile> files)
+    private static void Fill(string path, PublishedFile file)
     {
-        var staging = StagingIn(path);
-        var moved = new List<string>();
-        try
-        {
-            Fill(staging, files);
-            foreach (var entry in Directory.EnumerateFileSystemEntries(staging).ToList())
-            {
-                var target = Path.Combine(path, Path.GetFileName(entry));
-                SystemFiles.Current.Move(entry, target);
-                moved.Add(target);
-            }
-            SystemFiles.Current.DeleteFolder(staging);
-        }
-        catch
-        {
-            foreach (var entry in moved) Remove(entry);
-            Remove(staging);
-            throw;
-        }
+        Directory.CreateDirectory(Path.GetDirectoryName(path)!);
+        if (file.IsPrivate) SystemFiles.Current.WritePrivateText(path, file.Text);
+        else File.WriteAllText(path, file.Text, Utf8);
+        SetMode(path, file);
     }
 
-    /// <summary>Beside the folder. Several clusters are written at the same time, so it has the folder's name.</summary>
-    private static string StagingFor(string path)
+    /// <summary>The user's own mask may be tighter, but another user reads the file, on the host or in the container.</summary>
+    private static void SetMode(string path, PublishedFile file) => SystemFiles.Current.SetMode(
+        path, file.IsPrivate ? SystemFiles.PrivateFileMode : file.IsExecutable ? Readable | Runnable : Readable);
+
+    private static void Remove(string folder) => Try(() =>
     {
-        var folder = Path.TrimEndingDirectorySeparator(path);
-        return StagingIn(Path.GetDirectoryName(folder)!) + "-" + Path.GetFileName(folder);
-    }
+        if (Directory.Exists(folder)) SystemFiles.Current.DeleteFolder(folder);
+    });
 
-    private static string StagingIn(string folder) => Path.Combine(folder, ".rocketaspire-publish-" + Environment.ProcessId);
-
-    private static void Fill(string folder, IReadOnlyList<PublishedFile> files)
-    {
-        Directory.CreateDirectory(folder);
-        foreach (var file in files)
-        {
-            var path = Path.Combine(folder, file.Path);
-            Directory.CreateDirectory(Path.GetDirectoryName(path)!);
-            if (file.IsPrivate)
-            {
-                SystemFiles.Current.WritePrivateText(path, file.Text);
-                continue;
-            }
-
-            File.WriteAllText(path, file.Text, Utf8);
-            // The user's own mask may be tighter, but another user reads the file, on the host or in the container.
-            SystemFiles.Current.SetMode(path, file.IsExecutable ? Readable | Runnable : Readable);
-        }
-    }
-
-    private static void Remove(string path)
+    private static void Try(Action cleanUp)
     {
         try
         {
-            if (Directory.Exists(path)) SystemFiles.Current.DeleteFolder(path);
-            else SystemFiles.Current.DeleteFile(path);
+            cleanUp();
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
             // The caller reports the first failure.
         }
+    }
+
+    private string At(string name) => Path.Combine(_path, name);
+
+    private static bool IsInside(string name) => name.Length > 0 && !Path.IsPathRooted(name) && !name.Split('/', '\\').Contains("..");
+
+    private bool IsThere(PublishedFile file) =>
+        File.Exists(At(file.Path)) && File.ReadAllBytes(At(file.Path)).AsSpan().SequenceEqual(Utf8.GetBytes(file.Text));
+
+    private RocketMQSettingException Failure(Exception e) => new($"{_shown}: can't be written: {e.Message.ReplaceLineEndings(" ")}");
+
+    /// <summary>A file never goes missing on the way, so a crash loses no secret.</summary>
+    /// <param name="source">Null removes the file.</param>
+    private void Exchange(string name, string? source, Stack<Action> undo)
+    {
+        var (target, copy) = (At(name), Path.Combine(At(StagingName), $"{undo.Count}"));
+        if (File.Exists(target))
+        {
+            File.Copy(target, copy);
+            undo.Push(() => SystemFiles.Current.Replace(copy, target));
+            if (source is null) SystemFiles.Current.DeleteFile(target);
+        }
+        else if (source is not null)
+        {
+            undo.Push(() => RemoveEmptyFolders(target));
+            undo.Push(() => SystemFiles.Current.DeleteFile(target));
+            Directory.CreateDirectory(Path.GetDirectoryName(target)!);
+        }
+
+        if (source is not null) SystemFiles.Current.Replace(source, target);
+    }
+
+    private void RemoveEmptyFolders(string file) => Try(() =>
+    {
+        for (var folder = Path.GetDirectoryName(file)!; folder.Length > _path.Length; folder = Path.GetDirectoryName(folder)!)
+            if (Directory.Exists(folder)) Directory.Delete(folder);
+    });
+
+    /// <summary>A line that went away would show the user's private file, or former secrets, to git.</summary>
+    private PublishedFile[] WithFormerLines(PublishedFile[] files, string name)
+    {
+        if (!File.Exists(At(name))) return files;
+        var former = File.ReadAllLines(At(name));
+        var added = files.Where(file => file.Path == name).SelectMany(file => file.Text.Split('\n', StringSplitOptions.RemoveEmptyEntries));
+        // The last line wins in both files, so the user's come last.
+        var text = string.Concat(added.Except(former).Concat(former).Select(static line => line + "\n"));
+        return [.. files.Where(file => file.Path != name), new(name, text)];
     }
 }

@@ -17,11 +17,13 @@ internal static class ProxyFile
     /// <param name="portOffset">The proxy tells clients the port that it listens on, so it must be the published one.</param>
     /// <param name="metricsPort">Null: no metrics.</param>
     /// <param name="remotingHost">The host that routes of the remoting port name; null: the proxy's own.</param>
-    public static string Write(ClusterTopology topology, int portOffset, int? metricsPort, string? remotingHost)
+    /// <param name="tls">The paths of its certificate and key; null: it makes its own.</param>
+    public static string Write(
+        ClusterTopology topology, int portOffset, int? metricsPort, string? remotingHost, (string Certificate, string Key)? tls = null)
     {
         var file = new JsonObject
         {
-            ["rocketMQClusterName"] = topology.ClusterName,
+            ["rocketMQClusterName"] = topology.Brokers[0].Settings.Get(BrokerConf.BrokerClusterName),
             ["namesrvAddr"] = topology.NameServerList,
             ["proxyMode"] = "CLUSTER",
             ["grpcServerPort"] = GrpcPort + portOffset,
@@ -31,6 +33,7 @@ internal static class ProxyFile
         };
         if (!topology.Abilities.StoresKinds) file["enableTopicMessageTypeCheck"] = false;
         if (remotingHost is not null) file["remotingAccessAddr"] = remotingHost;
+        if (tls is var (certificate, key)) (file["tlsTestModeEnable"], file["tlsCertPath"], file["tlsKeyPath"]) = (false, certificate, key);
         if (metricsPort is { } port)
             (file["metricsExporterType"], file["metricsPromExporterHost"], file["metricsPromExporterPort"]) = ("PROM", "0.0.0.0", port);
         var users = topology.Brokers.FirstOrDefault(static broker => broker.HasUsers)?.Settings;

@@ -1,4 +1,5 @@
 using RocketAspire.Hosting.Publishing.Hosts;
+using RocketAspire.Hosting.Publishing.Records;
 using RocketAspire.Hosting.Settings;
 using RocketAspire.Hosting.Topology;
 
@@ -8,16 +9,23 @@ namespace RocketAspire.Hosting.Publishing;
 internal sealed class Publication
 {
     public const string AccessScript = "access.sh";
+    public const string TopicsName = "topics.yml";
+
+    /// <summary>A node's start script writes this variable into its settings, where <c>rocketmq verify</c> reads it.</summary>
+    public const string RevisionVariable = "ROCKETMQ_REVISION";
 
     /// <param name="fileOf">The name of a broker's settings file.</param>
     /// <exception cref="RocketMQSettingException">An account can't be published.</exception>
-    public Publication(ClusterPlan plan, ClusterTopology topology, PublishRequest request, Func<BrokerNode, string> fileOf)
+    public Publication(ClusterPlan plan, ClusterTopology topology, PublishRequest request, PublishedTls? tls, Func<BrokerNode,
+        string> fileOf)
     {
-        (Plan, Topology, Request) = (plan, topology, request);
+        (Plan, Topology, Request, Tls) = (plan, topology, request, tls);
         Secrets = new(plan, topology, fileOf);
+        Secrets.AddFormerAccount(request.Former.Secrets);
         Nodes = [.. NodeFile.Of(topology).Select(node => node with { Conf = Secrets.Strip(node.Conf) })];
         Setup = SetupScript.Of(plan, topology, HasProxy);
         Rules = PublishedSecrets.RulesOf(topology);
+        Record = new Recorder(this).Make();
     }
 
     public static string AccessText => HostScripts.Read("Shared." + AccessScript);
@@ -30,7 +38,17 @@ internal sealed class Publication
 
     public PublishedSecrets Secrets { get; }
 
+    /// <summary>Null when the plan says nothing of TLS.</summary>
+    public PublishedTls? Tls { get; }
+
     public IReadOnlyList<NodeFile> Nodes { get; }
+
+    public ClusterRecord Record { get; }
+
+    /// <summary>Added to the ports of proxy and dashboard. A published proxy keeps its ports.</summary>
+    public int ProxyOffset => Request.Former.Record?.Proxies is [var first, ..] && int.TryParse(first.Split(':')[^1], out var port)
+        ? port - ProxyFile.GrpcPort
+        : Request.PortOffset;
 
     /// <summary>The script that creates what is declared; null when nothing is.</summary>
     public string? Setup { get; }
@@ -46,7 +64,7 @@ internal sealed class Publication
 
     /// <param name="remotingHost">The host that routes of the remoting port name; null: the proxy's own.</param>
     public string ProxySettings(int portOffset, int metricsPort, string? remotingHost = null) =>
-        ProxyFile.Write(Topology, portOffset, metricsPort, remotingHost);
+        ProxyFile.Write(Topology, portOffset, metricsPort, remotingHost, Tls?.Server);
 
     /// <summary>The files beside each format's own.</summary>
     public IEnumerable<PublishedFile> CommonFiles()
@@ -56,11 +74,17 @@ internal sealed class Publication
         List<ListedAccount> accounts =
             [.. Plan.Access?.Accounts.Select(static one => new ListedAccount(one.Name, one.IsAdministrator, one.Policies)) ?? []];
         if (Setup is not null || Rules is not null)
-            yield return new("topics.yml", TopicsFile.Write(new(Plan.Topics, Plan.ConsumerGroups, accounts)));
-        if (Secrets.All.Count == 0) yield break;
-        yield return Secrets.FileFor(Request.Target);
-        yield return new(".gitignore", PublishedSecrets.FileName(Request.Target) + "\n");
+            yield return new(TopicsName, TopicsFile.Write(new(Plan.Topics, Plan.ConsumerGroups, accounts)));
+        yield return new(RecordFile.Name, RecordFile.Write(Record));
+        if (Secrets.All.Count > 0) yield return Secrets.FileFor(Request.Target);
+        var ignored = (Tls?.Files.Where(static file => file.IsPrivate).Select(static file => file.Path) ?? [])
+            .Concat(Secrets.All.Count > 0 ? [PublishedSecrets.FileName(Request.Target)] : []);
+        if (string.Concat(ignored.Select(static name => name + "\n")) is { Length: > 0 } lines) yield return new(".gitignore", lines);
     }
+
+    /// <summary>The certificates and keys, for the folder <c>tls</c> below a folder of the output.</summary>
+    public IEnumerable<PublishedFile> TlsFiles(string folder = "") =>
+        Tls?.Files.Select(file => file with { Path = $"{folder}{PublishedTls.FolderName}/{file.Path}" }) ?? [];
 
     /// <summary>The hosts of the other nodes of a broker's group, which ACL 1.0 must admit; null when there is no need.</summary>
     public string? PeersOf(NodeFile node) =>

@@ -1,5 +1,6 @@
 using System.Collections.Immutable;
 using System.Net;
+using RocketAspire.Hosting.Publishing.Records;
 using RocketAspire.Hosting.Settings;
 using RocketAspire.Protocol.Config;
 
@@ -33,8 +34,38 @@ internal sealed record PublishRequest(
     /// <summary>Images and heaps.</summary>
     public ContainerSettings Containers { get; init; } = new();
 
-    /// <summary>Whether the user leaves the proxy out.</summary>
+    /// <summary>Whether the user leaves the proxy out, or the published cluster has none.</summary>
     public bool WithoutProxy { get; init; }
+
+    /// <summary>The folder that the files go to.</summary>
+    public FormerFolder Former { get; private init; } = FormerFolder.None;
+
+    /// <summary>The variables of the secrets that the user didn't choose for this publish.</summary>
+    public IReadOnlyCollection<string> GeneratedSecrets { get; init; } = [];
+
+    /// <summary>The AppHost's calls that shape only runs, for the summary.</summary>
+    public IReadOnlyList<string> LocalCalls { get; init; } = [];
+
+    /// <summary>The release that runs of the AppHost use or imitate, and what chose it; null: the embedded engine as it is.</summary>
+    public (string Release, string By)? Tried { get; init; }
+
+    /// <summary>The hosts that the user has chosen, by node.</summary>
+    public IReadOnlyDictionary<string, string> NodeHosts { get; init; } = ImmutableDictionary<string, string>.Empty;
+
+    /// <summary>The groups that may be removed.</summary>
+    public IReadOnlyList<string> Drained { get; init; } = [];
+
+    /// <summary>Empty unless for Compose.</summary>
+    public (string Name, bool IsPinned) ComposeProject { get; private init; } = ("", false);
+
+    public string? ClaimSize { get; init; }
+
+    public string? ClaimClass { get; init; }
+
+    public int? BrokerCpus { get; init; }
+
+    /// <summary>Hosts never get Apache's dashboard.</summary>
+    public bool HasDashboard => Target != PublishTarget.Hosts && Containers.Dashboard != false;
 
     /// <summary>The switches and settings that shaped the cluster, for the summary.</summary>
     public IReadOnlyList<GivenSetting> Given { get; init; } = [];
@@ -124,14 +155,52 @@ internal sealed record PublishRequest(
     public PublishRequest Beside(int others) =>
         Target == PublishTarget.Compose ? this with { PortOffset = PortOffset + others * PortBlock.Step } : this;
 
-    private PublishRequest With(RocketMQSettings settings) =>
-        this with { Containers = settings.Containers, WithoutProxy = settings.WithoutProxy, Given = settings.Given };
+    /// <summary>Takes the release, hosts and ports that the user leaves open from the cluster that the folder has.</summary>
+    /// <exception cref="RocketMQSettingException">The folder has another kind of cluster, or hosts are missing.</exception>
+    public PublishRequest Into(FormerFolder folder)
+    {
+        var record = folder.Record;
+        RenewalRules.CheckKind(Target, record);
+        var project = Given.LastOrDefault(static one => one.Name == ClusterOptions.ComposeProject.Name)?.Value;
+        var request = this with
+        {
+            Former = folder,
+            ComposeProject = Target == PublishTarget.Compose ? Compose.ComposeProject.Choose(project, folder) : ComposeProject,
+        };
+        return record is null ? request : request with
+        {
+            Hosts = Hosts.IsEmpty ? [.. record.Hosts] : Hosts,
+            PortOffset = IsGiven(ClusterOptions.PortOffset) ? PortOffset : record.PortOffset,
+            Namespace = Target == PublishTarget.Kubernetes ? record.Project ?? Namespace : Namespace,
+            WithoutProxy = WithoutProxy || (record.Proxies.Count == 0 && !Containers.Proxy),
+            Containers = Containers switch
+            {
+                { ImageTag: not null } => Containers,
+                _ when record.Image is null => Containers with { ImageTag = record.Release?.ToString() },
+                { Image: null, Registry: null } => Containers with { Image = record.Image },
+                _ => Containers with { ImageTag = record.Image[(record.Image.LastIndexOf('/') + 1)..].Split(':', 2).ElementAtOrDefault(1) },
+            },
+        };
+    }
+
+    public bool IsGiven(ClusterOption option) => Given.Any(one => one.Name == option.Name);
+
+    public PublishRequest With(RocketMQSettings settings) => this with
+    {
+        Hosts = Target == PublishTarget.Hosts ? settings.Hosts : [],
+        Containers = settings.Containers,
+        WithoutProxy = settings.WithoutProxy,
+        Given = settings.Given,
+        NodeHosts = settings.Get(ClusterOptions.NodeHosts) ?? NodeHosts,
+        Drained = settings.Get(ClusterOptions.Drained) ?? [],
+        ClaimSize = settings.Get(ClusterOptions.ClaimSize),
+        ClaimClass = settings.Get(ClusterOptions.ClaimClass),
+        BrokerCpus = settings.Get(ClusterOptions.BrokerCpus),
+    };
 
     private static void CheckHosts(PublishTarget target, RocketMQSettings settings)
     {
         if (target != PublishTarget.Hosts && !settings.Hosts.IsEmpty) throw OnlyHosts();
-        if (target == PublishTarget.Hosts && settings.Hosts.IsEmpty)
-            throw new RocketMQSettingException("--publish hosts: --hosts is missing; allowed: IPv4 addresses parted by commas");
     }
 
     private static RocketMQSettingException OnlyHosts() => new("--hosts: only --publish hosts takes it");

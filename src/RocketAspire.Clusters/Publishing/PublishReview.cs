@@ -1,4 +1,3 @@
-using RocketAspire.Hosting.Settings;
 using RocketAspire.Hosting.Topology;
 using RocketAspire.Protocol.Config;
 
@@ -7,9 +6,36 @@ namespace RocketAspire.Hosting.Publishing;
 /// <summary>Compares a cluster that is to be published with what its release can do, and with a local run.</summary>
 internal static class PublishReview
 {
-    /// <summary>Refuses the settings that the release would ignore.</summary>
+    /// <summary>The releases that docs/versions.md lists as tested.</summary>
+    private static readonly ApacheRelease[] Tested = [new(4, 9, 8), new(5, 3, 3)];
+
+    /// <summary>Refuses the settings that would lose messages or a protection there.</summary>
     /// <returns>Null when the cluster may be published.</returns>
-    public static string? Problem(ClusterTopology topology, ApacheRelease? release) =>
+    public static string? Problem(ClusterTopology topology, PublishRequest request) =>
+        Problem(topology, request.Release) ?? StoreProblem(topology, request);
+
+    /// <returns>Null when each node would keep its data in its stores.</returns>
+    public static string? StoreProblem(ClusterTopology topology, PublishRequest request) =>
+        NodeFile.Of(topology).SelectMany(node => StoreProblems(node, request)).FirstOrDefault();
+
+    /// <summary>The lines of the summary about release, accounts, TLS and differences from a local run.</summary>
+    public static IEnumerable<string> Notes(Publication cluster) =>
+        [.. Release(cluster), .. Access(cluster), .. Tls(cluster),
+            .. Differences(cluster).Select(static one => "unlike in development: " + one)];
+
+    private static IEnumerable<string> StoreProblems(NodeFile node, PublishRequest request) =>
+        from store in node.Stores
+        let volume = Containers.ContainerFiles.VolumeFolder(node)
+        let why = !store.Folder.StartsWith('/') || store.Folder.Split('/').Contains("..") ? "is no full path of Linux"
+            : request.Target != PublishTarget.Hosts && !NodeFile.IsInside(store.Folder, volume)
+                ? $"is outside the volume at {volume}, so a new container would lose the messages"
+            : store.Folder.Any(static c => char.IsWhiteSpace(c) || c is '%' or '\\' or '"' or '\'')
+                ? "has a character that systemd misreads"
+            : null
+        where why is not null
+        select $"{store.Key} of {node.Name}: {store.Folder} {why}; set another folder for publishing";
+
+    private static string? Problem(ClusterTopology topology, ApacheRelease? release) =>
         release >= ApacheRelease.FirstWithoutAclFiles && HasAclFiles(topology)
             ? $"aclEnable: RocketMQ {release} has no ACL 1.0 and would serve every client; use WithAuthentication"
         : release < ApacheRelease.FirstWithUsers && topology.Brokers.Any(static broker => broker.HasUsers)
@@ -18,14 +44,58 @@ internal static class PublishReview
             ? $"enableControllerMode: RocketMQ {release} has no controllers; use 5.0 or later, or a DLedger group"
         : null;
 
-    /// <summary>The lines of the summary about accounts, differences and settings.</summary>
-    public static IEnumerable<string> Notes(Publication cluster)
+    private static IEnumerable<string> Release(Publication cluster)
     {
-        foreach (var line in Access(cluster)) yield return line;
-        foreach (var line in Differences(cluster)) yield return "unlike in development: " + line;
-        var given = cluster.Request.Given.Where(static one => one.Name != ClusterOptions.OutputPath.Name).ToList();
-        if (given.Count > 0)
-            yield return "from the command line and settings: " + string.Join(", ", given.Select(static one => $"{one.Shown} {one.Value}"));
+        var (request, release) = (cluster.Request, cluster.Request.Release);
+        var image = request.Target == PublishTarget.Hosts ? "" : $" ({request.Containers.FullImage})";
+        yield return release is null ? $"release: not pinned{image}; name it with WithRelease or --image-tag"
+            : $"release: RocketMQ {release}{image}";
+        if (release is { } known && !Tested.Contains(known))
+            yield return $"WARNING: RocketAspire is tested with RocketMQ {string.Join(" and ", Tested)}, not with {known}";
+        if (request.Tried is var (tried, by) && !$"{release}.".StartsWith(tried + ".", StringComparison.Ordinal))
+        {
+            yield return $"WARNING: runs of the AppHost use RocketMQ {tried} ({by}), but the published cluster "
+                + $"{(release is null ? "names no release" : $"runs {release}")}; WithRelease pins the published one";
+        }
+
+        if (release == new ApacheRelease(5, 5, 0)
+            && cluster.Plan.ConsumerGroups.Where(static one => one.Pops == true).ToList() is [_, ..] pops)
+        {
+            yield return $"WARNING: RocketMQ 5.5.0 can lose pop checkpoints (apache/rocketmq issue 10680), so failed messages of "
+                + $"{string.Join(", ", pops.Select(static group => group.Name))} may not come back; pin another release";
+        }
+
+        if (release >= new ApacheRelease(5, 5, 1) && cluster.Topology.Brokers.Any(static broker => broker.IsDLedger))
+            yield return $"WARNING: RocketMQ {release} deprecates DLedger groups; replace them by groups with controllers";
+    }
+
+    private static IEnumerable<string> Tls(Publication cluster)
+    {
+        if (cluster.Tls is not { } tls) yield break;
+        if (tls.Settings.Contains(new(TlsConf.ServerMode.Name, "disabled")))
+        {
+            yield return "TLS: disabled; all links are plain";
+            yield break;
+        }
+
+        yield return $"TLS: name servers, brokers and proxy {(tls.IsEnforced ? "demand it" : "offer it and also serve plain clients")}, "
+            + (tls.Server is null
+                ? "each with a certificate of its own making; clients need UseTls and TlsTrustAny"
+                : "with your certificate; clients need UseTls, and TlsTrustCertPath unless the system trusts it");
+        foreach (var (key, path) in tls.Settings.Where(static pair => pair.Key.EndsWith("Path", StringComparison.Ordinal)))
+            if (!NodeFile.IsInside(path, PublishedTls.Folder)) yield return $"TLS: each host must have the file {path} ({key})";
+        var (brokers, isV4) = (cluster.Topology.Brokers, cluster.Request.Release?.Major == 4);
+        (string Link, bool IsPlain)[] links =
+        [
+            ("requests between nodes (tls.enable)", !tls.IsSpoken),
+            ("replication to slaves", brokers.Any(static broker => !broker.IsMaster && !broker.IsDLedger)),
+            ("replication in DLedger groups", brokers.Any(static broker => broker.IsDLedger) && (isV4 || !tls.IsSpoken)),
+            ("metrics", !isV4),
+            ("the dashboard's pages", cluster.Request.HasDashboard),
+        ];
+        if (links.Any(static one => one.IsPlain))
+            yield return "TLS: these links stay plain: "
+                + string.Join(", ", links.Where(static one => one.IsPlain).Select(static one => one.Link));
     }
 
     private static bool HasAclFiles(ClusterTopology topology) =>

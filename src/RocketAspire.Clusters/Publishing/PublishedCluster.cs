@@ -1,6 +1,7 @@
 using RocketAspire.Hosting.Publishing.Compose;
 using RocketAspire.Hosting.Publishing.Hosts;
 using RocketAspire.Hosting.Publishing.Kubernetes;
+using RocketAspire.Hosting.Publishing.Records;
 using RocketAspire.Hosting.Topology;
 
 namespace RocketAspire.Hosting.Publishing;
@@ -26,13 +27,16 @@ internal sealed record PublishedCluster(IReadOnlyList<PublishedFile> Files, IRea
     /// <summary>Where they find its remoting port; null when they can't reach one.</summary>
     public string? ProxyRemoting { get; init; }
 
-    /// <exception cref="RocketMQSettingException">The plan could not work, or not there.</exception>
+    /// <exception cref="RocketMQSettingException">
+    /// The plan could not work, not there, or not on the data of the folder's cluster.
+    /// </exception>
     public static PublishedCluster Make(PublishRequest request, ClusterPlan plan)
     {
-        plan = ProductionSettings.AddTo(plan, Place(plan, request), request);
-        var topology = Place(plan, request);
-        if (PublishReview.Problem(topology, request.Release) is { } problem) throw new RocketMQSettingException(problem);
-        var cluster = new Publication(plan, topology, request, broker =>
+        var tls = PublishedTls.Of(plan, request);
+        var (finished, topology) = Arrange(tls?.AddTo(plan) ?? plan, request);
+        if (tls is not null) topology = topology with { NameServers = [.. topology.NameServers.Select(tls.AddTo)] };
+        if (PublishReview.Problem(topology, request) is { } problem) throw new RocketMQSettingException(problem);
+        var cluster = new Publication(finished, topology, request, tls, broker =>
             (request.Target == PublishTarget.Kubernetes ? KubernetesPublisher.PodOf(broker.Host) : broker.Name) + ".properties");
         var made = request.Target switch
         {
@@ -40,23 +44,53 @@ internal sealed record PublishedCluster(IReadOnlyList<PublishedFile> Files, IRea
             PublishTarget.Compose => ComposePublisher.Make(cluster),
             _ => KubernetesPublisher.Make(cluster),
         };
-        List<string> notes = [.. PublishReview.Notes(cluster)];
-        return made with { Files = [.. made.Files, .. cluster.CommonFiles()], Summary = [.. made.Summary, .. notes], Notes = notes };
+        List<PublishedFile> files = [.. made.Files, .. cluster.CommonFiles()];
+        List<string> notes = [.. PublishReview.Notes(cluster), .. SettingsReview.Notes(cluster, plan), .. RenewalNotes.Of(cluster, files)];
+        return made with
+        {
+            Files = files,
+            Summary = [.. made.Summary, .. notes],
+            Notes = notes,
+            NextStep = request.Former.Record is null ? made.NextStep : RenewalNotes.NextStep(cluster),
+        };
+    }
+
+    /// <summary>Places the nodes, and gives them the settings of production and those that bind them to their data.</summary>
+    /// <exception cref="RocketMQSettingException">
+    /// The plan could not work, not there, or not on the data of the folder's cluster.
+    /// </exception>
+    public static (ClusterPlan Plan, ClusterTopology Topology) Arrange(ClusterPlan plan, PublishRequest request)
+    {
+        if (request is { Target: PublishTarget.Hosts, Hosts.IsEmpty: true })
+            throw new RocketMQSettingException("--publish hosts: --hosts is missing; allowed: IPv4 addresses parted by commas");
+        plan = plan with { ClusterName = request.Former.Record?.Name ?? plan.ClusterName };
+        var placed = Place(plan, request);
+        var produced = Place(ProductionSettings.AddTo(plan, placed, request), request);
+        plan = ProductionSettings.AddTo(BoundSettings.Keep(plan, produced, request), placed, request);
+        var topology = Place(plan, request);
+        return (plan, topology with { NameServers = [.. topology.NameServers.Select(node => BoundSettings.Keep(node, request))] });
     }
 
     private static ClusterTopology Place(ClusterPlan plan, PublishRequest request)
     {
-        var release = request.Release;
+        var (release, isFirst) = (request.Release, request.Former.Record is null);
+        var isUsual = isFirst && (request.Target != PublishTarget.Hosts || request.NodeHosts.Count == 0);
         var (placement, problem) = request.Target switch
         {
             PublishTarget.Hosts => (
                 (Placement)new HostsPlacement(request.Hosts, plan.Groups, request.PortOffset) { ImageRelease = release },
-                HostsPlacement.Problem(request.Hosts, plan)),
+                isUsual ? HostsPlacement.Problem(request.Hosts, plan) : HostsPlacement.WhyTooFew(request.Hosts, plan)),
             PublishTarget.Compose => (new ComposePlacement(request.PortOffset) { ImageRelease = release }, null),
             _ => (new KubernetesPlacement { ImageRelease = release }, KubernetesPlacement.Problem(plan)),
         };
         // Problems of the plan are reported before problems of its placement.
-        if (problem is not null && !plan.Problems().Any()) throw new RocketMQSettingException(problem);
+        if (!plan.Problems().Any())
+        {
+            if ((RenewalRules.Problem(plan, request) ?? problem) is { } first) throw new RocketMQSettingException(first);
+            // A pod's name and claim follow from its group alone.
+            if (!isUsual && request.Target != PublishTarget.Kubernetes) placement = new KeptPlacement(placement, plan, request);
+        }
+
         return TopologyPlanner.Place(plan, placement, out var problems)
             ?? throw new RocketMQSettingException(problems[0] + (problems.Count > 1 ? $" (and {problems.Count - 1} more)" : ""));
     }

@@ -15,6 +15,8 @@ internal sealed class PublishedSecrets
 {
     public const string KeyVariable = "ROCKETMQ_NODES_KEY";
     public const string SecretVariable = "ROCKETMQ_NODES_SECRET";
+    public const string FormerKeyVariable = "ROCKETMQ_FORMER_NODES_KEY";
+    public const string FormerSecretVariable = "ROCKETMQ_FORMER_NODES_SECRET";
 
     /// <summary>Lines of the form <c>file:key=value</c>, in Base64.</summary>
     private const string SettingsVariable = "ROCKETMQ_SECRET_SETTINGS";
@@ -50,7 +52,7 @@ internal sealed class PublishedSecrets
     /// <summary>The account of proxy, dashboard and <c>mqadmin</c>; null when there is none.</summary>
     public AclCredentials? Nodes { get; }
 
-    public IReadOnlyList<(string Name, string Value)> All { get; }
+    public IReadOnlyList<(string Name, string Value)> All { get; private set; }
 
     /// <summary>The variables that a node with ACL 2.0 needs.</summary>
     public IReadOnlyList<string> OfNodes { get; }
@@ -81,10 +83,23 @@ internal sealed class PublishedSecrets
         var own = string.Concat(
             from line in File.ReadAllLines(Path.Combine(folder, name))
             let variable = line.Split('=')[0]
-            where variable is not (KeyVariable or SecretVariable or SettingsVariable)
+            where variable is not (KeyVariable or SecretVariable or SettingsVariable or FormerKeyVariable or FormerSecretVariable)
                 && !("\n" + generated?.Text).Contains($"\n{variable}=", StringComparison.Ordinal)
             select line + "\n");
         return own.Length == 0 ? files : [.. files.Where(file => file.Path != name), new(name, written?.Text + own) { IsPrivate = true }];
+    }
+
+    /// <summary>
+    /// Keeps the nodes' account from before its last change. The set-up signs with it until the brokers know the new one.
+    /// </summary>
+    /// <param name="former">The secrets of the earlier publish.</param>
+    public void AddFormerAccount(IReadOnlyDictionary<string, string> former)
+    {
+        var (key, secret) = former.GetValueOrDefault(KeyVariable) == Nodes?.AccessKey
+            ? (FormerKeyVariable, FormerSecretVariable)
+            : (KeyVariable, SecretVariable);
+        if (Nodes is not null && former.TryGetValue(key, out var name) && former.TryGetValue(secret, out var value))
+            All = [.. All, (FormerKeyVariable, name), (FormerSecretVariable, value)];
     }
 
     public PropertiesFile Strip(PropertiesFile conf) =>

@@ -53,11 +53,36 @@ internal static class ClusterOptions
         "Writes the cluster for production instead of running it");
 
     public static readonly ClusterOption<string?> OutputPath = Add("output-path", Folder,
-        "The folder to publish to; it must be missing or empty", InPublish);
+        "The folder to publish to: a new one, or that of an earlier publish", InPublish);
 
     public static readonly ClusterOption<ImmutableArray<string>?> Hosts = Add("hosts",
         new OptionType<ImmutableArray<string>?>("A,B[,C]", static given => HostAddresses.Parse(given)),
         "The addresses of the machines, to publish for hosts", InPublish);
+
+    public static readonly ClusterOption<ImmutableDictionary<string, string>?> NodeHosts = Add("node-hosts",
+        new OptionType<ImmutableDictionary<string, string>?>("NODE=ADDRESS[,…]", static given => HostAddresses.ParseAssignments(given)),
+        "The machines of new nodes, to publish for hosts (default: those with the fewest nodes)", InPublish);
+
+    public static readonly ClusterOption<string[]?> Drained = Add("drained",
+        Text("GROUP[,…]", "names of broker groups parted by commas", static text => text.Split(',').All(static one => one.Trim() != ""))
+            .As(static text => (string[]?)text!.Split(',', StringSplitOptions.TrimEntries)),
+        "Published broker groups that rocketmq broker drain has released; publishing removes no others", InPublish);
+
+    public static readonly ClusterOption<string?> ComposeProject = Add("compose-project",
+        Text("NAME", "lower-case letters, digits, - and _", static text => text is [not ('-' or '_'), ..]
+            && text.All(static c => char.IsAsciiLetterLower(c) || char.IsAsciiDigit(c) || c is '-' or '_')),
+        "The project of a published Compose file, which names its volumes (default: the name of its folder)", InPublish);
+
+    public static readonly ClusterOption<string?> ClaimSize = Add("claim-size",
+        Text("SIZE", "a size such as 100Gi or 2Ti", static text => text is [>= '1' and <= '9', .., 'G' or 'T', 'i']
+            && text[..^2].All(char.IsAsciiDigit)),
+        "The volume of each new broker on Kubernetes (default: 20Gi)", InPublish);
+
+    public static readonly ClusterOption<string?> ClaimClass = Add("claim-class", Word("NAME", "the name of a storage class"),
+        "The storage class of new volumes on Kubernetes (default: that of the cluster)", InPublish);
+
+    public static readonly ClusterOption<int?> BrokerCpus = Add("broker-cpus", Number(1, 1024),
+        "The processors of each published broker (default: 2 in a container, all on a host)", InPublish);
 
     public static readonly ClusterOption<bool?> Doctor = Add("doctor", Flag,
         "Starts the cluster, reports what works and what fails, and stops; exit code 1 when something fails");
@@ -72,7 +97,7 @@ internal static class ClusterOptions
         "The web console, at http://127.0.0.1:8082 plus the port offset", InUp, byDefault: "true");
 
     public static readonly ClusterOption<bool?> Dashboard = Add("dashboard", TrueOrFalse,
-        "Aspire's dashboard, at http://127.0.0.1:18888 plus the port offset; in containers also Apache's");
+        "Aspire's dashboard, at http://127.0.0.1:18888 plus the port offset; in containers and when published, Apache's", InPublish);
 
     public static readonly ClusterOption<bool?> AspireDashboard = Add("aspire-dashboard", Flag,
         "Has no effect any more: the dashboard is Aspire's own");

@@ -18,7 +18,15 @@ internal static class HostAddresses
         return hosts.All(IsAddress) ? [.. hosts] : throw OptionTypes.Refusal(given, "IPv4 addresses parted by commas");
     }
 
-    private static bool IsAddress(string host) =>
+    /// <summary>Reads pairs of the form <c>broker-a=10.0.0.1</c>. The last one for a node wins.</summary>
+    /// <exception cref="RocketMQSettingException">It is no such list.</exception>
+    public static ImmutableDictionary<string, string> ParseAssignments(GivenSetting given) =>
+        given.Value.Split(',').Aggregate(ImmutableDictionary<string, string>.Empty, (all, pair) =>
+            pair.Split('=', StringSplitOptions.TrimEntries) is [{ Length: > 0 } node, var host] && IsAddress(host)
+                ? all.SetItem(node, host)
+                : throw OptionTypes.Refusal(given, "pairs such as broker-a=10.0.0.1, parted by commas"));
+
+    public static bool IsAddress(string host) =>
         IPAddress.TryParse(host, out var ip)
         && ip.AddressFamily == AddressFamily.InterNetwork
         && ip.ToString() == host

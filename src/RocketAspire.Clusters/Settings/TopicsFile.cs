@@ -127,7 +127,9 @@ internal static class TopicsFile
         ("groups", Group.Write(set.Groups)),
         ("accounts", Account.Write(set.Accounts))));
 
-    private static YamlNode Parse(string text, string shown)
+    /// <summary>Reads the one document of a YAML file.</summary>
+    /// <param name="whenEmpty">The advice for a file without a document.</param>
+    public static YamlNode Parse(string text, string shown, string whenEmpty = "rocketmq export writes one")
     {
         var (stream, line) = (new YamlStream(), 1L);
         try
@@ -151,7 +153,7 @@ internal static class TopicsFile
         return stream.Documents.Where(static one => one.RootNode is not YamlScalarNode { Value: "" }).ToList() switch
         {
             [var only] => only.RootNode,
-            [] => throw new RocketMQSettingException($"{shown}:1: the file is empty; rocketmq export writes one"),
+            [] => throw new RocketMQSettingException($"{shown}:1: the file is empty; {whenEmpty}"),
             var several => throw new RocketMQSettingException($"{shown}:{several[1].RootNode.Start.Line}: the file has a second document"),
         };
     }

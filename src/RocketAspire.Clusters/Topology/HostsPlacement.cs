@@ -56,6 +56,17 @@ public sealed class HostsPlacement(IReadOnlyList<string> hosts, IReadOnlyList<Br
     /// <param name="plan">What is to be placed on them.</param>
     public static string? Problem(IReadOnlyList<string> hosts, ClusterPlan plan)
     {
+        var brokers = plan.Groups.Sum(static g => g.Size);
+        var used = Math.Max(brokers, plan.NameServers);
+        return WhyTooFew(hosts, plan) ?? (hosts.Count > used
+            ? $"--hosts: {hosts.Count} given for {brokers} brokers and {plan.NameServers} name servers: {hosts[used]} "
+                + $"would get nothing; leave it out"
+            : null);
+    }
+
+    /// <summary>Null when each group can be spread so that it survives the loss of a host.</summary>
+    internal static string? WhyTooFew(IReadOnlyList<string> hosts, ClusterPlan plan)
+    {
         foreach (var group in plan.Groups)
         {
             var least = group switch
@@ -71,12 +82,8 @@ public sealed class HostsPlacement(IReadOnlyList<string> hosts, IReadOnlyList<Br
                     + $"that it outlives the loss of one";
             }
         }
-        var brokers = plan.Groups.Sum(static g => g.Size);
-        var used = Math.Max(brokers, plan.NameServers);
-        return hosts.Count > used
-            ? $"--hosts: {hosts.Count} given for {brokers} brokers and {plan.NameServers} name servers: {hosts[used]} "
-                + $"would get nothing; leave it out"
-            : null;
+
+        return null;
     }
 
     /// <summary>Masters are as far from each other as the groups' sizes ask for, so that no host is left out.</summary>

@@ -32,12 +32,12 @@ public sealed class TopologyPlanner
         _placement = placement;
         _nameServerList = string.Join(
             ';',
-            Enumerable.Range(0, plan.NameServers).Select(i => Address(placement.NameServer(i, NameServerName(i))))
+            Enumerable.Range(0, plan.NameServers).Select(i => Address(placement.NameServer(i, NodeNames.OfNameServer(i))))
         );
         _controllers =
         [
             .. Enumerable.Range(0, ControllersOf(plan))
-                .Select(i => placement.NameServer(i, NameServerName(i)))
+                .Select(i => placement.NameServer(i, NodeNames.OfNameServer(i)))
                 .Select(static place => Address(place with { Port = place.PeerPort })),
         ];
     }
@@ -64,8 +64,6 @@ public sealed class TopologyPlanner
         return problems.Count > 0 ? null : topology;
     }
 
-    private static string NameServerName(int index) => string.Create(CultureInfo.InvariantCulture, $"namesrv-{index + 1}");
-
     private static IEnumerable<string> WithoutControllers(ClusterPlan plan, Placement placement) =>
         placement.Reads(BrokerConf.EnableControllerMode) && placement.Release?.HasPop != false
             ? []
@@ -83,7 +81,7 @@ public sealed class TopologyPlanner
         var nodes = ImmutableArray.CreateBuilder<NameServerNode>();
         for (var i = 0; i < _plan.NameServers; i++)
         {
-            var name = NameServerName(i);
+            var name = NodeNames.OfNameServer(i);
             var place = _placement.NameServer(i, name);
             var pairs = new List<KeyValuePair<string, string>> { NameServerConf.ListenPort.With(place.Port) };
             if (_placement.BindAddress is { } bind) pairs.Add(NameServerConf.BindAddress.With(bind));
@@ -129,13 +127,7 @@ public sealed class TopologyPlanner
         var nodes = new List<BrokerNode>();
         for (var member = 0; member <= group.Slaves; member++)
         {
-            // The first slave is called as hand-written deployments call it: broker-a-s.
-            var name = member switch
-            {
-                0 => group.Name,
-                1 => group.Name + "-s",
-                _ => string.Create(CultureInfo.InvariantCulture, $"{group.Name}-s{member}"),
-            };
+            var name = NodeNames.OfBroker(group.Name, member, elects: false);
             var place = _placement.Broker(index, member, ordinal++, name, group.Name);
             var pairs = Identity(group.Name);
             pairs.Add(BrokerConf.BrokerId.With(member));
@@ -174,7 +166,7 @@ public sealed class TopologyPlanner
         var places = new List<(string Name, NodePlace Place)>();
         for (var member = 0; member < group.Size; member++)
         {
-            var name = $"{group.Name}-{PeerId(member)}";
+            var name = NodeNames.OfBroker(group.Name, member, elects: true);
             places.Add((name, _placement.Broker(index, member, ordinal++, name, group.Name)));
         }
         var peers = Peers(places.Select(static p => Address(p.Place with { Port = p.Place.PeerPort })));

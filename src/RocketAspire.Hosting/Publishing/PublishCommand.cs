@@ -1,5 +1,6 @@
 using Aspire.Hosting;
 using Aspire.Hosting.ApplicationModel;
+using RocketAspire.Hosting.Publishing.Records;
 using RocketAspire.Hosting.Settings;
 using RocketAspire.Hosting.Standalone;
 
@@ -37,12 +38,13 @@ internal static class PublishCommand
     /// <exception cref="RocketMQSettingException">It can't be done; nothing was written.</exception>
     public static bool Run(IDistributedApplicationBuilder builder, Func<string, string> resolve, TextWriter output)
     {
-        var wishes = builder.Resources.OfType<RocketMQClusterResource>().ToList()
-            .Select(c => (Cluster: c.Name, Wish: c.Annotations.OfType<ClusterBuilder>().Single().ToPublish()))
-            .Where(w => w.Wish is not null).Select(w => (w.Cluster, w.Wish!.Value.Request, w.Wish.Value.Content)).ToList();
-        if (wishes.Count == 0) return false;
-        var path = wishes[0].Request.OutputPath;
-        PublishedOutput.Write(path, resolve(path), [.. wishes.Select(static w => (w.Cluster, w.Content))], output);
+        var clusters = builder.Resources.OfType<RocketMQClusterResource>().Select(ClusterBuilder.Of).ToList()
+            .FindAll(static cluster => cluster.OutputPath() is not null);
+        if (clusters.Count == 0) return false;
+        var path = clusters[0].OutputPath()!;
+        PublishedOutput.Write(
+            path, resolve(path), [.. clusters.Select(static one => (one.Name, (Func<FormerFolder, PublishedCluster>)one.ToPublish))],
+                output);
         return true;
     }
 }

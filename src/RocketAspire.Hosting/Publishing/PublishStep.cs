@@ -4,6 +4,7 @@ using Aspire.Hosting.Pipelines;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
+using RocketAspire.Hosting.Publishing.Records;
 
 // Aspire marks its pipeline API as experimental, so a later version may change it.
 #pragma warning disable ASPIREPIPELINES001, ASPIREPIPELINES004
@@ -29,6 +30,10 @@ internal static class PublishStep
     }
 
     public static bool Publishes(RocketMQClusterResource cluster) => cluster.Existing is null && !cluster.IsExcludedFromPublish();
+
+    /// <exception cref="RocketMQSettingException">The folder has a cluster that can't be read.</exception>
+    public static FormerFolder FolderOf(IResource cluster, IServiceProvider services) =>
+        FormerFolder.Open(services.GetRequiredService<IPipelineOutputService>().GetOutputDirectory(cluster));
 
     private static async Task RunAsync(
         PipelineStepContext context,
@@ -63,13 +68,13 @@ internal static class PublishStep
 
     private static async Task WriteAsync(PipelineStepContext context, IResource cluster, ClusterBuilder plan)
     {
-        var content = plan.BesideApplication(ApplicationEnvironment.Of(context.Model));
-        var folder = context.Services.GetRequiredService<IPipelineOutputService>().GetOutputDirectory(cluster);
+        var former = FolderOf(cluster, context.Services);
+        var (folder, content) = (former.Path, plan.BesideApplication(ApplicationEnvironment.Of(context.Model), former));
         var task = await context.ReportingStep.CreateTaskAsync($"Writing {cluster.Name} to {folder}", context.CancellationToken)
             .ConfigureAwait(false);
         await using (task.ConfigureAwait(false))
         {
-            OutputFolder.Renew(folder, content.Files);
+            new OutputFolder(folder, former, content.Files).Write();
             foreach (var line in content.Summary) Log.NodeLine(context.Logger, LogLevel.Information, line);
             await task.SucceedAsync(
                 string.Create(CultureInfo.InvariantCulture, $"{cluster.Name}: {content.Files.Count} files in {folder}"),

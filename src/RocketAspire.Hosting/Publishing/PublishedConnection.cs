@@ -24,8 +24,7 @@ internal static class PublishedConnection
         app.Eventing.Subscribe<BeforeStartEvent>((e, _) =>
         {
             if (cluster.Resource.Existing is not null) return Task.CompletedTask;
-            KeptSecrets.Apply(cluster.Resource, e.Services);
-            AddProperties(cluster, nameServers, PublishStep.Publishes(cluster.Resource) ? Suggest(nameServers, plan, e.Model) : null);
+            AddProperties(cluster, nameServers, Suggest(cluster.Resource, nameServers, plan, e));
             return Task.CompletedTask;
         });
         return nameServers;
@@ -67,13 +66,17 @@ internal static class PublishedConnection
     }
 
     /// <returns>The published cluster, if it has become the default.</returns>
-    private static PublishedCluster? Suggest(ParameterResource nameServers, ClusterBuilder plan, DistributedApplicationModel model)
+    private static PublishedCluster? Suggest(
+        RocketMQClusterResource cluster, ParameterResource nameServers, ClusterBuilder plan, BeforeStartEvent start)
     {
-        var environment = ApplicationEnvironment.Of(model);
+        var (model, environment) = (start.Model, ApplicationEnvironment.Of(start.Model));
         PublishedCluster content;
         try
         {
-            content = plan.BesideApplication(environment);
+            var folder = PublishStep.FolderOf(cluster, start.Services);
+            plan.KeepSecrets(folder);
+            if (!PublishStep.Publishes(cluster)) return null;
+            content = plan.BesideApplication(environment, folder);
         }
         catch (RocketMQSettingException)
         {

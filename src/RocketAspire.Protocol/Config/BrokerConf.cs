@@ -77,6 +77,7 @@ public static class BrokerConf
             + "takes namesrvAddr only");
 
     public static readonly BrokerConfKey<ImitatedRelease?> BehaveLike = Table.BehaveLike();
+    internal static readonly BrokerConfKey<string> PublishedRevision = Table.PublishedRevision();
 
     // Topics, groups and clients
     public static readonly BrokerConfKey<int> DefaultTopicQueueNums =

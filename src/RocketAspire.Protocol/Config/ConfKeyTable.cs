@@ -147,6 +147,10 @@ internal sealed class ConfKeyTable
             }
         );
 
+    /// <summary>Apache's nodes don't know this key either, but report it like each other line of their file.</summary>
+    public BrokerConfKey<string> PublishedRevision() =>
+        Text("publishedRevision", null, "the publish with whose files the node has started; its start script sets it", ConfVersions.Ours);
+
     private BrokerConfKey<T> Add<T>(BrokerConfKey<T> key)
     {
         _keys.Add(key);

@@ -122,6 +122,7 @@ public static class NameServerConf
         notHonoured: "the embedded node serves its own cluster only"
     );
     public static readonly BrokerConfKey<ImitatedRelease?> BehaveLike = Table.BehaveLike();
+    internal static readonly BrokerConfKey<string> PublishedRevision = Table.PublishedRevision();
 
     private static readonly Dictionary<string, BrokerConfKey> ByName = BrokerConf.Index(Table.Keys);
 

@@ -2,6 +2,7 @@ using System.CommandLine;
 using RocketAspire.Hosting.Doctor;
 using RocketAspire.Hosting.Lint;
 using RocketAspire.Hosting.Publishing;
+using RocketAspire.Hosting.Publishing.Records;
 using RocketAspire.Hosting.Settings;
 using RocketAspire.Hosting.Topology;
 using RocketAspire.Tool.Local;
@@ -58,15 +59,18 @@ internal static class CheckCommands
             var request = PublishRequest.From(given)!;
             var file = LocalPlan.TopicsOf(given);
             if (file?.Accounts is [_, ..]) host.Errors.WriteLine("--topics: the published cluster lacks the accounts of the file");
-            var content = PublishedCluster.Make(request,
-                LocalPlan.Of(given, ClusterPlan.DefaultTopology) with
-                {
-                    Topics = [.. file?.Topics ?? []],
-                    ConsumerGroups = [.. file?.Groups ?? []]
-                });
-            PublishedOutput.Write(request.OutputPath, Path.GetFullPath(request.OutputPath), [(LocalPlan.ClusterName, content)],
-                host.Output);
+            var plan = LocalPlan.Of(given, ClusterPlan.DefaultTopology) with
+            {
+                Topics = [.. file?.Topics ?? []],
+                ConsumerGroups = [.. file?.Groups ?? []],
+            };
+            PublishedOutput.Write(request.OutputPath, Path.GetFullPath(request.OutputPath), [(LocalPlan.ClusterName, Make)], host.Output);
             return ToolExit.Success;
+
+            PublishedCluster Make(FormerFolder folder) => folder.Record?.Secrets is [_, ..]
+                ? throw ToolException.WrongArgument(
+                    "the folder's cluster has secrets, which this command would remove; publish it from its AppHost")
+                : PublishedCluster.Make(request.Into(folder), plan);
         });
         return command;
     }

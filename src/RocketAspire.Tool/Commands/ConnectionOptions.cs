@@ -68,6 +68,13 @@ internal sealed class ConnectionOptions
         foreach (var option in all) command.Options.Add(option);
     }
 
+    /// <summary>For a command whose folder names the cluster.</summary>
+    public void AddWithoutClusterTo(Command command)
+    {
+        Option[] all = [_accessKey, _secretKey, _tls, _trust, _timeout];
+        foreach (var option in all) command.Options.Add(option);
+    }
+
     /// <exception cref="ToolException">The timeout is no time.</exception>
     public ConnectionChoice Read(ParseResult line) => new()
     {

@@ -100,7 +100,7 @@ internal static class DeclarationOperations
         return call.Get(WithoutAccounts) ? file with { Accounts = null } : file;
     }
 
-    private static async Task<Drift> CompareAsync(OperationCall call, DeclarationSet file)
+    public static async Task<Drift> CompareAsync(OperationCall call, DeclarationSet file)
     {
         var tables = await LiveTables.ReadAsync(call, file.Topics ?? []).ConfigureAwait(false);
         var drift = new Drift { Brokers = [.. tables.Masters.Select(static one => one.Broker.BrokerName)] };

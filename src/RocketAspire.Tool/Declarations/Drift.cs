@@ -33,8 +33,11 @@ internal sealed class Drift
     public List<Exception> Obstacles { get; } = [];
 
     /// <summary>The number of topics, groups and accounts that would change.</summary>
-    public int Count => _differences.Where(static one => one.Action != DriftAction.Keep).DistinctBy(static one => (one.Subject, one.Name))
-        .Count();
+    public int Count => Names.Count();
+
+    /// <summary>Each of them, such as <c>topic Orders</c>.</summary>
+    public IEnumerable<string> Names =>
+        _differences.Where(static one => one.Action != DriftAction.Keep).Select(static one => $"{one.Subject} {one.Name}").Distinct();
 
     /// <param name="subject">topic, group or account.</param>
     /// <param name="broker">Null: all.</param>

@@ -202,7 +202,8 @@ public sealed class TransactionCheckTests
         }
 
         if (!keepOffsets) File.Delete(folder["store/config/consumerOffset.json"]);
-        await using var again = await TestBroker.StartAsync(Quick, folder);
+        // Checks without a producer count too, and the usual fifteen may be over before this one has connected.
+        await using var again = await TestBroker.StartAsync(static o => Quick(o) with { TransactionCheckMax = 10_000 }, folder);
         var producer = await TestProducer.ConnectAsync(again);
         producer.Answer = Commit;
         await again.ArrivedAsync("orders", 2);

@@ -28,8 +28,12 @@ public sealed class ComposeRunTests : IAsyncDisposable
             topology == "controller" && ApacheImage is null, "the published controller is Apache's: set ROCKETASPIRE_TEST_IMAGE");
         OurImage.Need();
         Programs.Need("docker-compose", "the Compose files aren't started");
-        Publish(_folder["out"], "--publish", "compose", "--topology", topology, "--port-offset", $"{_ports.Offset}",
-            "--image", ApacheImage ?? OurImage.Name);
+        string[] switches =
+        [
+            "--publish", "compose", "--topology", topology, "--port-offset", $"{_ports.Offset}", "--image", ApacheImage ?? OurImage.Name,
+            "--compose-project", _project,
+        ];
+        Publish(_folder["out"], switches);
         await ConnectAsync();
         var services = (await ComposeAsync("config", "--services")).Split('\n', StringSplitOptions.RemoveEmptyEntries).ToList();
         var brokers = services.FindAll(static name => name.StartsWith("broker-", StringComparison.Ordinal));
@@ -55,6 +59,14 @@ public sealed class ComposeRunTests : IAsyncDisposable
 
             throw new InvalidOperationException($"no container has the address {host}");
         });
+
+        // Only the brokers have other files now.
+        Publish(_folder["out"], [.. switches, "--broker-cpus", "1"]);
+        var with = string.Join(' ', ["env", .. _environment.Select(static pair => $"{pair.Key}={pair.Value}"), "docker-compose"]);
+        Assert.Equal(1, (await ToolAsync("verify", _folder["out"], "--with", with)).Code);
+        var restart = await ToolAsync("restart", _folder["out"], "--with", with);
+        Assert.Contains($"{brokers.Count} restarted", restart.Output, StringComparison.Ordinal);
+        Assert.Equal(0, (await ToolAsync("verify", _folder["out"], "--with", with)).Code);
     }
 
     public async ValueTask DisposeAsync()
@@ -93,5 +105,5 @@ public sealed class ComposeRunTests : IAsyncDisposable
     }
 
     private Task<string> ComposeAsync(params string[] args) =>
-        RunAsync(_folder["out"], _environment, "docker-compose", ["--project-name", _project, "--progress", "quiet", .. args]);
+        RunAsync(_folder["out"], _environment, "docker-compose", ["--progress", "quiet", .. args]);
 }

@@ -44,6 +44,15 @@ internal static class PublishedShop
         return output;
     }
 
+    /// <summary>Runs <c>rocketmq</c>, and shows what it said in the test's output.</summary>
+    public static async Task<(int Code, string Output)> ToolAsync(string command, string subject, params string[] args)
+    {
+        var run = await Programs.RunAsync(
+            2 * SetupTime, "/", null, Checkout.Program("src/RocketAspire.Tool"), [.. command.Split(' '), subject, .. args]);
+        TestContext.Current.TestOutputHelper!.WriteLine($"$ rocketmq {command} {subject} → {run.Code}\n{run.Output}");
+        return run;
+    }
+
     /// <param name="harm">Gets the host of the master of <c>broker-a</c>, and returns the step that brings it back.</param>
     public static async Task AssertSurvivesAsync(string nameServers, Func<string, Task<Func<Task>>> harm)
     {

@@ -134,9 +134,9 @@ public sealed partial class ComposeTests : IDisposable
     [Fact]
     public void Publishing_twice_gives_the_same_bytes()
     {
-        Published.To(_folder["one"], ["--publish", "compose"]);
-        Published.To(_folder["two"], ["--publish", "compose"]);
-        Assert.Equal(Published.Files(_folder["one"]), Published.Files(_folder["two"]));
+        Published.To(_folder["one/out"], ["--publish", "compose"]);
+        Published.To(_folder["two/out"], ["--publish", "compose"]);
+        Assert.Equal(Published.Files(_folder["one/out"]), Published.Files(_folder["two/out"]));
     }
 
     [Fact]

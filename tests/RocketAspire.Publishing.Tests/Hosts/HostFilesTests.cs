@@ -105,7 +105,7 @@ public sealed class HostFilesTests : IDisposable
             );
         }
 
-        Assert.Contains("mqadmin getSyncStateSet -a 172.17.160.28:9886 -b broker-a", File.ReadAllText(_folder["out/README.md"]), StringComparison.Ordinal);
+        Assert.Contains("rocketmq restart .", File.ReadAllText(_folder["out/README.md"]), StringComparison.Ordinal);
     }
 
     [Fact]
@@ -136,7 +136,7 @@ public sealed class HostFilesTests : IDisposable
                 : Array.Empty<string>()
         );
         Assert.Equal(
-            [".gitattributes", "10.0.0.1", "10.0.0.2", "README.md", "alerts.yml"],
+            [".gitattributes", ".rocketaspire-files", "10.0.0.1", "10.0.0.2", "README.md", "alerts.yml", "rocketmq-record.yml"],
             Directory.EnumerateFileSystemEntries(_folder["out"]).Select(Path.GetFileName).Order(StringComparer.Ordinal)
         );
     }
@@ -238,7 +238,7 @@ public sealed class HostFilesTests : IDisposable
             .Select(f => Path.GetFileName(f)!)
             .Order(StringComparer.Ordinal)
             .ToArray();
-        Assert.Equal(["access.sh", "install.sh", "lib.sh", "run-node.sh", "setup.sh", "start.sh", "stop.sh"], scripts);
+        Assert.Equal(["access.sh", "install.sh", "lib.sh", "restart.sh", "run-node.sh", "setup.sh", "start.sh", "stop.sh"], scripts);
         Assert.Equal((0, ""), await Programs.RunAsync(_folder["out/10.0.0.1"], null, "shellcheck", ["-x", .. scripts]));
     }
 

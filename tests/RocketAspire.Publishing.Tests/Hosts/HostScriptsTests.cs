@@ -110,7 +110,9 @@ public sealed class HostScriptsTests : IDisposable
         using (var held = new TcpListener(IPAddress.Loopback, Port(9876)))
         {
             held.Start();
-            Assert.Equal((2, $"start.sh: port {Port(9876)} of namesrv-1 is taken by another process\n"), await RunAsync("start.sh"));
+            const string Advice = "if that is this node, stop it the way it was started";
+            Assert.Equal((2, $"start.sh: port {Port(9876)} of namesrv-1 is taken by another process; {Advice}\n"),
+                await RunAsync("start.sh"));
         }
         var (code, output) = await RunAsync("start.sh", "broker-a");
         Assert.Equal((1, $"start.sh: broker-a ended at once; see {_folder["root"]}/var/lib/rocketmq/run/broker-a.out\n"), (code, output));
@@ -159,7 +161,7 @@ public sealed class HostScriptsTests : IDisposable
         File.AppendAllText(_folder["root/etc/rocketmq/rocketmq.env"], "BROKER_JAVA_OPTS=-Xmx1g\n");
         File.AppendAllText(_folder["root/etc/rocketmq/broker-a.properties"], "brokerPermission=4\n");
         var mended = await InstallAsync();
-        Assert.Contains($"kept      {_folder["root/etc/rocketmq/rocketmq.env"]}", mended, StringComparison.Ordinal);
+        Assert.Contains("BROKER_JAVA_OPTS=-Xmx1g", File.ReadAllLines(_folder["root/etc/rocketmq/rocketmq.env"]));
         Assert.Contains($"written   {_folder["root/etc/rocketmq/broker-a.properties"]}", mended, StringComparison.Ordinal);
         Assert.Null(Published.Conf(_folder["root/etc/rocketmq/broker-a.properties"]).Get("brokerPermission"));
         Assert.Equal("4", Published.Conf(_folder["root/etc/rocketmq/broker-a.properties.previous"]).Get("brokerPermission"));

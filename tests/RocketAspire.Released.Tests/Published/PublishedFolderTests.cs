@@ -20,13 +20,26 @@ public sealed class PublishedFolderTests : IDisposable
     public async Task Publishing_over_the_released_folder_keeps_nodes_and_secrets(string release, string kind)
     {
         var released = await ExtractAsync(release, kind);
-        var topics = Path.Combine(Folder, "topics.yml");
-        File.SetLastWriteTimeUtc(topics, DateTime.UnixEpoch);
 
         await PublishedShop.PublishAsync(kind, _output.Path);
 
         // An untouched folder would keep everything too.
-        Assert.True(File.GetLastWriteTimeUtc(topics) > DateTime.UnixEpoch, "the publish wrote nothing");
+        Assert.True(File.Exists(Path.Combine(Folder, "rocketmq-record.yml")), "the publish wrote nothing");
+        AssertKeeps(released);
+    }
+
+    /// <summary>A folder of <c>--publish</c> had no list of its files.</summary>
+    [Fact]
+    [Trait("Run", "Long")]
+    public async Task More_hosts_move_no_node_of_the_released_folder()
+    {
+        var released = await ExtractAsync(Releases.Third, "hosts");
+        File.Delete(Path.Combine(Folder, ".rocketaspire-files"));
+
+        await PublishedShop.PublishAsync("hosts", _output.Path, "--hosts", "10.0.0.4,10.0.0.3,10.0.0.2,10.0.0.1");
+
+        Assert.Contains("10.0.0.4",
+            await File.ReadAllTextAsync(Path.Combine(Folder, "rocketmq-record.yml"), TestContext.Current.CancellationToken));
         AssertKeeps(released);
     }
 

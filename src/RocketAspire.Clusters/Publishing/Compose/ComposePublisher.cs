@@ -9,17 +9,20 @@ namespace RocketAspire.Hosting.Publishing.Compose;
 /// <summary>Writes a cluster for one machine with Docker or Podman.</summary>
 internal sealed class ComposePublisher(Publication cluster)
 {
-    private const string Prepare = "prepare";
+    public const string FileName = "docker-compose.yml";
+    public const string Prepare = "prepare";
+
     private const string Setup = "setup";
+    private const string DashboardName = "dashboard";
     private const string Loopback = "127.0.0.1";
 
     private readonly ClusterTopology _topology = cluster.Topology;
     private readonly PublishRequest _request = cluster.Request;
     private readonly IReadOnlyList<NodeFile> _nodes = cluster.Nodes;
 
-    private int Proxy => ProxyFile.GrpcPort + _request.PortOffset;
+    private int Proxy => ProxyFile.GrpcPort + cluster.ProxyOffset;
 
-    private int Dashboard => ApacheDashboard.Port + _request.PortOffset;
+    private int Dashboard => ApacheDashboard.Port + cluster.ProxyOffset;
 
     private string Rocketmq => _request.Containers.FullImage;
 
@@ -30,7 +33,12 @@ internal sealed class ComposePublisher(Publication cluster)
             [.. publisher.Files()],
             [
                 .. cluster.Nodes.Select(n => $"{n.Name} ({n.Role}) on port {n.Port}"),
-                (cluster.HasProxy ? $"proxy for gRPC clients on {publisher.Proxy}, " : "") + $"Apache's dashboard on {publisher.Dashboard}",
+                .. ApacheDashboard.Summary(cluster, $"proxy for gRPC clients on {publisher.Proxy}",
+                    $"Apache's dashboard on {publisher.Dashboard}"),
+                cluster.Record.IsProjectPinned
+                    ? $"volumes: {cluster.Record.Project}_NODE"
+                    : $"volumes: {cluster.Record.Project}_NODE, after the folder; in a folder of another name, Compose starts an empty "
+                        + "cluster unless you publish with --compose-project",
                 host is null ? "ports are open only on 127.0.0.1" : "ports are open on all addresses, except the dashboard's",
             ],
             "docker compose -f {folder}/docker-compose.yml up -d --wait")
@@ -38,7 +46,7 @@ internal sealed class ComposePublisher(Publication cluster)
             NameServers = host is null ? cluster.Topology.NameServerList : publisher.Outside(host),
             KnownIn = host is null ? PublishTarget.Compose : null,
             Proxy = cluster.HasProxy ? $"{host ?? "proxy"}:{publisher.Proxy}" : null,
-            ProxyRemoting = cluster.HasProxy && host is null ? $"proxy:{ProxyFile.RemotingPort + cluster.Request.PortOffset}" : null,
+            ProxyRemoting = cluster.HasProxy && host is null ? $"proxy:{ProxyFile.RemotingPort + cluster.ProxyOffset}" : null,
         };
     }
 
@@ -47,33 +55,55 @@ internal sealed class ComposePublisher(Publication cluster)
 
     private IEnumerable<PublishedFile> Files()
     {
-        yield return new("docker-compose.yml", Header() + Write(Document()));
+        yield return new(FileName, Header() + Write(Document()));
         foreach (var node in _nodes) yield return new(ConfPath(node), node.Conf.Write());
         if (cluster.HasProxy)
-            yield return new("conf/" + ProxyFile.Name, cluster.ProxySettings(_request.PortOffset, ProductionSettings.MetricsPort));
+            yield return new("conf/" + ProxyFile.Name, cluster.ProxySettings(cluster.ProxyOffset, ProductionSettings.MetricsPort));
         foreach (var (name, text) in ContainerFiles.Of(cluster)) yield return new(name, text, IsExecutable: text[1] == '!');
         if (cluster.Setup is { } setup) yield return new(SetupScript.Name, setup, IsExecutable: true);
+        foreach (var file in cluster.TlsFiles()) yield return file;
     }
 
     private Dictionary<string, object> Document() => Map(
+        ("name", cluster.Record.IsProjectPinned ? cluster.Record.Project : null),
         ("services", Map(
         [
             (Prepare, PrepareService()),
             .. _nodes.Select(n => (n.Name, (object?)Node(n))),
             (Setup, cluster.Setup is null ? null : SetupService()),
             ("proxy", cluster.HasProxy ? ProxyService() : null),
-            ("dashboard", DashboardService()),
+            (DashboardName, _request.HasDashboard ? DashboardService() : null),
         ])),
-        ("volumes", _nodes.ToDictionary(n => n.Name, _ => (object)Map(), StringComparer.Ordinal)));
+        ("volumes", Volumes().ToDictionary(static name => name, static _ => (object)Map(), StringComparer.Ordinal)));
 
-    /// <summary>A new volume belongs to root, and the images' user could not write to it.</summary>
-    private Dictionary<string, object> PrepareService() => Map(
-        ("image", Rocketmq),
-        ("user", "0:0"),
-        ("entrypoint", new[] { "sh", "-c", $"chown {RocketMQImages.UserId}:{RocketMQImages.UserId} /volumes/*" }),
-        ("volumes", _nodes.Select(n => $"{n.Name}:/volumes/{n.Name}").ToArray()),
-        ("network_mode", "none"),
-        ("restart", "no"));
+    private IEnumerable<string> Volumes() => _nodes.Select(static node => node.Name)
+        .Concat(cluster.TlsFiles().Any() ? [PublishedTls.FolderName] : [])
+        .Concat(ApacheDashboard.LoginOf(cluster) is null ? [] : [DashboardName]);
+
+    /// <summary>A new volume and a private key belong to other users, so the images' user could not use them.</summary>
+    private Dictionary<string, object> PrepareService()
+    {
+        const string Tls = PublishedTls.FolderName;
+        var (chown, login) = ($"chown {RocketMQImages.UserId}:{RocketMQImages.UserId}", ApacheDashboard.LoginOf(cluster));
+        var hasFiles = cluster.TlsFiles().Any();
+        string[] steps =
+        [
+            $"{chown} /volumes/*",
+            .. hasFiles ? [$"cp /{Tls}/* /volumes/{Tls}", $"{chown} /volumes/{Tls}/*"] : Array.Empty<string>(),
+            // Compose would replace a variable behind a single dollar sign.
+            .. login is null ? Array.Empty<string>()
+                : [ApacheDashboard.WriteUsers(cluster, "/volumes/" + DashboardName).Replace("$", "$$")],
+        ];
+        return Map(
+            ("image", Rocketmq),
+            ("user", "0:0"),
+            ("entrypoint", new[] { "sh", "-c", string.Join(" && ", steps) }),
+            ("environment", login is var (_, secret) ? Map([.. Secrets([secret])]) : null),
+            ("volumes",
+                Volumes().Select(static name => $"{name}:/volumes/{name}").Concat(hasFiles ? [$"./{Tls}:/{Tls}:ro,z"] : []).ToArray()),
+            ("network_mode", "none"),
+            ("restart", "no"));
+    }
 
     private Dictionary<string, object> Node(NodeFile node)
     {
@@ -85,13 +115,15 @@ internal sealed class ComposePublisher(Publication cluster)
             ("environment", Map(
             [
                 .. memory.Variables, .. Secrets(node.IsNameServer ? [] : cluster.NodeVariables), ("ROCKETMQ_PEERS", cluster.PeersOf(node)),
+                // Compose replaces a container when a variable changes, but not when a mounted file does.
+                (Publication.RevisionVariable, cluster.Record.Find(node.Name)!.Revision),
             ])),
             ("ports", node.Ports.Where(p => !p.PeersOnly).Select(p => ForClients(p.Port)).ToArray()),
             ("volumes", Mounts(node.FileName, ConfPath(node)).Append($"{node.Name}:{ContainerFiles.VolumeFolder(node)}").ToArray()),
             ("depends_on", After(Prepare, _nodes.Where(other => other.IsNameServer && !node.IsNameServer))),
             // A broker flushes its log before it ends.
             ("stop_grace_period", "2m"),
-            .. Running(ContainerFiles.Health(node), memory, cpus: node.IsNameServer ? 1 : 2),
+            .. Running(ContainerFiles.Health(node), memory, cpus: node.IsNameServer ? 1 : _request.BrokerCpus ?? 2),
         ]);
     }
 
@@ -107,11 +139,15 @@ internal sealed class ComposePublisher(Publication cluster)
     [
         ("image", Rocketmq),
         ("command", Run("mqproxy", "-pc", ProxyFile.Name)),
-        ("environment", Map([.. NodeMemory.OfProxy(_request.Containers).Variables, .. Secrets(cluster.NodeVariables)])),
+        ("environment", Map(
+        [
+            .. NodeMemory.OfProxy(_request.Containers).Variables, .. Secrets(cluster.NodeVariables),
+            (Publication.RevisionVariable, cluster.Record.ProxyRevision),
+        ])),
         ("ports", new[] { ForClients(Proxy) }),
         ("volumes", Mounts(ProxyFile.Name, "conf/" + ProxyFile.Name).ToArray()),
         ("depends_on", After(cluster.Setup is null ? null : Setup, _nodes)),
-        .. Running(ContainerFiles.Health("http2", Proxy), NodeMemory.OfProxy(_request.Containers), cpus: 2),
+        .. Running(ContainerFiles.ProxyHealth(cluster, Proxy), NodeMemory.OfProxy(_request.Containers), cpus: 2),
     ]);
 
     private Dictionary<string, object> DashboardService()
@@ -125,10 +161,12 @@ internal sealed class ComposePublisher(Publication cluster)
                 ("JAVA_OPTS", $"{memory.Options} -Drocketmq.namesrv.addr={_topology.NameServerList}"),
                 (ApacheDashboard.NameServersVariable, _topology.NameServerList),
                 .. ApacheDashboard.AccountOf(cluster).Select(static pair => (pair.Variable, (object?)FromFile(pair.Secret))),
+                .. ApacheDashboard.Settings(cluster),
             ])),
-            // The dashboard has no login, and it can delete topics.
+            // The dashboard can delete topics, and its pages are not encrypted.
             ("ports", new[] { OnLoopback(Dashboard, ApacheDashboard.Port) }),
-            ("volumes", new[] { Mount(ContainerFiles.HealthScript, ContainerFiles.HealthScript) }),
+            ("volumes", new[] { Mount(ContainerFiles.HealthScript, ContainerFiles.HealthScript) }
+                .Concat(ApacheDashboard.LoginOf(cluster) is null ? [] : [$"{DashboardName}:{ApacheDashboard.DataFolder}"]).ToArray()),
             // `up --wait` takes the end of a service for a failure, unless another service waits for that end.
             ("depends_on", After(cluster.Setup is null ? null : Setup, _nodes.Where(static node => node.IsNameServer))),
             .. Running(ContainerFiles.Health("http", ApacheDashboard.Port), memory, cpus: 1),
@@ -160,7 +198,8 @@ internal sealed class ComposePublisher(Publication cluster)
     ]);
 
     private IEnumerable<string> Mounts(string config, string path) =>
-        ContainerFiles.Of(cluster).Select(static file => Mount(file.Name, file.Name)).Prepend(Mount(config, path));
+        ContainerFiles.Of(cluster).Select(static file => Mount(file.Name, file.Name)).Prepend(Mount(config, path))
+            .Concat(cluster.TlsFiles().Any() ? [$"{PublishedTls.FolderName}:{PublishedTls.Folder}:ro"] : []);
 
     // The option z lets the container read the file on a machine with SELinux.
     private static string Mount(string name, string source) => $"./{source}:{ContainerFiles.ConfigFolder}/{name}:ro,z";
@@ -185,6 +224,8 @@ internal sealed class ComposePublisher(Publication cluster)
         #
         #   docker compose up -d --wait        (or: podman-compose up -d)
         #   docker compose logs -f
+        #   rocketmq restart .                 (after a later publish: up would restart all changed nodes at once)
+        #   rocketmq verify .
         #   docker compose down                (with -v the data goes too)
         #
         # Name servers: {_topology.NameServerList} for containers of the same network,
@@ -207,7 +248,7 @@ internal sealed class ComposePublisher(Publication cluster)
         # from clients and from the containers; the ports are the same inside and outside. Replication between the containers goes
         # by their own addresses (brokerIP2).
         # Name servers, brokers and the proxy are open on all addresses of this machine, and Docker's ports bypass firewalls such as
-        # ufw: allow only your clients in the network's firewall. The dashboard has no login, so it is open only on 127.0.0.1.
+        # ufw: allow only your clients in the network's firewall. The dashboard is open only on 127.0.0.1.
         """;
 
     private const string NotAdvertised = """

@@ -24,9 +24,9 @@ internal static class ContainerFiles
         .. new[] { HealthScript, RunScript }.Select(static name => (name, HostScripts.Read("Containers." + name))),
     ];
 
-    /// <summary>The scripts, and the accounts of ACL 1.0.</summary>
+    /// <summary>The scripts, the accounts of ACL 1.0, and the settings of TLS.</summary>
     public static IEnumerable<(string Name, string Text)> Of(Publication cluster) =>
-        cluster.Rules is { } rules ? Scripts.Append((AccountFiles.RulesName, rules)) : Scripts;
+        (cluster.Rules is { } rules ? Scripts.Append((AccountFiles.RulesName, rules)) : Scripts).Concat(cluster.Tls?.Scripts ?? []);
 
     public static string VolumeFolder(NodeFile node) => node.IsNameServer ? NameServerFolder : StoreFolder;
 
@@ -40,5 +40,11 @@ internal static class ContainerFiles
             .. kind is null ? Array.Empty<string>() : [kind],
         ];
 
-    public static string[] Health(NodeFile node) => Health("remoting", node.Port, node.IsNameServer ? "namesrv" : "broker");
+    /// <summary>The images may lack a program that speaks TLS, so a node that demands it is healthy when it listens.</summary>
+    public static string[] Health(NodeFile node) => PublishedTls.IsEnforcedBy(node.Conf)
+        ? Health("tcp", node.Port)
+        : Health("remoting", node.Port, node.IsNameServer ? "namesrv" : "broker");
+
+    /// <inheritdoc cref="Health(NodeFile)"/>
+    public static string[] ProxyHealth(Publication cluster, int port) => Health(cluster.Tls?.IsEnforced == true ? "tcp" : "http2", port);
 }

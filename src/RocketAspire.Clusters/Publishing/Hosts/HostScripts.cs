@@ -5,7 +5,7 @@ namespace RocketAspire.Hosting.Publishing.Hosts;
 /// <summary>The shell scripts that every host gets; they are the same for each and read what is this host's own from its files.</summary>
 internal static class HostScripts
 {
-    private static readonly string[] Names = ["install.sh", "lib.sh", "run-node.sh", "start.sh", "stop.sh"];
+    private static readonly string[] Names = ["install.sh", "lib.sh", "restart.sh", "run-node.sh", "start.sh", "stop.sh"];
 
     public static IEnumerable<(string Name, string Text)> All =>
         Names.Select(n => (n, Read("Hosts." + n))).Prepend((Publication.AccessScript, Publication.AccessText));

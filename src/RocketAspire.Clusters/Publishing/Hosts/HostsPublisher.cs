@@ -10,12 +10,9 @@ namespace RocketAspire.Hosting.Publishing.Hosts;
 /// <summary>Writes a cluster for machines without containers. Each host gets a folder with its files and an installation script.</summary>
 internal static class HostsPublisher
 {
-    /// <summary>Clients take a list of proxies, so two outlive the loss of a host.</summary>
-    private const int Proxies = 2;
-
     public static PublishedCluster Make(Publication cluster)
     {
-        var proxies = cluster.Request.Hosts.Take(cluster.HasProxy ? Proxies : 0).Select(host => Proxy(host, cluster.Request)).ToList();
+        var proxies = cluster.Record.Proxies.Select(proxy => Proxy(proxy.Split(':')[0], cluster.ProxyOffset)).ToList();
         List<NodeFile> nodes = [.. cluster.Nodes, .. proxies];
         var hosts = nodes.GroupBy(n => n.Host, StringComparer.Ordinal).OrderBy(host => cluster.Request.Hosts.IndexOf(host.Key)).ToList();
         var readme = new HostsReadme(cluster, cluster.Topology, [.. hosts.SelectMany(static host => host)]);
@@ -33,27 +30,35 @@ internal static class HostsPublisher
         };
     }
 
-    private static NodeFile Proxy(string host, PublishRequest request) => new(
-        "proxy", "proxy", host, NodeFile.ProxyRole, ProxyFile.Name, PropertiesFile.Empty, ProxyFile.GrpcPort + request.PortOffset,
+    private static NodeFile Proxy(string host, int offset) => new(
+        "proxy", "proxy", host, NodeFile.ProxyRole, ProxyFile.Name, PropertiesFile.Empty, ProxyFile.GrpcPort + offset,
         [
-            new(ProxyFile.GrpcPort + request.PortOffset, "gRPC clients", PeersOnly: false),
-            new(ProxyFile.RemotingPort + request.PortOffset, "remoting clients of the proxy", PeersOnly: false),
-            new(ProductionSettings.MetricsPort + request.PortOffset, "metrics for Prometheus", PeersOnly: true),
+            new(ProxyFile.GrpcPort + offset, "gRPC clients", PeersOnly: false),
+            new(ProxyFile.RemotingPort + offset, "remoting clients of the proxy", PeersOnly: false),
+            new(ProductionSettings.MetricsPort + offset, "metrics for Prometheus", PeersOnly: true),
         ]);
 
     private static IEnumerable<PublishedFile> FilesOf(string host, List<NodeFile> nodes, Publication cluster, HostsReadme readme)
     {
-        var (topology, offset) = (cluster.Topology, cluster.Request.PortOffset);
+        var offset = cluster.ProxyOffset;
         yield return new($"{host}/README.md", readme.WriteFor(host));
         yield return new($"{host}/firewall.txt", Firewall(host, nodes));
         yield return new($"{host}/nodes.txt", string.Concat(nodes.Select(n => $"{n.Name} {n.Launcher} {n.FileName} {n.Port}\n")));
+        var retired = cluster.Record.Nodes.Where(node => node.IsRetired && node.Host == host).Select(static node => node.IsNameServer
+            ? $"{node.Name} mqnamesrv {node.Name}.conf {node.Port}\n"
+            : $"{node.Name} mqbroker {node.Name}.properties {node.Port}\n");
+        yield return new($"{host}/retired.txt", string.Concat(retired));
+        yield return new($"{host}/stores.txt",
+            string.Concat(nodes.SelectMany(n => SystemdUnit.OwnFolders(n).Select(f => $"{n.Name} {f}\n"))));
+        yield return new($"{host}/revisions.txt", string.Concat(nodes.Select(node =>
+            $"{node.Name} {(node.IsProxy ? cluster.Record.ProxyRevision : cluster.Record.Find(node.Name)!.Revision)}\n")));
         yield return new($"{host}/rocketmq.env", Environment(cluster.Request.Containers));
         foreach (var node in nodes)
         {
             yield return new(
                 $"{host}/conf/{node.FileName}",
                 node.IsProxy ? cluster.ProxySettings(offset, ProductionSettings.MetricsPort + offset, host) : node.Conf.Write());
-            var unit = SystemdUnit.Write(node, topology.ClusterName, nodes.Where(n => n.IsNameServer));
+            var unit = SystemdUnit.Write(node, cluster, nodes.Where(n => n.IsNameServer));
             yield return new($"{host}/systemd/{SystemdUnit.NameOf(node)}", unit);
             if (cluster.PeersOf(node) is { } peers) yield return new($"{host}/conf/{node.FileName}.peers", peers + "\n");
         }
@@ -61,6 +66,8 @@ internal static class HostsPublisher
         foreach (var (name, text) in HostScripts.All) yield return new($"{host}/{name}", text, IsExecutable: text[1] == '!');
         if (cluster.Setup is { } setup) yield return new($"{host}/{SetupScript.Name}", setup, IsExecutable: true);
         if (cluster.Rules is { } rules) yield return new($"{host}/conf/{AccountFiles.RulesName}", rules);
+        foreach (var (name, text) in cluster.Tls?.Scripts ?? []) yield return new($"{host}/{name}", text);
+        foreach (var file in cluster.TlsFiles(host + "/")) yield return file;
         if (cluster.Secrets.All.Count == 0) yield break;
         yield return cluster.Secrets.FileFor(PublishTarget.Hosts, host + "/");
         yield return new($"{host}/secret-names.txt", string.Concat(cluster.Secrets.All.Select(static pair => pair.Name + "\n")));
@@ -86,7 +93,7 @@ internal static class HostsPublisher
     }
 
     private static string Environment(ContainerSettings heaps) => $"""
-        # Read by run-node.sh for each node of this host; install.sh keeps what is changed here.
+        # Read by run-node.sh for each node of this host; install.sh keeps a line of the installed file until a publish changes it.
         ROCKETMQ_HOME=/opt/rocketmq
         # Where Java is, when it isn't the javac of the PATH:
         #JAVA_HOME=/usr/lib/jvm/java-17-openjdk-amd64

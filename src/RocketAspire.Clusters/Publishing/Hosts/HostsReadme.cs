@@ -37,6 +37,7 @@ internal sealed class HostsReadme(Publication cluster, ClusterTopology topology,
             """);
         Line(text, $"""
             ## Checking
+            `rocketmq verify .` in this folder compares the running cluster with it. With Apache's own tools:
             ```
             /opt/rocketmq/bin/mqadmin clusterList -n '{topology.NameServerList}'
             /opt/rocketmq/bin/mqadmin getBrokerConfig -n '{topology.NameServerList}' -b {topology.Brokers[0].Address}
@@ -45,11 +46,15 @@ internal sealed class HostsReadme(Publication cluster, ClusterTopology topology,
             ```
             {(cluster.Secrets.Nodes is null ? "" : "These commands need an administrator's account in `/opt/rocketmq/conf/tools.yml`, as the lines `accessKey: administrator` and `secretKey: SECRET`. ")}`clusterList` must show {topology.Brokers.Length} brokers at the addresses of the table, and the same from each name server alone. `sendMessage` must say `SEND_OK`: any other status means stored but not safe.
             """);
-        Line(text, Rolling());
         Line(text, "## Notes\n" + string.Join('\n', PublishReview.Notes(cluster).Select(static line => "- " + line)));
         Line(text, """
             ## Changing it
-            Change the cluster where it was published from, publish again (a new folder gets new generated secrets, so carry over the lines of `secrets.env`, if there is one), copy, `./install.sh` (it keeps the files before as `*.previous`) and restart as above. `mqadmin updateBrokerConfig` changes a running broker only: its file belongs to root, and the next start has the published value again.
+            1. Change the cluster where it was published from, and publish into this folder again. The summary names what changes.
+            2. Copy each folder to its host and run `./install.sh`. It keeps the files before as `*.previous`, and restarts nothing.
+            3. `rocketmq restart .` in this folder starts new nodes. It then restarts the changed ones through `ssh`, one at a time and followers first, and waits until each has caught up.
+            4. `./setup.sh` on one host, if there is one, and `rocketmq verify .`.
+
+            `mqadmin updateBrokerConfig` changes a running broker only: the next start has the published value again.
 
             ## Trying it without root
             `PREFIX=/tmp/try ROCKETMQ_HOME=… ./install.sh`, then `PREFIX=/tmp/try ./start.sh` and `PREFIX=/tmp/try ./stop.sh`: everything lies below that folder, no user is made, nodes run as whoever calls. `--no-systemd` without `PREFIX` is for hosts without systemd.
@@ -96,39 +101,4 @@ internal sealed class HostsReadme(Publication cluster, ClusterTopology topology,
     }
 
     private static void Line(StringBuilder text, string lines) => text.Append(lines.ReplaceLineEndings("\n")).Append("\n\n");
-
-    private string Rolling()
-    {
-        var master = topology.Brokers.FirstOrDefault(b => b.IsMaster)?.BrokerName ?? topology.Brokers[0].BrokerName;
-        var servers = topology.NameServerList;
-        var brokers =
-            _controller is not null
-                ? $"""
-                    1. One node of a group at a time: those that `clusterList` shows with a BID above 0 first, `./stop.sh NODE && ./start.sh NODE` on its host.
-                    2. Before the next one wait until the node is among the `InSyncReplica` lines of `/opt/rocketmq/bin/mqadmin getSyncStateSet -a {_controller} -b {master}`.
-                    3. The master last: the controllers appoint another one, and until a second node is in sync with it senders try again. `/opt/rocketmq/bin/mqadmin electMaster -a {_controller} -c {topology.ClusterName} -bn {master} -b ID` appoints another one before.
-                    """
-            : _isDLedger
-                ? $"""
-                    1. One node of a group at a time: followers first (`clusterList` shows the leader as BID 0), `./stop.sh NODE && ./start.sh NODE` on its host.
-                    2. Before the next one wait until `clusterList` shows all nodes again and the node has the leader's messages (`/opt/rocketmq/bin/mqadmin brokerStatus -n '{servers}' -b ADDRESS`: `commitLogMaxOffset` is the leader's).
-                    3. The leader last: its group elects another within about ten seconds, in which senders try again.
-                    """
-            : _hasSlaves
-                ? $"""
-                    1. Slaves first, one at a time: `./stop.sh {master}-s && ./start.sh {master}-s` on its host. While a group's only slave is away its synchronous master answers `SLAVE_NOT_AVAILABLE`.
-                    2. Before its master, wait until the slave has followed: `/opt/rocketmq/bin/mqadmin haStatus -n '{servers}' -b ADDRESS-OF-THE-MASTER` (5.x), or `commitLogMaxOffset` of both by `mqadmin brokerStatus`.
-                    3. Masters one at a time: take its writes away, so that producers use the other masters, and wait half a minute: `/opt/rocketmq/bin/mqadmin wipeWritePerm -n '{servers}' -b {master}`. Then `./stop.sh {master} && ./start.sh {master}` on its host, and `/opt/rocketmq/bin/mqadmin addWritePerm -n '{servers}' -b {master}`.
-                    4. The other masters only when `clusterList` shows all brokers again.
-                    """
-            : $"""
-                1. Brokers one at a time: `/opt/rocketmq/bin/mqadmin wipeWritePerm -n '{servers}' -b {master}`, wait half a minute, `./stop.sh {master} && ./start.sh {master}` on its host, `/opt/rocketmq/bin/mqadmin addWritePerm -n '{servers}' -b {master}`. What a broker without a copy holds can't be read while it is away.
-                2. The next one only when `clusterList` shows all brokers again.
-                """;
-        return $"""
-            ## Restarting without an outage
-            Name servers first, one at a time (`./stop.sh {topology.NameServers[0].Name} && ./start.sh {topology.NameServers[0].Name}`): clients and brokers use the others meanwhile. Wait a minute between two, so that every broker is registered again.
-
-            """ + "\n" + brokers;
-    }
 }

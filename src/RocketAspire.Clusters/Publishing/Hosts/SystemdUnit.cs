@@ -1,3 +1,5 @@
+using RocketAspire.Hosting.Topology;
+
 namespace RocketAspire.Hosting.Publishing.Hosts;
 
 /// <summary>The systemd unit of one node.</summary>
@@ -5,14 +7,27 @@ internal static class SystemdUnit
 {
     public static string NameOf(NodeFile node) => $"rocketmq-{node.Name}.service";
 
-    /// <param name="cluster">The cluster's name.</param>
+    /// <summary>The node's folders outside the usual one, without those that lie in another of them.</summary>
+    public static IEnumerable<string> OwnFolders(NodeFile node)
+    {
+        var folders = node.Stores.Select(static store => store.Folder).Append(HostsPlacement.DataRoot).Distinct().ToList();
+        return folders.Where(one =>
+            one != HostsPlacement.DataRoot && !folders.Exists(other => other != one && NodeFile.IsInside(one, other)));
+    }
+
     /// <param name="nameServersHere">Name servers of the same host: a broker starts after them and stops before them.</param>
-    public static string Write(NodeFile node, string cluster, IEnumerable<NodeFile> nameServersHere)
+    public static string Write(NodeFile node, Publication cluster, IEnumerable<NodeFile> nameServersHere)
     {
         var after = string.Join(' ', new[] { "network-online.target" }.Concat(node.IsNameServer ? [] : nameServersHere.Select(NameOf)));
+        var folders = OwnFolders(node).ToList();
+        // These two options would hide a store or a certificate.
+        var paths = folders.Concat(cluster.Tls?.Settings.Select(static pair => pair.Value) ?? []).ToList();
+        string Unless(params string[] hidden) => paths.Exists(path => hidden.Any(one => NodeFile.IsInside(path, one))) ? "false" : "true";
+        var quota = node is { IsNameServer: false, IsProxy: false } && cluster.Request.BrokerCpus is { } cpus ? $"\nCPUQuota={cpus}00%"
+            : "";
         return $"""
             [Unit]
-            Description=RocketMQ {(node.IsNameServer ? "name server " : node.IsProxy ? "" : "broker ")}{node.Name} of {cluster}
+            Description=RocketMQ {(node.IsNameServer ? "name server " : node.IsProxy ? "" : "broker ")}{node.Name} of {cluster.Topology.ClusterName}
             Documentation=https://rocketmq.apache.org/docs/
             Wants=network-online.target
             After={after}
@@ -29,17 +44,17 @@ internal static class SystemdUnit
             # A broker flushes its log before it ends.
             TimeoutStopSec=120
             # A file a log segment, a consume queue and a connection.
-            LimitNOFILE=655350
+            LimitNOFILE=655350{quota}
             NoNewPrivileges=true
             ProtectSystem=strict
-            ProtectHome=true
-            PrivateTmp=true
+            ProtectHome={Unless("/home", "/root", "/run/user")}
+            PrivateTmp={Unless("/tmp", "/var/tmp")}
             PrivateDevices=true
             ProtectKernelTunables=true
             ProtectKernelModules=true
             ProtectControlGroups=true
             RestrictSUIDSGID=true
-            ReadWritePaths=/data/rocketmq /var/lib/rocketmq
+            ReadWritePaths={string.Join(' ', [HostsPlacement.DataRoot, "/var/lib/rocketmq", .. folders])}
 
             [Install]
             WantedBy=multi-user.target

@@ -9,7 +9,8 @@ internal sealed class KubernetesPlacement : PublishedPlacement
 {
     public const string NameServers = "namesrv";
 
-    private static readonly string[] OtherParts =
+    /// <summary>The names that no group can have.</summary>
+    public static readonly string[] OtherParts =
     [
         NameServers, KubernetesPublisher.Proxy, KubernetesPublisher.Dashboard, KubernetesPublisher.Scripts,
         SetupJob.Name, NetworkRules.Name,

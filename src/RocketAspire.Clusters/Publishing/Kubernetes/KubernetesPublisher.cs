@@ -1,4 +1,5 @@
 using RocketAspire.Hosting.Publishing.Containers;
+using RocketAspire.Hosting.Publishing.Records;
 using RocketAspire.Hosting.Settings;
 using RocketAspire.Hosting.Topology;
 using static RocketAspire.Hosting.Publishing.Kubernetes.PodParts;
@@ -38,17 +39,19 @@ internal sealed class KubernetesPublisher(Publication publication)
         ];
         if (cluster.Setup is { } script) parts.Add((SetupJob.Name, SetupJob.Of(cluster, script)));
         if (cluster.HasProxy) parts.Add((Proxy, publisher.ProxyParts()));
-        parts.Add((Dashboard, publisher.DashboardParts()));
+        if (request.HasDashboard) parts.Add((Dashboard, publisher.DashboardParts()));
         return new PublishedCluster(
             [
                 new PublishedFile("README.md", KubernetesReadme.Write(cluster, groups)),
                 new PublishedFile("kustomization.yaml", Write(Kustomization(cluster, parts.Select(static part => part.Name)))),
                 .. parts.Select(p => new PublishedFile(p.Name + ".yaml", string.Join("---\n", p.Documents.Select(Write)))),
+                .. cluster.TlsFiles(),
             ],
             [
                 $"{KubernetesPlacement.NameServers}: {topology.NameServers.Length} name servers",
                 .. groups.Select(g => $"{g.Key}: {string.Join(", ", g.Select(n => $"{PodOf(n.Host)} ({n.Role})"))}"),
-                (cluster.HasProxy ? $"{Proxy} for gRPC clients on {ProxyFile.GrpcPort}, " : "") + $"{Dashboard} on {ApacheDashboard.Port}",
+                .. ApacheDashboard.Summary(cluster, $"{Proxy} for gRPC clients on {ProxyFile.GrpcPort}",
+                    $"{Dashboard} on {ApacheDashboard.Port}"),
                 $"clients in another namespace need: kubectl label namespace NAME {NetworkRules.LabelOf(request)}=true",
             ],
             $"read {{folder}}/README.md, then kubectl apply -n {request.Namespace} -k {{folder}}")
@@ -63,18 +66,23 @@ internal sealed class KubernetesPublisher(Publication publication)
     /// <summary>A node's host is its pod's name and its service's.</summary>
     internal static string PodOf(string host) => host[..host.IndexOf('.', StringComparison.Ordinal)];
 
-    private static Dictionary<string, object> Kustomization(Publication cluster, IEnumerable<string> parts) => Map(
-        ("apiVersion", "kustomize.config.k8s.io/v1beta1"),
-        ("kind", "Kustomization"),
-        ("resources", parts.Select(static part => part + ".yaml").ToArray()),
-        ("secretGenerator", cluster.Secrets.All.Count == 0 ? null : new[]
-        {
-            Map(
-                ("name", SecretName),
-                ("envs", new[] { PublishedSecrets.FileName(PublishTarget.Kubernetes) }),
-                // With a new name, the secret of each new service would restart all brokers at once.
-                ("options", Map(("disableNameSuffixHash", true)))),
-        }));
+    private static Dictionary<string, object> Kustomization(Publication cluster, IEnumerable<string> parts)
+    {
+        (string Name, string Kind, string[] Files)[] secrets =
+        [
+            (SecretName, "envs", cluster.Secrets.All.Count == 0 ? [] : [PublishedSecrets.FileName(PublishTarget.Kubernetes)]),
+            (TlsSecretName, "files", [.. cluster.TlsFiles().Select(static file => file.Path)]),
+        ];
+        // With a new name, each new secret would change all pods.
+        var generated = secrets.Where(static one => one.Files.Length > 0)
+            .Select(static one => Map(("name", one.Name), (one.Kind, one.Files), ("options", Map(("disableNameSuffixHash", true)))))
+                .ToArray();
+        return Map(
+            ("apiVersion", "kustomize.config.k8s.io/v1beta1"),
+            ("kind", "Kustomization"),
+            ("resources", parts.Select(static part => part + ".yaml").ToArray()),
+            ("secretGenerator", generated.Length == 0 ? null : generated));
+    }
 
     private Dictionary<string, object>[] NameServers()
     {
@@ -84,12 +92,12 @@ internal sealed class KubernetesPublisher(Publication publication)
         var hasControllers = servers[0].Ports.Count > 1;
         (string, int)[] ports =
             [("remoting", servers[0].Port), .. servers[0].Ports.Where(static p => p.PeersOnly).Select(static p => ("controller", p.Port))];
-        var memory = NodeMemory.OfOther(_containers);
+        var (memory, recorded) = (NodeMemory.OfOther(_containers), publication.Record.Find(servers[0].Name)!);
         var container = Container(
             Name,
             _containers.FullImage,
             ["mqnamesrv", "-c", $"{ContainerFiles.ConfigFolder}/{(hasControllers ? "$(POD_NAME)" : Name)}.conf"],
-            hasControllers ? [PodName, .. memory.Variables] : memory.Variables,
+            [hasControllers ? PodName : default, .. memory.Variables, (Publication.RevisionVariable, recorded.Revision)],
             ports,
             Startup(Exec(ContainerFiles.Health(servers[0]))),
             Probe(Exec(ContainerFiles.Health(servers[0]))),
@@ -110,9 +118,8 @@ internal sealed class KubernetesPublisher(Publication publication)
             StatefulSet(
                 Name,
                 servers.Count,
-                Template(_cluster, Name, container, 30, [Name, Scripts], mustSpread: false),
-                // A controller's log has files of 1 GiB.
-                hasControllers ? "4Gi" : "1Gi",
+                Template(publication, Name, container, 30, [Name, Scripts], mustSpread: false),
+                recorded,
                 NameServerReadySeconds
             ),
             Disruption(_cluster, Name),
@@ -137,23 +144,25 @@ internal sealed class KubernetesPublisher(Publication publication)
                 .Select(p => (_topology.Brokers.First(b => b.BrokerName == name).Settings.HasPeers ? "dledger" : "ha", p.Port)),
             .. first.MetricsPort is { } metrics ? [("metrics", metrics)] : Array.Empty<(string, int)>(),
         ];
-        var memory = NodeMemory.OfBroker(_containers);
+        var (memory, recorded) = (NodeMemory.OfBroker(_containers), publication.Record.Find(first.Name)!);
         var container = Container(
             "broker",
             _containers.FullImage,
             ["mqbroker", "-c", $"{ContainerFiles.ConfigFolder}/$(POD_NAME).properties"],
             [
                 PodName, ("POD_IP", Field("status.podIP")), .. memory.Variables, .. FromSecret(publication.Secrets.OfNodes),
-                ("ROCKETMQ_PEERS", publication.PeersOf(first)),
+                ("ROCKETMQ_PEERS", publication.PeersOf(first)), (Publication.RevisionVariable, recorded.Revision),
             ],
             ports,
             Startup(Exec(ContainerFiles.Health(first))),
             Probe(Exec(ContainerFiles.Health(first))),
             $"{memory.LimitMegabytes}Mi",
-            "2",
+            $"{publication.Request.BrokerCpus ?? 2}",
             ConfigMount,
             (Data, ContainerFiles.StoreFolder)
         );
+        if (publication.Request.BrokerCpus is { } cpus)
+            container["resources"] = Resources($"{memory.LimitMegabytes}Mi", $"{cpus}", $"{cpus}");
         // A variable for each account would restart all groups at once when a service is added.
         if (publication.Rules is not null) container["envFrom"] = new[] { Map(("secretRef", Map(("name", SecretName)))) };
         return
@@ -164,8 +173,8 @@ internal sealed class KubernetesPublisher(Publication publication)
             StatefulSet(
                 name,
                 nodes.Count,
-                Template(_cluster, name, container, 120, [name, Scripts], mustSpread: nodes.Count > 1, first.MetricsPort),
-                "20Gi",
+                Template(publication, name, container, 120, [name, Scripts], mustSpread: nodes.Count > 1, first.MetricsPort),
+                recorded,
                 readySeconds: 30
             ),
             .. BudgetOf(name),
@@ -188,12 +197,13 @@ internal sealed class KubernetesPublisher(Publication publication)
     {
         (string, int)[] ports =
             [("grpc", ProxyFile.GrpcPort), ("remoting", ProxyFile.RemotingPort), ("metrics", ProductionSettings.MetricsPort)];
-        var (health, memory) = (Exec(ContainerFiles.Health("http2", ProxyFile.GrpcPort)), NodeMemory.OfProxy(_containers));
+        var (health, memory) = (Exec(ContainerFiles.ProxyHealth(publication, ProxyFile.GrpcPort)), NodeMemory.OfProxy(_containers));
         var container = Container(
             Proxy,
             _containers.FullImage,
             ["mqproxy", "-pc", $"{ContainerFiles.ConfigFolder}/{ProxyFile.Name}"],
-            [.. memory.Variables, .. FromSecret(publication.NodeVariables)],
+            [.. memory.Variables, .. FromSecret(publication.NodeVariables),
+                (Publication.RevisionVariable, publication.Record.ProxyRevision)],
             ports,
             Startup(health),
             Probe(health),
@@ -206,7 +216,7 @@ internal sealed class KubernetesPublisher(Publication publication)
             ConfigMap(_cluster, Proxy, [(ProxyFile.Name, publication.ProxySettings(0, ProductionSettings.MetricsPort))]),
             Service(_cluster, Proxy, isHeadless: false, ports),
             Deployment(
-                Proxy, 2, Template(_cluster, Proxy, container, 60, [Proxy, Scripts], mustSpread: false, ProductionSettings.MetricsPort)),
+                Proxy, 2, Template(publication, Proxy, container, 60, [Proxy, Scripts], mustSpread: false, ProductionSettings.MetricsPort)),
             Disruption(_cluster, Proxy),
         ];
     }
@@ -223,13 +233,23 @@ internal sealed class KubernetesPublisher(Publication publication)
                 ("JAVA_OPTS", $"{memory.Options} -Duser.home=/tmp -Drocketmq.namesrv.addr={_topology.NameServerList}"),
                 (ApacheDashboard.NameServersVariable, _topology.NameServerList),
                 .. ApacheDashboard.AccountOf(publication).Select(static pair => FromSecret(pair.Variable, pair.Secret)),
+                .. ApacheDashboard.Settings(publication),
+                (Publication.RevisionVariable, publication.Secrets.Nodes is null ? null : $"s{publication.Record.SecretsRevision}"),
             ],
-            ports, Startup(check), Probe(check), $"{memory.LimitMegabytes}Mi", "1");
-        return
-        [
-            Service(_cluster, Dashboard, isHeadless: false, ports),
-            Deployment(Dashboard, 1, Template(_cluster, Dashboard, container, 30, [], mustSpread: false)),
-        ];
+            ports, Startup(check), Probe(check), $"{memory.LimitMegabytes}Mi", "1",
+            ApacheDashboard.LoginOf(publication) is null ? [] : [(Data, ApacheDashboard.DataFolder)]);
+        var template = Template(publication, Dashboard, container, 30, [], mustSpread: false);
+        if (ApacheDashboard.LoginOf(publication) is var (_, secret))
+        {
+            var users = Container(
+                "users", _containers.FullImage, null, [.. FromSecret([secret])], [], null, null, "64Mi", "1",
+                    (Data, ApacheDashboard.DataFolder));
+            users["command"] = new[] { "sh", "-c", ApacheDashboard.WriteUsers(publication, ApacheDashboard.DataFolder) };
+            var spec = (Dictionary<string, object>)template["spec"];
+            (spec["initContainers"], spec["volumes"]) = (new[] { users }, new[] { Map(("name", Data), ("emptyDir", Map())) });
+        }
+
+        return [Service(_cluster, Dashboard, isHeadless: false, ports), Deployment(Dashboard, 1, template)];
     }
 
     private static Dictionary<string, object> Field(string path) => Map(("fieldRef", Map(("fieldPath", path))));
@@ -238,7 +258,7 @@ internal sealed class KubernetesPublisher(Publication publication)
         string name,
         int replicas,
         Dictionary<string, object> template,
-        string storage,
+        RecordedNode recorded,
         int readySeconds
     ) =>
         Map(
@@ -250,10 +270,10 @@ internal sealed class KubernetesPublisher(Publication publication)
                 Map(
                     ("serviceName", name),
                     ("replicas", replicas),
-                    // Pods start in parallel, because the first node of a group isn't ready alone. Updates still go one by one, the master
-                    // last.
+                    // Pods start in parallel, because the first node of a group isn't ready alone.
                     ("podManagementPolicy", "Parallel"),
-                    ("updateStrategy", Map(("type", "RollingUpdate"))),
+                    // Kubernetes would update all sets at once, and knows neither leaders nor lag. rocketmq restart deletes the pods.
+                    ("updateStrategy", Map(("type", "OnDelete"))),
                     ("minReadySeconds", readySeconds),
                     ("selector", Selector(_cluster, name)),
                     ("template", template),
@@ -267,7 +287,8 @@ internal sealed class KubernetesPublisher(Publication publication)
                                     "spec",
                                     Map(
                                         ("accessModes", new[] { "ReadWriteOnce" }),
-                                        ("resources", Map(("requests", Map(("storage", storage)))))
+                                        ("resources", Map(("requests", Map(("storage", recorded.ClaimSize))))),
+                                        ("storageClassName", recorded.ClaimClass)
                                     )
                                 )
                             ),

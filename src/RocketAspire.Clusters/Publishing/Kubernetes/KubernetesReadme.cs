@@ -34,18 +34,18 @@ internal static class KubernetesReadme
         kubectl logs -n {request.Namespace} {KubernetesPlacement.NameServers}-0
         ```
         - Two pods of one group never share a machine, so there must be as many machines as a group has pods.
-        - Volumes are of the default storage class: 20 GiB a broker, {(topology.HasControllers ? 4 : 1)} GiB a name server. Another size is a patch in a kustomization of yours that has this folder as its base.
-        - A broker has `{Containers.NodeMemory.OfBroker(request.Containers).Options}` and {Containers.NodeMemory.OfBroker(request.Containers).LimitMegabytes} MiB; `--heap` changes both.
+        - `--claim-size` and `--claim-class` choose the volumes of new sets, and `rocketmq-record.yml` lists those of all pods. Kubernetes can't change the claims of a set, so grow a volume with `kubectl edit pvc`.
+        - A broker has `{Containers.NodeMemory.OfBroker(request.Containers).Options}` and {Containers.NodeMemory.OfBroker(request.Containers).LimitMegabytes} MiB; `--heap` changes both, and `--broker-cpus` its processors.
         - A broker maps each of its files, so a machine with many topics needs `vm.max_map_count=655360`. A pod can't set it.
 
         ## Clients
         - In the same namespace: `{topology.NameServerList}`; from another one each name gets `.{request.Namespace}` behind it (`{topology.NameServers[0].Host}.{request.Namespace}:{topology.NameServers[0].Port}`).
         - A NetworkPolicy admits clients and Prometheus only from this namespace, and from others after `kubectl label namespace NAME {NetworkRules.LabelOf(request)}=true`. It needs a network plugin that enforces policies, and a load balancer needs a rule of your own.
         - Brokers tell their pods' addresses, which are reached from within Kubernetes only. From outside use gRPC clients and the service `{KubernetesPublisher.Proxy}` (8081) behind a load balancer.
-        - Dashboard: `kubectl port-forward -n {request.Namespace} service/{KubernetesPublisher.Dashboard} 8082`.
+        - Dashboard, unless `--dashboard false` leaves it out: `kubectl port-forward -n {request.Namespace} service/{KubernetesPublisher.Dashboard} 8082`.
 
         ## Changing it
-        Publish again and apply; a new folder gets new generated secrets, so carry over the lines of `secrets.env`, if there is one. A changed ConfigMap or Secret restarts nothing by itself: `kubectl rollout restart -n {request.Namespace} statefulset/NAME`, one set at a time. A set's pods restart one by one, the highest number first, {(topology.HasControllers ? "and the controllers appoint another master when it is the master's turn" : "so slaves before their master")}; each must be ready for half a minute before the next one. Disruption budgets let a drain take one pod of a group that elects, and one pod of all other groups together.
+        Publish into this folder again, apply it, and run `rocketmq restart .`: it deletes one pod at a time, followers first, and waits until each has caught up. The sets have the strategy `OnDelete`, so `apply` alone restarts no name server or broker. `rocketmq verify .` compares the cluster with this folder. Disruption budgets let a drain take one pod of a group that elects, and one pod of all other groups together.
 
         """.ReplaceLineEndings("\n");
 }

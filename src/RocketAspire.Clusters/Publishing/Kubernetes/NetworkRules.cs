@@ -5,7 +5,7 @@ namespace RocketAspire.Hosting.Publishing.Kubernetes;
 
 /// <summary>
 /// The NetworkPolicy of a cluster. Its own pods reach each other. Clients reach their ports from its namespace and from namespaces with a
-/// label. Only a port forwarding reaches the dashboard, which has no login.
+/// label. Only a port forwarding reaches the dashboard.
 /// </summary>
 internal static class NetworkRules
 {

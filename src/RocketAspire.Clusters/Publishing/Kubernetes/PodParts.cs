@@ -11,6 +11,7 @@ internal static class PodParts
     public const string Data = "data";
 
     public const string SecretName = "rocketmq-secrets";
+    public const string TlsSecretName = "rocketmq-tls";
 
     public static (string, object?) FromSecret(string variable, string key) =>
         (variable, Map(("secretKeyRef", Map(("name", SecretName), ("key", key)))));
@@ -30,14 +31,13 @@ internal static class PodParts
         ("app.kubernetes.io/component", component));
 
     /// <summary>A pod as its set makes it: without privileges, as the images' user.</summary>
-    /// <param name="cluster">The cluster's name.</param>
     /// <param name="component">What runs in it.</param>
     /// <param name="graceSeconds">How long it may take to end.</param>
     /// <param name="configMaps">What is mounted together at <see cref="ContainerFiles.ConfigFolder"/>.</param>
     /// <param name="mustSpread">Whether two such pods must not share a machine. Otherwise spreading is only preferred.</param>
     /// <param name="metricsPort">Null when it has no metrics.</param>
     public static Dictionary<string, object> Template(
-        string cluster,
+        Publication cluster,
         string component,
         Dictionary<string, object> container,
         int graceSeconds,
@@ -46,7 +46,7 @@ internal static class PodParts
         int? metricsPort = null
     ) =>
         Map(
-            ("metadata", Map(("labels", Labels(cluster, component)), ("annotations", Scraping(metricsPort)))),
+            ("metadata", Map(("labels", Labels(cluster.Topology.ClusterName, component)), ("annotations", Scraping(metricsPort)))),
             (
                 "spec",
                 Map(
@@ -64,21 +64,10 @@ internal static class PodParts
                             ("seccompProfile", Map(("type", "RuntimeDefault")))
                         )
                     ),
-                    ("affinity", Map(("podAntiAffinity", Spread(cluster, component, mustSpread)))),
+                    ("affinity", Map(("podAntiAffinity", Spread(cluster.Topology.ClusterName, component, mustSpread)))),
                     ("terminationGracePeriodSeconds", graceSeconds),
                     ("containers", new[] { container }),
-                    (
-                        "volumes",
-                        configMaps.Length == 0
-                            ? null
-                            : new[]
-                            {
-                                Map(
-                                    ("name", Volume),
-                                    ("projected", Map(("sources", configMaps.Select(m => Map(("configMap", Map(("name", m))))).ToArray())))
-                                ),
-                            }
-                    )
+                    ("volumes", configMaps.Length == 0 ? null : new[] { Projected(cluster, configMaps) })
                 )
             )
         );
@@ -113,7 +102,7 @@ internal static class PodParts
             ("startupProbe", startup),
             ("readinessProbe", probe),
             ("livenessProbe", probe),
-            ("resources", Map(("requests", Map(("cpu", "250m"), ("memory", memory))), ("limits", Map(("cpu", cpu), ("memory", memory))))),
+            ("resources", Resources(memory, "250m", cpu)),
             ("securityContext", Map(("allowPrivilegeEscalation", false), ("capabilities", Map(("drop", new[] { "ALL" }))))),
             (
                 "volumeMounts",
@@ -128,6 +117,9 @@ internal static class PodParts
                         .ToArray()
             )
         );
+
+    public static Dictionary<string, object> Resources(string memory, string leastCpu, string mostCpu) =>
+        Map(("requests", Map(("cpu", leastCpu), ("memory", memory))), ("limits", Map(("cpu", mostCpu), ("memory", memory))));
 
     /// <summary>The startup probe allows more time, because a broker with a large store first recovers its log.</summary>
     public static Dictionary<string, object> Startup(params (string, object?)[] check) =>
@@ -184,11 +176,23 @@ internal static class PodParts
             )
         );
 
+    private static Dictionary<string, object> Projected(Publication cluster, string[] configMaps)
+    {
+        var files = cluster.TlsFiles().Select(static file => Map(("key", file.Path.Split('/')[1]), ("path", file.Path))).ToArray();
+        var sources = configMaps.Select(static name => Map(("configMap", Map(("name", name)))))
+            .Concat(files.Length == 0 ? [] : [Map(("secret", Map(("name", TlsSecretName), ("items", files))))]);
+        return Map(("name", Volume), ("projected", Map(("sources", sources.ToArray()))));
+    }
+
+    /// <summary>Zones are only preferred, because a cluster may have fewer zones than a group has pods.</summary>
     private static Dictionary<string, object> Spread(string cluster, string component, bool must)
     {
-        var term = Map(("labelSelector", Selector(cluster, component)), ("topologyKey", "kubernetes.io/hostname"));
-        return must
-            ? Map(("requiredDuringSchedulingIgnoredDuringExecution", new[] { term }))
-            : Map(("preferredDuringSchedulingIgnoredDuringExecution", new[] { Map(("weight", 100), ("podAffinityTerm", term)) }));
+        const string Machine = "kubernetes.io/hostname", Zone = "topology.kubernetes.io/zone";
+        return Map(
+            ("requiredDuringSchedulingIgnoredDuringExecution", must ? new[] { Term(Machine) } : null),
+            ("preferredDuringSchedulingIgnoredDuringExecution",
+                (must ? [Zone] : new[] { Machine, Zone }).Select(key => Map(("weight", 100), ("podAffinityTerm", Term(key)))).ToArray()));
+
+        Dictionary<string, object> Term(string key) => Map(("labelSelector", Selector(cluster, component)), ("topologyKey", key));
     }
 }

@@ -21,7 +21,7 @@ internal static class SetupJob
             Name, publication.Request.Containers.FullImage, null, [.. FromSecret(publication.Secrets.All.Select(static pair => pair.Name))],
             [], null, null, "1Gi", "1", (Volume, ContainerFiles.ConfigFolder));
         container["command"] = new[] { "sh", $"{ContainerFiles.ConfigFolder}/{SetupScript.Name}" };
-        var template = Template(cluster, Name, container, 5, [Name, KubernetesPublisher.Scripts], mustSpread: false);
+        var template = Template(publication, Name, container, 5, [Name, KubernetesPublisher.Scripts], mustSpread: false);
         ((Dictionary<string, object>)template["spec"])["restartPolicy"] = "Never";
         // A Job can't change, so other declarations or secrets give another Job.
         var content = Write(template) + script + publication.Secrets.FileFor(PublishTarget.Kubernetes).Text;

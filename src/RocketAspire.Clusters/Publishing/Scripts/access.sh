@@ -17,6 +17,8 @@ write_settings() (
     sed 1d "$2"
   else
     cat "$2"
+    # A node reports each line of its file, so rocketmq verify sees with which publish it has started.
+    [ -z "${ROCKETMQ_REVISION:-}" ] || echo "publishedRevision=$ROCKETMQ_REVISION"
     [ -z "$account" ] || printf 'innerClientAuthenticationCredentials=%s\n' "$account"
     printf %s "${ROCKETMQ_SECRET_SETTINGS:-}" | base64 -d | sed -n "s/^${2##*/}://p"
   fi >"$3"

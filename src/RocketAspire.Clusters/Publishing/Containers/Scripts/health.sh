@@ -1,10 +1,11 @@
 #!/bin/bash
-# Whether the process behind a port of this container speaks its protocol: health.sh remoting|http|http2 PORT.
+# Whether the process behind a port of this container speaks its protocol: health.sh remoting|http|http2|tcp PORT.
 # mqadmin would start a JVM for every look; bash opens the connection itself.
 # Answers are bytes. In a UTF-8 locale, read takes some lengths for the start of a character and loses what follows.
 export LC_ALL=C
 exec 3<>"/dev/tcp/127.0.0.1/$2" || exit 1
 case $1 in
+  tcp) exit 0 ;;
   remoting)
     # A name server is asked for its settings (319), a broker for its own (26); the answer carries the question's number,
     # whether it is the settings or, with access control, a refusal.

@@ -8,6 +8,8 @@ launcher=$1 switch=$2 file=$3
 shift 3
 # shellcheck source=/dev/null
 . "$here/access.sh"
+# shellcheck source=/dev/null
+[ ! -f "$here/tls.sh" ] || . "$here/tls.sh"
 
 # The node gets a copy of its file with the secrets, which it can also change at run time.
 if [ "$launcher" = mqbroker ]; then
@@ -22,6 +24,9 @@ if [ "$launcher" = mqbroker ]; then
 elif [ "$launcher" = mqproxy ]; then
   write_settings mqproxy "$file" "$HOME/rmq-proxy.json" || exit 1
   file=$HOME/rmq-proxy.json
+elif [ -n "${ROCKETMQ_REVISION:-}" ]; then
+  write_settings mqnamesrv "$file" "$HOME/namesrv.conf" || exit 1
+  file=$HOME/namesrv.conf
 fi
 
 # The addresses of the group's nodes change when their containers restart.

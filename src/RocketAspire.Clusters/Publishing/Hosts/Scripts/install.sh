@@ -20,7 +20,7 @@ put() {
 # Copies a file whose absolute paths go below PREFIX.
 put_placed() {
   placed=$(mktemp)
-  sed -e "s|=/data/rocketmq|=$PREFIX/data/rocketmq|" -e "s|^ROCKETMQ_HOME=.*|ROCKETMQ_HOME=$ROCKETMQ_HOME|" "$1" >"$placed"
+  sed -e "s|=/data/rocketmq|=$PREFIX/data/rocketmq|" -e "s|\([=\"]\)/etc/rocketmq/tls/|\1$etc/tls/|" -e "s|^ROCKETMQ_HOME=.*|ROCKETMQ_HOME=$ROCKETMQ_HOME|" "$1" >"$placed"
   put "$placed" "$2" "$3"
   rm -f "$placed"
 }
@@ -52,6 +52,12 @@ esac
 if [ -n "$lacks" ] && grep -qiE "^($lacks)=true" "$here"/conf/*; then
   die "RocketMQ $release would ignore the accounts of these settings; publish again with --image-tag $release"
 fi
+# Git ignores keys too.
+if [ -f "$here/tls.properties" ]; then
+  sed -n 's/^tls\..*Path=//p' "$here/tls.properties" | while read -r file; do
+    [ -f "$here/${file#/etc/rocketmq/}" ] || [ -f "$PREFIX$file" ] || [ -f "$file" ] || die "TLS needs $file, which neither this folder nor this host has"
+  done
+fi
 # Git ignores the secrets, so a checkout lacks them.
 if [ -f "$here/secret-names.txt" ] && [ ! -f "$here/secrets.env" ] && [ ! -f "$etc/secrets.env" ]; then
   die "the nodes have secrets, but there is no $here/secrets.env; copy it from the published folder"
@@ -81,8 +87,18 @@ put_if_there() {
   fi
 }
 
-put "$here/run-node.sh" "$programs/run-node.sh" 755
-put "$here/access.sh" "$programs/access.sh" 644
+# rocketmq restart finds the scripts there, wherever this folder was copied to.
+for file in run-node.sh start.sh stop.sh restart.sh; do put "$here/$file" "$programs/$file" 755; done
+for file in access.sh lib.sh nodes.txt retired.txt stores.txt; do put "$here/$file" "$programs/$file" 644; done
+if [ "$systemd" = yes ]; then rm -f "$programs/no-systemd"; else : >"$programs/no-systemd"; fi
+put_if_there "$here/tls.sh" "$etc/tls.sh" 644
+[ ! -f "$here/tls.properties" ] || put_placed "$here/tls.properties" "$etc/tls.properties" 644
+for file in "$here"/tls/*; do
+  [ -f "$file" ] || continue
+  mkdir -p "$etc/tls"
+  put "$file" "$etc/tls/${file##*/}" 600
+  [ -n "$PREFIX" ] || [ "$(id -u)" != 0 ] || chown "$ROCKETMQ_USER" "$etc/tls/${file##*/}"
+done
 put_if_there "$here/conf/plain_acl.yml" "$etc/plain_acl.template" 644
 if [ -f "$here/secret-names.txt" ] && [ ! -f "$here/secrets.env" ]; then
   echo "kept      $etc/secrets.env"
@@ -92,14 +108,24 @@ fi
 if [ -f "$etc/secrets.env" ] && [ -z "$PREFIX" ] && [ "$(id -u)" = 0 ]; then
   chown "$ROCKETMQ_USER" "$etc/secrets.env"
 fi
-# Heaps are this host's own matter once they are there.
-if [ -f "$etc/rocketmq.env" ] && [ "$(sed -n 's/^ROCKETMQ_HOME=//p' "$etc/rocketmq.env")" = "$ROCKETMQ_HOME" ]; then
-  echo "kept      $etc/rocketmq.env"
-elif [ -f "$etc/rocketmq.env" ]; then
-  put_placed "$etc/rocketmq.env" "$etc/rocketmq.env" 644
+# A line that was changed on this host stays, until a publish changes the same line.
+if [ -f "$etc/rocketmq.env" ]; then
+  merged=$(mktemp)
+  cp "$etc/rocketmq.env" "$merged"
+  grep '^[A-Z_]*_JAVA_OPTS=' "$here/rocketmq.env" | while read -r line; do
+    if [ ! -f "$programs/published.env" ]; then
+      grep -qxF "$line" "$merged" || echo "kept      ${line%%=*} of $etc/rocketmq.env; published is $line"
+    elif ! grep -qxF "$line" "$programs/published.env"; then
+      sed -i "/^${line%%=*}=/d" "$merged"
+      echo "$line" >>"$merged"
+    fi
+  done
+  put_placed "$merged" "$etc/rocketmq.env" 644
+  rm -f "$merged"
 else
   put_placed "$here/rocketmq.env" "$etc/rocketmq.env" 644
 fi
+cp "$here/rocketmq.env" "$programs/published.env"
 while read -r name launcher conf _; do
   [ -f "$ROCKETMQ_HOME/bin/$launcher" ] || continue
   put_placed "$here/conf/$conf" "$etc/$conf" 644
@@ -115,7 +141,16 @@ if [ "$systemd" = yes ]; then
     systemctl enable --quiet "$(unit_of "$name")"
   done <"$here/nodes.txt"
   for unit in "$units"/rocketmq-*.service; do
-    [ ! -f "$unit" ] || [ -f "$here/systemd/${unit##*/}" ] || echo "no longer on this host: systemctl disable --now ${unit##*/}"
+    [ ! -f "$unit" ] || [ -f "$here/systemd/${unit##*/}" ] || ! systemctl is-enabled --quiet "${unit##*/}" ||
+      echo "no longer on this host: systemctl disable --now ${unit##*/}"
   done
 fi
-echo "installed; next: start.sh"
+# Last, because rocketmq restart takes the revisions for the sign of a complete installation.
+while read -r name _ conf _; do
+  awk -v node="$name" '$1 == node { print $2 }' "$here/revisions.txt" >"$etc/$conf.revision"
+  chmod 644 "$etc/$conf.revision"
+done <"$here/nodes.txt"
+while read -r name _ conf _; do
+  ! group_of "$name" "$conf" >/dev/null || echo "no longer on this host: stop.sh $name"
+done <"$here/retired.txt"
+echo "installed; next: start.sh, or rocketmq restart for nodes that run"

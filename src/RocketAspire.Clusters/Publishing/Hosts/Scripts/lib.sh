@@ -1,5 +1,5 @@
 # shellcheck shell=sh disable=SC2034
-# What install.sh, start.sh and stop.sh share; they read it from their own folder.
+# What install.sh, start.sh, stop.sh and restart.sh share; they read it from their own folder.
 #
 #   PREFIX          everything goes below this folder instead of /: a try without root and without systemd
 #   ROCKETMQ_HOME   the unpacked distribution of Apache RocketMQ (else what rocketmq.env says)
@@ -16,7 +16,7 @@ pids=$home/run
 units=/etc/systemd/system
 nodes=
 systemd=yes
-[ -z "$PREFIX" ] || systemd=no
+[ -z "$PREFIX" ] && [ ! -f "$here/no-systemd" ] || systemd=no
 ROCKETMQ_USER=${ROCKETMQ_USER:-$([ -n "$PREFIX" ] && id -un || echo rocketmq)}
 
 die() {
@@ -43,7 +43,7 @@ arguments() {
       -*) die "unknown switch '$argument' (see --help)" ;;
       *)
         [ -n "$takes" ] || die "'$argument' is no switch (see --help)"
-        grep -q "^$argument " "$here/nodes.txt" || die "there is no node '$argument' on this host; there are $(cut -d ' ' -f 1 "$here/nodes.txt" | tr '\n' ' ')"
+        cat "$here/nodes.txt" "$here/retired.txt" | grep -q "^$argument " || die "there is no node '$argument' on this host; there are $(cut -d ' ' -f 1 "$here/nodes.txt" | tr '\n' ' ')"
         nodes="$nodes $argument"
         ;;
     esac

@@ -5,7 +5,7 @@ launcher=$1
 conf=$2
 etc=$(dirname -- "$conf")
 home=$(CDPATH='' cd -- "$etc/../../var/lib/rocketmq" && pwd)
-for file in "$etc/rocketmq.env" "$etc/secrets.env" "$(dirname -- "$0")/access.sh"; do
+for file in "$etc/rocketmq.env" "$etc/secrets.env" "$etc/tls.sh" "$(dirname -- "$0")/access.sh"; do
   # shellcheck source=/dev/null
   [ ! -f "$file" ] || . "$file"
 done
@@ -21,18 +21,19 @@ JAVA_OPT_EXT="$options -Duser.home=$home"
 if [ "$launcher" != mqnamesrv ] && { [ -f "$etc/plain_acl.template" ] || grep -qiE '^ *"?authenticationEnabled"?[=:] ?true' "$conf"; }; then
   : "${ROCKETMQ_NODES_SECRET:?is not in $etc/secrets.env, and $conf asks for accounts}"
 fi
-if [ -f "$etc/secrets.env" ] && [ "$launcher" != mqnamesrv ]; then
-  private=$home/private/${conf##*/}
-  if [ -f "$etc/plain_acl.template" ]; then
-    write_home "$private.home"
-    # shellcheck disable=SC2046 # Each address is an argument.
-    write_rules "$private.home" "$etc/plain_acl.template" $(cat "$conf.peers" 2>/dev/null)
-    JAVA_OPT_EXT="$JAVA_OPT_EXT -Drocketmq.home.dir=$private.home"
-  fi
-  mkdir -p "$home/private"
-  write_settings "$launcher" "$conf" "$private"
-  conf=$private
+private=$home/private/${conf##*/}
+if [ -f "$etc/plain_acl.template" ] && [ "$launcher" != mqnamesrv ]; then
+  write_home "$private.home"
+  # shellcheck disable=SC2046 # Each address is an argument.
+  write_rules "$private.home" "$etc/plain_acl.template" $(cat "$conf.peers" 2>/dev/null)
+  JAVA_OPT_EXT="$JAVA_OPT_EXT -Drocketmq.home.dir=$private.home"
 fi
+mkdir -p "$home/private"
+# restart.sh compares this copy with the installed revision.
+ROCKETMQ_REVISION=$(tee "$private.revision" <"$conf.revision")
+export ROCKETMQ_REVISION
+write_settings "$launcher" "$conf" "$private"
+conf=$private
 
 # RocketMQ 4.9 needs these permissions on Java 16 and later. Java 8 ignores the variable.
 JDK_JAVA_OPTIONS=$(printf -- '--add-opens=java.base/%s=ALL-UNNAMED ' java.lang java.nio sun.nio.ch jdk.internal.ref)${JDK_JAVA_OPTIONS:-}

@@ -15,9 +15,26 @@ is_up() {
   fi
 }
 
+# A node that somebody started by hand may have left files of another user.
+check_stores() {
+  while read -r owner store; do
+    [ "$owner" = "$1" ] || continue
+    if [ ! -d "$store" ]; then
+      mkdir -p "$store"
+      chown "$ROCKETMQ_USER" "$store"
+    fi
+  done <"$here/stores.txt"
+  [ "$(id -u)" = 0 ] && [ "$ROCKETMQ_USER" != root ] || return 0
+  sed -n 's/^storePath\(RootDir\|CommitLog\)=//p' "$etc/$2" | while read -r store; do
+    [ ! -d "$store" ] || { runuser -u "$ROCKETMQ_USER" -- test -w "$store" && [ -z "$(find -H "$store" -maxdepth 2 ! -user "$ROCKETMQ_USER" ! -name lost+found -print -quit)" ]; } ||
+      die "the user $ROCKETMQ_USER can't write to the store of $1; run: chown -R $ROCKETMQ_USER $store (and let it enter the folders above)"
+  done
+}
+
 launch() {
   name=$1 launcher=$2 conf=$3
   [ -f "$etc/$conf" ] || die "there is no $etc/$conf: run install.sh first"
+  check_stores "$name" "$conf"
   if [ "$systemd" = yes ]; then
     systemctl start "$(unit_of "$name")"
     return
@@ -58,7 +75,7 @@ while read -r name launcher conf port; do
     continue
   fi
   if listens "$port"; then
-    die "port $port of $name is taken by another process"
+    die "port $port of $name is taken by another process; if that is this node, stop it the way it was started"
   fi
   launch "$name" "$launcher" "$conf"
   if [ "$launcher" = mqproxy ]; then

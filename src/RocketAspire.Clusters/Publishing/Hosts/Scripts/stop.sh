@@ -10,12 +10,13 @@ STOP_SECONDS=${STOP_SECONDS:-120}
 end() {
   name=$1 conf=$2
   if [ "$systemd" = yes ]; then
-    if systemctl is-active --quiet "$(unit_of "$name")"; then
-      systemctl stop "$(unit_of "$name")"
-      echo "$name is stopped"
-    else
-      echo "$name does not run"
-    fi
+    said='does not run'
+    ! systemctl is-active --quiet "$(unit_of "$name")" || said='is stopped'
+    # A unit that waits for its next attempt is not active, and must stop too.
+    [ ! -f "$units/$(unit_of "$name")" ] || systemctl stop "$(unit_of "$name")"
+    # A retired node must not come back when the host boots.
+    ! grep -q "^$name " "$here/retired.txt" || systemctl disable --quiet "$(unit_of "$name")" 2>/dev/null || true
+    echo "$name $said"
     return
   fi
   if ! group=$(group_of "$name" "$conf"); then
@@ -39,7 +40,7 @@ end() {
 }
 
 # nodes.txt names what is to be started first: backwards for stopping.
-sed '1!G;h;$!d' "$here/nodes.txt" | while read -r name _ conf _; do
+sed '1!G;h;$!d' "$here/nodes.txt" "$here/retired.txt" | while read -r name _ conf _; do
   is_wanted "$name" || continue
   ! is_left_out "$conf" || continue
   end "$name" "$conf"

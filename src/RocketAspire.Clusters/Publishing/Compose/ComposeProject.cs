@@ -1,0 +1,43 @@
+using RocketAspire.Hosting.Publishing.Records;
+
+namespace RocketAspire.Hosting.Publishing.Compose;
+
+/// <summary>The name of a Compose project. Volumes are named after it, so a project with another name is an empty cluster.</summary>
+/// <remarks>
+/// The file names its project only when the user asks for it. A pipeline may copy the output to a folder of another name, and a name that
+/// publishing chose would cut that deployment off from its volumes.
+/// </remarks>
+internal static class ComposeProject
+{
+    private const string Variable = "COMPOSE_PROJECT_NAME";
+
+    /// <summary>The name that Compose takes in this folder when its file names none.</summary>
+    public static string OfFolder(string folder) => PublishedSecrets.Read(folder).GetValueOrDefault(Variable)?.Trim('"') ?? string.Concat(
+        Path.GetFileName(Path.TrimEndingDirectorySeparator(folder)).ToLowerInvariant()
+            .Where(static c => char.IsAsciiLetterOrDigit(c) || c is '-' or '_')).TrimStart('-', '_');
+
+    /// <param name="given">The name that the user gave; null: none.</param>
+    /// <exception cref="RocketMQSettingException">The cluster would get other volumes.</exception>
+    public static (string Name, bool IsPinned) Choose(string? given, FormerFolder former)
+    {
+        if (former.Path.Length == 0) return (given ?? "", given is not null);
+        var (usual, recorded) = (OfFolder(former.Path), former.Record?.Project);
+        if (former.Secrets.ContainsKey(Variable) && (given ?? (former.Record?.IsProjectPinned == true ? recorded : usual)) is { } named
+            && named != usual)
+        {
+            throw new RocketMQSettingException($"{Variable} in .env is {usual}, and would win over the project {named}; remove that line");
+        }
+
+        if (former.Record is { IsProjectPinned: true })
+        {
+            return given is null || given == recorded ? (recorded!, true) : throw new RocketMQSettingException(
+                $"--compose-project {given}: the volumes belong to the project {recorded}, and {given} would be an empty cluster; "
+                + "leave the setting out");
+        }
+
+        if (given is not null) return (given, true);
+        return recorded is null || recorded == usual ? (usual, false) : throw new RocketMQSettingException(
+            $"the cluster was published as the Compose project {recorded}, but in this folder Compose takes {usual} and its volumes; "
+            + "publish with --compose-project NAME, and give the name that docker compose ls shows for the running cluster");
+    }
+}

@@ -1,0 +1,18 @@
+#!/bin/sh
+# One step of rocketmq restart: restart.sh check|start|restart|renew NODE REVISION.
+# check does nothing else, start leaves a running node alone, and renew restarts it only when it runs with other files.
+# shellcheck source=lib.sh
+. "$(dirname -- "$0")/lib.sh"
+[ $# = 3 ] || die "usage: restart.sh check|start|restart|renew NODE REVISION"
+step=$1 node=$2 revision=$3
+conf=$(awk -v node="$node" '$1 == node { print $3 }' "$here/nodes.txt")
+[ -n "$conf" ] || die "this host lacks the files of $node; copy its folder here and run install.sh"
+! is_left_out "$conf" || exit 0
+[ "$(cat "$etc/$conf.revision" 2>/dev/null)" = "$revision" ] ||
+  die "this host has the files of another publish for $node; copy its folder here and run install.sh"
+case $step in
+  check) exit 0 ;;
+  restart) sh "$here/stop.sh" "$node" ;;
+  renew) cmp -s "$etc/$conf.revision" "$home/private/$conf.revision" || sh "$here/stop.sh" "$node" ;;
+esac
+sh "$here/start.sh" "$node"

@@ -1,0 +1,116 @@
+using RocketAspire.Hosting.Topology;
+using RocketAspire.Protocol.Config;
+
+namespace RocketAspire.Hosting.Publishing.Records;
+
+/// <summary>
+/// The settings that bind a node to its data. A recorded node keeps their values, and a plan that sets another value is refused.
+/// </summary>
+internal static class BoundSettings
+{
+    /// <summary>They say who the node is, where its files lie, and how those are laid out.</summary>
+    public static readonly string[] OfBroker =
+    [
+        "brokerClusterName", "brokerName", "brokerId", "enableDLegerCommitLog", "enableControllerMode", "dLegerGroup", "dLegerPeers",
+        "dLegerSelfId", "storePathRootDir", "storePathCommitLog", "storePathDLedgerCommitLog", "storePathEpochFile",
+        "storePathBrokerIdentity", "storeType", "mappedFileSizeCommitLog", "mappedFileSizeConsumeQueue", "mappedFileSizeConsumeQueueExt",
+        "mappedFileSizeTimerLog", "timerPrecisionMs", "maxHashSlotNum", "maxIndexNum",
+    ];
+
+    /// <summary>They are part of a node's place on its host. The user may change them.</summary>
+    public static readonly string[] Addresses = ["brokerIP1", "brokerIP2", "bindAddress", "haListenPort", "haMasterAddress"];
+
+    private static readonly string[] OfNameServer =
+        ["kvConfigPath", "configStorePath", "controllerDLegerGroup", "controllerDLegerPeers", "controllerDLegerSelfId",
+            "controllerStorePath"];
+
+    /// <summary>Once one of these is on, the store may have messages that only this feature delivers.</summary>
+    private static readonly string[] Features = ["timerWheelEnable", "enableRetryTopicV2", "enableLmq", "enableMultiDispatch"];
+
+    /// <summary>Adds the recorded values that the placed nodes would otherwise lose.</summary>
+    /// <param name="plan">With the settings of the user only.</param>
+    /// <exception cref="RocketMQSettingException">The user asks for another value.</exception>
+    public static ClusterPlan Keep(ClusterPlan plan, ClusterTopology placed, PublishRequest request)
+    {
+        if (request.Former.Record is not { } record) return plan;
+        var cluster = record.Nodes.First(static node => !node.IsNameServer).Broker!.Settings.Get(BrokerConf.BrokerClusterName);
+        List<BrokerSetting> kept = [];
+        foreach (var broker in placed.Brokers)
+        {
+            if (record.Find(broker.Name) is { Broker: { } old } node && !RenewalRules.IsPlacedAnew(node, request))
+                kept.AddRange(Of(old, broker, plan, request));
+            else if (!IsSet(plan, broker, BrokerConf.BrokerClusterName.Name) && cluster != plan.ClusterName)
+                kept.Add(new(broker.Name, BrokerConf.BrokerClusterName.Name, cluster));
+        }
+
+        return plan with { Settings = [.. plan.Settings, .. kept] };
+    }
+
+    /// <exception cref="RocketMQSettingException">The controllers would get other members.</exception>
+    public static NameServerNode Keep(NameServerNode node, PublishRequest request)
+    {
+        if (request.Former.Record?.Find(node.Name) is not { IsNameServer: true } old || RenewalRules.IsPlacedAnew(old, request))
+            return node;
+        var peers = NameServerConf.ControllerDLegerPeers.Name;
+        if (old.HasController && node.Conf.Get(peers) is { } planned && !Members(planned).SetEquals(Members(old.Settings.Get(peers)!)))
+        {
+            throw new RocketMQSettingException(
+                $"the controllers inside the name servers would change from {old.Settings.Get(peers)} to {planned}, and could forget which "
+                + "nodes have all messages; keep the number of name servers");
+        }
+
+        return new(node.Name, node.Host, PropertiesFile.From(node.Conf.Lines.Select(line =>
+            KeyValuePair.Create(line.Key, (OfNameServer.Contains(line.Key) ? old.Settings.Get(line.Key) : null) ?? line.Value))));
+
+        static HashSet<(string, int)> Members(string list) => [.. PeerList.Read(list).Select(static peer => (peer.Host, peer.Port))];
+    }
+
+    /// <summary>The value with which a broker runs.</summary>
+    public static string ValueOf(PropertiesFile settings, string key) =>
+        (settings.Get(key)?.Trim() is { Length: > 0 } value ? value
+        : key == BrokerConf.StorePathCommitLog.Name ? ValueOf(settings, BrokerConf.StorePathRootDir.Name) + "/commitlog"
+        : BrokerConf.Find(key)?.Default ?? "").TrimEnd('/');
+
+    private static IEnumerable<BrokerSetting> Of(BrokerNode old, BrokerNode planned, ClusterPlan plan, PublishRequest request)
+    {
+        if (!old.HasElectedMaster && !planned.HasElectedMaster && old.IsMaster != planned.IsMaster)
+            throw Refusal(BrokerConf.BrokerRole.Name);
+        if (Levels(planned) < Levels(old)) throw Refusal(BrokerConf.MessageDelayLevel.Name);
+        var features = Features.Where(key => ValueOf(old.Conf, key).Equals("true", StringComparison.OrdinalIgnoreCase)
+            && request.Release?.Reads(BrokerConf.Find(key)!) != false);
+        // Controllers and DLedger give a node its number.
+        foreach (var key in OfBroker.Concat(features).Except(plan.SecretSettings).Where(key => key != "brokerId" || !old.HasElectedMaster))
+        {
+            var value = ValueOf(old.Conf, key);
+            if (value.Equals(ValueOf(planned.Conf, key), key.StartsWith("enable", StringComparison.Ordinal) || Features.Contains(key)
+                ? StringComparison.OrdinalIgnoreCase
+                : StringComparison.Ordinal))
+            {
+                continue;
+            }
+
+            if (IsSet(plan, planned, key)) throw Refusal(key);
+            if (key == BrokerConf.StorePathRootDir.Name && !IsSet(plan, planned, BrokerConf.StorePathCommitLog.Name))
+                yield return new(planned.Name, BrokerConf.StorePathCommitLog.Name, ValueOf(old.Conf, BrokerConf.StorePathCommitLog.Name));
+            yield return new(planned.Name, key, value);
+        }
+
+        foreach (var key in request.Target == PublishTarget.Hosts ? Addresses : [])
+        {
+            if (old.Conf.Get(key) is { } value && value != planned.Conf.Get(key) && !IsSet(plan, planned, key))
+                yield return new(planned.Name, key, value);
+        }
+
+        RocketMQSettingException Refusal(string key) => new(
+            $"{key} of {planned.Name} is {Shown(old, key)}, and with {Shown(planned, key)} the node would not find all of its messages; "
+            + $"keep the value, or {RenewalRules.SafeWay(old.BrokerName)}");
+    }
+
+    private static string Shown(BrokerNode node, string key) => ValueOf(node.Conf, key) is { Length: > 0 } value ? value : "not set";
+
+    private static int Levels(BrokerNode node) =>
+        ValueOf(node.Conf, BrokerConf.MessageDelayLevel.Name).Split(' ', StringSplitOptions.RemoveEmptyEntries).Length;
+
+    private static bool IsSet(ClusterPlan plan, BrokerNode node, string key) => plan.Settings.Any(setting => setting.Key == key
+        && (setting.Broker is null || setting.Broker == node.Name || (node.HasElectedMaster && setting.Broker == node.BrokerName)));
+}

@@ -1,0 +1,43 @@
+using RocketAspire.Protocol.Config;
+
+namespace RocketAspire.Hosting.Publishing.Records;
+
+/// <summary>What a published folder deploys: its release, and each node's place, store and settings. It has no secret.</summary>
+/// <param name="Name">The name of the plan, which Kubernetes has in its selectors.</param>
+/// <param name="Nodes">Retired ones included.</param>
+internal sealed record ClusterRecord(string Name, PublishTarget Target, IReadOnlyList<RecordedNode> Nodes)
+{
+    /// <summary>Null when no tag names one.</summary>
+    public ApacheRelease? Release { get; init; }
+
+    /// <summary>Null for hosts.</summary>
+    public string? Image { get; init; }
+
+    /// <summary>The project of Compose, after which its volumes are named, or the namespace of Kubernetes.</summary>
+    public string? Project { get; init; }
+
+    /// <summary>Whether the Compose file names its project. Otherwise Compose takes the name of the folder.</summary>
+    public bool IsProjectPinned { get; init; }
+
+    public int PortOffset { get; init; }
+
+    /// <summary>The machines, also those without a node.</summary>
+    public IReadOnlyList<string> Hosts { get; init; } = [];
+
+    /// <summary><c>host:port</c> of each proxy.</summary>
+    public IReadOnlyList<string> Proxies { get; init; } = [];
+
+    /// <inheritdoc cref="RecordedNode.Revision"/>
+    public string? ProxyRevision { get; init; }
+
+    /// <summary>The names of the variables in the file of secrets.</summary>
+    public IReadOnlyList<string> Secrets { get; init; } = [];
+
+    /// <summary>Counts the changes of the secrets that nodes read. A hash would let a reader of the record test guesses.</summary>
+    public int SecretsRevision { get; init; }
+
+    /// <summary>The nodes that are to run.</summary>
+    public IEnumerable<RecordedNode> Active => Nodes.Where(static node => !node.IsRetired);
+
+    public RecordedNode? Find(string name) => Nodes.FirstOrDefault(node => node.Name == name);
+}

@@ -1,0 +1,55 @@
+using RocketAspire.Protocol.Input;
+
+namespace RocketAspire.Hosting.Publishing.Records;
+
+/// <summary>What an output folder tells of the cluster that may run from it.</summary>
+/// <param name="Path">The folder's full path.</param>
+internal sealed record FormerFolder(string Path)
+{
+    /// <summary>For files that go to no folder.</summary>
+    public static FormerFolder None { get; } = new("");
+
+    /// <summary>Null when the folder has no cluster.</summary>
+    public ClusterRecord? Record { get; private init; }
+
+    /// <summary>The secrets by their variables. A checkout lacks them, because git ignores their file.</summary>
+    public IReadOnlyDictionary<string, string> Secrets { get; private init; } = new Dictionary<string, string>();
+
+    /// <summary>The files of a publish that left no list of them; null when there is a list, or no cluster.</summary>
+    public IReadOnlyList<string>? UnlistedFiles { get; private init; }
+
+    /// <summary>For a record that no folder has yet.</summary>
+    public static FormerFolder Of(ClusterRecord record) => None with { Record = record };
+
+    /// <summary>Reads the record, or derives one from the files of a release that wrote none.</summary>
+    /// <exception cref="RocketMQSettingException">The folder has a cluster that can't be read.</exception>
+    public static FormerFolder Open(string path)
+    {
+        if (!Directory.Exists(path)) return new(path);
+        try
+        {
+            var file = System.IO.Path.Combine(path, RecordFile.Name);
+            var record = File.Exists(file) ? RecordFile.Read(ReadText(file), file) : UnrecordedFolder.Read(path);
+            var isUnlisted = record is not null && !File.Exists(System.IO.Path.Combine(path, OutputFolder.ListName));
+            // Each host's folder has a copy of the secrets.
+            string[] folders = [path, .. record?.Hosts.Select(host => System.IO.Path.Combine(path, host)) ?? []];
+            return new(path)
+            {
+                Record = record,
+                Secrets = folders.SelectMany(PublishedSecrets.Read).DistinctBy(static pair => pair.Key).ToDictionary(),
+                UnlistedFiles = !isUnlisted ? null : File.Exists(file) ? [RecordFile.Name] : UnrecordedFolder.FilesOf(record!),
+            };
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            throw new RocketMQSettingException($"{path}: can't be read: {e.Message.ReplaceLineEndings(" ")}");
+        }
+    }
+
+    /// <summary>Editors and checkouts change encodings and line endings.</summary>
+    public static string ReadText(string file) => WrittenText.Decode(File.ReadAllBytes(file)).Text.ReplaceLineEndings("\n");
+
+    /// <summary>Null when the folder lacks the file.</summary>
+    public string? TextOf(string name) =>
+        Record is not null && System.IO.Path.Combine(Path, name) is var file && File.Exists(file) ? ReadText(file) : null;
+}

@@ -1,0 +1,139 @@
+using RocketAspire.Hosting.Topology;
+using RocketAspire.Protocol.Config;
+
+namespace RocketAspire.Hosting.Publishing.Records;
+
+/// <summary>Leaves each recorded node where it is, and puts new nodes on the hosts that the user names or that have the fewest.</summary>
+internal sealed class KeptPlacement : Placement
+{
+    private const string StoreEnding = "/store";
+    private const int FirstPeerPort = 40911;
+
+    /// <summary>A broker opens ports from two below its listen port to four above, where a host has its metrics.</summary>
+    private static readonly int[] BrokerPorts = [-2, 0, 1, 4];
+
+    private readonly Placement _usual;
+    private readonly PublishRequest _request;
+    private readonly Dictionary<string, NodePlace> _places = new(StringComparer.Ordinal);
+
+    // Retired nodes keep their ports and folders too: they may still run, and their stores stay.
+    private readonly HashSet<(string Machine, int Port)> _ports = [];
+    private readonly HashSet<(string Host, string Folder)> _folders = [];
+
+    /// <param name="usual">The placement of a first publish, for hosts or Compose.</param>
+    /// <exception cref="RocketMQSettingException">An assignment can't be followed.</exception>
+    public KeptPlacement(Placement usual, ClusterPlan plan, PublishRequest request)
+    {
+        (_usual, _request) = (usual, request);
+        List<string> nameServers = [.. Enumerable.Range(0, plan.NameServers).Select(NodeNames.OfNameServer)];
+        List<string> all = [.. nameServers, .. plan.Groups.SelectMany(NodeNames.Of)];
+        CheckAssignments(all);
+        foreach (var node in request.Former.Record?.Nodes ?? [])
+        {
+            _ports.UnionWith(node.View.Ports.Select(port => (MachineOf(node.Host), port.Port)));
+            _folders.Add((node.Host, PlaceOf(node).Folder));
+            if (all.Contains(node.Name) && !RenewalRules.IsPlacedAnew(node, request)) _places[node.Name] = PlaceOf(node);
+        }
+
+        foreach (var name in nameServers.Where(name => !_places.ContainsKey(name))) AddNameServer(name, nameServers);
+        foreach (var group in plan.Groups) AddGroup(group, all.Except(nameServers).ToList());
+    }
+
+    public override IReadOnlyList<KeyValuePair<string, string>> Defaults => _usual.Defaults;
+
+    public override bool WritesAddress => _usual.WritesAddress;
+
+    internal override bool IsPublished => true;
+
+    internal override ApacheRelease? Release => _usual.Release;
+
+    private bool IsOnHosts => _request.Target == PublishTarget.Hosts;
+
+    public override NodePlace NameServer(int index, string name) => _places[name];
+
+    public override NodePlace Broker(int group, int member, int ordinal, string name, string brokerName) => _places[name];
+
+    private static NodePlace PlaceOf(RecordedNode node)
+    {
+        var peerPort = node.View.Ports.Where(static port => port.Key != BrokerConf.ListenPort.Name).Select(static port => port.Port);
+        if (node.Broker is { StoreDirectory: var store })
+        {
+            var folder = store.EndsWith(StoreEnding, StringComparison.Ordinal) ? store[..^StoreEnding.Length] : store;
+            return new(node.Host, node.Port, folder, peerPort.FirstOrDefault());
+        }
+
+        var file = node.Settings.Get(NameServerConf.KvConfigPath.Name) ?? $"{HostsPlacement.DataRoot}/{node.Name}/";
+        var place = NodePlace.OfNameServer(node.Host, node.Port, file[..Math.Max(0, file.LastIndexOf('/'))]);
+        return place with { PeerPort = peerPort.FirstOrDefault(place.PeerPort) };
+    }
+
+    private void CheckAssignments(List<string> nodes)
+    {
+        foreach (var (node, host) in _request.NodeHosts.Where(_ => IsOnHosts))
+        {
+            if (!nodes.Contains(node))
+                throw new RocketMQSettingException($"{node}={host}: there is no such node; there are {string.Join(", ", nodes)}");
+            if (!_request.Hosts.Contains(host))
+                throw new RocketMQSettingException($"{node}={host}: add this address to the hosts {string.Join(',', _request.Hosts)}");
+        }
+    }
+
+    /// <summary>The containers of Compose publish their ports on one machine.</summary>
+    private string MachineOf(string host) => IsOnHosts ? host : "";
+
+    private int CountOn(string host, IEnumerable<string> nodes) => nodes.Count(node => HostOf(node) == host);
+
+    private string? HostOf(string node) => _places.GetValueOrDefault(node)?.Host ?? _request.NodeHosts.GetValueOrDefault(node);
+
+    /// <param name="peers">The nodes that should not share a host.</param>
+    /// <param name="others">The nodes that load a host.</param>
+    private string ChooseHost(string node, List<string> peers, List<string> others) =>
+        IsOnHosts ? HostOf(node) ?? _request.Hosts.MinBy(host => (CountOn(host, peers), CountOn(host, others)))! : node;
+
+    private bool TryTake(string host, IEnumerable<int> ports)
+    {
+        var wanted = ports.Select(port => (MachineOf(host), port)).ToList();
+        if (_ports.Overlaps(wanted)) return false;
+        _ports.UnionWith(wanted);
+        return true;
+    }
+
+    private void AddNameServer(string name, List<string> nameServers)
+    {
+        var host = ChooseHost(name, nameServers, []);
+        var folder = IsOnHosts ? $"{HostsPlacement.DataRoot}/{name}" : _usual.NameServer(0, name).Folder;
+        for (var port = LocalPlacement.FirstNameServerPort + _request.PortOffset; !_places.ContainsKey(name); port++)
+        {
+            var place = NodePlace.OfNameServer(host, port, folder);
+            if (TryTake(host, [place.Port, place.PeerPort])) _places[name] = place;
+        }
+    }
+
+    private void AddGroup(BrokerGroup group, List<string> brokers)
+    {
+        List<string> members = [.. NodeNames.Of(group)];
+        var added = members.FindAll(name => !_places.ContainsKey(name));
+        foreach (var name in added) _places[name] = NewPlace(name, group, ChooseHost(name, members, brokers));
+        if (!IsOnHosts || added.Count == 0 || group.Size == 1) return;
+        var (host, most) = members.CountBy(name => _places[name].Host).MaxBy(static pair => pair.Value);
+        if (most > (group is MasterSlaveGroup ? group.Size - 1 : (group.Size - 1) / 2))
+        {
+            throw new RocketMQSettingException(
+                $"{host} would run {most} of the {group.Size} nodes of {group.Name}, so the group would not survive the loss of this "
+                + "host; assign a node to another host, or add one");
+        }
+    }
+
+    private NodePlace NewPlace(string name, BrokerGroup group, string host)
+    {
+        for (var distance = _request.PortOffset; ; distance += LocalPlacement.BrokerPortStep)
+        {
+            var (port, peerPort) = (LocalPlacement.FirstBrokerPort + distance, FirstPeerPort + distance);
+            if (!TryTake(host, BrokerPorts.Select(one => port + one).Concat(IsOnHosts ? [peerPort] : []))) continue;
+            if (!IsOnHosts) return _usual.Broker(0, 0, 0, name, group.Name) with { Port = port };
+            var names = Enumerable.Range(2, 100).Select(number => $"{name}-{number}").Prepend(name).Prepend(group.Name);
+            return new(host, port, names.Select(static one => $"{HostsPlacement.DataRoot}/{one}").First(one => _folders.Add((host, one))),
+                peerPort);
+        }
+    }
+}

@@ -1,0 +1,114 @@
+using System.Globalization;
+using RocketAspire.Hosting.Settings;
+using RocketAspire.Protocol.Config;
+using static RocketAspire.Hosting.Settings.Yaml;
+
+namespace RocketAspire.Hosting.Publishing.Records;
+
+/// <summary>Reads and writes the record of a published folder.</summary>
+internal static class RecordFile
+{
+    public const string Name = "rocketmq-record.yml";
+
+    private const string Header = """
+        # The cluster that this folder deploys. The next publish, rocketmq verify and rocketmq restart read this file, so keep it
+        # with the folder and under version control. It contains no secret. Don't edit it: change the AppHost and publish again.
+
+        """;
+
+    /// <summary>The settings that a reader finds as fields of a node.</summary>
+    private static readonly (string Field, string Key)[] Fields =
+        [("group", BrokerConf.BrokerName.Name), ("port", BrokerConf.ListenPort.Name), ("store", BrokerConf.StorePathRootDir.Name)];
+
+    private static readonly string[] NodeKeys =
+        ["name", "role", "retired", "host", "group", "port", "store", "volume", "claimSize", "claimClass", "revision", "settings"];
+
+    private static readonly string[] Keys =
+    [
+        "version", "name", "kind", "release", "image", "project", "projectIsPinned", "portOffset", "hosts", "proxies", "proxyRevision",
+        "secrets", "secretsRevision", "brokerSettings", "nodes",
+    ];
+
+    public static string Write(ClusterRecord record)
+    {
+        var common = record.Nodes.Where(static node => !node.IsNameServer).Select(OwnSettings).Aggregate(Enumerable.Intersect).ToList();
+        return Header.ReplaceLineEndings("\n") + Yaml.Write(Map(
+            ("version", 1),
+            ("name", record.Name),
+            ("kind", RocketMQSettings.PublishTargets[(int)record.Target]),
+            ("release", record.Release?.ToString()),
+            ("image", record.Image),
+            ("project", record.Project),
+            ("projectIsPinned", record.IsProjectPinned ? true : null),
+            ("portOffset", record.PortOffset),
+            ("hosts", OrNull(record.Hosts)),
+            ("proxies", OrNull(record.Proxies)),
+            ("proxyRevision", record.ProxyRevision),
+            ("secrets", OrNull(record.Secrets)),
+            ("secretsRevision", record.SecretsRevision == 0 ? null : record.SecretsRevision),
+            ("brokerSettings", Map([.. common])),
+            ("nodes", record.Nodes.Select(node => Map(
+                ("name", node.Name),
+                ("role", node.Role),
+                ("retired", node.IsRetired ? true : null),
+                ("group", node.Group),
+                ("host", node.Host),
+                ("port", node.Port),
+                ("store", node.Settings.Get(BrokerConf.StorePathRootDir.Name)),
+                ("volume", node.Volume),
+                ("claimSize", node.ClaimSize),
+                ("claimClass", node.ClaimClass),
+                ("revision", node.Revision),
+                ("settings", Map([.. OwnSettings(node).Except(node.IsNameServer ? [] : common)])))).ToArray())));
+    }
+
+    /// <exception cref="RocketMQSettingException">The text is no record; the message names the line.</exception>
+    public static ClusterRecord Read(string text, string shown)
+    {
+        var document = TopicsFile.Parse(text, shown, whenEmpty: "restore it from version control");
+        if (new YamlFields(shown, document).Required("version") is not "1" and var version)
+            throw new RocketMQSettingException($"{shown}: a later RocketAspire wrote version {version} of the record; use that one");
+        var root = new YamlFields(shown, document, Keys);
+        var common = root.Pairs("brokerSettings");
+        var nodes = root.Items("nodes", NodeKeys, fields => ReadNode(fields, common)) ?? [];
+        if (nodes.Where(static node => !node.IsRetired).DistinctBy(static node => node.IsNameServer).Count() < 2)
+            throw root.Wrong("nodes", "nodes: a name server and a broker are missing; restore the file from version control");
+        var kind = root.OneOf("kind", root.Required("kind"), [.. RocketMQSettings.PublishTargets]);
+        return new(root.Required("name"), (PublishTarget)RocketMQSettings.PublishTargets.IndexOf(kind), nodes)
+        {
+            Release = ApacheRelease.Find(root.Text("release") ?? ""),
+            Image = root.Text("image"),
+            Project = root.Text("project"),
+            IsProjectPinned = root.Truth("projectIsPinned") == true,
+            PortOffset = root.Number("portOffset", 0, ushort.MaxValue) ?? 0,
+            Hosts = root.Texts("hosts"),
+            Proxies = root.Texts("proxies"),
+            ProxyRevision = root.Text("proxyRevision"),
+            Secrets = root.Texts("secrets"),
+            SecretsRevision = root.Number("secretsRevision", 0, int.MaxValue) ?? 0,
+        };
+    }
+
+    private static RecordedNode ReadNode(YamlFields fields, IReadOnlyDictionary<string, string> common)
+    {
+        var isNameServer = fields.Required("role") == NodeFile.NameServerRole;
+        _ = fields.Number("port", 1, ushort.MaxValue) ?? int.Parse(fields.Required("port"), CultureInfo.InvariantCulture);
+        var settings = Fields.Where(one => !isNameServer || one.Field == "port")
+            .Select(one => KeyValuePair.Create(one.Key, fields.Required(one.Field)))
+            .Concat(isNameServer ? [] : common).Concat(fields.Pairs("settings"));
+        return new(fields.Required("name"), fields.Required("host"), isNameServer, PropertiesFile.From(settings))
+        {
+            Volume = fields.Text("volume"),
+            ClaimSize = fields.Text("claimSize"),
+            ClaimClass = fields.Text("claimClass"),
+            Revision = fields.Text("revision"),
+            IsRetired = fields.Truth("retired") == true,
+        };
+    }
+
+    private static IEnumerable<(string, object?)> OwnSettings(RecordedNode node) =>
+        node.Settings.Lines.Select(static line => line.Key).Except(Fields.Select(static one => one.Key)).Order(StringComparer.Ordinal)
+            .Select(key => (key, (object?)node.Settings.Get(key)));
+
+    private static IReadOnlyList<string>? OrNull(IReadOnlyList<string> list) => list.Count == 0 ? null : list;
+}

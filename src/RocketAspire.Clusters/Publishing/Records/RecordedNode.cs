@@ -1,0 +1,45 @@
+using System.Globalization;
+using RocketAspire.Hosting.Topology;
+using RocketAspire.Protocol.Config;
+
+namespace RocketAspire.Hosting.Publishing.Records;
+
+/// <summary>A name server or broker as it was published.</summary>
+/// <param name="Host">The address of its machine, or its name in the network of containers.</param>
+/// <param name="Settings">Its settings file, without secrets.</param>
+internal sealed record RecordedNode(string Name, string Host, bool IsNameServer, PropertiesFile Settings)
+{
+    /// <summary>Null for a name server.</summary>
+    public BrokerNode? Broker { get; } = IsNameServer ? null : new(Name, Host, Settings);
+
+    /// <summary>The volume of Compose or the claim of Kubernetes that holds its data; null on a host.</summary>
+    public string? Volume { get; init; }
+
+    /// <summary>The size of its claim; null unless on Kubernetes.</summary>
+    public string? ClaimSize { get; init; }
+
+    /// <summary>Null: the default storage class.</summary>
+    public string? ClaimClass { get; init; }
+
+    /// <summary>A hash of what the node reads when it starts. Null for a node that was adopted, or published without a record.</summary>
+    public string? Revision { get; init; }
+
+    /// <summary>Whether a publish has removed it. Its store stays, so no other node may take its place.</summary>
+    public bool IsRetired { get; init; }
+
+    /// <summary>Null for a name server.</summary>
+    public string? Group => Broker?.BrokerName;
+
+    public string Role => Broker?.Role ?? NodeFile.NameServerRole;
+
+    public int Port => View.ListenPort;
+
+    public string Address => string.Create(CultureInfo.InvariantCulture, $"{Host}:{Port}");
+
+    public NodeView View => IsNameServer ? NodeView.OfNameServer(Name, Host, Settings) : NodeView.OfBroker(Name, Host, Settings);
+
+    /// <summary>Whether this name server has a controller, whose log decides which node of a group is the master.</summary>
+    public bool HasController => IsNameServer && ControllerRules.AddressOf(Settings) is not null;
+
+    public static string Names(IEnumerable<RecordedNode> nodes) => string.Join(", ", nodes.Select(static node => node.Name));
+}

@@ -1,0 +1,97 @@
+using System.Security.Cryptography;
+using System.Text;
+using RocketAspire.Hosting.Publishing.Containers;
+using RocketAspire.Hosting.Publishing.Kubernetes;
+
+namespace RocketAspire.Hosting.Publishing.Records;
+
+/// <summary>Makes the record of a publication. Volumes keep their size, and removed nodes stay as retired ones.</summary>
+internal sealed class Recorder(Publication cluster)
+{
+    /// <summary>Clients take a list of proxies, so two outlive the loss of a host.</summary>
+    private const int ProxiesOnHosts = 2;
+
+    private readonly PublishRequest _request = cluster.Request;
+    private readonly ClusterRecord? _old = cluster.Request.Former.Record;
+
+    public ClusterRecord Make()
+    {
+        var retired = _old?.Nodes.Where(node => cluster.Nodes.All(one => one.Name != node.Name)) ?? [];
+        return new(cluster.Plan.ClusterName, _request.Target,
+            [.. cluster.Nodes.Select(Node), .. retired.Select(static node => node with { IsRetired = true })])
+        {
+            Release = _request.Release,
+            Image = _request.Target == PublishTarget.Hosts ? null : _request.Containers.FullImage,
+            Project = _request.Target switch
+            {
+                PublishTarget.Compose => _request.ComposeProject.Name,
+                PublishTarget.Kubernetes => _request.Namespace,
+                _ => null,
+            },
+            IsProjectPinned = _request.ComposeProject.IsPinned,
+            PortOffset = _request.PortOffset,
+            Hosts = _request.Hosts,
+            Proxies = cluster.HasProxy ? [.. Proxies()] : [],
+            ProxyRevision = cluster.HasProxy
+                ? Revision(cluster.ProxySettings(0, 0), NodeMemory.OfProxy(_request.Containers), cluster.Rules, SecretsRevision())
+                : null,
+            Secrets = [.. cluster.Secrets.All.Select(static pair => pair.Name)],
+            SecretsRevision = SecretsRevision(),
+        };
+    }
+
+    private RecordedNode Node(NodeFile node)
+    {
+        var recorded = new RecordedNode(node.Name, node.Host, node.IsNameServer, node.Conf);
+        if (_request.Target != PublishTarget.Kubernetes)
+            return recorded with { Volume = _request.Target == PublishTarget.Compose ? node.Name : null, Revision = RevisionOf([node]) };
+
+        // The pods of a set have one template, and Kubernetes can't change its claims.
+        var former = _old?.Nodes.FirstOrDefault(one => one.Group == node.Group);
+        return recorded with
+        {
+            Volume = $"{PodParts.Data}-{KubernetesPublisher.PodOf(node.Host)}",
+            // A controller's log has files of 1 GiB.
+            ClaimSize = former?.ClaimSize
+                ?? (node.IsNameServer ? cluster.Topology.HasControllers ? "4Gi" : "1Gi" : _request.ClaimSize ?? "20Gi"),
+            ClaimClass = former is null ? _request.ClaimClass : former.ClaimClass,
+            Revision = RevisionOf([.. cluster.Nodes.Where(one => one.Group == node.Group)]),
+        };
+    }
+
+    private string RevisionOf(List<NodeFile> nodes)
+    {
+        var settings = string.Concat(
+            nodes.SelectMany(static node =>
+                node.Conf.Lines.Select(static line => $"{line.Key}={line.Value}\n").Order(StringComparer.Ordinal)));
+        return nodes[0].IsNameServer
+            ? Revision(settings, NodeMemory.OfOther(_request.Containers))
+            : Revision(settings, NodeMemory.OfBroker(_request.Containers), _request.BrokerCpus, cluster.Rules, cluster.PeersOf(nodes[0]),
+                SecretsRevision());
+    }
+
+    /// <summary>The scripts are no part of it, so that a new version of RocketAspire restarts no node.</summary>
+    private string Revision(params object?[] parts)
+    {
+        var program = _request.Target == PublishTarget.Hosts ? $"{_request.Release}" : _request.Containers.FullImage;
+        var text = string.Join('\n', [program, _request.Containers.IsHeapChosen, cluster.Tls?.PublicText, .. parts]);
+        return "r" + Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(text)), 0, 5);
+    }
+
+    private int SecretsRevision()
+    {
+        var (former, read) = (_request.Former.Secrets, cluster.NodeVariables.ToList());
+        var hasChanged = cluster.Secrets.All.Any(pair =>
+            read.Contains(pair.Name) && former.TryGetValue(pair.Name, out var value) && value != pair.Value);
+        var isNew = _old is not null && read.Except(_old.Secrets).Any();
+        return (_old?.SecretsRevision ?? 0) + (hasChanged || isNew ? 1 : 0);
+    }
+
+    private IEnumerable<string> Proxies()
+    {
+        var port = ProxyFile.GrpcPort + cluster.ProxyOffset;
+        if (_request.Target != PublishTarget.Hosts) return [$"proxy:{port}"];
+        var former = _old?.Proxies.Select(static proxy => proxy.Split(':')[0]) ?? [];
+        return former.Intersect(_request.Hosts).Union(_request.Hosts).Take(ProxiesOnHosts).Select(host => $"{host}:{port}");
+    }
+}

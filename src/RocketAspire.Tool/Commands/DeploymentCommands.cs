@@ -1,0 +1,153 @@
+using System.CommandLine;
+using RocketAspire.Client;
+using RocketAspire.Hosting.Doctor;
+using RocketAspire.Hosting.Publishing;
+using RocketAspire.Hosting.Publishing.Adoption;
+using RocketAspire.Hosting.Publishing.Records;
+using RocketAspire.Tool.Connections;
+using RocketAspire.Tool.Deployments;
+using RocketAspire.Tool.Mcp;
+using RocketAspire.Tool.Operations;
+using RocketAspire.Tool.Output;
+
+namespace RocketAspire.Tool.Commands;
+
+/// <summary><c>adopt</c>, <c>verify</c> and <c>restart</c>: the commands for a folder with the record of a cluster.</summary>
+internal static class DeploymentCommands
+{
+    private static readonly TimeSpan RequestTimeout = TimeSpan.FromSeconds(10);
+
+    public static Command Adopt(ToolHost host)
+    {
+        var folder = new Argument<string>("folder") { Description = "Hand-written settings files, in a subfolder for each host's address" };
+        var target =
+            new Option<string?>("--output-path") { Description = "The folder to publish to later (default: the same)", HelpName = "DIR" };
+        var release =
+            new Option<string?>("--release") { Description = "The release that the cluster runs, such as 5.3.3", HelpName = "RELEASE" };
+        var command = new Command("adopt",
+            "Writes the record and the AppHost's lines for a cluster that was set up by hand") { folder, target, release };
+        command.SetAction(line =>
+        {
+            var source = line.GetValue(folder)!;
+            var path = Path.GetFullPath(line.GetValue(target) ?? source);
+            if (File.Exists(Path.Combine(path, OutputFolder.ListName)) || UnrecordedFolder.Read(path) is not null)
+                throw ToolException.WrongArgument($"{path} has a published cluster, whose record stays; choose another --output-path");
+            var cluster = new AdoptedCluster(source, line.GetValue(release));
+            Directory.CreateDirectory(path);
+            File.WriteAllText(Path.Combine(path, RecordFile.Name), RecordFile.Write(cluster.Record));
+            host.Output.WriteLine($"{cluster.Record.Name} is recorded in {Path.Combine(path, RecordFile.Name)}:");
+            foreach (var node in cluster.Record.Nodes) host.Output.WriteLine($"  {node.Name} ({node.Role}) at {node.Address}");
+            foreach (var remark in cluster.Remarks) host.Output.WriteLine("not expressed: " + remark);
+            host.Output.WriteLine("Put these lines into your AppHost, with using RocketAspire.Hosting.Publishing:");
+            host.Output.WriteLine($"\n{cluster.AppHostLines()}\n".ReplaceLineEndings(host.Output.NewLine));
+            host.Output.WriteLine("next: "
+                + PublishedOutput.NextStepIn("rocketmq verify {folder}, then publish with --publish hosts --output-path {folder}", path));
+            return ToolExit.Success;
+        });
+        return command;
+    }
+
+    public static Command Verify(ToolHost host, ConnectionOptions connection, Option<string> output)
+    {
+        var (folder, with) = (Folder(), With());
+        var command = new Command("verify",
+            "Compares a running cluster with its published folder; exit code 0 only when they agree") { folder, with, output };
+        connection.AddWithoutClusterTo(command);
+        command.SetAction(async (line, token) =>
+        {
+            using var deployment = Deployment.Open(line.GetValue(folder)!, line.GetValue(with));
+            var cluster = await RunningCluster.LookAsync(deployment, OptionsOf(deployment, connection.Read(line), host), token)
+                .ConfigureAwait(false);
+            await using (cluster.ConfigureAwait(false))
+            {
+                List<DoctorFinding> findings =
+                [
+                    .. await new ReplicationChecks(cluster, token).RunAsync().ConfigureAwait(false),
+                    .. new RecordChecks(cluster, deployment.Record).Run(),
+                    .. cluster.NameServers.Any() ? await new UseChecks(cluster, deployment, token).RunAsync().ConfigureAwait(false) : [],
+                ];
+                if (line.GetValue(output) == RootCommands.Json) host.Output.WriteLine(JsonText.Of(DoctorOperation.ToTable(findings)));
+                else
+                    foreach (var text in DoctorReport.Lines(findings, command: "verify")) host.Output.WriteLine(text.TrimEnd());
+                return DoctorReport.HasFailed(findings) ? ToolExit.Failed : ToolExit.Success;
+            }
+        });
+        return command;
+    }
+
+    public static Command Restart(ToolHost host, ConnectionOptions connection)
+    {
+        var (folder, with) = (Folder(), With());
+        var nodes =
+            new Argument<string[]>("node") { Description = "Restart these, or proxy (default: each node whose files have changed)" };
+        var all = new Option<bool>("--all") { Description = "Restart each node, also one whose files have not changed" };
+        var wait = new Option<string?>("--wait") { Description = "How long a node may take to catch up (default: 10m)", HelpName = "TIME" };
+        var prefix = new Option<string?>(
+            "--prefix") { Description = "The PREFIX of install.sh on the hosts; {host} is the address", HelpName = "DIR" };
+        var command = new Command("restart",
+            "Restarts a published cluster one node at a time, followers first") { folder, nodes, all, wait, with, prefix };
+        connection.AddWithoutClusterTo(command);
+        command.SetAction(async (line, token) =>
+        {
+            using var deployment = Deployment.Open(line.GetValue(folder)!, line.GetValue(with), line.GetValue(prefix));
+            var limit = line.GetValue(wait) is not { } text ? TimeSpan.FromMinutes(10)
+                : TimeText.TryDuration(text)
+                    ?? throw ToolException.WrongArgument($"--wait: '{text}' is not allowed; allowed: a time such as 90s or 1h");
+            var restart = new RollingRestart(deployment, OptionsOf(deployment, connection.Read(line), host), limit, host.Output.WriteLine);
+            restart.Named.AddRange(NodesOf(deployment.Record, line.GetValue(nodes) ?? [], line.GetValue(all)));
+            try
+            {
+                var count = await restart.RunAsync(token).ConfigureAwait(false);
+                host.Output.WriteLine($"{count} restarted; all nodes answer and are in sync");
+                return ToolExit.Success;
+            }
+            catch (ToolException e)
+            {
+                var again = restart.Named.Count > 0 ? "name the nodes that are left: " + string.Join(' ', restart.Named)
+                    : "run the command again";
+                throw new ToolException(e.ExitCode, $"{e.Message.TrimEnd('.')}; no further node was stopped; to continue, {again}", e);
+            }
+        });
+        return command;
+    }
+
+    private static Argument<string> Folder() => new("folder") { Description = "The output folder of the cluster" };
+
+    private static Option<string?> With() => new("--with")
+    {
+        Description = "The command that reaches the deployment (default: ssh root@{host}, docker compose or kubectl)",
+        HelpName = "COMMAND",
+    };
+
+    private static IEnumerable<string> NodesOf(ClusterRecord record, string[] named, bool all)
+    {
+        if (record.Active.Any(static node => node.Revision is null))
+            throw ToolException.WrongArgument("the folder has no files for a restart yet; publish into it first");
+        List<string> known =
+            [.. record.Active.Select(static node => node.Name), .. record.Proxies.Take(1).Select(static _ => RollingRestart.Proxy)];
+        return named.Except(known).FirstOrDefault() is { } unknown
+            ? throw ToolException.NotFound($"there is no node {unknown}; there are {string.Join(", ", known)}")
+            : all ? known : named.Distinct();
+    }
+
+    /// <summary>The folder's own account and TLS mode apply unless the user gives others.</summary>
+    private static RocketMQClientOptions OptionsOf(Deployment deployment, ConnectionChoice choice, ToolHost host)
+    {
+        var (secrets, nodes) = (deployment.Folder.Secrets, deployment.Record.Active.ToList());
+        if (choice.AccessKey is null && choice.SecretKey is null && host.Variable(ConnectionChoice.AccessKeyVariable) is null)
+        {
+            choice = choice with
+            {
+                AccessKey = secrets.GetValueOrDefault(PublishedSecrets.KeyVariable),
+                SecretKey = secrets.GetValueOrDefault(PublishedSecrets.SecretVariable),
+            };
+        }
+
+        return (choice with
+        {
+            NameServers = string.Join(';', nodes.Where(static node => node.IsNameServer).Select(static node => node.Address)),
+            Tls = choice.Tls || nodes.Exists(static node => PublishedTls.IsSpokenBy(node.Settings)),
+            Timeout = choice.Timeout ?? RequestTimeout,
+        }).ToOptions(host);
+    }
+}

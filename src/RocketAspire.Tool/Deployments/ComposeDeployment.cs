@@ -1,0 +1,53 @@
+using RocketAspire.Hosting.Publishing.Compose;
+using RocketAspire.Hosting.Publishing.Records;
+
+namespace RocketAspire.Tool.Deployments;
+
+/// <summary>Replaces one container at a time with Compose, on the machine that runs them.</summary>
+internal sealed class ComposeDeployment(FormerFolder folder, OuterProgram program) : Deployment(folder)
+{
+    private const string Proxy = "proxy";
+
+    private static readonly string[] OverrideNames = ["docker-compose.override.yml", "docker-compose.override.yaml"];
+
+    /// <summary>Compose reads the user's override file by itself only when no file is named.</summary>
+    private OuterProgram Compose =>
+        program.With(OverrideNames.Prepend(ComposePublisher.FileName).Select(name => Path.Combine(Folder.Path, name))
+        .Where(File.Exists).SelectMany(static file => (string[])["-f", file]));
+
+    public override Task<string> ReachAsync(RecordedNode node, CancellationToken token) => Task.FromResult($"127.0.0.1:{node.Port}");
+
+    public override async Task PrepareAsync(CancellationToken token)
+    {
+        // Otherwise each node would start as a new one, with an empty volume, beside a cluster that runs under another project.
+        var known = await Compose.With("ps", "--all", "--services").RunAsync(token).ConfigureAwait(false);
+        if (!Lines(known).Intersect(Record.Active.Select(static node => node.Name)).Any())
+        {
+            throw new ToolException(ToolExit.Failed,
+                "Compose has no container of this project; start a new cluster with docker compose up, or look for it with docker compose ls");
+        }
+
+        await Compose.With("run", "--rm", "--no-deps", "-T", ComposePublisher.Prepare).RunAsync(token).ConfigureAwait(false);
+    }
+
+    public override async Task StartAsync(RecordedNode node, CancellationToken token)
+    {
+        if (!await IsRunningAsync(node.Name, token).ConfigureAwait(false)) await RestartAsync(node, token).ConfigureAwait(false);
+    }
+
+    public override Task RestartAsync(RecordedNode node, CancellationToken token) => UpAsync(node.Name, always: true, token);
+
+    public override Task RenewProxyAsync(string proxy, bool always, CancellationToken token) => UpAsync(Proxy, always, token);
+
+    /// <summary>A published port accepts connections also when nothing listens behind it, so only Compose can tell.</summary>
+    public override async Task<string?> WhyNoProxyAsync(string proxy, CancellationToken token) =>
+        await IsRunningAsync(Proxy, token).ConfigureAwait(false) ? null : "its container doesn't run";
+
+    private static string[] Lines(string text) => text.Split('\n', StringSplitOptions.TrimEntries);
+
+    private async Task<bool> IsRunningAsync(string service, CancellationToken token) =>
+        Lines(await Compose.With("ps", "--status", "running", "--services").RunAsync(token).ConfigureAwait(false)).Contains(service);
+
+    private Task<string> UpAsync(string service, bool always, CancellationToken token) =>
+        Compose.With("up", "--detach", "--no-deps").With(always ? ["--force-recreate"] : []).With(service).RunAsync(token);
+}

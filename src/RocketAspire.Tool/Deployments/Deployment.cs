@@ -1,0 +1,53 @@
+using RocketAspire.Hosting.Publishing;
+using RocketAspire.Hosting.Publishing.Records;
+
+namespace RocketAspire.Tool.Deployments;
+
+/// <summary>Reaches and restarts the nodes of a published folder with the means of its kind.</summary>
+internal abstract class Deployment(FormerFolder folder) : IDisposable
+{
+    public FormerFolder Folder => folder;
+
+    public ClusterRecord Record => folder.Record!;
+
+    /// <param name="command">Replaces the usual program; null: ssh, docker compose or kubectl.</param>
+    /// <param name="prefix">The <c>PREFIX</c> with which the hosts' scripts were installed.</param>
+    /// <exception cref="ToolException">The folder has no cluster.</exception>
+    public static Deployment Open(string path, string? command, string? prefix = null)
+    {
+        var folder = FormerFolder.Open(Path.GetFullPath(path));
+        return folder.Record?.Target switch
+        {
+            null => throw ToolException.WrongArgument(
+                $"{path} has no {RecordFile.Name}; name the folder of one published cluster, or make a record with rocketmq adopt"),
+            PublishTarget.Hosts => new HostsDeployment(folder, command ?? "ssh root@{host}", prefix),
+            _ when prefix is not null => throw ToolException.WrongArgument("--prefix: only hosts have one"),
+            PublishTarget.Compose => new ComposeDeployment(folder, OuterProgram.Parse(command ?? "docker compose")),
+            _ => new KubernetesDeployment(folder, OuterProgram.Parse(command ?? "kubectl")),
+        };
+    }
+
+    /// <summary>The address at which this machine reaches the node.</summary>
+    /// <exception cref="ToolException">There is none now.</exception>
+    public abstract Task<string> ReachAsync(RecordedNode node, CancellationToken token);
+
+    /// <summary>Checks, before any node stops, that the nodes would start with the folder's files.</summary>
+    /// <exception cref="ToolException">They would not.</exception>
+    public abstract Task PrepareAsync(CancellationToken token);
+
+    /// <summary>Starts a node that doesn't run. One that runs stays as it is, because it may only be out of reach from here.</summary>
+    public abstract Task StartAsync(RecordedNode node, CancellationToken token);
+
+    /// <summary>Returns when the former process has ended and the new one is on its way.</summary>
+    public abstract Task RestartAsync(RecordedNode node, CancellationToken token);
+
+    /// <summary>Starts a proxy, and restarts it if its files have changed or <paramref name="always"/> says so.</summary>
+    public abstract Task RenewProxyAsync(string proxy, bool always, CancellationToken token);
+
+    /// <summary>Null when the proxy runs; otherwise the reason.</summary>
+    public abstract Task<string?> WhyNoProxyAsync(string proxy, CancellationToken token);
+
+    public virtual void Dispose()
+    {
+    }
+}

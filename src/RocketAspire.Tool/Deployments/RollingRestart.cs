@@ -1,0 +1,109 @@
+using RocketAspire.Client;
+using RocketAspire.Hosting.Doctor;
+using RocketAspire.Hosting.Publishing.Records;
+
+namespace RocketAspire.Tool.Deployments;
+
+/// <summary>
+/// Restarts one node at a time: name servers, then followers, then leaders, then proxies. A node stops only while all others are in sync.
+/// It keeps no state: each node tells with which publish it runs, so a second call continues where the first one stopped.
+/// </summary>
+/// <param name="limit">How long the cluster may take to be in sync again.</param>
+/// <param name="say">Receives the progress.</param>
+internal sealed class RollingRestart(Deployment deployment, RocketMQClientOptions options, TimeSpan limit, Action<string> say)
+{
+    public const string Proxy = "proxy";
+
+    private static readonly TimeSpan BetweenLooks = TimeSpan.FromSeconds(1);
+
+    /// <summary>The nodes that the user has named and that have not restarted yet.</summary>
+    public List<string> Named { get; } = [];
+
+    /// <returns>The number of restarted name servers and brokers.</returns>
+    /// <exception cref="ToolException">A step has failed; no later node was touched.</exception>
+    public async Task<int> RunAsync(CancellationToken token)
+    {
+        var onlyNamed = Named.Count > 0;
+        await deployment.PrepareAsync(token).ConfigureAwait(false);
+        await StartSilentNodesAsync(token).ConfigureAwait(false);
+        var restarted = new List<string>();
+        while (await NextAsync(restarted.LastOrDefault(), onlyNamed, token).ConfigureAwait(false) is { } node)
+        {
+            say($"restarting {node.Name}");
+            await deployment.RestartAsync(node, token).ConfigureAwait(false);
+            restarted.Add(node.Name);
+            Named.Remove(node.Name);
+        }
+
+        foreach (var proxy in onlyNamed && !Named.Contains(Proxy) ? [] : deployment.Record.Proxies)
+        {
+            await deployment.RenewProxyAsync(proxy, onlyNamed, token).ConfigureAwait(false);
+            await UntilAsync(() => deployment.WhyNoProxyAsync(proxy, token), $"the proxy at {proxy}", token).ConfigureAwait(false);
+            say($"the proxy at {proxy} runs with the files of this publish");
+        }
+
+        Named.Clear();
+        return restarted.Count;
+    }
+
+    private static bool IsFollower(RunningCluster cluster, RunningNode node) =>
+        cluster.LeaderOf(cluster.Groups.First(group => group.Key == node.Node.Group)) != node;
+
+    /// <summary>The nodes of a new group need each other, so all start before any is awaited.</summary>
+    private async Task StartSilentNodesAsync(CancellationToken token)
+    {
+        var cluster = await RunningCluster.LookAsync(deployment, options, token).ConfigureAwait(false);
+        await using (cluster.ConfigureAwait(false))
+        {
+            if (cluster.Nodes.FirstOrDefault(static one => one.Failure is { ExitCode: not ToolExit.Unreachable })?.Failure is { } refusal)
+                throw refusal;
+            foreach (var node in cluster.Nodes.Where(static one => one.Failure is not null))
+            {
+                say($"{node.Name} doesn't answer, so it is started unless it runs");
+                await deployment.StartAsync(node.Node, token).ConfigureAwait(false);
+            }
+        }
+    }
+
+    /// <summary>Waits until the cluster can spare a node, and chooses it from that same look, because leaders change.</summary>
+    /// <param name="last">The node that has just restarted.</param>
+    private async Task<RecordedNode?> NextAsync(string? last, bool onlyNamed, CancellationToken token)
+    {
+        RecordedNode? next = null;
+        await UntilAsync(async () =>
+        {
+            var cluster = await RunningCluster.LookAsync(deployment, options, token).ConfigureAwait(false);
+            await using (cluster.ConfigureAwait(false))
+            {
+                if (cluster.Nodes.Any(one => one.Name == last && one is { Failure: null, IsOutdated: true }))
+                    throw new ToolException(ToolExit.Failed,
+                        $"{last} has restarted, but not with the files of this publish; deploy the folder first");
+                var findings = await new ReplicationChecks(cluster, token).RunAsync().ConfigureAwait(false);
+                if (findings.Find(static one => one.Severity == DoctorSeverity.Fail) is { } failed) return failed.Message;
+                next = cluster.Nodes.Where(one => onlyNamed ? Named.Contains(one.Name) : one.IsOutdated)
+                    .MinBy(one => one.Node.IsNameServer ? 0 : IsFollower(cluster, one) ? 1 : 2)?.Node;
+                return null;
+            }
+        }, "the cluster", token).ConfigureAwait(false);
+        if (last is not null) say($"{last} has caught up");
+        return next;
+    }
+
+    /// <param name="whyNot">Returns null when the wait is over.</param>
+    private async Task UntilAsync(Func<Task<string?>> whyNot, string subject, CancellationToken token)
+    {
+        var (start, said) = (options.Time.GetTimestamp(), options.Time.GetTimestamp());
+        while (await whyNot().ConfigureAwait(false) is { } why)
+        {
+            if (options.Time.GetElapsedTime(start) > limit)
+                throw new ToolException(ToolExit.Failed, $"{subject} isn't ready after {limit.TotalSeconds:0} s: {why}");
+            if (options.Time.GetElapsedTime(said) > TimeSpan.FromSeconds(10))
+            {
+                say("waiting: " + why);
+                said = options.Time.GetTimestamp();
+            }
+
+            await Task.Delay(BetweenLooks, options.Time, token).ConfigureAwait(false);
+        }
+    }
+}

@@ -1,0 +1,39 @@
+using System.Globalization;
+using RocketAspire.Hosting.Publishing.Records;
+using RocketAspire.Protocol.Bodies;
+using RocketAspire.Protocol.Config;
+
+namespace RocketAspire.Tool.Deployments;
+
+/// <summary>What a recorded node has answered.</summary>
+/// <param name="Address">Where this machine reaches it.</param>
+internal sealed record RunningNode(RecordedNode Node, string Address)
+{
+    /// <summary>Why it didn't answer; null when it did.</summary>
+    public ToolException? Failure { get; init; }
+
+    /// <summary>The settings in force.</summary>
+    public IReadOnlyDictionary<string, string> Settings { get; init; } = new Dictionary<string, string>();
+
+    /// <summary>Empty for a name server.</summary>
+    public IReadOnlyDictionary<string, string> Runtime { get; init; } = new Dictionary<string, string>();
+
+    /// <summary>The brokers that a name server lists; null for a broker.</summary>
+    public ClusterInfo? Sees { get; init; }
+
+    public string Name => Node.Name;
+
+    /// <summary>The address with which a broker registers. A container learns it only when it starts.</summary>
+    public string Registered => $"{Settings.GetValueOrDefault(BrokerConf.BrokerIP1.Name)}:{Node.Port}";
+
+    /// <summary>Whether it runs with the files of another publish, or was started by hand.</summary>
+    public bool IsOutdated => Node.Revision is not null && Settings.GetValueOrDefault(BrokerConf.PublishedRevision.Name) != Node.Revision;
+
+    /// <summary>Where a broker's log ends, in bytes.</summary>
+    public long? LogEnd =>
+        long.TryParse(Runtime.GetValueOrDefault("commitLogMaxOffset"), CultureInfo.InvariantCulture, out var end) ? end : null;
+
+    /// <summary>Whether this broker registers at that name server. It learns of a new one only when it restarts.</summary>
+    public bool Knows(RecordedNode nameServer) =>
+        Settings.GetValueOrDefault(BrokerConf.NamesrvAddr.Name, "").Split(';', StringSplitOptions.TrimEntries).Contains(nameServer.Address);
+}

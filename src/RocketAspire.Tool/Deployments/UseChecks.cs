@@ -1,0 +1,99 @@
+using System.Text;
+using RocketAspire.Client;
+using RocketAspire.Hosting.Doctor;
+using RocketAspire.Hosting.Publishing;
+using RocketAspire.Hosting.Settings;
+using RocketAspire.Operations;
+using RocketAspire.Protocol.Bodies;
+using RocketAspire.Tool.Connections;
+using RocketAspire.Tool.Declarations;
+using RocketAspire.Tool.Operations;
+
+namespace RocketAspire.Tool.Deployments;
+
+/// <summary>Whether applications can use a cluster: it has what is declared, each group passes a message on, and its proxies run.</summary>
+internal sealed class UseChecks(RunningCluster cluster, Deployment deployment, CancellationToken token)
+{
+    /// <summary>Exports and drains leave topics with this prefix out.</summary>
+    public const string Topic = "RMQ_SYS_ROCKETASPIRE_VERIFY";
+
+    /// <summary>Each broker has this group, also one that creates no groups.</summary>
+    private const string Group = "TOOLS_CONSUMER";
+
+    private static readonly TimeSpan DeliveryLimit = TimeSpan.FromSeconds(10);
+
+    private readonly OperationContext _call = cluster.Context(token);
+
+    public async Task<IEnumerable<DoctorFinding>> RunAsync() => (await Task.WhenAll(
+    [
+        TryAsync("declarations", "the declarations", DeclarationsAsync),
+        .. cluster.Groups.Select(group => TryAsync("message", group.Key, () => MessageAsync(group))),
+        .. deployment.Record.Proxies.Select(proxy => TryAsync("proxy", proxy, async () =>
+            await deployment.WhyNoProxyAsync(proxy, token).ConfigureAwait(false) is { } why
+                ? DoctorFinding.Fail("proxy", $"{proxy} doesn't answer: {why}", "start it, or look at its log")
+                : DoctorFinding.Ok("proxy", $"{proxy} runs"))),
+    ]).ConfigureAwait(false)).OfType<DoctorFinding>();
+
+    /// <summary>What can't be checked has failed.</summary>
+    private static async Task<DoctorFinding?> TryAsync(string check, string subject, Func<Task<DoctorFinding?>> run)
+    {
+        try
+        {
+            return await run().ConfigureAwait(false);
+        }
+        catch (Exception e) when (FailureText.Of(e) is { } failure)
+        {
+            return DoctorFinding.Fail(check, $"{subject}: {failure.Message}", "");
+        }
+    }
+
+    private async Task<DoctorFinding?> DeclarationsAsync()
+    {
+        var path = Path.Combine(deployment.Folder.Path, Publication.TopicsName);
+        if (!File.Exists(path)) return null;
+        var call = new OperationCall(cluster.Session, new(new Dictionary<string, IReadOnlyList<string>>()), null, token);
+        var file = TopicsFile.Read(path, Publication.TopicsName);
+        // ACL 1.0 has its accounts in a file, which is a part of a node's revision.
+        var hasUsers = deployment.Record.Active.Any(static node => node.Broker?.HasUsers == true);
+        var drift = await DeclarationOperations.CompareAsync(call, hasUsers ? file : file with { Accounts = null }).ConfigureAwait(false);
+        return drift.Names.Concat(drift.Obstacles.Select(static one => one.Message)).ToList() is [_, ..] missing
+            ? DoctorFinding.Fail("declarations", $"missing or different: {string.Join(", ", missing)}",
+                $"run the set-up; rocketmq diff {path} has the details")
+            : DoctorFinding.Ok("declarations", $"each master has what {Publication.TopicsName} declares");
+    }
+
+    private async Task<DoctorFinding?> MessageAsync(IGrouping<string, RunningNode> group)
+    {
+        if (cluster.LeaderOf(group) is not { } leader)
+            return DoctorFinding.Fail("message", $"{group.Key} has no master that takes one", "");
+        var topics = await MasterTables.TopicsAsync(_call, leader.Address).ConfigureAwait(false);
+        if (!topics.ContainsKey(Topic))
+        {
+            var topic = new TopicConfig { TopicName = Topic, ReadQueueNums = 1, WriteQueueNums = 1 };
+            await _call.Admin.Topics.CreateOrUpdateAsync(leader.Address, topic, token).ConfigureAwait(false);
+        }
+
+        var (queue, body) = (new Client.MessageQueue(Topic, group.Key, 0), Encoding.UTF8.GetBytes(Guid.NewGuid().ToString()));
+        var sent = await new MessageSender(_call.Connection, _call.ProducerGroup).SendAsync(leader.Address, queue, new(Topic, body), token)
+            .ConfigureAwait(false);
+        if (!sent.IsAcknowledged)
+            return DoctorFinding.Fail("message", $"{leader.Name} didn't acknowledge it: {sent.Status}", "start its copies");
+        var pulled = await new MessagePuller(_call.Connection, Group)
+            .PullAsync(leader.Address, queue, sent.QueueOffset, 1, DeliveryLimit, cancellationToken: token).ConfigureAwait(false);
+        if (pulled.Messages is not [var message, ..] || !message.Body.Span.SequenceEqual(body))
+            return DoctorFinding.Fail("message", $"{leader.Name} acknowledged it, but doesn't deliver it ({pulled.Status})",
+                "look at its log");
+        if (DrainMark.IsOn(topics))
+            return DoctorFinding.Warn("message", $"{group.Key} passes a message on, and is being drained",
+                $"see rocketmq broker drain {group.Key}");
+        foreach (var nameServer in cluster.NameServers)
+        {
+            if (await BrokerOps.IsWritableAsync(_call, new("", group.Key, 0, leader.Address), nameServer.Address)
+                .ConfigureAwait(false) == false)
+                return DoctorFinding.Fail("message", $"{nameServer.Name} keeps producers from {group.Key}",
+                    $"run rocketmq broker writable {group.Key} on");
+        }
+
+        return DoctorFinding.Ok("message", $"{group.Key} has stored and delivered one on {Topic}");
+    }
+}

@@ -1,0 +1,93 @@
+using RocketAspire.Hosting;
+using RocketAspire.Hosting.Publishing.Adoption;
+using RocketAspire.Hosting.Publishing.Records;
+using RocketAspire.TestSupport;
+
+namespace RocketAspire.Publishing.Tests.Renewal;
+
+/// <summary>
+/// Hand-written files become a record and calls. The first publish then moves no node and no store, and keeps each setting.
+/// </summary>
+public sealed class AdoptionTests : IDisposable
+{
+    private static readonly string Reference = Path.Combine(AppContext.BaseDirectory, "Reference");
+
+    private readonly TemporaryFolder _folder = new();
+
+    public void Dispose() => _folder.Dispose();
+
+    [Fact]
+    public void The_reference_deployment_becomes_these_lines()
+    {
+        var adopted = AdoptAndPublish(Path.Combine(Reference, "2m-2s-sync"));
+
+        Assert.Equal("""
+            var rocketmq = builder.AddRocketMQ("rocketmq")
+                .WithNameServers(2)
+                .WithMasterSlaveGroup("broker-a", slaves: 1, Replication.Sync)
+                .WithMasterSlaveGroup("broker-b", slaves: 1, Replication.Sync)
+                .WithBrokerSetting("maxMessageSize", "65536")
+                .WithRelease("5.3.3")
+                .PublishAs(PublishTarget.Hosts, "172.17.160.28", "172.17.160.29");
+            """.ReplaceLineEndings("\n"), adopted.AppHostLines());
+        Assert.All((string[])["mapedFileSizeCommitLog", "storePathConsumeQueue", "abortFile"], key =>
+            Assert.Contains(adopted.Remarks, remark => remark.StartsWith(key, StringComparison.Ordinal)));
+    }
+
+    [Fact]
+    public void Other_names_ports_ids_and_stores_stay()
+    {
+        const string Common = "namesrvAddr=10.0.0.9:19876\nmappedFileSizeCommitLog=268435456\n";
+        Write("10.0.0.1/m.conf", Common + "brokerName=Orders\nlistenPort=20911\nhaListenPort=20999\nstorePathRootDir=/home/mq/m\n");
+        Write("s.conf", Common + "brokerName=Orders\nbrokerIP1=10.0.0.2\nbrokerRole=SLAVE\nbrokerId=7\nstorePathRootDir=/srv/s/\n"
+            + "storePathCommitLog=/mnt/log\ninnerClientAuthenticationCredentials=very-secret\n");
+        foreach (var id in (int[])[1, 2, 3])
+        {
+            Write($"raft/{id}.properties", Common + $"brokerName=raft\nenableDLegerCommitLog=true\ndLegerGroup=g\ndLegerSelfId=n{id}\n"
+                + "dLegerPeers=n3-10.0.0.3:41000;n1-10.0.0.1:41000;n2-10.0.0.2:41000\nlistenPort=30911\nstorePathRootDir=/srv/raft\n");
+        }
+
+        var adopted = AdoptAndPublish(_folder["files"]);
+
+        Assert.Contains(".WithDLedger(\"raft\", nodes: 3)", adopted.AppHostLines());
+        Assert.DoesNotContain("very-secret", RecordFile.Write(adopted.Record) + adopted.AppHostLines() + string.Concat(adopted.Remarks));
+    }
+
+    [Theory]
+    [InlineData("brokerName=a\nnamesrvAddr=10.0.0.1:9876\n", "storePathRootDir is missing")]
+    [InlineData("brokerName=a\nnamesrvAddr=mq1:9876\nstorePathRootDir=/s\n", "needs an IPv4 address")]
+    [InlineData("brokerName=a\nnamesrvAddr=10.0.0.1:9876\nstorePathRootDir=/s\nbrokerRole=SLAVE\nbrokerId=1\n", "0 files of masters")]
+    [InlineData("brokerName=a\nnamesrvAddr=10.0.0.1:9876\nstorePathRootDir=/s # the store\n", "storePathRootDir")]
+    public void Files_that_don_t_tell_a_whole_cluster_are_refused(string text, string words)
+    {
+        Write("10.0.0.1/broker.conf", text);
+        Assert.Contains(words, Assert.Throws<RocketMQSettingException>(() => new AdoptedCluster(_folder["files"], null)).Message);
+    }
+
+    private void Write(string name, string text)
+    {
+        Directory.CreateDirectory(Path.GetDirectoryName(_folder["files/" + name])!);
+        File.WriteAllText(_folder["files/" + name], text);
+    }
+
+    private AdoptedCluster AdoptAndPublish(string files)
+    {
+        var adopted = new AdoptedCluster(files, "5.3.3");
+        Directory.CreateDirectory(_folder["out"]);
+        File.WriteAllText(_folder["out/" + RecordFile.Name], RecordFile.Write(adopted.Record));
+        var publisher = new PlanPublisher(_folder["out"], "hosts") { Hosts = string.Join(',', adopted.Record.Hosts) };
+
+        Assert.DoesNotContain("adds",
+            publisher.Publish(adopted.Plan with { ClusterName = "rocketmq-cluster" }).Replace("true adds one", ""));
+
+        foreach (var node in UnrecordedFolder.Read(_folder["out"])!.Nodes)
+        {
+            var old = adopted.Record.Find(node.Name)!;
+            Assert.Equal(old.Address, node.Address);
+            Assert.All(old.Settings.Lines.Select(static line => line.Key).Concat(node.IsNameServer ? [] : BoundSettings.OfBroker), key =>
+                Assert.Equal((key, BoundSettings.ValueOf(old.Settings, key)), (key, BoundSettings.ValueOf(node.Settings, key))));
+        }
+
+        return adopted;
+    }
+}

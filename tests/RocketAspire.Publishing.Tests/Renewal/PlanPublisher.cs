@@ -1,0 +1,53 @@
+using RocketAspire.Hosting;
+using RocketAspire.Hosting.Publishing;
+using RocketAspire.Hosting.Publishing.Records;
+using RocketAspire.Hosting.Settings;
+using RocketAspire.Hosting.Topology;
+
+namespace RocketAspire.Publishing.Tests.Renewal;
+
+/// <summary>Publishes plans into one folder, again and again, without the cost of an AppHost.</summary>
+/// <param name="kind">hosts, compose or kubernetes.</param>
+internal sealed class PlanPublisher(string folder, string kind)
+{
+    public static ClusterPlan Usual => ClusterPlan.Named(ClusterPlan.DefaultTopology, "rocketmq-cluster")!;
+
+    public ClusterRecord Record => FormerFolder.Open(folder).Record!;
+
+    /// <summary>What hosts get unless a switch names others.</summary>
+    public string Hosts { get; set; } = "10.0.0.1,10.0.0.2";
+
+    /// <param name="switches">Each of the form <c>name=value</c>.</param>
+    /// <returns>The summary.</returns>
+    public string Publish(ClusterPlan plan, params string[] switches)
+    {
+        string[] all = ["publish=" + kind, "output-path=" + folder, .. kind == "hosts" ? ["hosts=" + Hosts] : (string[])[], .. switches];
+        var request = PublishRequest.From(RocketMQSettings.Read(
+            [.. all.Select(static one => one.Split('=', 2)).Select(static pair => new GivenSetting(pair[0], "--" + pair[0], pair[1]))]))!;
+        var said = new StringWriter();
+        PublishedOutput.Write(folder, folder, [("rocketmq", former => PublishedCluster.Make(request.Into(former), plan))], said);
+        return said.ToString();
+    }
+
+    /// <summary>Also asserts that no file has changed.</summary>
+    public string Refusal(ClusterPlan plan, params string[] switches)
+    {
+        var before = Published.Files(folder);
+        var refusal = Assert.Throws<RocketMQSettingException>(() => Publish(plan, switches));
+        Assert.Equal(before, Published.Files(folder));
+        return refusal.Message;
+    }
+
+    /// <summary>Makes the folder one of a release that wrote neither record nor list.</summary>
+    public void ForgetRecord()
+    {
+        File.Delete(Path.Combine(folder, RecordFile.Name));
+        File.Delete(Path.Combine(folder, OutputFolder.ListName));
+    }
+
+    /// <summary>Where each node's data is, read from the files that deploy it and not from the record.</summary>
+    public Dictionary<string, string> Places() => UnrecordedFolder.Read(folder)!.Nodes.ToDictionary(static node => node.Name, static node =>
+        $"{node.Address} {node.Volume} {node.ClaimSize} {node.ClaimClass} " + string.Join(' ', node.IsNameServer
+            ? [node.Settings.Get("kvConfigPath") ?? ""]
+            : BoundSettings.OfBroker.Select(key => BoundSettings.ValueOf(node.Settings, key))));
+}

@@ -1,0 +1,72 @@
+using System.Security.Cryptography;
+using System.Security.Cryptography.X509Certificates;
+using RocketAspire.Hosting.Topology;
+using RocketAspire.Publishing.Tests.Renewal;
+using RocketAspire.TestSupport;
+
+namespace RocketAspire.Publishing.Tests;
+
+/// <summary>The settings of TLS and the user's certificates reach each node in the form that Apache reads.</summary>
+public sealed class TlsTests : IDisposable
+{
+    private readonly TemporaryFolder _folder = new();
+
+    public void Dispose() => _folder.Dispose();
+
+    [Theory]
+    [MemberData(nameof(RenewalTests.Kinds), MemberType = typeof(RenewalTests))]
+    public void Certificates_and_options_reach_the_nodes_and_git_ignores_the_key(string kind)
+    {
+        var publisher = new PlanPublisher(_folder["out"], kind);
+
+        var summary = publisher.Publish(Enforcing("first", "first"));
+
+        var files = Published.Files(_folder["out"]);
+        var all = string.Concat(files.Select(static file => file.Text));
+        Assert.Contains("-Dtls.server.mode=enforcing", all);
+        Assert.Contains("tls.test.mode.enable=false", all);
+        Assert.Contains("\"tlsCertPath\": \"/etc/rocketmq/tls/server.cert.pem\"", all);
+        Assert.DoesNotContain("first.key", all);
+        Assert.All(files.Where(static file => file.Text.Contains("PRIVATE KEY")),
+            static key => Assert.EndsWith("tls/server.key.pem", key.Path));
+        Assert.Contains("BEGIN PRIVATE KEY", all);
+        Assert.Contains((".gitignore", "server.key.pem\n"), files);
+        Assert.Contains("these links stay plain: replication to slaves, metrics", summary);
+        Assert.Contains("must restart: namesrv-1", publisher.Publish(Enforcing("second", "second")));
+    }
+
+    [Fact]
+    public void What_would_leave_a_node_unprotected_is_refused()
+    {
+        var publisher = new PlanPublisher(Directory.CreateDirectory(_folder["out"]).FullName, "compose");
+        var plan = Enforcing("first", "first");
+
+        Assert.Contains("is not the key", publisher.Refusal(Enforcing("first", "second")));
+        Assert.Contains("there is no file",
+            publisher.Refusal(plan with { Settings = plan.Settings.Add(new(null, "tls.server.keyPath", "none")) }));
+        Assert.Contains("without the node", publisher.Refusal(plan with { Settings = [new("broker-a", "tls.server.mode", "enforcing")] }));
+        Assert.Contains("can't speak TLS", publisher.Refusal(plan with { Groups = [new DLedgerGroup("raft", 3)] }, "image-tag=4.9.8"));
+    }
+
+    private ClusterPlan Enforcing(string certificate, string key)
+    {
+        Assert.SkipWhen(Wine.IsInUse, Wine.NoCertificates);
+        foreach (var name in ((string[])[certificate, key]).Where(name => !File.Exists(_folder[name + ".key"])))
+        {
+            using var pair = ECDsa.Create(ECCurve.NamedCurves.nistP256);
+            using var made = new CertificateRequest("CN=rocketmq", pair, HashAlgorithmName.SHA256)
+                .CreateSelfSigned(DateTimeOffset.UtcNow, DateTimeOffset.UtcNow.AddDays(1));
+            File.WriteAllText(_folder[name + ".crt"], made.ExportCertificatePem());
+            File.WriteAllText(_folder[name + ".key"], pair.ExportECPrivateKeyPem());
+        }
+
+        return PlanPublisher.Usual with
+        {
+            Settings =
+            [
+                new(null, "tls.server.mode", "enforcing"), new(null, "tls.server.certPath", _folder[certificate + ".crt"]),
+                new(null, "tls.server.keyPath", _folder[key + ".key"]),
+            ],
+        };
+    }
+}

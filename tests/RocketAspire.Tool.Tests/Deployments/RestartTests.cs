@@ -1,0 +1,116 @@
+using RocketAspire.Hosting.Publishing.Records;
+using RocketAspire.TestSupport;
+using RocketAspire.Tool.Deployments;
+
+namespace RocketAspire.Tool.Tests.Deployments;
+
+/// <summary>The order of a rolling restart, where it stops, and how it continues.</summary>
+public sealed class RestartTests : IDisposable
+{
+    private readonly TemporaryFolder _folder = new();
+
+    public void Dispose() => _folder.Dispose();
+
+    [Fact]
+    public async Task Followers_restart_first_also_when_the_leader_changes_on_the_way()
+    {
+        await using var nodes = await StartAsync();
+        nodes.Revisions["namesrv-2"] = nodes.Revisions["broker-a-n0"] = nodes.Revisions["broker-a-n1"] = nodes.Revisions["broker-a-n2"] =
+            "old";
+        using var deployment = new StubDeployment(FormerFolder.Open(_folder.Path), nodes)
+        {
+            Restarted = node => nodes.Leaders["broker-a"] = node == "broker-a-n1" ? "broker-a-n2" : nodes.Leaders["broker-a"],
+        };
+
+        Assert.Equal(4, await RunAsync(deployment));
+
+        Assert.Equal(["namesrv-2", "broker-a-n1", "broker-a-n0", "broker-a-n2"], deployment.Order);
+    }
+
+    [Fact]
+    [Trait("Run", "Long")]
+    public async Task A_node_that_doesn_t_catch_up_stops_the_restart_and_a_second_call_continues()
+    {
+        await using var nodes = await StartAsync();
+        foreach (var node in nodes.Revisions.Keys.Where(static name => name[0] == 'b')) nodes.Revisions[node] = "old";
+        using var deployment =
+            new StubDeployment(FormerFolder.Open(_folder.Path), nodes) { Restarted = node => nodes.Lagging[node] = true };
+
+        var stop = await Assert.ThrowsAsync<ToolException>(() => RunAsync(deployment));
+        Assert.Contains("broker-a-n1 lacks 99 bytes", stop.Message, StringComparison.Ordinal);
+        Assert.Equal(["broker-a-n1"], deployment.Order);
+
+        nodes.Lagging.Clear();
+        deployment.Restarted = static _ => { };
+        Assert.Equal(2, await RunAsync(deployment));
+        Assert.Equal(["broker-a-n1", "broker-a-n2", "broker-a-n0"], deployment.Order);
+    }
+
+    [Fact]
+    public async Task A_node_that_starts_with_its_former_files_stops_the_restart()
+    {
+        await using var nodes = await StartAsync();
+        nodes.Revisions["broker-a-n0"] = nodes.Revisions["broker-a-n1"] = "old";
+        using var deployment =
+            new StubDeployment(FormerFolder.Open(_folder.Path), nodes) { Restarted = node => nodes.Revisions[node] = "old" };
+
+        var stop = await Assert.ThrowsAsync<ToolException>(() => RunAsync(deployment));
+
+        Assert.Contains("not with the files of this publish", stop.Message, StringComparison.Ordinal);
+        Assert.Equal(["broker-a-n1"], deployment.Order);
+    }
+
+    [Fact]
+    public async Task Verify_fails_for_a_cluster_that_doesn_t_run_and_names_each_node()
+    {
+        var offset = FreePorts.Next() - 9876;
+        await ToolRun.OfAsync("publish", "hosts", "--hosts", "127.0.0.1", "--topology", "single", "--proxy", "false",
+            "--port-offset", $"{offset}", "--output-path", _folder.Path);
+
+        var run = await ToolRun.OfAsync("verify", _folder.Path, "-o", "json", "--timeout", "1");
+
+        Assert.Equal(1, run.ExitCode);
+        Assert.Contains("namesrv-1 at 127.0.0.1", run.Output, StringComparison.Ordinal);
+        Assert.DoesNotContain("\"ok\"", run.Output, StringComparison.Ordinal);
+        (await ToolRun.OfAsync("restart", _folder.Path, "broker-x")).Failed(4, "no node broker-x");
+        (await ToolRun.OfAsync("verify", _folder["none"])).Failed(2, "rocketmq adopt");
+    }
+
+    private static Task<int> RunAsync(Deployment deployment) =>
+        new RollingRestart(deployment, new() { NameServers = ["127.0.0.1:1"], RequestTimeout = Eventually.Limit }, TimeSpan.Zero,
+            static _ => { })
+            .RunAsync(TestContext.Current.CancellationToken);
+
+    private async Task<StubNodes> StartAsync()
+    {
+        await ToolRun.OfAsync("publish", "compose", "--topology", "dledger", "--proxy", "false", "--output-path", _folder.Path);
+        var nodes = new StubNodes(FormerFolder.Open(_folder.Path).Record!);
+        await nodes.StartAsync();
+        return nodes;
+    }
+
+    private sealed class StubDeployment(FormerFolder folder, StubNodes nodes) : Deployment(folder)
+    {
+        public List<string> Order { get; } = [];
+
+        public required Action<string> Restarted { get; set; }
+
+        public override Task<string> ReachAsync(RecordedNode node, CancellationToken token) => Task.FromResult(nodes.Addresses[node.Name]);
+
+        public override Task PrepareAsync(CancellationToken token) => Task.CompletedTask;
+
+        public override Task StartAsync(RecordedNode node, CancellationToken token) => throw new InvalidOperationException("it runs");
+
+        public override Task RestartAsync(RecordedNode node, CancellationToken token)
+        {
+            Order.Add(node.Name);
+            nodes.Revisions[node.Name] = node.Revision;
+            Restarted(node.Name);
+            return Task.CompletedTask;
+        }
+
+        public override Task RenewProxyAsync(string proxy, bool always, CancellationToken token) => throw new NotSupportedException();
+
+        public override Task<string?> WhyNoProxyAsync(string proxy, CancellationToken token) => throw new NotSupportedException();
+    }
+}

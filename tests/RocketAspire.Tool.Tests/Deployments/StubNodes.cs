@@ -1,0 +1,64 @@
+using System.Collections.Concurrent;
+using System.Text;
+using RocketAspire.Hosting.Publishing.Records;
+using RocketAspire.Protocol.Bodies;
+using RocketAspire.Protocol.Config;
+using RocketAspire.Protocol.Remoting;
+using RocketAspire.TestSupport;
+
+namespace RocketAspire.Tool.Tests.Deployments;
+
+/// <summary>A server for each recorded node. The test sets who leads, who lags and with which publish each has started.</summary>
+internal sealed class StubNodes(ClusterRecord record) : IAsyncDisposable
+{
+    private readonly StubCluster _servers = new();
+
+    public Dictionary<string, string> Addresses { get; } = [];
+
+    public ConcurrentDictionary<string, string?> Revisions { get; } = [];
+
+    /// <summary>The nodes whose logs are shorter than their leader's.</summary>
+    public ConcurrentDictionary<string, bool> Lagging { get; } = [];
+
+    /// <summary>By group; the first node of each unless the test says otherwise.</summary>
+    public ConcurrentDictionary<string, string> Leaders { get; } = [];
+
+    public async Task StartAsync()
+    {
+        foreach (var node in record.Nodes)
+        {
+            Revisions[node.Name] = node.Revision;
+            if (node.Group is { } group) Leaders.TryAdd(group, node.Name);
+            Addresses[node.Name] = await _servers.ServeAsync(
+                (node.IsNameServer ? RequestCode.GetNamesrvConfig : RequestCode.GetBrokerConfig,
+                    request => Answer(request, Settings(node))),
+                (RequestCode.GetBrokerClusterInfo, request => Answer(request, Members())),
+                (RequestCode.GetBrokerRuntimeInfo, request => Answer(request, new KvTable(new Dictionary<string, string>
+                {
+                    ["commitLogMaxOffset"] = Lagging.ContainsKey(node.Name) ? "1" : "100",
+                }).Encode())));
+        }
+    }
+
+    public ValueTask DisposeAsync() => _servers.DisposeAsync();
+
+    private static RemotingCommand Answer(RemotingCommand request, byte[] body) => request.CreateResponse(ResponseCode.Success, body: body);
+
+    private string HostOf(RecordedNode node) => $"127.0.1.{record.Nodes.ToList().IndexOf(node)}";
+
+    private byte[] Settings(RecordedNode node) => Encoding.UTF8.GetBytes(PropertiesFile.Write(
+        node.Settings.Lines.ToDictionary(static line => line.Key, static line => line.Value)
+            .Where(static line => line.Key != "brokerIP1").Append(new("brokerIP1", HostOf(node)))
+            .Append(new("publishedRevision", Revisions[node.Name] ?? ""))));
+
+    private byte[] Members() => new ClusterInfo
+    {
+        BrokerAddrTable = new(record.Nodes.Where(static node => !node.IsNameServer).GroupBy(static node => node.Group!)
+            .ToDictionary(static group => group.Key, group => new BrokerData
+            {
+                BrokerName = group.Key,
+                BrokerAddrs = new(group.Index().ToDictionary(
+                    one => one.Item.Name == Leaders[group.Key] ? 0L : one.Index + 1, one => $"{HostOf(one.Item)}:{one.Item.Port}")),
+            })),
+    }.Encode(quoteKeys: false);
+}
