@@ -295,9 +295,19 @@ internal sealed class ClusterBuilder : IResourceAnnotation
     public IReadOnlyCollection<string> KeepSecrets(FormerFolder folder) =>
         _generatedSecrets ??= KeptSecrets.Apply(_cluster.Resource, _app.Configuration, folder.Secrets);
 
-    private PublishedCluster Publish(PublishRequest request, FormerFolder folder) =>
-        PublishedCluster.Make(Publishing.Describe(request, _settings).Into(folder) with { GeneratedSecrets = KeepSecrets(folder) },
-            Completed());
+    private PublishedCluster Publish(PublishRequest request, FormerFolder folder)
+    {
+        var clusters = _app.Resources.OfType<RocketMQClusterResource>();
+        if (request.Target == PublishTarget.Compose && _settings.Get(ClusterOptions.ComposeProject) is { } project
+            && clusters.Count(one => Of(one)._settings.Get(ClusterOptions.ComposeProject) == project) > 1)
+        {
+            throw new RocketMQSettingException(
+                $"--compose-project {project}: two clusters would share their volumes; set RocketMQ:{Name}:ComposeProject for each");
+        }
+
+        request = Publishing.Describe(request, _settings).Into(folder);
+        return PublishedCluster.Make(request with { GeneratedSecrets = KeepSecrets(folder) }, Completed());
+    }
 
     /// <summary>Adds what only the finished model and the parameters' values tell.</summary>
     /// <exception cref="RocketMQSettingException">A parameter has no value, or a wrong one.</exception>

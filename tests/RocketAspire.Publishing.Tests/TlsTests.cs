@@ -44,6 +44,8 @@ public sealed class TlsTests : IDisposable
         Assert.Contains("is not the key", publisher.Refusal(Enforcing("first", "second")));
         Assert.Contains("there is no file",
             publisher.Refusal(plan with { Settings = plan.Settings.Add(new(null, "tls.server.keyPath", "none")) }));
+        var trustsAll = plan with { Settings = plan.Settings.Add(new(null, "tls.server.need.client.auth", "require")) };
+        Assert.Contains("also needs tls.server.authClient=true", publisher.Refusal(trustsAll));
         Assert.Contains("without the node", publisher.Refusal(plan with { Settings = [new("broker-a", "tls.server.mode", "enforcing")] }));
         Assert.Contains("can't speak TLS", publisher.Refusal(plan with { Groups = [new DLedgerGroup("raft", 3)] }, "image-tag=4.9.8"));
     }

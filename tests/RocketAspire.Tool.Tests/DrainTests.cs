@@ -106,6 +106,29 @@ public sealed class DrainTests
     }
 
     [Fact]
+    public async Task A_subscribed_group_without_offsets_keeps_the_group_until_it_is_named()
+    {
+        await using var server = await RocketMQTestServer.StartAsync(new() { Masters = 2 }, Ct);
+        using var folder = new TemporaryFolder();
+        await RunAsync(server, "topic create Orders --queues 1 --broker broker-a", "group create billing", "message send Orders x",
+            "offset set billing Orders --broker broker-a --queue 0 --offset 1");
+        var options = new RocketMQConsumerOptions
+        {
+            NameServers = server.ConnectionString,
+            Group = "caches",
+            Subscriptions = [TopicSubscription.Tags("Orders")],
+            MessageModel = MessageModel.Broadcasting,
+            OffsetFile = folder["offsets.json"],
+        };
+        await using var consumer = await RocketMQConsumer.StartAsync(options, static (_, _) => new(ConsumeResult.Success), Ct);
+        await Eventually.TrueAsync("the subscription", async () =>
+            (await server.Admin.Topics.GetConsumerGroupsAsync("Orders", Ct)).Contains("caches"));
+
+        Assert.Equal(["unread Orders caches 1"], Waiting(await DrainAsync(server, "--copy", "--output", "json")));
+        Assert.Equal(0, (await DrainAsync(server, "--abandon", "caches", "--wait", "1m")).ExitCode);
+    }
+
+    [Fact]
     public async Task A_group_that_vanishes_while_it_is_watched_is_not_done()
     {
         await using var server = await RocketMQTestServer.StartAsync(new() { Masters = 2 }, Ct);

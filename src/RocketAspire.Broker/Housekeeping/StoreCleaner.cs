@@ -179,7 +179,7 @@ public sealed class StoreCleaner(
     private bool WaitsForQueueEnds(LogFile file, RetentionPlan plan)
     {
         if (liveOptions.Current.Raft is null || store.Retention.HasQueueEndsFrom(file.EndOffset)) return _hasWaitedForEnds = false;
-        if (_hasWaitedForEnds && plan.AtOnce) return false;
+        if (_hasWaitedForEnds && (plan.AtOnce || gauge.Full is not null)) return false;
         if (_hasWaitedForEnds) TellHeld(file, "idle queues, until the leader begins to delete files and the group commits their offsets");
         return _hasWaitedForEnds = true;
     }

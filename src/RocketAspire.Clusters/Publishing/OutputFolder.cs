@@ -71,8 +71,9 @@ internal sealed class OutputFolder
         {
             Remove(staging);
             Directory.CreateDirectory(_path);
-            // The copies of secrets in it must not be readable.
+            // Neither other users nor git may see the copies of secrets in it.
             SystemFiles.Current.CreatePrivateFolder(staging);
+            File.WriteAllText(Path.Combine(staging, ".gitignore"), "*\n");
             var changed = Array.FindAll(_files, file => !IsThere(file));
             foreach (var file in changed) Fill(Path.Combine(staging, "new", file.Path), file);
             foreach (var file in changed) Exchange(file.Path, Path.Combine(staging, "new", file.Path), undo);
@@ -152,7 +153,7 @@ internal sealed class OutputFolder
     private void RemoveEmptyFolders(string file) => Try(() =>
     {
         for (var folder = Path.GetDirectoryName(file)!; folder.Length > _path.Length; folder = Path.GetDirectoryName(folder)!)
-            if (Directory.Exists(folder)) Directory.Delete(folder);
+            if (Directory.Exists(folder) && !Directory.EnumerateFileSystemEntries(folder).Any()) SystemFiles.Current.DeleteFolder(folder);
     });
 
     /// <summary>A line that went away would show the user's private file, or former secrets, to git.</summary>

@@ -35,7 +35,12 @@ internal static class ProxyFile
         if (remotingHost is not null) file["remotingAccessAddr"] = remotingHost;
         if (tls is var (certificate, key)) (file["tlsTestModeEnable"], file["tlsCertPath"], file["tlsKeyPath"]) = (false, certificate, key);
         if (metricsPort is { } port)
+        {
             (file["metricsExporterType"], file["metricsPromExporterHost"], file["metricsPromExporterPort"]) = ("PROM", "0.0.0.0", port);
+            // The label of its metrics.
+            file["proxyClusterName"] = topology.Brokers[0].Settings.Get(BrokerConf.BrokerClusterName);
+        }
+
         var users = topology.Brokers.FirstOrDefault(static broker => broker.HasUsers)?.Settings;
         if (users is not null)
         {

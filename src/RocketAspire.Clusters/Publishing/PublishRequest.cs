@@ -64,8 +64,8 @@ internal sealed record PublishRequest(
 
     public int? BrokerCpus { get; init; }
 
-    /// <summary>Hosts never get Apache's dashboard.</summary>
-    public bool HasDashboard => Target != PublishTarget.Hosts && Containers.Dashboard != false;
+    /// <summary>Hosts never get Apache's dashboard, and a published cluster without one stays so.</summary>
+    public bool HasDashboard => Target != PublishTarget.Hosts && (Containers.Dashboard ?? Former.Record?.HasDashboard ?? true);
 
     /// <summary>The switches and settings that shaped the cluster, for the summary.</summary>
     public IReadOnlyList<GivenSetting> Given { get; init; } = [];

@@ -84,6 +84,8 @@ internal static class PublishReview
                 : "with your certificate; clients need UseTls, and TlsTrustCertPath unless the system trusts it");
         foreach (var (key, path) in tls.Settings.Where(static pair => pair.Key.EndsWith("Path", StringComparison.Ordinal)))
             if (!NodeFile.IsInside(path, PublishedTls.Folder)) yield return $"TLS: each host must have the file {path} ({key})";
+        if (tls.DemandsCertificates && cluster.HasProxy)
+            yield return "WARNING: the gRPC port of Apache's proxy asks for no client certificate; use accounts, or --proxy false";
         var (brokers, isV4) = (cluster.Topology.Brokers, cluster.Request.Release?.Major == 4);
         (string Link, bool IsPlain)[] links =
         [

@@ -35,6 +35,9 @@ internal sealed class PublishedTls
     /// <summary>Whether nodes and their tools speak TLS to each other.</summary>
     public bool IsSpoken => IsSpokenBy(PropertiesFile.From(_settings));
 
+    /// <summary>Whether clients must present a certificate.</summary>
+    public bool DemandsCertificates => _settings.GetValueOrDefault(TlsConf.ServerNeedClientAuth.Name) == "require";
+
     /// <summary>Null when each node makes a certificate of its own.</summary>
     public (string Certificate, string Key)? Server =>
         _settings.GetValueOrDefault(TlsConf.TestMode.Name) == "false" && _settings.TryGetValue(TlsConf.ServerCertPath.Name, out var path)
@@ -81,6 +84,9 @@ internal sealed class PublishedTls
 
         if (tls._settings.ContainsKey(TlsConf.ServerCertPath.Name)) tls._settings.TryAdd(TlsConf.TestMode.Name, "false");
         if (TlsSettings.Read(tls._settings.GetValueOrDefault, out var problem) is null) throw new RocketMQSettingException(problem!);
+        if (tls.DemandsCertificates && tls.MissingForClients() is { } missing)
+            throw new RocketMQSettingException(
+                $"{TlsConf.ServerNeedClientAuth.Name}: also needs {missing}, or it protects nothing or stops the nodes");
         if (tls.IsEnforced && request.Release?.Major == 4 && plan.Groups.Any(static group => group is DLedgerGroup))
             throw new RocketMQSettingException($"{TlsConf.ServerMode.Name}: DLedger nodes of RocketMQ 4 can't speak TLS; use permissive");
         foreach (var key in tls._settings.Keys.Where(static key => key.EndsWith("Path", StringComparison.Ordinal)).ToList())
@@ -117,6 +123,13 @@ internal sealed class PublishedTls
         key.ImportFromPem(text);
         return key.ExportPkcs8PrivateKeyPem() + "\n";
     }
+
+    /// <summary>Without these, Apache accepts any certificate, or the nodes have none for each other.</summary>
+    private string? MissingForClients() =>
+        Server is null ? TlsConf.ServerCertPath.Name
+        : _settings.GetValueOrDefault(TlsConf.ServerAuthClient.Name) != "true" ? TlsConf.ServerAuthClient.Name + "=true"
+        : ((BrokerConfKey[])[TlsConf.ServerTrustCertPath, TlsConf.ClientCertPath, TlsConf.ClientKeyPath])
+            .FirstOrDefault(key => !_settings.ContainsKey(key.Name))?.Name;
 
     /// <summary>A path that this machine lacks is taken for a file that each host has.</summary>
     private void TakeFile(string key, PublishTarget target)

@@ -33,24 +33,38 @@ internal static class RenewalNotes
     public static string NextStep(Publication cluster)
     {
         var (old, now) = (cluster.Request.Former.Record!, cluster.Record);
-        var removed = old.Active.Where(node => now.Find(node.Name)!.IsRetired).ToList();
-        var groups = string.Join(' ', removed.Select(static node => node.Group).OfType<string>().Distinct()
-            .Where(group => now.Active.All(node => node.Group != group)));
         const string Restart = "rocketmq restart {folder}, ", Verify = "then rocketmq verify {folder}";
+        const string Compose = "docker compose -f {folder}/docker-compose.yml";
         // Restarted nodes sign with the new account, so the others must know it first.
-        var isRotated = IsChanged(cluster, PublishedSecrets.KeyVariable) && cluster.Setup is not null;
+        var isRotated = now.Secrets.Contains(PublishedSecrets.FormerKeyVariable) && cluster.Setup is not null;
         return now.Target switch
         {
-            PublishTarget.Hosts => "copy each folder to its host and run its install.sh, "
-                + (removed.Count > 0 ? $"stop.sh {string.Join(' ', removed.Select(static node => node.Name))} where each runs, " : "")
+            PublishTarget.Hosts => "copy each folder to its host and run its install.sh, " + string.Concat(StopsOnHosts(old, now))
                 + (isRotated ? "setup.sh on one host, " : "") + Restart + (cluster.Setup is null ? "" : "setup.sh on one host, ") + Verify,
-            PublishTarget.Compose => (isRotated ? "docker compose -f {folder}/docker-compose.yml run --rm --no-deps setup, " : "") + Restart
-                + "docker compose -f {folder}/docker-compose.yml up -d --wait --remove-orphans, " + Verify,
-            _ => $"kubectl apply -n {now.Project} -k {{folder}}, "
-                + (groups.Length > 0 ? $"kubectl delete -n {now.Project} statefulset,service,configmap,pdb {groups} --ignore-not-found, "
-                    : "")
+            PublishTarget.Compose => (isRotated ? Compose + " run --rm --no-deps setup, " : "") + Restart
+                + Compose + " up -d --wait --remove-orphans, " + Verify,
+            _ => $"kubectl apply -n {now.Project} -k {{folder}}, " + Deletion(old, now)
                 + (isRotated ? "wait for the set-up Job, " : "") + Restart + (isRotated ? "delete the Job and apply again, " : "") + Verify,
         };
+    }
+
+    /// <summary>Only a host that still has a folder learns which of its nodes are retired.</summary>
+    private static IEnumerable<string> StopsOnHosts(ClusterRecord old, ClusterRecord now) =>
+        from node in old.Active.Where(node => now.Active.All(one => (one.Name, one.Host) != (node.Name, node.Host)))
+            .Select(static node => (node.Name, node.Host))
+            .Concat(old.Proxies.Except(now.Proxies).Select(static proxy => (Name: "proxy", Host: proxy.Split(':')[0])))
+        let hasScript = now.Find(node.Name)?.IsRetired == true && now.Active.Any(one => one.Host == node.Host)
+        select $"{(hasScript ? "stop.sh " : "systemctl disable --now rocketmq-")}{node.Name} on {node.Host}, ";
+
+    /// <summary><c>kubectl apply</c> deletes nothing. The claims stay.</summary>
+    private static string Deletion(ClusterRecord old, ClusterRecord now)
+    {
+        var gone = PartsOf(old).Except(PartsOf(now)).ToList();
+        return gone.Count == 0 ? ""
+            : $"kubectl delete -n {now.Project} statefulset,deployment,service,configmap,pdb {string.Join(' ', gone)} --ignore-not-found, ";
+
+        static IEnumerable<string> PartsOf(ClusterRecord record) => record.Active.Select(static node => node.Group)
+            .Append(record.HasDashboard ? "dashboard" : null).Append(record.Proxies.Count > 0 ? "proxy" : null).OfType<string>();
     }
 
     private static bool IsChanged(Publication cluster, string variable) =>
@@ -96,6 +110,10 @@ internal static class RenewalNotes
                 + $"Kubernetes can't change a set's claims; grow them with kubectl edit pvc{(same.Key.IsNameServer ? ", to 4Gi for controllers" : "")}";
         }
 
+        if (now.Active.Any(static node => node.Broker?.HasUsers == true) && !old.Active.Any(static node => node.Broker?.HasUsers == true))
+            yield return "WARNING: restarted brokers refuse all services until the restart and then the set-up have ended; plan an outage";
+        if (IsChanged(cluster, PublishedSecrets.FormerKeyVariable))
+            yield return "WARNING: the nodes' last secret but one is dropped; if the brokers still run with it, deploy with that one first";
         if (cluster.Tls?.IsEnforced == true && old.Active.Any(static node => !PublishedTls.IsSpokenBy(node.Settings)))
         {
             yield return "WARNING: restarted nodes refuse the others until those speak TLS too; to avoid an outage, first deploy "

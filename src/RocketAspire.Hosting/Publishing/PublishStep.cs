@@ -52,13 +52,17 @@ internal static class PublishStep
             var value = await nameServers.GetValueAsync(context.CancellationToken).ConfigureAwait(false);
             context.Summary.Add(nameServers.Name, value!);
         }
-        catch (RocketMQSettingException e) when (!IsAskedFor(context, name))
+        catch (RocketMQSettingException e) when (!IsAskedFor(context, name) && !IsPublished(cluster, context.Services))
         {
             // Aspire deploys the application alone, which may run on a cluster that exists already.
             await context.ReportingStep.WarnAsync($"{cluster.Name} isn't published: {e.Message}", context.CancellationToken)
                 .ConfigureAwait(false);
         }
     }
+
+    /// <summary>The application of a published cluster must not be deployed with other secrets or addresses than the cluster's.</summary>
+    private static bool IsPublished(IResource cluster, IServiceProvider services) =>
+        File.Exists(Path.Combine(services.GetRequiredService<IPipelineOutputService>().GetOutputDirectory(cluster), RecordFile.Name));
 
     /// <summary>Whether the user asked for `publish` itself, and not for a later step such as a deployment.</summary>
     private static bool IsAskedFor(PipelineStepContext context, string name) =>

@@ -6,7 +6,7 @@ internal enum Remainder
     /// <summary>Messages that a group has not finished.</summary>
     Backlog,
 
-    /// <summary>Messages of a topic in which no group has offsets.</summary>
+    /// <summary>Messages of a topic in which no group has offsets, or in which a subscribed group has none.</summary>
     Unread,
 
     Retries,

@@ -71,12 +71,21 @@ internal sealed class DrainCounter(OperationContext call, DrainCluster cluster)
                 name, group, Behind(queues, name, group));
         }
 
+        var stored = queues.Sum(static one => one.End - one.First);
+        if (readers.Count + lite.Count > 0 && stored > 0 && DrainNode.IsSent(topic))
+        {
+            // A group that broadcasts, or is stuck at its first message, has subscribed and has no offsets.
+            var subscribed = await call.Admin.Topics.GetConsumerGroupsAsync(name, call.Token).ConfigureAwait(false);
+            foreach (var group in subscribed.Except(readers).Except(lite).Where(static group => !GroupNames.IsSystem(group)))
+                Add(Remainder.Unread, name, group, stored);
+        }
+
         if (readers.Count + lite.Count > 0) return;
         // The offset of the tools' group marks the dead letters that were resent.
         if (kind == TopicKind.DeadLetter)
             Add(Remainder.DeadLetters, name, name[TopicNames.DlqPrefix.Length..], Behind(queues, name, GroupNames.Tools));
         else
-            Add(kind == TopicKind.Retry ? Remainder.Retries : Remainder.Unread, name, null, queues.Sum(static one => one.End - one.First));
+            Add(kind == TopicKind.Retry ? Remainder.Retries : Remainder.Unread, name, null, stored);
     }
 
     private async Task AddDelayedAsync(IReadOnlyDictionary<string, string> runtime)

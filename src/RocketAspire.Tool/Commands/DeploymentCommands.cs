@@ -1,5 +1,6 @@
 using System.CommandLine;
 using RocketAspire.Client;
+using RocketAspire.Hosting.Access;
 using RocketAspire.Hosting.Doctor;
 using RocketAspire.Hosting.Publishing;
 using RocketAspire.Hosting.Publishing.Adoption;
@@ -30,7 +31,8 @@ internal static class DeploymentCommands
         {
             var source = line.GetValue(folder)!;
             var path = Path.GetFullPath(line.GetValue(target) ?? source);
-            if (File.Exists(Path.Combine(path, OutputFolder.ListName)) || UnrecordedFolder.Read(path) is not null)
+            if (File.Exists(Path.Combine(path, OutputFolder.ListName))
+                || (Directory.Exists(path) && UnrecordedFolder.Read(path) is not null))
                 throw ToolException.WrongArgument($"{path} has a published cluster, whose record stays; choose another --output-path");
             var cluster = new AdoptedCluster(source, line.GetValue(release));
             Directory.CreateDirectory(path);
@@ -63,7 +65,7 @@ internal static class DeploymentCommands
                 List<DoctorFinding> findings =
                 [
                     .. await new ReplicationChecks(cluster, token).RunAsync().ConfigureAwait(false),
-                    .. new RecordChecks(cluster, deployment.Record).Run(),
+                    .. await new RecordChecks(cluster, deployment.Record, token).RunAsync().ConfigureAwait(false),
                     .. cluster.NameServers.Any() ? await new UseChecks(cluster, deployment, token).RunAsync().ConfigureAwait(false) : [],
                 ];
                 if (line.GetValue(output) == RootCommands.Json) host.Output.WriteLine(JsonText.Of(DoctorOperation.ToTable(findings)));
@@ -136,18 +138,24 @@ internal static class DeploymentCommands
         var (secrets, nodes) = (deployment.Folder.Secrets, deployment.Record.Active.ToList());
         if (choice.AccessKey is null && choice.SecretKey is null && host.Variable(ConnectionChoice.AccessKeyVariable) is null)
         {
+            // With ACL 1.0, only restarted brokers know a new account of the nodes.
+            var administrator = nodes.Exists(static node => node.Broker?.HasUsers == true) ? null
+                : secrets.FirstOrDefault(static one => one.Key.EndsWith("_ADMINISTRATOR_SECRET", StringComparison.Ordinal)).Value;
             choice = choice with
             {
-                AccessKey = secrets.GetValueOrDefault(PublishedSecrets.KeyVariable),
-                SecretKey = secrets.GetValueOrDefault(PublishedSecrets.SecretVariable),
+                AccessKey = administrator is null ? secrets.GetValueOrDefault(PublishedSecrets.KeyVariable) : ClusterAccess.Administrator,
+                SecretKey = administrator ?? secrets.GetValueOrDefault(PublishedSecrets.SecretVariable),
             };
         }
 
-        return (choice with
+        var options = (choice with
         {
             NameServers = string.Join(';', nodes.Where(static node => node.IsNameServer).Select(static node => node.Address)),
             Tls = choice.Tls || nodes.Exists(static node => PublishedTls.IsSpokenBy(node.Settings)),
             Timeout = choice.Timeout ?? RequestTimeout,
         }).ToOptions(host);
+        var folder = Path.Combine([deployment.Folder.Path, .. deployment.Record.Hosts.Intersect([nodes[0].Host]), PublishedTls.FolderName]);
+        var (certificate, key) = (Path.Combine(folder, "client.cert.pem"), Path.Combine(folder, "client.key.pem"));
+        return File.Exists(key) ? options with { Tls = options.Tls?.WithCertificate(certificate, key) } : options;
     }
 }

@@ -1,76 +1,112 @@
 using RocketAspire.Hosting.Doctor;
+using RocketAspire.Hosting.Publishing;
 using RocketAspire.Hosting.Publishing.Records;
+using RocketAspire.Hosting.Topology;
 using RocketAspire.Operations;
 using RocketAspire.Protocol.Config;
+using RocketAspire.Tool.Connections;
 
 namespace RocketAspire.Tool.Deployments;
 
 /// <summary>Compares the release, the settings and the members of a running cluster with its record.</summary>
-internal sealed class RecordChecks(RunningCluster cluster, ClusterRecord record)
+internal sealed class RecordChecks(RunningCluster cluster, ClusterRecord record, CancellationToken token)
 {
-    private const string Restart = "deploy the folder, and run rocketmq restart";
+    private const int MostDifferences = 3;
 
     private readonly List<RunningNode> _running = [.. cluster.Nodes.Where(static one => one.Failure is null)];
 
-    public IEnumerable<DoctorFinding> Run() => _running.Count == 0 ? [] :
-    [
-        .. Releases(),
-        .. _running.SelectMany(Settings)
-            .DefaultIfEmpty(DoctorFinding.Ok("settings", $"{_running.Count} nodes run with their recorded settings")),
-        .. Strangers(),
-    ];
+    public async Task<IEnumerable<DoctorFinding>> RunAsync()
+    {
+        if (_running.Count == 0) return [];
+        var settings = await Task.WhenAll(_running.Select(SettingsAsync)).ConfigureAwait(false);
+        var agreed = DoctorFinding.Ok("settings", $"{_running.Count} nodes run with their recorded settings");
+        return
+        [
+            .. Releases(), .. settings.OfType<DoctorFinding>().DefaultIfEmpty(agreed),
+            .. await Task.WhenAll(Strangers().Select(one => StrangerAsync(one.Group, one.Address))).ConfigureAwait(false),
+        ];
+    }
+
+    private static bool IsSame(RecordedNode node, string key, string recorded, string? running)
+    {
+        if (key.StartsWith("storePath", StringComparison.Ordinal))
+        {
+            // An installation with PREFIX has the usual stores below another folder.
+            var mayHavePrefix = node.Revision is not null && NodeFile.IsInside(recorded, HostsPlacement.DataRoot);
+            (recorded, running) = (recorded.TrimEnd('/'), running?.TrimEnd('/'));
+            return running == recorded || (mayHavePrefix && running?.EndsWith(recorded, StringComparison.Ordinal) == true);
+        }
+
+        var ignoresCase = BrokerConf.Find(key)?.Kind is ConfKind.Bool or ConfKind.Choice;
+        return recorded.Equals(running, ignoresCase ? StringComparison.OrdinalIgnoreCase : StringComparison.Ordinal);
+    }
+
+    /// <summary>An election changes id and role. Apache doesn't report TLS, and a name server reports paths in its own way.</summary>
+    private static bool IsCompared(RecordedNode node, string key) =>
+        !(node.Broker?.HasElectedMaster == true && key is "brokerId" or "brokerRole") && TlsConf.Find(key) is null
+        && !(node.IsNameServer && key.EndsWith("Path", StringComparison.Ordinal));
 
     private IEnumerable<DoctorFinding> Releases() =>
         from node in _running
         where !node.Node.IsNameServer
         group node.Node by node.Runtime.Release into same
         let text = $"{RecordedNode.Names(same)}: RocketMQ {same.Key?.ToString() ?? "of an unknown release"}"
-        select record.Release is null
-            ? DoctorFinding.Warn("release", text + "; the record names none", "pin it with WithRelease or --image-tag")
+        select record.Release is null ? DoctorFinding.Warn("release", text + "; the record names none", "pin it with WithRelease")
             : same.Key == record.Release ? DoctorFinding.Ok("release", text)
-            : DoctorFinding.Fail("release", $"{text}, and the record has {record.Release}",
-                "install that release, and run rocketmq restart");
+            : DoctorFinding.Fail("release", $"{text}, and the record has {record.Release}", "install it, then rocketmq restart --all");
 
-    private static IEnumerable<DoctorFinding> Settings(RunningNode node)
+    private async Task<DoctorFinding?> SettingsAsync(RunningNode node)
     {
-        if (node.IsOutdated)
-            yield return DoctorFinding.Fail("settings", $"{node.Name} has not started with the files of this publish", Restart);
-        foreach (var (_, key, recorded) in node.Node.Settings.Lines)
-        {
-            // An election changes the first two. Apache doesn't report TLS, and our nodes hide parts of it.
-            var isElected = node.Node.Broker?.HasElectedMaster == true && key is "brokerId" or "brokerRole";
-            if (isElected || TlsConf.Find(key) is not null || key.EndsWith("Path", StringComparison.Ordinal) && node.Node.IsNameServer)
-                continue;
-            var running = node.Settings.GetValueOrDefault(key)?.Trim();
-            if (running is null && node.IsOutdated || IsSame(key, recorded.Trim(), running)) continue;
-            yield return DoctorFinding.Fail(
-                "settings", $"{key} of {node.Name} is {running ?? "not known"}, and the record has {recorded}",
-                node.IsOutdated ? "" : $"restart it with rocketmq restart FOLDER {node.Name}, or publish the running value");
-        }
+        var different = node.Node.Settings.Lines.Where(line => IsCompared(node.Node, line.Key))
+            .Select(line => (line.Key, Recorded: line.Value.Trim(), Running: node.Settings.GetValueOrDefault(line.Key)?.Trim()))
+            .Where(one => !IsSame(node.Node, one.Key, one.Recorded, one.Running)).ToList();
+        // A drain turns the creation of topics off.
+        var creation = different.FindIndex(static one => one.Key == BrokerConf.AutoCreateTopicEnable.Name);
+        if (creation >= 0 && await IsDrainedAsync(node.Address).ConfigureAwait(false) == true) different.RemoveAt(creation);
+        var texts = different.Take(MostDifferences)
+            .Select(one =>
+                $"{one.Key} of {node.Name} is {(one.Running is null or "" ? "not set" : one.Running)}, and the record has {one.Recorded}")
+            .Concat(different.Count > MostDifferences ? [$"{different.Count - MostDifferences} more settings differ"] : []);
+        return node.IsOutdated
+            ? DoctorFinding.Fail("settings", string.Join("; ", texts.Prepend($"{node.Name} has not started with this publish")),
+                "deploy the folder, and run rocketmq restart")
+            : different.Count == 0 ? null
+            : DoctorFinding.Fail("settings", string.Join("; ", texts),
+                $"restart it with rocketmq restart FOLDER {node.Name}, or publish the running values");
     }
 
-    /// <summary>An installation with <c>PREFIX</c> has the usual stores below another folder.</summary>
-    private static bool IsSame(string key, string recorded, string? running) => key.StartsWith("storePath", StringComparison.Ordinal)
-        ? running?.TrimEnd('/').EndsWith(recorded.TrimEnd('/'), StringComparison.Ordinal) == true
-        : recorded.Equals(running, recorded is "true" or "false" ? StringComparison.OrdinalIgnoreCase : StringComparison.Ordinal)
-            || (BrokerConf.Find(key)?.Kind is ConfKind.Bool or ConfKind.Choice
-                && recorded.Equals(running, StringComparison.OrdinalIgnoreCase));
-
-    /// <summary>Other clusters may share the name servers.</summary>
-    private IEnumerable<DoctorFinding> Strangers()
+    /// <summary>The brokers that the name servers list for this cluster, and that aren't to run. Other clusters may share them.</summary>
+    private IEnumerable<(string Group, string Address)> Strangers()
     {
         var name = record.Nodes.First(static node => !node.IsNameServer).Broker!.Settings.Get(BrokerConf.BrokerClusterName);
-        var listed = cluster.NameServers.SelectMany(static one => one.Sees!.BrokerAddrTable.Values).Where(group => group.Cluster == name)
-            .SelectMany(static group => group.BrokerAddrs.Values.Select(address => (Group: group.BrokerName, Address: address))).Distinct();
         // The address of a container that doesn't answer is not known.
         var silent = cluster.Nodes.Where(static one => one.Failure is not null).Select(static one => one.Node.Group).ToList();
-        foreach (var (group,
-            address) in listed.Where(one => !silent.Contains(one.Group) && !_running.Exists(node => node.Registered == one.Address)))
+        return cluster.NameServers.SelectMany(static one => one.Sees!.BrokerAddrTable.Values)
+            .Where(group => group.Cluster == name && !silent.Contains(group.BrokerName))
+            .SelectMany(static group => group.BrokerAddrs.Values.Select(address => (Group: group.BrokerName, Address: address)))
+            .Where(one => !_running.Exists(node => node.Registered == one.Address)).Distinct();
+    }
+
+    private async Task<DoctorFinding> StrangerAsync(string group, string address)
+    {
+        if (!record.Nodes.Any(node => node.IsRetired && node.Group == group))
+            return DoctorFinding.Fail("node", $"{address} is registered as a node of {group}, and the record lacks it", "publish it");
+        var text = $"a removed node of {group} is still registered at {address}";
+        return record.Active.Any(node => node.Group == group) || await IsDrainedAsync(address).ConfigureAwait(false) == true
+            ? DoctorFinding.Warn("node", text, "stop it")
+            : DoctorFinding.Fail("node", text + ", and shows no drain", $"stop it only when rocketmq broker drain {group} says so");
+    }
+
+    /// <returns>Null when the broker doesn't tell.</returns>
+    private async Task<bool?> IsDrainedAsync(string address)
+    {
+        try
         {
-            yield return record.Nodes.Any(node => node.IsRetired && node.Group == group)
-                ? DoctorFinding.Warn("node", $"a removed node of {group} is still registered at {address}", "stop it")
-                : DoctorFinding.Fail("node", $"{address} is registered as a node of {group}, and the record lacks it",
-                    "stop it, or publish it");
+            return DrainMark.IsOn(await MasterTables.TopicsAsync(cluster.Context(token), address).ConfigureAwait(false));
+        }
+        catch (Exception e) when (FailureText.Of(e) is not null)
+        {
+            return null;
         }
     }
 }

@@ -12,76 +12,90 @@ internal sealed class ReplicationChecks(RunningCluster cluster, CancellationToke
     /// <summary>A copy that has the leader's messages this soon is in step with it.</summary>
     private static readonly TimeSpan CatchUpLimit = TimeSpan.FromSeconds(5);
 
-    public async Task<List<DoctorFinding>> RunAsync()
+    private readonly List<DoctorFinding> _findings = [];
+    private readonly List<(string Message, RunningNode[] Suspects)> _failures = [];
+
+    /// <summary>The failed findings, each with the nodes that may have caused it.</summary>
+    public IReadOnlyList<(string Message, RunningNode[] Suspects)> Failures => _failures;
+
+    public async Task<IReadOnlyList<DoctorFinding>> RunAsync()
     {
-        List<DoctorFinding> findings =
-        [
-            .. cluster.Nodes.Select(static one => one.Failure is { } failure
-                ? DoctorFinding.Fail("node", $"{one.Name} at {one.Node.Address} doesn't answer: {failure.Message}",
-                    "start it, or " + ReadLog)
-                : DoctorFinding.Ok("node", $"{one.Name} answers at {one.Node.Address}")),
-        ];
+        foreach (var node in cluster.Nodes)
+        {
+            if (node.Failure is not { } failure) _findings.Add(DoctorFinding.Ok("node", $"{node.Name} answers at {node.Node.Address}"));
+            else Fail("node", $"{node.Name} at {node.Node.Address} doesn't answer: {failure.Message}", "start it, or " + ReadLog, node);
+        }
+
         foreach (var group in cluster.Groups)
         {
-            var leader = cluster.LeaderOf(group);
-            findings.AddRange(Roles(group, leader).DefaultIfEmpty(DoctorFinding.Ok("role", $"{leader?.Name} leads {group.Key}")));
-            if (leader is not null && group.Count() > 1) findings.AddRange(await CopiesAsync(group, leader).ConfigureAwait(false));
-        }
-
-        return findings;
-    }
-
-    private IEnumerable<DoctorFinding> Roles(IGrouping<string, RunningNode> group, RunningNode? leader)
-    {
-        if (leader is null)
-            yield return DoctorFinding.Fail("role", $"the name servers know no running master of {group.Key}",
-                "start its nodes, or wait for its election");
-        foreach (var node in group.Where(static one => one.Failure is null))
-        {
-            var broker = node.Node.Broker!;
-            if (node.Settings.GetValueOrDefault(BrokerConf.BrokerName.Name) is var name && name != group.Key)
-                yield return DoctorFinding.Fail("role", $"a node of {name} answers in the place of {node.Name}",
-                    "stop it, and start the right one");
-            foreach (var nameServer in cluster.NameServers.Where(one => node.Knows(one.Node)))
+            var (leader, before) = (cluster.LeaderOf(group), _failures.Count);
+            foreach (var node in group.Where(static one => one.Failure is null)) CheckRole(node);
+            if (leader is null)
             {
-                var ids = RunningCluster.Listed(nameServer, group.Key).Where(one => one.Value == node.Registered)
-                    .Select(static one => one.Key).ToList();
-                if (ids.Count == 0)
-                    yield return DoctorFinding.Fail("role", $"{nameServer.Name} doesn't list {node.Name}",
-                        "wait half a minute, then " + ReadLog);
-                else if (!broker.HasElectedMaster && ids.Contains(0) != broker.IsMaster)
-                    yield return DoctorFinding.Fail("role",
-                        $"{nameServer.Name} lists {node.Name} with the id {ids[0]}, but it is a {broker.Role}", "restart it");
+                Fail("role", $"the name servers know no running master of {group.Key}", "start its nodes, or wait for its election",
+                    [.. group.Where(static one => one.Node.Broker!.IsMaster || one.Node.Broker.HasElectedMaster)]);
+                continue;
             }
 
-            if (cluster.NameServers.Any() && !cluster.Nodes.Any(one => one.Node.IsNameServer && node.Knows(one.Node)))
-                yield return DoctorFinding.Fail("role", $"{node.Name} registers at no recorded name server",
-                    "publish with one that it knows");
+            if (_failures.Count == before) _findings.Add(DoctorFinding.Ok("role", $"{leader.Name} leads {group.Key}"));
+            await CheckCopiesAsync([.. group.Where(one => one != leader)], leader).ConfigureAwait(false);
+        }
+
+        return _findings;
+    }
+
+    private void Fail(string check, string message, string nextStep, params RunningNode[] suspects)
+    {
+        _findings.Add(DoctorFinding.Fail(check, message, nextStep));
+        _failures.Add((message, suspects));
+    }
+
+    private void CheckRole(RunningNode node)
+    {
+        var broker = node.Node.Broker!;
+        if (node.Settings.GetValueOrDefault(BrokerConf.BrokerName.Name) is var name && name != broker.BrokerName)
+            Fail("role", $"a node of {name} answers in the place of {node.Name}", "stop it, and start the right one", node);
+        if (!cluster.Nodes.Any(one => one.Node.IsNameServer && node.Knows(one.Node)))
+            Fail("role", $"{node.Name} registers at no recorded name server", "publish with one that it knows", node);
+        foreach (var server in cluster.NameServers.Where(one => node.Knows(one.Node)))
+        {
+            var listed = RunningCluster.Listed(server, broker.BrokerName);
+            if (!listed.Values.Contains(node.Registered))
+                Fail("role", $"{server.Name} doesn't list {node.Name}", "wait half a minute, then " + ReadLog, node);
+            else if (!broker.HasElectedMaster && listed.GetValueOrDefault(0) == node.Registered != broker.IsMaster)
+                Fail("role", $"{server.Name} doesn't list {node.Name} as a {broker.Role}", "restart it", node);
         }
     }
 
-    private async Task<IEnumerable<DoctorFinding>> CopiesAsync(IGrouping<string, RunningNode> group, RunningNode leader)
+    private async Task CheckCopiesAsync(List<RunningNode> all, RunningNode leader)
     {
-        var copies = group.Where(one => one != leader && one.Failure is null).ToList();
-        var lags = await Task.WhenAll(copies.Select(copy => LagAsync(copy, leader.LogEnd))).ConfigureAwait(false);
-        List<DoctorFinding> findings =
-        [
-            .. from pair in copies.Zip(lags)
-               where pair.Second != 0
-               select DoctorFinding.Fail(
-                   "replication", $"{pair.First.Name} lacks {pair.Second?.ToString(System.Globalization.CultureInfo.InvariantCulture) ?? "an unknown number of"} "
-                   + $"bytes of the log of {leader.Name}", "wait while the number falls; otherwise " + ReadLog),
-        ];
-        if (!leader.Node.Broker!.IsDLedger && await ConnectedAsync(leader).ConfigureAwait(false) is { } connected
-            && connected < copies.Count)
+        var (copies, before) = (all.FindAll(static one => one.Failure is null), _failures.Count);
+        if (copies.Count == 0) return;
+        var ends = await Task.WhenAll(copies.Select(copy => AwaitLogAsync(copy, leader.LogEnd))).ConfigureAwait(false);
+        var latest = (await cluster.AskAsync(leader, token).ConfigureAwait(false)).LogEnd;
+        foreach (var (copy, end) in copies.Zip(ends))
         {
-            findings.Add(DoctorFinding.Fail(
-                "replication", $"{connected} of {copies.Count} copies are in sync with {leader.Name}",
-                    "check that they reach its replication port"));
+            if (!(end >= leader.LogEnd))
+            {
+                Fail("replication", $"{copy.Name} lacks {leader.LogEnd - end} bytes of the log of {leader.Name}",
+                    "wait while the number falls; otherwise " + ReadLog, copy);
+            }
+            else if (end > latest && !leader.Node.Broker!.HasElectedMaster)
+            {
+                // A restart of either node would not help, so neither is a suspect.
+                Fail("replication", $"{leader.Name} has lost messages: the log of its slave {copy.Name} is {end - latest} bytes longer",
+                    "stop the master, and copy the slave's store to it");
+            }
         }
 
-        return findings.Count > 0 || copies.Count < group.Count() - 1 ? findings
-            : [DoctorFinding.Ok("replication", $"each copy of {group.Key} has the log of {leader.Name}")];
+        if (!leader.Node.Broker!.IsDLedger && await ConnectedAsync(leader).ConfigureAwait(false) is { } count && count < copies.Count)
+        {
+            Fail("replication", $"{count} of {copies.Count} copies are in sync with {leader.Name}",
+                "check that they reach its replication port", [.. copies]);
+        }
+
+        if (_failures.Count == before && copies.Count == all.Count)
+            _findings.Add(DoctorFinding.Ok("replication", $"each copy of {leader.Node.Group} has the log of {leader.Name}"));
     }
 
     /// <summary>Equal logs don't prove a connection while nobody sends. RocketMQ 4 doesn't tell its connections.</summary>
@@ -98,8 +112,8 @@ internal sealed class ReplicationChecks(RunningCluster cluster, CancellationToke
         }
     }
 
-    /// <returns>The bytes that the copy still lacks after a short time; null when a node doesn't tell.</returns>
-    private async Task<long?> LagAsync(RunningNode copy, long? end)
+    /// <returns>The end of the copy's log when it has reached the leader's, or after a short time.</returns>
+    private async Task<long?> AwaitLogAsync(RunningNode copy, long? end)
     {
         var time = cluster.Session.Connection.Options.Time;
         for (var start = time.GetTimestamp(); copy.LogEnd < end && time.GetElapsedTime(start) < CatchUpLimit;)
@@ -108,6 +122,6 @@ internal sealed class ReplicationChecks(RunningCluster cluster, CancellationToke
             copy = await cluster.AskAsync(copy, token).ConfigureAwait(false);
         }
 
-        return end - copy.LogEnd is { } lag ? Math.Max(0, lag) : null;
+        return copy.LogEnd;
     }
 }

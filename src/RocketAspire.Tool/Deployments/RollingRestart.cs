@@ -1,6 +1,6 @@
 using RocketAspire.Client;
-using RocketAspire.Hosting.Doctor;
 using RocketAspire.Hosting.Publishing.Records;
+using RocketAspire.Protocol.Config;
 
 namespace RocketAspire.Tool.Deployments;
 
@@ -15,6 +15,9 @@ internal sealed class RollingRestart(Deployment deployment, RocketMQClientOption
     public const string Proxy = "proxy";
 
     private static readonly TimeSpan BetweenLooks = TimeSpan.FromSeconds(1);
+
+    /// <summary>A node that starts or registers is out of step for a shorter time.</summary>
+    private static readonly TimeSpan Lasting = TimeSpan.FromSeconds(45);
 
     /// <summary>The nodes that the user has named and that have not restarted yet.</summary>
     public List<string> Named { get; } = [];
@@ -49,6 +52,12 @@ internal sealed class RollingRestart(Deployment deployment, RocketMQClientOption
     private static bool IsFollower(RunningCluster cluster, RunningNode node) =>
         cluster.LeaderOf(cluster.Groups.First(group => group.Key == node.Node.Group)) != node;
 
+    /// <summary>The first group with controllers can't start before most name servers have restarted with theirs.</summary>
+    private static bool AwaitsControllers(RunningCluster cluster, RunningNode? next, RunningNode[] suspects) =>
+        next?.Node.HasController == true && suspects is [{ Node.Broker.IsControlled: true }, ..]
+        && cluster.NameServers.Any(static one => one.Node.HasController
+            && one.Settings.GetValueOrDefault(NameServerConf.EnableControllerInNamesrv.Name) != "true");
+
     /// <summary>The nodes of a new group need each other, so all start before any is awaited.</summary>
     private async Task StartSilentNodesAsync(CancellationToken token)
     {
@@ -69,24 +78,29 @@ internal sealed class RollingRestart(Deployment deployment, RocketMQClientOption
     /// <param name="last">The node that has just restarted.</param>
     private async Task<RecordedNode?> NextAsync(string? last, bool onlyNamed, CancellationToken token)
     {
-        RecordedNode? next = null;
+        var (next, start) = ((RunningNode?)null, options.Time.GetTimestamp());
         await UntilAsync(async () =>
         {
             var cluster = await RunningCluster.LookAsync(deployment, options, token).ConfigureAwait(false);
             await using (cluster.ConfigureAwait(false))
             {
                 if (cluster.Nodes.Any(one => one.Name == last && one is { Failure: null, IsOutdated: true }))
-                    throw new ToolException(ToolExit.Failed,
-                        $"{last} has restarted, but not with the files of this publish; deploy the folder first");
-                var findings = await new ReplicationChecks(cluster, token).RunAsync().ConfigureAwait(false);
-                if (findings.Find(static one => one.Severity == DoctorSeverity.Fail) is { } failed) return failed.Message;
-                next = cluster.Nodes.Where(one => onlyNamed ? Named.Contains(one.Name) : one.IsOutdated)
-                    .MinBy(one => one.Node.IsNameServer ? 0 : IsFollower(cluster, one) ? 1 : 2)?.Node;
-                return null;
+                    throw new ToolException(ToolExit.Failed, $"{last} has restarted, but not with the files of this publish");
+                var checks = new ReplicationChecks(cluster, token);
+                await checks.RunAsync().ConfigureAwait(false);
+                var pending = cluster.Nodes.Where(one => onlyNamed ? Named.Contains(one.Name) : one is { Failure: null, IsOutdated: true });
+                next = pending.MinBy(one => one.Node.IsNameServer ? 0 : IsFollower(cluster, one) ? 1 : 2);
+                var failures = checks.Failures.Where(one => !AwaitsControllers(cluster, next, one.Suspects)).ToList();
+                if (failures.Count == 0) return null;
+                // New files may be the cure for a node that was out of step before this restart began.
+                var isLasting = last is null && options.Time.GetElapsedTime(start) >= (limit < Lasting ? limit : Lasting);
+                var suspects = failures.Select(static one => one.Suspects.AsEnumerable()).Aggregate(Enumerable.Intersect).ToList();
+                next = isLasting && suspects is [var only] && pending.Contains(only) ? only : null;
+                return next is null ? failures[0].Message : null;
             }
         }, "the cluster", token).ConfigureAwait(false);
         if (last is not null) say($"{last} has caught up");
-        return next;
+        return next?.Node;
     }
 
     /// <param name="whyNot">Returns null when the wait is over.</param>

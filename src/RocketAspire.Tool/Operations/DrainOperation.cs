@@ -175,6 +175,8 @@ internal static class DrainOperation
 
     private static string? Remark(DrainItem item) => item.Kind switch
     {
+        Remainder.Unread when item.Holder is { } group =>
+            $"it has no offsets, as when it broadcasts; when it is done, add --abandon {group}",
         Remainder.Unread => $"no group has offsets in it; consume it, or add --abandon {item.Subject}",
         Remainder.Popped => "batches that the broker has not settled",
         Remainder.Delayed => "delay levels, and retries that are not due",

@@ -13,13 +13,18 @@ public sealed partial class ReplacementTests : IAsyncDisposable
 
     private readonly TestHosts _hosts = new();
     private readonly SteadyOrders _orders = new();
+    private bool _hasControllers;
 
     private string NameServers => $"{_hosts.Addresses[0]}:9876;{_hosts.Addresses[1]}:9876";
 
-    [Fact]
+    [Theory]
+    [InlineData("dledger")]
+    [InlineData("controller")]
     [Trait("Run", "Full")]
-    public async Task A_hand_written_2M2S_becomes_a_DLedger_group_without_losing_an_order()
+    public async Task A_hand_written_2M2S_becomes_a_group_that_elects_without_losing_an_order(string kind)
     {
+        _hasControllers = kind == "controller";
+        Assert.SkipWhen(_hasControllers && TestHosts.Apache is null, "the published controller is Apache's: set ROCKETMQ_HOME");
         await _hosts.AddAsync(3);
         await StartByHandAsync();
         string[] release = TestHosts.Release is { } known ? ["--release", known] : [];
@@ -76,9 +81,10 @@ public sealed partial class ReplacementTests : IAsyncDisposable
     {
         var builder = DistributedApplicationTestingBuilder.Create(
             ["--publish", "hosts", "--output-path", _hosts.Output, "--heap", "-Xms128m -Xmx512m", .. switches]);
-        var cluster = builder.AddRocketMQ("rocketmq").WithNameServers(3).WithDLedger("broker-c", 3)
+        var cluster = builder.AddRocketMQ("rocketmq").WithNameServers(3)
             .WithBrokerSetting("maxMessageSize", "65536").WithBrokerSetting("fileReservedTime", $"{keptHours}")
             .PublishAs(PublishTarget.Hosts, [.. _hosts.Addresses]);
+        _ = _hasControllers ? cluster.WithController("broker-c", 3) : cluster.WithDLedger("broker-c", 3);
         foreach (var group in hasOldGroups ? OldGroups : []) cluster.WithMasterSlaveGroup(group, 1, Replication.Sync);
         cluster.AddTopic("orders", SteadyOrders.Topic);
         var said = new StringWriter();

@@ -210,6 +210,24 @@ public sealed class RenewalTests : IDisposable
     }
 
     [Fact]
+    public void A_removed_dashboard_is_deleted_and_stays_away()
+    {
+        var publisher = new PlanPublisher(Out, "kubernetes");
+        publisher.Publish(Usual);
+
+        Assert.Contains("pdb dashboard --ignore-not-found", publisher.Publish(Usual, "dashboard=false"));
+        publisher.Publish(Usual);
+
+        Assert.False(File.Exists(Path.Combine(Out, "dashboard.yaml")));
+    }
+
+    [Fact]
+    public void Two_clusters_can_t_share_a_Compose_project() =>
+        Assert.Contains("share their volumes", Assert.Throws<RocketMQSettingException>(
+        () => Published.To(Out, ["--publish", "compose", "--compose-project", "x"], static one => one.ApplicationBuilder.AddRocketMQ("b")))
+        .Message);
+
+    [Fact]
     public void A_second_cluster_leaves_the_first_where_it_is()
     {
         Published.To(Out, ["--publish", "compose"]);

@@ -50,10 +50,6 @@ public sealed class SeededChangesTests : IDisposable
         }
     }
 
-    private static string? ReleaseOf(IEnumerable<(string Path, string Text)> files) =>
-        files.Single(static file => file.Path == "rocketmq-record.yml").Text.Split('\n')
-            .FirstOrDefault(static line => line.StartsWith("release:", StringComparison.Ordinal));
-
     /// <returns>The number of accepted changes.</returns>
     private int Run(string kind, int seed, int steps)
     {
@@ -88,7 +84,7 @@ public sealed class SeededChangesTests : IDisposable
 
             var removed = before.Active.Select(static node => node.Group).Except(after.Active.Select(static node => node.Group));
             Assert.True(removed.All(group => switches.Contains("drained=" + group)), $"{where}: a group has gone");
-            Assert.True(ReleaseOf(Published.Files(folder)) == ReleaseOf(files)
+            Assert.True(after.Image == before.Image
                 || switches.Any(static one => one.StartsWith("image-tag", StringComparison.Ordinal)), where);
             var stores = after.Nodes.Where(static node => !node.IsNameServer)
                 .Select(static node => (node.Host, node.Broker!.StoreDirectory));

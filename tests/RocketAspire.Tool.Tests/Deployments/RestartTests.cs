@@ -61,6 +61,32 @@ public sealed class RestartTests : IDisposable
     }
 
     [Fact]
+    [Trait("Run", "Long")]
+    public async Task A_node_whose_former_files_keep_it_behind_restarts_first()
+    {
+        await using var nodes = await StartAsync();
+        (nodes.Revisions["namesrv-1"], nodes.Revisions["broker-a-n2"], nodes.Lagging["broker-a-n2"]) = ("old", "old", true);
+        using var deployment = new StubDeployment(FormerFolder.Open(_folder.Path), nodes) { Restarted = _ => nodes.Lagging.Clear() };
+
+        await RunAsync(deployment);
+
+        Assert.Equal(["broker-a-n2", "namesrv-1"], deployment.Order);
+    }
+
+    [Fact]
+    public async Task No_node_restarts_while_a_master_has_less_than_its_slave()
+    {
+        await using var nodes = await StartAsync("2m-2s-sync");
+        (nodes.Revisions["broker-a"], nodes.Revisions["broker-a-s"], nodes.Lagging["broker-a"]) = ("old", "old", true);
+        using var deployment = new StubDeployment(FormerFolder.Open(_folder.Path), nodes) { Restarted = static _ => { } };
+
+        var stop = await Assert.ThrowsAsync<ToolException>(() => RunAsync(deployment));
+
+        Assert.Contains("broker-a has lost messages", stop.Message, StringComparison.Ordinal);
+        Assert.Empty(deployment.Order);
+    }
+
+    [Fact]
     public async Task Verify_fails_for_a_cluster_that_doesn_t_run_and_names_each_node()
     {
         var offset = FreePorts.Next() - 9876;
@@ -81,9 +107,9 @@ public sealed class RestartTests : IDisposable
             static _ => { })
             .RunAsync(TestContext.Current.CancellationToken);
 
-    private async Task<StubNodes> StartAsync()
+    private async Task<StubNodes> StartAsync(string topology = "dledger")
     {
-        await ToolRun.OfAsync("publish", "compose", "--topology", "dledger", "--proxy", "false", "--output-path", _folder.Path);
+        await ToolRun.OfAsync("publish", "compose", "--topology", topology, "--proxy", "false", "--output-path", _folder.Path);
         var nodes = new StubNodes(FormerFolder.Open(_folder.Path).Record!);
         await nodes.StartAsync();
         return nodes;

@@ -50,6 +50,7 @@ internal static class HostsPublisher
         yield return new($"{host}/retired.txt", string.Concat(retired));
         yield return new($"{host}/stores.txt",
             string.Concat(nodes.SelectMany(n => SystemdUnit.OwnFolders(n).Select(f => $"{n.Name} {f}\n"))));
+        yield return new($"{host}/release.txt", $"{cluster.Record.Release}\n");
         yield return new($"{host}/revisions.txt", string.Concat(nodes.Select(node =>
             $"{node.Name} {(node.IsProxy ? cluster.Record.ProxyRevision : cluster.Record.Find(node.Name)!.Revision)}\n")));
         yield return new($"{host}/rocketmq.env", Environment(cluster.Request.Containers));

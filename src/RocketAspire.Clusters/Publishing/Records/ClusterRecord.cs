@@ -19,6 +19,8 @@ internal sealed record ClusterRecord(string Name, PublishTarget Target, IReadOnl
     /// <summary>Whether the Compose file names its project. Otherwise Compose takes the name of the folder.</summary>
     public bool IsProjectPinned { get; init; }
 
+    public bool HasDashboard { get; init; }
+
     public int PortOffset { get; init; }
 
     /// <summary>The machines, also those without a node.</summary>

@@ -6,8 +6,8 @@ internal static class RecordChanges
     /// <summary>The lines of the summary; none when the records describe the same cluster.</summary>
     public static IEnumerable<string> Between(ClusterRecord old, ClusterRecord now)
     {
-        if ((old.Image ?? old.Release?.ToString()) != (now.Image ?? now.Release?.ToString()))
-            yield return $"release: {old.Image ?? old.Release?.ToString() ?? "unknown"} → {now.Image ?? now.Release?.ToString() ?? "unknown"}";
+        if (ProgramOf(old) != ProgramOf(now)) yield return $"release: {ProgramOf(old)} → {ProgramOf(now)}";
+        if (old.HasDashboard != now.HasDashboard) yield return $"{(now.HasDashboard ? "adds" : "removes")} the dashboard";
         if (now.IsProjectPinned && !old.IsProjectPinned)
             yield return $"the Compose file now names its project, {now.Project}, and uses the volumes {now.Project}_… in each folder";
         foreach (var node in now.Active.Where(node => !IsRunning(old, node)))
@@ -31,6 +31,8 @@ internal static class RecordChanges
     public static IEnumerable<string> ToRestart(ClusterRecord old, ClusterRecord now) =>
         now.Active.Where(node => IsRunning(old, node) && old.Find(node.Name)!.Revision != node.Revision).Select(static node => node.Name)
             .Concat(old.Proxies.Intersect(now.Proxies).Any() && old.ProxyRevision != now.ProxyRevision ? ["proxy"] : []);
+
+    private static string ProgramOf(ClusterRecord record) => record.Image ?? record.Release?.ToString() ?? "unknown";
 
     private static bool IsRunning(ClusterRecord record, RecordedNode node) =>
         record.Find(node.Name) is { IsRetired: false } found && found.Host == node.Host;

@@ -26,7 +26,7 @@ internal static class RecordFile
     private static readonly string[] Keys =
     [
         "version", "name", "kind", "release", "image", "project", "projectIsPinned", "portOffset", "hosts", "proxies", "proxyRevision",
-        "secrets", "secretsRevision", "brokerSettings", "nodes",
+        "dashboard", "secrets", "secretsRevision", "brokerSettings", "nodes",
     ];
 
     public static string Write(ClusterRecord record)
@@ -44,6 +44,7 @@ internal static class RecordFile
             ("hosts", OrNull(record.Hosts)),
             ("proxies", OrNull(record.Proxies)),
             ("proxyRevision", record.ProxyRevision),
+            ("dashboard", record.HasDashboard ? true : null),
             ("secrets", OrNull(record.Secrets)),
             ("secretsRevision", record.SecretsRevision == 0 ? null : record.SecretsRevision),
             ("brokerSettings", Map([.. common])),
@@ -84,6 +85,7 @@ internal static class RecordFile
             Hosts = root.Texts("hosts"),
             Proxies = root.Texts("proxies"),
             ProxyRevision = root.Text("proxyRevision"),
+            HasDashboard = root.Truth("dashboard") == true,
             Secrets = root.Texts("secrets"),
             SecretsRevision = root.Number("secretsRevision", 0, int.MaxValue) ?? 0,
         };

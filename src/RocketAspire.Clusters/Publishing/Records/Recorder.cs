@@ -29,6 +29,7 @@ internal sealed class Recorder(Publication cluster)
                 _ => null,
             },
             IsProjectPinned = _request.ComposeProject.IsPinned,
+            HasDashboard = _request.HasDashboard,
             PortOffset = _request.PortOffset,
             Hosts = _request.Hosts,
             Proxies = cluster.HasProxy ? [.. Proxies()] : [],

@@ -1,6 +1,7 @@
 using System.Text.RegularExpressions;
 using RocketAspire.Hosting.Publishing.Compose;
 using RocketAspire.Hosting.Publishing.Kubernetes;
+using RocketAspire.Hosting.Settings;
 using RocketAspire.Hosting.Topology;
 using RocketAspire.Protocol.Config;
 using YamlDotNet.Core;
@@ -129,6 +130,7 @@ internal static partial class UnrecordedFolder
             Image = $"{services[nodes[0].Name]["image"]}",
             Project = pinned ?? ComposeProject.OfFolder(folder),
             IsProjectPinned = pinned is not null,
+            HasDashboard = services.ContainsKey("dashboard"),
             Proxies = services.ContainsKey("proxy")
                 ? [$"proxy:{ProxyFile.GrpcPort + nodes.Find(static node => node.IsNameServer)!.Port - LocalPlacement.FirstNameServerPort}"]
                 : [],
@@ -158,6 +160,7 @@ internal static partial class UnrecordedFolder
         {
             Image = $"{sets[^1]["spec"]["template"]["spec"]["containers"][0]["image"]}",
             Project = Namespace().Match(readme) is { Success: true } found ? found.Groups[1].Value : null,
+            HasDashboard = File.Exists(Path.Combine(folder, "dashboard.yaml")),
             Proxies = File.Exists(Path.Combine(folder, "proxy.yaml")) ? [$"proxy:{ProxyFile.GrpcPort}"] : [],
             Secrets = Variables(KubernetesSecret(), string.Concat(texts)),
         };
@@ -178,8 +181,10 @@ internal static partial class UnrecordedFolder
         };
     }
 
-    private static RecordedNode Node(string name, string host, bool isNameServer, string settings) =>
-        new(name, host, isNameServer, PropertiesFile.Parse(settings));
+    /// <summary>The first release wrote secrets into the nodes' files.</summary>
+    private static RecordedNode Node(string name, string host, bool isNameServer, string settings) => new(name, host, isNameServer,
+        PropertiesFile.From(PropertiesFile.Parse(settings).Lines.Where(static line => !SecretKeys.Has(line.Key))
+            .Select(static line => KeyValuePair.Create(line.Key, line.Value))));
 
     private static string NameOf(List<RecordedNode> nodes) =>
         nodes.First(static node => !node.IsNameServer).Broker!.Settings.Get(BrokerConf.BrokerClusterName);

@@ -42,7 +42,7 @@ while read -r _ launcher _; do
 done <"$here/nodes.txt"
 
 # A release ignores the access control that it lacks, and would then serve every client.
-release=$(find "$ROCKETMQ_HOME/lib/" -name 'rocketmq-common-*.jar' 2>/dev/null | sed 's/.*rocketmq-common-//; s/\.jar$//')
+release=$(release_in "$ROCKETMQ_HOME")
 case $release in
   '') lacks= ;;
   4.* | 5.[0-2].*) lacks='authenticationEnabled|authorizationEnabled' ;;
@@ -89,7 +89,7 @@ put_if_there() {
 
 # rocketmq restart finds the scripts there, wherever this folder was copied to.
 for file in run-node.sh start.sh stop.sh restart.sh; do put "$here/$file" "$programs/$file" 755; done
-for file in access.sh lib.sh nodes.txt retired.txt stores.txt; do put "$here/$file" "$programs/$file" 644; done
+for file in access.sh lib.sh nodes.txt release.txt retired.txt stores.txt; do put "$here/$file" "$programs/$file" 644; done
 if [ "$systemd" = yes ]; then rm -f "$programs/no-systemd"; else : >"$programs/no-systemd"; fi
 put_if_there "$here/tls.sh" "$etc/tls.sh" 644
 [ ! -f "$here/tls.properties" ] || put_placed "$here/tls.properties" "$etc/tls.properties" 644

@@ -67,6 +67,11 @@ is_left_out() {
   [ "$1" = rmq-proxy.json ] && [ ! -f "$etc/$1" ]
 }
 
+# The release of an unpacked distribution; nothing when it doesn't tell one.
+release_in() {
+  find "$1/lib/" -name 'rocketmq-common-*.jar' 2>/dev/null | sed 's/.*rocketmq-common-//; s/\.jar$//'
+}
+
 unit_of() {
   echo "rocketmq-$1.service"
 }

@@ -10,6 +10,10 @@ conf=$(awk -v node="$node" '$1 == node { print $3 }' "$here/nodes.txt")
 ! is_left_out "$conf" || exit 0
 [ "$(cat "$etc/$conf.revision" 2>/dev/null)" = "$revision" ] ||
   die "this host has the files of another publish for $node; copy its folder here and run install.sh"
+wanted=$(cat "$here/release.txt")
+found=$(release_in "$(sed -n 's/^ROCKETMQ_HOME=//p' "$etc/rocketmq.env")")
+[ -z "$wanted" ] || [ "${found:-$wanted}" = "$wanted" ] ||
+  die "this host has RocketMQ $found, and the publish is for $wanted; unpack that release, and name it to install.sh in ROCKETMQ_HOME"
 case $step in
   check) exit 0 ;;
   restart) sh "$here/stop.sh" "$node" ;;
