@@ -16,8 +16,8 @@ internal sealed class Arrivals
 internal static class Comparison
 {
     private const int Writers = 16;
-    private const int WarmupOrders = 10_000;
-    private const int Orders = 10_000;
+    private const int WarmupOrders = 3000;
+    private const int Orders = 5000;
     private const int SlowOrders = 150;
 
     private static readonly TimeSpan Limit = TimeSpan.FromMinutes(5);

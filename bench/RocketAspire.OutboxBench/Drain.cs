@@ -7,7 +7,7 @@ namespace RocketAspire.OutboxBench;
 /// <summary>Measures how fast one relay sends a backlog of 1,000 keys, and the memory of its process.</summary>
 internal static class Drain
 {
-    private const int WarmupRows = 100_000;
+    private const int WarmupRows = 50_000;
 
     /// <param name="held">The number of older rows that wait behind the refused messages of 100 other keys.</param>
     public static async Task RunAsync(Stage stage, int rows, int held)
