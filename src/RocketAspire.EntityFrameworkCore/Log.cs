@@ -21,4 +21,7 @@ internal static partial class Log
 
     [LoggerMessage(5, LogLevel.Warning, "The inbox of {Context} can't remove its expired keys, and tries again: {Reason}")]
     public static partial void CleanupFailed(ILogger logger, string context, string reason, Exception error);
+
+    [LoggerMessage(6, LogLevel.Warning, "A transient error has ended the transaction of {MessageId}, so {Group} retries it later")]
+    public static partial void TransactionFailed(ILogger logger, string group, string messageId);
 }

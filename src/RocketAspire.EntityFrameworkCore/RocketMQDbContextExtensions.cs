@@ -34,7 +34,6 @@ public static class RocketMQDbContextExtensions
         if (shardingKey is not null && message.ShardingKey is { } own && own != shardingKey)
             throw new ArgumentException($"the message already has the sharding key '{own}': pass only one", nameof(shardingKey));
         var row = target.RowOf(shardingKey is null ? message : message with { ShardingKey = shardingKey });
-        PublishedRows.Add(db, target, row, hasOwnId: message.MessageId is not null);
-        return row.MessageId;
+        return PublishedRows.Add(db, target, row);
     }
 }

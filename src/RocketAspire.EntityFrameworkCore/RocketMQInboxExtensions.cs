@@ -1,9 +1,7 @@
 using System.Runtime.CompilerServices;
 using Microsoft.EntityFrameworkCore;
 using Microsoft.Extensions.DependencyInjection;
-using Microsoft.Extensions.DependencyInjection.Extensions;
 using RocketAspire.Client;
-using RocketAspire.EntityFrameworkCore;
 using RocketAspire.EntityFrameworkCore.Inbox;
 
 namespace Microsoft.Extensions.Hosting;
@@ -30,14 +28,15 @@ public static class RocketMQInboxExtensions
         ArgumentOutOfRangeException.ThrowIfLessThanOrEqual(keptFor, TimeSpan.Zero, nameof(retention));
         if (!Added.TryAdd(consumer, typeof(TContext)))
             throw new InvalidOperationException("the consumer already has an inbox, and a handler has one transaction: call UseInbox once");
-        consumer.AddServices(static services =>
-        {
-            services.TryAddSingleton<InboxTransaction<TContext>>();
-            services.TryAddSingleton(static provider => new RocketMQInbox<TContext>(new(provider, typeof(TContext))));
-            services.AddHostedService<InboxCleanup<TContext>>();
-        });
+        consumer.AddServices(services => InboxSetup<TContext>.Add(services, consumer));
         key ??= static message => message.MessageId;
-        return consumer.Use((call, next, token) =>
-            call.Services.GetRequiredService<InboxTransaction<TContext>>().RunAsync(call, next, key, keptFor, token));
+        return consumer.Use(async (call, next, token) =>
+        {
+            var inbox = call.Services.GetService<InboxTransaction<TContext>>()
+                ?? await InboxSetup<TContext>.StartLateAsync(call.Services).ConfigureAwait(false);
+            // The check at the start doesn't see configuration that was added after the registration.
+            inbox.Groups.Claim(call.Group, consumer);
+            return await inbox.RunAsync(call, next, key, keptFor, token).ConfigureAwait(false);
+        });
     }
 }

@@ -1,4 +1,6 @@
+using System.Transactions;
 using Microsoft.EntityFrameworkCore;
+using Microsoft.Extensions.DependencyInjection;
 using RocketAspire.Client;
 using RocketAspire.EntityFrameworkCore.Tests.Support;
 using RocketAspire.TestSupport;
@@ -8,6 +10,49 @@ namespace RocketAspire.EntityFrameworkCore.Tests;
 /// <summary>Adds the rules for databases in which several transactions write at the same time.</summary>
 public abstract class DatabaseServerTests : DatabaseTests
 {
+    [Fact]
+    public async Task A_repeated_transaction_scope_publishes_once_and_one_that_is_not_completed_publishes_nothing()
+    {
+        await using var site = await StartAsync();
+        var (shop, attempts) = (await site.StartAsync(), 0);
+        foreach (var id in (int[])[1, 2])
+        {
+            await shop.RequestAsync<ShopDb>(db => db.Database.CreateExecutionStrategy().ExecuteAsync(async () =>
+            {
+                using var scope = new TransactionScope(TransactionScopeAsyncFlowOption.Enabled);
+                db.Publish(new OrderPlaced(id));
+                if (++attempts == 1) throw new TimeoutException();
+                await db.SaveChangesAsync(Ct);
+                if (id == 1) scope.Complete();
+            }));
+        }
+
+        await shop.WaitForAsync(0);
+        Assert.Equal([1], await site.IdsAsync());
+    }
+
+    [Fact]
+    public async Task A_running_handler_does_not_block_the_removal_of_other_keys()
+    {
+        await using var site = await StartAsync();
+        var shop = await site.StartAsync(Packing(new Script()));
+        var inbox = shop.Services.GetRequiredService<RocketMQInbox<ShopDb>>();
+        await HandleAsync(shop, new Script(), [.. Enumerable.Range(1, 100).Select(Received)]);
+        var mayEnd = new TaskCompletionSource<ConsumeResult>(TaskCreationOptions.RunContinuationsAsynchronously);
+        var slow = new Script((_, _) => mayEnd.Task);
+        var running = HandleAsync(shop, slow, Received(0));
+        try
+        {
+            await Eventually.TrueAsync("the handler", () => slow.Calls == 1);
+            Assert.Equal(100, await inbox.ForgetSinceAsync("parcels", DateTimeOffset.UnixEpoch, Ct).WaitAsync(Eventually.Limit, Ct));
+        }
+        finally
+        {
+            mayEnd.SetResult(ConsumeResult.Success);
+            await running;
+        }
+    }
+
     [Fact]
     public async Task A_transaction_that_commits_late_holds_nothing_back_and_precedes_what_is_published_after_it()
     {

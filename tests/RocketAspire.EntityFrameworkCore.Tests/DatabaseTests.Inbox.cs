@@ -111,7 +111,7 @@ public abstract partial class DatabaseTests
                 1 => ConsumeResult.RetryLater,
                 2 => ConsumeResult.DeadLetter,
                 3 => throw new FormatException(),
-                // The execution strategy repeats this attempt.
+                // The execution strategy would repeat this attempt with the same handler.
                 4 => throw new TimeoutException($"{db.Add(new Parcel(0, 9))} stays unsaved"),
                 _ => ConsumeResult.Success,
             };
@@ -119,6 +119,8 @@ public abstract partial class DatabaseTests
         Assert.Equal(ConsumeResult.RetryLater, await HandleAsync(shop, script, Received(1)));
         Assert.Equal(ConsumeResult.DeadLetter, await HandleAsync(shop, script, Received(1)));
         await Assert.ThrowsAsync<FormatException>(() => HandleAsync(shop, script, Received(1)));
+        Assert.Equal(ConsumeResult.RetryLater, await HandleAsync(shop, script, Received(1)));
+        Assert.Equal(4, script.Calls);
         Assert.Empty(await site.ParcelsAsync());
 
         Assert.Equal(ConsumeResult.Success, await HandleAsync(shop, script, Received(1)));
@@ -165,6 +167,48 @@ public abstract partial class DatabaseTests
         Assert.Equal(failure is null ? 1 : 0, (await site.ParcelsAsync()).Count);
     }
 
+    [Theory]
+    [InlineData("commit")]
+    [InlineData("rollback, save")]
+    [InlineData("rollback, synchronous save")]
+    public async Task A_handler_that_ends_the_transaction_stores_neither_the_key_nor_an_effect(string steps)
+    {
+        await using var site = await StartAsync();
+        var shop = await site.StartAsync(Packing(new Script()));
+        var script = new Script(async (db, _) =>
+        {
+            await (steps == "commit" ? db.Database.CommitTransactionAsync(Ct) : db.Database.RollbackTransactionAsync(Ct));
+            if (steps == "rollback, synchronous save") db.SaveChanges();
+            else await db.SaveChangesAsync(Ct);
+            return ConsumeResult.Success;
+        });
+        var error = await Assert.ThrowsAsync<InvalidOperationException>(() => HandleAsync(shop, script, Received(1)));
+        Assert.Contains("leave the commit to the inbox", error.Message);
+        Assert.Empty(await site.ParcelsAsync());
+
+        await HandleAsync(shop, new Script(), Received(1));
+        Assert.Equal([1], await site.ParcelsAsync());
+    }
+
+    [Fact]
+    public async Task An_inbox_that_late_configuration_switches_on_skips_repeats()
+    {
+        await using var site = await StartAsync();
+        foreach (var id in (int[])[1, 1]) await site.RocketMQ.SendAsync(Placed(id), Ct);
+        var shop = await site.StartAsync(static builder =>
+        {
+            builder.Services.AddSingleton(new Script());
+            builder.AddRocketMQConsumer<ParcelHandler, OrderPlaced>("rocketmq", "parcels", consumer =>
+            {
+                if (builder.Configuration["ConnectionStrings:shop"] is not null) consumer.UseInbox<ShopDb>();
+            });
+            builder.Configuration["ConnectionStrings:shop"] = "late";
+        });
+
+        await SettleAsync(site, shop);
+        Assert.Equal([1], await site.ParcelsAsync());
+    }
+
     [Fact]
     public async Task A_forgotten_key_takes_effect_again()
     {
@@ -195,7 +239,7 @@ public abstract partial class DatabaseTests
         Assert.Equal(["0", "1"], (await db.Set<InboxRow>().Select(static row => row.Id).ToListAsync(Ct)).Order());
     }
 
-    private static Action<HostApplicationBuilder> Packing(Script script) => builder =>
+    private protected static Action<HostApplicationBuilder> Packing(Script script) => builder =>
     {
         builder.Services.AddSingleton(script);
         builder.AddRocketMQConsumer<ParcelHandler, OrderPlaced>("rocketmq", "parcels", static consumer => consumer.UseInbox<ShopDb>());
@@ -203,10 +247,10 @@ public abstract partial class DatabaseTests
 
     private static RocketMQMessage Placed(int id) => RocketMQMessage.Of("Orders", new OrderPlaced(id)) with { MessageId = $"order-{id}" };
 
-    private static RocketMQReceivedMessage Received(int id) => RocketMQReceivedMessage.Create(Placed(id));
+    private protected static RocketMQReceivedMessage Received(int id) => RocketMQReceivedMessage.Create(Placed(id));
 
     /// <summary>Calls the inbox as a consumer does, at a moment that the test selects.</summary>
-    private static async Task<ConsumeResult> HandleAsync(IHost host, Script script, params RocketMQReceivedMessage[] messages)
+    private protected static async Task<ConsumeResult> HandleAsync(IHost host, Script script, params RocketMQReceivedMessage[] messages)
     {
         await using var scope = host.Services.CreateAsyncScope();
         var db = scope.ServiceProvider.GetRequiredService<ShopDb>();

@@ -170,6 +170,59 @@ public abstract partial class DatabaseTests
     }
 
     [Fact]
+    public async Task A_relay_whose_reads_outlast_its_lease_still_sends()
+    {
+        await using var site = await StartAsync();
+        var (clock, lease) = (new ManualTimeProvider(DateTimeOffset.UtcNow), TimeSpan.FromMilliseconds(100));
+        var slow = new BeforeQueries(nameof(OutboxRow.SizeBytes), _ =>
+        {
+            clock.Advance(lease);
+            return Task.CompletedTask;
+        });
+        var shop = await site.StartAsync(
+            builder => builder.Services.AddSingleton<TimeProvider>(clock).ConfigureDbContext<ShopDb>(db => db.AddInterceptors(slow)),
+            outbox => outbox.LeaseTime = lease);
+        await shop.PublishAsync(null, 1);
+
+        await shop.WaitForAsync(0);
+        Assert.Equal([1], await site.IdsAsync());
+    }
+
+    [Fact]
+    public async Task A_topic_whose_sends_time_out_gets_a_pause_and_then_its_messages_in_order()
+    {
+        await using var site = await StartAsync();
+        await site.RocketMQ.CreateTopicAsync("Stuck", cancellationToken: Ct);
+        var (clock, sends) = (new ManualTimeProvider(DateTimeOffset.UtcNow), 0);
+        var shop = await site.StartAsync(builder =>
+        {
+            builder.Services.AddSingleton<TimeProvider>(clock);
+            builder.BeforeSends(message =>
+            {
+                if (message.Topic != "Stuck" || Interlocked.Increment(ref sends) > 1) return Task.CompletedTask;
+                clock.Advance(TimeSpan.FromMilliseconds(500));
+                throw new RocketMQSendException("Stuck", [], ranOutOfTime: true, TimeSpan.FromMilliseconds(500));
+            });
+        });
+        for (var id = 1; id <= 3; id++)
+        {
+            var stuck = RocketMQMessage.Of("Stuck", new OrderPlaced(id));
+            await shop.SaveAsync(db => _ = (db.Publish(stuck, id == 1 ? "ann" : "bob"), db.Publish(new OrderPlaced(id))));
+            await shop.WaitForAsync(id, failed: 1);
+        }
+
+        Assert.Equal(1, sends);
+        await Eventually.TrueAsync("the end of the pause", () =>
+        {
+            if (Volatile.Read(ref sends) > 1) return true;
+            clock.Advance(TimeSpan.FromMilliseconds(100));
+            return false;
+        });
+        await shop.WaitForAsync(0);
+        Assert.Equal([2, 3], (await site.IdsAsync("Stuck", "bob")).Distinct());
+    }
+
+    [Fact]
     public async Task A_row_stays_until_a_send_is_acknowledged()
     {
         await using var site = await StartAsync();

@@ -6,6 +6,7 @@ using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
 using Microsoft.Extensions.Hosting;
 using RocketAspire.Client;
+using RocketAspire.EntityFrameworkCore.Tables;
 using RocketAspire.EntityFrameworkCore.Tests.Support;
 using RocketAspire.Testing;
 using RocketAspire.TestSupport;
@@ -43,24 +44,27 @@ public abstract partial class DatabaseTests
     [Theory]
     [InlineData("save")]
     [InlineData("conflict")]
+    [InlineData("cancelled")]
     [InlineData("transaction")]
+    [InlineData("unaccepted")]
     public async Task Code_that_is_repeated_after_a_failure_publishes_its_messages_once(string failure)
     {
         await using var site = await StartAsync();
-        var (shop, attempts) = (await site.StartAsync(), 0);
+        var (shop, attempts, ids) = (await site.StartAsync(), 0, new List<string>());
         await shop.SaveAsync(static db => db.Add(new Order(9)));
         await shop.RequestAsync<ShopDb>(db =>
         {
             db.Publish(new OrderPlaced(0), "ann");
             return db.Database.CreateExecutionStrategy().ExecuteAsync(async () =>
             {
-                await using var transaction = failure == "transaction" ? await db.Database.BeginTransactionAsync(Ct) : null;
-                foreach (var id in (int[])[1, 1, 2]) db.Publish(new OrderPlaced(id), "ann");
+                using var trace = new Activity("attempt").Start();
+                await using var transaction = failure is "transaction" or "unaccepted" ? await db.Database.BeginTransactionAsync(Ct) : null;
+                foreach (var id in (int[])[1, 1, 2]) ids.Add(db.Publish(new OrderPlaced(id), "ann"));
                 if (++attempts == 1)
                 {
-                    var wrong = failure == "save" ? db.Add(new Order(9)) : db.Remove(new Order(8));
-                    if (transaction is null) await Assert.ThrowsAnyAsync<DbUpdateException>(() => db.SaveChangesAsync(Ct));
-                    wrong.State = EntityState.Detached;
+                    // The repetition doesn't publish this message, which must keep its place.
+                    db.Publish(new OrderPlaced(3), "ann");
+                    await FailAsync(db);
                     throw new TimeoutException();
                 }
 
@@ -70,7 +74,50 @@ public abstract partial class DatabaseTests
         });
 
         await shop.WaitForAsync(0);
-        Assert.Equal([0, 1, 1, 2], await site.IdsAsync());
+        Assert.Equal([0, 1, 1, 2, 3], await site.IdsAsync());
+        Assert.Equal(ids[..3], ids[3..]);
+
+        async Task FailAsync(ShopDb db)
+        {
+            var cancelled = new CancellationToken(canceled: true);
+            if (failure == "unaccepted") await db.SaveChangesAsync(acceptAllChangesOnSuccess: false, Ct);
+            if (failure == "cancelled") await Assert.ThrowsAnyAsync<OperationCanceledException>(() => db.SaveChangesAsync(cancelled));
+            if (failure is not ("save" or "conflict")) return;
+            var wrong = failure == "save" ? db.Add(new Order(9)) : db.Remove(new Order(8));
+            await Assert.ThrowsAnyAsync<DbUpdateException>(() => db.SaveChangesAsync(Ct));
+            wrong.State = EntityState.Detached;
+        }
+    }
+
+    [Fact]
+    public async Task The_health_check_names_a_missing_lease_table()
+    {
+        await using var site = await StartAsync();
+        await using var db = site.Open();
+        var drop = $"DROP TABLE {new SqlNames(db, typeof(OutboxLeaseRow)).Table}";
+        await db.Database.ExecuteSqlRawAsync(drop, Ct);
+
+        var health = await (await site.StartAsync()).HealthAsync();
+        Assert.Equal(HealthStatus.Unhealthy, health.Status);
+        Assert.Contains("RocketMQOutboxLease: add a migration", health.Description);
+    }
+
+    [Fact]
+    public async Task A_backlog_that_takes_too_long_to_count_is_only_degraded()
+    {
+        await using var site = await StartAsync();
+        var clock = new ManualTimeProvider(DateTimeOffset.UtcNow);
+        var slow = new BeforeQueries("count(", token =>
+        {
+            clock.Advance(TimeSpan.FromSeconds(5));
+            return Task.Delay(Timeout.Infinite, token);
+        });
+        var shop = await site.StartAsync(builder =>
+            builder.Services.AddSingleton<TimeProvider>(clock).ConfigureDbContext<ShopDb>(options => options.AddInterceptors(slow)));
+
+        var health = await shop.HealthAsync();
+        Assert.Equal(HealthStatus.Degraded, health.Status);
+        Assert.Contains("backlog is too large", health.Description);
     }
 
     [Fact]

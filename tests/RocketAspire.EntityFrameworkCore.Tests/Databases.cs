@@ -1,5 +1,6 @@
 using Microsoft.EntityFrameworkCore;
 using RocketAspire.Cap.Tests;
+using RocketAspire.Client;
 using RocketAspire.EntityFrameworkCore.Tests.Support;
 using RocketAspire.TestSupport;
 
@@ -28,8 +29,28 @@ public sealed class PostgreSqlTests(PostgreSqlServer server) : DatabaseServerTes
 }
 
 [Trait("Run", "Long")]
+[Trait("Run", "Full")]
 public sealed class MariaDbTests(MariaDbServer server) : DatabaseServerTests, IClassFixture<MariaDbServer>
 {
+    /// <summary>The statement ends the transaction as a deadlock does, without the knowledge of EF.</summary>
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task No_save_follows_a_rollback_by_the_server(bool handlerSaves)
+    {
+        await using var site = await StartAsync();
+        var shop = await site.StartAsync(Packing(new Script()));
+        var script = new Script(async (db, _) =>
+        {
+            await db.Database.ExecuteSqlAsync($"ROLLBACK", Ct);
+            if (handlerSaves) await db.SaveChangesAsync(Ct);
+            return ConsumeResult.Success;
+        });
+
+        await Assert.ThrowsAsync<InvalidOperationException>(() => HandleAsync(shop, script, Received(1)));
+        Assert.Empty(await site.ParcelsAsync());
+    }
+
     protected override async Task<Action<DbContextOptionsBuilder>> CreateDatabaseAsync()
     {
         var connection = await server.CreateDatabaseAsync();

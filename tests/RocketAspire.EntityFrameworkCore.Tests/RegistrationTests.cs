@@ -1,7 +1,9 @@
+using System.Transactions;
 using Microsoft.EntityFrameworkCore;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using RocketAspire.Client;
+using RocketAspire.EntityFrameworkCore.Inbox;
 using RocketAspire.EntityFrameworkCore.Tests.Support;
 
 namespace RocketAspire.EntityFrameworkCore.Tests;
@@ -15,7 +17,7 @@ public sealed class RegistrationTests
 
     [Theory]
     [MemberData(nameof(Kinds))]
-    public void Each_registration_of_a_context_gets_the_outbox(string kind)
+    public async Task Each_registration_of_a_context_gets_the_outbox_and_suits_the_inbox(string kind)
     {
         var builder = Builder();
         builder.AddRocketMQOutbox<ShopDb>("rocketmq");
@@ -29,6 +31,54 @@ public sealed class RegistrationTests
         using var host = builder.Build();
         using var scope = host.Services.CreateScope();
         Assert.NotEmpty(scope.ServiceProvider.GetRequiredService<ShopDb>().Publish(new OrderPlaced(1)));
+        await InboxSetup<ShopDb>.CheckAsync(host.Services);
+    }
+
+    [Theory]
+    [InlineData("transient", "ServiceLifetime.Scoped")]
+    [InlineData("singleton", "ServiceLifetime.Scoped")]
+    [InlineData("interface", "AddScoped<IShopDb>")]
+    [InlineData("cluster", "a Group of its own")]
+    [InlineData("namespace", "a Group of its own")]
+    public async Task An_inbox_that_would_lose_effects_ends_the_start(string mistake, string remedy)
+    {
+        var builder = Builder();
+        builder.Configuration["ConnectionStrings:cluster"] = $"127.0.0.1:{TestSupport.FreePorts.Next()}";
+        builder.Services.AddSingleton(new Script()).AddDbContext<ShopDb>(
+            UseSqlite, Enum.TryParse<ServiceLifetime>(mistake, ignoreCase: true, out var lifetime) ? lifetime : ServiceLifetime.Scoped);
+        if (mistake == "interface") builder.Services.AddScoped<IShopDb, ShopDb>();
+        else builder.Services.AddScoped<IShopDb>(static services => services.GetRequiredService<ShopDb>());
+        builder.AddRocketMQConsumer<ParcelHandler, OrderPlaced>("rocketmq", "parcels", static consumer => consumer.UseInbox<ShopDb>());
+        builder.AddRocketMQConsumer<ParcelHandler, OrderPlaced>(
+            mistake == "cluster" ? mistake : "rocketmq", "parcels",
+            consumer => consumer.UseInbox<ShopDb>().Namespace = mistake == "namespace" ? "north" : null);
+        using var host = builder.Build();
+        var error = await Assert.ThrowsAsync<InvalidOperationException>(() => host.StartAsync(TestContext.Current.CancellationToken));
+        Assert.Contains(remedy, error.Message);
+    }
+
+    [Fact]
+    public void A_repeated_message_with_a_delay_keeps_its_id_and_one_with_another_delay_is_new()
+    {
+        var builder = Builder();
+        var clock = new TestSupport.ManualTimeProvider(DateTimeOffset.UtcNow);
+        builder.Services.AddSingleton<TimeProvider>(clock).AddDbContext<ShopDb>(UseSqlite);
+        builder.AddRocketMQOutbox<ShopDb>("rocketmq");
+        using var host = builder.Build();
+        using var scope = host.Services.CreateScope();
+        var db = scope.ServiceProvider.GetRequiredService<ShopDb>();
+
+        var first = Attempt(minutes: 1);
+        Assert.Equal(first, Attempt(minutes: 1));
+        Assert.NotEqual(first, Attempt(minutes: 2));
+        Assert.Equal(2, db.ChangeTracker.Entries().Count());
+
+        string Attempt(int minutes)
+        {
+            clock.Advance(TimeSpan.FromSeconds(1));
+            using var transaction = new TransactionScope();
+            return db.Publish(RocketMQMessage.Of("Orders", 1) with { DeliverAfter = TimeSpan.FromMinutes(minutes) });
+        }
     }
 
     [Theory]

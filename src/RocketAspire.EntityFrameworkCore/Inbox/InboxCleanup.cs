@@ -17,7 +17,7 @@ internal sealed class InboxCleanup<TContext>(IServiceProvider services, ILogger<
 
     public override async Task StartAsync(CancellationToken cancellationToken)
     {
-        await _contexts.CheckAsync().ConfigureAwait(false);
+        await InboxSetup<TContext>.CheckAsync(services).ConfigureAwait(false);
         await base.StartAsync(cancellationToken).ConfigureAwait(false);
     }
 
@@ -48,6 +48,6 @@ internal sealed class InboxCleanup<TContext>(IServiceProvider services, ILogger<
         var ids = await expired.OrderBy(static row => row.ExpiresAtMs).Select(static row => row.Id).Take(InboxKeys.BatchRows)
             .ToListAsync(token).ConfigureAwait(false);
         // After a pause of this instance, a key may have been removed and handled anew.
-        return ids.Count == 0 ? 0 : await expired.Where(row => ids.Contains(row.Id)).ExecuteDeleteAsync(token).ConfigureAwait(false);
+        return await InboxKeys.DeleteAsync(db, ids, token, expiredAtMs: nowMs).ConfigureAwait(false);
     }
 }

@@ -1,6 +1,7 @@
 using System.Security.Cryptography;
 using System.Text;
 using Microsoft.EntityFrameworkCore;
+using RocketAspire.EntityFrameworkCore.Outbox;
 using RocketAspire.EntityFrameworkCore.Tables;
 
 namespace RocketAspire.EntityFrameworkCore.Inbox;
@@ -14,11 +15,13 @@ internal static class InboxKeys
     public static string IdOf(string group, string key) =>
         Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes($"{group} {key}")).AsSpan(0, 16));
 
-    public static Task<List<string>> FindAsync(DbContext db, List<string> ids, CancellationToken token) =>
-        db.Set<InboxRow>().Where(row => ids.Contains(row.Id)).Select(static row => row.Id).ToListAsync(token);
+    public static bool IsPostgreSql(DbContext db) => db.Database.ProviderName == "Npgsql.EntityFrameworkCore.PostgreSQL";
 
-    public static Task<int> DeleteAsync(DbContext db, List<string> ids, CancellationToken token) =>
-        db.Set<InboxRow>().Where(row => ids.Contains(row.Id)).ExecuteDeleteAsync(token);
+    /// <param name="expiredAtMs">Keys that expire later stay.</param>
+    public static Task<int> DeleteAsync(DbContext db, List<string> ids, CancellationToken token, long expiredAtMs = long.MaxValue) =>
+        ids.Count == 0 ? Task.FromResult(0)
+        : MySqlStatements.AreNeeded(db) ? MySqlStatements.DeleteKeysAsync(db, ids, expiredAtMs, token)
+        : db.Set<InboxRow>().Where(row => ids.Contains(row.Id) && row.ExpiresAtMs <= expiredAtMs).ExecuteDeleteAsync(token);
 
     /// <summary>
     /// Begins a transaction and inserts the keys that the table lacks, which it returns. The primary key makes a second transaction with
@@ -26,7 +29,7 @@ internal static class InboxKeys
     /// </summary>
     public static async Task<List<InboxRow>> BeginAsync(DbContext db, List<InboxRow> rows, CancellationToken token)
     {
-        if (rows is [var row] && db.Database.ProviderName == "Npgsql.EntityFrameworkCore.PostgreSQL")
+        if (rows is [var row] && IsPostgreSql(db))
         {
             await db.Database.BeginTransactionAsync(token).ConfigureAwait(false);
             object[] values = [row.Id, row.ConsumerGroup, row.MessageKey, row.HandledAtMs, row.ExpiresAtMs];
@@ -64,7 +67,9 @@ internal static class InboxKeys
 
     private static async Task<List<InboxRow>> UnknownAsync(DbContext db, List<InboxRow> rows, CancellationToken token)
     {
-        var known = await FindAsync(db, rows.ConvertAll(static row => row.Id), token).ConfigureAwait(false);
+        var ids = rows.ConvertAll(static row => row.Id);
+        var known = await db.Set<InboxRow>().Where(row => ids.Contains(row.Id)).Select(static row => row.Id).ToListAsync(token)
+            .ConfigureAwait(false);
         return [.. rows.ExceptBy(known, static row => row.Id)];
     }
 

@@ -11,6 +11,8 @@ namespace RocketAspire.EntityFrameworkCore.Inbox;
 internal sealed class InboxTransaction<TContext>(ILogger<RocketMQInbox<TContext>> logger, TimeProvider? time = null)
     where TContext : DbContext
 {
+    public InboxGroups Groups { get; } = new(typeof(TContext));
+
     public async ValueTask<ConsumeResult> RunAsync(
         RocketMQHandlerContext call, RocketMQHandlerDelegate next, Func<RocketMQReceivedMessage, string> keyOf, TimeSpan retention,
         CancellationToken token)
@@ -25,15 +27,29 @@ internal sealed class InboxTransaction<TContext>(ILogger<RocketMQInbox<TContext>
 
         var nowMs = (time ?? TimeProvider.System).GetUtcNow().ToUnixTimeMilliseconds();
         var keys = call.Messages.Select(message => (Message: message, Row: RowOf(message))).DistinctBy(static one => one.Row.Id).ToList();
+        var hasRun = false;
         try
         {
             // When the answer to a commit is lost, the strategy's next attempt finds the keys and skips the handler.
             return await db.Database.CreateExecutionStrategy().ExecuteAsync(
-                attempt => AttemptAsync(db, call, next, keys, attempt), token).ConfigureAwait(false);
+                attempt => AttemptAsync(db, call, HandleOnce, keys, attempt), token).ConfigureAwait(false);
         }
         catch (Exception e) when (ContextSource.WhyTableIsMissing(db, e) is { } remedy)
         {
             throw new InvalidOperationException(remedy, e);
+        }
+
+        // The scope's services may keep entities of the failed attempt, and nothing saves those. A redelivery gets a new scope.
+        ValueTask<ConsumeResult> HandleOnce(RocketMQHandlerContext fresh, CancellationToken attempt)
+        {
+            if (hasRun)
+            {
+                Log.TransactionFailed(logger, call.Group, fresh.Messages[0].MessageId);
+                return new(ConsumeResult.RetryLater);
+            }
+
+            hasRun = true;
+            return next(fresh, attempt);
         }
 
         InboxRow RowOf(RocketMQReceivedMessage message) => keyOf(message) is { } key && !string.IsNullOrWhiteSpace(key)
@@ -64,26 +80,22 @@ internal sealed class InboxTransaction<TContext>(ILogger<RocketMQInbox<TContext>
                 call = call with { Messages = [.. keys.Where(one => fresh.Contains(one.Row)).Select(static one => one.Message)] };
             }
 
-            var transaction = db.Database.CurrentTransaction!;
+            var key = new OpenKey(db, fresh[0], call.Messages[0].MessageId);
+            InboxGuard.Enter(db, key);
             var result = await next(call, token).ConfigureAwait(false);
+            InboxGuard.Leave(db);
             if (result.Action != ConsumeAction.Success) return result;
+            await key.CheckBeforeSaveAsync(token).ConfigureAwait(false);
+            var saved = await SaveAsync(db, token).ConfigureAwait(false);
             // PostgreSQL answers the commit of a failed transaction with success. Any statement before it reveals the failure.
-            var isIntact = db.Database.CurrentTransaction == transaction
-                && (await SaveAsync(db, token).ConfigureAwait(false) > 0
-                    || await InboxKeys.FindAsync(db, [fresh[0].Id], token).ConfigureAwait(false) is [_]);
-            if (!isIntact)
-            {
-                throw new InvalidOperationException(
-                    $"the handler of message {call.Messages[0].MessageId} has ended the inbox's transaction: leave the commit to the "
-                    + "inbox, and return a result other than Success to roll back");
-            }
-
-            await transaction.CommitAsync(token).ConfigureAwait(false);
+            if (saved == 0 && !key.CanEndUnnoticed && !await key.Stored.AnyAsync(token).ConfigureAwait(false)) throw key.Ended();
+            await key.Transaction.CommitAsync(token).ConfigureAwait(false);
             isCommitted = true;
             return result;
         }
         finally
         {
+            InboxGuard.Leave(db);
             // Neither the next attempt nor an outer middleware may save what this attempt has left.
             if (!isCommitted) db.ChangeTracker.Clear();
             if (db.Database.CurrentTransaction is { } open) await open.DisposeAsync().ConfigureAwait(false);

@@ -17,6 +17,14 @@ internal static class MySqlStatements
         return RunAsync(db, names, $"DELETE r FROM {names.Table} r FORCE INDEX (PRIMARY)", [], messages, token);
     }
 
+    public static Task<int> DeleteKeysAsync(DbContext db, List<string> ids, long expiredAtMs, CancellationToken token)
+    {
+        var names = new SqlNames(db, typeof(InboxRow));
+        var sql = $"DELETE r FROM {names.Table} r FORCE INDEX (PRIMARY) WHERE {names.Column(nameof(InboxRow.ExpiresAtMs))} <= {{0}} "
+            + $"AND {names.Column(nameof(InboxRow.Id))} IN ({Places(1, ids.Count)})";
+        return db.Database.ExecuteSqlRawAsync(sql, [expiredAtMs, .. ids], token);
+    }
+
     /// <summary>Holds the rows, and sets further properties.</summary>
     public static Task<int> HoldAsync(
         DbContext db, IReadOnlyCollection<PendingMessage> messages, (string Property, object Value)[] values, CancellationToken token)
@@ -28,13 +36,14 @@ internal static class MySqlStatements
         return RunAsync(db, names, update, [.. values.Select(static one => one.Value)], messages, token);
     }
 
+    private static string Places(int first, int count) => string.Join(", ", Enumerable.Range(first, count).Select(static i => $"{{{i}}}"));
+
     private static Task<int> RunAsync(
         DbContext db, SqlNames names, string start, object[] values, IReadOnlyCollection<PendingMessage> messages, CancellationToken token)
     {
         var ids = string.Join(", ", messages.Select(static one => one.Id));
-        var places = string.Join(", ", Enumerable.Range(values.Length, messages.Count).Select(static i => $"{{{i}}}"));
         var sql = $"{start} WHERE {names.Column(nameof(OutboxRow.Id))} IN ({ids}) "
-            + $"AND {names.Column(nameof(OutboxRow.MessageId))} IN ({places})";
+            + $"AND {names.Column(nameof(OutboxRow.MessageId))} IN ({Places(values.Length, messages.Count)})";
         return db.Database.ExecuteSqlRawAsync(sql, [.. values, .. messages.Select(static one => one.MessageId)], token);
     }
 }

@@ -32,12 +32,7 @@ internal static partial class OutboxCodec
         // Throws for properties that are too large.
         MessageRules.Text(wire);
         var properties = message.Properties.Concat(wire.Skip(count)).ToDictionary(StringComparer.Ordinal);
-        var headers = JsonSerializer.Serialize(
-            new Headers(
-                message.Tag, message.Keys.Count == 0 ? null : message.Keys, message.Flag, properties.Count == 0 ? null : properties,
-                message.ShardingKey, message.LiteTopic, message.DelayLevel, message.DeliverAt ?? now + message.DeliverAfter,
-                message.Priority),
-            Json.Default.Headers);
+        var headers = HeadersOf(message, properties, message.DeliverAt ?? now + message.DeliverAfter);
         return new OutboxRow
         {
             Connection = connection,
@@ -48,6 +43,9 @@ internal static partial class OutboxCodec
             Body = message.Body.ToArray(),
             SizeBytes = (headers.Length * sizeof(char)) + message.Body.Length,
             CreatedAtMs = now.ToUnixTimeMilliseconds(),
+            Fingerprint = message.MessageId is not null ? null
+                : wire.Count == count && message.DeliverAfter is null ? headers
+                : HeadersOf(message, message.Properties.ToDictionary(StringComparer.Ordinal), message.DeliverAt) + message.DeliverAfter,
         };
     }
 
@@ -84,6 +82,13 @@ internal static partial class OutboxCodec
     }
 
     public static bool HasKey(long keyHash) => long.IsOddInteger(keyHash);
+
+    private static string HeadersOf(RocketMQMessage message, Dictionary<string, string> properties, DateTimeOffset? deliverAt) =>
+        JsonSerializer.Serialize(
+            new Headers(
+                message.Tag, message.Keys.Count == 0 ? null : message.Keys, message.Flag, properties.Count == 0 ? null : properties,
+                message.ShardingKey, message.LiteTopic, message.DelayLevel, deliverAt, message.Priority),
+            Json.Default.Headers);
 
     /// <summary>Two keys with the same hash only wait for each other. A lite topic is ordered like a sharding key.</summary>
     private static long HashOf(RocketMQMessage message)

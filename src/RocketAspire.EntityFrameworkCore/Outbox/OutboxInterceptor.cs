@@ -1,5 +1,4 @@
 using System.Data.Common;
-using System.Transactions;
 using Microsoft.EntityFrameworkCore;
 using Microsoft.EntityFrameworkCore.Diagnostics;
 using Microsoft.EntityFrameworkCore.Infrastructure;
@@ -37,9 +36,9 @@ internal sealed class OutboxInterceptor(OutboxTarget[] targets) : SaveChangesInt
     public override int SavedChanges(SaveChangesCompletedEventData eventData, int result)
     {
         if (eventData.Context is not { } db || PublishedRows.Of(db) is not { } rows) return result;
-        rows.Saved();
+        rows.Saved(db);
         if (db.Database.CurrentTransaction is not null || rows.TakeTargets() is not { Length: > 0 } waiting) return result;
-        if ((db.Database.GetEnlistedTransaction() ?? Transaction.Current) is not { } ambient) Wake(waiting);
+        if (PublishedRows.AmbientOf(db) is not { } ambient) Wake(waiting);
         else ambient.TransactionCompleted += (_, _) => Wake(waiting);
         return result;
     }
@@ -68,6 +67,14 @@ internal sealed class OutboxInterceptor(OutboxTarget[] targets) : SaveChangesInt
     public override Task SaveChangesFailedAsync(DbContextErrorEventData eventData, CancellationToken cancellationToken = default)
     {
         SaveChangesFailed(eventData);
+        return Task.CompletedTask;
+    }
+
+    public override void SaveChangesCanceled(DbContextEventData eventData) => PublishedRows.Of(eventData.Context)?.SaveFailed();
+
+    public override Task SaveChangesCanceledAsync(DbContextEventData eventData, CancellationToken cancellationToken = default)
+    {
+        SaveChangesCanceled(eventData);
         return Task.CompletedTask;
     }
 

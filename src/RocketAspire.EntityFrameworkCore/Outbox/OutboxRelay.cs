@@ -17,6 +17,7 @@ internal sealed class OutboxRelay(OutboxTarget target, ILogger logger) : Backgro
 
     private readonly RelayLease _lease = new(target.Contexts, target.Connection, target.Settings.LeaseTime, target.Time);
     private readonly HeldSweep _sweep = new(target.Settings.PollInterval, target.Time);
+    private readonly TopicPauses _pauses = new(target.Settings.MaxRetryDelay, target.Time);
     private readonly CancellationTokenSource _sends = new();
     private readonly CancellationTokenSource _statements = new();
 
@@ -93,15 +94,24 @@ internal sealed class OutboxRelay(OutboxTarget target, ILogger logger) : Backgro
         // This query must follow the page. An earlier row that the page lacks was held then, so it is still held or it is gone.
         var heldKeys = await store.FindHeldKeysAsync(ready.Select(static row => row.KeyHash).Where(OutboxCodec.HasKey), token)
             .ConfigureAwait(false);
-        var isBlocked = ready.ToLookup(row => heldKeys.Contains(row.KeyHash));
+        if (target.Signal.TakeForHeldRows())
+        {
+            _sweep.Restart();
+            _pauses.Clear();
+        }
+
+        var paused = _pauses.Current();
+        var isBlocked = ready.ToLookup(row => heldKeys.Contains(row.KeyHash) || paused.Contains(row.Topic));
         if (isBlocked.Contains(true)) await store.HoldAsync([.. isBlocked[true]], token).ConfigureAwait(false);
-        if (target.Signal.TakeForHeldRows()) _sweep.Restart();
         var held = _sweep.IsDue ? await store.ReadHeldAsync(_sweep.NextKey, token).ConfigureAwait(false) : null;
+        var retried = (held ?? []).Where(row => !paused.Contains(row.Topic));
+        // Slow reads may have used up the lease.
+        if (!await _lease.KeepAsync(token).ConfigureAwait(false)) return Round.Done;
 
         using var sender = new OutboxSender(target, () => _lease.IsHeld && !stopping.IsCancellationRequested, logger);
         try
         {
-            var sending = Task.WhenAll(sender.SendAsync(isBlocked[false], _sends.Token), sender.SendAsync(held ?? [], _sends.Token));
+            var sending = Task.WhenAll(sender.SendAsync(isBlocked[false], _sends.Token), sender.SendAsync(retried, _sends.Token));
             await RenewDuringAsync(sending).ConfigureAwait(false);
         }
         finally
@@ -109,6 +119,7 @@ internal sealed class OutboxRelay(OutboxTarget target, ILogger logger) : Backgro
             await sender.RecordAsync(token).ConfigureAwait(false);
         }
 
+        _pauses.Passed(sender.Sent, sender.Failed);
         if (held is not null) _sweep.Passed(held, sender.Sent.Intersect(held).Any());
         return sender.IsClusterDown ? Round.ClusterDown
             : ready.Count == OutboxStore.PageRows || _sweep.IsDue ? Round.More

@@ -26,6 +26,10 @@ internal sealed class OutboxSender(OutboxTarget target, Func<bool> maySend, ILog
     /// <summary>The cluster took no message, and the cause wasn't a topic or a message.</summary>
     public bool IsClusterDown => _sent.IsEmpty && _failed.Any(static failure => failure.IsOutage);
 
+    /// <summary>The sends that failed for a cause that can pass.</summary>
+    public IEnumerable<(string Topic, TimeSpan Took)> Failed =>
+        _failed.Where(static one => !one.IsRefused).Select(static one => (one.Row.Topic, one.Took));
+
     public Task SendAsync(IEnumerable<PendingMessage> page, CancellationToken token) =>
         Task.WhenAll(page.GroupBy(static row => row.KeyHash).Select(key => SendKeyAsync([.. key], token)));
 
@@ -117,6 +121,7 @@ internal sealed class OutboxSender(OutboxTarget target, Func<bool> maySend, ILog
     private async Task<bool> SendOneAsync(PendingMessage row, CancellationToken token)
     {
         if (!maySend()) return false;
+        var began = target.Time.GetTimestamp();
         try
         {
             var message = OutboxCodec.Read(row.MessageId, row.Topic, row.Headers!, row.Body!);
@@ -141,7 +146,7 @@ internal sealed class OutboxSender(OutboxTarget target, Func<bool> maySend, ILog
         return false;
 
         void Fail(string error, bool isRefused, bool isOutage) =>
-            _failed.Enqueue(new(row with { Headers = null, Body = null }, error, isRefused, isOutage));
+            _failed.Enqueue(new(row with { Headers = null, Body = null }, error, isRefused, isOutage, target.Time.GetElapsedTime(began)));
     }
 
     /// <summary>Makes the span of each attempt a part of the publisher's trace.</summary>
@@ -152,5 +157,5 @@ internal sealed class OutboxSender(OutboxTarget target, Func<bool> maySend, ILog
             ? ClientTelemetry.Source.StartActivity($"outbox {message.Topic}", ActivityKind.Internal, parent)
             : null;
 
-    private sealed record Failure(PendingMessage Row, string Error, bool IsRefused, bool IsOutage);
+    private sealed record Failure(PendingMessage Row, string Error, bool IsRefused, bool IsOutage, TimeSpan Took);
 }

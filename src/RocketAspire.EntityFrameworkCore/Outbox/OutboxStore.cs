@@ -88,6 +88,13 @@ internal sealed class OutboxStore(ContextSource contexts, string connection, Tim
                 token));
     }
 
+    /// <summary>Throws unless both tables of the relay can be read. The backlog doesn't change how long this takes.</summary>
+    public async Task CheckTablesAsync(CancellationToken token)
+    {
+        await PeekAsync(token).ConfigureAwait(false);
+        await contexts.RunAsync(db => db.Set<OutboxLeaseRow>().AnyAsync(token)).ConfigureAwait(false);
+    }
+
     public async Task<RocketMQOutboxStatus> GetStatusAsync(CancellationToken token)
     {
         var sums = await RunAsync(rows => rows.GroupBy(static row => row.Connection).Select(static all => new

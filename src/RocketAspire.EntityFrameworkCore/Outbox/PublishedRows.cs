@@ -1,4 +1,5 @@
 using System.Runtime.CompilerServices;
+using System.Transactions;
 using Microsoft.EntityFrameworkCore;
 using RocketAspire.EntityFrameworkCore.Tables;
 
@@ -14,7 +15,8 @@ internal sealed class PublishedRows
 
     private readonly HashSet<OutboxTarget> _targets = [];
     private List<OutboxRow>? _leftovers;
-    private Guid? _transaction;
+    private object? _transaction;
+    private OutboxRow? _last;
     private bool _hasFailed;
 
     /// <summary>Null: the context has never published.</summary>
@@ -22,28 +24,43 @@ internal sealed class PublishedRows
 
     /// <summary>
     /// Code that is repeated after a failed save or transaction adds its entities again without effect, because the context still tracks
-    /// them. So its message replaces the equal one of the failed attempt, which has another id and would have an effect of its own.
+    /// them. So the equal message of the failed attempt stands for the new one, which would have another id and an effect of its own.
     /// </summary>
-    /// <param name="hasOwnId">The application has chosen the id, which then tells whether two messages are the same.</param>
-    public static void Add(DbContext db, OutboxTarget target, OutboxRow row, bool hasOwnId)
+    /// <returns>The id of the message that the context will save.</returns>
+    public static string Add(DbContext db, OutboxTarget target, OutboxRow row)
     {
-        var (rows, transaction) = (All.GetOrCreateValue(db), db.Database.CurrentTransaction?.TransactionId);
-        if (rows._hasFailed || (rows._transaction is { } earlier && earlier != transaction))
+        var rows = All.GetOrCreateValue(db);
+        var transaction = (object?)db.Database.CurrentTransaction?.TransactionId ?? AmbientOf(db);
+        if (rows._hasFailed || (rows._transaction is { } earlier && !earlier.Equals(transaction)))
             rows._leftovers = [.. db.ChangeTracker.Entries<OutboxRow>().Select(static entry => entry.Entity)];
         (rows._hasFailed, rows._transaction) = (false, transaction);
-        if (!hasOwnId && rows._leftovers?.Find(left => AreEqual(left, row) && db.Entry(left).State == EntityState.Added) is { } replaced)
+        rows._targets.Add(target);
+        if (rows._leftovers?.Find(left => AreEqual(left, row) && db.Entry(left).State == EntityState.Added) is { } kept)
         {
-            rows._leftovers.Remove(replaced);
-            db.Entry(replaced).State = EntityState.Detached;
+            rows._leftovers.Remove(kept);
+            row = kept;
+        }
+        else
+        {
+            db.Add(row);
         }
 
-        db.Add(row);
-        rows._targets.Add(target);
+        rows._last = row;
+        return row.MessageId;
     }
+
+    /// <summary>Returns the transaction of a TransactionScope, or the one in which the application has enlisted the context.</summary>
+    public static Transaction? AmbientOf(DbContext db) => db.Database.GetEnlistedTransaction() ?? Transaction.Current;
 
     public void SaveFailed() => _hasFailed = true;
 
-    public void Saved() => (_leftovers, _transaction, _hasFailed) = (null, null, false);
+    public void Saved(DbContext db)
+    {
+        _hasFailed = false;
+        // A save that doesn't accept its changes leaves the rows for a repetition of the transaction.
+        if (_transaction is not null && _last is not null && db.Entry(_last).State == EntityState.Added) return;
+        (_leftovers, _transaction, _last) = (null, null, null);
+    }
 
     /// <summary>Returns the outboxes that have got rows since the last call.</summary>
     public OutboxTarget[] TakeTargets()
@@ -54,6 +71,7 @@ internal sealed class PublishedRows
     }
 
     private static bool AreEqual(OutboxRow first, OutboxRow second) =>
-        (first.Connection, first.Topic, first.Headers) == (second.Connection, second.Topic, second.Headers)
+        first.Fingerprint is not null
+        && (first.Connection, first.Topic, first.Fingerprint) == (second.Connection, second.Topic, second.Fingerprint)
         && first.Body.AsSpan().SequenceEqual(second.Body);
 }

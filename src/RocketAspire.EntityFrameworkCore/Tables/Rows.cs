@@ -41,6 +41,9 @@ internal class OutboxRow
 
     /// <summary>The last failure won't pass by itself.</summary>
     public bool IsRefused { get; set; }
+
+    /// <summary>No column: the headers without time and trace. Null: the application has chosen the id.</summary>
+    internal string? Fingerprint { get; init; }
 }
 
 /// <summary>Names the relay that sends the messages of a connection at the moment.</summary>

@@ -26,6 +26,19 @@ internal sealed class LostCommits : DbTransactionInterceptor
         Interlocked.Exchange(ref _left, 0) > 0 ? throw new TimeoutException("the answer to the commit is lost") : Task.CompletedTask;
 }
 
+/// <summary>Runs a function of the test before each query that contains a text.</summary>
+internal sealed class BeforeQueries(string text, Func<CancellationToken, Task> before) : DbCommandInterceptor
+{
+    public override async ValueTask<InterceptionResult<DbDataReader>> ReaderExecutingAsync(
+        DbCommand command, CommandEventData eventData, InterceptionResult<DbDataReader> result,
+        CancellationToken cancellationToken = default)
+    {
+        if (eventData.CommandSource == CommandSource.LinqQuery && command.CommandText.Contains(text, StringComparison.OrdinalIgnoreCase))
+            await before(cancellationToken);
+        return result;
+    }
+}
+
 /// <summary>A producer that runs a function of the test before each send.</summary>
 public class GuardedProducer : DispatchProxy
 {

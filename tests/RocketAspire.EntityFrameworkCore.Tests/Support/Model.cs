@@ -3,7 +3,9 @@ using RocketAspire.Client;
 
 namespace RocketAspire.EntityFrameworkCore.Tests.Support;
 
-public sealed class ShopDb(DbContextOptions<ShopDb> options) : DbContext(options)
+public interface IShopDb;
+
+public sealed class ShopDb(DbContextOptions<ShopDb> options) : DbContext(options), IShopDb
 {
     public DbSet<Order> Orders => Set<Order>();
 
