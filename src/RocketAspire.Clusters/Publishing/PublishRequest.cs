@@ -155,7 +155,7 @@ internal sealed record PublishRequest(
     public PublishRequest Beside(int others) =>
         Target == PublishTarget.Compose ? this with { PortOffset = PortOffset + others * PortBlock.Step } : this;
 
-    /// <summary>Takes the release, hosts and ports that the user leaves open from the cluster that the folder has.</summary>
+    /// <summary>Takes the release, hosts, ports and resources that the user leaves open from the cluster that the folder has.</summary>
     /// <exception cref="RocketMQSettingException">The folder has another kind of cluster, or hosts are missing.</exception>
     public PublishRequest Into(FormerFolder folder)
     {
@@ -167,18 +167,22 @@ internal sealed record PublishRequest(
             Former = folder,
             ComposeProject = Target == PublishTarget.Compose ? Compose.ComposeProject.Choose(project, folder) : ComposeProject,
         };
+        var containers = record?.Heap is { } heap && !Containers.IsHeapChosen
+            ? Containers with { Heap = heap, IsHeapChosen = true }
+            : Containers;
         return record is null ? request : request with
         {
+            BrokerCpus = BrokerCpus ?? record.BrokerCpus,
             Hosts = Hosts.IsEmpty ? [.. record.Hosts] : Hosts,
             PortOffset = IsGiven(ClusterOptions.PortOffset) ? PortOffset : record.PortOffset,
             Namespace = Target == PublishTarget.Kubernetes ? record.Project ?? Namespace : Namespace,
             WithoutProxy = WithoutProxy || (record.Proxies.Count == 0 && !Containers.Proxy),
-            Containers = Containers switch
+            Containers = containers switch
             {
-                { ImageTag: not null } => Containers,
-                _ when record.Image is null => Containers with { ImageTag = record.Release?.ToString() },
-                { Image: null, Registry: null } => Containers with { Image = record.Image },
-                _ => Containers with { ImageTag = record.Image[(record.Image.LastIndexOf('/') + 1)..].Split(':', 2).ElementAtOrDefault(1) },
+                { ImageTag: not null } => containers,
+                _ when record.Image is null => containers with { ImageTag = record.Release?.ToString() },
+                { Image: null, Registry: null } => containers with { Image = record.Image },
+                _ => containers with { ImageTag = record.Image[(record.Image.LastIndexOf('/') + 1)..].Split(':', 2).ElementAtOrDefault(1) },
             },
         };
     }

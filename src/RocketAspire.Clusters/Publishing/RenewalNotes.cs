@@ -21,7 +21,7 @@ internal static class RenewalNotes
         var restarts = RecordChanges.ToRestart(old, cluster.Record).ToList();
         List<string> changes = [.. RecordChanges.Between(old, cluster.Record), .. Declarations(cluster, files), .. Secrets(cluster, old)];
         // Heaps, processors and certificates are only in the revision.
-        if (changes.Count == 0 && restarts.Count > 0) changes.Add("start scripts, memory, processors or certificates");
+        if (changes.Count == 0 && restarts.Count > 0) changes.Add("start scripts, certificates or the accounts of nodes");
         return
         [
             .. changes.Select(static line => "changes: " + line).DefaultIfEmpty("nothing changes since the last publish"),
@@ -92,6 +92,8 @@ internal static class RenewalNotes
         var (request, now) = (cluster.Request, cluster.Record);
         foreach (var host in now.Hosts.Where(host => now.Active.All(node => node.Host != host)))
             yield return $"{host} has no name server or broker: published nodes stay with their data, so add a group to use this host";
+        if (now.IsProjectPinned && now.Project != old.Project)
+            yield return $"WARNING: the volumes were {old.Project}_NODE; unless docker compose ls shows {now.Project}, the cluster starts empty";
         if (now.PortOffset != old.PortOffset) yield return "published nodes keep their ports; the new port offset applies to new nodes";
         if (old.Proxies.Count == 0 && !request.IsGiven(ClusterOptions.Proxy) && request.Release?.HasPop != false)
             yield return "the cluster stays without a proxy; --proxy true adds one";

@@ -100,7 +100,7 @@ internal static class DeploymentCommands
             try
             {
                 var count = await restart.RunAsync(token).ConfigureAwait(false);
-                host.Output.WriteLine($"{count} restarted; all nodes answer and are in sync");
+                host.Output.WriteLine($"{restart.Started} started, {count} restarted; all nodes answer and are in sync");
                 return ToolExit.Success;
             }
             catch (ToolException e)

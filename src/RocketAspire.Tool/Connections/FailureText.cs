@@ -74,6 +74,13 @@ internal static partial class FailureText
         return new(code, Line(refused.Message, advice));
     }
 
+    /// <summary>What to try when a node has accepted the connection; null when it hasn't.</summary>
+    public static string? AdviceOnConnection(string reason) =>
+        reason.Contains("TLS:", StringComparison.Ordinal) ? "check that --trust names the root of the node's certificate"
+        : reason.Contains("closed by the peer", StringComparison.Ordinal)
+            ? "check the address; if the node demands TLS, add --tls or --trust"
+        : null;
+
     private static ToolException NoNameServer(RocketMQNameServersUnavailableException none)
     {
         var reasons = none.Attempts.Select(static attempt => attempt.Reason.Message).Distinct(StringComparer.Ordinal);
@@ -82,7 +89,7 @@ internal static partial class FailureText
         return new(
             ToolExit.Unreachable,
             Line($"no name server answers: {string.Join("; ", reasons)}",
-                isBroker ? UsualPort : "check the addresses (--name-servers, NAMESRV_ADDR or rocketmq context), or start a local cluster with rocketmq up"));
+                isBroker ? UsualPort : AdviceOnConnection(reasons.First()) ?? "check the addresses (--name-servers, NAMESRV_ADDR or rocketmq context), or start a local cluster with rocketmq up"));
     }
 
     private static string Line(string message, string? advice)

@@ -23,7 +23,7 @@ internal sealed class ReplicationChecks(RunningCluster cluster, CancellationToke
         foreach (var node in cluster.Nodes)
         {
             if (node.Failure is not { } failure) _findings.Add(DoctorFinding.Ok("node", $"{node.Name} answers at {node.Node.Address}"));
-            else Fail("node", $"{node.Name} at {node.Node.Address} doesn't answer: {failure.Message}", "start it, or " + ReadLog, node);
+            else Fail("node", $"{node.Name} at {node.Node.Address} doesn't answer: {failure.Message}", AdviceFor(failure), node);
         }
 
         foreach (var group in cluster.Groups)
@@ -43,6 +43,9 @@ internal sealed class ReplicationChecks(RunningCluster cluster, CancellationToke
 
         return _findings;
     }
+
+    private static string AdviceFor(ToolException failure) =>
+        failure.ExitCode == ToolExit.Unreachable ? FailureText.AdviceOnConnection(failure.Message) ?? "start it, or " + ReadLog : "";
 
     private void Fail(string check, string message, string nextStep, params RunningNode[] suspects)
     {

@@ -22,6 +22,9 @@ internal sealed class RollingRestart(Deployment deployment, RocketMQClientOption
     /// <summary>The nodes that the user has named and that have not restarted yet.</summary>
     public List<string> Named { get; } = [];
 
+    /// <summary>How many nodes did not answer at the beginning.</summary>
+    public int Started { get; private set; }
+
     /// <returns>The number of restarted name servers and brokers.</returns>
     /// <exception cref="ToolException">A step has failed; no later node was touched.</exception>
     public async Task<int> RunAsync(CancellationToken token)
@@ -70,6 +73,7 @@ internal sealed class RollingRestart(Deployment deployment, RocketMQClientOption
             {
                 say($"{node.Name} doesn't answer, so it is started unless it runs");
                 await deployment.StartAsync(node.Node, token).ConfigureAwait(false);
+                Started++;
             }
         }
     }

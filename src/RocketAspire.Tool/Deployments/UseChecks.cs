@@ -51,7 +51,8 @@ internal sealed class UseChecks(RunningCluster cluster, Deployment deployment, C
     {
         var path = Path.Combine(deployment.Folder.Path, Publication.TopicsName);
         if (!File.Exists(path)) return null;
-        var call = new OperationCall(cluster.Session, new(new Dictionary<string, IReadOnlyList<string>>()), null, token);
+        var call =
+            new OperationCall(cluster.Session, new(new Dictionary<string, IReadOnlyList<string>> { ["file"] = [path] }), null, token);
         var file = TopicsFile.Read(path, Publication.TopicsName);
         // ACL 1.0 has its accounts in a file, which is a part of a node's revision.
         var hasUsers = deployment.Record.Active.Any(static node => node.Broker?.HasUsers == true);

@@ -19,7 +19,7 @@ public sealed class AdoptionTests : IDisposable
     [Fact]
     public void The_reference_deployment_becomes_these_lines()
     {
-        var adopted = AdoptAndPublish(Path.Combine(Reference, "2m-2s-sync"));
+        var adopted = AdoptAndPublish(Path.GetRelativePath(".", Path.Combine(Reference, "2m-2s-sync")));
 
         Assert.Equal("""
             var rocketmq = builder.AddRocketMQ("rocketmq")
@@ -37,7 +37,8 @@ public sealed class AdoptionTests : IDisposable
     [Fact]
     public void Other_names_ports_ids_and_stores_stay()
     {
-        const string Common = "namesrvAddr=10.0.0.9:19876\nmappedFileSizeCommitLog=268435456\n";
+        const string Common = "namesrvAddr=10.0.0.9:19876\nmappedFileSizeCommitLog=268435456\n"
+            + "messageDelayLevel=1s 5s 10s 30s 1m 2m 3m 4m 5m 6m 7m 8m 9m 10m 20m 30m 1h 2h 1d\n";
         Write("10.0.0.1/m.conf", Common + "brokerName=Orders\nlistenPort=20911\nhaListenPort=20999\nstorePathRootDir=/home/mq/m\n");
         Write("s.conf", Common + "brokerName=Orders\nbrokerIP1=10.0.0.2\nbrokerRole=SLAVE\nbrokerId=7\nstorePathRootDir=/srv/s/\n"
             + "storePathCommitLog=/mnt/log\ninnerClientAuthenticationCredentials=very-secret\n");

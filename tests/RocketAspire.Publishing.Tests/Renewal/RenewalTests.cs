@@ -24,7 +24,7 @@ public sealed class RenewalTests : IDisposable
     public void The_same_plan_changes_no_file_and_restarts_no_node(string kind)
     {
         var publisher = new PlanPublisher(Out, kind);
-        Assert.Contains("nothing was compared", publisher.Publish(Usual, "image-tag=5.3.3"));
+        Assert.Contains("nothing was compared", publisher.Publish(Usual, "image-tag=5.3.3", "heap=-Xmx3g", "broker-cpus=3"));
         var files = Published.Files(Out);
 
         var summary = publisher.Publish(Usual);

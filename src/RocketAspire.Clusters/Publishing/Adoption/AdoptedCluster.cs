@@ -24,7 +24,7 @@ internal sealed class AdoptedCluster
         var pinned = ApacheRelease.Find(release ?? "");
         if (release is not null && pinned?.IsSupported != true)
             throw new RocketMQSettingException($"--release: '{release}' is not allowed; allowed: a release from 4.9.0 on, such as 5.3.3");
-        _files = new(folder);
+        _files = new(Path.GetFullPath(folder));
         List<RecordedNode> nodes =
             [.. _files.Nodes.Select(one =>
                 new RecordedNode(one.Node.Name, one.Node.Host, one.Node.IsNameServer, Effective(one.File, one.Node)))];
@@ -114,7 +114,9 @@ internal sealed class AdoptedCluster
         {
             var value = BoundSettings.ValueOf(node.Settings, key);
             if (key == BrokerConf.BrokerRole.Name && published.HasElectedMaster) continue;
-            if (published.Conf.Get(key) is not { } generated || !generated.TrimEnd('/').Equals(value, StringComparison.OrdinalIgnoreCase))
+            // The record would keep additional delay levels, but a local run needs them too.
+            var generated = key == BrokerConf.MessageDelayLevel.Name ? null : published.Conf.Get(key);
+            if (!value.Equals(generated?.TrimEnd('/'), StringComparison.OrdinalIgnoreCase))
                 _settings.Add(new(node.Name, key, node.Settings.Get(key) ?? value));
         }
 

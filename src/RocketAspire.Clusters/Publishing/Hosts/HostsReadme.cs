@@ -37,7 +37,7 @@ internal sealed class HostsReadme(Publication cluster, ClusterTopology topology,
             """);
         Line(text, $"""
             ## Checking
-            `rocketmq verify .` in this folder compares the running cluster with it. With Apache's own tools:
+            `rocketmq verify .` in this folder compares the running cluster with it. With Apache's own tools{(cluster.Tls?.IsSpoken == true ? ", after `. /etc/rocketmq/tls.sh` as root" : "")}:
             ```
             /opt/rocketmq/bin/mqadmin clusterList -n '{topology.NameServerList}'
             /opt/rocketmq/bin/mqadmin getBrokerConfig -n '{topology.NameServerList}' -b {topology.Brokers[0].Address}

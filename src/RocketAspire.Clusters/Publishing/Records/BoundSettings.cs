@@ -75,7 +75,12 @@ internal static class BoundSettings
     {
         if (!old.HasElectedMaster && !planned.HasElectedMaster && old.IsMaster != planned.IsMaster)
             throw Refusal(BrokerConf.BrokerRole.Name);
-        if (Levels(planned) < Levels(old)) throw Refusal(BrokerConf.MessageDelayLevel.Name);
+        if (Levels(planned) < Levels(old))
+        {
+            var levels = BrokerConf.MessageDelayLevel.Name;
+            yield return IsSet(plan, planned, levels) ? throw Refusal(levels) : new(planned.Name, levels, ValueOf(old.Conf, levels));
+        }
+
         var features = Features.Where(key => ValueOf(old.Conf, key).Equals("true", StringComparison.OrdinalIgnoreCase)
             && request.Release?.Reads(BrokerConf.Find(key)!) != false);
         // Controllers and DLedger give a node its number.

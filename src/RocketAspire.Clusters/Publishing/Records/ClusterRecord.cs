@@ -21,6 +21,12 @@ internal sealed record ClusterRecord(string Name, PublishTarget Target, IReadOnl
 
     public bool HasDashboard { get; init; }
 
+    /// <summary>Null: the usual heaps.</summary>
+    public string? Heap { get; init; }
+
+    /// <summary>Null: the usual number.</summary>
+    public int? BrokerCpus { get; init; }
+
     public int PortOffset { get; init; }
 
     /// <summary>The machines, also those without a node.</summary>

@@ -7,13 +7,15 @@ internal static class RecordChanges
     public static IEnumerable<string> Between(ClusterRecord old, ClusterRecord now)
     {
         if (ProgramOf(old) != ProgramOf(now)) yield return $"release: {ProgramOf(old)} → {ProgramOf(now)}";
+        if (old.Heap != now.Heap) yield return $"heap: {old.Heap ?? "default"} → {now.Heap}";
+        if (old.BrokerCpus != now.BrokerCpus) yield return $"processors of each broker: {now.BrokerCpus}";
         if (old.HasDashboard != now.HasDashboard) yield return $"{(now.HasDashboard ? "adds" : "removes")} the dashboard";
         if (now.IsProjectPinned && !old.IsProjectPinned)
             yield return $"the Compose file now names its project, {now.Project}, and uses the volumes {now.Project}_… in each folder";
         foreach (var node in now.Active.Where(node => !IsRunning(old, node)))
             yield return $"adds {node.Name} ({node.Role}) at {node.Address}";
         foreach (var node in old.Active.Where(node => !IsRunning(now, node)))
-            yield return $"removes {node.Name} from {node.Host}; its {(node.Volume is { } volume ? "volume " + volume : "store")} stays";
+            yield return $"removes {node.Name}; its {(node.Volume is { } volume ? "volume " + volume : "store on " + node.Host)} stays";
         foreach (var proxy in now.Proxies.Except(old.Proxies)) yield return $"adds the proxy at {proxy}";
         foreach (var proxy in old.Proxies.Except(now.Proxies)) yield return $"removes the proxy at {proxy}";
         var settings =

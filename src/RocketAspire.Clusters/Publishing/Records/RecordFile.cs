@@ -26,7 +26,7 @@ internal static class RecordFile
     private static readonly string[] Keys =
     [
         "version", "name", "kind", "release", "image", "project", "projectIsPinned", "portOffset", "hosts", "proxies", "proxyRevision",
-        "dashboard", "secrets", "secretsRevision", "brokerSettings", "nodes",
+        "dashboard", "heap", "brokerCpus", "secrets", "secretsRevision", "brokerSettings", "nodes",
     ];
 
     public static string Write(ClusterRecord record)
@@ -45,6 +45,8 @@ internal static class RecordFile
             ("proxies", OrNull(record.Proxies)),
             ("proxyRevision", record.ProxyRevision),
             ("dashboard", record.HasDashboard ? true : null),
+            ("heap", record.Heap),
+            ("brokerCpus", record.BrokerCpus),
             ("secrets", OrNull(record.Secrets)),
             ("secretsRevision", record.SecretsRevision == 0 ? null : record.SecretsRevision),
             ("brokerSettings", Map([.. common])),
@@ -86,6 +88,8 @@ internal static class RecordFile
             Proxies = root.Texts("proxies"),
             ProxyRevision = root.Text("proxyRevision"),
             HasDashboard = root.Truth("dashboard") == true,
+            Heap = root.Text("heap") is { } heap && HeapOptions.AreSound(heap) ? HeapOptions.Complete(heap) : null,
+            BrokerCpus = root.Number("brokerCpus", 1, int.MaxValue),
             Secrets = root.Texts("secrets"),
             SecretsRevision = root.Number("secretsRevision", 0, int.MaxValue) ?? 0,
         };

@@ -30,6 +30,8 @@ internal sealed class Recorder(Publication cluster)
             },
             IsProjectPinned = _request.ComposeProject.IsPinned,
             HasDashboard = _request.HasDashboard,
+            Heap = _request.Containers.IsHeapChosen ? _request.Containers.Heap : null,
+            BrokerCpus = _request.BrokerCpus,
             PortOffset = _request.PortOffset,
             Hosts = _request.Hosts,
             Proxies = cluster.HasProxy ? [.. Proxies()] : [],
