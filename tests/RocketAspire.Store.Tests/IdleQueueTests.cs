@@ -56,6 +56,7 @@ public sealed class IdleQueueTests
         await using var store = await OpenAsync(new PowerLossDevice(), Options with { Confirm = ConfirmMode.Manual });
         var committed = (await store.StoreAsync(Message("m", "Quiet"))).EndOffset;
         store.SetConfirmOffset(committed);
+        await store.SeesAsync(1, "Quiet");
         Assert.True(store.Retention.KeepQueueEnds());
         var end = store.MaxPhysicalOffset;
         Assert.False(store.Retention.HasQueueEndsFrom(committed));

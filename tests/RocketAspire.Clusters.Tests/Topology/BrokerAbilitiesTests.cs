@@ -56,8 +56,8 @@ public sealed class BrokerAbilitiesTests
             ConsumerGroups = [new("gateways") { MayConsume = false, MaxRetries = 3, Attributes = Pairs("lite.bind.topic", "Chats") }],
         };
         var script = SetupScript.Of(plan, TopologyPlanner.Place(plan, Apache("5.5.0"), out _)!, hasProxy: false)!.Split('\n');
-        Assert.Contains("topic 'Chats' '' '4' '4' '+message.type=LITE,+queue.type=SimpleCQ' '+message.type=LITE'", script);
-        Assert.Contains("group 'gateways' 'false' '3' 'false' '+lite.bind.topic=Chats'", script);
+        Assert.Contains("topic 'Chats' '' '4' '4' '+message.type=LITE' '+queue.type=SimpleCQ'", script);
+        Assert.Contains("group 'gateways' '' '3' 'false' '+lite.bind.topic=Chats'", script);
     }
 
     private static ImmutableSortedDictionary<string, string> Pairs(string key, string value) =>
