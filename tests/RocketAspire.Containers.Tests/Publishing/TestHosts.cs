@@ -91,7 +91,8 @@ internal sealed class TestHosts : IAsyncDisposable
         foreach (var command in (string[])["namesrv", "broker", "proxy", "admin"])
         {
             var server = Checkout.Program("src/RocketAspire.Server");
-            File.WriteAllText(Path.Combine(bin, "mq" + command), $"DOTNET_RUNNING_IN_CONTAINER=true exec '{server}' {command} \"$@\"\n");
+            var words = command == "proxy" ? "proxy --listen 0.0.0.0:8081" : command;
+            File.WriteAllText(Path.Combine(bin, "mq" + command), $"DOTNET_RUNNING_IN_CONTAINER=true exec '{server}' {words} \"$@\"\n");
         }
 
         return _folder["rocketmq"];
