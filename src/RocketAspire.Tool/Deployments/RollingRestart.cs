@@ -117,7 +117,7 @@ internal sealed class RollingRestart(Deployment deployment, RocketMQClientOption
                 throw new ToolException(ToolExit.Failed, $"{subject} isn't ready after {limit.TotalSeconds:0} s: {why}");
             if (options.Time.GetElapsedTime(said) > TimeSpan.FromSeconds(10))
             {
-                say("waiting: " + why);
+                say($"waiting for {subject}: {why}");
                 said = options.Time.GetTimestamp();
             }
 
