@@ -40,8 +40,11 @@ public static class RocketMQPublishingExtensions
         string release)
     {
         if (ApacheRelease.Find(release ?? "") is not { IsSupported: true } || release!.Any(char.IsWhiteSpace))
+        {
             throw new RocketMQSettingException(
                 $"{nameof(WithRelease)}: '{release}' is not allowed; allowed: a release from 4.9.0 on, such as 5.3.3");
+        }
+
         ClusterBuilder.Of(builder).Choose(PublishChoices.ReleaseCall, (ClusterOptions.ImageTag, release));
         return builder;
     }

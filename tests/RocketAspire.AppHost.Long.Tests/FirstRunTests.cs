@@ -49,13 +49,16 @@ public sealed partial class FirstRunTests
         Assert.False(File.Exists(Path.Combine(clone, "samples/OrderApi/bin/Debug/net10.0/OrderApi.dll")));
 
         var program = Path.Combine(clone, "RocketAspire.AppHost/bin/Debug/net10.0/RocketAspire.AppHost");
+        // The services take their turns to build in any order.
+        string[] services = ["order-api", "order-worker", "order-notifier"];
         foreach (var builds in (int[])[4, 0])
         {
             await using var host = AppHostProcess.StartProgram(program, "--sample", "--topology", "single", "--port-offset", "auto");
             await host.ReadyAsync();
             await Eventually.TrueAsync(
                 "console and sample to start",
-                () => ConsoleLine().IsMatch(host.Output) && host.Output.Contains("order-api is ready", StringComparison.Ordinal),
+                () => ConsoleLine().IsMatch(host.Output)
+                    && services.All(name => host.Output.Contains(name + " is ready", StringComparison.Ordinal)),
                 BuildLimit);
             Assert.Equal(builds, host.Output.Split('\n').Count(static line => line.StartsWith("building ", StringComparison.Ordinal)));
             Assert.Equal(0, await host.InterruptAsync());

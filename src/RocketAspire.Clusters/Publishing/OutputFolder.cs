@@ -42,8 +42,11 @@ internal sealed class OutputFolder
                 .OrderBy(static file => file.Path == RecordFile.Name)];
             string[] ours = [.. former ?? [], .. GitFiles, ListName, RecordFile.Name, PublishedSecrets.FileName(PublishTarget.Compose)];
             if (Array.Find(_files, file => !ours.Contains(file.Path) && File.Exists(At(file.Path)) && !IsThere(file)) is { } own)
+            {
                 throw new RocketMQSettingException(
                     $"{shown}: no earlier publish wrote its {own.Path}; nothing is overwritten: move this file");
+            }
+
             _removed = [.. (former ?? []).Except(_files.Select(static file => file.Path)).Where(IsInside)];
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)

@@ -96,8 +96,10 @@ internal static class PublishReview
             ("the dashboard's pages", cluster.Request.HasDashboard),
         ];
         if (links.Any(static one => one.IsPlain))
+        {
             yield return "TLS: these links stay plain: "
                 + string.Join(", ", links.Where(static one => one.IsPlain).Select(static one => one.Link));
+        }
     }
 
     private static bool HasAclFiles(ClusterTopology topology) =>

@@ -85,8 +85,11 @@ internal sealed class PublishedTls
         if (tls._settings.ContainsKey(TlsConf.ServerCertPath.Name)) tls._settings.TryAdd(TlsConf.TestMode.Name, "false");
         if (TlsSettings.Read(tls._settings.GetValueOrDefault, out var problem) is null) throw new RocketMQSettingException(problem!);
         if (tls.DemandsCertificates && tls.MissingForClients() is { } missing)
+        {
             throw new RocketMQSettingException(
                 $"{TlsConf.ServerNeedClientAuth.Name}: also needs {missing}, or it protects nothing or stops the nodes");
+        }
+
         if (tls.IsEnforced && request.Release?.Major == 4 && plan.Groups.Any(static group => group is DLedgerGroup))
             throw new RocketMQSettingException($"{TlsConf.ServerMode.Name}: DLedger nodes of RocketMQ 4 can't speak TLS; use permissive");
         foreach (var key in tls._settings.Keys.Where(static key => key.EndsWith("Path", StringComparison.Ordinal)).ToList())

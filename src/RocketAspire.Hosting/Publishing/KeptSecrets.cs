@@ -24,7 +24,10 @@ internal static class KeptSecrets
             {
                 if (keys.Select(key => source.TryGet(key, out var given) ? given : null)
                     .FirstOrDefault(static one => one is not null) is { } chosen)
+                {
                     configuration[keys[0]] = chosen;
+                }
+
                 continue;
             }
 

@@ -25,15 +25,20 @@ internal static class DeploymentCommands
             new Option<string?>("--output-path") { Description = "The folder to publish to later (default: the same)", HelpName = "DIR" };
         var release =
             new Option<string?>("--release") { Description = "The release that the cluster runs, such as 5.3.3", HelpName = "RELEASE" };
-        var command = new Command("adopt",
-            "Writes the record and the AppHost's lines for a cluster that was set up by hand") { folder, target, release };
+        var command = new Command("adopt", "Writes the record and the AppHost's lines for a cluster that was set up by hand")
+        {
+            folder, target, release,
+        };
         command.SetAction(line =>
         {
             var source = line.GetValue(folder)!;
             var path = Path.GetFullPath(line.GetValue(target) ?? source);
             if (File.Exists(Path.Combine(path, OutputFolder.ListName))
                 || (Directory.Exists(path) && UnrecordedFolder.Read(path) is not null))
+            {
                 throw ToolException.WrongArgument($"{path} has a published cluster, whose record stays; choose another --output-path");
+            }
+
             var cluster = new AdoptedCluster(source, line.GetValue(release));
             Directory.CreateDirectory(path);
             File.WriteAllText(Path.Combine(path, RecordFile.Name), RecordFile.Write(cluster.Record));
@@ -52,8 +57,10 @@ internal static class DeploymentCommands
     public static Command Verify(ToolHost host, ConnectionOptions connection, Option<string> output)
     {
         var (folder, with) = (Folder(), With());
-        var command = new Command("verify",
-            "Compares a running cluster with its published folder; exit code 0 only when they agree") { folder, with, output };
+        var command = new Command("verify", "Compares a running cluster with its published folder; exit code 0 only when they agree")
+        {
+            folder, with, output,
+        };
         connection.AddWithoutClusterTo(command);
         command.SetAction(async (line, token) =>
         {
@@ -86,8 +93,10 @@ internal static class DeploymentCommands
         var wait = new Option<string?>("--wait") { Description = "How long a node may take to catch up (default: 10m)", HelpName = "TIME" };
         var prefix = new Option<string?>(
             "--prefix") { Description = "The PREFIX of install.sh on the hosts; {host} is the address", HelpName = "DIR" };
-        var command = new Command("restart",
-            "Restarts a published cluster one node at a time, followers first") { folder, nodes, all, wait, with, prefix };
+        var command = new Command("restart", "Restarts a published cluster one node at a time, followers first")
+        {
+            folder, nodes, all, wait, with, prefix,
+        };
         connection.AddWithoutClusterTo(command);
         command.SetAction(async (line, token) =>
         {

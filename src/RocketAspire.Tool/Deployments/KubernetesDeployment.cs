@@ -47,8 +47,10 @@ internal sealed partial class KubernetesDeployment(FormerFolder folder, OuterPro
         {
             var set = node.Group ?? KubernetesPlacement.NameServers;
             if (await GetAsync("statefulset/" + set, "spec.template.spec." + RevisionPath, token).ConfigureAwait(false) != node.Revision)
+            {
                 throw new ToolException(ToolExit.Failed,
                     $"the set {set} is of another publish; run kubectl apply -k with this folder first");
+            }
         }
     }
 

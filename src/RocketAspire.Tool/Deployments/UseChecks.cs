@@ -82,17 +82,25 @@ internal sealed class UseChecks(RunningCluster cluster, Deployment deployment, C
         var pulled = await new MessagePuller(_call.Connection, Group)
             .PullAsync(leader.Address, queue, sent.QueueOffset, 1, DeliveryLimit, cancellationToken: token).ConfigureAwait(false);
         if (pulled.Messages is not [var message, ..] || !message.Body.Span.SequenceEqual(body))
+        {
             return DoctorFinding.Fail("message", $"{leader.Name} acknowledged it, but doesn't deliver it ({pulled.Status})",
                 "look at its log");
+        }
+
         if (DrainMark.IsOn(topics))
+        {
             return DoctorFinding.Warn("message", $"{group.Key} passes a message on, and is being drained",
                 $"see rocketmq broker drain {group.Key}");
+        }
+
         foreach (var nameServer in cluster.NameServers)
         {
             if (await BrokerOps.IsWritableAsync(_call, new("", group.Key, 0, leader.Address), nameServer.Address)
                 .ConfigureAwait(false) == false)
+            {
                 return DoctorFinding.Fail("message", $"{nameServer.Name} keeps producers from {group.Key}",
                     $"run rocketmq broker writable {group.Key} on");
+            }
         }
 
         return DoctorFinding.Ok("message", $"{group.Key} has stored and delivered one on {Topic}");

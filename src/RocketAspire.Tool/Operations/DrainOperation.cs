@@ -1,7 +1,6 @@
 using System.Diagnostics;
 using RocketAspire.Client;
 using RocketAspire.Client.Admin;
-using RocketAspire.Operations;
 using RocketAspire.Operations.Draining;
 using RocketAspire.Tool.Output;
 

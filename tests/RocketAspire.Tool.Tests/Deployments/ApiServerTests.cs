@@ -46,7 +46,10 @@ public sealed class ApiServerTests : IDisposable
             // The stub of a pod that Kubernetes has replaced starts with the revision of the new pod.
             foreach (var (pod, revision) in (await PodsAsync()).Select(static line => line.Split(' '))
                 .Select(static one => (one[0], one[2])))
+            {
                 nodes.Revisions[record.Nodes.Single(node => KubernetesPublisher.PodOf(node.Host) == pod).Name] = revision;
+            }
+
             await File.WriteAllLinesAsync(_folder["running"], nodes.Revisions.Select(pair =>
                 $"{KubernetesPublisher.PodOf(record.Find(pair.Key)!.Host)} {pair.Value}"), Ct);
             await Task.Delay(200, Ct);
@@ -132,7 +135,9 @@ public sealed class ApiServerTests : IDisposable
         Start("kube-controller-manager", "--kubeconfig config --controllers statefulset --leader-elect=false --secure-port 0");
     }
 
-    private void Start(string program, string arguments) => _servers.Add(Process.Start(
-        new ProcessStartInfo("sh",
-            ["-c", $"exec '{Programs}/{program}' {arguments} >{program}.log 2>&1"]) { WorkingDirectory = _folder.Path })!);
+    private void Start(string program, string arguments)
+    {
+        var script = $"exec '{Programs}/{program}' {arguments} >{program}.log 2>&1";
+        _servers.Add(Process.Start(new ProcessStartInfo("sh", ["-c", script]) { WorkingDirectory = _folder.Path })!);
+    }
 }

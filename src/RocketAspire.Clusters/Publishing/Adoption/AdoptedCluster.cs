@@ -121,8 +121,11 @@ internal sealed class AdoptedCluster
         }
 
         if (node.Settings.Get(BrokerConf.AclEnable.Name) == "true" || published.HasUsers || node.Broker.HasUsers)
+        {
             _files.Remarks.Add(
                 "the brokers have accounts, which are not adopted; stores keep the users of ACL 2.0, but not those of ACL 1.0");
+        }
+
         if (published.IsControlled && !Same(node.Settings.Get("controllerAddr"), published.Conf.Get("controllerAddr")))
         {
             throw new RocketMQSettingException(
