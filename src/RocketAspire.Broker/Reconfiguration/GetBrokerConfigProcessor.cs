@@ -20,6 +20,8 @@ internal sealed class GetBrokerConfigProcessor(LiveOptions liveOptions, TimeProv
     {
         var settings = BrokerSettings.Read(liveOptions.Current.File, out _);
         var all = settings.InForce();
+        // As Apache does, the broker reports the address with which it registers, also when its file names none.
+        all[BrokerConf.BrokerIP1.Name] = liveOptions.Current.BrokerIP1;
         // Any client may read the settings, so secrets are left out.
         all.Remove(TlsConf.ServerKeyPassword.Name);
         all.Remove(TlsConf.ClientKeyPassword.Name);
