@@ -31,7 +31,7 @@ internal sealed class ColdReadLimits(LiveOptions liveOptions)
         json.Property("cgColdReadThreshold", Setting("cgColdReadThreshold", GroupThreshold));
         json.Key("configTable");
         json.StartObject();
-        foreach (var (group, threshold) in _groups.OrderBy(static pair => pair.Key, StringComparer.Ordinal))
+        foreach (var (group, threshold) in _groups.ToArray().OrderBy(static pair => pair.Key, StringComparer.Ordinal))
             json.Property(group, threshold);
         json.EndObject();
         json.Property("globalAcc", 0);

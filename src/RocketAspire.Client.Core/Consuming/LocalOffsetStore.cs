@@ -47,8 +47,10 @@ internal sealed class LocalOffsetStore : IOffsetStore
     public async ValueTask PersistAsync(IReadOnlyCollection<MessageQueue> queues, CancellationToken cancellationToken)
     {
         if (_file is null) return;
+        // Sorting the dictionary itself throws when another thread adds a queue, so sort a snapshot.
+        var noted = _noted.ToArray();
         var body = new QueueOffsetsBody([
-            .. _noted.OrderBy(static pair => pair.Key).Select(static pair => KeyValuePair.Create(pair.Key.ToWire(), pair.Value)),
+            .. noted.OrderBy(static pair => pair.Key).Select(static pair => KeyValuePair.Create(pair.Key.ToWire(), pair.Value)),
         ]).Encode(quoteKeys: false);
         await Task.Run(() => _file.Write(body), cancellationToken).ConfigureAwait(false);
     }

@@ -91,8 +91,11 @@ internal static class DeploymentCommands
             new Argument<string[]>("node") { Description = "Restart these, or proxy (default: each node whose files have changed)" };
         var all = new Option<bool>("--all") { Description = "Restart each node, also one whose files have not changed" };
         var wait = new Option<string?>("--wait") { Description = "How long a node may take to catch up (default: 10m)", HelpName = "TIME" };
-        var prefix = new Option<string?>(
-            "--prefix") { Description = "The PREFIX of install.sh on the hosts; {host} is the address", HelpName = "DIR" };
+        var prefix = new Option<string?>("--prefix")
+        {
+            Description = "The PREFIX of install.sh on the hosts; {host} is the address",
+            HelpName = "DIR",
+        };
         var command = new Command("restart", "Restarts a published cluster one node at a time, followers first")
         {
             folder, nodes, all, wait, with, prefix,

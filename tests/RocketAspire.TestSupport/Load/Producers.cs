@@ -50,7 +50,8 @@ public sealed class Producers : IAsyncDisposable
     public int Count => _acknowledged.Count;
 
     /// <summary>Failed tries by what was answered, for people.</summary>
-    public string Failures => string.Join("; ", _failures.OrderBy(f => f.Key, StringComparer.Ordinal).Select(f => $"{f.Value} × {f.Key}"));
+    public string Failures =>
+        string.Join("; ", _failures.ToArray().OrderBy(f => f.Key, StringComparer.Ordinal).Select(f => $"{f.Value} × {f.Key}"));
 
     /// <summary>Returns when each group has acknowledged messages.</summary>
     /// <param name="cluster">Where to.</param>
