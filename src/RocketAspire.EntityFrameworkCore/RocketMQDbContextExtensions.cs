@@ -16,7 +16,9 @@ public static class RocketMQDbContextExtensions
     /// <summary>Adds a message.</summary>
     /// <returns>The id that the message has in every attempt.</returns>
     /// <exception cref="ArgumentException">Brokers don't accept such a message.</exception>
-    /// <exception cref="InvalidOperationException">The context has no outbox, or its model lacks the tables.</exception>
+    /// <exception cref="InvalidOperationException">
+    /// The context has no outbox, its model lacks the tables, or it still tracks what a failed transaction has saved.
+    /// </exception>
     public static string Publish(this DbContext db, RocketMQMessage message) => db.Publish(message, null);
 
     /// <summary>Adds a payload or a <see cref="RocketMQMessage"/> for the cluster of <c>AddKeyedRocketMQOutbox</c>.</summary>

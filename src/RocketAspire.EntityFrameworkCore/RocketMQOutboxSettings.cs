@@ -1,3 +1,5 @@
+using System.Runtime.CompilerServices;
+
 namespace RocketAspire.EntityFrameworkCore;
 
 /// <summary>Settings of an outbox. Its producer has the settings of the connection.</summary>
@@ -20,7 +22,8 @@ public sealed class RocketMQOutboxSettings
 
     public bool DisableHealthChecks { get; set; }
 
-    private static TimeSpan Checked(TimeSpan value) => value >= TimeSpan.FromMilliseconds(10) && value <= TimeSpan.FromDays(1)
-        ? value
-        : throw new ArgumentOutOfRangeException(nameof(value), value, "must be from 10 ms to one day");
+    private static TimeSpan Checked(TimeSpan value, [CallerMemberName] string setting = "") =>
+        value >= TimeSpan.FromMilliseconds(10) && value <= TimeSpan.FromDays(1)
+            ? value
+            : throw new ArgumentOutOfRangeException(setting, value, $"the outbox's {setting} must be from 10 ms to one day");
 }

@@ -1,3 +1,4 @@
+using System.Data.Common;
 using System.Diagnostics;
 using Microsoft.EntityFrameworkCore;
 using Microsoft.EntityFrameworkCore.Infrastructure;
@@ -86,6 +87,52 @@ public abstract partial class DatabaseTests
             var wrong = failure == "save" ? db.Add(new Order(9)) : db.Remove(new Order(8));
             await Assert.ThrowsAnyAsync<DbUpdateException>(() => db.SaveChangesAsync(Ct));
             wrong.State = EntityState.Detached;
+        }
+    }
+
+    [Fact]
+    public async Task A_context_that_tracks_the_saves_of_a_failed_transaction_publishes_only_after_it_is_cleared()
+    {
+        await using var site = await StartAsync();
+        var shop = await site.StartAsync();
+        await shop.RequestAsync<ShopDb>(db => db.Database.CreateExecutionStrategy().ExecuteAsync(async () =>
+        {
+            await using (await db.Database.BeginTransactionAsync(Ct))
+            {
+                db.Add(new Order(1));
+                await db.SaveChangesAsync(Ct);
+            }
+
+            await using (var second = await db.Database.BeginTransactionAsync(Ct))
+            {
+                await db.SaveChangesAsync(Ct);
+                var refusal = Assert.Throws<InvalidOperationException>(() => db.Publish(new OrderPlaced(1)));
+                Assert.Contains("ChangeTracker.Clear()", refusal.Message);
+                db.ChangeTracker.Clear();
+                db.Add(new Order(1));
+                db.Publish(new OrderPlaced(1), "ann");
+                await db.SaveChangesAsync(Ct);
+                await second.CommitAsync(Ct);
+            }
+
+            await using var foreign = await BeginOutsideOfEFAsync(db);
+            db.Publish(new OrderPlaced(2), "ann");
+            await db.SaveChangesAsync(Ct);
+            await foreign.CommitAsync(Ct);
+            await db.Database.UseTransactionAsync(null, Ct);
+            db.Publish(new OrderPlaced(3), "ann");
+            await db.SaveChangesAsync(Ct);
+        }));
+
+        await shop.WaitForAsync(0);
+        Assert.Equal([1, 2, 3], await site.IdsAsync());
+
+        static async Task<DbTransaction> BeginOutsideOfEFAsync(ShopDb db)
+        {
+            await db.Database.OpenConnectionAsync(Ct);
+            var transaction = await db.Database.GetDbConnection().BeginTransactionAsync(Ct);
+            await db.Database.UseTransactionAsync(transaction, Ct);
+            return transaction;
         }
     }
 

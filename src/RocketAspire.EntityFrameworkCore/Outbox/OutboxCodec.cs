@@ -26,6 +26,8 @@ internal static partial class OutboxCodec
                 "the outbox deletes a message only when a broker has stored it: leave WaitUntilStored true", nameof(message));
         }
 
+        if (message.DeliverAfter > DateTimeOffset.MaxValue - now)
+            throw new ArgumentException($"no broker can delay a message by {message.DeliverAfter}: shorten DeliverAfter", nameof(message));
         var wire = MessageRules.PropertiesOf(message, id);
         var count = wire.Count;
         TelemetryObserver.Inject(Activity.Current, wire);

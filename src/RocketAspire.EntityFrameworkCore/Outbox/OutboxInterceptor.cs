@@ -35,7 +35,9 @@ internal sealed class OutboxInterceptor(OutboxTarget[] targets) : SaveChangesInt
 
     public override int SavedChanges(SaveChangesCompletedEventData eventData, int result)
     {
-        if (eventData.Context is not { } db || PublishedRows.Of(db) is not { } rows) return result;
+        if (eventData.Context is not { } db) return result;
+        UncommittedSaves.Saved(db);
+        if (PublishedRows.Of(db) is not { } rows) return result;
         rows.Saved(db);
         if (db.Database.CurrentTransaction is not null || rows.TakeTargets() is not { Length: > 0 } waiting) return result;
         if (PublishedRows.AmbientOf(db) is not { } ambient) Wake(waiting);
@@ -78,8 +80,21 @@ internal sealed class OutboxInterceptor(OutboxTarget[] targets) : SaveChangesInt
         return Task.CompletedTask;
     }
 
-    public void TransactionCommitted(DbTransaction transaction, TransactionEndEventData eventData) =>
+    public DbTransaction TransactionUsed(DbConnection connection, TransactionEventData eventData, DbTransaction result)
+    {
+        if (eventData.Context is { } db) UncommittedSaves.UsesForeign(db, eventData.TransactionId);
+        return result;
+    }
+
+    public ValueTask<DbTransaction> TransactionUsedAsync(
+        DbConnection connection, TransactionEventData eventData, DbTransaction result, CancellationToken cancellationToken = default) =>
+        new(TransactionUsed(connection, eventData, result));
+
+    public void TransactionCommitted(DbTransaction transaction, TransactionEndEventData eventData)
+    {
+        if (eventData.Context is { } db) UncommittedSaves.Committed(db, eventData.TransactionId);
         Wake(PublishedRows.Of(eventData.Context)?.TakeTargets() ?? []);
+    }
 
     public Task TransactionCommittedAsync(
         DbTransaction transaction, TransactionEndEventData eventData, CancellationToken cancellationToken = default)

@@ -29,8 +29,8 @@ internal sealed class PublishedRows
     /// <returns>The id of the message that the context will save.</returns>
     public static string Add(DbContext db, OutboxTarget target, OutboxRow row)
     {
-        var rows = All.GetOrCreateValue(db);
-        var transaction = (object?)db.Database.CurrentTransaction?.TransactionId ?? AmbientOf(db);
+        UncommittedSaves.ThrowIfLost(db);
+        var (rows, transaction) = (All.GetOrCreateValue(db), TransactionOf(db));
         if (rows._hasFailed || (rows._transaction is { } earlier && !earlier.Equals(transaction)))
             rows._leftovers = [.. db.ChangeTracker.Entries<OutboxRow>().Select(static entry => entry.Entity)];
         (rows._hasFailed, rows._transaction) = (false, transaction);
@@ -51,6 +51,9 @@ internal sealed class PublishedRows
 
     /// <summary>Returns the transaction of a TransactionScope, or the one in which the application has enlisted the context.</summary>
     public static Transaction? AmbientOf(DbContext db) => db.Database.GetEnlistedTransaction() ?? Transaction.Current;
+
+    /// <summary>Returns a value that names the context's current transaction; null without one.</summary>
+    public static object? TransactionOf(DbContext db) => (object?)db.Database.CurrentTransaction?.TransactionId ?? AmbientOf(db);
 
     public void SaveFailed() => _hasFailed = true;
 
