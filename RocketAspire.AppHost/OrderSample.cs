@@ -3,43 +3,41 @@ using RocketAspire.Hosting;
 
 namespace RocketAspire.AppHost;
 
-/// <summary>
-/// An order service of three parts: an API, a worker behind it and a notifier behind that, each with its counters at <c>/stats</c>.
-/// </summary>
+/// <summary>An order service in three parts: an API, a worker and a notifier. Each shows its counters at <c>/stats</c>.</summary>
 internal static class OrderSample
 {
     public static void Add(IResourceBuilder<RocketMQClusterResource> rocketmq, int firstPort)
     {
-        var app = rocketmq.ApplicationBuilder;
-        // What a broken broker left open is asked for soon, so that the counters meet again while one watches.
+        // Check open transactions every 3 s, so that the counters recover quickly after a kill.
         rocketmq.WithBrokerSetting("transactionCheckInterval", "3000").WithBrokerSetting("traceTopicEnable", "true");
-        var orders = rocketmq.AddTopic("orders", "Orders").WithKind(TopicKind.Transaction);
+        var orders = rocketmq.AddTopic("orders", "Orders").WithKind(TopicKind.Fifo);
+        var payments = rocketmq.AddTopic("payments", "OrderPayments").WithKind(TopicKind.Transaction);
         var notices = rocketmq.AddTopic("notices", "OrderNotices").WithKind(TopicKind.Delay);
-        var workers = rocketmq.AddConsumerGroup("workers", "order-worker").WithSubscription(orders).WithOrderedDelivery();
+        var workers = rocketmq.AddConsumerGroup("workers", "order-worker")
+            .WithSubscription(orders).WithSubscription(payments).WithOrderedDelivery();
         var notifiers = rocketmq.AddConsumerGroup("notifiers", "order-notifier").WithSubscription(notices);
 
-        var notifier = Wire(app.AddProject<Projects.OrderNotifier>("order-notifier"), rocketmq, firstPort + 2)
+        var notifier = AddService(rocketmq, "order-notifier", "OrderNotifier", firstPort + 2)
             .WithReference(notifiers).WaitFor(notifiers);
-        var worker = Wire(app.AddProject<Projects.OrderWorker>("order-worker"), rocketmq, firstPort + 1)
+        var worker = AddService(rocketmq, "order-worker", "OrderWorker", firstPort + 1)
             .WithReference(workers).WaitFor(workers).WithReference(notices).WaitFor(notices);
-        Wire(app.AddProject<Projects.OrderApi>("order-api"), rocketmq, firstPort)
-            .WithReference(orders).WaitFor(orders)
+        AddService(rocketmq, "order-api", "OrderApi", firstPort)
+            .WithReference(orders).WaitFor(orders).WithReference(payments).WaitFor(payments)
             .WithReference(worker).WithReference(notifier)
-            .WithEnvironment("Orders__PerSecond", app.Configuration["Orders:PerSecond"] ?? "10");
+            .WithEnvironment("Orders__PerSecond", rocketmq.ApplicationBuilder.Configuration["Orders:PerSecond"] ?? "10");
     }
 
-    private static IResourceBuilder<ProjectResource> Wire(
-        IResourceBuilder<ProjectResource> service,
-        IResourceBuilder<RocketMQClusterResource> rocketmq,
-        int port
-    )
+    private static IResourceBuilder<ProjectResource> AddService(
+        IResourceBuilder<RocketMQClusterResource> rocketmq, string name, string project, int port)
     {
-        var name = service.Resource.Name;
-        return service
-            // The console shows the way of each order.
+        var app = rocketmq.ApplicationBuilder;
+        // Your own AppHost would reference the project. This one uses a path, so that a run without the sample restores no EF Core.
+        return app.AddProject(name, $"../samples/{project}/{project}.csproj")
+            // Let the console show the path of each message.
             .WithEnvironment("Aspire__RocketMQ__Client__EnableMessageTrace", "true")
             .WithHttpEndpoint(port, isProxied: false).WithHttpHealthCheck("/health")
-            // With the messages: kept as long as they are.
+            // A connection string with the service's name selects PostgreSQL. Otherwise a SQLite file lives as long as the messages.
+            .WithEnvironment("ConnectionStrings__database", app.Configuration[$"ConnectionStrings:{name}"] ?? "")
             .WithEnvironment(context => context.EnvironmentVariables["Orders__Store"] = Path.Combine(rocketmq.Resource.DataPath, name));
     }
 }

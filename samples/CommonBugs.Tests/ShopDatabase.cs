@@ -13,6 +13,8 @@ internal sealed class ShopDatabase
 
     private readonly Lock _gate = new();
 
+    public HashSet<int> Orders { get; } = [];
+
     public List<Parcel> Parcels { get; } = [];
 
     /// <summary>The keys of the messages that have had their effect.</summary>
@@ -31,7 +33,9 @@ internal sealed class ShopDatabase
     {
         await Task.Delay(RoundTrip, cancellationToken);
         T result;
+        RocketMQCrashPoint.Mark("before commit");
         lock (_gate) result = statements();
+        RocketMQCrashPoint.Mark("after commit");
         await Task.Delay(RoundTrip, cancellationToken);
         return result;
     }

@@ -1,64 +1,45 @@
-using System.Collections.Concurrent;
-using RocketAspire.Client;
+using Microsoft.EntityFrameworkCore;
 
 namespace RocketAspire.Samples;
 
-/// <summary>What a customer sends.</summary>
-internal sealed record NewOrder(string Customer, string Item);
-
-/// <summary>What became of it: an order, or why there is none.</summary>
-internal sealed record Placed(Order? Order, string? Reason);
-
-/// <summary>Takes orders, those of one customer one after the other.</summary>
-internal sealed class OrderDesk(RocketMQProducer producer, OrderBook book, ILogger<OrderDesk> logger)
+/// <param name="Id">Optional. With an id, the client can safely repeat the request.</param>
+internal sealed record NewOrder(string Customer, string Item, string? Id = null)
 {
-    private readonly ConcurrentDictionary<string, SemaphoreSlim> _customers = new(StringComparer.Ordinal);
-    private long _committed;
-    private long _refused;
-
-    /// <summary>Orders of this run whose transaction ended here; a broker asks for the others.</summary>
-    public long Committed => Interlocked.Read(ref _committed);
-
-    public long Refused => Interlocked.Read(ref _refused);
-
-    /// <summary>Null: it can be placed.</summary>
-    public static string? WhyInvalid(NewOrder order) =>
-        order.Customer is not { Length: > 0 and <= 50 } || !order.Customer.All(static c => char.IsAsciiLetterOrDigit(c) || c == '-')
-            ? "customer: 1 to 50 letters, digits and hyphens"
-        : string.IsNullOrWhiteSpace(order.Item) || order.Item.Length > 200 ? "item: 1 to 200 characters"
+    /// <summary>Null for a valid order.</summary>
+    public string? Problem =>
+        !IsName(Customer) ? "customer: 1 to 50 letters, digits and hyphens"
+        : Id is not null && !IsName(Id) ? "id: 1 to 50 letters, digits and hyphens"
+        : string.IsNullOrWhiteSpace(Item) || Item.Length > 200 ? "item: 1 to 200 characters"
         : null;
 
-    /// <summary>Stores the order and tells the worker of it, both or neither.</summary>
-    public async Task<Placed> PlaceAsync(NewOrder wanted, CancellationToken cancellationToken)
+    private static bool IsName(string? text) =>
+        text is { Length: > 0 and <= 50 } && text.All(c => char.IsAsciiLetterOrDigit(c) || c == '-');
+}
+
+/// <summary>Saves each change together with its message. The outbox sends the message afterwards, even if RocketMQ is down now.</summary>
+internal sealed class OrderDesk(OrdersDb db)
+{
+    /// <exception cref="DbUpdateException">Another request has taken the customer's next number. Repeat the call.</exception>
+    public async Task<Order> PlaceAsync(NewOrder wanted, CancellationToken cancellationToken)
     {
-        var gate = _customers.GetOrAdd(wanted.Customer, static _ => new SemaphoreSlim(1));
-        await gate.WaitAsync(cancellationToken);
-        try
-        {
-            var order = new Order(wanted.Customer, book.Highest(wanted.Customer) + 1, Guid.NewGuid().ToString("N"), wanted.Item);
-            var message = new RocketMQMessage(OrderTopics.Orders, order.ToBytes()) { Keys = [order.Id], ShardingKey = order.Customer };
-            var result = await producer.SendInTransactionAsync(
-                message,
-                (_, _) => new(book.Decide(order, commits: true) ? TransactionState.Commit : TransactionState.Rollback),
-                cancellationToken);
-            if (result.State != TransactionState.Commit) return Refuse(wanted, result.LocalError?.Message ?? result.Send.Status.ToString());
-            if (result.EndDelivered) Interlocked.Increment(ref _committed);
-            return new(order, null);
-        }
-        catch (RocketMQException e)
-        {
-            return Refuse(wanted, e.Message);
-        }
-        finally
-        {
-            gate.Release();
-        }
+        var id = wanted.Id ?? Guid.NewGuid().ToString("N");
+        if (await db.Orders.FindAsync([id], cancellationToken) is { } known) return known;
+        var last = await db.Orders.Where(order => order.Customer == wanted.Customer)
+            .MaxAsync(order => (long?)order.Number, cancellationToken);
+        var placed = db.Orders.Add(new Order(id, wanted.Customer, (last ?? 0) + 1, wanted.Item)).Entity;
+        db.Publish(new OrderPlaced(id, placed.Customer, placed.Number, placed.Item), shardingKey: placed.Customer);
+        await db.SaveChangesAsync(cancellationToken);
+        return placed;
     }
 
-    private Placed Refuse(NewOrder wanted, string reason)
+    /// <summary>Returns null for an unknown order.</summary>
+    public async Task<Order?> CancelAsync(string id, CancellationToken cancellationToken)
     {
-        Interlocked.Increment(ref _refused);
-        Log.OrderRefused(logger, wanted.Customer, reason);
-        return new(null, reason);
+        var order = await db.Orders.FindAsync([id], cancellationToken);
+        if (order is null or { IsCancelled: true }) return order;
+        order.IsCancelled = true;
+        db.Publish(new OrderCancelled(id), shardingKey: order.Customer);
+        await db.SaveChangesAsync(cancellationToken);
+        return order;
     }
 }

@@ -1,7 +1,14 @@
+using System.Data.Common;
+using System.Diagnostics;
+using Microsoft.EntityFrameworkCore;
+using RocketAspire.Client;
+
 namespace RocketAspire.Samples;
 
-/// <summary>Customers that order without end, so that there is something to watch.</summary>
-internal sealed class OrderLoad(OrderDesk desk) : BackgroundService
+/// <summary>Generates orders, so that the dashboard and the console have something to show.</summary>
+internal sealed partial class OrderLoad(
+    IServiceScopeFactory scopes, IRocketMQProducer producer, Payments payments, ILogger<OrderLoad> logger)
+    : BackgroundService
 {
     private const int Customers = 8;
 
@@ -11,30 +18,43 @@ internal sealed class OrderLoad(OrderDesk desk) : BackgroundService
 
     private double _perSecond;
 
-    /// <summary>Of all customers together; 0: none.</summary>
+    /// <summary>The rate of all customers together.</summary>
     public double PerSecond
     {
         get => Volatile.Read(ref _perSecond);
         set => Volatile.Write(ref _perSecond, value);
     }
 
-    protected override Task ExecuteAsync(CancellationToken stoppingToken) =>
-        Task.WhenAll(Enumerable.Range(1, Customers).Select(number => OrderAsync($"customer-{number}", stoppingToken)));
-
-    private async Task OrderAsync(string customer, CancellationToken stoppingToken)
+    protected override async Task ExecuteAsync(CancellationToken stoppingToken)
     {
-        try
+        for (var count = 0L; !stoppingToken.IsCancellationRequested; count++)
         {
-            while (true)
+            var (rate, began) = (PerSecond, Stopwatch.GetTimestamp());
+            try
             {
-                var rate = PerSecond;
-                await Task.Delay(rate > 0 ? TimeSpan.FromSeconds(Customers / rate) : Idle, stoppingToken);
-                if (rate > 0) await desk.PlaceAsync(new NewOrder(customer, Items[Random.Shared.Next(Items.Length)]), stoppingToken);
+                if (rate > 0) await OrderAsync(count, stoppingToken);
             }
+            catch (Exception e) when (e is DbException or DbUpdateException or RocketMQException)
+            {
+                LogFailure(logger, e.Message);
+            }
+
+            var pause = (rate > 0 ? TimeSpan.FromSeconds(1 / rate) : Idle) - Stopwatch.GetElapsedTime(began);
+            if (pause > TimeSpan.Zero) await Task.Delay(pause, stoppingToken);
         }
-        catch (OperationCanceledException) when (stoppingToken.IsCancellationRequested)
-        {
-            // The service stops.
-        }
+    }
+
+    [LoggerMessage(LogLevel.Warning, "A generated order failed: {Reason}")]
+    private static partial void LogFailure(ILogger logger, string reason);
+
+    /// <summary>Every fifth order is paid, and every tenth is cancelled.</summary>
+    private async Task OrderAsync(long count, CancellationToken cancellationToken)
+    {
+        await using var scope = scopes.CreateAsyncScope();
+        var desk = scope.ServiceProvider.GetRequiredService<OrderDesk>();
+        var wanted = new NewOrder($"customer-{(count % Customers) + 1}", Items[Random.Shared.Next(Items.Length)]);
+        var order = await desk.PlaceAsync(wanted, cancellationToken);
+        if (count % 5 == 0) await payments.PayAsync(producer, order, cancellationToken);
+        if (count % 10 == 1) await desk.CancelAsync(order.Id, cancellationToken);
     }
 }

@@ -1,16 +1,17 @@
 using System.Text.Json;
+using Microsoft.EntityFrameworkCore;
 
 namespace RocketAspire.Samples;
 
-/// <summary>What all three services counted, asked of the others by the names that the AppHost gave them.</summary>
-internal sealed class OrderSummary(HttpClient http, OrderBook book)
+/// <summary>Collects the counters of all three services. Service discovery resolves the names of the other two.</summary>
+internal sealed class OrderSummary(HttpClient http, OrdersDb db)
 {
     public async Task<object> ReadAsync(CancellationToken cancellationToken)
     {
-        // The latest first: an order that moves on meanwhile is then on its way, never missing at the front.
+        // Ask the last service first, so that no service seems to have more orders than the one before it.
         var notified = await AskAsync("order-notifier", "notified", cancellationToken);
         var processed = await AskAsync("order-worker", "processed", cancellationToken);
-        var accepted = book.Count;
+        var accepted = await db.Orders.LongCountAsync(cancellationToken);
         return new { accepted, processed, notified, onTheirWay = notified is { } told ? accepted - told : (long?)null };
     }
 

@@ -2,29 +2,12 @@ using RocketAspire.Client;
 
 namespace RocketAspire.Samples;
 
-/// <summary>Tells a customer of an order.</summary>
-internal sealed class NoticeHandler(OrderBook book, NoticeCounters counters, ILogger<NoticeHandler> logger) : IRocketMQMessageHandler
+/// <summary>Puts a notice into the customer's mailbox.</summary>
+internal sealed class NoticeHandler(NoticesDb db) : IRocketMQMessageHandler<ParcelPacked>
 {
-    public ValueTask<ConsumeResult> HandleAsync(RocketMQReceivedMessage message, CancellationToken cancellationToken)
+    public ValueTask<ConsumeResult> HandleAsync(ParcelPacked parcel, RocketMQReceivedMessage message, CancellationToken cancellationToken)
     {
-        if (Order.Read(message.Body.Span) is not { } order)
-        {
-            Log.NoOrder(logger, message.MessageId);
-            return ValueTask.FromResult(ConsumeResult.DeadLetter);
-        }
-
-        if (book.Add(order)) Log.Notified(logger, order.Customer, order.Number);
-        else counters.CountDuplicate();
-        return ValueTask.FromResult(ConsumeResult.Success);
+        db.Notices.Add(new Notice(0, parcel.Customer, parcel.Number));
+        return new(ConsumeResult.Success);
     }
-}
-
-/// <summary>Of this run.</summary>
-internal sealed class NoticeCounters
-{
-    private long _duplicates;
-
-    public long Duplicates => Interlocked.Read(ref _duplicates);
-
-    public void CountDuplicate() => Interlocked.Increment(ref _duplicates);
 }

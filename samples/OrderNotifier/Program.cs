@@ -1,21 +1,27 @@
-// Tells customers of their orders, once each.
+// Notifies each customer once of each parcel.
+using Microsoft.EntityFrameworkCore;
 using RocketAspire.Client;
 using RocketAspire.Samples;
 using RocketAspire.ServiceDefaults;
 
 var builder = WebApplication.CreateBuilder(args);
 builder.AddServiceDefaults();
-var settings = OrderSettings.Read(builder.Configuration);
-builder.Services.AddSingleton(_ => new OrderBook(settings.Store));
-builder.Services.AddSingleton<NoticeCounters>();
-builder.AddRocketMQConsumer<NoticeHandler>("notifiers", consumer => consumer.ConsumeFromWhere = ConsumeFromWhere.FirstOffset);
+builder.AddSampleDatabase<NoticesDb>();
+builder.AddRocketMQConsumer<NoticeHandler, ParcelPacked>("notifiers", consumer =>
+{
+    consumer.ConsumeFromWhere = ConsumeFromWhere.FirstOffset;
+    consumer.Concurrency = 1; // SQLite allows one writer at a time.
+    consumer.Use<DuplicateCounter<NoticesDb>>().UseInbox<NoticesDb>();
+});
+builder.Services.AddSingleton<DuplicateCounter<NoticesDb>>();
 
 var app = builder.Build();
+await app.CreateDatabaseAsync<NoticesDb>();
 app.MapDefaultEndpoints();
-app.MapGet("/stats", (OrderBook book, NoticeCounters counters) => new
+app.MapGet("/stats", async (NoticesDb db, DuplicateCounter<NoticesDb> duplicates, CancellationToken token) => new
 {
-    notified = book.Count,
-    duplicates = counters.Duplicates,
-    missing = book.Missing,
+    notified = await db.Notices.LongCountAsync(token),
+    duplicates = duplicates.Count,
+    missing = await db.Notices.CountMissingAsync(token),
 });
 await app.RunAsync();

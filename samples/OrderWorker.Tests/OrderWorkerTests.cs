@@ -1,65 +1,84 @@
+using System.Text.Json.Nodes;
+using Microsoft.AspNetCore.Mvc.Testing;
+using RocketAspire.Client;
+using RocketAspire.Testing;
+
 namespace RocketAspire.Samples.Tests;
 
-/// <summary>What the worker does with orders, and with what goes wrong around it.</summary>
+/// <summary>Runs the worker's own program against a test server.</summary>
 public sealed class OrderWorkerTests
 {
+    private static readonly OrderPlaced Tea = new("4711", "ann", 1, "tea");
+
     private static CancellationToken Ct => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task A_customer_is_told_of_an_order_five_seconds_after_it()
+    public async Task The_statistics_count_an_order()
     {
-        await using var worker = await RunningWorker.StartAsync();
-        var order = new Order("ann", 1, "4711", "tea");
+        var token = TestContext.Current.CancellationToken;
+        await using var rocketmq = await RocketMQTestServer.StartAsync(cancellationToken: token);
+        await rocketmq.CreateTopicAsync("Orders", cancellationToken: token);
+        await using var factory = new WebApplicationFactory<WorkerDb>().WithWebHostBuilder(web => web
+            .UseSetting("ConnectionStrings:notices", rocketmq.ConnectionString)
+            .UseSetting("ConnectionStrings:workers", $"NameServers={rocketmq.ConnectionString};Group=order-worker")
+            .UseSetting("Orders:Store", rocketmq.Folder)
+            .UseSetting("Orders:FailurePercent", "0"));
+        using var http = factory.CreateClient(); // starts the application
 
-        await worker.SendAsync(order.ToBytes());
-        await worker.DoneAsync();
+        await rocketmq.SendAsync(RocketMQMessage.Of("Orders", new OrderPlaced("4711", "ann", 1, "tea")), token);
+        await rocketmq.WaitUntilConsumedAsync("Orders", "order-worker", cancellationToken: token);
 
-        Assert.True(worker.Book.Contains(order));
-        Assert.Empty(await worker.RocketMQ.GetMessagesAsync(OrderTopics.Notices, Ct));
-        worker.RocketMQ.Advance(TimeSpan.FromSeconds(5));
-        var notice = Assert.Single(await worker.RocketMQ.WaitForMessagesAsync(OrderTopics.Notices, cancellationToken: Ct));
-        Assert.Equal(order, Order.Read(notice.Body.Span));
+        var stats = JsonNode.Parse(await http.GetStringAsync("/stats", token))!;
+        Assert.Equal(1, (int)stats["processed"]!);
     }
 
     [Fact]
-    public async Task What_is_no_order_becomes_a_dead_letter_and_holds_up_no_other()
+    public async Task An_order_that_arrives_twice_gets_one_parcel_and_one_notice_five_seconds_later()
     {
-        await using var worker = await RunningWorker.StartAsync();
+        await using var rocketmq = await RocketMQTestServer.StartAsync(cancellationToken: Ct);
+        await using var worker = await StartAsync(rocketmq);
+        rocketmq.AddFault(RocketMQFaults.LostAnswer, "Orders");
 
-        var nonsense = new byte[] { 1, 2, 3 };
-        await worker.SendAsync(nonsense, new Order("ann", 1, "4711", "tea").ToBytes());
-        await worker.DoneAsync();
+        await rocketmq.SendAsync(RocketMQMessage.Of("Orders", Tea), Ct);
 
-        Assert.Equal(1, worker.Book.Count);
-        Assert.Equal(
-            nonsense, Assert.Single(await worker.RocketMQ.WaitForDeadLettersAsync(OrderWork.Group, cancellationToken: Ct)).Body.ToArray());
+        Assert.Equal((1, 1), await CountAsync(rocketmq, worker));
+        await rocketmq.WaitForDelayedAsync("OrderNotices", cancellationToken: Ct);
+        rocketmq.Advance(TimeSpan.FromSeconds(5));
+        var notice = Assert.Single(await rocketmq.WaitForMessagesAsync("OrderNotices", cancellationToken: Ct));
+        Assert.Equal(new ParcelPacked("4711", "ann", 1), notice.Read<ParcelPacked>());
     }
 
     [Fact]
-    public async Task An_order_that_the_shop_sent_twice_counts_once()
+    public async Task An_unreadable_message_becomes_a_dead_letter_and_blocks_no_order()
     {
-        await using var worker = await RunningWorker.StartAsync();
-        worker.RocketMQ.Broker.Requests.DropAnswers();
+        await using var rocketmq = await RocketMQTestServer.StartAsync(cancellationToken: Ct);
+        await using var worker = await StartAsync(rocketmq);
+        byte[] nonsense = [1, 2, 3];
 
-        await worker.SendAsync(new Order("ann", 1, "4711", "tea").ToBytes());
-        await worker.RocketMQ.WaitForMessagesAsync(OrderTopics.Orders, 2, cancellationToken: Ct);
-        await worker.DoneAsync();
+        await rocketmq.SendAsync(new RocketMQMessage("Orders", nonsense) { Tag = "placed", ShardingKey = "ann" }, Ct);
+        await rocketmq.SendAsync(RocketMQMessage.Of("Orders", Tea) with { ShardingKey = "ann" }, Ct);
 
-        Assert.Equal((1, 1), (worker.Book.Count, worker.Counters.Duplicates));
+        Assert.Equal((1, 0), await CountAsync(rocketmq, worker));
+        Assert.Equal(nonsense, Assert.Single(await rocketmq.WaitForDeadLettersAsync("order-worker", cancellationToken: Ct)).Body.ToArray());
     }
 
-    [Fact]
-    public async Task The_worker_goes_on_when_its_broker_comes_back()
+    private static async Task<WebApplicationFactory<WorkerDb>> StartAsync(RocketMQTestServer rocketmq)
     {
-        await using var worker = await RunningWorker.StartAsync();
-        await worker.SendAsync(new Order("ann", 1, "4711", "tea").ToBytes());
-        await worker.DoneAsync();
+        await rocketmq.CreateTopicAsync("Orders", cancellationToken: Ct);
+        await rocketmq.CreateTopicAsync("OrderNotices", cancellationToken: Ct);
+        return new WebApplicationFactory<WorkerDb>().WithWebHostBuilder(web => web
+            .UseSetting("ConnectionStrings:notices", rocketmq.ConnectionString)
+            .UseSetting("ConnectionStrings:workers", $"NameServers={rocketmq.ConnectionString};Group=order-worker;Ordered=true")
+            .UseSetting("Orders:Store", rocketmq.Folder)
+            .UseSetting("Orders:FailurePercent", "0"));
+    }
 
-        await worker.RocketMQ.Broker.StopAsync();
-        await worker.RocketMQ.Broker.StartAsync(Ct);
-        await worker.SendAsync(new Order("ann", 2, "4712", "milk").ToBytes());
-        await worker.RocketMQ.WaitUntilConsumedAsync(OrderTopics.Orders, OrderWork.Group, TimeSpan.FromSeconds(30), Ct);
-
-        Assert.Equal((2, 0), (worker.Book.Count, worker.Book.Missing));
+    private static async Task<(int Processed, int Duplicates)> CountAsync(
+        RocketMQTestServer rocketmq, WebApplicationFactory<WorkerDb> worker)
+    {
+        using var http = worker.CreateClient();
+        await rocketmq.WaitUntilConsumedAsync("Orders", "order-worker", cancellationToken: Ct);
+        var stats = JsonNode.Parse(await http.GetStringAsync("/stats", Ct))!;
+        return ((int)stats["processed"]!, (int)stats["duplicates"]!);
     }
 }

@@ -1,48 +1,40 @@
+using Microsoft.EntityFrameworkCore;
 using RocketAspire.Client;
 
 namespace RocketAspire.Samples;
 
-/// <summary>Works on one order. What fails comes again before the next order of its queue.</summary>
-internal sealed class OrderHandler(
-    RocketMQProducer producer,
-    OrderBook book,
-    OrderSettings settings,
-    WorkerCounters counters,
-    ILogger<OrderHandler> logger
-) : IRocketMQMessageHandler
+/// <summary>Handles the three message types of the worker's group. The inbox saves and commits what a successful call has added.</summary>
+internal sealed class OrderHandler(WorkerDb db, OrderSettings settings, WorkerCounters counters)
+    : IRocketMQMessageHandler<OrderPlaced>, IRocketMQMessageHandler<OrderCancelled>, IRocketMQMessageHandler<OrderPaid>
 {
-    private static readonly TimeSpan Rest = TimeSpan.FromMilliseconds(200);
+    private static readonly TimeSpan RetryDelay = TimeSpan.FromMilliseconds(200);
 
-    public async ValueTask<ConsumeResult> HandleAsync(RocketMQReceivedMessage message, CancellationToken cancellationToken)
+    public async ValueTask<ConsumeResult> HandleAsync(
+        OrderPlaced order, RocketMQReceivedMessage message, CancellationToken cancellationToken)
     {
-        if (Order.Read(message.Body.Span) is not { } order)
-        {
-            Log.NoOrder(logger, message.MessageId);
-            return ConsumeResult.DeadLetter;
-        }
-
-        // Messages come at least once: the book knows which ones came before.
-        if (book.Contains(order.Customer, order.Number))
-        {
-            counters.CountDuplicate();
-            return ConsumeResult.Success;
-        }
-
+        // The group is ordered, so the later orders of this queue wait for the retry.
         if (Random.Shared.Next(100) < settings.FailurePercent)
         {
             counters.CountFailure();
-            Log.OrderFailed(logger, order.Id, order.Customer);
-            return ConsumeResult.SuspendAfter(Rest);
+            return ConsumeResult.SuspendAfter(RetryDelay);
         }
 
-        var notice = await producer.SendAsync(
-            new RocketMQMessage(OrderTopics.Notices, message.Body) { Keys = [order.Id], DelayLevel = settings.NoticeDelayLevel },
-            cancellationToken
-        );
-        // Stored but not safe: a second notice is better than none.
-        if (!notice.IsAcknowledged) return ConsumeResult.SuspendAfter(Rest);
-        if (order.Number < book.Highest(order.Customer)) counters.CountOutOfOrder();
-        if (!book.Add(order)) counters.CountDuplicate();
+        var isLate = await db.Parcels.AnyAsync(other => other.Customer == order.Customer && other.Number > order.Number, cancellationToken);
+        db.Parcels.Add(new Parcel(0, order.Id, order.Customer, order.Number, isLate));
+        var notice = RocketMQMessage.Of("OrderNotices", new ParcelPacked(order.Id, order.Customer, order.Number));
+        db.Publish(notice with { Keys = [order.Id], DelayLevel = settings.NoticeDelayLevel });
         return ConsumeResult.Success;
+    }
+
+    public ValueTask<ConsumeResult> HandleAsync(OrderCancelled order, RocketMQReceivedMessage message, CancellationToken cancellationToken)
+    {
+        db.Cancellations.Add(new Cancellation(0, order.Id));
+        return new(ConsumeResult.Success);
+    }
+
+    public ValueTask<ConsumeResult> HandleAsync(OrderPaid order, RocketMQReceivedMessage message, CancellationToken cancellationToken)
+    {
+        db.Payments.Add(new Payment(0, order.Id));
+        return new(ConsumeResult.Success);
     }
 }

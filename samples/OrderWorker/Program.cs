@@ -1,19 +1,37 @@
-// Works on orders, those of one customer one after the other, and has each customer told some seconds later.
+// Packs a parcel for each order, in the order of each customer, and records cancellations and payments.
+using Microsoft.EntityFrameworkCore;
+using RocketAspire.Client;
 using RocketAspire.Samples;
 using RocketAspire.ServiceDefaults;
 
 var builder = WebApplication.CreateBuilder(args);
 builder.AddServiceDefaults();
-builder.AddOrderWork();
+builder.AddSampleDatabase<WorkerDb>();
+builder.AddRocketMQOutbox<WorkerDb>("notices");
+builder.AddRocketMQConsumer<OrderHandler, OrderPlaced>("workers", Configure);
+builder.AddRocketMQConsumer<OrderHandler, OrderCancelled>("workers", Configure);
+builder.AddRocketMQConsumer<OrderHandler, OrderPaid>("workers", Configure);
+builder.Services.AddSingleton(OrderSettings.Read(builder.Configuration));
+builder.Services.AddSingleton<WorkerCounters>().AddSingleton<DuplicateCounter<WorkerDb>>();
 
 var app = builder.Build();
+await app.CreateDatabaseAsync<WorkerDb>();
 app.MapDefaultEndpoints();
-app.MapGet("/stats", (OrderBook book, WorkerCounters counters) => new
+app.MapGet("/stats", async (WorkerDb db, WorkerCounters counters, DuplicateCounter<WorkerDb> duplicates, CancellationToken token) => new
 {
-    processed = book.Count,
-    duplicates = counters.Duplicates,
+    processed = await db.Parcels.LongCountAsync(token),
+    cancelled = await db.Cancellations.LongCountAsync(token),
+    paid = await db.Payments.LongCountAsync(token),
+    duplicates = duplicates.Count,
     failures = counters.Failures,
-    outOfOrder = counters.OutOfOrder,
-    missing = book.Missing,
+    outOfOrder = await db.Parcels.LongCountAsync(parcel => parcel.IsOutOfOrder, token),
+    missing = await db.Parcels.CountMissingAsync(token),
 });
 await app.RunAsync();
+
+static void Configure(RocketMQConsumerSettings consumer)
+{
+    consumer.ConsumeFromWhere = ConsumeFromWhere.FirstOffset;
+    consumer.Concurrency = 1; // SQLite allows one writer at a time.
+    consumer.Use<DuplicateCounter<WorkerDb>>().UseInbox<WorkerDb>();
+}

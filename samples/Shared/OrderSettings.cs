@@ -1,18 +1,20 @@
+using Microsoft.Extensions.Configuration;
+
 namespace RocketAspire.Samples;
 
-/// <summary>The section <c>Orders</c>; each service takes what concerns it.</summary>
-internal sealed record OrderSettings
+/// <summary>The configuration section <c>Orders</c>. Each service reads the settings that it needs.</summary>
+public sealed record OrderSettings
 {
-    /// <summary>The folder in which a service keeps its orders; null: in memory.</summary>
+    /// <summary>The folder of the service's SQLite file. Null: the folder of the program.</summary>
     public string? Store { get; init; }
 
-    /// <summary>Orders a second that the API gives itself; 0: none.</summary>
+    /// <summary>How many orders the API generates each second.</summary>
     public double PerSecond { get; init; }
 
-    /// <summary>Of a hundred orders, those at which the worker fails, each time that it tries.</summary>
+    /// <summary>The chance that the worker fails an attempt on purpose, so that you can see retries.</summary>
     public int FailurePercent { get; init; } = 5;
 
-    /// <summary>How long notices are delayed, by the broker's table: 1 is 1 s, 2 is 5 s, 3 is 10 s.</summary>
+    /// <summary>The delay level of notices: 1 is 1 s, 2 is 5 s, and 3 is 10 s.</summary>
     public int NoticeDelayLevel { get; init; } = 2;
 
     /// <exception cref="InvalidOperationException">A value is out of range.</exception>

@@ -1,4 +1,5 @@
 using RocketAspire.Client.Consuming;
+using RocketAspire.Client.Messages;
 using RocketAspire.Remoting;
 
 namespace RocketAspire.Client;
@@ -37,4 +38,29 @@ internal abstract class ClientScope
 
     /// <summary>Sends a receiver's request for a message. <paramref name="call"/> names the method that the application called.</summary>
     public virtual Task SettleAsync(string group, RocketMQReceivedMessage message, string call, Func<Task> request) => request();
+
+    /// <summary>Runs a producer's send with all its attempts.</summary>
+    public virtual Task<SendResult> SendAsync(
+        OutgoingMessage message, Func<CancellationToken, ValueTask<SendResult>> send, CancellationToken cancellationToken) =>
+        send(cancellationToken).AsTask();
+
+    /// <summary>Called at a <see cref="RocketMQCrashPoint"/>.</summary>
+    public virtual void Mark(string name)
+    {
+    }
+
+    /// <summary>Called when an outbox takes a message that its relay will send with this id.</summary>
+    public virtual void Publishing(string id, RocketMQMessage message)
+    {
+    }
+
+    /// <summary>Called when an outbox starts. The function returns null while the outbox is empty, and otherwise what it holds.</summary>
+    public virtual void WatchOutbox(Func<CancellationToken, Task<string?>> describeBacklog)
+    {
+    }
+
+    /// <summary>The rest of the calling async method is work of the outbox or the inbox itself, and not of the application.</summary>
+    public virtual void BeginHousekeeping()
+    {
+    }
 }

@@ -36,6 +36,8 @@ public static class RocketMQDbContextExtensions
         if (shardingKey is not null && message.ShardingKey is { } own && own != shardingKey)
             throw new ArgumentException($"the message already has the sharding key '{own}': pass only one", nameof(shardingKey));
         var row = target.RowOf(shardingKey is null ? message : message with { ShardingKey = shardingKey });
-        return PublishedRows.Add(db, target, row);
+        var id = PublishedRows.Add(db, target, row);
+        ClientScope.Current?.Publishing(id, message);
+        return id;
     }
 }

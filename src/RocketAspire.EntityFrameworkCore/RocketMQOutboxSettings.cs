@@ -22,6 +22,14 @@ public sealed class RocketMQOutboxSettings
 
     public bool DisableHealthChecks { get; set; }
 
+    /// <summary>A chaos test would otherwise wait for the lease of each relay that it crashes.</summary>
+    internal void ShortenForChaos()
+    {
+        (PollInterval, MaxRetryDelay, LeaseTime) = (AtMost(PollInterval, 100), AtMost(MaxRetryDelay, 200), AtMost(LeaseTime, 600));
+
+        static TimeSpan AtMost(TimeSpan time, int ms) => TimeSpan.FromMilliseconds(Math.Min(time.TotalMilliseconds, ms));
+    }
+
     private static TimeSpan Checked(TimeSpan value, [CallerMemberName] string setting = "") =>
         value >= TimeSpan.FromMilliseconds(10) && value <= TimeSpan.FromDays(1)
             ? value

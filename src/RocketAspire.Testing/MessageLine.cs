@@ -9,14 +9,13 @@ internal static class MessageLine
 {
     private const int MaxLength = 120;
 
-    public static string Of(RocketMQReceivedMessage message)
+    public static string Of(RocketMQReceivedMessage message) => Of(message.Body.Span, message.Tag, message.Keys);
+
+    public static string Of(ReadOnlySpan<byte> body, string? tag, IReadOnlyList<string> keys)
     {
-        var body = message.Body.Span;
         var text = Utf8.IsValid(body) ? Encoding.UTF8.GetString(body).ReplaceLineEndings(" ") : "";
         if (text.Length == 0 || text.Any(char.IsControl)) text = $"{body.Length} bytes";
-        var tag = message.Tag is null ? "" : $", tag {message.Tag}";
-        var keys = message.Keys.Count == 0 ? "" : $", keys {string.Join(' ', message.Keys)}";
-        return Shorten(text, MaxLength) + tag + keys;
+        return Shorten(text, MaxLength) + (tag is null ? "" : $", tag {tag}") + (keys.Count == 0 ? "" : $", keys {string.Join(' ', keys)}");
     }
 
     public static string Shorten(string text, int length) => text.Length <= length ? text : text[..length] + "…";

@@ -31,7 +31,8 @@ public static class RocketMQChaos
         ArgumentOutOfRangeException.ThrowIfGreaterThanOrEqual(options.QuietTime, options.Timeout);
         if (options.Server.Folder is not null)
             throw new ArgumentException("Server.Folder would carry the messages of one run into the next. Leave it null.", nameof(options));
-        if (Environment.GetEnvironmentVariable(SeedVariable) is { Length: > 0 } text)
+        ArgumentNullException.ThrowIfNull(options.Replay);
+        if (options.Replay.Count == 0 && Environment.GetEnvironmentVariable(SeedVariable) is { Length: > 0 } text)
         {
             options = int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var seed)
                 ? options with { FirstSeed = seed, Seeds = 1 }

@@ -8,4 +8,7 @@ public sealed class RocketMQChaosException(string message, Exception? inner = nu
 
     /// <summary>The kinds in the smallest set of faults that still failed.</summary>
     public RocketMQFaults Faults { get; init; }
+
+    /// <summary>That set, for <see cref="RocketMQChaosOptions.Replay"/>.</summary>
+    public IReadOnlyList<string> Replay { get; init; } = [];
 }

@@ -11,7 +11,15 @@ public sealed record RocketMQChaosOptions
     /// </summary>
     public int FirstSeed { get; init; } = 1;
 
-    public RocketMQFaults Faults { get; init; } = RocketMQFaults.All;
+    public RocketMQFaults Faults { get; init; } = RocketMQFaults.Default;
+
+    /// <summary>
+    /// The faults of one run, as a failure prints them. They replace the seeds and <see cref="Faults"/>, and each of them must fire.
+    /// </summary>
+    public IReadOnlyList<string> Replay { get; init; } = [];
+
+    /// <summary>False: a run fails when a group gives up a message that it has handled in the run without faults.</summary>
+    public bool AllowDeadLetters { get; init; }
 
     /// <summary>Each run starts a server of its own with these options.</summary>
     public RocketMQTestServerOptions Server { get; init; } = new();

@@ -34,5 +34,24 @@ public enum RocketMQFaults
     /// </summary>
     InstanceStop = 128,
 
+    /// <summary>The eight faults above. <see cref="Default"/> also has those below.</summary>
     All = LostAnswer | RefusedSend | Redelivery | TwoInstances | Reordering | LostTransactionEnd | Failover | InstanceStop,
+
+    /// <summary>An instance crashes right before or right after a send, and is replaced. Only in <see cref="RocketMQChaos"/>.</summary>
+    CrashAtSend = 256,
+
+    /// <summary>
+    /// An instance crashes right before or right after a commit of Entity Framework Core, or at a
+    /// <see cref="Client.RocketMQCrashPoint"/>, and is replaced. Only in <see cref="RocketMQChaos"/>.
+    /// </summary>
+    CrashAtCommit = 512,
+
+    /// <summary>
+    /// A copy of a message, with the same id, reaches the broker after all later messages were handled. Only in
+    /// <see cref="RocketMQChaos"/>.
+    /// </summary>
+    LateDuplicate = 1024,
+
+    /// <summary>Every fault. A chaos test uses these unless it names others.</summary>
+    Default = All | CrashAtSend | CrashAtCommit | LateDuplicate,
 }

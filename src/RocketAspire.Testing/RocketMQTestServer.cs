@@ -160,21 +160,20 @@ public sealed class RocketMQTestServer : IAsyncDisposable
     }
 
     /// <summary>Lets one message meet a fault: the next one of the topic that matches. The fault works for clients of all kinds.</summary>
-    /// <param name="fault">One value, and not <see cref="RocketMQFaults.InstanceStop"/>.</param>
+    /// <param name="fault">One value, and none that works only in <see cref="RocketMQChaos"/>.</param>
     /// <param name="matches">Null: any message. It sees topic, body, tag, keys and properties.</param>
     public RocketMQTestFault AddFault(RocketMQFaults fault, string topic, Func<RocketMQReceivedMessage, bool>? matches = null)
     {
-        var kinds = Enum.GetValues<FaultKind>().Where(kind => kind.Family() == fault && !fault.HasFlag(RocketMQFaults.InstanceStop))
-            .ToList();
+        var kinds = Enum.GetValues<FaultKind>().Where(kind => kind.Family() == fault && !kind.NeedsChaosRun()).ToList();
         if (kinds.Count == 0)
         {
             throw new ArgumentOutOfRangeException(
-                nameof(fault), fault, "Name one fault. InstanceStop needs the services of RocketMQChaos.");
+                nameof(fault), fault, "Name one fault. InstanceStop needs the services of RocketMQChaos, like crashes and LateDuplicate.");
         }
 
         var armed = new MessageFault(
             kinds[0], FullName(topic), (_, record) =>
-                matches?.Invoke(new RocketMQReceivedMessage(record, "", _options.Namespace)) != false);
+                matches?.Invoke(new RocketMQReceivedMessage(record!, "", _options.Namespace)) != false);
         Running.Faults.Plan.Add(armed);
         return new RocketMQTestFault(armed, View);
     }

@@ -50,7 +50,8 @@ public sealed class SampleTests
             var (told, done, taken) = (await StatsAsync(notifier, ct), await StatsAsync(work, ct), await StatsAsync(api, ct));
             said = $"api {taken}, worker {done}, notifier {told}";
             return Number(taken, "accepted") == Number(done, "processed") && Number(taken, "accepted") == Number(told, "notified")
-                && Number(done, "missing") == 0 && Number(told, "missing") == 0;
+                && Number(taken, "committed") + Number(taken, "committedWhenAsked") == Number(done, "paid")
+                && Number(taken, "cancelled") == Number(done, "cancelled") && Number(done, "missing") == 0 && Number(told, "missing") == 0;
         }, UnansweredEnds);
         TestContext.Current.TestOutputHelper?.WriteLine(said);
         Assert.True(Number(await StatsAsync(work, ct), "failures") > 0, "the worker never failed");
@@ -72,6 +73,9 @@ public sealed class SampleTests
                 TestContext.Current.CancellationToken
             );
             Assert.Equal(System.Net.HttpStatusCode.Created, answer.StatusCode);
+            await Eventually.TrueAsync("an order to pass all three services", async () =>
+                (await api.GetFromJsonAsync<JsonElement>("/summary")).GetProperty("notified") is { ValueKind: JsonValueKind.Number } count
+                && count.GetInt64() > 0);
             Assert.Equal(
                 System.Net.HttpStatusCode.BadRequest,
                 (

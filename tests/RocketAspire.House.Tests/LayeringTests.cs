@@ -50,10 +50,11 @@ public sealed class LayeringTests
         ["Hello"] = ["RocketAspire.Client.Core"],
         ["CapOrders"] = ["RocketAspire.Cap"],
         ["CommonBugs.Tests"] = ["RocketAspire.Testing"],
-        ["OrderApi"] = ["RocketAspire.Client", "RocketAspire.ServiceDefaults"],
-        ["OrderWorker"] = ["RocketAspire.Client", "RocketAspire.ServiceDefaults"],
-        ["OrderWorker.Tests"] = ["OrderWorker", "RocketAspire.Testing"],
-        ["OrderNotifier"] = ["RocketAspire.Client", "RocketAspire.ServiceDefaults"],
+        ["OrderShared"] = ["RocketAspire.EntityFrameworkCore"],
+        ["OrderApi"] = ["OrderShared", "RocketAspire.ServiceDefaults"],
+        ["OrderWorker"] = ["OrderShared", "RocketAspire.ServiceDefaults"],
+        ["OrderNotifier"] = ["OrderShared", "RocketAspire.ServiceDefaults"],
+        ["OrderWorker.Tests"] = ["OrderApi", "OrderWorker", "OrderNotifier", "RocketAspire.Testing"],
     };
 
     [Fact]

@@ -51,6 +51,7 @@ public sealed class VerdictTests
         }));
 
         Assert.Equal(RocketMQFaults.None, verdict.Faults);
+        Assert.StartsWith("The run without faults isn't repeatable.", verdict.Message, StringComparison.Ordinal);
         Assert.Contains("It also fails when no fault fires", verdict.Message, StringComparison.Ordinal);
     }
 

@@ -53,6 +53,17 @@ internal sealed class MessageDispatch(RocketMQClient client, RocketMQProducerOpt
         SendKind kind,
         CancellationToken cancellationToken
     ) =>
+        client.Scope is { } scope
+            ? SendInScopeAsync(scope, message, choice, kind, cancellationToken)
+            : SendWithOptionalInterceptorsAsync(message, choice, kind, cancellationToken);
+
+    // A method of its own, so that other sends allocate no closure.
+    private ValueTask<SendResult> SendInScopeAsync(
+        ClientScope scope, OutgoingMessage message, QueueChoice choice, SendKind kind, CancellationToken cancellationToken) =>
+        new(scope.SendAsync(message, token => SendWithOptionalInterceptorsAsync(message, choice, kind, token), cancellationToken));
+
+    private ValueTask<SendResult> SendWithOptionalInterceptorsAsync(
+        OutgoingMessage message, QueueChoice choice, SendKind kind, CancellationToken cancellationToken) =>
         message.Interception is { } interception
             ? InterceptAsync(interception, message, choice, kind, cancellationToken)
             : SendWithOptionalPipelineAsync(message, choice, kind, cancellationToken);

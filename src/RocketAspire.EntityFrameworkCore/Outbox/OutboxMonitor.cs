@@ -4,6 +4,7 @@ using Microsoft.EntityFrameworkCore.Infrastructure;
 using Microsoft.EntityFrameworkCore.ValueGeneration;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
+using RocketAspire.Client;
 using RocketAspire.EntityFrameworkCore.Tables;
 
 namespace RocketAspire.EntityFrameworkCore.Outbox;
@@ -21,6 +22,7 @@ internal sealed class OutboxMonitor(OutboxTarget target, IServiceProvider servic
     public override async Task StartAsync(CancellationToken cancellationToken)
     {
         await target.Contexts.CheckAsync(Check).ConfigureAwait(false);
+        ClientScope.Current?.WatchOutbox(DescribeBacklogAsync);
         await base.StartAsync(cancellationToken).ConfigureAwait(false);
     }
 
@@ -63,6 +65,12 @@ internal sealed class OutboxMonitor(OutboxTarget target, IServiceProvider servic
             $"the model of {db.GetType().Name} gives the outbox ids from blocks (HiLo), which would change the order of messages: call "
             + "UseHiLo for the keys of your own entities instead of the whole model");
     }
+
+    private async Task<string?> DescribeBacklogAsync(CancellationToken token) =>
+        await target.Store.PeekAsync(token).ConfigureAwait(false) is null ? null
+        : await target.Store.GetFailuresAsync(1, token).ConfigureAwait(false) is [var first]
+            ? $"{target} can't send to {first.Topic}: {first.Error}"
+            : $"{target} has unsent messages";
 
     private ObservableGauge<double> Gauge(Meter meter, string name, string unit, string text, Func<RocketMQOutboxStatus, double> read)
     {

@@ -3,6 +3,7 @@ using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
+using RocketAspire.Client;
 using RocketAspire.EntityFrameworkCore.Tables;
 
 namespace RocketAspire.EntityFrameworkCore.Outbox;
@@ -34,6 +35,7 @@ internal sealed class OutboxRegistration<TContext>(string connection, string? ke
 
         var settings = new RocketMQOutboxSettings();
         configure?.Invoke(settings);
+        if (ClientScope.Current is not null) settings.ShortenForChaos();
         var call = new OutboxRegistration<TContext>(connection, key);
         collection.AddSingleton(call);
         collection.AddKeyedSingleton(

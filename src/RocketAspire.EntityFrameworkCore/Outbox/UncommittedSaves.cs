@@ -42,8 +42,8 @@ internal sealed class UncommittedSaves
     {
         if (!All.TryGetValue(db, out var saves) || !saves.IsLost(db)) return;
         throw new InvalidOperationException(
-            $"{db.GetType().Name} still tracks changes that it saved in a transaction that wasn't committed, so it could store this message "
-            + "without them: call ChangeTracker.Clear() at the start of each attempt, and load the entities again");
+            $"{db.GetType().Name} still tracks changes that it saved in a transaction that wasn't committed, so it could store this "
+            + "message without them: call ChangeTracker.Clear() at the start of each attempt, and load the entities again");
     }
 
     /// <summary>Null after a save that hasn't accepted its changes, which the context can therefore save again.</summary>

@@ -2,6 +2,7 @@ using System.Data.Common;
 using Microsoft.EntityFrameworkCore;
 using Microsoft.Extensions.DependencyInjection;
 using OpenTelemetry;
+using RocketAspire.Client;
 
 namespace RocketAspire.EntityFrameworkCore.Tables;
 
@@ -51,6 +52,7 @@ internal sealed class ContextSource(IServiceProvider services, Type type)
     {
         // Each poll would otherwise be a trace of its own.
         using var untraced = SuppressInstrumentationScope.Begin();
+        ClientScope.Current?.BeginHousekeeping();
         var scope = services.CreateAsyncScope();
         await using (scope.ConfigureAwait(false))
         {

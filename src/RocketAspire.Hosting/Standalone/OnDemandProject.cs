@@ -3,7 +3,7 @@ using System.Text;
 
 namespace RocketAspire.Hosting.Standalone;
 
-/// <summary>A project of the checkout that the AppHost's build has restored but left unbuilt. See build/OnDemand.</summary>
+/// <summary>A project of the checkout that the AppHost's build has left out. See build/OnDemand.</summary>
 /// <param name="checkout">The checkout's root folder.</param>
 internal sealed class OnDemandProject(string path, string configuration, string checkout)
 {
@@ -33,7 +33,7 @@ internal sealed class OnDemandProject(string path, string configuration, string 
     public async Task<string?> BuildAsync(CancellationToken cancellationToken)
     {
         // One process does the whole build, so no MSBuild node outlives the AppHost.
-        string[] arguments = ["build", path, "--no-restore", "--nologo", "-c", configuration, "-v", "q", "-m:1", "-tl:off"];
+        string[] arguments = ["build", path, "--nologo", "-c", configuration, "-v", "q", "-m:1", "-tl:off"];
         var dotnet = Environment.GetEnvironmentVariable("DOTNET_HOST_PATH") is { Length: > 0 } host ? host : "dotnet";
         var start = new ProcessStartInfo(dotnet, arguments)
         {

@@ -17,19 +17,31 @@ internal sealed class ChaosTrial(RocketMQChaosOptions options, Func<RocketMQChao
 
     public async Task<RocketMQChaosReport> RunAsync()
     {
+        CommitWatch.Start();
         await RunAsync(null, []).ConfigureAwait(false);
-        var seeded = new SeededFaults(_reference, options.Faults);
-        var fired = new SortedDictionary<RocketMQFaults, int>();
-        foreach (var seed in seeded.IsEmpty ? [] : Enumerable.Range(options.FirstSeed, options.Seeds))
+        var isReplay = options.Replay.Count > 0;
+        var allowed = isReplay ? RocketMQFaults.Default : options.Faults;
+        var seeded = new SeededFaults(_reference, allowed);
+        var coverage = new FaultCoverage(_reference, seeded, allowed);
+        foreach (var seed in Enumerable.Range(options.FirstSeed, isReplay ? 1 : seeded.IsEmpty ? 0 : options.Seeds))
         {
-            var outcome = await RunAsync(seed, seeded.Of(seed)).ConfigureAwait(false);
+            var faults = isReplay ? Find(seeded) : seeded.Of(seed);
+            var outcome = await RunAsync(seed, faults).ConfigureAwait(false);
             if (outcome.Failure is not null) throw await JudgeAsync(seed, outcome).ConfigureAwait(false);
-            foreach (var kind in outcome.Fired.Where(static one => one.Armed.Effect is not null).Select(static one => one.Planned.Kind))
-                fired[Verdict.MainFamily(kind)] = fired.GetValueOrDefault(Verdict.MainFamily(kind)) + 1;
+            var fired = outcome.Fired.Where(static one => one.Armed.Effect is not null).Select(static one => one.Planned);
+            if (isReplay && faults.Except(fired).FirstOrDefault() is { } idle)
+                throw new RocketMQChaosException($"The fault \"{idle}\" of Replay didn't fire, so the test proves nothing.");
+            coverage.Add(faults.Count, outcome);
         }
 
-        return fired.Count > 0 ? new RocketMQChaosReport(options.Seeds, fired) : throw Verdict.NoFault(options.Faults, _reference);
+        return coverage.IsEmpty ? throw Verdict.NoFault(options.Faults, _reference) : coverage.ToReport();
     }
+
+    private List<PlannedFault> Find(SeededFaults seeded) =>
+    [
+        .. options.Replay.Distinct().Select(text => seeded.All.FirstOrDefault(fault => fault.ToString() == text)
+            ?? throw Verdict.UnknownFault(text, seeded.All)),
+    ];
 
     /// <param name="seed">Null for the first run, whose failure is thrown.</param>
     private async Task<RunOutcome> RunAsync(int? seed, List<PlannedFault> faults)
@@ -45,7 +57,7 @@ internal sealed class ChaosTrial(RocketMQChaosOptions options, Func<RocketMQChao
             try
             {
                 await test(new RocketMQChaosRun(run)).ConfigureAwait(false);
-                run.Complete();
+                run.Complete(armed.Count(static one => one.Armed.Effect is not null));
             }
             catch (Exception e) when (seed is not null && !options.CancellationToken.IsCancellationRequested)
             {
@@ -65,7 +77,10 @@ internal sealed class ChaosTrial(RocketMQChaosOptions options, Func<RocketMQChao
     private async Task<RocketMQChaosException> JudgeAsync(int seed, RunOutcome first)
     {
         var started = Stopwatch.GetTimestamp();
-        var smallest = first.Fired.Count > 0 && await RunAsync(seed, []).ConfigureAwait(false) is { Failure: not null } bare ? bare : first;
+        // The first run may have been the wrong one.
+        var bare = first.Fired.Count == 0 ? first : await RunAsync(seed, []).ConfigureAwait(false);
+        if (bare.Failure is not null) return Verdict.NotRepeatable(seed, bare.Failure);
+        var smallest = first;
         for (var next = 0; next < smallest.Fired.Count && smallest.Fired.Count > 1;)
         {
             if (Stopwatch.GetElapsedTime(started) > ShrinkingTime) return Verdict.Of(seed, first, smallest, isComplete: false);

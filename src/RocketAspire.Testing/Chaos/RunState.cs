@@ -1,6 +1,11 @@
+using System.Collections.Concurrent;
 using System.Diagnostics;
-using Microsoft.Extensions.Hosting;
+using System.Net;
 using RocketAspire.Client;
+using RocketAspire.Client.Consuming;
+using RocketAspire.Client.Messages;
+using RocketAspire.Testing.Hosts;
+using RocketAspire.Testing.Injection;
 
 namespace RocketAspire.Testing.Chaos;
 
@@ -10,94 +15,122 @@ internal sealed class RunState : IAsyncDisposable
     // A consumer that the first run had at its end may start only on demand.
     private static readonly TimeSpan LateConsumerTime = TimeSpan.FromSeconds(2);
 
-    private readonly RocketMQChaosOptions _options;
-    private readonly ReferenceRun _reference;
-    private readonly List<ServiceInstances> _services = [];
+    private readonly ConcurrentQueue<ServiceInstances> _services = new();
+    private readonly ConcurrentStack<Func<Task>> _cleanups = new();
+    private readonly UniqueKeyGenerator _ids = new(TimeProvider.System);
+    private readonly MessageCause _test = new("");
     private readonly Settling _settling;
     private readonly SubscribedTopics _topics;
     private volatile bool _isSettled;
     private int _compared;
+    private int _settles;
 
     public RunState(RocketMQTestServer server, RocketMQChaosOptions options, ReferenceRun reference, int? seed)
     {
-        (Server, _options, _reference, Seed) = (server, options, reference, seed);
+        (Server, Options, Reference, Seed) = (server, options, reference, seed);
         _topics = new SubscribedTopics(server);
         _settling = new Settling(server, _services, options.QuietTime);
     }
 
     public RocketMQTestServer Server { get; }
 
+    public RocketMQChaosOptions Options { get; }
+
+    public ReferenceRun Reference { get; }
+
     public int? Seed { get; }
 
-    public async Task<ServiceInstances> StartServiceAsync(int instances, Func<string, IHost> create)
+    private MessageLedger Ledger => Server.Cluster.Faults.Plan.Ledger;
+
+    public async Task<ServiceInstances> StartServiceAsync(string? name, int instances, ServiceDefinition definition)
     {
-        var (number, token) = (0, _options.CancellationToken);
+        int number;
         ServiceInstances service;
         lock (_services)
         {
+            if (_services.Any(other => other.Name == name))
+                throw new ArgumentException($"The run already has a service {name}. Give each service a name of its own.", nameof(name));
             number = _services.Count;
-            _services.Add(service = new ServiceInstances(number == 0 ? "" : $"service {number + 1}, ", Server, _topics, create, token));
+            var shown = name ?? $"service {number + 1}";
+            _services.Enqueue(service = new(shown, name is null && number == 0 ? "" : $"{shown}, ", definition, Server, _topics, Options));
         }
 
         _isSettled = false;
-        for (var started = 0; started < instances; started++) await service.AddAsync().ConfigureAwait(false);
-        var (known, began) = (_reference.Consumers.ElementAtOrDefault(number), Stopwatch.GetTimestamp());
+        // The first instance may create the database.
+        await service.AddAsync().ConfigureAwait(false);
+        await Task.WhenAll(Enumerable.Range(1, instances - 1).Select(_ => service.AddAsync())).ConfigureAwait(false);
+        var (known, began) = (Reference.Consumers.ElementAtOrDefault(number), Stopwatch.GetTimestamp());
         await Server.View.Waiter.UntilAsync(
-            "the service to start",
+            $"{name ?? "the service"} to start",
             async _ =>
             {
                 await _settling.ThrowIfBrokenAsync().ConfigureAwait(false);
                 return await service.WhyUnreadyAsync(Stopwatch.GetElapsedTime(began) < LateConsumerTime ? known : 0).ConfigureAwait(false);
             },
-            _settling.Explain, _options.Timeout, token).ConfigureAwait(false);
+            _settling.Explain, Options.Timeout, Options.CancellationToken).ConfigureAwait(false);
         _settling.NoteSubscriptions();
         return service;
     }
 
+    public void OnCleanup(Func<Task> cleanup) => _cleanups.Push(cleanup);
+
     public Task SendAsync(RocketMQMessage message)
     {
-        _settling.Inputs[Server.FullName(message.Topic)] = true;
+        var (topic, name) = (Server.FullName(message.Topic), _test.NextName(TrackedMessage.TypeOf(message.Topic, message.Tag)));
+        _settling.Inputs[topic] = true;
+        BeginWork();
         return RepeatAsync($"a send to topic {message.Topic}", async () =>
         {
-            await Server.SendAsync(message, _options.CancellationToken).ConfigureAwait(false);
+            var attempt = message with { MessageId = message.MessageId ?? _ids.Next() };
+            Ledger.Announce(topic, attempt.MessageId, attempt, name);
+            await Server.SendAsync(attempt, Options.CancellationToken).ConfigureAwait(false);
             return true;
         });
     }
 
-    /// <summary>Repeats work that returns false or meets a fault. Without faults, an error of RocketMQ ends it at once.</summary>
+    /// <summary>Each type of call is counted on its own, so a test may poll for a result any number of times.</summary>
+    /// <param name="isRead">The run stays settled.</param>
+    public TrackedMessage BeginCall(ServiceInstances service, string type, string line, bool isRead)
+    {
+        if (!isRead) BeginWork();
+        return Ledger.AddCall(_test.NextName($"{service.Name}>{type}"), type, line);
+    }
+
+    public void Note(TrackedMessage call, string what) => Ledger.Note(call, what);
+
+    /// <summary>Repeats work that returns false or meets a fault. Without faults, each exception ends it at once.</summary>
     public async Task RepeatAsync(string what, Func<Task<bool>> attempt)
     {
-        _isSettled = false;
-        _settling.NoteSubscriptions();
-        for (var started = Stopwatch.GetTimestamp(); ; await Task.Delay(10, _options.CancellationToken).ConfigureAwait(false))
+        for (var started = Stopwatch.GetTimestamp(); ; await Task.Delay(10, Options.CancellationToken).ConfigureAwait(false))
         {
             Exception? failure = null;
             try
             {
                 if (await attempt().ConfigureAwait(false)) return;
             }
-            catch (Exception e) when (Seed is not null && IsOfRocketMQ(e))
+            catch (Exception e) when (Seed is not null && MayComeFromFault(e))
             {
                 failure = e;
             }
 
             await _settling.ThrowIfBrokenAsync().ConfigureAwait(false);
-            if (Stopwatch.GetElapsedTime(started) > _options.Timeout)
-            {
+            if (Stopwatch.GetElapsedTime(started) > Options.Timeout)
                 throw new TimeoutException(
-                    $"Repeated {what} for {_options.Timeout.TotalSeconds:0.###} s in vain. {failure?.Message}", failure);
-            }
+                    $"Repeated {what} for {Options.Timeout.TotalSeconds:0.###} s in vain. {failure?.Message}", failure);
         }
 
-        static bool IsOfRocketMQ(Exception? e) =>
-            e is RocketMQException or RocketMQTestServerException || (e is not null && IsOfRocketMQ(e.InnerException));
+        static bool MayComeFromFault(Exception? e) =>
+            e is RocketMQException or RocketMQTestServerException
+                or HttpRequestException { StatusCode: null or >= HttpStatusCode.InternalServerError }
+            || (e is not null && MayComeFromFault(e.InnerException));
     }
 
-    public async Task SettleAsync(Func<bool>? isIdle)
+    public async Task SettleAsync(Func<Task<bool>>? isIdle)
     {
+        var isLast = ++_settles >= Reference.Settles;
         await Server.View.Waiter.UntilAsync(
-            "the run to settle", token => _settling.LookAsync(isIdle, token), _settling.Explain, _options.Timeout,
-            _options.CancellationToken).ConfigureAwait(false);
+            "the run to settle", token => _settling.LookAsync(isIdle, isLast, token), _settling.Explain, Options.Timeout,
+            Options.CancellationToken).ConfigureAwait(false);
         _isSettled = true;
     }
 
@@ -106,29 +139,74 @@ internal sealed class RunState : IAsyncDisposable
         if (!_isSettled)
             throw new InvalidOperationException("Call SettleAsync before SameAsWithoutFaults, or the value depends on timing.");
         var json = ValueComparison.ToJson(value, name);
-        if (Seed is null) _reference.Values.Add(json);
-        else if (_compared >= _reference.Values.Count) throw new RocketMQChaosException($"The run without faults didn't compare {name}.");
-        else if (ValueComparison.Difference(_reference.Values[_compared], json) is { } difference)
+        if (Seed is null) Reference.Values.Add(json);
+        else if (_compared >= Reference.Values.Count) throw new RocketMQChaosException($"The run without faults didn't compare {name}.");
+        else if (ValueComparison.Difference(Reference.Values[_compared], json) is { } difference)
             throw new RocketMQChaosException($"{name} differs from the run without faults: {difference}");
         _compared++;
     }
 
     /// <summary>Called after the test has returned.</summary>
-    public void Complete()
+    /// <param name="faults">How many faults have fired.</param>
+    public void Complete(int faults)
     {
         if (!_isSettled)
             throw new InvalidOperationException("Call SettleAsync after the last send, or the test ends before its faults do.");
-        if (_compared < _reference.Values.Count)
-            throw new RocketMQChaosException($"The run compared {_compared} values, and the run without faults {_reference.Values.Count}.");
-        if (Seed is not null) return;
-        _reference.Consumers.AddRange(_services.Select(static service => service.All.Min(static instance => instance.Sessions.Count)));
-        _reference.Messages.AddRange(Server.Cluster.Faults.Plan.Ledger.All());
-        foreach (var group in Server.View.Groups.Names()) _reference.Members[group] = Server.View.Groups.Members(group).Count;
+        if (_compared < Reference.Values.Count)
+            throw new RocketMQChaosException($"The run compared {_compared} values, and the run without faults {Reference.Values.Count}.");
+        if (Seed is null) Record();
+        else if (!Options.AllowDeadLetters) DeadLetterCheck.ThrowIfNew(Server, Reference, faults);
     }
 
+    /// <exception cref="AggregateException">A cleanup of the test has failed.</exception>
     public async ValueTask DisposeAsync()
     {
         await Task.WhenAll(_services.Select(static service => service.StopAsync())).ConfigureAwait(false);
+        List<Exception> failures = [];
+        while (_cleanups.TryPop(out var cleanup))
+        {
+            try
+            {
+                await cleanup().ConfigureAwait(false);
+            }
+            catch (Exception e)
+            {
+                failures.Add(e);
+            }
+        }
+
         await Server.DisposeAsync().ConfigureAwait(false);
+        if (failures.Count > 0) throw new AggregateException("The cleanup of a run has failed.", failures);
+    }
+
+    private void BeginWork()
+    {
+        _isSettled = false;
+        _settling.NoteSubscriptions();
+        foreach (var service in _services) service.BeginWork();
+    }
+
+    private void Record()
+    {
+        Reference.Settles = _settles;
+        Reference.Consumers.AddRange(_services.Select(static service => service.All.Min(static instance => instance.Sessions.Count)));
+        Reference.Messages.AddRange(Ledger.All().OrderBy(static message => message.Name, StringComparer.Ordinal));
+        Reference.DeadLetters.AddRange(DeadLetterCheck.Read(Server));
+        foreach (var service in _services)
+        {
+            foreach (var session in service.All.SelectMany(static instance => instance.Sessions))
+            {
+                Reference.Services[session.Settings.Group] = service.Name;
+                if (session.Settings.Orderly || session is ConsumerSession { Settings.Rebalance.Model: MessageModel.Broadcasting })
+                    Reference.Exclusive.Add(session.Settings.Group);
+            }
+        }
+
+        foreach (var group in Server.View.Groups.Names())
+        {
+            Reference.Members[group] = Server.View.Groups.Members(group).Count;
+            Reference.Subscriptions.AddRange(Server.View.Groups.Subscriptions(group)
+                .SelectMany(static one => one.Tags.DefaultIfEmpty(), (one, tag) => (group, one.Topic, tag)));
+        }
     }
 }

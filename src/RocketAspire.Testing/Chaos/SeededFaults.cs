@@ -2,11 +2,19 @@ using RocketAspire.Testing.Injection;
 
 namespace RocketAspire.Testing.Chaos;
 
-/// <summary>A fault for the message with this number, in whichever run.</summary>
-/// <param name="Group">Null for a fault of a send.</param>
-internal sealed record PlannedFault(FaultKind Kind, string Topic, int Number, string? Group)
+/// <summary>A fault for the message or the call that has the same name as this one of the run without faults.</summary>
+/// <param name="Number">The place of the message among those of its type, in the order of their names.</param>
+/// <param name="Group">Null for a fault of a send or a call.</param>
+/// <param name="Point">The commit or the mark at which an instance crashes.</param>
+/// <param name="Service">The sender or the receiver that meets the fault.</param>
+internal sealed record PlannedFault(FaultKind Kind, TrackedMessage Known, int Number, string? Group, string? Point, string Service)
 {
-    public MessageFault Arm() => new(Kind, Topic, (message, _) => message.Number == Number, Group);
+    public MessageFault Arm() => new(Kind, Known.Topic, (message, _) => message.Name == Known.Name, Group, Point);
+
+    /// <summary>Users keep this text in <see cref="RocketMQChaosOptions.Replay"/>, so it must not change.</summary>
+    public override string ToString() =>
+        $"{Kind} of {Known.Type} #{Number}{(Known.IsCall ? $" in {Service}" : Group is null ? "" : $" in group {Group}")}"
+        + (Point is null ? "" : $" at {Point}");
 }
 
 /// <summary>Draws the faults of a seed from the messages of the run without faults.</summary>
@@ -15,7 +23,7 @@ internal sealed class SeededFaults
     private const int MaxFlows = 3;
     private const int MaxOthers = 2;
 
-    // For each kind that can fire, the flows of messages that can meet it: a topic, or a topic with one group.
+    // For each kind that can fire, the flows that can meet it: the messages of one type, for one group and at one crash point.
     private readonly List<(FaultKind Kind, List<PlannedFault[]> Flows)> _kinds;
 
     public SeededFaults(ReferenceRun reference, RocketMQFaults allowed) => _kinds =
@@ -29,6 +37,9 @@ internal sealed class SeededFaults
 
     public bool IsEmpty => _kinds.Count == 0;
 
+    /// <summary>All faults that a seed could draw.</summary>
+    public IEnumerable<PlannedFault> All => _kinds.SelectMany(static kind => kind.Flows).SelectMany(static flow => flow);
+
     /// <summary>Consecutive seeds take each kind in turn as their main one, and add up to two faults of any kind.</summary>
     public List<PlannedFault> Of(int seed)
     {
@@ -36,9 +47,11 @@ internal sealed class SeededFaults
         var (kind, flows) = _kinds[(int)((seed + _kinds.Count - 1L) % _kinds.Count)];
         // Clients pause after a crash or a refusal, and one such fault shows as much as three.
         var each = kind is FaultKind.Failover or FaultKind.UncertainSend or FaultKind.RefusedSend ? 1
+            : kind.IsCrashPoint() ? (flows.Count == 1 ? 2 : 1)
             : kind.Family().HasFlag(RocketMQFaults.InstanceStop) ? 2
             : 3;
-        var faults = Some(flows, kind == FaultKind.Failover ? 1 : MaxFlows).SelectMany(flow => Some(flow, each)).ToList();
+        var most = kind == FaultKind.Failover ? 1 : kind.IsCrashPoint() ? 2 * MaxFlows : MaxFlows;
+        var faults = Some(flows, most).SelectMany(flow => Some(flow, each)).ToList();
         var others = _kinds.FindAll(static other => other.Kind != FaultKind.Failover);
         for (var left = others.Count == 0 ? 0 : Next(MaxOthers + 1); left > 0; left--)
             faults.Add(Some(Some(Some(others, 1)[0].Flows, 1)[0], 1)[0]);
@@ -58,22 +71,37 @@ internal sealed class SeededFaults
 
     private static List<PlannedFault[]> Flows(ReferenceRun reference, FaultKind kind) =>
     [
-        .. reference.Messages.OrderBy(static message => message.Number)
-            .SelectMany(sent => Receivers(reference, kind, sent), (sent, group) => new PlannedFault(kind, sent.Topic, sent.Number, group))
-            .GroupBy(static fault => $"{fault.Topic} {fault.Group}").OrderBy(static flow => flow.Key, StringComparer.Ordinal)
-            .Select(static flow => flow.ToArray()),
+        // The name of a call begins with its service.
+        .. reference.Messages.GroupBy(static one => (one.Type, one.IsCall ? one.Name.Split('>')[0] : ""))
+            .SelectMany(type => type.SelectMany((message, index) => Candidates(reference, kind, message, index + 1)))
+            .GroupBy(static fault => $"{fault.Known.Type} {fault.Group} {fault.Point} {(fault.Known.IsCall ? fault.Service : "")}")
+            .OrderBy(static flow => flow.Key, StringComparer.Ordinal).Select(static flow => flow.ToArray()),
     ];
+
+    private static IEnumerable<PlannedFault> Candidates(ReferenceRun reference, FaultKind kind, TrackedMessage message, int number) =>
+        kind.IsCrashPoint()
+            ? message.Spots.Where(spot => spot.Key.Kind == kind)
+                .Select(spot => new PlannedFault(kind, message, number, spot.Key.Receiver, spot.Key.Point, spot.Value))
+            : Receivers(reference, kind, message).Select(group => new PlannedFault(
+                kind, message, number, group, null,
+                group is not null ? reference.ServiceOf(group) : message.Sender ?? (message.IsFromTest ? "the test" : "another client")));
 
     private static IEnumerable<string?> Receivers(ReferenceRun reference, FaultKind kind, TrackedMessage message)
     {
         var family = kind.Family();
+        if (!message.IsSent) return [];
         if (family is RocketMQFaults.Redelivery or RocketMQFaults.Reordering) return message.Receivers.Keys;
         if (family is RocketMQFaults.TwoInstances)
-            return message.Receivers.Keys.Where(group => reference.Members.GetValueOrDefault(group) != 1);
+        {
+            return message.Receivers.Keys
+                .Where(group => reference.Members.GetValueOrDefault(group) != 1 && !reference.Exclusive.Contains(group));
+        }
+
         if (family is RocketMQFaults.InstanceStop)
             return message.Receivers.Where(static pair => pair.Value).Select(static pair => pair.Key);
         // The run repeats its own sends, so the service would meet nothing.
         if (family is RocketMQFaults.RefusedSend && message.IsFromTest) return [];
+        if (family is RocketMQFaults.LateDuplicate && (message.IsInTransaction || message.Receivers.IsEmpty)) return [];
         return family.HasFlag(RocketMQFaults.LostTransactionEnd) && !message.IsInTransaction ? [] : [null];
     }
 }

@@ -1,7 +1,9 @@
-using Microsoft.Extensions.Hosting;
+using System.Collections.Concurrent;
 using RocketAspire.Client;
 using RocketAspire.Client.Consuming;
 using RocketAspire.Client.Popping;
+using RocketAspire.Testing.Hosts;
+using RocketAspire.Testing.Injection;
 using RocketAspire.Testing.Views;
 
 namespace RocketAspire.Testing.Chaos;
@@ -9,13 +11,20 @@ namespace RocketAspire.Testing.Chaos;
 /// <summary>Keeps a number of instances of one service running, as an orchestrator does.</summary>
 /// <param name="prefix">Begins the name of each instance.</param>
 internal sealed class ServiceInstances(
-    string prefix, RocketMQTestServer server, SubscribedTopics topics, Func<string, IHost> create, CancellationToken cancellationToken)
+    string name, string prefix, ServiceDefinition definition, RocketMQTestServer server, SubscribedTopics topics,
+    RocketMQChaosOptions options)
 {
+    private readonly ConcurrentDictionary<string, MessageCause> _requests = new(StringComparer.Ordinal);
     private readonly Lock _gate = new();
     private readonly List<ServiceInstance> _all = [];
     private readonly List<Task> _replacements = [];
     private bool _hasEnded;
     private int _turn;
+
+    public string Name => name;
+
+    /// <summary>The cause of all that happens outside of handlers and calls; null before the test's first send or call.</summary>
+    public MessageCause? Background { get; private set; }
 
     /// <summary>Also those that have crashed.</summary>
     public List<ServiceInstance> All
@@ -43,11 +52,26 @@ internal sealed class ServiceInstances(
         lock (_gate)
         {
             if (_hasEnded) return Task.CompletedTask;
-            _all.Add(instance = new ServiceInstance($"{prefix}instance {_all.Count + 1}", server, topics, Replace));
+            _all.Add(instance = new ServiceInstance($"{prefix}instance {_all.Count + 1}", this, definition, server, topics));
         }
 
-        return instance.StartAsync(create, cancellationToken);
+        return instance.StartAsync(options.Timeout, options.CancellationToken);
     }
+
+    public void BeginWork()
+    {
+        lock (_gate) Background ??= MessageCause.Of(server.Cluster.Faults.Plan.Ledger.AddCall($"~{name}", "background work", name));
+    }
+
+    /// <summary>Returns the value of the header by which an instance finds the cause of a request.</summary>
+    public string Register(MessageCause request)
+    {
+        var key = Guid.NewGuid().ToString("N");
+        _requests[key] = request;
+        return key;
+    }
+
+    public MessageCause? CauseOf(string? header) => header is null ? null : _requests.GetValueOrDefault(header);
 
     /// <summary>Null when each instance has its consumers, and these have their final queues.</summary>
     /// <param name="consumers">How many consumers an instance has at least.</param>
@@ -68,9 +92,27 @@ internal sealed class ServiceInstances(
     }
 
     /// <summary>False: the instance has crashed, or none runs.</summary>
-    public Task<bool> CallAsync(Func<IServiceProvider, CancellationToken, Task> call) => Running is { Count: > 0 } running
+    public Task<bool> CallAsync(Func<ServiceInstance, Task> call) => Running is { Count: > 0 } running
         ? running[(Interlocked.Increment(ref _turn) - 1) % running.Count].CallAsync(call)
         : Task.FromResult(false);
+
+    /// <summary>Null when the service's outboxes are empty.</summary>
+    public async Task<string?> DescribeOutboxesAsync(CancellationToken cancellationToken)
+    {
+        foreach (var describe in Running.Find(static instance => instance.IsStarted)?.Outboxes ?? [])
+        {
+            try
+            {
+                if (await describe(cancellationToken).ConfigureAwait(false) is { } backlog) return $"in {name}, {backlog}";
+            }
+            catch (Exception e) when (!cancellationToken.IsCancellationRequested)
+            {
+                return $"an outbox of {name} can't be read: {e.Message}";
+            }
+        }
+
+        return null;
+    }
 
     public async Task StopAsync()
     {
@@ -78,6 +120,26 @@ internal sealed class ServiceInstances(
         await Replacements.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         await Task.WhenAll(All.Select(static instance => instance.StopAsync())).ConfigureAwait(false);
         await Replacements.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+    }
+
+    /// <param name="ended">Completes when the crashed instance has ended.</param>
+    public void Replace(ServiceInstance crashed, Task ended)
+    {
+        lock (_gate)
+        {
+            _replacements.Add(Task.Run(
+                async () =>
+                {
+                    await ended.ConfigureAwait(false);
+                    // The locks of ordered queues outlast a crash by a minute, in which its handlers would have ended.
+                    while (crashed.Calls > 0 && !Volatile.Read(ref _hasEnded))
+                        await Task.Delay(2, options.CancellationToken).ConfigureAwait(false);
+                    foreach (var (_, node) in server.View.Topics.Serving())
+                        foreach (var session in crashed.Sessions) node.Pending.ExpireLocks(session.Client.ClientId);
+                    await AddAsync().ConfigureAwait(false);
+                },
+                CancellationToken.None));
+        }
     }
 
     private static async Task<string?> WhyUnassignedAsync(GroupSession member, ServerView view)
@@ -106,23 +168,5 @@ internal sealed class ServiceInstances(
         }
 
         return null;
-    }
-
-    private void Replace(ServiceInstance crashed, Task ended)
-    {
-        lock (_gate)
-        {
-            _replacements.Add(Task.Run(
-                async () =>
-                {
-                    await ended.ConfigureAwait(false);
-                    // The locks of ordered queues outlast a crash by a minute, in which its handlers would have ended.
-                    while (crashed.Calls > 0 && !Volatile.Read(ref _hasEnded)) await Task.Delay(2, cancellationToken).ConfigureAwait(false);
-                    foreach (var (_, node) in server.View.Topics.Serving())
-                        foreach (var session in crashed.Sessions) node.Pending.ExpireLocks(session.Client.ClientId);
-                    await AddAsync().ConfigureAwait(false);
-                },
-                CancellationToken.None));
-        }
     }
 }

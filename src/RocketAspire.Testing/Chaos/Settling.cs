@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using System.Diagnostics;
 using RocketAspire.Broker;
 using RocketAspire.Testing.Injection;
 using RocketAspire.Testing.Views;
@@ -6,7 +7,7 @@ using RocketAspire.Testing.Views;
 namespace RocketAspire.Testing.Chaos;
 
 /// <summary>Decides whether a run has come to rest, and moves the brokers' clock when nothing else is left to do.</summary>
-internal sealed class Settling(RocketMQTestServer server, IReadOnlyList<ServiceInstances> services, TimeSpan quietTime)
+internal sealed class Settling(RocketMQTestServer server, IReadOnlyCollection<ServiceInstances> services, TimeSpan quietTime)
 {
     private static readonly TimeSpan WorkTime = TimeSpan.FromSeconds(1);
 
@@ -22,25 +23,36 @@ internal sealed class Settling(RocketMQTestServer server, IReadOnlyList<ServiceI
     private IEnumerable<ServiceInstance> Instances => services.SelectMany(static service => service.All);
 
     /// <summary>Null when the run has settled, else what is left.</summary>
-    public async Task<string?> LookAsync(Func<bool>? isIdle, CancellationToken cancellationToken)
+    /// <param name="isLast">The test won't settle again, so the late duplicates are due.</param>
+    public async Task<string?> LookAsync(Func<Task<bool>>? isIdle, bool isLast, CancellationToken cancellationToken)
     {
-        var waiting = new List<PendingMessages>();
+        var (waiting, ledger) = (new List<PendingMessages>(), _faults.Plan.Ledger);
+        var changedAt = ledger.ChangedAt;
         var left = await WhatRunsAsync(cancellationToken).ConfigureAwait(false) ?? await WhatIsReadyAsync(waiting).ConfigureAwait(false);
         var open = _view.Topics.Serving().FirstOrDefault(static serving => serving.Node.Pending.MayHaveOpenTransactions).Node;
+        foreach (var service in services) left ??= await service.DescribeOutboxesAsync(cancellationToken).ConfigureAwait(false);
         left ??= await WhatRunsAsync(cancellationToken).ConfigureAwait(false);
-        var isWorking = left is null && isIdle is not null && !Waiter.CallTest(isIdle);
+        var isWorking = left is null && isIdle is not null && !await Waiter.CallTestAsync(isIdle).ConfigureAwait(false);
         var needsTime = waiting.Count > 0 || open is not null;
         if (left is not null || (isWorking && !needsTime))
         {
-            _faults.Plan.Ledger.Touch();
+            ledger.Touch();
             return left ?? "the service isn't idle";
         }
 
         // Background work comes before a later time. The service may also wait for that time, so its work gets only a limited one.
-        var isQuiet = _faults.Plan.Ledger.Silence >= (isWorking ? quietTime + WorkTime : quietTime);
-        if (!needsTime) return isQuiet ? null : "messages are still being sent";
-        if (isQuiet) MoveOn(waiting, open);
-        return open is not null ? "a transaction is open" : $"a message of topic {waiting[0].Topic} comes again and again";
+        // A message that moved during this look may have passed between two of its parts.
+        var isQuiet = ledger.ChangedAt == changedAt
+            && Stopwatch.GetElapsedTime(changedAt) >= (isWorking ? quietTime + WorkTime : quietTime);
+        if (needsTime)
+        {
+            if (isQuiet) MoveOn(waiting, open);
+            return open is not null ? "a transaction is open" : $"a message of topic {waiting[0].Topic} comes again and again";
+        }
+
+        return !isQuiet || (isLast && await _faults.Sends.Late.SendAsync(cancellationToken).ConfigureAwait(false))
+            ? "messages are still being sent"
+            : null;
     }
 
     /// <summary>Called before each step of the test, because a broker that crashes forgets its consumers for a moment.</summary>
@@ -62,8 +74,8 @@ internal sealed class Settling(RocketMQTestServer server, IReadOnlyList<ServiceI
         foreach (var work in services.Select(static service => service.Replacements).Append(_faults.Failovers))
             if (work.IsCompleted) await work.ConfigureAwait(false);
         // An orchestrator would restart it too, but a service that ends at a fault is worth a report.
-        if (Instances.FirstOrDefault(static instance => instance.HasEnded) is { } ended)
-            throw new InvalidOperationException($"The host of {ended.Name} has stopped by itself. {ended.Failure?.Message}", ended.Failure);
+        if (Instances.FirstOrDefault(static instance => instance.HasEnded) is { Name: var name, Host.Failure: var failure })
+            throw new InvalidOperationException($"The host of {name} has stopped by itself. {failure?.Message}", failure);
     }
 
     private async Task<string?> WhatRunsAsync(CancellationToken cancellationToken)

@@ -10,46 +10,65 @@ internal static class Verdict
     /// <param name="isComplete">Whether each fault of the smallest run was tried without.</param>
     public static RocketMQChaosException Of(int seed, RunOutcome first, RunOutcome smallest, bool isComplete)
     {
-        var (failure, faults) = (smallest.Failure!, smallest.Fired.ConvertAll(static one => one.Armed));
-        List<string> lines = [$"Seed {seed} fails: {failure.Message}", ""];
-        if (faults.Count == 0)
+        var (failure, faults) = (smallest.Failure!, smallest.Fired);
+        var size = $"{faults.Count} of the {first.Fired.Count} that fired";
+        List<string> lines =
+        [
+            $"Seed {seed} fails: {failure.Message}", "",
+            isComplete ? $"A smallest set of faults that still fails has {size}:" : $"These faults still fail, {size}:",
+            .. faults.Select(static one =>
+                $"  {one.Planned.Kind.MainFamily()} of {Describe(one)}: {one.Armed.Effect ?? "it began, but was cut short"}"),
+        ];
+        foreach (var one in faults.DistinctBy(static one => one.Armed.Message))
         {
-            lines.Add("It also fails when no fault fires, although the first run passed. So the result depends on timing, on chance, or on "
-                + "state that the runs share. Create the state inside the test, and compare sorted values without times or generated ids.");
-        }
-        else
-        {
-            var size = $"{faults.Count} of the {first.Fired.Count} that fired";
-            lines.Add(isComplete ? $"A smallest set of faults that still fails has {size}:" : $"These faults still fail, {size}:");
-            lines.AddRange(faults.Select(
-                static fault => $"  {MainFamily(fault.Kind)} of {fault.Message}: {fault.Effect ?? "it began, but was cut short"}"));
-            foreach (var message in faults.Select(static fault => fault.Message!).Distinct())
-            {
-                lines.AddRange(["", $"History of {message}:", .. message.History.Take(MaxHistory).Select(static line => "  " + line)]);
-                if (message.History.Count > MaxHistory) lines.Add($"  and {message.History.Count - MaxHistory} more events");
-            }
+            var history = one.Armed.Message!.History;
+            lines.AddRange(["", $"History of {Describe(one)}:", .. history.Take(MaxHistory).Select(static line => "  " + line)]);
+            if (history.Count > MaxHistory) lines.Add($"  and {history.Count - MaxHistory} more events");
         }
 
+        var replay = faults.ConvertAll(static one => one.Planned.ToString());
         lines.AddRange([
             "",
             $"To repeat it, set the environment variable {RocketMQChaos.SeedVariable}={seed}, "
                 + $"or the options FirstSeed = {seed}, Seeds = 1. A seed repeats the faults, but not the order of the service's threads.",
+            "For a regression test with only these faults, add this to the options:",
+            $"  Replay = [{string.Join(", ", replay.Select(Literal))}],",
         ]);
         return new(string.Join(Environment.NewLine, lines), failure)
         {
             Seed = seed,
-            Faults = faults.Aggregate(RocketMQFaults.None, static (all, fault) => all | fault.Kind.Family()),
+            Faults = faults.Aggregate(RocketMQFaults.None, static (all, one) => all | one.Planned.Kind.Family()),
+            Replay = replay,
         };
+    }
+
+    public static RocketMQChaosException NotRepeatable(int seed, Exception failure) => new(
+        $"The run without faults isn't repeatable. Seed {seed} has failed. It also fails when no fault fires, although the first run "
+        + $"passed, and either result can be the wrong one: {failure.Message}{Environment.NewLine}{Environment.NewLine}"
+        + "So the result depends on a race in the service, on chance, or on state that the runs share. Create the state inside the test, "
+        + "and compare sorted values without times or generated ids.",
+        failure)
+    { Seed = seed };
+
+    public static RocketMQChaosException UnknownFault(string text, IEnumerable<PlannedFault> possible)
+    {
+        var similar = possible.Select(static fault => fault.ToString()).OrderByDescending(other => text.AsSpan().CommonPrefixLength(other))
+            .Take(3).Select(static other => $"{Environment.NewLine}  {Literal(other)}");
+        return new($"The run without faults has no place for the fault {Literal(text)} of Replay. If the test or the service has changed, "
+            + $"choose another fault, such as:{string.Concat(similar)}");
     }
 
     public static RocketMQChaosException NoFault(RocketMQFaults allowed, ReferenceRun reference)
     {
-        var needs = Enum.GetValues<FaultKind>().Where(kind => allowed.HasFlag(kind.Family())).DistinctBy(MainFamily)
-            .Select(static kind => $"{Environment.NewLine}  {MainFamily(kind)} needs {kind.Needs()}.");
-        return new($"No fault fired, so the test proves nothing. The run without faults had {reference.Messages.Count} messages, "
+        var needs = Enum.GetValues<FaultKind>().Where(kind => allowed.HasFlag(kind.Family())).DistinctBy(FaultKinds.MainFamily)
+            .Select(static kind => $"{Environment.NewLine}  {kind.MainFamily()} needs {kind.Needs()}.");
+        var count = reference.Messages.Count(static message => message.IsSent);
+        return new($"No fault fired, so the test proves nothing. The run without faults had {count} messages, "
             + $"and the options allow these faults: {allowed}.{string.Concat(needs)}");
     }
 
-    public static RocketMQFaults MainFamily(FaultKind kind) =>
-        kind == FaultKind.LostEndAndRestart ? RocketMQFaults.LostTransactionEnd : kind.Family();
+    private static string Describe((PlannedFault Planned, MessageFault Armed) fault) => fault.Armed.Message!.Describe(fault.Planned.Number);
+
+    private static string Literal(string text) =>
+        $"\"{text.Replace("\\", "\\\\", StringComparison.Ordinal).Replace("\"", "\\\"", StringComparison.Ordinal)}\"";
 }

@@ -23,9 +23,9 @@ internal sealed class FaultPlan(MessageLedger ledger) : IDeliveryPlan
 
     /// <summary>Returns the fault of this kind that the message meets now; null when there is none.</summary>
     /// <param name="group">Null for a send.</param>
-    public MessageFault? Take(FaultKind kind, TrackedMessage message, MessageRecord record, string? group = null)
+    public MessageFault? Take(FaultKind kind, TrackedMessage message, MessageRecord? record, string? group = null, string? point = null)
     {
-        lock (_gate) return _faults.Find(fault => fault.Kind == kind && fault.TryTake(message, record, group));
+        lock (_gate) return _faults.Find(fault => fault.Kind == kind && fault.TryTake(message, record, group, point));
     }
 
     public void Fire(MessageFault fault, string effect)
@@ -51,6 +51,7 @@ internal sealed class FaultPlan(MessageLedger ledger) : IDeliveryPlan
     {
         if (ledger.Track(delivery.Topic, delivery.Record) is not { } message) return;
         message.Receivers.TryAdd(delivery.Group, false);
+        TrackedMessage.Count(message.Deliveries, delivery.Group);
         var record = delivery.Record;
         var place = record.ReconsumeTimes > 0
             ? $"as retry {record.ReconsumeTimes}"

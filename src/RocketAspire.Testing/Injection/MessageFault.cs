@@ -27,6 +27,12 @@ internal enum FaultKind
     /// <summary>The instance that began the transaction restarts before the broker asks.</summary>
     LostEndAndRestart,
     Failover,
+    CrashBeforeSend,
+    CrashAfterSend,
+    CrashBeforeCommit,
+    CrashAfterCommit,
+    CrashAtMark,
+    LateDuplicate,
 }
 
 internal static class FaultKinds
@@ -42,8 +48,20 @@ internal static class FaultKinds
         FaultKind.LostEnd => RocketMQFaults.LostTransactionEnd,
         FaultKind.LostEndAndRestart => RocketMQFaults.LostTransactionEnd | RocketMQFaults.InstanceStop,
         FaultKind.Failover => RocketMQFaults.Failover,
+        FaultKind.CrashBeforeSend or FaultKind.CrashAfterSend => RocketMQFaults.CrashAtSend,
+        FaultKind.CrashBeforeCommit or FaultKind.CrashAfterCommit or FaultKind.CrashAtMark => RocketMQFaults.CrashAtCommit,
+        FaultKind.LateDuplicate => RocketMQFaults.LateDuplicate,
         _ => RocketMQFaults.InstanceStop,
     };
+
+    /// <summary>The one flag under which reports count the kind.</summary>
+    public static RocketMQFaults MainFamily(this FaultKind kind) =>
+        kind == FaultKind.LostEndAndRestart ? RocketMQFaults.LostTransactionEnd : kind.Family();
+
+    public static bool IsCrashPoint(this FaultKind kind) => kind.Family() is RocketMQFaults.CrashAtSend or RocketMQFaults.CrashAtCommit;
+
+    public static bool NeedsChaosRun(this FaultKind kind) =>
+        kind.IsCrashPoint() || kind == FaultKind.LateDuplicate || kind.Family().HasFlag(RocketMQFaults.InstanceStop);
 
     public static string Needs(this FaultKind kind) => kind.Family() switch
     {
@@ -53,13 +71,18 @@ internal static class FaultKinds
             "a message for a handler or a receiver of RocketAspire.Client, or for CAP, in a service that the run started",
         var family when family.HasFlag(RocketMQFaults.LostTransactionEnd) => "a matching message that is sent in a transaction",
         RocketMQFaults.RefusedSend => "a matching message that a producer sends; in a chaos test, a producer of the service",
+        RocketMQFaults.CrashAtSend => "a send with RocketAspire.Client in a service that the run started",
+        RocketMQFaults.CrashAtCommit => "a commit of EF Core or a call of RocketMQCrashPoint.Mark in a service that the run started",
+        RocketMQFaults.LateDuplicate => "a message that a consumer gets and that isn't sent in a transaction",
         _ => "a matching message that a producer sends",
     };
 }
 
 /// <summary>One fault for the first message of a topic that matches.</summary>
 /// <param name="group">The group whose delivery meets it; null: the first group that gets the message.</param>
-internal sealed class MessageFault(FaultKind kind, string topic, Func<TrackedMessage, MessageRecord, bool> matches, string? group = null)
+/// <param name="point">For a crash at a commit or a mark: which one of the handler or the call.</param>
+internal sealed class MessageFault(
+    FaultKind kind, string topic, Func<TrackedMessage, MessageRecord?, bool> matches, string? group = null, string? point = null)
 {
     private volatile string? _effect;
 
@@ -84,8 +107,9 @@ internal sealed class MessageFault(FaultKind kind, string topic, Func<TrackedMes
     public Exception? Failure { get; private set; }
 
     /// <summary>True at most once. The caller holds the plan's lock.</summary>
-    public bool TryTake(TrackedMessage message, MessageRecord record, string? receiver)
+    public bool TryTake(TrackedMessage message, MessageRecord? record, string? receiver, string? at)
     {
+        if (at != point) return false;
         if (Message is not null || Failure is not null || message.Topic != topic || (group ?? receiver) != receiver) return false;
         try
         {

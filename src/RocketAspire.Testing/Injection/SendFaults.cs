@@ -20,10 +20,14 @@ internal sealed class SendFaults(FaultPlan plan, Action<RocketMQTestBroker> fail
     /// <summary>The local ports of producers that must restart before the broker asks about their transactions.</summary>
     public ConcurrentQueue<int> Restarts { get; } = new();
 
-    public IRequestProcessor Wrap(RocketMQTestBroker broker, IRequestProcessor processor) =>
-        processor.Code == RequestCode.EndTransaction || RocketMQTestRequests.Sends.Contains(processor.Code)
-            ? new Faulty(this, plan, broker, processor)
-            : processor;
+    public LateDuplicates Late { get; } = new(plan);
+
+    public IRequestProcessor Wrap(RocketMQTestBroker broker, IRequestProcessor processor)
+    {
+        if (processor.Code != RequestCode.EndTransaction && !RocketMQTestRequests.Sends.Contains(processor.Code)) return processor;
+        Late.Register(broker, processor);
+        return new Faulty(this, plan, broker, processor);
+    }
 
     private static string IdOf(MessageRecord record) => MessageProperties.Get(record.Properties.Span, MessageProperties.UniqKey) ?? "";
 
@@ -47,6 +51,7 @@ internal sealed class SendFaults(FaultPlan plan, Action<RocketMQTestBroker> fail
         var isStored = response?.Code == ResponseCode.Success;
         foreach (var (_, message) in isStored ? [] : sent)
             plan.Ledger.Note(message, $"the send got code {response?.Code}: {response?.Remark}");
+        if (isStored) Late.Keep(broker, connection, request, sent);
         if (!isStored || request.IsOneway) return response;
         var isLost = false;
         foreach (var (record, message) in sent) isLost |= LosesAnswer(broker, record, message);

@@ -72,6 +72,19 @@ internal sealed class Waiter(TimeSpan usual, NodeLogs logs, CancellationToken di
         }
     }
 
+    /// <inheritdoc cref="CallTest"/>
+    public static async Task<T> CallTestAsync<T>(Func<Task<T>> code)
+    {
+        try
+        {
+            return await code().ConfigureAwait(false);
+        }
+        catch (Exception e)
+        {
+            throw new TestCodeException(e);
+        }
+    }
+
     private static async Task<string?> LookAsync(Func<CancellationToken, Task<string?>> look, CancellationToken cancellationToken)
     {
         try

@@ -1,42 +1,62 @@
+using Microsoft.EntityFrameworkCore;
 using My_Shop.App.Api;
 using My_Shop.App.Contracts;
 using RocketAspire.Client;
 
 var builder = WebApplication.CreateBuilder(args);
 builder.AddServiceDefaults();
-builder.AddRocketMQProducer("orders");
-builder.AddRocketMQConsumer<ShipmentHandler, OrderShipped>(
-    "tracking", consumer => consumer.ConsumeFromWhere = ConsumeFromWhere.FirstOffset);
-builder.Services.AddSingleton<OrderStore>();
+builder.AddDatabase<OrdersDb>();
+builder.AddRocketMQOutbox<OrdersDb>("orders");
+builder.AddRocketMQConsumer<ShipmentHandler, OrderShipped>("tracking", consumer => consumer.UseInbox<OrdersDb>());
+builder.AddRocketMQConsumer<ShipmentHandler, ParcelRecalled>("tracking", consumer =>
+{
+    consumer.UseInbox<OrdersDb>();
+    consumer.ConsumeFromWhere = ConsumeFromWhere.FirstOffset;
+    consumer.Concurrency = 1; // SQLite allows one writer at a time. Remove this line for PostgreSQL.
+});
 // A wrong request gets a short problem as its response, also during development.
 builder.Services.AddProblemDetails().Configure<RouteHandlerOptions>(routes => routes.ThrowOnBadRequest = false);
 
 var app = builder.Build();
+await app.CreateDatabaseAsync<OrdersDb>();
 app.UseStatusCodePages();
 app.MapDefaultEndpoints();
 
-app.MapPost("/orders", async (OrderPlaced order, IRocketMQProducer producer, OrderStore orders, CancellationToken cancellationToken) =>
+app.MapPost("/orders", async (OrderPlaced order, OrdersDb db, CancellationToken token) =>
 {
     if (order.Id <= 0 || string.IsNullOrWhiteSpace(order.Item))
         return Results.Problem("An order needs a positive id and an item.", statusCode: 400);
 
-    try
+    var known = await db.Orders.FindAsync([order.Id], token);
+    if (known is null)
     {
-        var sent = await producer.SendAsync("Orders", order, cancellationToken);
-        if (sent.IsAcknowledged)
-        {
-            orders.MarkAccepted(order.Id);
-            return Results.Accepted($"/orders/{order.Id}", order);
-        }
+        // One transaction saves the order and its message. The outbox sends the message afterwards, as soon as a broker is available.
+        db.Orders.Add(new CustomerOrder { Id = order.Id, Item = order.Item });
+        db.Publish(order);
+        await db.SaveChangesAsync(token);
     }
-    catch (RocketMQException e) when (e.IsTransient)
+    else if (known.Item != order.Item)
     {
-        app.Logger.LogWarning(e, "RocketMQ didn't confirm order {Id}", order.Id);
+        return Results.Problem("Another order has this id.", statusCode: 409);
     }
 
-    return Results.Problem("The order isn't confirmed. Send it again with the same id.", statusCode: 503);
+    return Results.Accepted($"/orders/{order.Id}", order);
 });
 
-app.MapGet("/orders/{id:int}", (int id, OrderStore orders) => orders.Find(id) is { } status ? Results.Ok(status) : Results.NotFound());
+app.MapDelete("/orders/{id:int}", async (int id, OrdersDb db, CancellationToken token) =>
+{
+    if (await db.Orders.FindAsync([id], token) is not { } order) return Results.NotFound();
+    if (!order.IsCancelled)
+    {
+        order.IsCancelled = true;
+        db.Publish(new OrderCancelled(id));
+        await db.SaveChangesAsync(token);
+    }
+
+    return Results.Accepted($"/orders/{id}");
+});
+
+app.MapGet("/orders/{id:int}", async (int id, OrdersDb db, CancellationToken token) =>
+    await db.Orders.FindAsync([id], token) is { } order ? Results.Ok(new { id, order.State, order.TrackingNumber }) : Results.NotFound());
 
 app.Run();

@@ -1,23 +1,31 @@
 var builder = DistributedApplication.CreateBuilder(args);
 
-// Three brokers elect a leader. As in production, they refuse topics and groups that nobody has declared.
-var rocketmq = builder.AddRocketMQ("rocketmq").WithDLedger("broker-a", nodes: 3).WithoutAutoCreation();
+// Three brokers elect a leader. As in production, they refuse topics and groups that aren't declared here.
+// Production runs Apache RocketMQ 5.3.3, and the local engine takes on the defaults and limits of that release.
+var rocketmq = builder.AddRocketMQ("rocketmq").WithDLedger("broker-a", nodes: 3).WithoutAutoCreation()
+    .WithRelease("5.3.3").BehaveLike("5.3");
 var orders = rocketmq.AddTopic("orders", "Orders");
 var shipments = rocketmq.AddTopic("shipments", "Shipments");
 var shipping = rocketmq.AddConsumerGroup("shipping").WithSubscription(orders);
 var tracking = rocketmq.AddConsumerGroup("tracking").WithSubscription(shipments);
 
 builder.AddProject<Projects.My_Shop_App_Api>("api")
+    .WithEnvironment("ConnectionStrings__database", () => Database("api"))
     .WithReference(orders).WaitFor(orders)
     .WithReference(tracking).WaitFor(tracking)
     .WithHttpHealthCheck("/health")
     .OnResourceReady((api, _, _) => Console.Out.WriteLineAsync(NextStep(api.GetEndpoint("http").Url)));
 
 builder.AddProject<Projects.My_Shop_App_Worker>("worker")
+    .WithEnvironment("ConnectionStrings__database", () => Database("worker"))
     .WithReference(shipping).WaitFor(shipping)
     .WithReference(shipments).WaitFor(shipments);
 
 builder.Build().Run();
+
+// Set ConnectionStrings:api and ConnectionStrings:worker for PostgreSQL. The default is a SQLite file that lives as long as the messages.
+string Database(string service) => builder.Configuration[$"ConnectionStrings:{service}"]
+    ?? $"Data Source=\"{Path.Combine(rocketmq.Resource.DataPath, service)}.db\"";
 
 static string NextStep(string api) => $$"""
 

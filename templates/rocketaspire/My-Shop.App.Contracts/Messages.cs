@@ -1,7 +1,16 @@
+using RocketAspire.Client;
+
 namespace My_Shop.App.Contracts;
 
-/// <summary>A message of the topic Orders. The customer chooses the id, so that a repeated request is the same order.</summary>
+/// <summary>The customer chooses the id, so that a repeated request is the same order.</summary>
+[RocketMQTopic("Orders", "placed")]
 public sealed record OrderPlaced(int Id, string Item);
 
-/// <summary>A message of the topic Shipments.</summary>
+[RocketMQTopic("Orders", "cancelled")]
+public sealed record OrderCancelled(int Id);
+
+[RocketMQTopic("Shipments", "shipped")]
 public sealed record OrderShipped(int Id, string TrackingNumber);
+
+[RocketMQTopic("Shipments", "recalled")]
+public sealed record ParcelRecalled(int OrderId);

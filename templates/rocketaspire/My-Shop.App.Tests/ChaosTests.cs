@@ -1,36 +1,40 @@
-using Microsoft.Extensions.Configuration;
-using Microsoft.Extensions.Hosting;
+using System.Net.Http.Json;
+using Microsoft.EntityFrameworkCore;
+using Microsoft.Extensions.DependencyInjection;
+using My_Shop.App.Api;
 using My_Shop.App.Contracts;
 using My_Shop.App.Worker;
-using RocketAspire.Client;
 using RocketAspire.Testing;
 
 namespace My_Shop.App.Tests;
 
-/// <summary>Runs the worker in this process. Each seed adds other faults: duplicates, reordering, lost answers and crashes.</summary>
+/// <summary>Runs both programs in this process. Each seed adds other faults: duplicates, reordering, lost answers and crashes.</summary>
 public sealed class ChaosTests
 {
+    private static readonly RocketMQChaosOptions Options = new() { Seeds = 15, Server = new() { BehaveLike = "5.3" } };
+
     [Fact]
-    public Task Each_order_gets_one_parcel() => RocketMQChaos.RunAsync(seeds: 12, async run =>
+    public Task Each_order_gets_one_parcel() => RocketMQChaos.RunAsync(Options, async run =>
     {
-        var parcels = new ParcelStore();
-        await run.StartServiceAsync(instances: 2, nameServers => CreateWorker(nameServers, parcels));
-        for (var id = 1; id <= 10; id++) await run.SendAsync(RocketMQMessage.Of("Orders", new OrderPlaced(id, "lamp")));
+        var api = await run.StartServiceAsync<OrdersDb>("api", instances: 2, Connect(run, "orders", "tracking"));
+        var worker = await run.StartServiceAsync<ShippingDb>("worker", instances: 2, Connect(run, "shipments", "shipping"));
+
+        for (var id = 1; id <= 5; id++)
+            (await api.HttpClient.PostAsJsonAsync("/orders", new OrderPlaced(id, "lamp"))).EnsureSuccessStatusCode();
+        (await api.HttpClient.DeleteAsync("/orders/2")).EnsureSuccessStatusCode();
         await run.SettleAsync();
 
-        // A shipment may be reported twice, but only with the same tracking number.
-        var messages = await run.Server.GetMessagesAsync("Shipments", TestContext.Current.CancellationToken);
-        var shipments = messages.Select(message => message.Read<OrderShipped>()).Distinct();
-        Assert.Equal(Enumerable.Range(1, 10), shipments.Select(shipped => shipped.Id).Order());
+        var parcels = await worker.QueryAsync((services, token) => services.GetRequiredService<ShippingDb>().Parcels.ToListAsync(token));
+        Assert.Equal([1, 2, 3, 4, 5], parcels.Select(parcel => parcel.OrderId).Order());
+        var orders = await api.QueryAsync((services, token) => services.GetRequiredService<OrdersDb>().Orders.ToListAsync(token));
+        Assert.Equal(["shipped", "recalled", "shipped", "shipped", "shipped"], orders.OrderBy(one => one.Id).Select(one => one.State));
     });
 
-    private static IHost CreateWorker(string nameServers, ParcelStore parcels)
+    /// <summary>Sets what the AppHost would set. The run deletes its server's folder, and the database with it.</summary>
+    private static Action<RocketMQChaosServiceOptions> Connect(RocketMQChaosRun run, string topic, string group) => service =>
     {
-        var builder = Host.CreateEmptyApplicationBuilder(null);
-        builder.Configuration.AddInMemoryCollection();
-        builder.Configuration["ConnectionStrings:shipping"] = $"NameServers={nameServers};Group=shipping;Subscriptions=Orders";
-        builder.Configuration["ConnectionStrings:shipments"] = nameServers;
-        builder.AddShipping(parcels);
-        return builder.Build();
-    }
+        service.Settings[$"ConnectionStrings:{topic}"] = run.Server.ConnectionString;
+        service.Settings[$"ConnectionStrings:{group}"] = $"NameServers={run.Server.ConnectionString};Group={group}";
+        service.Settings["ConnectionStrings:database"] = $"Data Source={Path.Combine(run.Server.Folder, group)}.db;Pooling=false";
+    };
 }

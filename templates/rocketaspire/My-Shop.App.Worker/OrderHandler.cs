@@ -1,20 +1,33 @@
+using Microsoft.EntityFrameworkCore;
 using My_Shop.App.Contracts;
 using RocketAspire.Client;
 
 namespace My_Shop.App.Worker;
 
-public sealed class OrderHandler(ParcelStore parcels, IRocketMQProducer producer, ILogger<OrderHandler> logger)
-    : IRocketMQMessageHandler<OrderPlaced>
+/// <summary>A message can arrive twice. The inbox runs each method in one transaction, and skips a message that it has committed.</summary>
+public sealed class OrderHandler(ShippingDb db, ILogger<OrderHandler> logger)
+    : IRocketMQMessageHandler<OrderPlaced>, IRocketMQMessageHandler<OrderCancelled>
 {
-    public async ValueTask<ConsumeResult> HandleAsync(
-        OrderPlaced order, RocketMQReceivedMessage message, CancellationToken cancellationToken)
+    public async ValueTask<ConsumeResult> HandleAsync(OrderPlaced order, RocketMQReceivedMessage message, CancellationToken token)
     {
-        // An order can arrive twice. It then gets the parcel that it already has.
-        var trackingNumber = parcels.GetOrCreate(order.Id);
-        logger.LogInformation("Order {Id} ({Item}) is in parcel {TrackingNumber}", order.Id, order.Item, trackingNumber);
+        // The first save gives the parcel its id.
+        var parcel = db.Parcels.Add(new Parcel { OrderId = order.Id }).Entity;
+        await db.SaveChangesAsync(token);
+        db.Publish(new OrderShipped(order.Id, $"P-{parcel.Id:0000}"));
+        await db.SaveChangesAsync(token);
+        logger.LogInformation("Order {Id} ({Item}) is in parcel {Parcel}", order.Id, order.Item, parcel.Id);
+        return ConsumeResult.Success;
+    }
 
-        // A repeated order is reported again, because the first attempt may have ended before this send.
-        var sent = await producer.SendAsync("Shipments", new OrderShipped(order.Id, trackingNumber), cancellationToken);
-        return sent.IsAcknowledged ? ConsumeResult.Success : ConsumeResult.RetryLater;
+    public async ValueTask<ConsumeResult> HandleAsync(OrderCancelled order, RocketMQReceivedMessage message, CancellationToken token)
+    {
+        // A cancellation can overtake its order.
+        if (await db.Parcels.FirstOrDefaultAsync(parcel => parcel.OrderId == order.Id, token) is not { } parcel)
+            return ConsumeResult.RetryLater;
+
+        parcel.IsRecalled = true;
+        db.Publish(new ParcelRecalled(order.Id));
+        await db.SaveChangesAsync(token);
+        return ConsumeResult.Success;
     }
 }

@@ -20,7 +20,7 @@ public static class Feed
 
     /// <summary>The template with all packages of this repository that its solution needs.</summary>
     public static IReadOnlyList<string> Starter { get; } =
-        [.. Client, "RocketAspire.Clusters", "RocketAspire.Hosting", "RocketAspire.Testing", Templates];
+        [.. Client, "RocketAspire.EntityFrameworkCore", "RocketAspire.Clusters", "RocketAspire.Hosting", "RocketAspire.Testing", Templates];
 
     /// <summary>Where this repository's own restore put the packages of others.</summary>
     public static string OtherPackages { get; } = Environment.GetEnvironmentVariable("NUGET_PACKAGES")

@@ -1,0 +1,95 @@
+using RocketAspire.Client;
+using RocketAspire.Client.Messages;
+using RocketAspire.Testing.Injection;
+
+namespace RocketAspire.Testing.Chaos;
+
+/// <summary>
+/// The sends, commits and marks of one instance. The run without faults records them, and a seed crashes the instance at some of them.
+/// </summary>
+internal sealed class CrashPoints(ServiceInstance instance, ServiceInstances service, FaultPlan plan)
+{
+    // A loop that polls passes its points any number of times, and only the first few occur in each run.
+    private const int MaxBackgroundPoints = 10;
+
+    public static void Publishing(MessageLedger ledger, string id, RocketMQMessage message)
+    {
+        if (NameOf(message) is { } name) ledger.Reserve(id, name);
+    }
+
+    public void ThrowIfDead()
+    {
+        if (instance.IsDead) throw instance.Crashed();
+    }
+
+    public async Task<SendResult> SendAsync(
+        OutgoingMessage outgoing, Func<CancellationToken, ValueTask<SendResult>> send, CancellationToken cancellationToken)
+    {
+        if (instance.IsCutOff) throw instance.Crashed();
+        var messages = Announce(outgoing);
+        messages.ForEach(message => Pass(FaultKind.CrashBeforeSend, message, null, null, "right before it sends the message"));
+        using var either = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, instance.CrashToken);
+        SendResult? result = null;
+        try
+        {
+            result = await send(either.Token).ConfigureAwait(false);
+        }
+        finally
+        {
+            if (result?.IsAcknowledged != true && MessageCause.Current is { } cause) cause.HasFailedSend = true;
+        }
+
+        messages.ForEach(message => Pass(FaultKind.CrashAfterSend, message, null, null, "right after the broker has stored the message"));
+        return result;
+    }
+
+    /// <summary>Returns the crash point behind the commit; null when this commit has none.</summary>
+    public Action? BeforeCommit()
+    {
+        if (NextPoint("commit") is not var (cause, point)) return null;
+        Pass(FaultKind.CrashBeforeCommit, cause.Subject!, cause.Receiver, point, $"right before {point}");
+        return () =>
+        {
+            if (cause != service.Background) plan.Ledger.Note(cause.Subject!, $"{instance.Name}: {point} succeeds");
+            Pass(FaultKind.CrashAfterCommit, cause.Subject!, cause.Receiver, point, $"right after {point}");
+        };
+    }
+
+    public void Mark(string name)
+    {
+        ThrowIfDead();
+        if (NextPoint(name) is var (cause, point)) Pass(FaultKind.CrashAtMark, cause.Subject!, cause.Receiver, point, $"at '{point}'");
+    }
+
+    private static string? NameOf(RocketMQMessage message) =>
+        MessageCause.Current is { Subject: not null } cause ? cause.NextName(TrackedMessage.TypeOf(message.Topic, message.Tag)) : null;
+
+    private List<TrackedMessage> Announce(OutgoingMessage outgoing)
+    {
+        if (outgoing.IsReply || !MessageLedger.IsOfApplication(outgoing.Topic)) return [];
+        var ids = outgoing.IsBatch ? outgoing.Id.Split(',') : [outgoing.Id];
+        var messages = outgoing.Messages.Zip(ids, (message, id) => plan.Ledger.Announce(outgoing.Topic, id, message, NameOf(message)))
+            .ToList();
+        messages.ForEach(message => message.Sender = service.Name);
+        return messages;
+    }
+
+    private (MessageCause Cause, string Point)? NextPoint(string name)
+    {
+        if ((MessageCause.Current ?? service.Background) is not { Subject: not null } cause || !instance.IsStarted) return null;
+        var number = cause.Next("point " + name);
+        return cause == service.Background && number > MaxBackgroundPoints ? null : (cause, $"{name} {number}");
+    }
+
+    private void Pass(FaultKind kind, TrackedMessage subject, string? receiver, string? point, string moment)
+    {
+        if (instance.CanCrash)
+        {
+            subject.Spots.TryAdd(new(kind, receiver, point), service.Name);
+            if (plan.Take(kind, subject, null, receiver, point) is { } fault && instance.Crash())
+                plan.Fire(fault, $"{instance.Name} crashes {moment}");
+        }
+
+        ThrowIfDead();
+    }
+}

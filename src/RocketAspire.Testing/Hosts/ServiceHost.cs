@@ -1,0 +1,155 @@
+using System.Runtime.CompilerServices;
+using Microsoft.Extensions.Configuration;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.DependencyInjection.Extensions;
+using Microsoft.Extensions.Hosting;
+
+namespace RocketAspire.Testing.Hosts;
+
+/// <summary>Starts and ends the host of one instance.</summary>
+/// <param name="beginRequest">See <see cref="WebServer.OnRequest"/>.</param>
+internal sealed class ServiceHost(ServiceDefinition definition, RocketMQTestServer server, Action<string?> beginRequest)
+{
+    public static readonly TimeSpan StopTime = TimeSpan.FromSeconds(2);
+
+    // The host that the current thread or task builds. The generic host announces each build, also inside a program.
+    private static readonly AsyncLocal<ServiceHost?> Building = new();
+
+    private static readonly Lazy<IDisposable> Builds = new(static () => LibraryEvents.Find("Microsoft.Extensions.Hosting", static found =>
+    {
+        if (Building.Value is { _host: null } own) LibraryEvents.Listen(found, static _ => true, own.OnBuild);
+    }));
+
+    private readonly TaskCompletionSource _started = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private volatile IHost? _host;
+    private volatile IHostApplicationLifetime? _lifetime;
+    private volatile List<Task> _background = [];
+    private volatile bool _isEnding;
+    private Task _program = Task.CompletedTask;
+
+    public IServiceProvider Services => _host!.Services;
+
+    public bool IsStarted => _started.Task.IsCompletedSuccessfully;
+
+    public bool IsStopping => IsStarted && _lifetime!.ApplicationStopping.IsCancellationRequested;
+
+    /// <summary>Null for a worker, and before the start.</summary>
+    public Uri? Address { get; private set; }
+
+    /// <summary>The exception that ended one of its background services.</summary>
+    public Exception? Failure => _background.Append(_program).FirstOrDefault(static task => task.IsFaulted)?.Exception?.InnerException;
+
+    /// <summary>What a host throws while it ends says nothing about the service: a crash would have ended it silently.</summary>
+    public static ConfiguredTaskAwaitable Within(Task work, TimeSpan limit) =>
+        work.WaitAsync(limit, CancellationToken.None).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+
+    /// <param name="name">Names the instance in an exception.</param>
+    /// <param name="timeout">For a program.</param>
+    public async Task StartAsync(string name, TimeSpan timeout, CancellationToken cancellationToken)
+    {
+        _ = Builds.Value;
+        Building.Value = this;
+        if (definition.Create is { } create)
+        {
+            var host = create(server.ConnectionString) ?? throw new InvalidOperationException("The service's factory returned no host.");
+            _host = host;
+            if (host.Services.GetRequiredService<IHostApplicationLifetime>().ApplicationStarted.IsCancellationRequested)
+                throw new InvalidOperationException("The service's factory returned a started host. Return a new host in each call.");
+            Watch(host);
+            await host.StartAsync(cancellationToken).ConfigureAwait(false);
+            await _started.Task.ConfigureAwait(false);
+            return;
+        }
+
+        // The program blocks its thread until the host ends.
+        _program = Task.Factory.StartNew(
+            definition.RunProgram, CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default);
+        await ((Task)Task.WhenAny(_started.Task, _program)).WaitAsync(timeout, cancellationToken)
+            .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        cancellationToken.ThrowIfCancellationRequested();
+        if (IsStarted) return;
+        var failure = Failure ?? _started.Task.Exception?.InnerException;
+        throw failure is not null ? new InvalidOperationException($"The program of {name} failed at its start: {failure.Message}", failure)
+            : _program.IsCompleted ? new InvalidOperationException($"The program of {name} ended without starting a host.")
+            : new TimeoutException($"The program of {name} hasn't started its host in {timeout.TotalSeconds:0.###} s.");
+    }
+
+    /// <param name="grace">When it is cancelled, running work gets no time to finish.</param>
+    public async Task StopAsync(CancellationToken grace)
+    {
+        _isEnding = true;
+        if (_host is not { } host) return;
+        await Within(Task.Run(() => host.StopAsync(grace), CancellationToken.None), StopTime);
+        await Within(Task.WhenAll(_background), StopTime);
+    }
+
+    public async Task DisposeHostAsync()
+    {
+        await Within(_program, StopTime);
+        await Within(Task.Run(DisposeAsync, CancellationToken.None), StopTime);
+
+        async Task DisposeAsync()
+        {
+            if (_host is IAsyncDisposable host) await host.DisposeAsync().ConfigureAwait(false);
+            else _host?.Dispose();
+        }
+    }
+
+    private void OnBuild(string name, object payload)
+    {
+        if (name == "HostBuilding") Configure((IHostBuilder)payload);
+        if (name != "HostBuilt" || definition.Create is not null) return;
+        _host = (IHost)payload;
+        if (_isEnding) throw new OperationCanceledException("The chaos run has ended.");
+        Watch(_host);
+    }
+
+    private void Configure(IHostBuilder builder)
+    {
+        builder.ConfigureServices(static (_, services) =>
+        {
+            // This lifetime would take Ctrl+C and SIGTERM from the test's process.
+            var lifetime = services.LastOrDefault(static one => one.ServiceType == typeof(IHostLifetime));
+            if (lifetime?.ImplementationType?.Name == "ConsoleLifetime") services.AddSingleton<IHostLifetime, QuietLifetime>();
+        });
+        if (definition.Options is not { } options) return;
+        // Also for a program that ignores its arguments. Endpoints with fixed ports would allow only one instance.
+        builder.ConfigureAppConfiguration((context, configuration) => configuration
+            .AddInMemoryCollection([.. context.Configuration.GetSection("Kestrel:Endpoints").GetChildren()
+                .Select(static endpoint => KeyValuePair.Create($"{endpoint.Path}:Url", (string?)"http://127.0.0.1:0"))])
+            .AddInMemoryCollection(options.Settings));
+        builder.ConfigureServices((_, services) =>
+        {
+            if (options.UseRunClock) services.RemoveAll<TimeProvider>().AddSingleton(server.Time);
+            foreach (var change in options.Changes) change(services);
+        });
+    }
+
+    private void Watch(IHost host)
+    {
+        WebServer.OnRequest(host.Services, beginRequest);
+        _lifetime = host.Services.GetRequiredService<IHostApplicationLifetime>();
+        _lifetime.ApplicationStarted.Register(() =>
+        {
+            try
+            {
+                _background = [.. host.Services.GetServices<IHostedService>().Select(static one => (one as BackgroundService)?.ExecuteTask)
+                    .OfType<Task>()];
+                Address = WebServer.AddressOf(host.Services);
+                _started.TrySetResult();
+            }
+            catch (Exception e)
+            {
+                // The host would only log it.
+                _started.TrySetException(e);
+            }
+        });
+    }
+
+    private sealed class QuietLifetime : IHostLifetime
+    {
+        public Task WaitForStartAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+
+        public Task StopAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+    }
+}
