@@ -91,6 +91,36 @@ public abstract partial class DatabaseTests
     }
 
     [Fact]
+    public async Task A_cleared_context_publishes_with_the_same_entity_but_not_after_a_rollback_to_a_savepoint()
+    {
+        await using var site = await StartAsync();
+        var (shop, order) = (await site.StartAsync(), new Order(1));
+        await shop.RequestAsync<ShopDb>(db => db.Database.CreateExecutionStrategy().ExecuteAsync(async () =>
+        {
+            foreach (var commits in (bool[])[false, true])
+            {
+                db.ChangeTracker.Clear();
+                await using var attempt = await db.Database.BeginTransactionAsync(Ct);
+                db.Add(order);
+                await db.SaveChangesAsync(Ct);
+                db.Publish(new OrderPlaced(1), "ann");
+                await db.SaveChangesAsync(Ct);
+                if (commits) await attempt.CommitAsync(Ct);
+            }
+
+            await using var last = await db.Database.BeginTransactionAsync(Ct);
+            await last.CreateSavepointAsync("before", Ct);
+            db.Add(new Order(2));
+            await db.SaveChangesAsync(Ct);
+            await last.RollbackToSavepointAsync("before", Ct);
+            Assert.Throws<InvalidOperationException>(() => db.Publish(new OrderPlaced(2)));
+        }));
+
+        await shop.WaitForAsync(0);
+        Assert.Equal([1], await site.IdsAsync());
+    }
+
+    [Fact]
     public async Task A_context_that_tracks_the_saves_of_a_failed_transaction_publishes_only_after_it_is_cleared()
     {
         await using var site = await StartAsync();

@@ -36,7 +36,7 @@ internal sealed class OutboxInterceptor(OutboxTarget[] targets) : SaveChangesInt
     public override int SavedChanges(SaveChangesCompletedEventData eventData, int result)
     {
         if (eventData.Context is not { } db) return result;
-        UncommittedSaves.Saved(db);
+        if (result > 0) UncommittedSaves.Saved(db);
         if (PublishedRows.Of(db) is not { } rows) return result;
         rows.Saved(db);
         if (db.Database.CurrentTransaction is not null || rows.TakeTargets() is not { Length: > 0 } waiting) return result;
@@ -100,6 +100,42 @@ internal sealed class OutboxInterceptor(OutboxTarget[] targets) : SaveChangesInt
         DbTransaction transaction, TransactionEndEventData eventData, CancellationToken cancellationToken = default)
     {
         TransactionCommitted(transaction, eventData);
+        return Task.CompletedTask;
+    }
+
+    public void CreatedSavepoint(DbTransaction transaction, TransactionEventData eventData)
+    {
+        if (eventData.Context is { } db) UncommittedSaves.CreatedSavepoint(db);
+    }
+
+    public Task CreatedSavepointAsync(
+        DbTransaction transaction, TransactionEventData eventData, CancellationToken cancellationToken = default)
+    {
+        CreatedSavepoint(transaction, eventData);
+        return Task.CompletedTask;
+    }
+
+    public void ReleasedSavepoint(DbTransaction transaction, TransactionEventData eventData)
+    {
+        if (eventData.Context is { } db) UncommittedSaves.LeftSavepoint(db, isRolledBack: false);
+    }
+
+    public Task ReleasedSavepointAsync(
+        DbTransaction transaction, TransactionEventData eventData, CancellationToken cancellationToken = default)
+    {
+        ReleasedSavepoint(transaction, eventData);
+        return Task.CompletedTask;
+    }
+
+    public void RolledBackToSavepoint(DbTransaction transaction, TransactionEventData eventData)
+    {
+        if (eventData.Context is { } db) UncommittedSaves.LeftSavepoint(db, isRolledBack: true);
+    }
+
+    public Task RolledBackToSavepointAsync(
+        DbTransaction transaction, TransactionEventData eventData, CancellationToken cancellationToken = default)
+    {
+        RolledBackToSavepoint(transaction, eventData);
         return Task.CompletedTask;
     }
 

@@ -1,6 +1,7 @@
 using System.Runtime.CompilerServices;
 using System.Transactions;
 using Microsoft.EntityFrameworkCore;
+using Microsoft.EntityFrameworkCore.ChangeTracking;
 
 namespace RocketAspire.EntityFrameworkCore.Outbox;
 
@@ -16,6 +17,10 @@ internal sealed class UncommittedSaves
     private (object Transaction, object Entity)? _open;
     private object? _foreign;
 
+    // For each savepoint, the number of saves before it.
+    private readonly Stack<int> _savepoints = new();
+    private int _saves;
+
     /// <summary>The application commits such a transaction outside of EF, so its result is unknown.</summary>
     public static void UsesForeign(DbContext db, Guid transaction) => All.GetOrCreateValue(db)._foreign = transaction;
 
@@ -24,7 +29,9 @@ internal sealed class UncommittedSaves
         if (PublishedRows.TransactionOf(db) is not { } transaction) return;
         var saves = All.GetOrCreateValue(db);
         if (transaction.Equals(saves._foreign) || saves.IsLost(db) || AcceptedEntity(db) is not { } entity) return;
-        saves._open = (transaction, entity);
+        (saves._open, saves._saves) = ((transaction, entity), saves._saves + 1);
+        db.ChangeTracker.Tracked -= saves.OnTracked;
+        db.ChangeTracker.Tracked += saves.OnTracked;
         if (transaction is not Transaction ambient) return;
         ambient.TransactionCompleted += (_, end) =>
         {
@@ -34,7 +41,27 @@ internal sealed class UncommittedSaves
 
     public static void Committed(DbContext db, object transaction)
     {
-        if (All.TryGetValue(db, out var saves) && transaction.Equals(saves._open?.Transaction)) saves._open = null;
+        if (!All.TryGetValue(db, out var saves)) return;
+        if (transaction.Equals(saves._open?.Transaction)) saves._open = null;
+        saves._savepoints.Clear();
+    }
+
+    public static void CreatedSavepoint(DbContext db)
+    {
+        var saves = All.GetOrCreateValue(db);
+        saves._savepoints.Push(saves._saves);
+    }
+
+    /// <summary>
+    /// EF doesn't tell the savepoint's name, so this takes the last one. Its own rollback of a failed save undoes no other.
+    /// </summary>
+    public static void LeftSavepoint(DbContext db, bool isRolledBack)
+    {
+        if (All.TryGetValue(db, out var saves) && saves._savepoints.TryPop(out var before) && isRolledBack && saves._saves > before
+            && saves._open is var (_, entity))
+        {
+            saves._open = (new object(), entity);
+        }
     }
 
     /// <exception cref="InvalidOperationException">The context still tracks what a failed transaction has saved.</exception>
@@ -59,6 +86,12 @@ internal sealed class UncommittedSaves
         {
             tracker.AutoDetectChangesEnabled = detects;
         }
+    }
+
+    /// <summary>An entity is tracked again only after the context has let go of it.</summary>
+    private void OnTracked(object? sender, EntityTrackedEventArgs tracked)
+    {
+        if (ReferenceEquals(tracked.Entry.Entity, _open?.Entity)) _open = null;
     }
 
     private bool IsLost(DbContext db) =>
