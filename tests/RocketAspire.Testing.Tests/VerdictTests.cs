@@ -29,6 +29,37 @@ public sealed class VerdictTests
         Assert.Equal(verdict.Message.Split(Environment.NewLine)[..4], again.Message.Split(Environment.NewLine)[..4]);
     }
 
+    [Theory]
+    [InlineData(1, 1, true)]
+    [InlineData(2, 2, false)]
+    [Trait("Run", "Long")]
+    public async Task A_failure_that_repeats_wins_over_one_that_needs_luck(int seeds, int reported, bool needsRace)
+    {
+        var (failures, options) = (0, Two with { Seeds = seeds });
+
+        var verdict = await Assert.ThrowsAsync<RocketMQChaosException>(() => RocketMQChaos.RunAsync(options, async run =>
+        {
+            var hasDuplicates = (await RunShopAsync(run)).Count > 5;
+            Assert.False(hasDuplicates && (run.Seed == 2 || failures++ == 0));
+        }));
+
+        Assert.Equal((reported, needsRace), (verdict.Seed, verdict.Message.Contains("only in some runs", StringComparison.Ordinal)));
+    }
+
+    [Fact]
+    public async Task A_cleanup_that_fails_hides_no_failure_and_isIdle_may_call_the_service() =>
+        await Assert.ThrowsAsync<ArithmeticException>(() => RocketMQChaos.RunAsync(Two, static async run =>
+        {
+            run.OnCleanup(static () => throw new IOException("the file is locked"));
+            var shop = await run.StartServiceAsync(1, static connectionString => CreateHost(connectionString, new()));
+            await run.SettleAsync(isIdle: async () =>
+            {
+                await shop.CallAsync(static (_, _) => Task.CompletedTask);
+                return true;
+            });
+            throw new ArithmeticException();
+        }));
+
     [Fact]
     public async Task A_test_in_which_no_fault_fired_does_not_pass()
     {

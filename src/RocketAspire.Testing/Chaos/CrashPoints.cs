@@ -29,18 +29,26 @@ internal sealed class CrashPoints(ServiceInstance instance, ServiceInstances ser
         var messages = Announce(outgoing);
         messages.ForEach(message => Pass(FaultKind.CrashBeforeSend, message, null, null, "right before it sends the message"));
         using var either = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, instance.CrashToken);
-        SendResult? result = null;
+        var (cause, mayBeFault) = (MessageCause.Current, true);
+        SendResult result;
         try
         {
             result = await send(either.Token).ConfigureAwait(false);
+            // A one-way send has no result.
+            mayBeFault = result is { IsAcknowledged: false };
+        }
+        catch (Exception e) when (e is ArgumentException or RocketMQException { IsTransient: false, MayBeStored: false })
+        {
+            mayBeFault = false;
+            throw;
         }
         finally
         {
-            if (result?.IsAcknowledged != true && MessageCause.Current is { } cause) cause.HasFailedSend = true;
+            if (mayBeFault && cause is not null) cause.HasFailedSend = true;
         }
 
         messages.ForEach(message => Pass(FaultKind.CrashAfterSend, message, null, null, "right after the broker has stored the message"));
-        return result;
+        return result!;
     }
 
     /// <summary>Returns the crash point behind the commit; null when this commit has none.</summary>

@@ -22,6 +22,8 @@ internal sealed class ReferenceRun
     /// <summary>The groups whose members never share a message: ordered and broadcasting ones.</summary>
     public HashSet<string> Exclusive { get; } = new(StringComparer.Ordinal);
 
+    public HashSet<string> Ordered { get; } = new(StringComparer.Ordinal);
+
     /// <summary>The service of each group whose consumers the run has started.</summary>
     public Dictionary<string, string> Services { get; } = new(StringComparer.Ordinal);
 

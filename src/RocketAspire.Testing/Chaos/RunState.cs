@@ -19,6 +19,7 @@ internal sealed class RunState : IAsyncDisposable
     private readonly ConcurrentStack<Func<Task>> _cleanups = new();
     private readonly UniqueKeyGenerator _ids = new(TimeProvider.System);
     private readonly MessageCause _test = new("");
+    private readonly AsyncLocal<bool> _asksForIdle = new();
     private readonly Settling _settling;
     private readonly SubscribedTopics _topics;
     private volatile bool _isSettled;
@@ -39,6 +40,9 @@ internal sealed class RunState : IAsyncDisposable
     public ReferenceRun Reference { get; }
 
     public int? Seed { get; }
+
+    /// <summary>The caller is the test's <c>isIdle</c>. Its calls only read, or the run would never be quiet.</summary>
+    public bool AsksForIdle => _asksForIdle.Value;
 
     private MessageLedger Ledger => Server.Cluster.Faults.Plan.Ledger;
 
@@ -115,8 +119,10 @@ internal sealed class RunState : IAsyncDisposable
 
             await _settling.ThrowIfBrokenAsync().ConfigureAwait(false);
             if (Stopwatch.GetElapsedTime(started) > Options.Timeout)
+            {
                 throw new TimeoutException(
                     $"Repeated {what} for {Options.Timeout.TotalSeconds:0.###} s in vain. {failure?.Message}", failure);
+            }
         }
 
         static bool MayComeFromFault(Exception? e) =>
@@ -128,6 +134,7 @@ internal sealed class RunState : IAsyncDisposable
     public async Task SettleAsync(Func<Task<bool>>? isIdle)
     {
         var isLast = ++_settles >= Reference.Settles;
+        _asksForIdle.Value = true;
         await Server.View.Waiter.UntilAsync(
             "the run to settle", token => _settling.LookAsync(isIdle, isLast, token), _settling.Explain, Options.Timeout,
             Options.CancellationToken).ConfigureAwait(false);
@@ -197,6 +204,7 @@ internal sealed class RunState : IAsyncDisposable
             foreach (var session in service.All.SelectMany(static instance => instance.Sessions))
             {
                 Reference.Services[session.Settings.Group] = service.Name;
+                if (session.Settings.Orderly) Reference.Ordered.Add(session.Settings.Group);
                 if (session.Settings.Orderly || session is ConsumerSession { Settings.Rebalance.Model: MessageModel.Broadcasting })
                     Reference.Exclusive.Add(session.Settings.Group);
             }

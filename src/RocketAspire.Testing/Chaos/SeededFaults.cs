@@ -26,11 +26,15 @@ internal sealed class SeededFaults
     // For each kind that can fire, the flows that can meet it: the messages of one type, for one group and at one crash point.
     private readonly List<(FaultKind Kind, List<PlannedFault[]> Flows)> _kinds;
 
-    public SeededFaults(ReferenceRun reference, RocketMQFaults allowed) => _kinds =
+    /// <param name="sparesOrder">
+    /// Ordered groups get no late duplicate, which only an inbox or a version can tell from a new message.
+    /// </param>
+    public SeededFaults(ReferenceRun reference, RocketMQFaults allowed, bool sparesOrder) => _kinds =
     [
         .. from kind in Enum.GetValues<FaultKind>()
            where allowed.HasFlag(kind.Family())
-           let flows = Flows(reference, kind)
+           let flows = Flows(reference, kind).FindAll(flow => !sparesOrder || kind.Family() != RocketMQFaults.LateDuplicate
+               || !flow.Any(fault => reference.Ordered.Overlaps(fault.Known.Receivers.Keys)))
            where flows.Count > 0
            select (kind, flows),
     ];
@@ -50,7 +54,8 @@ internal sealed class SeededFaults
             : kind.IsCrashPoint() ? (flows.Count == 1 ? 2 : 1)
             : kind.Family().HasFlag(RocketMQFaults.InstanceStop) ? 2
             : 3;
-        var most = kind == FaultKind.Failover ? 1 : kind.IsCrashPoint() ? 2 * MaxFlows : MaxFlows;
+        var most = kind == FaultKind.Failover ? 1 : kind == FaultKind.RefusedSend ? 4 * MaxFlows
+            : kind.IsCrashPoint() ? 2 * MaxFlows : MaxFlows;
         var faults = Some(flows, most).SelectMany(flow => Some(flow, each)).ToList();
         var others = _kinds.FindAll(static other => other.Kind != FaultKind.Failover);
         for (var left = others.Count == 0 ? 0 : Next(MaxOthers + 1); left > 0; left--)

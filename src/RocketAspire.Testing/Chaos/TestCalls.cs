@@ -12,6 +12,12 @@ internal sealed partial class TestCalls(RunState run, ServiceInstances service)
 
     public Task CallAsync(Func<IServiceProvider, CancellationToken, Task> call)
     {
+        if (run.AsksForIdle)
+        {
+            return run.RepeatAsync(
+                $"a call of {service.Name}", () => service.CallAsync(instance => instance.CallInScopeAsync(call, MessageCause.None)));
+        }
+
         var tracked = run.BeginCall(service, "call", service.Name, isRead: false);
         return run.RepeatAsync($"a call of {service.Name}", () => service.CallAsync(instance =>
         {
@@ -33,7 +39,7 @@ internal sealed partial class TestCalls(RunState run, ServiceInstances service)
     public async Task<HttpResponseMessage> RequestAsync(
         HttpMethod method, Uri target, Func<Uri, string, CancellationToken, Task<HttpResponseMessage>> send, CancellationToken token)
     {
-        var (what, isRead) = ($"{method} {target.PathAndQuery}", method == HttpMethod.Get || method == HttpMethod.Head);
+        var (what, isRead) = ($"{method} {target.PathAndQuery}", method == HttpMethod.Get || method == HttpMethod.Head || run.AsksForIdle);
         var tracked = run.BeginCall(service, $"{method} {Id().Replace(target.AbsolutePath, "*")}", $"{what} to {service.Name}", isRead);
         var (mayFail, failures) = (run.Seed is null || run.Reference.FailedCalls.ContainsKey(tracked.Name), 0);
         HttpResponseMessage? response = null;

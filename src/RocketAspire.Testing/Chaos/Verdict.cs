@@ -8,7 +8,8 @@ internal static class Verdict
     private const int MaxHistory = 40;
 
     /// <param name="isComplete">Whether each fault of the smallest run was tried without.</param>
-    public static RocketMQChaosException Of(int seed, RunOutcome first, RunOutcome smallest, bool isComplete)
+    /// <param name="isReliable">Whether these faults have failed in each further run.</param>
+    public static RocketMQChaosException Of(int seed, RunOutcome first, RunOutcome smallest, bool isComplete, bool isReliable)
     {
         var (failure, faults) = (smallest.Failure!, smallest.Fired);
         var size = $"{faults.Count} of the {first.Fired.Count} that fired";
@@ -34,6 +35,8 @@ internal static class Verdict
             "For a regression test with only these faults, add this to the options:",
             $"  Replay = [{string.Join(", ", replay.Select(Literal))}],",
         ]);
+        if (!isReliable)
+            lines.Add("These faults fail only in some runs, so the bug also needs a race in the service. Run that test several times.");
         return new(string.Join(Environment.NewLine, lines), failure)
         {
             Seed = seed,
@@ -54,8 +57,8 @@ internal static class Verdict
     {
         var similar = possible.Select(static fault => fault.ToString()).OrderByDescending(other => text.AsSpan().CommonPrefixLength(other))
             .Take(3).Select(static other => $"{Environment.NewLine}  {Literal(other)}");
-        return new($"The run without faults has no place for the fault {Literal(text)} of Replay. If the test or the service has changed, "
-            + $"choose another fault, such as:{string.Concat(similar)}");
+        return new($"The run without faults has no place for the fault {Literal(text)} of Replay. Check its spelling. "
+            + $"If the test or the service has changed, choose another fault, such as:{string.Concat(similar)}");
     }
 
     public static RocketMQChaosException NoFault(RocketMQFaults allowed, ReferenceRun reference)

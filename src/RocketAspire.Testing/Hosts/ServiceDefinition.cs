@@ -31,9 +31,11 @@ internal sealed record ServiceDefinition(Func<string, IHost>? Create, MethodInfo
     public void RunProgram()
     {
         var name = EntryPoint!.Module.Assembly.GetName().Name!;
+        if (Options!.ContentRoot is { } root && !Directory.Exists(root))
+            throw new DirectoryNotFoundException($"The ContentRoot {Path.GetFullPath(root)} doesn't exist.");
         string[] arguments =
         [
-            $"--applicationName={name}", $"--contentRoot={Path.GetFullPath(Options!.ContentRoot ?? ProjectFolders.GetOrAdd(name, Find))}",
+            $"--applicationName={name}", $"--contentRoot={Path.GetFullPath(Options.ContentRoot ?? ProjectFolders.GetOrAdd(name, Find))}",
             .. Options.Settings.Select(static setting => $"--{setting.Key}={setting.Value}"),
         ];
         EntryPoint.Invoke(null, BindingFlags.DoNotWrapExceptions, null, EntryPoint.GetParameters().Length == 0 ? [] : [arguments], null);

@@ -57,6 +57,8 @@ internal sealed class ServiceHost(ServiceDefinition definition, RocketMQTestServ
                 throw new InvalidOperationException("The service's factory returned a started host. Return a new host in each call.");
             Watch(host);
             await host.StartAsync(cancellationToken).ConfigureAwait(false);
+            // A host of the test's own making may have other services after its start, and announce nothing.
+            if (!IsStarted) NoteStart(host);
             await _started.Task.ConfigureAwait(false);
             return;
         }
@@ -113,7 +115,9 @@ internal sealed class ServiceHost(ServiceDefinition definition, RocketMQTestServ
             if (lifetime?.ImplementationType?.Name == "ConsoleLifetime") services.AddSingleton<IHostLifetime, QuietLifetime>();
         });
         if (definition.Options is not { } options) return;
-        // Also for a program that ignores its arguments. Endpoints with fixed ports would allow only one instance.
+        builder.ConfigureAppConfiguration((context, _) => DemandConnections(context.Configuration, options));
+        // Also for a program that ignores its arguments, and reads its settings late.
+        // Endpoints with fixed ports would allow only one instance.
         builder.ConfigureAppConfiguration((context, configuration) => configuration
             .AddInMemoryCollection([.. context.Configuration.GetSection("Kestrel:Endpoints").GetChildren()
                 .Select(static endpoint => KeyValuePair.Create($"{endpoint.Path}:Url", (string?)"http://127.0.0.1:0"))])
@@ -128,22 +132,36 @@ internal sealed class ServiceHost(ServiceDefinition definition, RocketMQTestServ
     private void Watch(IHost host)
     {
         WebServer.OnRequest(host.Services, beginRequest);
-        _lifetime = host.Services.GetRequiredService<IHostApplicationLifetime>();
-        _lifetime.ApplicationStarted.Register(() =>
+        host.Services.GetRequiredService<IHostApplicationLifetime>().ApplicationStarted.Register(() => NoteStart(host));
+    }
+
+    private void NoteStart(IHost host)
+    {
+        try
         {
-            try
-            {
-                _background = [.. host.Services.GetServices<IHostedService>().Select(static one => (one as BackgroundService)?.ExecuteTask)
-                    .OfType<Task>()];
-                Address = WebServer.AddressOf(host.Services);
-                _started.TrySetResult();
-            }
-            catch (Exception e)
-            {
-                // The host would only log it.
-                _started.TrySetException(e);
-            }
-        });
+            _lifetime = host.Services.GetRequiredService<IHostApplicationLifetime>();
+            _background = [.. host.Services.GetServices<IHostedService>().Select(static one => (one as BackgroundService)?.ExecuteTask)
+                .OfType<Task>()];
+            Address = WebServer.AddressOf(host.Services);
+            _started.TrySetResult();
+        }
+        catch (Exception e)
+        {
+            // The host would only log it.
+            _started.TrySetException(e);
+        }
+    }
+
+    /// <summary>A program reads a database's connection string before it builds its host, and may have read its own by now.</summary>
+    private void DemandConnections(IConfiguration configuration, RocketMQChaosServiceOptions options)
+    {
+        foreach (var (key, value) in options.Settings.Where(one => one.Value != server.ConnectionString
+            && one.Key.StartsWith("ConnectionStrings:", StringComparison.OrdinalIgnoreCase)))
+        {
+            if (configuration[key] is not { Length: > 0 } own || own == value) continue;
+            throw new InvalidOperationException($"The program has its own value for {key}, so the test could write to that database. "
+                + "Pass args to the program's builder, and call builder.Configuration.AddCommandLine(args) after adding other sources.");
+        }
     }
 
     private sealed class QuietLifetime : IHostLifetime

@@ -10,22 +10,28 @@ var shipping = rocketmq.AddConsumerGroup("shipping").WithSubscription(orders);
 var tracking = rocketmq.AddConsumerGroup("tracking").WithSubscription(shipments);
 
 builder.AddProject<Projects.My_Shop_App_Api>("api")
-    .WithEnvironment("ConnectionStrings__database", () => Database("api"))
+    .WithEnvironment(Database("api"))
     .WithReference(orders).WaitFor(orders)
     .WithReference(tracking).WaitFor(tracking)
     .WithHttpHealthCheck("/health")
     .OnResourceReady((api, _, _) => Console.Out.WriteLineAsync(NextStep(api.GetEndpoint("http").Url)));
 
 builder.AddProject<Projects.My_Shop_App_Worker>("worker")
-    .WithEnvironment("ConnectionStrings__database", () => Database("worker"))
+    .WithEnvironment(Database("worker"))
     .WithReference(shipping).WaitFor(shipping)
     .WithReference(shipments).WaitFor(shipments);
 
 builder.Build().Run();
 
 // Set ConnectionStrings:api and ConnectionStrings:worker for PostgreSQL. The default is a SQLite file that lives as long as the messages.
-string Database(string service) => builder.Configuration[$"ConnectionStrings:{service}"]
-    ?? $"Data Source=\"{Path.Combine(rocketmq.Resource.DataPath, service)}.db\"";
+// A published service gets its connection string as a parameter, because a file would be lost with its container.
+Action<EnvironmentCallbackContext> Database(string service)
+{
+    var published = builder.ExecutionContext.IsPublishMode ? builder.AddParameter($"{service}-database", secret: true).Resource : null;
+    return context => context.EnvironmentVariables["ConnectionStrings__database"] = (object?)published
+        ?? builder.Configuration[$"ConnectionStrings:{service}"]
+        ?? $"Data Source=\"{Path.Combine(rocketmq.Resource.DataPath, service)}.db\"";
+}
 
 static string NextStep(string api) => $$"""
 
