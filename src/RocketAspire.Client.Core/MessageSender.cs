@@ -12,6 +12,9 @@ public sealed class MessageSender(RocketMQConnection connection, string producer
 
     private readonly UniqueKeyGenerator _ids = new(connection.Options.Time);
 
+    /// <summary>Whether bodies travel compressed.</summary>
+    internal bool Compresses { get; init; }
+
     /// <summary>Sends a message and waits for the broker's response.</summary>
     /// <param name="brokerAddress">The address of the broker group's master as <c>ip:port</c>.</param>
     /// <param name="queue">The queue; its topic must equal the message's topic.</param>
@@ -67,12 +70,14 @@ public sealed class MessageSender(RocketMQConnection connection, string producer
         MessageRules.Check(message, connection.Options.MaxMessageBytes);
         if (queue.Topic != message.Topic)
             throw new ArgumentException($"the queue belongs to topic {queue.Topic}, the message to {message.Topic}", nameof(queue));
+        var (body, sysFlag) = Compresses ? MessageCompression.Shrink(message.Body) : (message.Body, 0);
         var header = new SendMessageRequestHeader
         {
             ProducerGroup = producerGroup,
             Topic = message.Topic,
             QueueId = queue.QueueId,
             BornTimestamp = connection.Options.Time.GetUtcNow().ToUnixTimeMilliseconds(),
+            SysFlag = sysFlag,
             Flag = message.Flag,
             Properties = MessageRules.Text(MessageRules.PropertiesOf(message, id)),
             ReconsumeTimes = 0,
@@ -82,7 +87,7 @@ public sealed class MessageSender(RocketMQConnection connection, string producer
         {
             Code = RequestCode.SendMessageV2,
             ExtFields = header.ToExtFieldsV2(),
-            Body = message.Body,
+            Body = body,
             SerializeType = connection.Options.SerializeType,
         };
     }

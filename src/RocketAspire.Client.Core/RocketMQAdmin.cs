@@ -14,17 +14,24 @@ public sealed class RocketMQAdmin
 {
     private readonly RocketMQConnection _connection;
     private readonly SilentNodes _silent;
+    private readonly AdminCalls _calls;
 
     public RocketMQAdmin(RocketMQConnection connection)
-        : this(connection, new SilentNodes(connection.Options.Time), null)
+        : this(connection, cluster: null)
     {
     }
 
-    private RocketMQAdmin(RocketMQConnection connection, SilentNodes silent, Action<BrokerEndpoint, Exception>? onGap)
+    /// <param name="cluster">The only cluster that this client sees and changes; null: all that the name servers know.</param>
+    internal RocketMQAdmin(RocketMQConnection connection, string? cluster)
+        : this(connection, new SilentNodes(connection.Options.Time), null, cluster)
+    {
+    }
+
+    private RocketMQAdmin(RocketMQConnection connection, SilentNodes silent, Action<BrokerEndpoint, Exception>? onGap, string? cluster)
     {
         _connection = connection;
         _silent = silent;
-        var calls = new AdminCalls(connection, silent, onGap);
+        var calls = _calls = new AdminCalls(connection, silent, onGap) { Cluster = cluster };
         Topics = new TopicAdmin(calls);
         Groups = new GroupAdmin(calls, Topics);
         Brokers = new BrokerAdmin(calls);
@@ -56,21 +63,19 @@ public sealed class RocketMQAdmin
     /// <summary>Users and policies of ACL 2.0.</summary>
     public UserAdmin Users { get; }
 
+    /// <inheritdoc cref="AdminCalls.Cluster"/>
+    internal string? Cluster => _calls.Cluster;
+
     /// <summary>
     /// Returns an admin client that accepts partial results: queries over several brokers omit the broker groups that don't answer.
     /// </summary>
     /// <param name="onGap">Called on any thread for each omitted group with the reason. When no broker answers at all, the call throws as
     /// usual.</param>
-    public RocketMQAdmin WithGaps(Action<BrokerEndpoint, Exception> onGap) => new(_connection, _silent, onGap);
+    public RocketMQAdmin WithGaps(Action<BrokerEndpoint, Exception> onGap) => new(_connection, _silent, onGap, Cluster);
 
     /// <summary>Returns clusters, broker groups and brokers from the first name server that answers.</summary>
-    public async Task<ClusterInfo> GetClusterInfoAsync(CancellationToken cancellationToken = default)
-    {
-        var (address, answer) = await _connection
-            .AskAnyNameServerAsync(static () => RemotingCommand.CreateRequest(RequestCode.GetBrokerClusterInfo), cancellationToken)
-            .ConfigureAwait(false);
-        return ReadClusterInfo(address, answer);
-    }
+    public Task<ClusterInfo> GetClusterInfoAsync(CancellationToken cancellationToken = default) =>
+        _calls.ClusterInfoAsync(cancellationToken);
 
     /// <summary>Returns clusters, broker groups and brokers from the given name server.</summary>
     public async Task<ClusterInfo> GetClusterInfoAsync(string nameServer, CancellationToken cancellationToken = default)
@@ -78,21 +83,19 @@ public sealed class RocketMQAdmin
         var answer = await _connection
             .AskAsync(nameServer, RemotingCommand.CreateRequest(RequestCode.GetBrokerClusterInfo), cancellationToken)
             .ConfigureAwait(false);
-        return ReadClusterInfo(nameServer, answer);
+        Demand(nameServer, RequestCode.GetBrokerClusterInfo, answer);
+        return ResponseBody.Read(nameServer, RequestCode.GetBrokerClusterInfo, answer, ClusterInfo.Decode).Of(Cluster);
     }
 
     /// <summary>Returns the topic's route, or null when the first name server that answers has none.</summary>
-    public async Task<TopicRouteData?> GetRouteAsync(string topic, CancellationToken cancellationToken = default)
-    {
-        var answer = await _connection.AskNameServersAsync(() => RouteCache.RouteRequest(topic), cancellationToken).ConfigureAwait(false);
-        return RouteCache.ReadRoute(answer, "a name server");
-    }
+    public Task<TopicRouteData?> GetRouteAsync(string topic, CancellationToken cancellationToken = default) =>
+        _calls.RouteAsync(topic, cancellationToken);
 
     /// <summary>Returns the topic's route, or null when the given name server has none.</summary>
     public async Task<TopicRouteData?> GetRouteAsync(string nameServer, string topic, CancellationToken cancellationToken = default)
     {
         var answer = await _connection.AskAsync(nameServer, RouteCache.RouteRequest(topic), cancellationToken).ConfigureAwait(false);
-        return RouteCache.ReadRoute(answer, nameServer);
+        return RouteCache.ReadRoute(answer, nameServer).Of(Cluster);
     }
 
     /// <summary>Returns all topics except system topics.</summary>
@@ -128,12 +131,6 @@ public sealed class RocketMQAdmin
         var request = RemotingCommand.CreateRequest(code, new TopicQueueRequestHeader(topic, queueId).ToExtFields());
         var answer = await _connection.DemandAsync(brokerAddress, request, cancellationToken).ConfigureAwait(false);
         return AdminCalls.Offset(brokerAddress, code, answer);
-    }
-
-    private static ClusterInfo ReadClusterInfo(string address, RemotingCommand answer)
-    {
-        Demand(address, RequestCode.GetBrokerClusterInfo, answer);
-        return ResponseBody.Read(address, RequestCode.GetBrokerClusterInfo, answer, ClusterInfo.Decode);
     }
 
     private static void Demand(string address, int code, RemotingCommand answer)

@@ -139,9 +139,12 @@ public sealed class TopicAdmin
                 _calls.DemandAsync(address, RequestCode.DeleteTopicInBroker, fields.ToExtFields(), cancellationToken)
             )
             .ConfigureAwait(false);
+        // Without a cluster's name, name servers forget the topic in all clusters.
+        var route = fields.ToExtFields();
+        if (_calls.Cluster is { } cluster) route.Add("clusterName", cluster);
         await AdminCalls
             .OnEachAsync($"the route of topic {topic} was not deleted on all name servers", _calls.Connection.NameServers, address =>
-                _calls.DemandAsync(address, RequestCode.DeleteTopicInNamesrv, fields.ToExtFields(), cancellationToken)
+                _calls.DemandAsync(address, RequestCode.DeleteTopicInNamesrv, route, cancellationToken)
             )
             .ConfigureAwait(false);
     }

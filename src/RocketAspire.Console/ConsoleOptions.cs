@@ -25,6 +25,9 @@ public sealed record ConsoleOptions
     /// <summary>Whether a user named the name servers. Else the clusters of the settings file take their place.</summary>
     public bool HasNameServers { get; init; } = true;
 
+    /// <summary>The only cluster on the name servers that the console shows and changes; null: all.</summary>
+    public string? Cluster { get; init; }
+
     /// <summary>The address at which the console listens.</summary>
     public string Url { get; init; } = DefaultUrl;
 
@@ -57,7 +60,7 @@ public sealed record ConsoleOptions
 
     /// <summary>Consoles of the same user share the default data folder, so each cluster has its own files there.</summary>
     private string ClusterKey => Convert.ToHexStringLower(
-        SHA256.HashData(Encoding.UTF8.GetBytes(string.Join(';', NameServers.Order(StringComparer.Ordinal)))).AsSpan(0, 8)
+        SHA256.HashData(Encoding.UTF8.GetBytes(string.Join(';', NameServers.Order(StringComparer.Ordinal)) + Cluster)).AsSpan(0, 8)
     );
 
     /// <summary>The console hides and refuses changes.</summary>
@@ -109,6 +112,7 @@ public sealed record ConsoleOptions
         {
             NameServers = nameServers,
             HasNameServers = given is not null,
+            Cluster = configuration["cluster"] is { Length: > 0 } cluster ? cluster : null,
             Url = url,
             Public = address,
             ReadOnly = configuration["read-only"] == "true",

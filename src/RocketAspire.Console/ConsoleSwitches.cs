@@ -9,6 +9,7 @@ internal static class ConsoleSwitches
         usage: dotnet run --project src/RocketAspire.Console -- [switches]
 
           --namesrv "A;B"      name servers of the cluster (default 127.0.0.1:9876, or NAMESRV_ADDR)
+          --cluster NAME       the brokerClusterName of one of several clusters on these name servers
           --urls URL           address of the console (default http://127.0.0.1:8082)
           --read-only          hides and refuses changes
           --auth FILE          users who may sign in; create its lines with: hash-password NAME admin|reader
@@ -27,6 +28,7 @@ internal static class ConsoleSwitches
     private static readonly string[] WithValue =
     [
         "namesrv", "urls", "auth", "public-url", "proxies", "account", "access-key", "secret-key", "data", "settings", "poll", "trust",
+        "cluster",
     ];
 
     /// <summary>Switches that need no value.</summary>

@@ -1,10 +1,12 @@
+using RocketAspire.Client;
 using RocketAspire.Protocol.Messages;
+using RocketAspire.Protocol.Remoting;
 
 namespace RocketAspire.Operations;
 
 /// <summary>
-/// Resends each dead letter of a group once. Brokers can't delete a message, so the offset of the tools' group in the topic of dead
-/// letters marks the ones that were resent.
+/// Resends each dead letter of a group once. All letters before the offset of the tools' group in the topic of dead letters were resent.
+/// For the later ones, <see cref="ResentCopies"/> tells.
 /// </summary>
 internal static class DeadLetterOps
 {
@@ -13,28 +15,54 @@ internal static class DeadLetterOps
     /// <summary>So many requests for a popping group wait for one confirmation.</summary>
     private const int MostOpen = 1000;
 
-    /// <summary>Counts the dead letters that <see cref="ResendAsync"/> has not resent.</summary>
+    /// <summary>A count looks for the copies of so many letters at most, and takes the others for not resent.</summary>
+    private const int MostSearched = 200;
+
+    /// <summary>Counts the dead letters from the first one that was not resent. It reads no message, so it suits a display.</summary>
     public static async Task<long> CountAsync(OperationContext call, string group) =>
         (await QueuesAsync(call, group).ConfigureAwait(false)).Sum(static queue => queue.End - queue.Next);
 
-    /// <summary>Makes the checks of <see cref="ResendAsync"/> for the first dead letter, and returns how many there are.</summary>
+    /// <summary>Makes the checks of <see cref="ResendAsync"/> for the first dead letter, and returns how many it would resend.</summary>
     public static async Task<long> PreviewAsync(OperationContext call, string group, bool toTopic)
     {
         var queues = (await QueuesAsync(call, group).ConfigureAwait(false)).FindAll(static queue => queue.Next < queue.End);
-        if (queues is [var (master, id, next, _), ..]
-            && await MessageFinder.ReadQueueAsync(call, master, (TopicNames.Dlq(group), id), next, 1)
-                .Select(static one => new StoredMessage(one)).FirstOrDefaultAsync(call.Token).ConfigureAwait(false) is { } first)
+        var (copies, resent, isChecked) = (new ResentCopies(call), 0, false);
+        await foreach (var letter in queues.ToAsyncEnumerable().SelectMany(queue => ReadAsync(call, group, queue)).Take(MostSearched)
+            .ConfigureAwait(false))
         {
-            await TryAsync(call, first, () => MessageOps.ResendAsync(call, first, toTopic ? null : group)).ConfigureAwait(false);
+            if (await copies.HasAsync(letter).ConfigureAwait(false))
+            {
+                resent++;
+            }
+            else if (!isChecked)
+            {
+                isChecked = true;
+                await TryAsync(call, letter, () => MessageOps.ResendAsync(call, letter, toTopic ? null : group)).ConfigureAwait(false);
+            }
         }
 
-        return queues.Sum(static queue => queue.End - queue.Next);
+        return queues.Sum(static queue => queue.End - queue.Next) - resent;
+    }
+
+    /// <summary>Whether any program has resent this message as a dead letter.</summary>
+    public static async Task<bool> WasResentAsync(OperationContext call, StoredMessage letter)
+    {
+        if (letter.DeadLetterGroup is not { } group) return false;
+        var (id, offset) = (letter.Record.QueueId, letter.Record.QueueOffset);
+        foreach (var queue in (await QueuesAsync(call, group).ConfigureAwait(false)).Where(one => one.Id == id && offset < one.Next))
+        {
+            // A message doesn't name its broker group, so the one that has it at this offset is its own.
+            var same = await ReadAsync(call, group, queue with { Next = offset }).FirstOrDefaultAsync(call.Token).ConfigureAwait(false);
+            if (same is not null && ResentCopies.IdOf(same) == ResentCopies.IdOf(letter)) return true;
+        }
+
+        return await new ResentCopies(call).HasAsync(letter).ConfigureAwait(false);
     }
 
     /// <summary>Resends the dead letters that exist now, the oldest first. After a failure, the next call continues there.</summary>
     /// <param name="toTopic">Sends to the original topics, and so to all their groups, instead of to this group alone.</param>
     /// <param name="beforeEach">May wait. When it throws, the letters so far are confirmed and marked.</param>
-    /// <returns>How many were resent, and how many were left out because their body is damaged, or their topic or original is
+    /// <returns>How many were resent, and how many were left out because brokers refuse them, or their topic or original is
     /// gone.</returns>
     public static async Task<(int Resent, int LeftOut)> ResendAsync(
         OperationContext call, string group, bool toTopic, Func<Task>? beforeEach = null)
@@ -42,40 +70,43 @@ internal static class DeadLetterOps
         var (topic, resent, leftOut) = (TopicNames.Dlq(group), 0, 0);
         var queues = (await QueuesAsync(call, group).ConfigureAwait(false)).FindAll(static queue => queue.Next < queue.End);
         var inbox = toTopic || queues.Count == 0 ? null : await GroupInbox.OpenAsync(call, group).ConfigureAwait(false);
-        var revival = new PopRevival(call, group);
-        foreach (var (master, id, next, end) in queues)
+        var (revival, copies) = (new PopRevival(call, group), new ResentCopies(call));
+        foreach (var queue in queues)
         {
-            var (marked, done) = (next, next);
+            var (marked, done, hasGap, isUnconfirmed) = (queue.Next, queue.Next, false, false);
             try
             {
-                await foreach (var record in MessageFinder.ReadQueueAsync(call, master, (topic, id), next, Batch).ConfigureAwait(false))
+                await foreach (var letter in ReadAsync(call, group, queue).ConfigureAwait(false))
                 {
-                    // A copy that fails again becomes a new dead letter.
-                    if (record.QueueOffset >= end) break;
                     if (beforeEach is not null) await beforeEach().ConfigureAwait(false);
-                    var letter = new StoredMessage(record);
-                    if (await TryAsync(call, letter, () => SendAsync(call, letter, inbox, revival)).ConfigureAwait(false)) resent++;
-                    else leftOut++;
-                    done = record.QueueOffset + 1;
+                    if (!await copies.HasAsync(letter).ConfigureAwait(false))
+                    {
+                        if (await TryAsync(call, letter, () => SendAsync(call, letter, inbox, revival)).ConfigureAwait(false)) resent++;
+                        else (leftOut, hasGap) = (leftOut + 1, true);
+                    }
+
+                    // The offset stays before a letter that is left out, so that a later call finds it again.
+                    if (!hasGap) done = letter.Record.QueueOffset + 1;
                     if (revival.OpenCount is 0 or >= MostOpen) await MarkAsync().ConfigureAwait(false);
                 }
             }
             catch (OperationException e) when (e.Refusal == Refusals.NotRevived)
             {
                 // Unconfirmed letters stay unmarked, so that the next call repeats them.
-                done = marked;
+                isUnconfirmed = true;
                 throw;
             }
             finally
             {
-                await MarkAsync().ConfigureAwait(false);
+                if (!isUnconfirmed) await MarkAsync().ConfigureAwait(false);
             }
 
             async Task MarkAsync()
             {
-                if (done == marked) return;
                 await revival.ConfirmAsync().ConfigureAwait(false);
-                await call.Admin.Groups.SetOffsetAsync(master, topic, id, GroupNames.Tools, done, call.Token).ConfigureAwait(false);
+                if (done == marked) return;
+                await call.Admin.Groups.SetOffsetAsync(queue.Master, topic, queue.Id, GroupNames.Tools, done, call.Token)
+                    .ConfigureAwait(false);
                 marked = done;
             }
         }
@@ -91,8 +122,9 @@ internal static class DeadLetterOps
             await send().ConfigureAwait(false);
             return true;
         }
-        catch (OperationException e) when (e.Refusal is Refusals.DamagedBody or Refusals.NoOriginal
-            || (e.Refusal == Refusals.NoTopic && e.Fill("{0}") == letter.OriginalTopic))
+        catch (Exception e) when (e is ArgumentException or RocketMQResponseException { Code: ResponseCode.MessageIllegal }
+            or OperationException { Refusal: Refusals.DamagedBody or Refusals.NoOriginal }
+            || (e is OperationException { Refusal: Refusals.NoTopic } missing && missing.Fill("{0}") == letter.OriginalTopic))
         {
             call.Note($"dead letter {letter.Id} is left out: {e.Message}");
             return false;
@@ -109,16 +141,21 @@ internal static class DeadLetterOps
         }
 
         var send = inbox is null
-            ? (await MessageOps.ResendAsync(call, letter, null).ConfigureAwait(false)).ApplyAsync
-            : await inbox.PlanCopyAsync(letter).ConfigureAwait(false);
+            ? (await MessageOps.SendCopyAsync(call, letter, letter.OriginalTopic, isFirst: true).ConfigureAwait(false)).ApplyAsync
+            : await inbox.PlanCopyAsync(letter, isFirst: true).ConfigureAwait(false);
         if (await send().ConfigureAwait(false) is { IsAcknowledged: false } sent)
             throw new OperationException(Refusals.MayBeStored, letter.OriginalTopic, $"the broker said {sent.Status}");
     }
 
-    private static async Task<List<(string Master, int Id, long Next, long End)>> QueuesAsync(OperationContext call, string group)
+    /// <summary>A copy that fails again becomes a new dead letter, so reading ends where the queue ended before.</summary>
+    private static IAsyncEnumerable<StoredMessage> ReadAsync(OperationContext call, string group, LetterQueue queue) =>
+        MessageFinder.ReadQueueAsync(call, queue.Master, (TopicNames.Dlq(group), queue.Id), queue.Next, Batch)
+            .TakeWhile(record => record.QueueOffset < queue.End).Select(static record => new StoredMessage(record));
+
+    private static async Task<List<LetterQueue>> QueuesAsync(OperationContext call, string group)
     {
         var topic = TopicNames.Dlq(group);
-        List<(string, int, long, long)> queues = [];
+        List<LetterQueue> queues = [];
         if (await call.Admin.GetRouteAsync(topic, call.Token).ConfigureAwait(false) is not { } route) return queues;
         foreach (var data in route.QueueDatas)
         {
@@ -129,10 +166,12 @@ internal static class DeadLetterOps
                 var end = await call.Admin.GetMaxOffsetAsync(master, topic, id, call.Token).ConfigureAwait(false);
                 var mark = await call.Admin.Groups.GetOffsetAsync(master, topic, id, GroupNames.Tools, call.Token).ConfigureAwait(false);
                 // A mark beyond the end belongs to a log that was lost.
-                queues.Add((master, id, mark is { } next && next >= first && next <= end ? next : first, end));
+                queues.Add(new(master, id, mark is { } next && next >= first && next <= end ? next : first, end));
             }
         }
 
         return queues;
     }
+
+    private sealed record LetterQueue(string Master, int Id, long Next, long End);
 }

@@ -32,9 +32,9 @@ internal sealed class GroupInbox
     }
 
     /// <summary>Makes all checks, and returns the function that delivers the message and confirms that.</summary>
-    public async Task<Func<Task<SendResult>>> PlanAsync(StoredMessage message)
+    public async Task<Func<Task<SendResult>>> PlanAsync(StoredMessage message, bool isFirst)
     {
-        if (!await PopsAsync(message).ConfigureAwait(false)) return await PlanCopyAsync(message).ConfigureAwait(false);
+        if (!await PopsAsync(message).ConfigureAwait(false)) return await PlanCopyAsync(message, isFirst).ConfigureAwait(false);
         var revival = new PopRevival(_call, Name);
         var original = await revival.FindAsync(message).ConfigureAwait(false);
         return async () =>
@@ -45,11 +45,12 @@ internal sealed class GroupInbox
     }
 
     /// <summary>Plans a copy in the retry topic that pulling clients read.</summary>
-    public async Task<Func<Task<SendResult>>> PlanCopyAsync(StoredMessage message)
+    /// <param name="isFirst">The copy marks a dead letter as resent.</param>
+    public async Task<Func<Task<SendResult>>> PlanCopyAsync(StoredMessage message, bool isFirst)
     {
         if (_becomesDeadLetter ??= await BecomesDeadLetterAsync().ConfigureAwait(false))
             throw new OperationException(Refusals.NoRetries, Name);
-        var send = await MessageOps.SendAsync(_call, MessageOps.CopyOf(message, TopicNames.Retry(Name))).ConfigureAwait(false);
+        var send = await MessageOps.SendCopyAsync(_call, message, TopicNames.Retry(Name), isFirst).ConfigureAwait(false);
         return async () =>
         {
             var sent = await send.ApplyAsync().ConfigureAwait(false);

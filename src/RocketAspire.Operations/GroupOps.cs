@@ -63,17 +63,35 @@ internal static class GroupOps
     {
         await Lookup.GroupAsync(call, name).ConfigureAwait(false);
         var masters = await HoldersAsync(call, name, []).ConfigureAwait(false);
-        if (await call.Admin.Groups.GetConnectionsAsync(name, call.Token).ConfigureAwait(false) is { Connections.Count: > 0 })
-            call.Note($"group {name} has connected clients; brokers that create groups on first use will create it again");
-        return new(() => OffsetOps.BacklogAsync(call, name, null), async () =>
+        await NoteClientsAsync(call, name).ConfigureAwait(false);
+        return new(() => OffsetOps.BacklogAsync(call, name, null),
+            () => DeleteAsync(call, masters.Select(static one => one.Master), [name], withOffsets));
+    }
+
+    /// <summary>Deletes groups, and reads each master's table back once.</summary>
+    public static async Task DeleteAsync(
+        OperationContext call, IEnumerable<BrokerEndpoint> masters, IReadOnlyList<string> names, bool withOffsets)
+    {
+        foreach (var name in names)
         {
             await call.Admin.Groups.DeleteAsync(name, withOffsets, call.Token).ConfigureAwait(false);
-            await ReadBack.CheckEachAsync(call, $"group {name} was deleted, but a client may have created it again",
-                masters.Select(static one => one.Master.Address),
-                async address => (await MasterTables.GroupsAsync(call, address).ConfigureAwait(false)).ContainsKey(name)
-                    ? new(Refusals.StillThere, address, name)
-                    : null).ConfigureAwait(false);
-        });
+            call.Advance();
+        }
+
+        await ReadBack.CheckEachAsync(
+            call, $"{(names is [var only] ? "group " + only : "a group")} was deleted, but a client may have created it again",
+            masters.Select(static one => one.Address),
+            async address =>
+                names.FirstOrDefault((await MasterTables.GroupsAsync(call, address).ConfigureAwait(false)).ContainsKey) is { } left
+                ? new(Refusals.StillThere, address, left)
+                : null).ConfigureAwait(false);
+    }
+
+    /// <summary>Warns that clients would undo the group's deletion.</summary>
+    public static async Task NoteClientsAsync(OperationContext call, string name)
+    {
+        if (await call.Admin.Groups.GetConnectionsAsync(name, call.Token).ConfigureAwait(false) is { Connections.Count: > 0 })
+            call.Note($"group {name} has connected clients; brokers that create groups on first use will create it again");
     }
 
     /// <summary>Sends the writes and reads each master's table back.</summary>
@@ -82,7 +100,11 @@ internal static class GroupOps
         var byMaster = writes.ToLookup(static one => one.Master.Address);
         return ReadBack.OnEachAsync(call, failure, byMaster.Select(static one => one.Key), async address =>
         {
-            foreach (var write in byMaster[address]) await MasterTables.WriteAsync(call, address, write.After).ConfigureAwait(false);
+            foreach (var write in byMaster[address])
+            {
+                await MasterTables.WriteAsync(call, address, write.After).ConfigureAwait(false);
+                call.Advance();
+            }
         }, async address =>
         {
             var table = await MasterTables.GroupsAsync(call, address).ConfigureAwait(false);

@@ -22,6 +22,17 @@ internal static class Lookup
             : throw Missing(Refusals.NoGroup, group, groups.Select(static one => one.Name));
     }
 
+    /// <summary>Refuses a cluster's name that no broker has.</summary>
+    /// <param name="isNeeded">Also refuses a missing name when there are several clusters, because the operation would reach all.</param>
+    public static async Task ClusterAsync(OperationContext call, bool isNeeded)
+    {
+        if (call.Admin.Cluster is null && !isNeeded) return;
+        var known = (await new RocketMQAdmin(call.Connection).Brokers.ListAsync(call.Token).ConfigureAwait(false))
+            .Select(static one => one.Cluster).Distinct().Order(StringComparer.Ordinal).ToList();
+        if (call.Admin.Cluster is { } name && !known.Contains(name)) throw Missing(Refusals.NoCluster, name, known);
+        if (call.Admin.Cluster is null && known.Count > 1) throw new OperationException(Refusals.SeveralClusters, string.Join(", ", known));
+    }
+
     /// <summary>Finds a broker by its group's name, which means the master, or by its address.</summary>
     public static async Task<BrokerEndpoint> BrokerAsync(OperationContext call, string broker)
     {

@@ -12,15 +12,16 @@ internal static class MessageOps
 {
     /// <summary>Each application sends the message once, to the next queue. The preview lists the groups that would receive it.</summary>
     public static async Task<PlannedChange<IReadOnlyCollection<string>, SendResult>> SendAsync(
-        OperationContext call, RocketMQMessage message)
+        OperationContext call, RocketMQMessage message, bool compresses = false)
     {
         var route = await Lookup.TopicAsync(call, message.Topic).ConfigureAwait(false);
         var queues = WritableQueues(message.Topic, route);
         if (queues.Count == 0) throw new OperationException(Refusals.NotWritable, message.Topic);
         await SendRules.CheckAsync(call, message, route, queues).ConfigureAwait(false);
-        var (sender, turn) = (new MessageSender(call.Connection, call.ProducerGroup), Random.Shared.Next(queues.Count));
+        var sender = new MessageSender(call.Connection, call.ProducerGroup) { Compresses = compresses };
+        var turn = Random.Shared.Next(queues.Count);
         var lite = message.LiteTopic ?? message.Properties.GetValueOrDefault(MessageProperties.LiteTopic);
-        var bound = lite is null ? QueueOf(queues, message.ShardingKey) : QueueChoice.OfLiteTopic(lite, queues);
+        var bound = QueueOf(queues, message.ShardingKey, lite);
         return new(() => call.Admin.Topics.GetConsumerGroupsAsync(message.Topic, call.Token), SendOnceAsync);
 
         async Task<SendResult> SendOnceAsync()
@@ -49,10 +50,14 @@ internal static class MessageOps
     public static async Task<PlannedChange<IEnumerable<(string Group, TrackState? State)>, SendResult>> ResendAsync(
         OperationContext call, StoredMessage message, string? group)
     {
+        var isOwn = message.DeadLetterGroup is { } owner && (group ?? owner) == owner;
+        var wasResent = isOwn && await new ResentCopies(call).HasAsync(message).ConfigureAwait(false);
+        if (wasResent) call.Note($"dead letter {message.Id} was resent before");
+        var isFirst = isOwn && !wasResent;
         var send = group is null
-            ? await SendAsync(call, CopyOf(message, message.OriginalTopic)).ConfigureAwait(false)
+            ? await SendCopyAsync(call, message, message.OriginalTopic, isFirst).ConfigureAwait(false)
             : new(() => Task.FromResult<IReadOnlyCollection<string>>([group]),
-                await (await GroupInbox.OpenAsync(call, group).ConfigureAwait(false)).PlanAsync(message).ConfigureAwait(false));
+                await (await GroupInbox.OpenAsync(call, group).ConfigureAwait(false)).PlanAsync(message, isFirst).ConfigureAwait(false));
         return new(async () =>
         {
             // The groups of an internal topic, such as that of dead letters, are not those that receive the copy.
@@ -63,8 +68,10 @@ internal static class MessageOps
         }, send.ApplyAsync);
     }
 
-    /// <summary>Returns a copy for the message's original topic or for a retry topic.</summary>
-    public static RocketMQMessage CopyOf(StoredMessage message, string topic)
+    /// <summary>Plans a copy in the message's original topic or in a retry topic.</summary>
+    /// <param name="isFirst">The copy marks a dead letter as resent.</param>
+    public static Task<PlannedChange<IReadOnlyCollection<string>, SendResult>> SendCopyAsync(
+        OperationContext call, StoredMessage message, string topic, bool isFirst)
     {
         // The stored bytes would reach consumers without the flag that marks them as compressed.
         if (message.Problem is { } problem) throw new OperationException(Refusals.DamagedBody, message.Id, problem);
@@ -75,7 +82,16 @@ internal static class MessageOps
         if (message.Received.LiteTopic is { } lite) properties[MessageProperties.LiteTopic] = lite;
         // Clients read the original topic of a retry from this property.
         if (topic != message.OriginalTopic) properties[MessageProperties.RetryTopic] = message.OriginalTopic;
-        return copy with { Priority = null, LiteTopic = null, Properties = properties };
+        if (message.Received.Property(ClientTelemetry.TraceParent) is { } trace) properties[ClientTelemetry.TraceParent] = trace;
+        copy = copy with
+        {
+            Priority = null,
+            LiteTopic = null,
+            Properties = properties,
+            MessageId = isFirst ? ResentCopies.IdOf(message)
+            : null
+        };
+        return SendAsync(call, copy, message.IsCompressed);
     }
 
     /// <summary>Makes a connected client consume the message. The preview lists the clients; the result is the answer as JSON.</summary>
@@ -99,7 +115,10 @@ internal static class MessageOps
             .SelectMany(queue => Enumerable.Range(0, queue.WriteQueueNums).Select(id => new MessageQueue(topic, queue.BrokerName, id)))
             .Order()];
 
-    /// <summary>Returns the queue that Apache's SelectMessageQueueByHash chooses for a key; null without a key or a queue.</summary>
-    public static MessageQueue? QueueOf(IReadOnlyList<MessageQueue> queues, string? key) =>
-        string.IsNullOrEmpty(key) || queues.Count == 0 ? null : queues[(int)(Math.Abs((long)JavaString.HashCode(key)) % queues.Count)];
+    /// <summary>
+    /// Returns the queue that a producer chooses for a sharding key or a lite topic; null without them, or without a queue.
+    /// </summary>
+    public static MessageQueue? QueueOf(IReadOnlyList<MessageQueue> queues, string? key, string? liteTopic = null) =>
+        liteTopic is not null ? QueueChoice.OfLiteTopic(liteTopic, queues) : string.IsNullOrEmpty(key) ? null
+            : QueueChoice.OfKey(key, queues);
 }

@@ -11,4 +11,7 @@ internal record OperationContext(
 {
     /// <summary>Receives what a user should know about a change that succeeds. It is called on any thread.</summary>
     public Action<string> Note { get; init; } = static _ => { };
+
+    /// <summary>Called on any thread after each write or deletion of a change that has many.</summary>
+    public Action Advance { get; init; } = static () => { };
 }

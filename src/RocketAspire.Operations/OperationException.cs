@@ -28,6 +28,8 @@ internal static class Refusals
     public const string NoTopic = "there is no topic {0}";
     public const string NoGroup = "there is no group {0}";
     public const string NoBroker = "there is no broker {0}";
+    public const string NoCluster = "no broker of cluster {0} is registered";
+    public const string SeveralClusters = "the name servers know several clusters ({0}), so name one with --cluster";
     public const string NoAccount = "there is no account {0}";
     public const string NoSetting = "{0} has no setting {1}";
     public const string NoQueue = "topic {0} has no queue {1} on {2}";

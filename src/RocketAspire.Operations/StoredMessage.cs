@@ -17,6 +17,9 @@ public class StoredMessage(MessageRecord record)
     /// <summary>The uncompressed body; the stored bytes when there is a <see cref="Problem"/>.</summary>
     public ReadOnlyMemory<byte> Body => Problem is null ? Received.Body : Record.Body;
 
+    /// <summary>Whether the producer has compressed the body.</summary>
+    public bool IsCompressed => (Record.SysFlag & MessageSysFlag.Compressed) != 0;
+
     /// <summary>Why the body can't be uncompressed; else null.</summary>
     public string? Problem => field ??= Unpack();
 

@@ -79,15 +79,25 @@ internal static class TopicOps
         return new(
             async () => (await call.Admin.Topics.GetConsumerGroupsAsync(name, call.Token).ConfigureAwait(false),
                 await QueuesAsync(call, name).ConfigureAwait(false)),
-            async () =>
-            {
-                await call.Admin.Topics.DeleteAsync(name, call.Token).ConfigureAwait(false);
-                await ReadBack.CheckEachAsync(
-                    call, $"topic {name} was deleted, but a client may have created it again", masters.Select(static one => one.Address),
-                    async address => (await MasterTables.TopicsAsync(call, address).ConfigureAwait(false)).ContainsKey(name)
-                        ? new(Refusals.StillThere, address, name)
-                        : null).ConfigureAwait(false);
-            });
+            () => DeleteAsync(call, masters, [name]));
+    }
+
+    /// <summary>Deletes topics, and reads each master's table back once.</summary>
+    public static async Task DeleteAsync(OperationContext call, IEnumerable<BrokerEndpoint> masters, IReadOnlyList<string> names)
+    {
+        foreach (var name in names)
+        {
+            await call.Admin.Topics.DeleteAsync(name, call.Token).ConfigureAwait(false);
+            call.Advance();
+        }
+
+        await ReadBack.CheckEachAsync(
+            call, $"{(names is [var only] ? "topic " + only : "a topic")} was deleted, but a client may have created it again",
+            masters.Select(static one => one.Address),
+            async address =>
+                names.FirstOrDefault((await MasterTables.TopicsAsync(call, address).ConfigureAwait(false)).ContainsKey) is { } left
+                ? new(Refusals.StillThere, address, left)
+                : null).ConfigureAwait(false);
     }
 
     /// <summary>Returns the settings that the first broker with the topic has.</summary>
@@ -134,7 +144,11 @@ internal static class TopicOps
         var byMaster = writes.ToLookup(static one => one.Master.Address);
         await ReadBack.OnEachAsync(call, failure, byMaster.Select(static one => one.Key), async address =>
         {
-            foreach (var write in byMaster[address]) await write.SendAsync(call).ConfigureAwait(false);
+            foreach (var write in byMaster[address])
+            {
+                await write.SendAsync(call).ConfigureAwait(false);
+                call.Advance();
+            }
         }, async address =>
         {
             var table = await MasterTables.TopicsAsync(call, address).ConfigureAwait(false);
@@ -193,7 +207,8 @@ internal static class TopicOps
             return (master, table.TryGetValue(name, out var topic) ? DrainMark.Open(topic) : null, DrainMark.IsOn(table));
         })).ConfigureAwait(false);
 
-    private static async Task<IReadOnlyList<OffsetMove>> QueuesAsync(OperationContext call, string name) =>
+    /// <summary>Returns the range of messages that each queue holds.</summary>
+    public static async Task<IReadOnlyList<OffsetMove>> QueuesAsync(OperationContext call, string name) =>
         [.. (await call.Admin.Topics.GetStatusAsync(name, call.Token).ConfigureAwait(false))
             .Select(static queue => new OffsetMove(queue.Key, queue.Value.MinOffset, queue.Value.MaxOffset))];
 }

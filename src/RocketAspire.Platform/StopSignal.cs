@@ -42,7 +42,8 @@ internal sealed class StopSignal : IDisposable
     {
         // A terminal that closes and its shell both send SIGHUP, so a second one doesn't end the process.
         var isClosed = context.Signal == PosixSignal.SIGHUP;
-        context.Cancel = _asked.TrySetResult() || isClosed;
+        // Another handler may keep the process alive too.
+        if (_asked.TrySetResult() || isClosed) context.Cancel = true;
         _cancel.Cancel();
         if (isClosed) _stopped.Task.Wait(ClosedWindowLimit);
     }

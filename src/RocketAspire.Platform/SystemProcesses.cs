@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using RocketAspire.Platform.Linux;
 using RocketAspire.Platform.Mac;
 using RocketAspire.Platform.Windows;
@@ -37,6 +38,21 @@ internal abstract class SystemProcesses
     /// <summary>Whether standard output is a pipe whose reader has ended. .NET drops what is written to it without an error.</summary>
     public abstract bool IsOutputClosed { get; }
 
+    /// <summary>Whether standard output, which is redirected, leads to a program instead of a file.</summary>
+    public abstract bool IsOutputPipe { get; }
+
+    /// <summary>Returns the file that a shell would run for this command; null when there is none.</summary>
+    public string? FindProgram(string command)
+    {
+        var folders = command.AsSpan().ContainsAny('/', Path.DirectorySeparatorChar) ? [""] : ProgramFolders;
+        return folders.SelectMany(folder => ProgramNames(command).Select(name => Path.Combine(folder, name))).Where(File.Exists)
+            .Select(static path => Path.GetFullPath(path)).FirstOrDefault();
+    }
+
+    /// <summary>Starts a program so that all processes that it starts can be ended with it.</summary>
+    /// <exception cref="System.ComponentModel.Win32Exception">The system can't run the program.</exception>
+    public abstract ProcessFamily StartFamily(ProcessStartInfo start);
+
     /// <exception cref="InvalidOperationException">There is no such process.</exception>
     public abstract void Kill(int processId);
 
@@ -65,4 +81,9 @@ internal abstract class SystemProcesses
     /// <summary>Returns memory that the C library keeps after the runtime has freed it.</summary>
     /// <returns>False when the C library has no such call.</returns>
     public virtual bool TryTrimMemory() => false;
+
+    protected virtual IEnumerable<string> ProgramFolders =>
+        (Environment.GetEnvironmentVariable("PATH") ?? "").Split(Path.PathSeparator, StringSplitOptions.RemoveEmptyEntries);
+
+    protected virtual IEnumerable<string> ProgramNames(string command) => [command];
 }

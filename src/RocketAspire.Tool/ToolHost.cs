@@ -39,6 +39,9 @@ internal sealed record ToolHost
     /// <summary>Whether the program that reads the output has ended, as <c>head</c> does.</summary>
     public Func<bool> IsOutputClosed { get; init; } = static () => false;
 
+    /// <summary>Whether a program reads the output, instead of a file or a terminal.</summary>
+    public bool IsOutputPipe { get; init; }
+
     /// <summary>Whether exports escape all characters outside of ASCII, so that no shell can damage them.</summary>
     public bool ExportsAscii { get; init; }
 
@@ -61,6 +64,7 @@ internal sealed record ToolHost
         Errors = Console.IsErrorRedirected ? WriterOf(Console.OpenStandardError()) : Console.Error,
         IsTerminal = !Console.IsOutputRedirected,
         ExportsAscii = !SystemProcesses.Current.ShellKeepsBytes,
+        IsOutputPipe = Console.IsOutputRedirected && SystemProcesses.Current.IsOutputPipe,
         IsInputRedirected = Console.IsInputRedirected,
         IsOutputClosed = static () => SystemProcesses.Current.IsOutputClosed,
         SettingsFolder = Path.Combine(

@@ -56,7 +56,7 @@ public sealed class MessageExportTests
         string[] lines = csv.TrimStart('\uFEFF').Split("\r\n");
         Assert.Equal(4, lines.Length);
         Assert.StartsWith("messageId,offsetMessageId,topic,originalTopic", lines[0], StringComparison.Ordinal);
-        Assert.EndsWith(",\"utf-8\",\"'=1+1\"", lines[1], StringComparison.Ordinal);
+        Assert.EndsWith(",\"utf-8\",\"'=1+1\",\"0\",\"false\",\"\"", lines[1], StringComparison.Ordinal);
         Assert.Contains("\"%DLQ%billing\",\"orders\"", lines[1], StringComparison.Ordinal);
     }
 

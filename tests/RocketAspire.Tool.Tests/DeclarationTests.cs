@@ -155,7 +155,8 @@ public sealed class DeclarationTests : IDisposable
             Ct));
         string? secret = null;
         var both = Write(
-            "accounts: [{name: shop-service, permissions: [{resource: 'Topic:A', actions: Pub}, {resource: 'Group:b', actions: Sub}]}]");
+            "accounts: [{name: first-one},"
+            + "{name: shop-service, permissions: [{resource: 'Topic:A', actions: Pub}, {resource: 'Group:b', actions: Sub}]}]");
         (await RunAsync("apply", both)).Failed(2, "ROCKETMQ_SECRET_OF_SHOP_SERVICE");
         secret = "shop-secret";
         Assert.Equal("", (await RunAsync("apply", both)).Errors);
@@ -165,7 +166,7 @@ public sealed class DeclarationTests : IDisposable
         Assert.DoesNotContain("-secret", exported, StringComparison.Ordinal);
         Assert.Equal(0, (await RunAsync("diff", Write(exported), "--prune")).ExitCode);
 
-        var one = Write("accounts: [{name: shop-service, permissions: [{resource: 'Topic:A', actions: [Pub, Sub]}]}]");
+        var one = Write("accounts: [{name: first-one}, {name: shop-service, permissions: [{resource: 'Topic:A', actions: [Pub, Sub]}]}]");
         Assert.Equal("", (await RunAsync("apply", one)).Errors);
         Assert.Contains("Group:b", (await RunAsync("export")).Output, StringComparison.Ordinal);
         Assert.Equal("", (await RunAsync("apply", one, "--prune")).Errors);

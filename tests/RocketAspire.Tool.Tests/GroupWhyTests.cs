@@ -1,3 +1,6 @@
+using RocketAspire.Client;
+using RocketAspire.TestSupport;
+
 namespace RocketAspire.Tool.Tests;
 
 public sealed class GroupWhyTests(SharedCluster cluster)
@@ -21,6 +24,25 @@ public sealed class GroupWhyTests(SharedCluster cluster)
         Assert.Contains("start the group's application", why.GetProperty("advice").GetString(), StringComparison.Ordinal);
         Assert.InRange(why.GetProperty("delaySeconds").GetInt64(), 4, 120);
         Assert.Equal(1, Assert.Single(why.GetProperty("queues").EnumerateArray()).GetProperty("backlog").GetInt64());
+    }
+
+    [Fact]
+    [Trait("Run", "Long")]
+    public async Task A_group_whose_handler_always_fails_is_in_trouble_without_a_backlog()
+    {
+        var (server, token) = (cluster.Server, TestContext.Current.CancellationToken);
+        await server.CreateTopicAsync("Failing", cancellationToken: token);
+        await using var consumer = await RocketMQConsumer.StartAsync(
+            new() { NameServers = server.ConnectionString, Group = "failing", Subscriptions = ["Failing"] },
+            static (_, _) => throw new InvalidOperationException("no database"), cancellationToken: token);
+        await server.WaitForConsumersAsync("failing", cancellationToken: token);
+        await ToolRun.DoneAsync(server, "message", "send", "Failing", "x", "--count", "5");
+        await Eventually.TrueAsync("five failures", async () => (await server.Admin.Groups.GetProgressAsync("failing", "Failing", token))
+            .Queues.Where(static one => one.Key.Topic == "Failing").Sum(static one => one.Value.ConsumerOffset) >= 5);
+
+        var why = (await ToolRun.DoneAsync(server, "group", "why", "failing", "--watch", "5", "-o", "json")).Json;
+
+        Assert.Equal(("failing", true), (why.GetProperty("state").GetString(), why.GetProperty("inTrouble").GetBoolean()));
     }
 
     [Fact]

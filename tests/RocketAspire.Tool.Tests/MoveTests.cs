@@ -75,7 +75,7 @@ public sealed class MoveTests(SharedCluster cluster)
     }
 
     [Theory]
-    [InlineData("{\"body\":\"\"}", "message 3 of the input is wrong: it has no body")]
+    [InlineData("{\"tags\":\"t\"}", "message 3 of the input is wrong: it has no body")]
     [InlineData("{\"body\":\"*\",\"bodyEncoding\":\"base64\"}", "no base64")]
     [InlineData("{\"body\":\"x\",\"key\":\"k\"}", "its field key is unknown")]
     [InlineData("{\"body\":\"x\",\"body\":\"y\"}", "its body is repeated")]
@@ -120,7 +120,8 @@ public sealed class MoveTests(SharedCluster cluster)
     public async Task A_message_that_no_broker_takes_is_named_and_blocks_no_other()
     {
         var (topic, _) = await TopicsAsync("Oversized");
-        var input = Encoding.UTF8.GetBytes($$"""{"messageId":"BIG","body":"{{new string('x', 5_000_000)}}"} {"body":"x"}""");
+        var body = Convert.ToBase64String(System.Security.Cryptography.RandomNumberGenerator.GetBytes(5_000_000));
+        var input = Encoding.UTF8.GetBytes($$"""{"messageId":"BIG","bodyEncoding":"base64","body":"{{body}}"} {"body":"x"}""");
         (await ToolRun.PipedAsync(Server, input, "message", "import", topic, "--dry-run")).Failed(1, "message BIG is left out");
         (await ToolRun.PipedAsync(Server, input, "message", "import", topic, "--target-queues", "12")).Failed(3, "8 writable queues");
         (await ToolRun.PipedAsync(Server, input, "message", "import", topic)).Failed(1, "message BIG is left out");

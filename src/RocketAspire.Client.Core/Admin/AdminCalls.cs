@@ -18,6 +18,9 @@ internal sealed class AdminCalls(RocketMQConnection connection, SilentNodes sile
 {
     public RocketMQConnection Connection => connection;
 
+    /// <summary>The only cluster whose brokers the calls reach; null: all that the name servers know.</summary>
+    public string? Cluster { get; init; }
+
     public async Task<RemotingCommand> DemandAsync(
         string address,
         int code,
@@ -45,7 +48,7 @@ internal sealed class AdminCalls(RocketMQConnection connection, SilentNodes sile
             .ConfigureAwait(false);
         if (answer.Code != ResponseCode.Success)
             throw new RocketMQResponseException(address, RequestCode.GetBrokerClusterInfo, answer.Code, answer.Remark);
-        return ResponseBody.Read(address, RequestCode.GetBrokerClusterInfo, answer, ClusterInfo.Decode);
+        return ResponseBody.Read(address, RequestCode.GetBrokerClusterInfo, answer, ClusterInfo.Decode).Of(Cluster);
     }
 
     /// <summary>Returns the serving broker of each group.</summary>
@@ -110,7 +113,7 @@ internal sealed class AdminCalls(RocketMQConnection connection, SilentNodes sile
     public async Task<TopicRouteData?> RouteAsync(string topic, CancellationToken cancellationToken)
     {
         var answer = await connection.AskNameServersAsync(() => RouteCache.RouteRequest(topic), cancellationToken).ConfigureAwait(false);
-        return RouteCache.ReadRoute(answer, "a name server");
+        return RouteCache.ReadRoute(answer, "a name server").Of(Cluster);
     }
 
     public IReadOnlyList<BrokerEndpoint> HoldersOf(TopicRouteData? route, bool forChange) => route is null

@@ -23,6 +23,10 @@ internal static class MessageCompression
         return (packed.ToArray(), MessageSysFlag.Compressed | FlagOf(type));
     }
 
+    /// <summary>Returns an incompressible body unchanged; Apache's client sends the larger result.</summary>
+    public static (ReadOnlyMemory<byte> Body, int SysFlag) Shrink(ReadOnlyMemory<byte> body, CompressionType type = CompressionType.Zlib) =>
+        Compress(body, type) is var (packed, sysFlag) && packed.Length < body.Length ? (packed, sysFlag) : (body, 0);
+
     /// <exception cref="InvalidDataException">The body doesn't match its compression flags, or is too large after
     /// decompression.</exception>
     public static ReadOnlyMemory<byte> Decompress(ReadOnlyMemory<byte> body, int sysFlag)

@@ -44,7 +44,9 @@ internal sealed class MessagePacker(RocketMQProducerOptions options, UniqueKeyGe
     {
         MessageRules.CheckForProducer(message, options.MaxMessageBytes);
         var id = message.MessageId ?? ids.Next();
-        var (body, sysFlag) = Shrink(message.Body);
+        var (body, sysFlag) = message.Body.Length < options.CompressFromBytes
+            ? (message.Body, 0)
+            : MessageCompression.Shrink(message.Body, options.Compression);
         return new OutgoingMessage
         {
             Topic = Namespaces.Wrap(options.Namespace, message.Topic),
@@ -121,14 +123,6 @@ internal sealed class MessagePacker(RocketMQProducerOptions options, UniqueKeyGe
         : message.Priority is not null ? "messages of a batch go to one queue and can't have priorities"
         : message.LiteTopic is not null ? "brokers ignore a LiteTopic in a batch: send such messages one by one"
         : null;
-
-    private (ReadOnlyMemory<byte> Body, int SysFlag) Shrink(ReadOnlyMemory<byte> body)
-    {
-        if (body.Length < options.CompressFromBytes) return (body, 0);
-        var (packed, sysFlag) = MessageCompression.Compress(body, options.Compression);
-        // An incompressible body is sent unchanged; Apache's client sends the larger result.
-        return packed.Length < body.Length ? (packed, sysFlag) : (body, 0);
-    }
 
     private List<KeyValuePair<string, string>> WithInstance(List<KeyValuePair<string, string>> properties)
     {

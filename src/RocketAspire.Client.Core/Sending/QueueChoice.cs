@@ -29,6 +29,10 @@ internal abstract class QueueChoice
     public static MessageQueue? OfLiteTopic(string liteTopic, IReadOnlyList<MessageQueue> queues) =>
         queues.Count == 0 ? null : queues[QueueHash.Pick(JavaString.HashCode(liteTopic), queues.Count)];
 
+    /// <summary>Returns the queue that Apache's SelectMessageQueueByHash selects for a key among these sorted queues.</summary>
+    public static MessageQueue? OfKey(string key, IReadOnlyList<MessageQueue> queues) =>
+        queues.Count == 0 ? null : queues[(int)(Math.Abs((long)JavaString.HashCode(key)) % queues.Count)];
+
     public static QueueChoice Of(MessageQueue queue) => new FixedChoice(queue);
 
     /// <summary>Selects a queue of the given broker, or any queue when that broker has none or has failed.</summary>
@@ -71,10 +75,8 @@ internal abstract class QueueChoice
 
     private sealed class KeyChoice(string key) : QueueChoice
     {
-        private readonly int _hash = JavaString.HashCode(key);
-
         public override MessageQueue? Pick(RoutedQueues queues, IReadOnlyList<SendAttempt> tried, LatencyFaults faults) =>
-            queues.Keyed.Length == 0 ? null : queues.Keyed[(int)(Math.Abs((long)_hash) % queues.Keyed.Length)];
+            OfKey(key, queues.Keyed);
     }
 
     /// <summary>A lite topic lives in one broker group, so it stays there during a failover.</summary>

@@ -21,7 +21,7 @@ internal sealed class SendCombiner(RocketMQClient client, RocketMQProducerOption
     private const int LargestMessageBytes = 17 * 1024;
 
     /// <summary>Brokers apply maxMessageSize to a whole batch, and many deployments set it to 64 KiB.</summary>
-    private const int LargestRequestBytes = 48 * 1024;
+    public const int LargestRequestBytes = 48 * 1024;
 
     /// <summary>Brokers refuse batches of topics with longer names.</summary>
     private const int LongestTopic = 127;
@@ -46,15 +46,17 @@ internal sealed class SendCombiner(RocketMQClient client, RocketMQProducerOption
         && state is { Kind: SendKind.Normal, Tried.Count: 0 }
         && limit >= _shortestLimit
         && choice.IsFree
-        && message is
-        {
-            Original: { WaitUntilStored: true, DelayLevel: null, DeliverAt: null, DeliverAfter: null, Priority: null } original,
-            SysFlag: 0,
-        }
+        && message.Original is { WaitUntilStored: true, DelayLevel: null, DeliverAt: null, DeliverAfter: null, Priority: null } original
+        && FitsBatch(message)
+        && (original.Properties.Count == 0 || !original.Properties.Keys.Any(SystemProperties.MayInstructBroker));
+
+    /// <summary>Whether brokers take the message in a batch, as far as its topic, size and compression tell.</summary>
+    /// <exception cref="ArgumentException">The properties are too large.</exception>
+    public static bool FitsBatch(OutgoingMessage message) =>
+        message.SysFlag == 0
         && message.BatchBytes <= LargestMessageBytes
         && message.Topic.Length <= LongestTopic
-        && !message.Topic.StartsWith(TopicNames.RetryPrefix, StringComparison.Ordinal)
-        && (original.Properties.Count == 0 || !original.Properties.Keys.Any(SystemProperties.MayInstructBroker));
+        && !message.Topic.StartsWith(TopicNames.RetryPrefix, StringComparison.Ordinal);
 
     /// <summary>Sends the message, with others if it may, and returns the answer as if it had travelled alone.</summary>
     /// <exception cref="ArgumentException">The properties are too large.</exception>

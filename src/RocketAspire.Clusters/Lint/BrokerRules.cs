@@ -107,6 +107,9 @@ internal static class BrokerRules
     {
         if (settings.Get(BrokerConf.ControllerAddr).Length == 0)
             yield return Error(file, BrokerConf.EnableControllerMode, "a node in this mode needs controllerAddr too");
+        // Apache's examples write SLAVE, which is what each node is until the controller has chosen.
+        if (settings.IsSet(BrokerConf.BrokerRole) && settings.Get(BrokerConf.BrokerRole) != BrokerRole.Slave)
+            yield return Warn(file, BrokerConf.BrokerRole, "has no effect: the controller chooses the master; leave the line out");
         // Our own engine waits for a majority whatever is set.
         if (settings.HasPeers) yield break;
         if (!settings.Get(BrokerConf.AllAckInSyncStateSet) || settings.Get(BrokerConf.MinInSyncReplicas) < 2)

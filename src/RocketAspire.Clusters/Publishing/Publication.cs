@@ -72,9 +72,10 @@ internal sealed class Publication
         yield return new(".gitattributes", "# Linux reads these files, also after a checkout on Windows.\n* text=auto eol=lf\n");
         yield return AlertRulesFile.Of(this);
         List<ListedAccount> accounts =
-            [.. Plan.Access?.Accounts.Select(static one => new ListedAccount(one.Name, one.IsAdministrator, one.Policies)) ?? []];
+            [.. Plan.Access?.Accounts.Select(static one =>
+                new ListedAccount(one.Name, one.IsAdministrator ? true : null, OrNull(one.Policies))) ?? []];
         if (Setup is not null || Rules is not null)
-            yield return new(TopicsName, TopicsFile.Write(new(Plan.Topics, Plan.ConsumerGroups, accounts)));
+            yield return new(TopicsName, TopicsFile.Write(new(OrNull(Plan.Topics), OrNull(Plan.ConsumerGroups), OrNull(accounts))));
         yield return new(RecordFile.Name, RecordFile.Write(Record));
         if (Secrets.All.Count > 0) yield return Secrets.FileFor(Request.Target);
         var ignored = (Tls?.Files.Where(static file => file.IsPrivate).Select(static file => file.Path) ?? [])
@@ -91,4 +92,7 @@ internal sealed class Publication
         Rules is not null && Nodes.Where(other => other.Group is not null && other.Group == node.Group).ToList() is { Count: > 1 } group
             ? string.Join(' ', group.Select(static peer => peer.Host))
             : null;
+
+    /// <summary>An AppHost that declares none of a kind says nothing about it, so <c>apply --prune</c> must delete none.</summary>
+    private static IReadOnlyList<T>? OrNull<T>(IReadOnlyList<T> items) => items.Count == 0 ? null : items;
 }

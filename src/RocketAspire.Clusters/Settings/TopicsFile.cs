@@ -18,9 +18,6 @@ internal static class TopicsFile
 
     private const int MostBytes = 64 * 1024 * 1024;
 
-    /// <summary>The format needs five levels. The library reads nested lists by recursion.</summary>
-    private const int MostLevels = 20;
-
     private static readonly string[] Kinds = ["normal", "fifo", "delay", "transaction", "priority", "lite"];
     private static readonly string[] Actions = ["Pub", "Sub", "Create", "Update", "Delete", "Get", "List", "All"];
 
@@ -54,7 +51,7 @@ internal static class TopicsFile
         new("attributes", static (one, map, key) => one with { Attributes = map.Pairs(key) }, static one => MapOf(one.Attributes)),
         new("subscriptions",
             static (one, map, key) => one with { Subscriptions = [.. Subscription.Read(map, key) ?? []] },
-            static one => Subscription.Write(one.Subscriptions)),
+            static one => one.Subscriptions.IsEmpty ? null : Subscription.Write(one.Subscriptions)),
     ]);
 
     private static readonly Item<PolicyEntryInfo> Rule =
@@ -74,7 +71,7 @@ internal static class TopicsFile
         [
             new("administrator",
                 static (one, map, key) => one with { IsAdministrator = map.Truth(key) },
-                static one => one.IsAdministrator == true ? true : null),
+                static one => one.IsAdministrator),
             new("permissions",
                 static (one, map, key) => one with { Permissions = Rule.Read(map, key) },
                 static one => Rule.Write(one.Permissions)),
@@ -115,7 +112,7 @@ internal static class TopicsFile
         while (content.Length <= MostBytes && input.Read(buffer) is > 0 and var length) content.Write(buffer, 0, length);
         if (content.Length > MostBytes) throw new RocketMQSettingException($"{shown}: the file is larger than {MostBytes} bytes");
         var root = new YamlFields(shown, Parse(WrittenText.Decode(content.ToArray()).Text, shown), "version", "topics", "groups",
-            "accounts", "$schema");
+            "accounts", "$schema", YamlFields.Extensions);
         if (root.Text("version") is { } version and not "1")
             throw root.Wrong("version", $"version {version} is unknown; this release reads version 1");
         return new(Topic.Read(root, "topics"), Group.Read(root, "groups"), Account.Read(root, "accounts"));
@@ -134,12 +131,9 @@ internal static class TopicsFile
         var (stream, line) = (new YamlStream(), 1L);
         try
         {
-            var levels = 0;
+            var shape = new YamlShape();
             for (var parser = new Parser(new StringReader(text)); parser.MoveNext(); line = parser.Current!.End.Line)
-            {
-                if ((levels += parser.Current!.NestingIncrease) > MostLevels) throw new YamlException("lists are nested too deeply");
-            }
-
+                shape.Check(parser.Current!);
             stream.Load(new StringReader(text));
         }
         catch (Exception e) when (e is YamlException or InvalidOperationException or ArgumentException)
@@ -203,7 +197,8 @@ internal static class TopicsFile
             return item;
         });
 
-        public object[]? Write(IReadOnlyList<T>? items) => items is null or []
+        /// <summary>An empty list says that there are none, and a missing one leaves that open.</summary>
+        public object[]? Write(IReadOnlyList<T>? items) => items is null
             ? null
             : [.. items.Select(item => Yaml.Map([(nameKey, nameOf(item)), .. keys.Select(key => (key.Name, key.Write(item)))]))];
     }

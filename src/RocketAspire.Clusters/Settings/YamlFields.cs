@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using System.Globalization;
 using RocketAspire.Protocol.Config;
+using YamlDotNet.Core;
 using YamlDotNet.RepresentationModel;
 
 namespace RocketAspire.Hosting.Settings;
@@ -8,33 +9,42 @@ namespace RocketAspire.Hosting.Settings;
 /// <summary>A map in a YAML file that a user wrote. Each mistake causes an exception that names file and line.</summary>
 internal sealed class YamlFields
 {
+    /// <summary>Stands for the keys that only hold anchors, as in Compose files.</summary>
+    public const string Extensions = "x-*";
+
     private readonly string _file;
     private readonly YamlNode _node;
     private readonly Dictionary<string, YamlNode> _values = new(StringComparer.Ordinal);
 
-    /// <param name="keys">The allowed keys; empty: any.</param>
+    /// <param name="keys">The allowed keys; empty: any. <see cref="Extensions"/> allows all that begin with <c>x-</c>.</param>
     public YamlFields(string file, YamlNode node, params string[] keys)
     {
         (_file, _node) = (file, node);
-        var map = node as YamlMappingNode
-            ?? throw Wrong(node, $"expected lines of the form key: value{(keys is [var first, ..] ? $", such as {first}: …" : "")}");
-        foreach (var (key, value) in map.Children)
+        var (names, maps) = (new HashSet<string>(StringComparer.Ordinal), new HashSet<YamlNode>(ReferenceEqualityComparer.Instance));
+        // A map's own keys win over merged ones, and an earlier merge over a later one. A map may merge itself, or a long chain of others.
+        for (var open = new Stack<YamlNode>([node]); open.TryPop(out var next);)
         {
-            var name = TextOf(key, "a key");
-            // A merge brings the keys of an anchor, and the map's own ones win.
-            if (name == "<<")
+            var map = next as YamlMappingNode
+                ?? throw Wrong(next, $"expected lines of the form key: value{(keys is [var first, ..] ? $", such as {first}: …" : "")}");
+            if (!maps.Add(map)) continue;
+            foreach (var (key, value) in map.Children)
             {
-                foreach (var (merged, inherited) in new YamlFields(file, value, keys)._values) _values.TryAdd(merged, inherited);
-                continue;
+                var name = TextOf(key, "a key");
+                if (name == "<<")
+                {
+                    foreach (var merged in (value as YamlSequenceNode)?.Reverse() ?? [value]) open.Push(merged);
+                }
+                else if (keys.Length > 0 && !keys.Contains(name.StartsWith("x-", StringComparison.Ordinal) ? Extensions : name))
+                {
+                    var advice = UnknownKeys.Nearest(name, keys) is { } near ? $"did you mean {near}?" : "allowed: "
+                        + string.Join(", ", keys);
+                    throw Wrong(key, $"unknown key {name}; {advice}");
+                }
+                else if (names.Add(name) && value is not YamlScalarNode { Style: ScalarStyle.Plain, Value: "" or "~" or "null" })
+                {
+                    _values[name] = value;
+                }
             }
-
-            if (keys.Length > 0 && !keys.Contains(name))
-            {
-                var advice = UnknownKeys.Nearest(name, keys) is { } near ? $"did you mean {near}?" : "allowed: " + string.Join(", ", keys);
-                throw Wrong(key, $"unknown key {name}; {advice}");
-            }
-
-            if (value is not YamlScalarNode { Style: YamlDotNet.Core.ScalarStyle.Plain, Value: "" or "~" or "null" }) _values[name] = value;
         }
     }
 

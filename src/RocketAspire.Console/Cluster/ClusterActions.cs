@@ -44,7 +44,7 @@ public sealed class ClusterActions(
     /// <param name="opened">The settings by broker when the form was opened; empty for a new topic.</param>
     /// <exception cref="ChangedMeanwhileException">The settings have changed since then; nothing was saved.</exception>
     public Task SaveTopicAsync(TopicConfig topic, IReadOnlyCollection<string>? brokers, IReadOnlyDictionary<string, TopicConfig> opened) =>
-        ChangeAsync(
+        ChangeAllAsync(
             new("Topic saved", topic.TopicName, EditGuard.DescribeFirst(opened, EditGuard.Describe), EditGuard.Describe(topic)),
             () => EditGuard.SaveTopicAsync(gateway.Admin, topic.TopicName, opened, async () => opened.Count == 0
                 ? await TopicOps.CreateAsync(Call, topic, brokers ?? []).ConfigureAwait(false)
@@ -59,7 +59,7 @@ public sealed class ClusterActions(
     /// <param name="opened">The settings by broker when the form was opened; empty for a new group.</param>
     /// <exception cref="ChangedMeanwhileException">The settings have changed since then; nothing was saved.</exception>
     public Task SaveGroupAsync(SubscriptionGroupConfig group, IReadOnlyDictionary<string, SubscriptionGroupConfig> opened) =>
-        ChangeAsync(
+        ChangeAllAsync(
             new("Group saved", group.GroupName, EditGuard.DescribeFirst(opened, EditGuard.Describe), EditGuard.Describe(group)),
             () => EditGuard.SaveGroupAsync(gateway.Admin, group.GroupName, opened, async () => opened.Count == 0
                 ? await GroupOps.CreateAsync(Call, group, []).ConfigureAwait(false)
@@ -83,8 +83,9 @@ public sealed class ClusterActions(
         return results.Select(static one => one.Remark).FirstOrDefault(static remark => remark is not null);
     }
 
-    public Task SetWritableAsync(string brokerName, bool mayWrite) => ApplyAsync(
-        new(mayWrite ? "Writes resumed" : "Writes stopped", brokerName), () => BrokerOps.SetWritableAsync(Call, brokerName, mayWrite));
+    public Task SetWritableAsync(string brokerName, bool mayWrite) => ChangeAsync(
+        new(mayWrite ? "Writes resumed" : "Writes stopped", brokerName),
+        () => BrokerOps.SetWritableAsync(Call, brokerName, mayWrite).ApplyAsync());
 
     public Task<SendResult> SendAsync(RocketMQMessage message) =>
         ApplyAsync(new("Message sent", message.Topic), () => MessageOps.SendAsync(Call, message), static sent => sent.MessageId);
@@ -124,11 +125,11 @@ public sealed class ClusterActions(
 
     /// <param name="addresses">The new list.</param>
     /// <param name="before">The list that the page showed.</param>
-    public Task SetWhiteAddressesAsync(IReadOnlyCollection<string> addresses, IEnumerable<string>? before = null) => ChangeAsync(
+    public Task SetWhiteAddressesAsync(IReadOnlyCollection<string> addresses, IEnumerable<string>? before = null) => ChangeAllAsync(
         new("Addresses without an account changed", "", before is null ? null : string.Join(", ", before), string.Join(", ", addresses)),
         () => gateway.Admin.Acl.SetWhiteAddressesAsync(addresses));
 
-    public Task SaveUserAsync(UserEdit edit) => ChangeAsync(
+    public Task SaveUserAsync(UserEdit edit) => ChangeAllAsync(
         new("User saved", edit.User.Username ?? "", edit.Before is { } old ? AuditText.Describe(old) : null, AuditText.Describe(edit)),
         () => edit.SaveAsync(Call));
 
@@ -136,7 +137,14 @@ public sealed class ClusterActions(
         ApplyAsync(new("User deleted", username), () => AccountOps.DeleteUserAsync(Call, username));
 
     internal Task ApplyAsync<TPlan>(Change change, Func<Task<TPlan>> plan) where TPlan : PlannedChange =>
-        ChangeAsync(change, () => plan().ApplyAsync());
+        ChangeAllAsync(change, () => plan().ApplyAsync());
+
+    /// <summary>Makes a change that reaches all brokers, unless they belong to several clusters.</summary>
+    internal Task ChangeAllAsync(Change change, Func<Task> make) => ChangeAsync(change, async () =>
+    {
+        await Lookup.ClusterAsync(Call, isNeeded: true).ConfigureAwait(false);
+        await make().ConfigureAwait(false);
+    });
 
     internal Task<T> ApplyAsync<TEffect, T>(Change change, Func<Task<PlannedChange<TEffect, T>>> plan, Func<T, string?>? after) =>
         ChangeAsync(change, () => plan().ApplyAsync(), after);

@@ -99,7 +99,7 @@ public sealed class ClusterGateway
     private (ClusterTarget Target, OperationContext Context) Open(ClusterTarget target)
     {
         var connection = target.Connect(_loggers);
-        var admin = new RocketMQAdmin(connection);
+        var admin = new RocketMQAdmin(connection, target.Cluster);
         // The pages name silent brokers themselves, from the poller's snapshot.
         return (target, new(connection, admin, admin.WithGaps(static (_, _) => { }), "ROCKETASPIRE_CONSOLE", CancellationToken.None));
     }

@@ -23,10 +23,13 @@ public sealed record ClusterTarget(
     private const int MaxMessageBytes = (16 * 1024 * 1024) - (256 * 1024);
 
     public static ClusterTarget Of(ConsoleOptions options) =>
-        new(options.NameServers, options.Credentials, options.Tls, options.VipChannel) { Trust = options.Trust };
+        new(options.NameServers, options.Credentials, options.Tls, options.VipChannel) { Trust = options.Trust, Cluster = options.Cluster };
 
     /// <inheritdoc cref="ConsoleOptions.Trust"/>
     public TlsClient? Trust { get; init; }
+
+    /// <inheritdoc cref="ConsoleOptions.Cluster"/>
+    public string? Cluster { get; init; }
 
     /// <summary>Compares the addresses too, which equality of records doesn't.</summary>
     public bool IsSame(ClusterTarget other) =>

@@ -23,7 +23,7 @@ public enum ResendOutcome
 {
     Sent,
 
-    /// <summary>The console resent the message before, or is sending it now.</summary>
+    /// <summary>The message was resent before, or the console is sending it now.</summary>
     WasSent,
 
     /// <summary>The broker didn't answer and may have stored the message.</summary>
@@ -58,6 +58,12 @@ public sealed class MessageActions(ClusterActions actions, ClusterGateway gatewa
         if (!resent.TryReserve(key, again)) return (ResendOutcome.WasSent, null);
         try
         {
+            if (!again && await DeadLetterOps.WasResentAsync(gateway.Context, message).ConfigureAwait(false))
+            {
+                resent.SetSent(key);
+                return (ResendOutcome.WasSent, null);
+            }
+
             var change = new Change("Message sent", group is null ? message.OriginalTopic : TopicNames.Retry(group));
             var result = await (isOneOfMany ? SendAsync() : actions.ChangeAsync(change, SendAsync, static sent => sent.MessageId))
                 .ConfigureAwait(false);

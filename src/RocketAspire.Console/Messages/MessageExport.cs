@@ -4,6 +4,7 @@ using System.IO.Pipelines;
 using System.Text;
 using System.Text.Encodings.Web;
 using System.Text.Json;
+using RocketAspire.Operations;
 using RocketAspire.Protocol.Messages;
 
 namespace RocketAspire.Console.Messages;
@@ -30,6 +31,9 @@ public static class MessageExport
         "bodyBytes",
         "bodyEncoding",
         "body",
+        "flag",
+        "compressed",
+        "problem",
     ];
 
     private static readonly UTF8Encoding Strict = new(encoderShouldEmitUTF8Identifier: false, throwOnInvalidBytes: true);
@@ -107,8 +111,8 @@ public static class MessageExport
                 message.OriginalTopic,
                 Number(record.QueueId),
                 Number(record.QueueOffset),
-                Time(message.Received.BornAt),
-                Time(message.Received.StoredAt),
+                MessageJson.Time(message.Received.BornAt),
+                MessageJson.Time(message.Received.StoredAt),
                 record.BornHost.ToString(),
                 record.StoreHost.ToString(),
                 Number(record.ReconsumeTimes),
@@ -118,6 +122,9 @@ public static class MessageExport
                 Number(message.Body.Length),
                 encoding,
                 body,
+                Number(record.Flag),
+                message.IsCompressed ? "true" : "false",
+                message.Problem ?? "",
             ];
             Put(to, string.Join(',', cells.Select(Cell)) + "\r\n");
             await to.FlushAsync(cancellationToken).ConfigureAwait(false);
@@ -140,7 +147,7 @@ public static class MessageExport
         {
             Put(to, first ? "\n" : ",\n");
             first = false;
-            WriteObject(to, record);
+            using (var json = new Utf8JsonWriter(to, Options)) MessageJson.Write(json, record, broker: null);
             await to.FlushAsync(cancellationToken).ConfigureAwait(false);
             written();
         }
@@ -149,41 +156,9 @@ public static class MessageExport
         await to.FlushAsync(cancellationToken).ConfigureAwait(false);
     }
 
-    private static void WriteObject(PipeWriter to, MessageRecord record)
-    {
-        var message = new DecodedMessage(record);
-        var (encoding, body) = BodyOf(message.Body.Span);
-        using var json = new Utf8JsonWriter(to, Options);
-        json.WriteStartObject();
-        json.WriteString("messageId", message.Id);
-        json.WriteString("offsetMessageId", message.Received.OffsetMessageId);
-        json.WriteString("topic", record.Topic);
-        json.WriteString("originalTopic", message.OriginalTopic);
-        json.WriteNumber("queueId", record.QueueId);
-        json.WriteNumber("queueOffset", record.QueueOffset);
-        json.WriteString("bornTime", Time(message.Received.BornAt));
-        json.WriteString("storeTime", Time(message.Received.StoredAt));
-        json.WriteString("bornHost", record.BornHost.ToString());
-        json.WriteString("storeHost", record.StoreHost.ToString());
-        json.WriteNumber("reconsumeTimes", record.ReconsumeTimes);
-        json.WriteString("tags", message.Received.Tag);
-        json.WriteStartArray("keys");
-        foreach (var key in message.Received.Keys) json.WriteStringValue(key);
-        json.WriteEndArray();
-        json.WriteStartObject("properties");
-        foreach (var (name, value) in message.Received.Properties) json.WriteString(name, value);
-        json.WriteEndObject();
-        json.WriteNumber("bodyBytes", message.Body.Length);
-        json.WriteString("bodyEncoding", encoding);
-        json.WriteString("body", body);
-        json.WriteEndObject();
-    }
-
     private static JsonSerializerOptions Relaxed { get; } = new() { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping };
 
     private static void Put(PipeWriter to, string text) => Encoding.UTF8.GetBytes(text.AsSpan(), to);
 
     private static string Number(long value) => value.ToString(CultureInfo.InvariantCulture);
-
-    private static string Time(DateTimeOffset time) => time.ToString("yyyy-MM-dd'T'HH:mm:ss.fff'Z'", CultureInfo.InvariantCulture);
 }

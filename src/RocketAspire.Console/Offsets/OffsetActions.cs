@@ -44,7 +44,8 @@ public sealed class OffsetActions(ClusterActions actions, ClusterGateway gateway
         var undo = await PlanUndoAsync(topic, group, change).ConfigureAwait(false);
         var moves = await undo.PreviewAsync().ConfigureAwait(false);
         var to = OffsetText.Write(moves.Select(static move => KeyValuePair.Create(move.Queue, move.To)));
-        await actions.ChangeAsync(new Change(Moved, SubjectOf(topic, group), WriteOld(moves), to), undo.ApplyAsync).ConfigureAwait(false);
+        await actions.ChangeAllAsync(new Change(Moved, SubjectOf(topic, group), WriteOld(moves), to), undo.ApplyAsync)
+            .ConfigureAwait(false);
     }
 
     private static string SubjectOf(string topic, string group) => $"{topic} → {group}";

@@ -21,6 +21,10 @@ public sealed record ClusterSettings
     /// <summary>Name servers as <c>ip:port;ip:port</c>.</summary>
     public string Namesrv { get; set; } = "";
 
+    /// <summary>The brokerClusterName of one of several clusters on these name servers; null: all.</summary>
+    [System.Text.Json.Serialization.JsonIgnore(Condition = System.Text.Json.Serialization.JsonIgnoreCondition.WhenWritingNull)]
+    public string? Cluster { get; set; }
+
     /// <summary>The account that signs requests; null: requests are not signed.</summary>
     public string? AccessKey { get; set; }
 

@@ -33,7 +33,7 @@ internal sealed class DeclarationCommands(Func<CancellationToken, OperationConte
         };
 
     public NodeCommand Of(RocketMQConsumerGroupResource group) => new(
-        "resend-dead-letters", "Resend dead letters", "Sends a copy of each dead letter that this command has not resent yet.",
+        "resend-dead-letters", "Resend dead letters", "Sends a copy of each dead letter that was not resent yet.",
         context => ResendAsync(group, context), IsEnabled)
     {
         Icon = "ArrowRepeatAll",

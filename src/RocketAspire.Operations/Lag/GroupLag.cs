@@ -59,6 +59,9 @@ public sealed record GroupLag
 
     public DeadLetterStock? DeadLetters { get; init; }
 
+    /// <summary>The failed messages that brokers hold back for a delay level; 0 when nobody has counted them.</summary>
+    public long WaitingRetries { get; init; }
+
     /// <summary>Ids that several clients use.</summary>
     public IReadOnlyList<string> DuplicateIds { get; init; } = [];
 

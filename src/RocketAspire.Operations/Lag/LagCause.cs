@@ -54,9 +54,10 @@ public static class LagCause
         var isAlive = hasClients || lag.ConsumeRate > 0;
         if (lag.Backlog == 0)
         {
-            return isAlive
+            // A message that fails leaves the backlog too, and waits elsewhere for its retry.
+            return OfHandlers(lag) ?? OfRetries(lag) ?? (isAlive
                 ? new(LagState.Healthy, "the group has consumed all messages")
-                : new(LagState.Idle, "no client is connected, and no message waits");
+                : new(LagState.Idle, "no client is connected, and no message waits"));
         }
         return isAlive ? OfQueues(lag) ?? OfHandlers(lag) ?? OfRates(lag) : OfAbsence(lag);
     }
@@ -117,6 +118,15 @@ public static class LagCause
                 "see the exceptions in the log of the application")
             : null;
     }
+
+    /// <summary>Java's clients report only the last minute, in which a group that waits for its retries may have done nothing.</summary>
+    private static LagFinding? OfRetries(GroupLag lag) => lag.WaitingRetries > 0 && !StatusOf(lag).Any(static one => one.ConsumeOKTPS > 0)
+        ? new(
+            LagState.Failing,
+            "messages have failed and wait for a retry:",
+            Figures.Count(lag.WaitingRetries),
+            "see the exceptions in the log of the application")
+        : null;
 
     private static LagFinding OfRates(GroupLag lag)
     {

@@ -224,12 +224,17 @@ internal sealed class LagReader(string group, TimeProvider time)
         return facts with { Next = read.ToDictionary() };
     }
 
+    /// <summary>A group whose handlers fail has no backlog, but it consumes retries.</summary>
+    private bool HasNewRetries(DateTimeOffset now) => _offsets.Any(queue =>
+        queue.Key.Topic.StartsWith(TopicNames.RetryPrefix, StringComparison.Ordinal)
+        && queue.Value.LastTimestamp > (now - CompareInterval).ToUnixTimeMilliseconds());
+
     private async Task<Facts> WithMembersAsync(LagRequests ask, LagSource source, Facts facts)
     {
         var now = time.GetUtcNow();
         List<string> ids = [.. (facts.Clients?.Connections ?? []).Select(static client => client.ClientId).Take(MaxMembers)];
         var isSame = ids.SequenceEqual(facts.MemberIds);
-        var isNeeded = IsDetailed || Explain(source, facts).Delay > QueueLag.ShortDelay / 2;
+        var isNeeded = IsDetailed || Explain(source, facts).Delay > QueueLag.ShortDelay / 2 || HasNewRetries(now);
         if (isNeeded && isSame && facts.Members.Count == ids.Count && now - facts.MembersAt < MembersInterval) return facts;
         if (!isNeeded && (ids.Count < 2 || (isSame && now - facts.MembersAt < CompareInterval)))
             return facts with { Members = [], Held = [], Differences = isSame ? facts.Differences : [] };

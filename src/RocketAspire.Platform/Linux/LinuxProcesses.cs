@@ -30,6 +30,22 @@ internal sealed partial class LinuxProcesses() : UnixProcesses(stopSignal: 19, c
         }
     }
 
+    protected override IEnumerable<int> WithVariable(string variable) => Directory.EnumerateDirectories("/proc")
+        .Select(static path => int.TryParse(Path.GetFileName(path), NumberStyles.None, CultureInfo.InvariantCulture, out var id) ? id : 0)
+        .Where(id =>
+        {
+            try
+            {
+                return id > 0
+                    && File.ReadAllText(string.Create(CultureInfo.InvariantCulture, $"/proc/{id}/environ")).Split('\0').Contains(variable);
+            }
+            catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+            {
+                // It has ended, or belongs to another user.
+                return false;
+            }
+        });
+
     /// <summary>The state, the parent and further fields; none when the process is gone.</summary>
     private static string[] StatusOf(int processId)
     {

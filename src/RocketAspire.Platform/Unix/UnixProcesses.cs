@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using System.Runtime.InteropServices;
 
 namespace RocketAspire.Platform.Unix;
@@ -26,6 +27,16 @@ internal abstract partial class UnixProcesses(int stopSignal, int continueSignal
         }
     }
 
+    /// <summary>Asking for the position (SEEK_CUR, 1) fails for a pipe or a socket.</summary>
+    public override bool IsOutputPipe => Seek(1, 0, 1) < 0;
+
+    public override ProcessFamily StartFamily(ProcessStartInfo start)
+    {
+        var mark = $"ROCKETMQ_RUN_{Guid.NewGuid():N}";
+        start.Environment[mark] = "1";
+        return new UnixFamily(Process.Start(start)!, () => WithVariable(mark + "=1"));
+    }
+
     public override void Kill(int processId) => Send(processId, KillSignal);
 
     public override void Pause(int processId) => Send(processId, stopSignal);
@@ -35,6 +46,10 @@ internal abstract partial class UnixProcesses(int stopSignal, int continueSignal
     public override bool Terminate(int processId) => SendSignal(processId, TerminateSignal) == 0;
 
     public override bool IsLeft(int processId) => SendSignal(-processId, 0) == 0 || SendSignal(processId, 0) == 0;
+
+    /// <summary>Returns this user's processes that were started with the variable.</summary>
+    /// <param name="variable">NAME=value.</param>
+    protected abstract IEnumerable<int> WithVariable(string variable);
 
     private static void Send(int processId, int signal)
     {
@@ -48,6 +63,9 @@ internal abstract partial class UnixProcesses(int stopSignal, int continueSignal
 
     [LibraryImport("libc", EntryPoint = "poll")]
     private static partial int Poll(Span<int> requests, nuint count, int timeoutMs);
+
+    [LibraryImport("libc", EntryPoint = "lseek")]
+    private static partial nint Seek(int file, nint offset, int whence);
 
     [LibraryImport("libc", EntryPoint = "getppid")]
     private static partial int GetParent();

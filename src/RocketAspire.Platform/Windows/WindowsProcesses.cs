@@ -30,16 +30,14 @@ internal sealed partial class WindowsProcesses : SystemProcesses
 
     public override bool ShellKeepsBytes => false;
 
-    public override bool IsOutputClosed
-    {
-        get
-        {
-            // FILE_PIPE_LOCAL_INFORMATION (class 24) has ten numbers. The ninth is the state, and 4 means closing.
-            const int StandardOutput = -11;
-            Span<uint> pipe = stackalloc uint[10];
-            return QueryFile(GetStandardHandle(StandardOutput), stackalloc nint[2], pipe, sizeof(uint) * 10, 24) == 0 && pipe[8] == 4;
-        }
-    }
+    /// <summary>The state 4 means closing.</summary>
+    public override bool IsOutputClosed => OutputPipeState() == 4;
+
+    public override bool IsOutputPipe => OutputPipeState() is not null;
+
+    protected override IEnumerable<string> ProgramFolders => base.ProgramFolders.Select(static folder => folder.Trim('"')).Prepend("");
+
+    public override ProcessFamily StartFamily(ProcessStartInfo start) => WindowsFamily.Start(start);
 
     public override void Kill(int processId) => Use(processId, static process =>
     {
@@ -102,6 +100,19 @@ internal sealed partial class WindowsProcesses : SystemProcesses
         if (Console.IsInputRedirected) Console.SetIn(new StreamReader(Console.OpenStandardInput(), utf8));
         if (Console.IsOutputRedirected) Console.SetOut(new StreamWriter(Console.OpenStandardOutput(), utf8) { AutoFlush = true });
         if (Console.IsErrorRedirected) Console.SetError(new StreamWriter(Console.OpenStandardError(), utf8) { AutoFlush = true });
+    }
+
+    /// <summary>Programs such as npm are scripts, beside which a file without an extension is meant for other shells.</summary>
+    protected override IEnumerable<string> ProgramNames(string command) => ((string[])[".com", ".exe", ".bat", ".cmd"])
+        .Select(extension => command.EndsWith(extension, StringComparison.OrdinalIgnoreCase) ? command : command + extension);
+
+    /// <summary>Null when standard output is no pipe.</summary>
+    private static uint? OutputPipeState()
+    {
+        // FILE_PIPE_LOCAL_INFORMATION (class 24) has ten numbers. The ninth is the state.
+        const int StandardOutput = -11;
+        Span<uint> pipe = stackalloc uint[10];
+        return QueryFile(GetStandardHandle(StandardOutput), stackalloc nint[2], pipe, sizeof(uint) * 10, 24) == 0 ? pipe[8] : null;
     }
 
     /// <summary>With its start, since Windows soon gives an id to another process.</summary>

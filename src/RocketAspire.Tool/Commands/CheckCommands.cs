@@ -34,7 +34,7 @@ internal static class CheckCommands
     {
         var expect = new Option<string[]>("--expect") { Description = "A broker group that must be running; repeat it for several" };
         var command = new Command("doctor", "Examines a running cluster and says what to do about each problem") { expect, output };
-        connection.AddTo(command);
+        connection.AddTo(command, seesAllClusters: true);
         command.SetAction(async (line, cancellationToken) =>
         {
             var findings = await DoctorCommand

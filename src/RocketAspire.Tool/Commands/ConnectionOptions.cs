@@ -19,6 +19,13 @@ internal sealed class ConnectionOptions
 
     private readonly Option<string?> _context = new("--context", "-c") { Description = "A saved cluster", HelpName = "NAME", Recursive = true };
 
+    private readonly Option<string?> _cluster = new("--cluster")
+    {
+        Description = "The brokerClusterName of one of several clusters on these name servers",
+        HelpName = "NAME",
+        Recursive = true,
+    };
+
     private readonly Option<string?> _accessKey = new("--access-key")
     {
         Description = $"The account's name. Without it: {ConnectionChoice.AccessKeyVariable}",
@@ -62,10 +69,13 @@ internal sealed class ConnectionOptions
         }
     });
 
-    public void AddTo(Command command)
+    /// <param name="seesAllClusters">The command looks at each cluster on the name servers.</param>
+    public void AddTo(Command command, bool seesAllClusters = false)
     {
-        Option[] all = [_nameServers, _context, _accessKey, _secretKey, _tls, _trust, _timeout];
-        foreach (var option in all) command.Options.Add(option);
+        command.Options.Add(_nameServers);
+        command.Options.Add(_context);
+        if (!seesAllClusters) command.Options.Add(_cluster);
+        AddWithoutClusterTo(command);
     }
 
     /// <summary>For a command whose folder names the cluster.</summary>
@@ -80,6 +90,7 @@ internal sealed class ConnectionOptions
     {
         NameServers = line.GetValue(_nameServers),
         Context = line.GetValue(_context),
+        Cluster = line.GetValue(_cluster),
         AccessKey = line.GetValue(_accessKey),
         SecretKey = line.GetValue(_secretKey),
         Tls = line.GetValue(_tls),

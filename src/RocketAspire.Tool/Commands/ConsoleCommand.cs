@@ -3,6 +3,7 @@ using System.ComponentModel;
 using System.Diagnostics;
 using RocketAspire.Client;
 using RocketAspire.Hosting.Settings;
+using RocketAspire.Operations;
 using RocketAspire.Tool.Local;
 
 namespace RocketAspire.Tool.Commands;
@@ -29,13 +30,21 @@ internal static class ConsoleCommand
         connection.AddTo(command);
         command.SetAction(async (line, cancellationToken) =>
         {
-            var (options, name, roots) = connection.Read(line).Resolve(host);
+            var (options, name, roots, cluster) = connection.Read(line).Resolve(host);
             var url = $"--urls=http://{RocketMQSettings.Loopback}:{PortOf(line.GetValue(port))}";
             // A wrong address gets the tool's usual error instead of an empty page.
             await using (var probe = new RocketMQConnection(options))
-                await new RocketMQAdmin(probe).GetClusterInfoAsync(cancellationToken).ConfigureAwait(false);
+            {
+                var admin = new RocketMQAdmin(probe, cluster);
+                await admin.GetClusterInfoAsync(cancellationToken).ConfigureAwait(false);
+                await Lookup.ClusterAsync(new(probe, admin, admin, "", cancellationToken), isNeeded: false).ConfigureAwait(false);
+            }
+
             string[] switches =
-                [url, "--read-only=" + (line.GetValue(readOnly) ? "true" : "false"), "--trust=" + roots, "--data=" + line.GetValue(data)];
+            [
+                url, "--read-only=" + (line.GetValue(readOnly) ? "true" : "false"), "--trust=" + roots, "--data=" + line.GetValue(data),
+                "--cluster=" + cluster,
+            ];
             await using var console = ConsoleProcess.Start(options, switches, host.Errors);
             var address = await console.WaitAsync(cancellationToken).ConfigureAwait(false)
                 ?? throw new ToolException(ToolExit.Failed, "the console has not started");

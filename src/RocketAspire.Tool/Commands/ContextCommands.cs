@@ -32,9 +32,10 @@ internal static class ContextCommands
         command.SetAction(async (line, cancellationToken) =>
         {
             var saved = file.Read();
-            var table = new AnswerTable("no cluster is saved; add one with rocketmq context add", "context", "current", "nameServers", "accessKey", "tls");
+            var table = new AnswerTable("no cluster is saved; add one with rocketmq context add",
+                "context", "current", "nameServers", "accessKey", "tls", "cluster");
             foreach (var (name, context) in saved.Contexts)
-                table.Add(name, name == saved.Current, context.NameServers, context.AccessKey, context.Tls);
+                table.Add(name, name == saved.Current, context.NameServers, context.AccessKey, context.Tls, context.Cluster);
             await new AnswerWriter(host, line.GetValue(output) == RootCommands.Json).WriteAsync(table, cancellationToken)
                 .ConfigureAwait(false);
             return ToolExit.Success;
@@ -61,6 +62,7 @@ internal static class ContextCommands
             saved.Contexts[context] = new SavedContext
             {
                 NameServers = choice.NameServers,
+                Cluster = choice.Cluster,
                 AccessKey = choice.AccessKey,
                 SecretKey = choice.SecretKey,
                 Tls = choice.Tls || choice.TrustedRoots is not null,

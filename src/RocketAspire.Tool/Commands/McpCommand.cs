@@ -15,8 +15,7 @@ internal static class McpCommand
         connection.AddTo(command);
         command.SetAction(async (line, cancellationToken) =>
         {
-            var (options, name, _) = connection.Read(line).Resolve(host);
-            var tools = new ClusterTools(options, name, line.GetValue(allowChanges), host.Time);
+            var tools = new ClusterTools(connection.Read(line).Resolve(host), line.GetValue(allowChanges), host.Time);
             var version = Assembly.GetExecutingAssembly().GetCustomAttribute<AssemblyInformationalVersionAttribute>()!.InformationalVersion;
             var (input, output) = host.OpenStreams();
             var transport = new StreamServerTransport(input, output, "rocketmq");

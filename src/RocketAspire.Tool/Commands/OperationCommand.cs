@@ -1,6 +1,5 @@
 using System.CommandLine;
 using System.CommandLine.Completions;
-using RocketAspire.Tool.Connections;
 using RocketAspire.Tool.Operations;
 using RocketAspire.Tool.Output;
 
@@ -109,9 +108,9 @@ internal sealed class OperationCommand
     {
         var given = new InputValues(_values.ToDictionary(static one => one.Input.Name, one => one.Read(line), StringComparer.Ordinal));
         given.Check(_operation.Inputs, static input => input.IsPositional ? input.Name : "--" + input.Name, readsInput: true);
-        var (options, name, _) = _connection.Read(line).Resolve(_host);
-        options = options with { Credentials = options.Credentials ?? _operation.DefaultAccount?.Invoke(given) };
-        var session = new ClusterSession(options) { Name = name };
+        var chosen = _connection.Read(line).Resolve(_host);
+        var account = chosen.Options.Credentials ?? _operation.DefaultAccount?.Invoke(given);
+        var session = (chosen with { Options = chosen.Options with { Credentials = account } }).Open();
         await using (session.ConfigureAwait(false))
         {
             session.GapFound += (node, reason) => Warn($"{node} doesn't answer, so its part is missing: {reason}");
@@ -122,9 +121,10 @@ internal sealed class OperationCommand
             var isDry = _operation.IsChange && line.GetValue(_dryRun);
             try
             {
+                await call.CheckClusterAsync(_operation).ConfigureAwait(false);
                 var answer = await call.ExplainAsync(() => isDry ? _operation.PreviewAsync!(call) : _operation.RunAsync(call))
                     .ConfigureAwait(false);
-                if (_operation.IsChange && answer is AnswerFacts facts) facts.With("cluster", name);
+                if (_operation.IsChange && answer is AnswerFacts facts) facts.With("cluster", session.Name);
                 await new AnswerWriter(_host, asJson: line.GetValue(_output) == RootCommands.Json).WriteAsync(answer, stop.Token)
                     .ConfigureAwait(false);
             }

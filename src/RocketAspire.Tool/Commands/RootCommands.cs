@@ -39,6 +39,7 @@ internal static class RootCommands
         }
 
         root.Subcommands.Add(UpCommand.Create(host, output));
+        root.Subcommands.Add(RunCommand.Create(host));
         root.Subcommands.Add(ConsoleCommand.Create(host, connection));
         root.Subcommands.Add(CheckCommands.Lint(host, output));
         root.Subcommands.Add(CheckCommands.Doctor(host, connection, output));

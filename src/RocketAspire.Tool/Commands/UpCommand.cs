@@ -1,15 +1,8 @@
 using System.CommandLine;
 using System.Diagnostics;
-using RocketAspire.Client;
-using RocketAspire.Hosting.Declarations;
 using RocketAspire.Hosting.Settings;
 using RocketAspire.Hosting.Topology;
-using RocketAspire.Local;
-using RocketAspire.Remoting;
-using RocketAspire.Store;
-using RocketAspire.Tool.Connections;
 using RocketAspire.Tool.Local;
-using RocketAspire.Tool.Operations;
 using RocketAspire.Tool.Output;
 
 namespace RocketAspire.Tool.Commands;
@@ -41,93 +34,26 @@ internal sealed class UpCommand
 
     private async Task<int> RunAsync(ParseResult line, CancellationToken cancellationToken)
     {
-        var settings = _settings.Read(line);
-        var topics = LocalPlan.TopicsOf(settings);
-        using var folder = LocalFolder.Open(settings.DataPath);
-        using var warnings = new NodeWarnings(_host.Errors, line.GetValue(_verbose));
         try
         {
-            await using var cluster =
-                new InProcessCluster(LocalPlan.Place(settings, topics, folder.Path, out var offset), new() { Logs = _ => warnings });
-            foreach (var dropped in cluster.DroppedChanges) await _host.Errors.WriteLineAsync(dropped).ConfigureAwait(false);
-            await cluster.StartAsync(Timeout.InfiniteTimeSpan, cancellationToken).ConfigureAwait(false);
-            await using var proxy = await LocalProxy.StartAsync(cluster, warnings, _host.Errors, cancellationToken).ConfigureAwait(false);
-            var options = LocalPlan.ClientOf(cluster);
-            if (topics is not null) await LoadAsync(options, cluster.Topology, topics, cancellationToken).ConfigureAwait(false);
-            warnings.Started(isReady: true);
-            _host.ClusterStarted?.Invoke(cluster);
-            await using var console = settings.Console ? StartConsole(options, folder, offset) : null;
-            // Users feel the time since the start of the process.
-            var answer = Describe(cluster.Topology, folder, proxy is not null, Stopwatch.GetElapsedTime(_host.StartedAt));
-            await AnswerAsync(answer, console, line.GetValue(_output) == RootCommands.Json, cancellationToken).ConfigureAwait(false);
-            if (_host.IsTerminal) await _host.Errors.WriteLineAsync(NextStep(cluster.Topology, offset)).ConfigureAwait(false);
-            var failure = await WatchAsync(cluster, cancellationToken).ConfigureAwait(false);
-            if (failure is null) return ToolExit.Success;
-            var data = folder.Stays ? $"; the data stays in {folder.Path}, and --data-path starts the cluster from it again" : "";
-            throw new ToolException(ToolExit.Failed, $"a node has stopped: {failure}{data}");
+            return await ToolCluster.UseAsync(_host, _settings.Read(line), line.GetValue(_verbose), ServeAsync, cancellationToken)
+                .ConfigureAwait(false);
         }
         catch (OperationCanceledException) when (cancellationToken.IsCancellationRequested)
         {
             return ToolExit.Success;
         }
-        catch (Exception e) when (e is RemotingBindException or StoreException)
-        {
-            warnings.Started(isReady: false);
-            throw new ToolException(ToolExit.Failed, e.Message.ReplaceLineEndings(" "), e);
-        }
-    }
 
-    /// <summary>
-    /// Stops each broker that fails, as the end of its process would under an AppHost, until none is left or the user ends the command.
-    /// </summary>
-    /// <returns>The first failure; null when there was none.</returns>
-    private async Task<string?> WatchAsync(InProcessCluster cluster, CancellationToken cancellationToken)
-    {
-        string? first = null;
-        var running = cluster.Brokers.ToDictionary(static node => node.Broker!.Failed);
-        while (running.Count > 0)
+        async Task<int> ServeAsync(ToolCluster cluster)
         {
-            await ((Task)Task.WhenAny(running.Keys).WaitAsync(cancellationToken)).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-            if (running.Keys.FirstOrDefault(static task => task.IsCompleted) is not { } failed) break;
-            running.Remove(failed, out var node);
-            var reason = await failed.ConfigureAwait(false);
-            first ??= $"{node!.Name}: {reason}";
-            await node!.StopAsync().ConfigureAwait(false);
-            if (running.Count > 0)
-                await _host.Errors.WriteLineAsync($"{node.Name} has stopped, and the other brokers go on: {reason}").ConfigureAwait(false);
-        }
-
-        return first;
-    }
-
-    /// <summary>Each master gets each topic, because the file names the brokers of another cluster.</summary>
-    private async Task LoadAsync(
-        RocketMQClientOptions options, ClusterTopology topology, DeclarationSet file, CancellationToken cancellationToken)
-    {
-        await using var session = new ClusterSession(options) { Name = LocalPlan.ClusterName };
-        session.NoteFound += text => _host.Errors.WriteLine("--topics: " + text);
-        var call = new OperationCall(session, new(new Dictionary<string, IReadOnlyList<string>>()), _host, cancellationToken);
-        if (file.Accounts is [_, ..]) call.Note("a local cluster leaves out the accounts of the file");
-        await DeclarationChanges.ApplyAsync(call.Connection, topology.Abilities, file, call.Note, cancellationToken).ConfigureAwait(false);
-    }
-
-    /// <summary>Null when the console can't start. The cluster runs without it then, and a line says why.</summary>
-    private ConsoleProcess? StartConsole(RocketMQClientOptions options, LocalFolder folder, int portOffset)
-    {
-        var port = ConsoleProcess.UsualPort + portOffset;
-        try
-        {
-            return PortCheck.OptionalPortTaken(RocketMQSettings.Loopback, port, "console", "web console") is { } taken
-                ? throw new ToolException(ToolExit.Failed, taken)
-                : ConsoleProcess.Start(options,
-                    [$"--urls=http://{RocketMQSettings.Loopback}:{port}", "--data="
-                        + (folder.IsKept ? Path.Combine(folder.Path, "console") : "off")],
-                    _host.Errors);
-        }
-        catch (ToolException e)
-        {
-            _host.Errors.WriteLine(e.Message);
-            return null;
+            // Users feel the time since the start of the process.
+            var answer = Describe(cluster.Topology, cluster.Folder, cluster.HasProxy, Stopwatch.GetElapsedTime(_host.StartedAt));
+            await AnswerAsync(answer, cluster.Console, line.GetValue(_output) == RootCommands.Json, cancellationToken)
+                .ConfigureAwait(false);
+            if (_host.IsTerminal) await _host.Errors.WriteLineAsync(NextStep(cluster.Topology, cluster.PortOffset)).ConfigureAwait(false);
+            return await cluster.WatchAsync(_host.Errors, cancellationToken).ConfigureAwait(false) is { } failure
+                ? throw new ToolException(ToolExit.Failed, failure)
+                : ToolExit.Success;
         }
     }
 

@@ -9,10 +9,11 @@ internal sealed class ClusterSession : IAsyncDisposable
     private readonly SortedDictionary<string, string> _gaps = new(StringComparer.Ordinal);
     private readonly ConcurrentDictionary<string, bool> _notes = new(StringComparer.Ordinal);
 
-    public ClusterSession(RocketMQClientOptions options)
+    /// <param name="cluster">The only cluster that the command sees; null: all that the name servers know.</param>
+    public ClusterSession(RocketMQClientOptions options, string? cluster = null)
     {
         Connection = new RocketMQConnection(options);
-        Admin = new RocketMQAdmin(Connection);
+        Admin = new RocketMQAdmin(Connection, cluster);
         Reader = Admin.WithGaps((broker, reason) => AddGap(broker.BrokerName, reason));
     }
 

@@ -5,6 +5,15 @@ using RocketAspire.Remoting.Tls;
 
 namespace RocketAspire.Tool.Connections;
 
+/// <summary>How a command reaches its cluster.</summary>
+/// <param name="Name">How answers name the cluster.</param>
+/// <param name="Roots">The file of roots that certificates must lead to.</param>
+/// <param name="Cluster">One of several clusters on the name servers; null: all.</param>
+internal sealed record ChosenCluster(RocketMQClientOptions Options, string Name, string? Roots, string? Cluster)
+{
+    public ClusterSession Open() => new(Options, Cluster) { Name = Name };
+}
+
 /// <summary>What the command line says about the cluster. What it leaves out comes from the environment or a context.</summary>
 internal sealed record ConnectionChoice
 {
@@ -24,6 +33,8 @@ internal sealed record ConnectionChoice
 
     public string? Context { get; init; }
 
+    public string? Cluster { get; init; }
+
     public string? AccessKey { get; init; }
 
     public string? SecretKey { get; init; }
@@ -38,9 +49,8 @@ internal sealed record ConnectionChoice
     /// <exception cref="ToolException">The settings are wrong or don't go together.</exception>
     public RocketMQClientOptions ToOptions(ToolHost host) => Resolve(host).Options;
 
-    /// <returns>Also the cluster's name for answers, and the file of roots that certificates must lead to.</returns>
     /// <exception cref="ToolException">The settings are wrong or don't go together.</exception>
-    public (RocketMQClientOptions Options, string Name, string? Roots) Resolve(ToolHost host)
+    public ChosenCluster Resolve(ToolHost host)
     {
         var (saved, context) = Find(host);
         var accessKey = AccessKey ?? host.Variable(AccessKeyVariable) ?? saved.AccessKey;
@@ -61,7 +71,8 @@ internal sealed record ConnectionChoice
             Tls = Tls || saved.Tls || TrustedRoots is not null ? OpenTls(TrustedRoots ?? saved.TrustedRoots) : null,
         };
         var addresses = string.Join(';', nameServers);
-        return (options, context is null ? addresses : $"{context} ({addresses})", TrustedRoots ?? saved.TrustedRoots);
+        var (name, cluster) = (context is null ? addresses : $"{context} ({addresses})", Cluster ?? saved.Cluster);
+        return new(options, cluster is null ? name : $"{cluster} at {name}", TrustedRoots ?? saved.TrustedRoots, cluster);
     }
 
     /// <summary>Returns a warning when the environment names another cluster than the current context; else null.</summary>

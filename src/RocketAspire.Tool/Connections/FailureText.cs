@@ -40,6 +40,8 @@ internal static partial class FailureText
             Refusals.NoTopic => (ToolExit.NotFound, "see rocketmq topic list"),
             Refusals.NoGroup => (ToolExit.NotFound, "see rocketmq group list"),
             Refusals.NoBroker => (ToolExit.NotFound, "see rocketmq broker list"),
+            Refusals.NoCluster => (ToolExit.NotFound, "see rocketmq broker list"),
+            Refusals.SeveralClusters => (ToolExit.WrongArguments, "a context can save that option"),
             Refusals.NoAccount => (ToolExit.NotFound, "see rocketmq account list"),
             Refusals.NoSetting when refused.Fill("{0}") is "controller" or "name-server" => (ToolExit.NotFound, "see rocketmq {0} config"),
             Refusals.NoSetting => (ToolExit.NotFound, "see rocketmq broker config {0}"),

@@ -8,6 +8,9 @@ internal sealed record SavedContext
     /// <summary><c>ip:port;ip:port</c>.</summary>
     public required string NameServers { get; init; }
 
+    /// <summary>One of several clusters on these name servers; null: all.</summary>
+    public string? Cluster { get; init; }
+
     public string? AccessKey { get; init; }
 
     public string? SecretKey { get; init; }

@@ -16,7 +16,7 @@ internal sealed class AccountDrift(OperationCall call, LiveAccounts live, Drift 
     public async Task AddAsync(IReadOnlyList<ListedAccount> accounts)
     {
         if (live.Version == 0 && accounts.Count > 0) call.Note("the cluster has no accounts, so those of the file are left out");
-        if (live.Version == 0) return;
+        if (live.Version == 0 || (live.Nodes.Count == 0 && accounts.Count == 0)) return;
         if (live.Nodes.Count == 0 && secrets.IsPublished)
         {
             call.Note("these brokers list no accounts, so the file's are not compared; they read theirs from the published files");
@@ -29,7 +29,12 @@ internal sealed class AccountDrift(OperationCall call, LiveAccounts live, Drift 
                 ToolExit.Failed, "these brokers list no accounts, so the file's can't be compared; add --without-accounts");
         }
 
-        foreach (var account in accounts)
+        var unlisted = live.All.ExceptBy(accounts.Select(static one => one.Name), static one => one.Name).ToList();
+        // Administrators need no permissions, and the account that signs must be able to finish.
+        var stripped = unlisted.Where(
+            one => prunes && one.IsAdministrator != true && one.Name != call.Connection.Options.Credentials?.AccessKey)
+            .Select(static one => new ListedAccount(one.Name, null, []));
+        foreach (var account in accounts.Concat(stripped))
         {
             try
             {
@@ -42,8 +47,12 @@ internal sealed class AccountDrift(OperationCall call, LiveAccounts live, Drift 
             }
         }
 
-        foreach (var name in live.All.Select(static one => one.Name).Except(accounts.Select(static one => one.Name)))
-            drift.Add(DriftAction.Keep, Subject, name, null);
+        foreach (var account in unlisted)
+        {
+            drift.Add(DriftAction.Keep, Subject, account.Name, null);
+            if (prunes && account.IsAdministrator == true && account.Name != call.Connection.Options.Credentials?.AccessKey)
+                call.Note($"account {account.Name} is not in the file and stays an administrator; rocketmq account delete removes it");
+        }
     }
 
     private async Task AddAsync(ListedAccount account)

@@ -22,22 +22,25 @@ internal static class DeclarationOperations
     private static readonly Input<string> Expect =
         Inputs.Many("expect", "a broker group that must be running; repeat it for several", InputSubject.Broker);
 
+    private static readonly Input<string> Prefix =
+        Inputs.Many("prefix", "only topics, groups and accounts whose names begin so; repeat it for several");
+
     public static IReadOnlyList<Operation> Operations { get; } =
     [
         new("", "export", "Writes topics, groups and permissions as YAML, without secrets.", ExportAsync)
         {
-            Inputs = [WithoutAccounts, Schema],
+            Inputs = [Prefix, WithoutAccounts, Schema],
             IsLocal = true,
         },
         new("", "diff", "Compares the cluster with such a file; exit code 1 when apply would change something.", DiffAsync)
         {
-            Inputs = [File, Shrink, Prune, WithoutAccounts, Expect],
+            Inputs = [File, Shrink, Prune, Prefix, WithoutAccounts, Expect],
             DefaultAccount = static values => new SecretsBeside(values.Find(File.Name)[0]).Account,
             IsLocal = true,
         },
         new("", "apply", "Gives the cluster what such a file declares; it deletes and shrinks only with a switch.", ApplyAsync)
         {
-            Inputs = [File, Shrink, Prune, WithoutAccounts, Expect],
+            Inputs = [File, Shrink, Prune, Prefix, WithoutAccounts, Expect],
             DefaultAccount = static values => new SecretsBeside(values.Find(File.Name)[0]).Account,
             IsLocal = true,
         },
@@ -52,11 +55,23 @@ internal static class DeclarationOperations
 
     private static async Task<DeclarationSet> DescribeAsync(OperationCall call)
     {
-        var live = await LiveTables.ReadAsync(call, []).ConfigureAwait(false);
-        var accounts = call.Get(WithoutAccounts) ? null : await LiveAccounts.ReadAsync(call).ConfigureAwait(false);
+        var owns = ScopeOf(call);
+        var live = await LiveTables.ReadAsync(call, []).ConfigureAwait(false) with { Owns = owns };
+        var accounts = call.Get(WithoutAccounts) ? null : await LiveAccounts.ReadAsync(call).ConfigureAwait(false) with { Owns = owns };
         if (accounts is { Version: > 0, Nodes: [] }) call.Note("these brokers list no accounts, so the file has none");
-        return new([.. live.TopicNames.Select(name => live.DescribeTopic(name, call.Note))],
-            [.. live.Groups.Select(name => live.DescribeGroup(name, call.Note))], accounts?.All.ToList());
+        var file = new DeclarationSet([.. live.TopicNames.Select(name => live.DescribeTopic(name, call.Note))],
+            [.. live.Groups.Select(name => live.DescribeGroup(name, call.Note))], accounts is { Nodes: [_, ..] } ? [.. accounts.All]
+                : null);
+        await Omissions.NoteAsync(call, live, accounts, file).ConfigureAwait(false);
+        return file;
+    }
+
+    private static Predicate<string> ScopeOf(OperationCall call)
+    {
+        var prefixes = call.All(Prefix);
+        // A script's variable that is not set must not widen --prune to the whole cluster.
+        return prefixes.Any(string.IsNullOrWhiteSpace) ? throw ToolException.WrongArgument("--prefix is empty")
+            : name => prefixes.Count == 0 || prefixes.Any(prefix => name.StartsWith(prefix, StringComparison.Ordinal));
     }
 
     private static async Task<IAnswer> DiffAsync(OperationCall call)
@@ -69,7 +84,9 @@ internal static class DeclarationOperations
 
     private static async Task<Proposal> ApplyAsync(OperationCall call)
     {
-        var drift = await CompareAsync(call, Read(call)).ConfigureAwait(false);
+        var (pace, done) = (new Pace(call, "made") { Unit = "changes" }, 0);
+        var drift = await CompareAsync(call with { Advance = () => pace.Report(Interlocked.Increment(ref done), null) }, Read(call))
+            .ConfigureAwait(false);
         if (drift.Obstacles is [var first, ..]) ExceptionDispatchInfo.Throw(first);
         return new(() => Task.FromResult<IAnswer>(Answer(drift, "would change")), async () =>
         {
@@ -97,17 +114,26 @@ internal static class DeclarationOperations
         var path = call.Need(File);
         var file = path == "-" ? TopicsFile.Read(call.Host!.OpenStreams().Input, "standard input")
             : TopicsFile.Read(Path.GetFullPath(path), path);
-        return call.Get(WithoutAccounts) ? file with { Accounts = null } : file;
+        var owns = ScopeOf(call);
+        return new(Within(file.Topics, static one => one.Name), Within(file.Groups, static one => one.Name),
+            call.Get(WithoutAccounts) ? null : Within(file.Accounts, static one => one.Name));
+
+        List<T>? Within<T>(IReadOnlyList<T>? items, Func<T, string> nameOf)
+        {
+            if (items?.Select(nameOf).Where(name => !owns(name)).ToList() is [_, ..] others)
+                call.Note($"--prefix leaves out these entries of the file: {Omissions.Few(others)}");
+            return items?.Where(one => owns(nameOf(one))).ToList();
+        }
     }
 
     public static async Task<Drift> CompareAsync(OperationCall call, DeclarationSet file)
     {
-        var tables = await LiveTables.ReadAsync(call, file.Topics ?? []).ConfigureAwait(false);
+        var tables = await LiveTables.ReadAsync(call, file.Topics ?? []).ConfigureAwait(false) with { Owns = ScopeOf(call) };
         var drift = new Drift { Brokers = [.. tables.Masters.Select(static one => one.Broker.BrokerName)] };
         await DemandAllAsync(call, drift.Brokers).ConfigureAwait(false);
         await new TableDrift(call, tables, drift, call.Get(Shrink), call.Get(Prune)).AddAsync(file).ConfigureAwait(false);
         if (file.Accounts is not { } accounts) return drift;
-        var live = await LiveAccounts.ReadAsync(call).ConfigureAwait(false);
+        var live = await LiveAccounts.ReadAsync(call).ConfigureAwait(false) with { Owns = tables.Owns };
         await new AccountDrift(call, live, drift, call.Get(Prune), new(call.Need(File))).AddAsync(accounts).ConfigureAwait(false);
         return drift;
     }

@@ -46,9 +46,15 @@ internal sealed class Drift
         _differences.Add(new(action, subject, name, broker, setting, now is null ? null : CellText.Of(now), wanted is null ? null
             : CellText.Of(wanted)));
 
-    /// <summary>The same difference on several brokers is one row.</summary>
-    public AnswerTable ToTable() => new AnswerTable("none", "action", "subject", "name", "setting", "cluster", "file", "brokers").With(
-        _differences.GroupBy(static one => one with { Broker = null }, static one => one.Broker), static same =>
+    /// <summary>The same difference on several brokers is one row. What stays comes last.</summary>
+    public AnswerTable ToTable() => new AnswerTable("none", "action", "subject", "name", "setting", "cluster", "file", "brokers")
+    {
+        MinorRows = _differences.Where(static one => one.Action == DriftAction.Keep).DistinctBy(static one => one with { Broker = null })
+            .Count(),
+    }.With(
+        _differences.OrderBy(static one => one.Action == DriftAction.Keep)
+            .GroupBy(static one => one with { Broker = null }, static one => one.Broker),
+        static same =>
         [
             same.Key.Action.ToString().ToLowerInvariant(), same.Key.Subject, same.Key.Name, same.Key.Setting, same.Key.Now, same.Key.Wanted,
             same.OfType<string>().ToList(),

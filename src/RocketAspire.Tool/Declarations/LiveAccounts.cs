@@ -12,30 +12,45 @@ namespace RocketAspire.Tool.Declarations;
 /// <param name="Nodes">Empty when the brokers have or list no accounts.</param>
 internal sealed record LiveAccounts(int Version, IReadOnlyList<(string Address, IReadOnlyList<ListedAccount> Accounts)> Nodes)
 {
+    /// <inheritdoc cref="LiveTables.Owns"/>
+    public Predicate<string> Owns { get; init; } = static _ => true;
+
+    /// <summary>The settings of accounts that a file has no keys for.</summary>
+    public IReadOnlyList<(string Setting, string Account)> Omitted { get; init; } = [];
+
     /// <summary>Without the accounts with which an AppHost's nodes sign, whose names change with their secret.</summary>
     public IEnumerable<ListedAccount> All => Nodes.SelectMany(static one => one.Accounts).DistinctBy(static one => one.Name)
-        .Where(static one => !one.Name.StartsWith(ClusterAccess.NodesPrefix, StringComparison.Ordinal))
+        .Where(one => Owns(one.Name) && !one.Name.StartsWith(ClusterAccess.NodesPrefix, StringComparison.Ordinal))
         .OrderBy(static one => one.Name, StringComparer.Ordinal).Select(one => one with { Permissions = Effective(one.Permissions!) });
 
     public static async Task<LiveAccounts> ReadAsync(OperationCall call)
     {
         var (_, version) = await AccountOperations.AclOfAsync(call).ConfigureAwait(false);
         var nodes = new List<(string, IReadOnlyList<ListedAccount>)>();
+        var omitted = new List<(string, string)>();
         foreach (var node in version == 0 ? [] : await call.Admin.Brokers.ListAsync(call.Token).ConfigureAwait(false))
         {
             if (version == 2)
             {
-                nodes.Add((node.Address, [.. (await BrokerUser.ListAsync(call, node.Address).ConfigureAwait(false))
-                    .Select(static user => new ListedAccount(user.Info.Username!, user.IsSuper, Sorted(user.Custom)))]));
+                var users = await BrokerUser.ListAsync(call, node.Address).ConfigureAwait(false);
+                nodes.Add((
+                    node.Address, [.. users.Select(static one => new ListedAccount(one.Info.Username!, one.IsSuper, Sorted(one.Custom)))]));
+                omitted.AddRange(
+                    users.Where(static one => one.IsDisabled).Select(static one => ("the disabled state", one.Info.Username!)));
+                omitted.AddRange(
+                    users.Where(static one => one.Default.Count > 0).Select(static one => ("default policies", one.Info.Username!)));
             }
             else if (await call.Admin.Acl.GetAsync(node.Address, call.Token).ConfigureAwait(false) is { } list)
             {
                 nodes.Add(
                     (node.Address, [.. list.Accounts.Select(static one => new ListedAccount(one.AccessKey, one.Admin, RulesOf(one)))]));
+                omitted.AddRange(
+                    list.Accounts.Where(one => one.WhiteRemoteAddress is { Length: > 0 } || list.GlobalWhiteAddresses.Count > 0)
+                    .Select(static one => ("allowlisted addresses", one.AccessKey)));
             }
         }
 
-        return new(version, nodes);
+        return new(version, nodes) { Omitted = omitted };
     }
 
     /// <summary>Returns the rule as ACL 1.0 stores it, which knows only the actions Pub and Sub.</summary>

@@ -16,23 +16,29 @@ internal sealed record LiveTables(IReadOnlyList<DeclaredMaster> Masters)
         ["DefaultHeartBeatSyncerTopic", "CID_DefaultHeartBeatSyncerTopic", "CLIENT_INNER_PRODUCER", "CID_SYS_RMQ_TRANS",
             MessagePuller.DefaultGroup];
 
+    /// <summary>Selects the names that the command may see and change.</summary>
+    public Predicate<string> Owns { get; init; } = static _ => true;
+
     public IEnumerable<string> TopicNames => Masters.SelectMany(static one => one.Tables.Topics.Values)
         .Where(static one => TopicSummary.KindOf(one) is not (TopicKind.System or TopicKind.Retry or TopicKind.DeadLetter))
         .Select(static one => one.TopicName).Where(static name => !name.StartsWith("RMQ_SYS_", StringComparison.Ordinal))
         .Except(Masters.SelectMany(static one => Lookup.OwnTopics(one.Broker.Cluster, one.Broker.BrokerName)))
-        .Except([.. OfApache, DrainMark.Topic]).Order(StringComparer.Ordinal);
+        .Except([.. OfApache, DrainMark.Topic]).Where(name => Owns(name)).Order(StringComparer.Ordinal);
 
     public IEnumerable<string> Groups => Masters.SelectMany(static one => one.Tables.Groups.Keys)
         .Where(static name => !GroupNames.IsSystem(name) && !name.StartsWith("RocketAspire", StringComparison.Ordinal))
-        .Except(OfApache).Order(StringComparer.Ordinal);
+        .Except(OfApache).Where(name => Owns(name)).Order(StringComparer.Ordinal);
 
     /// <summary>Older brokers store no kind and no order, so their export must not claim the defaults.</summary>
     private bool Is50 => Masters.All(static one => one.Release.Is50);
 
     /// <summary>Each master must answer, because a missing one would look like drift or hide it.</summary>
-    public static async Task<LiveTables> ReadAsync(OperationContext call, IReadOnlyList<DeclaredTopic> declared) => new(await Task.WhenAll(
-        (await Lookup.AllMastersAsync(call, []).ConfigureAwait(false)).Select(master => DeclaredMaster.ReadAsync(call, master, declared)))
-        .ConfigureAwait(false));
+    public static async Task<LiveTables> ReadAsync(OperationContext call, IReadOnlyList<DeclaredTopic> declared)
+    {
+        await Lookup.ClusterAsync(call, isNeeded: true).ConfigureAwait(false);
+        var masters = await Lookup.AllMastersAsync(call, []).ConfigureAwait(false);
+        return new(await Task.WhenAll(masters.Select(master => DeclaredMaster.ReadAsync(call, master, declared))).ConfigureAwait(false));
+    }
 
     /// <summary>Leaves out a setting on which the brokers disagree, so that applying the result changes nothing.</summary>
     public DeclaredTopic DescribeTopic(string name, Action<string> note)

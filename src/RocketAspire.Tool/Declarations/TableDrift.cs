@@ -3,6 +3,7 @@ using RocketAspire.Hosting.Settings;
 using RocketAspire.Hosting.Topology;
 using RocketAspire.Operations;
 using RocketAspire.Protocol.Bodies;
+using RocketAspire.Tool.Operations;
 
 namespace RocketAspire.Tool.Declarations;
 
@@ -12,6 +13,9 @@ namespace RocketAspire.Tool.Declarations;
 internal sealed class TableDrift(OperationContext call, LiveTables live, Drift drift, bool mayShrink, bool prunes)
 {
     private readonly DeclarationChanges _changes = new(call, live.Masters);
+    private readonly Losses _losses = new(call);
+
+    private IEnumerable<Client.BrokerEndpoint> Masters => live.Masters.Select(static one => one.Broker);
 
     public async Task AddAsync(DeclarationSet file)
     {
@@ -36,13 +40,28 @@ internal sealed class TableDrift(OperationContext call, LiveTables live, Drift d
         }
 
         _changes.NoteFewerQueues();
-        foreach (var name in live.TopicNames.Except(topics.Select(static one => one.Name)))
+        var unlisted = live.TopicNames.Except(topics.Select(static one => one.Name)).ToList();
+        foreach (var name in unlisted)
         {
-            var change = prunes ? await TopicOps.DeleteAsync(call, name).ConfigureAwait(false) : null;
-            long? lost = change is null ? null : (await change.PreviewAsync().ConfigureAwait(false)).Queues.Sum(static one => one.Skipped);
-            drift.Add(prunes ? DriftAction.Delete : DriftAction.Keep, "topic", name, null, prunes ? "messages" : null, lost);
-            if (change is not null) drift.Steps.Add(change.ApplyAsync);
+            if (!prunes)
+            {
+                drift.Add(DriftAction.Keep, "topic", name, null);
+                continue;
+            }
+
+            var queues = await TopicOps.QueuesAsync(call, name).ConfigureAwait(false);
+            drift.Add(DriftAction.Delete, "topic", name, null, "messages", queues.Sum(static one => one.Skipped));
+            AddLoss("topic", name, "waitingMessages", (await _losses.WaitingAsync(name).ConfigureAwait(false)).Shown);
+            var groups = await call.Admin.Topics.GetConsumerGroupsAsync(name, call.Token).ConfigureAwait(false);
+            if (groups.Count > 0) AddLoss("topic", name, "offsetsOf", string.Join(", ", groups));
         }
+
+        if (prunes && unlisted.Count > 0) drift.Steps.Add(() => TopicOps.DeleteAsync(call, Masters, unlisted));
+    }
+
+    private void AddLoss(string subject, string name, string what, object? count)
+    {
+        if (count is not 0L) drift.Add(DriftAction.Delete, subject, name, null, what, count);
     }
 
     private async Task AddGroupsAsync(IReadOnlyList<DeclaredGroup> groups)
@@ -57,11 +76,19 @@ internal sealed class TableDrift(OperationContext call, LiveTables live, Drift d
             }
         }
 
-        foreach (var name in live.Groups.Except(groups.Select(static one => one.Name)))
+        var unlisted = live.Groups.Except(groups.Select(static one => one.Name)).ToList();
+        foreach (var name in unlisted)
         {
             drift.Add(prunes ? DriftAction.Delete : DriftAction.Keep, "group", name, null);
-            if (prunes) drift.Steps.Add((await GroupOps.DeleteAsync(call, name, withOffsets: true).ConfigureAwait(false)).ApplyAsync);
+            if (!prunes) continue;
+            await GroupOps.NoteClientsAsync(call, name).ConfigureAwait(false);
+            var backlog = await OffsetOps.BacklogAsync(call, name, null).ConfigureAwait(false);
+            AddLoss("group", name, "notConsumed", backlog.Sum(static one => one.Skipped));
+            AddLoss("group", name, "waitingRetries", (await _losses.RetriesAsync(name).ConfigureAwait(false)).Shown);
+            AddLoss("group", name, "deadLetters", await _losses.DeadLettersAsync(name).ConfigureAwait(false));
         }
+
+        if (prunes && unlisted.Count > 0) drift.Steps.Add(() => GroupOps.DeleteAsync(call, Masters, unlisted, withOffsets: true));
     }
 
     /// <summary>Applies the rules of <c>--shrink</c>. Returns the read queues that the master keeps; null when it loses none.</summary>

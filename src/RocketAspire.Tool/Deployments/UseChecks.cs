@@ -51,8 +51,12 @@ internal sealed class UseChecks(RunningCluster cluster, Deployment deployment, C
     {
         var path = Path.Combine(deployment.Folder.Path, Publication.TopicsName);
         if (!File.Exists(path)) return null;
-        var call =
-            new OperationCall(cluster.Session, new(new Dictionary<string, IReadOnlyList<string>> { ["file"] = [path] }), null, token);
+        // Other clusters may share the name servers.
+        var name = cluster.Nodes.Select(static one => one.Settings?.GetValueOrDefault("brokerClusterName")).OfType<string>()
+            .FirstOrDefault();
+        var admin = new RocketMQAdmin(_call.Connection, name);
+        var values = new InputValues(new Dictionary<string, IReadOnlyList<string>> { ["file"] = [path] });
+        var call = new OperationCall(cluster.Session, values, null, token) { Admin = admin, Reader = admin };
         var file = TopicsFile.Read(path, Publication.TopicsName);
         // ACL 1.0 has its accounts in a file, which is a part of a node's revision.
         var hasUsers = deployment.Record.Active.Any(static node => node.Broker?.HasUsers == true);

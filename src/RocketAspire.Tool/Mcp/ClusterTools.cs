@@ -3,7 +3,6 @@ using System.Text.Json;
 using ModelContextProtocol;
 using ModelContextProtocol.Protocol;
 using ModelContextProtocol.Server;
-using RocketAspire.Client;
 using RocketAspire.Tool.Connections;
 using RocketAspire.Tool.Operations;
 using RocketAspire.Tool.Output;
@@ -12,7 +11,7 @@ namespace RocketAspire.Tool.Mcp;
 
 /// <summary>Offers the operations to assistants. Reading works at once; a change is made only after its preview.</summary>
 /// <param name="allowsChanges">Whether operations that change something are offered.</param>
-internal sealed class ClusterTools(RocketMQClientOptions options, string cluster, bool allowsChanges, TimeProvider time)
+internal sealed class ClusterTools(ChosenCluster cluster, bool allowsChanges, TimeProvider time)
 {
     /// <summary>A longer answer would fill an assistant's memory with one call.</summary>
     private const int MostCharacters = 100_000;
@@ -31,7 +30,7 @@ internal sealed class ClusterTools(RocketMQClientOptions options, string cluster
     public McpServerOptions ToServerOptions(string version) => new()
     {
         ServerInfo = new Implementation { Name = "rocketmq", Version = version },
-        ServerInstructions = $"Inspects the RocketMQ cluster {cluster}. " + (allowsChanges
+        ServerInstructions = $"Inspects the RocketMQ cluster {cluster.Name}. " + (allowsChanges
             ? "Each tool that changes something first tells its effect; tell the user before you repeat the call with confirm=true."
             : "It can't change anything; for that its user starts it with --allow-changes."),
         Capabilities = new ServerCapabilities { Tools = new ToolsCapability() },
@@ -62,10 +61,11 @@ internal sealed class ClusterTools(RocketMQClientOptions options, string cluster
         try
         {
             var values = ToolSchema.Read(operation, request.Arguments);
-            var session = new ClusterSession(options) { Name = cluster };
+            var session = cluster.Open();
             await using (session.ConfigureAwait(false))
             {
                 var call = new OperationCall(session, values, null, cancellationToken);
+                await call.CheckClusterAsync(operation).ConfigureAwait(false);
                 return operation.IsChange
                     ? await ChangeAsync(operation, call, request).ConfigureAwait(false)
                     : Result(Text(await call.ExplainAsync(() => operation.RunAsync(call)).ConfigureAwait(false), session));

@@ -39,6 +39,11 @@ internal static class CsvRows
                 StoreHost = cells.GetValueOrDefault("storeHost"),
                 QueueId = int.TryParse(cells.GetValueOrDefault("queueId"), CultureInfo.InvariantCulture, out var queue) ? queue : null,
                 Properties = JsonSerializer.Deserialize(cells["properties"], ImportedRowJson.Default.DictionaryStringString)!,
+                // A negative number has the apostrophe too.
+                Flag = int.TryParse(cells.GetValueOrDefault("flag")?.TrimStart('\''), CultureInfo.InvariantCulture, out var flag) ? flag
+                    : 0,
+                Compressed = cells.GetValueOrDefault("compressed") == "true",
+                Problem = cells.GetValueOrDefault("problem") is { Length: > 0 } problem ? problem : null,
                 BodyEncoding = encoding,
                 Body = body,
             };

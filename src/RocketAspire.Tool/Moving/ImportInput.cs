@@ -3,15 +3,27 @@ using System.IO.Pipelines;
 using System.Runtime.CompilerServices;
 using System.Text;
 using System.Text.Json;
+using RocketAspire.Protocol.Messages;
 
 namespace RocketAspire.Tool.Moving;
 
 /// <summary>Reads messages from a stream: one JSON object after the other, a JSON array, or the console's CSV.</summary>
-internal static class ImportInput
+/// <param name="skip">So many messages at the beginning are passed over.</param>
+/// <param name="fingerprint">What an interrupted command has computed of those messages; null: they are not checked.</param>
+internal sealed class ImportInput(long skip, string? fingerprint)
 {
-    /// <param name="skip">So many messages at the beginning are passed over.</param>
+    private (long Count, uint Fingerprint)? _passed;
+
+    /// <summary>
+    /// The options by which a later command continues; null: none. A second export may begin with other messages than the first, so the
+    /// fingerprint keeps <c>--skip</c> from passing over messages that were never stored.
+    /// </summary>
+    public string? Position => _passed is var (count, sum) ? $"--skip {count} --fingerprint {sum:x8}"
+        : skip == 0 ? null
+        : $"--skip {skip}{(fingerprint is null ? "" : " --fingerprint " + fingerprint)}";
+
     /// <exception cref="FormatException">A message is wrong; the text says which.</exception>
-    public static async IAsyncEnumerable<MovedMessage> ReadAsync(Stream input, long skip, [EnumeratorCancellation] CancellationToken stop)
+    public async IAsyncEnumerable<MovedMessage> ReadAsync(Stream input, [EnumeratorCancellation] CancellationToken stop)
     {
         var (stream, first) = await OpenAsync(input, stop).ConfigureAwait(false);
         var rows = first switch
@@ -20,7 +32,7 @@ internal static class ImportInput
             'm' => CsvRows.ReadAsync(stream, stop),
             _ => JsonSerializer.DeserializeAsyncEnumerable(stream, ImportedRowJson.Default.ImportedRow, topLevelValues: first != '[', stop),
         };
-        var number = 0L;
+        var (number, sum) = (0L, 0U);
         await using var reader = rows.GetAsyncEnumerator(stop);
         while (await NextAsync().ConfigureAwait(false) is { } message)
         {
@@ -35,8 +47,17 @@ internal static class ImportInput
             {
                 while (await reader.MoveNextAsync().ConfigureAwait(false))
                 {
-                    var message = number < skip ? null : (reader.Current ?? throw new FormatException("it is null")).ToMessage(number + 1);
-                    number++;
+                    var row = reader.Current;
+                    sum = unchecked((sum * 31) + (uint)JavaString.HashCode(row?.MessageId ?? row?.Id ?? row?.Body ?? ""));
+                    var passed = (number + 1, sum);
+                    var message = number < skip ? null
+                        : (row ?? throw new FormatException("it is null")).ToMessage(number + 1, () => _passed = passed);
+                    if (++number == skip && fingerprint is not null && fingerprint != $"{sum:x8}")
+                    {
+                        throw ToolException.WrongArgument($"--skip {skip}: the input begins with other messages than before, so none was "
+                            + "stored; give the same input, or leave out --skip and --fingerprint, which stores some messages twice");
+                    }
+
                     if (message is not null) return message;
                 }
 
@@ -46,6 +67,8 @@ internal static class ImportInput
             {
                 var field = e.Path?.Split('.') is [_, var name, ..] ? name.Split('[')[0] : null;
                 var what = field is null || e.InnerException is JsonException ? "it is no JSON object in UTF-8"
+                    : field == "body"
+                    ? """its body is repeated, not in UTF-8, or no text; write JSON in quotes: {"body":"{\"id\":1}"}"""
                     : ImportedRowJson.Default.ImportedRow.Properties.Any(one => one.Name.Equals(field, StringComparison.OrdinalIgnoreCase))
                     ? $"its {field} is repeated, not in UTF-8, or of another type than in an export"
                     : $"its field {field} is unknown; messages have body, bodyEncoding, tags, keys and properties";
@@ -68,7 +91,14 @@ internal static class ImportInput
         {
             pipe.AdvanceTo(read.Buffer.GetPosition(2));
             var utf16 = new UnicodeEncoding(bigEndian: head[0] == 0xFE, byteOrderMark: false, throwOnInvalidBytes: true);
-            return await OpenAsync(Encoding.CreateTranscodingStream(pipe.AsStream(), utf16, Encoding.UTF8), stop).ConfigureAwait(false);
+            try
+            {
+                return await OpenAsync(Encoding.CreateTranscodingStream(pipe.AsStream(), utf16, Encoding.UTF8), stop).ConfigureAwait(false);
+            }
+            catch (DecoderFallbackException e)
+            {
+                throw new FormatException("the input begins as UTF-16, but is damaged or cut off", e);
+            }
         }
 
         pipe.AdvanceTo(read.Buffer.GetPosition(head is [0xEF, 0xBB, 0xBF] ? 3 : 0));

@@ -22,6 +22,8 @@ internal sealed record ImportedRow
 
     public int Flag { get; init; }
 
+    public bool Compressed { get; init; }
+
     public string? Problem { get; init; }
 
     /// <summary>Tag, keys and id win over the properties, so that users can edit them where they see them.</summary>
@@ -58,11 +60,11 @@ internal sealed record ImportedRow
 
     /// <param name="number">Its place in the input, from 1.</param>
     /// <exception cref="FormatException">No broker would accept it.</exception>
-    public MovedMessage ToMessage(long number)
+    public MovedMessage ToMessage(long number, Action pass)
     {
         var body = (BodyEncoding, Body) switch
         {
-            (_, null or "") => throw new FormatException("it has no body"),
+            (_, null) => throw new FormatException("it has no body"),
             ("base64", _) => Base64(Body),
             (null, _) when Body.StartsWith(MessageText.DataPrefix, StringComparison.Ordinal) =>
                 Base64(Body[MessageText.DataPrefix.Length..]),
@@ -76,9 +78,16 @@ internal sealed record ImportedRow
         var own = MovedMessage.Own(properties.Select(static one => KeyValuePair.Create(one.Key, one.Value ?? "")));
         if (own.Find(static one => one.Key.Length == 0 || $"{one.Key}{one.Value}".AsSpan().ContainsAny('\u0001', '\u0002')).Key is { } name)
             throw new FormatException($"its property '{name}' is empty or contains a separator (U+0001, U+0002)");
-        // Messages without a queue have no order to keep, but neighbours share a request.
-        var lane = QueueId is { } queue ? MovedMessage.LaneOf(Broker ?? StoreHost ?? "", queue) : (int)(number / 32 % int.MaxValue);
-        return new(body, own, Flag, lane) { Problem = Problem, After = () => $"--skip {number}" };
+        return new(body, own, Flag)
+        {
+            Problem = Problem,
+            IsCompressed = Compressed,
+            Broker = QueueId is null ? null : Broker ?? StoreHost ?? "",
+            // Messages without a queue have no order to keep, but neighbours share a request.
+            QueueId = (QueueId ?? (int)(number / 32)) & int.MaxValue,
+            Number = number,
+            Pass = pass,
+        };
     }
 
     private static byte[] Base64(string text) =>

@@ -1,4 +1,3 @@
-using RocketAspire.Protocol.Messages;
 using RocketAspire.Tool.Operations;
 using RocketAspire.Tool.Output;
 
@@ -6,8 +5,8 @@ namespace RocketAspire.Tool.Moving;
 
 /// <summary>Stores a stream of messages in rounds, and knows after which message a later command continues.</summary>
 /// <remarks>One round is on its way while the next one is read, so two rounds are in memory.</remarks>
-/// <param name="start">The options by which a later command continues before the first message; null: none.</param>
-internal sealed class MessageMove(OperationCall call, TopicWriter writer, Pace pace, string? start)
+/// <param name="position">Returns the options by which a later command continues; null: none.</param>
+internal sealed class MessageMove(OperationCall call, TopicWriter writer, Pace pace, Func<string?> position)
 {
     private const int RoundMessages = 1024;
     private const int MostNamed = 100;
@@ -22,7 +21,6 @@ internal sealed class MessageMove(OperationCall call, TopicWriter writer, Pace p
     private Task _writing = Task.CompletedTask;
     private long _stored;
     private long _leftOut;
-    private string? _next = start;
 
     /// <exception cref="ToolException">The move has stopped; the text says how to continue.</exception>
     public async Task<AnswerFacts> RunAsync(IAsyncEnumerable<MovedMessage> messages, Func<long, string> headline)
@@ -34,11 +32,12 @@ internal sealed class MessageMove(OperationCall call, TopicWriter writer, Pace p
         catch (Exception e) when (Pace.Explains(e) && e is not ToolException)
         {
             // Exit code 2 would say that nothing has changed.
-            var cause = e is FormatException && _stored > 0 ? new ToolException(ToolExit.Failed, e.Message) : e;
+            var cause = e is FormatException && writer.Stored > 0 ? new ToolException(ToolExit.Failed, e.Message) : e;
             var twice = writer.Stored - _stored + writer.Uncertain is > 0 and var count ? $", which may store up to {count} messages twice"
                 : "";
-            var next = _next is null ? "repeat the command" : $"continue with {_next} --target-queues {writer.QueueCount}";
-            throw Pace.Stopped(cause, $"{_stored} messages are stored; {next}{twice}");
+            var next = position() is not { } options ? "repeat the command"
+                : $"continue with {options} --target-queues {writer.QueueCount}";
+            throw Pace.Stopped(cause, $"{writer.Stored} messages are stored; {next}{twice}");
         }
 
         if (writer.Uncertain > 0) call.Note($"{writer.Uncertain} messages were sent again after a lost answer, and may be stored twice");
@@ -54,13 +53,18 @@ internal sealed class MessageMove(OperationCall call, TopicWriter writer, Pace p
         return new AnswerFacts(headline(count)).With("messages", count).With("leftOut", _leftOut);
     }
 
-    /// <summary>A message that no broker takes is left out, because stopping at it would block all later ones.</summary>
     private bool IsSound(MovedMessage message)
     {
-        if (writer.WhyNot(message) is not { } problem) return true;
-        if (++_leftOut <= MostNamed) call.Note($"message {message.Property(MessageProperties.UniqKey)} is left out: {problem}");
+        var problem = writer.WhyNot(message);
+        if (problem is not null) LeaveOut(message, problem);
+        return problem is null;
+    }
+
+    /// <summary>A message that no broker takes is left out, because stopping at it would block all later ones.</summary>
+    private void LeaveOut(MovedMessage message, string problem)
+    {
+        if (Interlocked.Increment(ref _leftOut) <= MostNamed) call.Note($"{message.Name} is left out: {problem}");
         call.Session.ExitCode = ToolExit.Failed;
-        return false;
     }
 
     private async Task MoveAsync(IAsyncEnumerable<MovedMessage> messages)
@@ -111,9 +115,9 @@ internal sealed class MessageMove(OperationCall call, TopicWriter writer, Pace p
         (_round, _roundBytes) = ([], 0);
         _writing = Task.Run(async () =>
         {
-            var sound = round.FindAll(IsSound);
-            await writer.WriteAsync(sound, call.Token).ConfigureAwait(false);
-            (_stored, _next) = (_stored + sound.Count, round[^1].After());
+            await writer.WriteAsync(round.FindAll(IsSound), LeaveOut, call.Token).ConfigureAwait(false);
+            _stored = writer.Stored;
+            foreach (var message in round) message.Pass();
         });
     }
 }

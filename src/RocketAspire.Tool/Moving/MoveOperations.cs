@@ -1,3 +1,7 @@
+using System.Buffers;
+using System.Text.Encodings.Web;
+using System.Text.Json;
+using RocketAspire.Operations;
 using RocketAspire.Tool.Connections;
 using RocketAspire.Tool.Operations;
 using RocketAspire.Tool.Output;
@@ -13,6 +17,9 @@ internal static class MoveOperations
     private static readonly Input<string> Topic = Inputs.Target("topic", "the topic", InputSubject.Topic);
     private static readonly Input<string> FromFile = Inputs.Text("file", "read this file instead of standard input");
     private static readonly Input<long?> Skip = Inputs.Number("skip", "pass over so many messages of the input", 0, long.MaxValue);
+    private static readonly Input<string> Fingerprint =
+        Inputs.Text("fingerprint", "with --skip: refuse an input that begins with other messages than that of the interrupted command");
+
     private static readonly Input<long?> TargetQueues =
         Inputs.Number("target-queues", "when continuing: refuse another number of queues, which would break the order", 1);
 
@@ -33,7 +40,7 @@ internal static class MoveOperations
         new(Noun, "import", "Stores the messages of an export in a topic.", static call => ImportAsync(call, isDry: false))
         {
             PreviewAsync = static call => ImportAsync(call, isDry: true),
-            Inputs = [Topic, FromFile, Skip, TargetQueues, Pace.Rate],
+            Inputs = [Topic, FromFile, Skip, Fingerprint, TargetQueues, Pace.Rate],
             IsLocal = true,
         },
         new(Noun, "copy", "Copies a topic's messages to another cluster or topic.", static call => CopyAsync(call, isDry: false))
@@ -48,16 +55,20 @@ internal static class MoveOperations
     {
         var export = await TopicExport.OpenAsync(call, call.Need(Topic)).ConfigureAwait(false);
         var (host, pace, output) = (call.Host!, new Pace(call, "exported") { Total = export.Total }, call.Host!.OpenStreams().Output);
-        var (written, buffered, next, last) = (0L, 0, export.Start, (ExportPosition?)null);
-        using var json = new MessageJson(host.ExportsAscii);
+        var (written, buffered, lines) = (0L, new List<ExportedRecord>(), new ArrayBufferWriter<byte>());
+        using var json = new Utf8JsonWriter(
+            lines, new() { Encoder = host.ExportsAscii ? JavaScriptEncoder.Default : JavaScriptEncoder.UnsafeRelaxedJsonEscaping });
         try
         {
             await foreach (var read in export.ReadAsync(done => pace.Report(done, export.Total, "read"), call.Token).ConfigureAwait(false))
             {
                 await pace.AdvanceAsync(1).ConfigureAwait(false);
-                json.Add(read);
-                (buffered, last) = (buffered + 1, read.Next);
-                if (json.Lines.Length >= FlushBytes || pace.PerSecond is not null) Flush();
+                json.Reset();
+                MessageJson.Write(json, read.Record, read.Broker);
+                json.Flush();
+                lines.Write("\n"u8);
+                buffered.Add(read);
+                if (lines.WrittenCount >= FlushBytes || pace.PerSecond is not null) Flush();
             }
 
             Flush();
@@ -66,23 +77,35 @@ internal static class MoveOperations
         {
             // A full disk may have taken a part of the last write.
             var torn = e is IOException ? $"keep only the first {written} lines, and " : "";
-            throw Pace.Stopped(
-                e, $"{written} messages are written; {torn}{(next is null ? "repeat the command" : "append the rest with " + next)}");
+            throw Pace.Stopped(e, host.IsOutputPipe ? $"{written} messages went into the pipe; {PipeAdvice(export.Position)}"
+                : $"{written} messages are written; {torn}append the rest with {export.Position.ToOption()}");
         }
 
-        host.Errors.WriteLine($"exported {written} messages of topic {call.Need(Topic)}");
+        host.Errors.WriteLine($"exported {written} messages of topic {call.Need(Topic)} from {string.Join(", ", export.Brokers)}");
         return new WrittenAnswer();
 
         // Ctrl+C doesn't interrupt a write, so the output ends with a whole line.
         void Flush()
         {
-            if (host.IsOutputClosed()) throw new ToolException(ToolExit.Failed, "the export is incomplete, because its reader has ended");
-            output.Write(json.Lines.Span);
+            if (host.IsOutputClosed())
+            {
+                throw new ToolException(
+                    ToolExit.Failed, $"the export is incomplete, because its reader has ended; {PipeAdvice(export.Position)}");
+            }
+
+            output.Write(lines.WrittenSpan);
             output.Flush();
-            json.Clear();
-            (written, buffered, next) = (written + buffered, 0, last?.ToOption() ?? next);
+            lines.ResetWrittenCount();
+            written += buffered.Count;
+            buffered.ForEach(export.Position.Pass);
+            buffered.Clear();
         }
     }
+
+    /// <summary>Only the reader of a pipe knows how much of it has arrived, so the export offers no position.</summary>
+    private static string PipeAdvice(ExportPosition position) =>
+        $"repeat the export{(position.From == 0 ? "" : $" with --from {position.From}")}, and let the reader skip what it has taken, "
+        + "as message import does with --skip";
 
     private static async Task<IAnswer> ImportAsync(OperationCall call, bool isDry)
     {
@@ -91,8 +114,9 @@ internal static class MoveOperations
             throw ToolException.WrongArgument("the messages are missing: give --file, or a pipe");
         using var input = call.Host!.OpenInput(call.Get(FromFile));
         var writer = await TopicWriter.OpenAsync(call, topic, call.Get(TargetQueues)).ConfigureAwait(false);
-        var messages = ImportInput.ReadAsync(input, skip, call.Token);
-        var move = new MessageMove(call, writer, new Pace(call, "imported"), skip == 0 ? null : $"--skip {skip}");
+        var rows = new ImportInput(skip, call.Get(Fingerprint));
+        var messages = rows.ReadAsync(input, call.Token);
+        var move = new MessageMove(call, writer, new Pace(call, "imported"), () => rows.Position);
         return await (isDry
             ? move.CountAsync(messages, count => $"would import {count} messages into topic {topic}")
             : move.RunAsync(messages, count => $"imported {count} messages into topic {topic}")).ConfigureAwait(false);
@@ -113,11 +137,13 @@ internal static class MoveOperations
             if (topic == toTopic && brokers[0].Intersect(brokers[1]).Any())
                 throw ToolException.WrongArgument("source and target are the same; give --to-context, --to-name-servers or --to-topic");
             var (pace, where) = (new Pace(call, "copied") { Total = export.Total }, $"topic {toTopic} of {session.Name}");
-            var messages = export.ReadAsync(done => pace.Report(done, export.Total, "read"), call.Token).Select(MovedMessage.Of);
-            var move = new MessageMove(call, writer, pace, export.Start);
-            return await (isDry
+            var messages = export.ReadAsync(done => pace.Report(done, export.Total, "read"), call.Token)
+                .Select(read => MovedMessage.Of(read, export.Position));
+            var move = new MessageMove(call, writer, pace, export.Position.ToOption);
+            var answer = await (isDry
                 ? move.CountAsync(messages, count => $"would copy {count} messages to {where}")
                 : move.RunAsync(messages, count => $"copied {count} messages to {where}")).ConfigureAwait(false);
+            return answer.With("sourceBrokers", export.Brokers);
         }
     }
 
@@ -125,7 +151,8 @@ internal static class MoveOperations
     {
         if (call.Has(ToContext) && call.Has(ToNameServers))
             throw ToolException.WrongArgument("give --to-context or --to-name-servers, not both");
-        if (!call.Has(ToContext) && !call.Has(ToNameServers)) return new(call.Connection.Options) { Name = call.Session.Name };
+        if (!call.Has(ToContext) && !call.Has(ToNameServers))
+            return new(call.Connection.Options, call.Admin.Cluster) { Name = call.Session.Name };
         var choice = new ConnectionChoice
         {
             Context = call.Get(ToContext),
@@ -133,14 +160,14 @@ internal static class MoveOperations
             Timeout = call.Connection.Options.RequestTimeout,
         };
         // The account in the environment belongs to the source, and must not be sent to another cluster.
-        var (options, name, _) = choice.Resolve(call.Host! with { Variable = static _ => null });
-        return new(options) { Name = name };
+        return choice.Resolve(call.Host! with { Variable = static _ => null }).Open();
     }
 
     private static async Task<TopicWriter> OpenAsync(OperationCall target, string topic)
     {
         try
         {
+            await Lookup.ClusterAsync(target, isNeeded: false).ConfigureAwait(false);
             return await TopicWriter.OpenAsync(target, topic, target.Get(TargetQueues)).ConfigureAwait(false);
         }
         catch (Exception e) when (FailureText.Of(e) is { } failure)

@@ -1,21 +1,22 @@
+using System.Collections.Concurrent;
 using System.Runtime.CompilerServices;
 using RocketAspire.Client;
 using RocketAspire.Operations;
+using RocketAspire.Protocol.Bodies;
 using RocketAspire.Protocol.Filtering;
 using RocketAspire.Protocol.Messages;
 using RocketAspire.Tool.Operations;
 
 namespace RocketAspire.Tool.Moving;
 
-/// <summary>A message of an export.</summary>
-/// <param name="Next">The position after it.</param>
-internal sealed record ExportedRecord(string Broker, MessageRecord Record, ExportPosition Next);
-
-/// <summary>Reads the messages that a topic has at the start, queue by queue, and selects them by time, key, tag and filter.</summary>
+/// <summary>Reads the messages that a topic has at the start, the oldest first, and selects them by time, key, tag and filter.</summary>
 /// <remarks>The tool filters by itself, because brokers limit the answers of their index and may have SQL filters turned off.</remarks>
 internal sealed class TopicExport
 {
-    private const int Batch = 256;
+    private const int LargestBatch = 256;
+
+    /// <summary>The command holds a batch of each queue, so many queues get smaller ones.</summary>
+    private const int MessagesInMemory = 4096;
 
     private static readonly Input<DateTimeOffset?> From = Operations.Inputs.Time("from", "stored at this time or later");
     private static readonly Input<DateTimeOffset?> Until = Operations.Inputs.Time("to", "stored at this time or earlier");
@@ -27,13 +28,17 @@ internal sealed class TopicExport
     private static readonly Input<ExportPosition?> Continue =
         new("continue", "the position that an interrupted command has printed", ExportPosition.Parse);
 
+    private static readonly Input<string> Expect = Operations.Inputs.Many(
+        "expect", "a broker group that must be running and have the topic; repeat it for several", InputSubject.Broker);
+
     private readonly OperationCall _call;
     private readonly string _topic;
     private readonly long _from;
     private readonly long _to;
     private readonly (string? Key, string[]? Tags, SqlExpression? Filter) _wanted;
     private readonly List<(string Broker, int Id, long Begin, long End)> _queues = [];
-    private readonly Dictionary<string, string> _addresses = [];
+    private readonly ConcurrentDictionary<string, string> _addresses = [];
+    private readonly SortedDictionary<string, long[]> _offsets = new(StringComparer.Ordinal);
 
     private TopicExport(OperationCall call, string topic)
     {
@@ -42,40 +47,46 @@ internal sealed class TopicExport
         _to = call.Get(Continue)?.To ?? Math.Max(call.Has(Until) ? 1 : 0, call.Get(Until)?.ToUnixTimeMilliseconds() ?? 0);
         _wanted = (call.Get(Key), call.Get(Tags) is { } tags and not "*" ? tags.Split("||", StringSplitOptions.TrimEntries)
             : null, call.Get(Filter));
+        Position = new(ExportPosition.MarkOf(topic), _from, _to, _offsets) { Newest = Math.Max(_from, call.Get(Continue)?.Newest ?? 0) };
     }
 
-    public static IReadOnlyList<Input> Inputs { get; } = [From, Until, Key, Tags, Filter, Continue, Pace.Rate];
+    public static IReadOnlyList<Input> Inputs { get; } = [From, Until, Key, Tags, Filter, Expect, Continue, Pace.Rate];
 
     /// <summary>The number of messages in the range of times, before the other conditions.</summary>
     public long Total => _queues.Sum(static queue => queue.End - queue.Begin);
 
-    /// <summary>The options by which a later command continues when no message has arrived; null: as this command.</summary>
-    public string? Start => _call.Get(Continue)?.ToOption();
+    /// <summary>Where a later command continues. The caller advances it.</summary>
+    public ExportPosition Position { get; }
+
+    /// <summary>The broker groups that are read. Name servers forget a group whose nodes have all stopped.</summary>
+    public IReadOnlyList<string> Brokers => [.. _offsets.Keys];
 
     /// <summary>Finds the range of each queue.</summary>
     public static async Task<TopicExport> OpenAsync(OperationCall call, string topic)
     {
-        var export = new TopicExport(call, topic);
-        if (export._to > 0 && export._from > export._to) throw ToolException.WrongArgument("--from lies after --to");
+        var (export, start) = (new TopicExport(call, topic), call.Get(Continue));
+        if (start is null)
+        {
+            TimeText.CheckRange(call.Get(From), call.Get(Until));
+        }
+        else if (start.Topic != export.Position.Topic)
+        {
+            throw ToolException.WrongArgument("--continue: the position belongs to another topic");
+        }
+
         var route = await Lookup.TopicAsync(call, topic).ConfigureAwait(false);
         foreach (var name in route.BrokerDatas.Where(static one => one.MasterAddress is null).Select(static one => one.BrokerName))
             call.Session.AddGap($"the master of {name}", new ToolException(ToolExit.Unreachable, "its slave may lack the newest messages"));
         foreach (var broker in route.BrokerDatas) export._addresses[broker.BrokerName] = broker.BrokerAddrs.Values.First();
-        var start = call.Get(Continue);
-        if (start is not null && start.Topic != ExportPosition.MarkOf(topic))
-            throw ToolException.WrongArgument("--continue: the position belongs to another topic");
         var queues = await call.Admin.Topics.GetStatusAsync(topic, call.Token).ConfigureAwait(false);
-        if (start is not null && !queues.Any(one => (one.Key.BrokerName, one.Key.QueueId) == (start.Broker, start.Queue)))
-            throw new OperationException(Refusals.NoQueue, topic, $"{start.Queue}", start.Broker);
-        foreach (var (queue, bounds) in queues.SkipWhile(one => start is not null
-            && (one.Key.BrokerName, one.Key.QueueId) != (start.Broker, start.Queue)))
+        foreach (var (name, count) in queues.CountBy(static one => one.Key.BrokerName)) export._offsets[name] = new long[count];
+        await export.DemandBrokersAsync(start).ConfigureAwait(false);
+        foreach (var (queue, bounds) in queues) await export.AddAsync(queue, bounds, start).ConfigureAwait(false);
+        var waiting = await WaitingCounts.ReadAsync(call).ConfigureAwait(false);
+        if (waiting.Of(topic) is var left && (left > 0 || !waiting.IsComplete))
         {
-            // Brokers before 5.0 return the nearest message, or any of those with that time. So both ends get a margin.
-            var begin = export._from == 0 ? bounds.MinOffset : await export.SearchAsync(queue, export._from - 1).ConfigureAwait(false) - 1;
-            var end = export._to == 0 ? bounds.MaxOffset : await export.SearchAsync(queue, export._to + 2).ConfigureAwait(false) + 1;
-            (begin, end) = (Math.Max(begin, bounds.MinOffset), Math.Min(end, bounds.MaxOffset));
-            if ((queue.BrokerName, queue.QueueId) == (start?.Broker, start?.Queue)) begin = start!.Offset;
-            if (begin < end) export._queues.Add((queue.BrokerName, queue.QueueId, begin, end));
+            call.Note($"{(waiting.IsComplete ? $"{left}" : left > 0 ? $"at least {left}" : "any")} messages of topic {topic} that wait for "
+                + "their delay or transaction are left out, because brokers have not delivered them yet");
         }
 
         return export;
@@ -85,24 +96,75 @@ internal sealed class TopicExport
     public async IAsyncEnumerable<ExportedRecord> ReadAsync(
         Action<long> progress, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
-        var (puller, before, mark) = (new MessagePuller(_call.Connection, GroupNames.Tools), 0L, ExportPosition.MarkOf(_topic));
-        foreach (var (broker, id, begin, end) in _queues)
+        var count = 0L;
+        await foreach (var read in QueueMerge.ReadAsync(_queues.Select(queue => (queue.Broker, ReadAsync(queue, cancellationToken))))
+            .ConfigureAwait(false))
         {
-            var at = begin;
-            for (var pulling = PullAsync(puller, broker, id, at, cancellationToken); at < end;)
-            {
-                var pulled = await pulling.ConfigureAwait(false);
-                if (pulled.Messages.Count == 0)
-                    _call.Note($"{broker} has deleted messages of queue {id} from offset {at} on before the command read them");
-                at = pulled.NextBeginOffset;
-                // The broker reads the next batch while the caller handles this one.
-                if (at < end) pulling = PullAsync(puller, broker, id, at, cancellationToken);
-                progress(before + Math.Min(at, end) - begin);
-                foreach (var record in pulled.Messages.Where(one => one.QueueOffset < end && IsWanted(one)))
-                    yield return new(broker, record, new(mark, broker, id, record.QueueOffset + 1, _from, _to));
-            }
+            progress(++count);
+            if (IsWanted(read.Record)) yield return read;
+        }
+    }
 
-            before += end - begin;
+    private async Task DemandBrokersAsync(ExportPosition? start)
+    {
+        var holders = await Task.WhenAll(_call.Connection.NameServers.Select(async nameServer =>
+        {
+            var asking = _call.Admin.GetRouteAsync(nameServer, _topic, _call.Token);
+            await ((Task)asking).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            var route = asking.IsCompletedSuccessfully ? await asking.ConfigureAwait(false) : null;
+            return route?.QueueDatas.Where(static one => one.ReadQueueNums > 0).Select(static one => one.BrokerName) ?? [];
+        })).ConfigureAwait(false);
+        foreach (var name in holders.SelectMany(static names => names).Except(Brokers))
+            _call.Session.AddGap(name, new ToolException(ToolExit.Unreachable, "it is not registered at each name server"));
+        if (_call.All(Expect).Concat(start?.Offsets.Keys ?? []).Append(start?.Stop?.Broker).OfType<string>().Except(Brokers)
+            .FirstOrDefault() is { } gone)
+        {
+            throw new ToolException(ToolExit.Unreachable, $"broker group {gone} is not running, or lacks topic {_topic}; start it");
+        }
+    }
+
+    private async Task AddAsync(Protocol.Bodies.MessageQueue queue, TopicOffset bounds, ExportPosition? start)
+    {
+        var (broker, id) = (queue.BrokerName, queue.QueueId);
+        // Brokers before 5.0 return the nearest message, or any of those with that time. So both ends get a margin.
+        var begin = _from == 0 ? bounds.MinOffset : await SearchAsync(queue, _from - 1).ConfigureAwait(false) - 1;
+        var end = _to == 0 ? bounds.MaxOffset : await SearchAsync(queue, _to + 2).ConfigureAwait(false) + 1;
+        (begin, end) = (Math.Max(begin, bounds.MinOffset), Math.Min(end, bounds.MaxOffset));
+        if (start?.Stop is var (last, lastId, offset))
+        {
+            var order = broker == last ? id.CompareTo(lastId) : string.CompareOrdinal(broker, last);
+            begin = order < 0 ? end : order == 0 ? offset : begin;
+        }
+        else if (start?.Offsets.GetValueOrDefault(broker) is { } offsets && id < offsets.Length)
+        {
+            begin = offsets[id];
+            if (begin > bounds.MaxOffset || (begin > bounds.MinOffset
+                && (await PullAsync(broker, id, begin - 1, 1, _call.Token).ConfigureAwait(false)).Messages is [var passed, ..]
+                && passed.QueueOffset < begin && passed.StoreTimestamp > start.Newest))
+            {
+                throw ToolException.WrongArgument($"--continue: queue {id} of {broker} has other messages than before, "
+                    + "as after a deletion of the topic; repeat the command without --continue");
+            }
+        }
+
+        _offsets[broker][id] = begin;
+        if (begin < end) _queues.Add((broker, id, begin, end));
+    }
+
+    private async IAsyncEnumerable<MessageRecord> ReadAsync(
+        (string Broker, int Id, long Begin, long End) queue, [EnumeratorCancellation] CancellationToken cancellationToken)
+    {
+        var (broker, id, at, end) = queue;
+        var batch = Math.Clamp(MessagesInMemory / _queues.Count, 4, LargestBatch);
+        for (var pulling = PullAsync(broker, id, at, batch, cancellationToken); at < end;)
+        {
+            var pulled = await pulling.ConfigureAwait(false);
+            if (pulled.Messages.Count == 0)
+                _call.Note($"{broker} has deleted messages of queue {id} from offset {at} on before the command read them");
+            at = pulled.NextBeginOffset;
+            // The broker reads the next batch while the caller handles this one.
+            if (at < end) pulling = PullAsync(broker, id, at, batch, cancellationToken);
+            foreach (var record in pulled.Messages.Where(one => one.QueueOffset < end)) yield return record;
         }
     }
 
@@ -116,7 +178,7 @@ internal sealed class TopicExport
     private Task<long> SearchAsync(Protocol.Bodies.MessageQueue queue, long time) => _call.Admin.Topics
         .SearchOffsetAsync(_addresses[queue.BrokerName], _topic, queue.QueueId, DateTimeOffset.FromUnixTimeMilliseconds(time), _call.Token);
 
-    private Task<PullResult> PullAsync(MessagePuller puller, string broker, int id, long offset, CancellationToken cancellationToken) =>
+    private Task<PullResult> PullAsync(string broker, int id, long offset, int batch, CancellationToken cancellationToken) =>
         Outages.OutlastAsync(_call.Connection, async failure =>
         {
             if (failure is not null)
@@ -126,8 +188,8 @@ internal sealed class TopicExport
                     ?? throw new RocketMQBrokerNotFoundException(broker);
             }
 
-            var pulled = await puller.PullAsync(_addresses[broker], _topic, id, offset, Batch, cancellationToken: cancellationToken)
-                .ConfigureAwait(false);
+            var pulled = await new MessagePuller(_call.Connection, GroupNames.Tools)
+                .PullAsync(_addresses[broker], _topic, id, offset, batch, cancellationToken: cancellationToken).ConfigureAwait(false);
             // A slave that is behind ends before the range does. Going on would skip the rest of the queue.
             return pulled.NextBeginOffset > offset ? pulled : throw new RocketMQBrokerNotFoundException(broker);
         }, cancellationToken);

@@ -13,22 +13,25 @@ using RocketAspire.Tool.Connections;
 
 namespace RocketAspire.Tool.Moving;
 
-/// <summary>Stores many messages in a topic, in batches. Messages with one sharding key, or else of one lane, share a queue.</summary>
+/// <summary>Stores many messages in a topic. Batches, compression and the queue of a key follow the rules of the client.</summary>
 internal sealed class TopicWriter
 {
-    private const int BatchBytes = 256 * 1024;
-
-    /// <summary>Brokers add properties to each message of a batch, and Apache's don't check the sum.</summary>
-    private const int MostPropertiesInBatch = 16 * 1024;
+    /// <summary>What a broker adds to each message of a batch, and counts against the size of the batch.</summary>
+    private const int RecordBytes = 256;
 
     /// <summary>Room for an id and for the names of the broker's cluster and region.</summary>
     private const int AddedPropertiesBytes = 160;
+
+    /// <summary>Brokers store these also for a message in a batch.</summary>
+    private static readonly string[] Plain =
+        [MessageProperties.Tags, MessageProperties.Keys, MessageProperties.UniqKey, MessageProperties.ShardingKey];
 
     private static readonly KeyValuePair<string, string> Wait = new(MessageProperties.Wait, "true");
 
     private readonly OperationContext _call;
     private readonly string _topic;
     private readonly List<MessageQueue> _queues;
+    private readonly List<MessageQueue[]> _brokers;
     private readonly UniqueKeyGenerator _ids;
     private readonly ConcurrentDictionary<string, string> _masters = [];
     private long _mostBytes;
@@ -36,8 +39,11 @@ internal sealed class TopicWriter
     private long _uncertain;
     private long _unsafe;
 
-    private TopicWriter(OperationContext call, string topic, List<MessageQueue> queues) =>
+    private TopicWriter(OperationContext call, string topic, List<MessageQueue> queues)
+    {
         (_call, _topic, _queues, _ids) = (call, topic, queues, new(call.Connection.Options.Time));
+        _brokers = [.. queues.GroupBy(static one => one.BrokerName).Select(static same => same.ToArray())];
+    }
 
     /// <summary>The number of messages that brokers have answered for, also in a round that has failed.</summary>
     public long Stored => Interlocked.Read(ref _stored);
@@ -67,13 +73,15 @@ internal sealed class TopicWriter
                 + "wait for its broker, or leave --target-queues out and lose the order");
         }
 
-        writer._mostBytes = await MostBytesAsync(call, writer._masters.Values.First()).ConfigureAwait(false);
+        var limits = await Task.WhenAll(writer._masters.Values.Select(master => MostBytesAsync(call, master))).ConfigureAwait(false);
+        writer._mostBytes = limits.Min();
         return writer;
     }
 
     /// <summary>Returns why brokers would refuse the message; null when they take it.</summary>
     public string? WhyNot(MovedMessage message) => message.Problem
-        ?? (message.Body.Length > _mostBytes ? $"its body has {message.Body.Length} bytes, and the target takes {_mostBytes}"
+        ?? (message.Body.Length > _mostBytes && MessageCompression.Shrink(message.Body).Body.Length > _mostBytes
+            ? $"its body has {message.Body.Length} bytes, and the target takes {_mostBytes}"
         : message.Properties.Sum(static one => Encoding.UTF8.GetByteCount(one.Key) + Encoding.UTF8.GetByteCount(one.Value) + 2)
             > MessageRecordCodec.MaxPropertiesBytes - AddedPropertiesBytes ? "its properties are too large"
         : null);
@@ -93,53 +101,84 @@ internal sealed class TopicWriter
         return call.Connection.Options.MaxMessageBytes;
     }
 
-    /// <summary>Returns when brokers have stored all these messages.</summary>
+    /// <summary>Returns when brokers have stored or refused all these messages.</summary>
+    /// <param name="refused">Receives each message that a broker refuses, with the reason, on any thread.</param>
     /// <param name="stop">Ends only the wait for an absent broker, so that each request on its way gets its answer.</param>
-    public Task WriteAsync(IReadOnlyList<MovedMessage> messages, CancellationToken stop) => Task.WhenAll(messages
-        .GroupBy(one => MessageOps.QueueOf(_queues, one.Property(MessageProperties.ShardingKey)) ?? _queues[one.Lane % _queues.Count])
-        .Select(async same =>
+    public Task WriteAsync(IReadOnlyList<MovedMessage> messages, Action<MovedMessage, string> refused, CancellationToken stop) =>
+        Task.WhenAll(messages.GroupBy(QueueOf).Select(async same =>
         {
-            foreach (var (request, count) in Pack(same)) await SendAsync(same.Key, request, count, stop).ConfigureAwait(false);
+            foreach (var batch in Batches(same)) await SendAsync(same.Key, batch, refused, stop).ConfigureAwait(false);
         }));
 
-    private IEnumerable<(OutgoingMessage Request, int Count)> Pack(IEnumerable<MovedMessage> messages)
+    /// <summary>A message without a key keeps its queue where the target has it. The choice is the same in each run.</summary>
+    private MessageQueue QueueOf(MovedMessage message)
     {
-        var (batch, bytes) = (new List<BatchMessage>(), 0);
+        if (MessageOps.QueueOf(_queues, message.Property(MessageProperties.ShardingKey), message.Property(MessageProperties.LiteTopic))
+            is { } bound)
+        {
+            return bound;
+        }
+
+        if (message.Broker is not { } broker) return _queues[message.QueueId % _queues.Count];
+        var queues = _brokers.Find(one => one[0].BrokerName == broker)
+            ?? _brokers[(JavaString.HashCode(broker) & int.MaxValue) % _brokers.Count];
+        return queues[message.QueueId % queues.Length];
+    }
+
+    private IEnumerable<Parcel[]> Batches(IEnumerable<MovedMessage> messages)
+    {
+        var (batch, bytes, most) = (new List<Parcel>(), 0, Math.Min(SendCombiner.LargestRequestBytes, _mostBytes));
         foreach (var message in messages)
         {
-            if (message.Property(MessageProperties.UniqKey) is null) message.Properties.Add(new(MessageProperties.UniqKey, _ids.Next()));
-            var properties = Encoding.UTF8.GetBytes(MessageRules.Text(message.Properties));
-            var size = properties.Length + message.Body.Length;
-            // Brokers act on a priority and a lite topic only for a message that travels alone.
-            var isAlone = size > BatchBytes || properties.Length > MostPropertiesInBatch
-                || message.Properties.Exists(static one => one.Key is MessageProperties.Priority or MessageProperties.LiteTopic);
-            if (batch.Count > 0 && (isAlone || bytes + size > BatchBytes))
+            var (body, sysFlag) = message.IsCompressed || message.Body.Length > _mostBytes
+                ? MessageCompression.Shrink(message.Body)
+                : (message.Body, 0);
+            List<KeyValuePair<string, string>> properties = [.. message.Properties, Wait];
+            if (message.Property(MessageProperties.UniqKey) is null) properties.Add(new(MessageProperties.UniqKey, _ids.Next()));
+            var alone = new OutgoingMessage
             {
-                yield return Of(batch);
+                Topic = _topic,
+                Id = "",
+                Body = body,
+                Flag = message.Flag,
+                SysFlag = sysFlag,
+                Properties = properties
+            };
+            var mayJoin = !body.IsEmpty && SendCombiner.FitsBatch(alone)
+                && !message.Properties.Exists(static one => !Plain.Contains(one.Key) && SystemProperties.MayInstructBroker(one.Key));
+            var size = mayJoin ? alone.BatchBytes + RecordBytes : int.MaxValue / 2;
+            if (batch.Count > 0 && bytes + size > most)
+            {
+                yield return [.. batch];
                 (batch, bytes) = ([], 0);
             }
 
-            if (isAlone)
-            {
-                yield return (new()
-                {
-                    Topic = _topic,
-                    Id = "",
-                    Body = message.Body,
-                    Flag = message.Flag,
-                    Properties = [.. message.Properties, Wait]
-                }, 1);
-                continue;
-            }
-
-            batch.Add(new(message.Flag, message.Body, properties));
+            batch.Add(new(message, alone));
             bytes += size;
         }
 
-        if (batch.Count > 0) yield return Of(batch);
+        if (batch.Count > 0) yield return [.. batch];
+    }
 
-        (OutgoingMessage, int) Of(List<BatchMessage> all) =>
-            (new() { Topic = _topic, Id = "", Body = BatchMessageCodec.Encode(all), Properties = [Wait], IsBatch = true }, all.Count);
+    /// <summary>A broker refuses a whole batch for one of its messages, so each of them then travels alone.</summary>
+    private async Task SendAsync(MessageQueue queue, Parcel[] batch, Action<MovedMessage, string> refused, CancellationToken stop)
+    {
+        try
+        {
+            await SendAsync(queue, batch is [var only] ? only.Alone : Join(batch), batch.Length, stop).ConfigureAwait(false);
+        }
+        catch (Exception e) when (e is ArgumentException or RocketMQResponseException { Code: ResponseCode.MessageIllegal })
+        {
+            if (batch is [var only]) refused(only.Message, (e as RocketMQResponseException)?.Remark ?? e.Message);
+            else foreach (var one in batch) await SendAsync(queue, [one], refused, stop).ConfigureAwait(false);
+        }
+    }
+
+    private OutgoingMessage Join(Parcel[] batch)
+    {
+        var (body, at) = (new byte[batch.Sum(static one => one.Alone.BatchBytes)], 0);
+        foreach (var one in batch) at += one.Alone.WriteToBatch(body.AsSpan(at));
+        return new() { Topic = _topic, Id = "", Body = body, Properties = [Wait], IsBatch = true };
     }
 
     private async Task SendAsync(MessageQueue queue, OutgoingMessage message, int count, CancellationToken stop)
@@ -175,4 +214,6 @@ internal sealed class TopicWriter
             throw;
         }
     }
+
+    private sealed record Parcel(MovedMessage Message, OutgoingMessage Alone);
 }

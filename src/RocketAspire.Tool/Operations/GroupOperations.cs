@@ -187,10 +187,22 @@ internal static class GroupOperations
             : $"would delete group {name}; a new group of this name starts without these offsets, so that it repeats or skips messages, "
                 + "and its retries and dead letters are lost";
         var table = new AnswerTable("it has consumed nothing yet", "topic", "broker", "queue", "offset", "notConsumed");
-        return (await GroupOps.DeleteAsync(call, name, withOffsets: !keeps).ConfigureAwait(false)).Present(
-            backlog => new AnswerFacts(effect) { Stake = backlog.Sum(static one => one.Skipped) }.With("queues",
-                table.With(backlog, static one => [one.Queue.Topic, one.Queue.BrokerName, one.Queue.QueueId, one.From, one.Skipped])),
-            new AnswerFacts($"deleted group {name}").With("group", name));
+        var change = await GroupOps.DeleteAsync(call, name, withOffsets: !keeps).ConfigureAwait(false);
+        return new(PreviewAsync, async () =>
+        {
+            await change.ApplyAsync().ConfigureAwait(false);
+            return new AnswerFacts($"deleted group {name}").With("group", name);
+        });
+
+        async Task<IAnswer> PreviewAsync()
+        {
+            var (backlog, losses) = (await change.PreviewAsync().ConfigureAwait(false), new Losses(call));
+            var retries = await losses.RetriesAsync(name).ConfigureAwait(false);
+            var letters = await losses.DeadLettersAsync(name).ConfigureAwait(false);
+            return new AnswerFacts(effect) { Stake = backlog.Sum(static one => one.Skipped) + (keeps ? 0 : retries.Count + letters) }
+                .With("waitingRetries", retries.Shown).With("deadLetters", letters).With("queues",
+                    table.With(backlog, static one => [one.Queue.Topic, one.Queue.BrokerName, one.Queue.QueueId, one.From, one.Skipped]));
+        }
     }
 
     /// <summary>Clients connect to all brokers, so only a zero can be the result of a gap.</summary>

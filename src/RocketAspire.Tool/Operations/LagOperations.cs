@@ -36,6 +36,12 @@ internal static class LagOperations
             lag = await ReadAsync(call, group, reader).ConfigureAwait(false);
         }
 
+        if (lag.Backlog == 0)
+        {
+            var waiting = await WaitingCounts.ReadAsync(call, onlyDelayed: true).ConfigureAwait(false);
+            lag = lag with { WaitingRetries = waiting.Of(TopicNames.Retry(group.Name)) };
+        }
+
         return Present(group.Name, lag, call.IsComplete);
     }
 

@@ -60,7 +60,7 @@ internal static class MessageOperations
         await Lookup.TopicAsync(call, topic).ConfigureAwait(false);
         var (max, tag, key) = ((int)(call.Get(Max) ?? UsuallyFound), call.Get(OnlyTag), call.Get(Key));
         var (from, to) = (call.Get(From) ?? DateTimeOffset.MinValue, call.Get(Until) ?? DateTimeOffset.MaxValue);
-        if (from > to) throw ToolException.WrongArgument("--from lies after --to");
+        TimeText.CheckRange(from, to);
         var hasReasons = topic.StartsWith(TopicNames.DlqPrefix, StringComparison.Ordinal);
         var table = new AnswerTable("there is no such message", hasReasons ? MessageText.DeadLetterColumns : MessageText.Columns);
         await foreach (var record in (await SearchAsync(call, topic, max).ConfigureAwait(false)).ConfigureAwait(false))

@@ -39,4 +39,7 @@ internal sealed record Operation(string Noun, string Verb, string Summary, Func<
     public Func<InputValues, AclCredentials?>? DefaultAccount { get; init; }
 
     public bool IsChange => PreviewAsync is not null;
+
+    /// <summary>It changes all brokers. Messages follow their topic's route, as any producer's do.</summary>
+    public bool NeedsOneCluster => IsChange && Noun is "topic" or "group" or "offset" or "account" or "broker";
 }

@@ -45,6 +45,10 @@ internal sealed record OperationCall : OperationContext
     /// <summary>Whether a list shows this name; false for a name outside of the given namespace.</summary>
     public bool IsInNamespace(string name) => Get(Inputs.Namespace) is not { } space || Namespaces.Unwrap(space, name) != name;
 
+    /// <summary>Refuses an operation that would reach several clusters. A named broker belongs to one.</summary>
+    public Task CheckClusterAsync(Operation operation) =>
+        Lookup.ClusterAsync(this, operation.NeedsOneCluster && Values.Find("broker").Count == 0);
+
     /// <summary>
     /// Runs the operation. A slave that stands in for its master refuses with misleading reasons, so a failure names that.
     /// </summary>

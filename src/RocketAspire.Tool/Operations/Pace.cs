@@ -22,6 +22,8 @@ internal sealed class Pace(OperationCall call, string verb)
     /// <summary>The number of messages at most; null: unknown.</summary>
     public long? Total { get; init; }
 
+    public string Unit { get; init; } = "messages";
+
     public TimeSpan Elapsed => Stopwatch.GetElapsedTime(_begin);
 
     /// <summary>Whether <see cref="Stopped"/> can explain this failure.</summary>
@@ -56,6 +58,6 @@ internal sealed class Pace(OperationCall call, string verb)
         if (Elapsed - _reported < ReportInterval) return;
         _reported = Elapsed;
         call.Host?.Errors.WriteLine(FormattableString.Invariant(
-            $"{otherVerb ?? verb} {done}{(total is null ? "" : $" of {total}")} messages, {done / Elapsed.TotalSeconds:0} a second"));
+            $"{otherVerb ?? verb} {done}{(total is null ? "" : $" of {total}")} {Unit}, {done / Elapsed.TotalSeconds:0} a second"));
     }
 }

@@ -11,7 +11,7 @@ internal static class ResendOperations
 
     private static readonly Input<string> Id = Inputs.Target("id", "the message's id");
     private static readonly Input<string> AnyId = Id with { Description = "the message's id; not with --all", IsRequired = false };
-    private static readonly Input<bool> All = Inputs.Flag("all", "all dead letters of --group that this command has not resent yet");
+    private static readonly Input<bool> All = Inputs.Flag("all", "all dead letters of --group that were not resent yet");
     private static readonly Input<bool> ToTopic = Inputs.Flag("to-topic", "with --all: to their topics, and so to all groups of those");
     private static readonly Input<string> Topic = Inputs.Text("topic", "the message's topic, which a producer's id needs", InputSubject.Topic);
     private static readonly Input<string> OnlyGroup = Inputs.Text("group", "only this consumer group gets it again", InputSubject.Group);
@@ -71,7 +71,7 @@ internal static class ResendOperations
             }
             catch (Exception e) when (Pace.Explains(e))
             {
-                throw Pace.Stopped(e, "the same command continues with the first dead letter that is not marked as resent");
+                throw Pace.Stopped(e, "the same command continues with the dead letters that were not resent");
             }
         });
     }

@@ -24,6 +24,18 @@ internal static partial class TimeText
             : throw new FormatException($"'{text}' is no time; write 2026-01-31T12:00, or how long ago, such as 30m, 2h or 7d");
     }
 
+    /// <exception cref="ToolException">No message can lie in this range.</exception>
+    public static void CheckRange(DateTimeOffset? from, DateTimeOffset? to)
+    {
+        if (from > to) throw ToolException.WrongArgument("--from lies after --to");
+        if (from == to && to is { TimeOfDay.Ticks: 0 } day)
+        {
+            var next = day.AddDays(1).ToString("yyyy-MM-dd", CultureInfo.InvariantCulture);
+            throw ToolException.WrongArgument(
+                $"a date means the midnight at its start, so --from and --to are the same moment; for the whole day, give --to {next}");
+        }
+    }
+
     /// <summary>Reads a whole number with a unit: <c>ms</c>, <c>s</c>, <c>m</c>, <c>h</c> or <c>d</c>.</summary>
     public static TimeSpan? TryDuration(string text)
     {

@@ -182,13 +182,23 @@ internal static class TopicOperations
         var name = call.Need(Topic);
         var change = await TopicOps.DeleteAsync(call, name).ConfigureAwait(false);
         var masters = await Lookup.AllMastersAsync(call, []).ConfigureAwait(false);
-        return change.Present(
-            lost => new AnswerFacts($"would delete topic {name} with {lost.Queues.Sum(static queue => queue.Skipped)} messages")
-            {
-                Stake = lost.Queues.Sum(static queue => queue.Skipped),
-            }
-                .With("groups", lost.Groups).With("queues", LossTable("it has no queues", "lostMessages", lost.Queues)),
-            new AnswerFacts($"deleted topic {name}").With("topic", name).With("brokers", masters.Select(static one => one.BrokerName)));
+        return new(PreviewAsync, async () =>
+        {
+            await change.ApplyAsync().ConfigureAwait(false);
+            return new AnswerFacts($"deleted topic {name}").With("topic", name)
+                .With("brokers", masters.Select(static one => one.BrokerName));
+        });
+
+        async Task<IAnswer> PreviewAsync()
+        {
+            var (groups, queues) = await change.PreviewAsync().ConfigureAwait(false);
+            var stored = queues.Sum(static one => one.Skipped);
+            var waiting = await new Losses(call).WaitingAsync(name).ConfigureAwait(false);
+            var more = waiting.Count == 0 ? "" : $", and {waiting.Count} that wait for their delay or transaction";
+            return new AnswerFacts($"would delete topic {name} with {stored} messages{more}") { Stake = stored + waiting.Count }
+                .With("groups", groups).With("waitingMessages", waiting.Shown)
+                .With("queues", LossTable("it has no queues", "lostMessages", queues));
+        }
     }
 
     private static AnswerTable LossTable(string whenEmpty, string column, IEnumerable<OffsetMove> queues) =>

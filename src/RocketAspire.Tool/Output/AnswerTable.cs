@@ -11,6 +11,9 @@ internal sealed class AnswerTable(string whenEmpty, params string[] columns) : I
 
     public IReadOnlyList<string> Columns { get; } = columns;
 
+    /// <summary>So many rows at the end matter less. People see only a few of them, and JSON has all.</summary>
+    public int MinorRows { get; init; }
+
     public IReadOnlyList<IReadOnlyList<object?>> Rows => _rows;
 
     /// <param name="cells">One for each column: a text, number, truth value, time, list of texts, or null.</param>

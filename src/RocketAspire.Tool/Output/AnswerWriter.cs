@@ -49,6 +49,14 @@ internal sealed class AnswerWriter(ToolHost host, bool asJson)
 
     private void Write(AnswerTable table, bool isPart = false)
     {
+        const int MostMinorRows = 10;
+        if (table.MinorRows - MostMinorRows is > 0 and var hidden)
+        {
+            Write(new AnswerTable(table.WhenEmpty, [.. table.Columns]).With(table.Rows.SkipLast(hidden), static row => [.. row]), isPart);
+            host.Output.WriteLine($"and {hidden} more like the last row; --output json lists all");
+            return;
+        }
+
         if (table.Rows.Count == 0)
         {
             // Scripts that count the lines of a list find none for an empty one.

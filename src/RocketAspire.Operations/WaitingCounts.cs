@@ -1,0 +1,79 @@
+using RocketAspire.Client.Admin;
+using RocketAspire.Protocol.Messages;
+
+namespace RocketAspire.Operations;
+
+/// <summary>Counts the delayed messages and open transactions of each topic. No offset of the topic shows them.</summary>
+internal sealed class WaitingCounts
+{
+    /// <summary>Brokers don't count by topic, so this class reads the messages: so many of each kind and broker at most.</summary>
+    private const int Most = 20_000;
+
+    private const int UsualDelayLevels = 18;
+
+    private readonly Dictionary<string, long> _counts = new(StringComparer.Ordinal);
+
+    /// <summary>False when brokers have more such messages than were read, or didn't show them.</summary>
+    public bool IsComplete { get; private set; } = true;
+
+    /// <param name="onlyDelayed">Counts only messages with a delay level, which the retries of pulling groups have.</param>
+    public static async Task<WaitingCounts> ReadAsync(OperationContext call, bool onlyDelayed = false)
+    {
+        var counts = new WaitingCounts();
+        var brokers = await call.Admin.Brokers.ListAsync(call.Token).ConfigureAwait(false);
+        foreach (var master in brokers.Where(static one => one.IsMaster).Select(static one => one.Address))
+        {
+            await counts.TryAsync(() => counts.AddDelayedAsync(call, master)).ConfigureAwait(false);
+            if (onlyDelayed) continue;
+            await counts.TryAsync(async () =>
+                (await WaitingQueues.OpenHalvesAsync(call, master, Most, TopicOf, counts.Cut).ConfigureAwait(false)).ForEach(counts.Add))
+                .ConfigureAwait(false);
+        }
+
+        if (!onlyDelayed) await counts.TryAsync(() => counts.AddTimedAsync(call)).ConfigureAwait(false);
+        return counts;
+    }
+
+    public long Of(string topic) => _counts.GetValueOrDefault(topic);
+
+    private static string TopicOf(MessageRecord record) => MessageProperties.Get(record.Properties.Span, MessageProperties.RealTopic) ?? "";
+
+    private async Task AddDelayedAsync(OperationContext call, string master)
+    {
+        var settings = await call.Admin.Brokers.GetConfigAsync(master, call.Token).ConfigureAwait(false);
+        var levels = settings.GetValueOrDefault("messageDelayLevel")?.Split(' ', StringSplitOptions.RemoveEmptyEntries).Length;
+        long left = Most;
+        foreach (var (level, from, to) in await WaitingQueues.DelayedAsync(call, master, levels ?? UsualDelayLevels).ConfigureAwait(false))
+        {
+            if (to - from > left) Cut();
+            var topics = await WaitingQueues.PullAsync(
+                call, master, (TopicNames.Schedule, level - 1), from, Math.Min(to, from + left), TopicOf)
+                .ConfigureAwait(false);
+            topics.ForEach(Add);
+            left -= topics.Count;
+        }
+    }
+
+    private async Task AddTimedAsync(OperationContext call)
+    {
+        await foreach (var (record, _) in WaitingQueues.TimedAsync(call, DateTimeOffset.UtcNow, Most, Cut).ConfigureAwait(false))
+            Add(TopicOf(record));
+    }
+
+    private void Add(string topic) => _counts[topic] = Of(topic) + 1;
+
+    private void Cut() => IsComplete = false;
+
+    private async Task TryAsync(Func<Task> count)
+    {
+        try
+        {
+            await count().ConfigureAwait(false);
+        }
+        catch (Exception e) when (AdminCalls.IsRefusal(e))
+        {
+            // The account may not read internal topics.
+            Cut();
+        }
+    }
+}

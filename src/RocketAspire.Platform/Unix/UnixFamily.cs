@@ -1,0 +1,49 @@
+using System.Diagnostics;
+using System.Runtime.InteropServices;
+
+namespace RocketAspire.Platform.Unix;
+
+/// <summary>
+/// Finds the members by a variable that they inherit, which also finds those whose parent has ended. A process group of their own would
+/// take the terminal from them.
+/// </summary>
+/// <param name="marked">Returns the running processes that have the variable.</param>
+internal sealed partial class UnixFamily(Process first, Func<IEnumerable<int>> marked) : ProcessFamily(first)
+{
+    private const int Kill = 9;
+    private const int Terminate = 15;
+
+    private static readonly TimeSpan Grace = TimeSpan.FromSeconds(3);
+    private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(50);
+
+    /// <summary>A terminal sends the signals of its keys to all processes of the group in the foreground.</summary>
+    private static bool IsInForeground => ((int[])[0, 1, 2]).Any(static file => ForegroundGroup(file) == OwnGroup());
+
+    protected override void Pass(PosixSignal signal)
+    {
+        if (signal is PosixSignal.SIGINT or PosixSignal.SIGQUIT && IsInForeground) return;
+        Send(signal switch { PosixSignal.SIGHUP => 1, PosixSignal.SIGINT => 2, PosixSignal.SIGQUIT => 3, _ => Terminate });
+    }
+
+    protected override async Task EndAsync()
+    {
+        // Signal 0 only asks whether a process is there. A member may start another one meanwhile, so the kill repeats.
+        for (var (begin, signal) = (Stopwatch.GetTimestamp(), Terminate); Send(signal) && Stopwatch.GetElapsedTime(begin) < 2 * Grace;)
+        {
+            await Task.Delay(Pause).ConfigureAwait(false);
+            signal = Stopwatch.GetElapsedTime(begin) < Grace ? 0 : Kill;
+        }
+    }
+
+    /// <returns>Whether it has reached a process.</returns>
+    private bool Send(int signal) => marked().Union(First.HasExited ? [] : [First.Id]).Count(id => SendSignal(id, signal) == 0) > 0;
+
+    [LibraryImport("libc", EntryPoint = "kill")]
+    private static partial int SendSignal(int processId, int signal);
+
+    [LibraryImport("libc", EntryPoint = "tcgetpgrp")]
+    private static partial int ForegroundGroup(int file);
+
+    [LibraryImport("libc", EntryPoint = "getpgrp")]
+    private static partial int OwnGroup();
+}

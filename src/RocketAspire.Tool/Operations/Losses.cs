@@ -1,0 +1,23 @@
+using RocketAspire.Operations;
+using RocketAspire.Protocol.Messages;
+using RocketAspire.Tool.Output;
+
+namespace RocketAspire.Tool.Operations;
+
+/// <summary>Counts what a deletion destroys beside the queues' messages and offsets.</summary>
+internal sealed class Losses(OperationContext call)
+{
+    private Task<WaitingCounts>? _waiting;
+
+    /// <summary>The delayed messages and open transactions of a topic.</summary>
+    public async Task<(long Count, object? Shown)> WaitingAsync(string topic)
+    {
+        var counts = await (_waiting ??= WaitingCounts.ReadAsync(call)).ConfigureAwait(false);
+        return (counts.Of(topic), AtLeast.Of(counts.Of(topic), counts.IsComplete));
+    }
+
+    public Task<(long Count, object? Shown)> RetriesAsync(string group) => WaitingAsync(TopicNames.Retry(group));
+
+    public async Task<long> DeadLettersAsync(string group) =>
+        (await TopicOps.QueuesAsync(call, TopicNames.Dlq(group)).ConfigureAwait(false)).Sum(static one => one.Skipped);
+}

@@ -1,0 +1,85 @@
+using System.Diagnostics;
+using RocketAspire.TestSupport;
+
+namespace RocketAspire.Tool.Tests;
+
+public sealed class RunTests : IDisposable
+{
+    private static readonly string Tool = typeof(ToolHost).Assembly.Location;
+    private static readonly TimeSpan Limit = TimeSpan.FromMinutes(1);
+
+    private readonly TemporaryFolder _folder = new();
+
+    private static CancellationToken Ct => TestContext.Current.CancellationToken;
+
+    public void Dispose() => _folder.Dispose();
+
+    [Theory]
+    [InlineData(2, "the command is missing")]
+    [InlineData(2, "knows no '--topolgy'", "--topolgy", "dledger", "--", "dotnet")]
+    [InlineData(127, "there is no program no-such-program", "--", "no-such-program")]
+    public async Task A_wrong_line_starts_no_cluster(int exitCode, string text, params string[] args) =>
+        (await ToolRun.OfAsync(host => host with { ClusterStarted = static _ => Assert.Fail("started") }, ["run", .. args]))
+            .Failed(exitCode, text);
+
+    [Fact]
+    [Trait("Run", "Long")]
+    public async Task Two_commands_get_clusters_of_their_own_and_their_exit_codes_return()
+    {
+        using var topics = new TemporaryFolder();
+        await File.WriteAllTextAsync(topics["topics.yml"], "topics: [{name: Orders}]", Ct);
+        using var with = Start("--topics", topics["topics.yml"], "--", "dotnet", Tool, "topic", "show", "Orders", "--timeout", "20");
+        using var without = Start("--", "dotnet", Tool, "topic", "show", "Orders", "--timeout", "20");
+
+        Assert.Contains("broker-a", await with.StandardOutput.ReadToEndAsync(Ct).WaitAsync(Limit, Ct), StringComparison.Ordinal);
+        Assert.Equal("", await without.StandardOutput.ReadToEndAsync(Ct).WaitAsync(Limit, Ct));
+        await Task.WhenAll(with.EndedAsync(), without.EndedAsync());
+        Assert.Equal((0, 4), (with.ExitCode, without.ExitCode));
+        Assert.Empty(Directory.GetDirectories(_folder.Path, "rocketmq-up-*"));
+    }
+
+    [Fact]
+    [Trait("Run", "Long")]
+    public async Task The_command_gets_the_variables_of_an_AppHost_and_what_it_leaves_running_ends()
+    {
+        // The process in the background keeps the output open, so the output ends only with it.
+        using var run = Start(OperatingSystem.IsWindows()
+            ? ["--", "cmd", "/c", "start", "/b", "dotnet", Tool, "message", "tail", "TBW102", "&", "set"]
+            : ["--", "sh", "-c", "(trap '' TERM; sleep 600) & env"]);
+
+        var variables = (await run.StandardOutput.ReadToEndAsync(Ct).WaitAsync(Limit, Ct)).Split('\n', StringSplitOptions.TrimEntries)
+            .Select(static line => line.Split('=', 2)).ToLookup(static pair => pair[0], static pair => pair[^1]);
+        await run.EndedAsync();
+
+        var address = $"{variables["ROCKETMQ_HOST"].Single()}:{variables["ROCKETMQ_PORT"].Single()}";
+        Assert.NotEqual("127.0.0.1:9876", address);
+        Assert.All((string[])["NAMESRV_ADDR", "ConnectionStrings__rocketmq", "ROCKETMQ_NAMESERVERS"], name =>
+            Assert.Equal([address], variables[name]));
+        Assert.StartsWith("127.0.0.1:", variables["ROCKETMQ_PROXYENDPOINT"].Single(), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    [Trait("Run", "Long")]
+    public async Task A_signal_reaches_the_command_and_the_cluster_runs_until_the_command_has_ended()
+    {
+        Assert.SkipWhen(OperatingSystem.IsWindows(), "a console of Windows sends its events to all of its processes itself");
+        using var run = Start(
+            "--", "sh", "-c", """trap 'dotnet "$0" topic create Last --timeout 20 && exit 7' TERM; echo ready; while :; do sleep 1; done""",
+                Tool);
+        Assert.Equal("ready", await run.StandardOutput.ReadLineAsync(Ct).AsTask().WaitAsync(Limit, Ct));
+
+        run.AskToStop();
+
+        await run.StandardOutput.ReadToEndAsync(Ct).WaitAsync(Limit, Ct);
+        await run.EndedAsync();
+        Assert.Equal(7, run.ExitCode);
+        Assert.Empty(Directory.GetDirectories(_folder.Path, "rocketmq-up-*"));
+    }
+
+    private Process Start(params string[] args) => Process.Start(new ProcessStartInfo("dotnet", [Tool, "run", .. args])
+    {
+        RedirectStandardOutput = true,
+        RedirectStandardError = true,
+        Environment = { ["TMPDIR"] = _folder.Path, ["TMP"] = _folder.Path, ["NAMESRV_ADDR"] = "127.0.0.1:1" },
+    }.Stoppable())!;
+}
