@@ -1,16 +1,16 @@
 using RocketAspire.AppHost;
 using RocketAspire.Hosting;
 
-// Switches that ask for something else than a run (-- --help lists them) end here, and so does a setting that can't be used.
+// Exit here after a command such as --help or --lint, or if a setting is invalid. To list all switches, use dotnet run -- --help.
 if (!RocketMQAppHost.TryPrepare(args, out var options)) return Environment.ExitCode;
 
 var builder = DistributedApplication.CreateBuilder(options);
 
-// The whole cluster. Its default shape: two name servers, two masters with a slave each, replicated synchronously.
-// Shape it here (WithMasterSlave, WithNameServers, WithBrokerSetting, WithDataPath) or by switches.
+// Add the cluster. By default, it has two name servers and two masters, and each master replicates synchronously to one slave.
+// Configure it here (WithMasterSlave, WithNameServers, WithBrokerSetting, WithDataPath) or with command-line switches.
 var rocketmq = builder.AddRocketMQ("rocketmq");
 
-// With --sample, an application that uses it: your own is added in the same way.
+// With --sample, also start the order services. OrderSample.cs shows how to connect your own services.
 rocketmq.WithSample(OrderSample.Add);
 
 builder.Build().Run();

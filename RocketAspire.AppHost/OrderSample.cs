@@ -3,7 +3,7 @@ using RocketAspire.Hosting;
 
 namespace RocketAspire.AppHost;
 
-/// <summary>An order service in three parts: an API, a worker and a notifier. Each shows its counters at <c>/stats</c>.</summary>
+/// <summary>Adds the sample's three services: an API, a worker and a notifier. Each shows its counters at <c>/stats</c>.</summary>
 internal static class OrderSample
 {
     public static void Add(IResourceBuilder<RocketMQClusterResource> rocketmq, int firstPort)
@@ -31,12 +31,12 @@ internal static class OrderSample
         IResourceBuilder<RocketMQClusterResource> rocketmq, string name, string project, int port)
     {
         var app = rocketmq.ApplicationBuilder;
-        // Your own AppHost would reference the project. This one uses a path, so that a run without the sample restores no EF Core.
+        // In your own AppHost, use a project reference. This one uses a path, so that it restores EF Core only when you run the sample.
         return app.AddProject(name, $"../samples/{project}/{project}.csproj")
             // Let the console show the path of each message.
             .WithEnvironment("Aspire__RocketMQ__Client__EnableMessageTrace", "true")
             .WithHttpEndpoint(port, isProxied: false).WithHttpHealthCheck("/health")
-            // A connection string with the service's name selects PostgreSQL. Otherwise a SQLite file lives as long as the messages.
+            // To use PostgreSQL, set a connection string named after the service. The default is SQLite in the cluster's data folder.
             .WithEnvironment("ConnectionStrings__database", app.Configuration[$"ConnectionStrings:{name}"] ?? "")
             .WithEnvironment(context => context.EnvironmentVariables["Orders__Store"] = Path.Combine(rocketmq.Resource.DataPath, name));
     }

@@ -15,22 +15,22 @@ namespace RocketAspire.ServiceDefaults;
 /// Configures what every service of a RocketAspire application needs: telemetry, health endpoints, service discovery and resilience.
 /// </summary>
 /// <remarks>
-/// Configuration switches off each part: <c>ServiceDefaults:DisableTracing</c>, <c>ServiceDefaults:DisableMetrics</c>,
+/// You can turn off each part in configuration: <c>ServiceDefaults:DisableTracing</c>, <c>ServiceDefaults:DisableMetrics</c>,
 /// <c>ServiceDefaults:DisableLogging</c>, <c>ServiceDefaults:DisableHealthChecks</c>, <c>ServiceDefaults:DisableResilience</c> and
 /// <c>ServiceDefaults:DisableServiceDiscovery</c>, each <c>true</c> or <c>false</c> (the default). Resilience covers HTTP clients and
 /// RocketMQ producers: <c>ServiceDefaults:RocketMQ:TotalTimeout</c> (30 s), <c>:MaxRetries</c> (3), <c>:BreakDuration</c> (1 s).
 /// </remarks>
 public static class Extensions
 {
-    /// <summary>Path of the readiness endpoint, which reports healthy when every check is healthy.</summary>
+    /// <summary>The path of the readiness endpoint, which reports healthy when every check is healthy.</summary>
     public const string HealthEndpointPath = "/health";
 
-    /// <summary>Path of the liveness endpoint, which runs only the checks tagged <c>live</c>.</summary>
+    /// <summary>The path of the liveness endpoint, which runs only the checks tagged <c>live</c>.</summary>
     public const string AlivenessEndpointPath = "/alive";
 
     private const string LiveTag = "live";
 
-    /// <summary>Names of the activity sources and meters of RocketAspire's own packages.</summary>
+    /// <summary>Matches the activity sources and meters of RocketAspire's own packages.</summary>
     private const string OwnInstrumentation = "RocketAspire.*";
 
     /// <summary>Adds telemetry, a liveness check, service discovery and resilient HTTP clients.</summary>
@@ -60,7 +60,7 @@ public static class Extensions
     }
 
     /// <summary>
-    /// Collects logs, metrics and traces with OpenTelemetry and exports them by OTLP when <c>OTEL_EXPORTER_OTLP_ENDPOINT</c> is set.
+    /// Collects logs, metrics and traces with OpenTelemetry and exports them over OTLP when <c>OTEL_EXPORTER_OTLP_ENDPOINT</c> is set.
     /// Without that setting, nothing is exported.
     /// </summary>
     /// <typeparam name="TBuilder">The host builder's type.</typeparam>
@@ -103,7 +103,7 @@ public static class Extensions
     }
 
     /// <summary>
-    /// Maps <see cref="HealthEndpointPath"/> and <see cref="AlivenessEndpointPath"/>, unless health checks are switched off.
+    /// Maps <see cref="HealthEndpointPath"/> and <see cref="AlivenessEndpointPath"/>, unless health checks are disabled.
     /// </summary>
     /// <param name="app">The service's application.</param>
     /// <returns>The same application.</returns>

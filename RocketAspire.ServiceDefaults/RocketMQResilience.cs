@@ -9,8 +9,8 @@ using Polly.Retry;
 namespace RocketAspire.ServiceDefaults;
 
 /// <summary>
-/// Registers the resilience pipelines that RocketAspire's RocketMQ client reads from the services by key: one around a whole send (timeout,
-/// and retries with jitter), and a circuit breaker for each broker. The client passes them only failures that another attempt may resolve.
+/// Registers the keyed resilience pipelines that the RocketMQ client uses: a timeout and jittered retries around each send, and a
+/// circuit breaker for each broker. The client passes only transient failures to these pipelines.
 /// </summary>
 internal static class RocketMQResilience
 {

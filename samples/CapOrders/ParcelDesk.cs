@@ -3,7 +3,7 @@ using Npgsql;
 
 namespace RocketAspire.Samples;
 
-/// <summary>Packs a parcel for each order. An event can come again, so a second one for the same order only counts.</summary>
+/// <summary>Packs a parcel for each order. An event can arrive twice, so a duplicate only increments a counter.</summary>
 internal sealed class ParcelDesk(NpgsqlDataSource shop) : ICapSubscribe
 {
     [CapSubscribe("order.created", Group = "parcels", GroupConcurrent = 10)]

@@ -14,7 +14,7 @@ builder.Services.AddCap(cap =>
 var app = builder.Build();
 await app.Services.GetRequiredService<NpgsqlDataSource>().CreateTablesAsync();
 
-// The order and its event are stored in one transaction: both exist, or neither.
+// Save the order and its event in one transaction, so that either both are stored or neither is.
 app.MapPost("/orders/{item}", async (string item, NpgsqlDataSource shop, ICapPublisher events) =>
 {
     await using var connection = await shop.OpenConnectionAsync();

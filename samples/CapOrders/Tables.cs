@@ -4,11 +4,11 @@ namespace RocketAspire.Samples;
 
 internal sealed record Order(long Id, string Item);
 
-/// <param name="Packed">Orders that have a parcel.</param>
-/// <param name="Repeated">Events that came again for a packed order.</param>
+/// <param name="Packed">The number of orders that have a parcel.</param>
+/// <param name="Repeated">The number of duplicate events for orders that were already packed.</param>
 internal sealed record ParcelCounts(long Packed, long Repeated);
 
-/// <summary>The shop's tables.</summary>
+/// <summary>Creates, updates and queries the shop's tables.</summary>
 internal static class Tables
 {
     public static async Task CreateTablesAsync(this NpgsqlDataSource shop)

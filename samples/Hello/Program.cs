@@ -1,4 +1,4 @@
-// Sends one message and receives it. The argument names other name servers than the AppHost's usual ones.
+// Sends one message and receives it. If the cluster doesn't use the default ports, pass its name servers as the first argument.
 using System.Text;
 using RocketAspire.Client;
 

@@ -5,7 +5,7 @@ namespace RocketAspire.Samples;
 /// <param name="Id">Optional. With an id, the client can safely repeat the request.</param>
 internal sealed record NewOrder(string Customer, string Item, string? Id = null)
 {
-    /// <summary>Null for a valid order.</summary>
+    /// <summary>The validation error, or null if the order is valid.</summary>
     public string? Problem =>
         !IsName(Customer) ? "customer: 1 to 50 letters, digits and hyphens"
         : Id is not null && !IsName(Id) ? "id: 1 to 50 letters, digits and hyphens"
@@ -16,7 +16,7 @@ internal sealed record NewOrder(string Customer, string Item, string? Id = null)
         text is { Length: > 0 and <= 50 } && text.All(c => char.IsAsciiLetterOrDigit(c) || c == '-');
 }
 
-/// <summary>Saves each change together with its message. The outbox sends the message afterwards, even if RocketMQ is down now.</summary>
+/// <summary>Saves each change together with its message. The outbox sends the message as soon as RocketMQ is available.</summary>
 internal sealed class OrderDesk(OrdersDb db)
 {
     /// <exception cref="DbUpdateException">Another request has taken the customer's next number. Repeat the call.</exception>

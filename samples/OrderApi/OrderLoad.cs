@@ -18,7 +18,7 @@ internal sealed partial class OrderLoad(
 
     private double _perSecond;
 
-    /// <summary>The rate of all customers together.</summary>
+    /// <summary>The number of orders to generate per second, across all customers.</summary>
     public double PerSecond
     {
         get => Volatile.Read(ref _perSecond);

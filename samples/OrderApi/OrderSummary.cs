@@ -8,14 +8,14 @@ internal sealed class OrderSummary(HttpClient http, OrdersDb db)
 {
     public async Task<object> ReadAsync(CancellationToken cancellationToken)
     {
-        // Ask the last service first, so that no service seems to have more orders than the one before it.
+        // Query the services in reverse order, so that none appears to have more orders than the service that feeds it.
         var notified = await AskAsync("order-notifier", "notified", cancellationToken);
         var processed = await AskAsync("order-worker", "processed", cancellationToken);
         var accepted = await db.Orders.LongCountAsync(cancellationToken);
         return new { accepted, processed, notified, onTheirWay = notified is { } told ? accepted - told : (long?)null };
     }
 
-    /// <summary>Null: the service doesn't answer.</summary>
+    /// <summary>Returns null if the service doesn't respond.</summary>
     private async Task<long?> AskAsync(string service, string counter, CancellationToken cancellationToken)
     {
         try

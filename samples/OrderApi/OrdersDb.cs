@@ -9,10 +9,10 @@ public sealed record Order(string Id, string Customer, long Number, string Item)
     public bool IsCancelled { get; set; }
 }
 
-/// <summary>The result of one attempt to pay. The request and the checker both try to insert it, and the first one wins.</summary>
+/// <summary>The outcome of one payment attempt. The request and the transaction checker both try to insert it; the first wins.</summary>
 public sealed record PaymentDecision(Guid Id, bool Commits)
 {
-    /// <summary>Whether a broker had to ask for the result.</summary>
+    /// <summary>Whether a broker had to call the transaction checker to get the outcome.</summary>
     public bool WasAsked { get; set; }
 }
 
@@ -27,7 +27,7 @@ public sealed class OrdersDb(DbContextOptions<OrdersDb> options) : DbContext(opt
         modelBuilder.AddRocketMQTables();
         var orders = modelBuilder.Entity<Order>();
         orders.HasIndex(order => new { order.Customer, order.Number }).IsUnique();
-        // Of two requests that pay or cancel an order at the same time, only one can save.
+        // If two requests pay or cancel the same order concurrently, only one of them can save.
         orders.Property(order => order.IsPaid).IsConcurrencyToken();
         orders.Property(order => order.IsCancelled).IsConcurrencyToken();
     }

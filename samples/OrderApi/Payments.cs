@@ -33,7 +33,7 @@ internal sealed class Payments(IServiceScopeFactory scopes)
         return false;
     }
 
-    /// <summary>A broker that got no result asks any instance. If the payment isn't in the database, this rules it out.</summary>
+    /// <summary>Answers a broker that missed the outcome. If the payment isn't saved yet, this records a rollback to block it.</summary>
     public ValueTask<TransactionState> CheckAsync(RocketMQReceivedMessage half, CancellationToken cancellationToken) =>
         DecideAsync(half.Read<OrderPaid>(), commits: false, cancellationToken);
 

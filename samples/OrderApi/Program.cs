@@ -1,4 +1,4 @@
-// Takes orders, cancellations and payments. Each change reaches the database and the worker, or neither.
+// Accepts orders, cancellations and payments. A change reaches the worker if and only if it is saved in the database.
 using Microsoft.EntityFrameworkCore;
 using RocketAspire.Client;
 using RocketAspire.Samples;

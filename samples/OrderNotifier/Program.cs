@@ -1,4 +1,4 @@
-// Notifies each customer once of each parcel.
+// Sends the customer exactly one notice for each parcel.
 using Microsoft.EntityFrameworkCore;
 using RocketAspire.Client;
 using RocketAspire.Samples;

@@ -3,7 +3,7 @@ using RocketAspire.Client;
 
 namespace RocketAspire.Samples;
 
-/// <summary>Handles the three message types of the worker's group. The inbox saves and commits what a successful call has added.</summary>
+/// <summary>Handles the worker's three message types. When a method returns Success, the inbox saves and commits its changes.</summary>
 internal sealed class OrderHandler(WorkerDb db, OrderSettings settings, WorkerCounters counters)
     : IRocketMQMessageHandler<OrderPlaced>, IRocketMQMessageHandler<OrderCancelled>, IRocketMQMessageHandler<OrderPaid>
 {
@@ -12,7 +12,7 @@ internal sealed class OrderHandler(WorkerDb db, OrderSettings settings, WorkerCo
     public async ValueTask<ConsumeResult> HandleAsync(
         OrderPlaced order, RocketMQReceivedMessage message, CancellationToken cancellationToken)
     {
-        // The group is ordered, so the later orders of this queue wait for the retry.
+        // Fail some attempts on purpose. The group is ordered, so later orders in this queue wait for the retry.
         if (Random.Shared.Next(100) < settings.FailurePercent)
         {
             counters.CountFailure();

@@ -1,4 +1,4 @@
-// Packs a parcel for each order, in the order of each customer, and records cancellations and payments.
+// Packs a parcel for each order, keeping each customer's orders in sequence, and records cancellations and payments.
 using Microsoft.EntityFrameworkCore;
 using RocketAspire.Client;
 using RocketAspire.Samples;

@@ -1,6 +1,6 @@
 namespace RocketAspire.Samples;
 
-/// <summary>Counts since the start of this instance.</summary>
+/// <summary>Counts the simulated failures since this instance started.</summary>
 internal sealed class WorkerCounters
 {
     private long _failures;

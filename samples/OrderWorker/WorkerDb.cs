@@ -2,9 +2,9 @@ using Microsoft.EntityFrameworkCore;
 
 namespace RocketAspire.Samples;
 
-// No unique key protects these tables from a repeated message: that is the job of the inbox.
+// These tables need no unique key against duplicate messages, because the inbox skips duplicates.
 
-/// <param name="IsOutOfOrder">A later order of the customer came first, because a broker failed and the customer's queue changed.</param>
+/// <param name="IsOutOfOrder">Whether a later order arrived first, because a broker failure moved the customer to another queue.</param>
 public sealed record Parcel(long Id, string OrderId, string Customer, long Number, bool IsOutOfOrder) : INumbered;
 
 public sealed record Cancellation(long Id, string OrderId);

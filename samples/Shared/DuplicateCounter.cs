@@ -4,7 +4,7 @@ using RocketAspire.Client;
 
 namespace RocketAspire.Samples;
 
-/// <summary>Middleware in front of the inbox that counts the messages which the inbox skips. Register it as a singleton.</summary>
+/// <summary>Counts the duplicates that the inbox skips. Add this middleware before the inbox, and register it as a singleton.</summary>
 public sealed class DuplicateCounter<TContext> : IRocketMQMiddleware
     where TContext : DbContext
 {
@@ -16,7 +16,7 @@ public sealed class DuplicateCounter<TContext> : IRocketMQMiddleware
         RocketMQHandlerContext context, RocketMQHandlerDelegate next, CancellationToken cancellationToken)
     {
         var result = await next(context, cancellationToken);
-        // Each handler of the sample adds a row, so an empty change tracker means that none has run.
+        // Every handler in the sample adds a row, so an empty change tracker means that the inbox skipped the message.
         if (result.Action == ConsumeAction.Success && !context.Services.GetRequiredService<TContext>().ChangeTracker.Entries().Any())
             Interlocked.Increment(ref _count);
         return result;

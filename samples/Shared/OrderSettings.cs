@@ -5,13 +5,13 @@ namespace RocketAspire.Samples;
 /// <summary>The configuration section <c>Orders</c>. Each service reads the settings that it needs.</summary>
 public sealed record OrderSettings
 {
-    /// <summary>The folder of the service's SQLite file. Null: the folder of the program.</summary>
+    /// <summary>The folder of the service's SQLite file. If null, the file is in the program's folder.</summary>
     public string? Store { get; init; }
 
     /// <summary>How many orders the API generates each second.</summary>
     public double PerSecond { get; init; }
 
-    /// <summary>The chance that the worker fails an attempt on purpose, so that you can see retries.</summary>
+    /// <summary>The percentage of attempts that the worker fails on purpose, so that you can see retries.</summary>
     public int FailurePercent { get; init; } = 5;
 
     /// <summary>The delay level of notices: 1 is 1 s, 2 is 5 s, and 3 is 10 s.</summary>

@@ -14,7 +14,7 @@ public interface INumbered
     long Number { get; }
 }
 
-/// <summary>Gives each service a database of its own.</summary>
+/// <summary>Gives each service its own database.</summary>
 public static class SampleDatabase
 {
     /// <summary>
@@ -43,7 +43,7 @@ public static class SampleDatabase
         await scope.ServiceProvider.GetRequiredService<TContext>().Database.EnsureCreatedAsync();
     }
 
-    /// <summary>Counts the gaps in each customer's numbers. These orders are still on their way, or lost.</summary>
+    /// <summary>Counts the gaps in each customer's numbers. These orders are either still in flight or lost.</summary>
     public static async Task<long> CountMissingAsync<T>(this IQueryable<T> rows, CancellationToken cancellationToken)
         where T : class, INumbered =>
         (await rows.GroupBy(row => row.Customer).Select(own => own.Max(row => row.Number) - own.LongCount()).ToListAsync(cancellationToken))

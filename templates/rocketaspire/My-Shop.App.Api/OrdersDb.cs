@@ -13,7 +13,7 @@ public sealed class CustomerOrder
 
     public string? TrackingNumber { get; set; }
 
-    /// <summary>Of two requests that cancel the order at the same time, only one can save.</summary>
+    /// <summary>If two requests cancel the order concurrently, only one of them can save.</summary>
     [ConcurrencyCheck]
     public bool IsCancelled { get; set; }
 

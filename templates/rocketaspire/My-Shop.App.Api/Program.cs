@@ -14,7 +14,7 @@ builder.AddRocketMQConsumer<ShipmentHandler, ParcelRecalled>("tracking", consume
     consumer.ConsumeFromWhere = ConsumeFromWhere.FirstOffset;
     consumer.Concurrency = 1; // SQLite allows one writer at a time. Remove this line for PostgreSQL.
 });
-// A wrong request gets a short problem as its response, also during development.
+// Answer an invalid request with problem details instead of an exception page, even in development.
 builder.Services.AddProblemDetails().Configure<RouteHandlerOptions>(routes => routes.ThrowOnBadRequest = false);
 
 var app = builder.Build();

@@ -1,7 +1,7 @@
 var builder = DistributedApplication.CreateBuilder(args);
 
 // Three brokers elect a leader. As in production, they refuse topics and groups that aren't declared here.
-// Production runs Apache RocketMQ 5.3.3, and the local engine takes on the defaults and limits of that release.
+// Production runs Apache RocketMQ 5.3.3, so the local engine uses the defaults and limits of that release.
 var rocketmq = builder.AddRocketMQ("rocketmq").WithDLedger("broker-a", nodes: 3).WithoutAutoCreation()
     .WithRelease("5.3.3").BehaveLike("5.3");
 var orders = rocketmq.AddTopic("orders", "Orders");
@@ -23,7 +23,7 @@ builder.AddProject<Projects.My_Shop_App_Worker>("worker")
 
 builder.Build().Run();
 
-// Set ConnectionStrings:api and ConnectionStrings:worker for PostgreSQL. The default is a SQLite file that lives as long as the messages.
+// To use PostgreSQL, set ConnectionStrings:api and ConnectionStrings:worker. The default is a SQLite file in the cluster's data folder.
 // A published service gets its connection string as a parameter, because a file would be lost with its container.
 Action<EnvironmentCallbackContext> Database(string service)
 {

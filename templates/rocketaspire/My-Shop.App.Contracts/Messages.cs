@@ -2,7 +2,7 @@ using RocketAspire.Client;
 
 namespace My_Shop.App.Contracts;
 
-/// <summary>The customer chooses the id, so that a repeated request is the same order.</summary>
+/// <summary>The customer chooses the id, so that repeating a request doesn't create a second order.</summary>
 [RocketMQTopic("Orders", "placed")]
 public sealed record OrderPlaced(int Id, string Item);
 

@@ -8,7 +8,7 @@ namespace Microsoft.Extensions.Hosting;
 
 public static class DatabaseExtensions
 {
-    /// <summary>Reads the connection string "database". One with Data Source selects SQLite, and any other selects PostgreSQL.</summary>
+    /// <summary>Uses SQLite if the connection string "database" contains Data Source, and PostgreSQL otherwise.</summary>
     public static void AddDatabase<TContext>(this IHostApplicationBuilder builder)
         where TContext : DbContext
     {

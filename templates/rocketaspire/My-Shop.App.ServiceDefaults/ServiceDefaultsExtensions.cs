@@ -7,7 +7,7 @@ using OpenTelemetry.Trace;
 
 namespace Microsoft.Extensions.Hosting;
 
-/// <summary>What each service needs. The RocketMQ client adds its own spans, metrics, health check and retries.</summary>
+/// <summary>The setup that all services share. The RocketMQ client adds its own spans, metrics, health check and retries.</summary>
 public static class ServiceDefaultsExtensions
 {
     public static void AddServiceDefaults(this IHostApplicationBuilder builder)

@@ -8,7 +8,7 @@ using RocketAspire.Testing;
 
 namespace My_Shop.App.Tests;
 
-/// <summary>Runs both programs in this process. Each seed adds other faults: duplicates, reordering, lost answers and crashes.</summary>
+/// <summary>Runs both services in this process. Each seed injects different duplicates, reorderings, lost responses and crashes.</summary>
 public sealed class ChaosTests
 {
     private static readonly RocketMQChaosOptions Options = new() { Seeds = 15, Server = new() { BehaveLike = "5.3" } };
@@ -30,7 +30,7 @@ public sealed class ChaosTests
         Assert.Equal(["shipped", "recalled", "shipped", "shipped", "shipped"], orders.OrderBy(one => one.Id).Select(one => one.State));
     });
 
-    /// <summary>Sets what the AppHost would set. The run deletes its server's folder, and the database with it.</summary>
+    /// <summary>Provides the settings that the AppHost would. The database is in the server's folder, which the run deletes.</summary>
     private static Action<RocketMQChaosServiceOptions> Connect(RocketMQChaosRun run, string topic, string group) => service =>
     {
         service.Settings[$"ConnectionStrings:{topic}"] = run.Server.ConnectionString;

@@ -7,7 +7,7 @@ using RocketAspire.Hosting;
 
 namespace My_Shop.App.Tests;
 
-/// <summary>Runs the whole AppHost, on free ports and with temporary data, also when the AppHost keeps yours.</summary>
+/// <summary>Runs the whole AppHost on free ports and with temporary data, so the test never touches data that you keep.</summary>
 public sealed class FailoverTests
 {
     [Fact(Timeout = 180_000)]

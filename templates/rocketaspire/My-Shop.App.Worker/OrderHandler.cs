@@ -4,7 +4,7 @@ using RocketAspire.Client;
 
 namespace My_Shop.App.Worker;
 
-/// <summary>A message can arrive twice. The inbox runs each method in one transaction, and skips a message that it has committed.</summary>
+/// <summary>A message can arrive twice. The inbox runs each method in a transaction and skips messages that it already handled.</summary>
 public sealed class OrderHandler(ShippingDb db, ILogger<OrderHandler> logger)
     : IRocketMQMessageHandler<OrderPlaced>, IRocketMQMessageHandler<OrderCancelled>
 {
@@ -21,7 +21,7 @@ public sealed class OrderHandler(ShippingDb db, ILogger<OrderHandler> logger)
 
     public async ValueTask<ConsumeResult> HandleAsync(OrderCancelled order, RocketMQReceivedMessage message, CancellationToken token)
     {
-        // A cancellation can overtake its order.
+        // A cancellation can arrive before its order. In that case, retry it later.
         if (await db.Parcels.FirstOrDefaultAsync(parcel => parcel.OrderId == order.Id, token) is not { } parcel)
             return ConsumeResult.RetryLater;
 

@@ -6,13 +6,13 @@ var builder = Host.CreateApplicationBuilder(args);
 builder.AddServiceDefaults();
 builder.AddDatabase<ShippingDb>();
 
-// The names are those of a topic and a group in the AppHost. Both handlers belong to one member of the group.
+// "shipments" is a topic and "shipping" is a group, both declared in the AppHost. The two handlers share one consumer.
 builder.AddRocketMQOutbox<ShippingDb>("shipments");
 builder.AddRocketMQConsumer<OrderHandler, OrderPlaced>("shipping", consumer => consumer.UseInbox<ShippingDb>());
 builder.AddRocketMQConsumer<OrderHandler, OrderCancelled>("shipping", consumer =>
 {
     consumer.UseInbox<ShippingDb>();
-    consumer.ConsumeFromWhere = ConsumeFromWhere.FirstOffset; // The group also handles orders from before its first start.
+    consumer.ConsumeFromWhere = ConsumeFromWhere.FirstOffset; // Also handle orders placed before the group first started.
     consumer.Concurrency = 1; // SQLite allows one writer at a time. Remove this line for PostgreSQL.
 });
 
