@@ -39,5 +39,9 @@ if [ "${1:-}" = --all ] && [ ! -x artifacts/kubernetes/bin/kube-apiserver ]; the
   micromamba create -q -y -p "$PWD/artifacts/kubernetes" -c conda-forge kubernetes-server=1.34 kubernetes-client=1.34 etcd ||
     echo "Kubernetes' API server can't be installed"
 fi
+# The whole set also runs the tutorial in PowerShell.
+if [ "${1:-}" = --all ] && ! command -v pwsh >/dev/null; then
+  micromamba create -q -y -p "$PWD/artifacts/powershell" -c conda-forge powershell=7.6 || echo "PowerShell can't be installed"
+fi
 # As on a developer's machine. Without a trusted certificate, Aspire's control plane makes an RSA key at each start of an AppHost.
 dotnet dev-certs https --trust --quiet || echo "The developer certificate is trusted only by .NET or not at all"

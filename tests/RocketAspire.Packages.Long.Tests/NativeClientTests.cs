@@ -108,16 +108,7 @@ public sealed class NativeClientTests : IDisposable
     [Fact]
     public async Task The_manuals_command_packs_everything_and_a_program_for_NET_8_sends_and_receives()
     {
-        // Packages for .NET 8 need a build of their own, which would replace the one that is being tested.
-        var (_, files) = await Programs.RunAsync(
-            Checkout.Root, null, "git", "ls-files", "--cached", "--others", "--exclude-standard", "--", ":!tests", ":!docs");
-        foreach (var file in files.Split('\n', StringSplitOptions.RemoveEmptyEntries)
-            .Where(f => File.Exists(Path.Combine(Checkout.Root, f))))
-        {
-            Directory.CreateDirectory(Path.GetDirectoryName(_folder["source/" + file])!);
-            File.Copy(Path.Combine(Checkout.Root, file), _folder["source/" + file]);
-        }
-
+        await Feed.CopySourcesAsync(_folder["source"]);
         var (code, output) = await Programs.RunAsync(
             TimeSpan.FromMinutes(15), _folder.Path, null, "dotnet", "pack", "source/src", "-c", "Release", "-o", "feed", "-v", "q", "-m:1");
         Assert.True(code == 0, output);

@@ -62,6 +62,7 @@ public sealed class ReleasedPackageTests(ReleasedPackageTests.Release release) :
             await Feed.PackAsync(
                 _folder["source"], Packages, _folder["released"], "-c", Feed.Configuration, LibraryOnly, "-p:TreatWarningsAsErrors=false",
                 "-p:RunAnalyzers=false");
+            await Feed.CopySourcesAsync(_folder["today"]);
         }
 
         public ValueTask DisposeAsync()
@@ -77,9 +78,8 @@ public sealed class ReleasedPackageTests(ReleasedPackageTests.Release release) :
             // The SDK compares only when this file is older than what is packed.
             var compared = _folder[$"{package}.compared"];
             var result = await Programs.RunAsync(
-                Checkout.Root, null, "dotnet", "pack", $"src/{package}", "-c", Feed.Configuration, "-o", _folder["new"],
-                "-v", "q", "--nologo",
-                LibraryOnly, "--no-build", $"-p:_ApiCompatValidatePackageSemaphoreFile={compared}",
+                TimeSpan.FromMinutes(15), _folder["today"], null, "dotnet", "pack", $"src/{package}", "-c", Feed.Configuration,
+                "-o", _folder["new"], "-v", "q", "--nologo", "-m:1", LibraryOnly, $"-p:_ApiCompatValidatePackageSemaphoreFile={compared}",
                 $"-p:PackageValidationBaselinePath={_folder[$"released/{released}.0.1.0.nupkg"]}");
             Assert.True(result.Code != 0 || File.Exists(compared), $"{package} was packed without a comparison: {result.Output}");
             return result;

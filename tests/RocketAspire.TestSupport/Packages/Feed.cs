@@ -55,6 +55,20 @@ public static class Feed
         }
     }
 
+    /// <summary>Packages for .NET 8 need a build of their own, which in the checkout would replace the one that is being tested.</summary>
+    public static async Task CopySourcesAsync(string to)
+    {
+        var (_, files) = await Programs.RunAsync(
+            Checkout.Root, null, "git", "ls-files", "--cached", "--others", "--exclude-standard", "--", ":!tests", ":!docs");
+        foreach (var file in files.Split('\n', StringSplitOptions.RemoveEmptyEntries))
+        {
+            var (source, copy) = (Path.Combine(Checkout.Root, file), Path.Combine(to, file));
+            if (!File.Exists(source)) continue;
+            Directory.CreateDirectory(Path.GetDirectoryName(copy)!);
+            File.Copy(source, copy);
+        }
+    }
+
     /// <summary>Packs projects of a checkout in one call, because the start of the SDK costs more than a package.</summary>
     public static async Task PackAsync(string root, IEnumerable<string> projects, string to, params string[] options)
     {
