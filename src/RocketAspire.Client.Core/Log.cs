@@ -176,6 +176,14 @@ internal static partial class Log
         "The offset file {Path} and its copy are damaged. The consumer's progress is lost, and it starts like a new one. Damage: {Damage}")]
     public static partial void OffsetFileLost(ILogger logger, string path, string damage);
 
+    [LoggerMessage(80, LogLevel.Warning, "Broker {Broker} has stored a message of {Topic}, but answered {Status}, so a crash can lose it. "
+        + "Check IsAcknowledged of each send. This warning appears once for each broker and status")]
+    public static partial void SendNotAcknowledged(ILogger logger, string broker, string topic, SendStatus status);
+
+    [LoggerMessage(81, LogLevel.Warning, "Group {Group} has no retry queues at broker {Broker}, which therefore discards failed messages. "
+        + "To retry them, set the group's retryQueueNums to 1")]
+    public static partial void RetriesDiscarded(ILogger logger, string group, string broker);
+
     [LoggerMessage(70, LogLevel.Error, "Message {MessageId} of {Topic} holds no {Payload} and goes to the dead letters of group {Group}")]
     public static partial void PayloadUnreadable(
         ILogger logger, string messageId, string topic, string payload, string group, Exception error);

@@ -172,7 +172,7 @@ public sealed class EmbeddedProxy : IAsyncDisposable
     )
     {
         var popped = new PoppedMessages(cluster, options);
-        var routes = new QueryRouteCall(cluster, options);
+        var routes = new QueryRouteCall(cluster, options, logger);
         var newTopics = new NewTopics(cluster);
         return new(
             routes,

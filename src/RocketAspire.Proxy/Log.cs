@@ -46,8 +46,13 @@ internal static partial class Log
     [LoggerMessage(15, LogLevel.Warning, "Request {Code} of {Client} gets no response, as from Apache's proxy: {Reason}")]
     public static partial void NotAnswered(ILogger logger, int code, string client, string reason);
 
-    [LoggerMessage(16, LogLevel.Information, "Transaction {Message} of {Group} ends only at the broker's check, as behind Apache's proxy")]
+    [LoggerMessage(16, LogLevel.Warning, "The proxy drops the end of transaction {Message} of {Group}, as Apache's proxy does. "
+        + "The producer's checker must decide it, or the message is lost")]
     public static partial void EndDropped(ILogger logger, string message, string group);
+
+    [LoggerMessage(40, LogLevel.Warning, "A client uses the namespace {Namespace}, which the proxy ignores. "
+        + "Clients of all namespaces share topics and groups, so give each application names of its own")]
+    public static partial void NamespaceIgnored(ILogger logger, string @namespace);
 
     [LoggerMessage(17, LogLevel.Warning, "Message {Message} of {Group} can't go to the dead letters and is delivered again: {Reason}")]
     public static partial void NotGivenUp(ILogger logger, string message, string group, string reason);

@@ -37,6 +37,7 @@ public static class RocketMQChaos
             options = int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out var seed)
                 ? options with { FirstSeed = seed, Seeds = 1 }
                 : throw new RocketMQChaosException($"{SeedVariable} is '{text}'. Set it to the number of a seed, or remove it.");
+            await Console.Error.WriteLineAsync($"{SeedVariable} limits this chaos test to seed {seed}.").ConfigureAwait(false);
         }
 
         return await new ChaosTrial(options, test).RunAsync().ConfigureAwait(false);

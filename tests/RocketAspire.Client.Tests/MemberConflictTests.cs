@@ -26,6 +26,38 @@ public sealed class MemberConflictTests
     }
 
     [Fact]
+    public async Task Members_that_pop_with_different_subscriptions_are_warned()
+    {
+        await using var cluster = await EmbeddedCluster.StartAsync();
+        var topic = await cluster.TopicAsync();
+        using var logs = new CollectedLogs();
+        var options = cluster.Consumer(topic) with { LoggerFactory = logs, Pop = true };
+        await using var first = await RocketMQConsumer.StartAsync(options, static (_, _) => new(ConsumeResult.Success), Ct);
+
+        var other = options with { Subscriptions = [TopicSubscription.Tags(topic, "b")] };
+        await using var second = await RocketMQConsumer.StartAsync(other, static (_, _) => new(ConsumeResult.Success), Ct);
+
+        await Eventually.TrueAsync("a warning", () => logs.Contains("different subscriptions"));
+    }
+
+    [Fact]
+    public async Task A_group_without_retry_queues_is_warned_that_its_failed_messages_are_discarded()
+    {
+        await using var cluster = await EmbeddedCluster.StartAsync();
+        var topic = await cluster.TopicAsync();
+        using var logs = new CollectedLogs();
+        var options = cluster.Consumer(topic) with { LoggerFactory = logs, ConsumeFromWhere = ConsumeFromWhere.FirstOffset };
+        await using var producer = await RocketMQProducer.StartAsync(new() { NameServers = options.NameServers, Group = "shop" }, Ct);
+        await new RocketMQAdmin(producer.Client.Connection).Groups
+            .CreateOrUpdateAsync(new() { GroupName = options.Group, RetryQueueNums = 0 }, cancellationToken: Ct);
+        await using var consumer = await RocketMQConsumer.StartAsync(options, static (_, _) => throw new IOException("no database"), Ct);
+
+        await producer.SendAsync(new RocketMQMessage(topic, "x"u8.ToArray()), Ct);
+
+        await Eventually.TrueAsync("a warning", () => logs.Contains("discards failed messages"));
+    }
+
+    [Fact]
     public async Task Members_that_subscribe_differently_are_told_in_the_logs_of_both()
     {
         await using var cluster = await EmbeddedCluster.StartAsync();

@@ -62,6 +62,9 @@ internal sealed class SendBack(RocketMQClient client, int? maxReconsumeTimes, st
     // These brokers fail without a limit, unless the client is so old that it knows none. They then use the group's setting.
     private readonly ConcurrentDictionary<string, bool> _needOldVersion = new(StringComparer.Ordinal);
 
+    // The brokers that were asked whether they keep the group's retries.
+    private readonly ConcurrentDictionary<string, bool> _asked = new(StringComparer.Ordinal);
+
     public RetryLimit Limit { get; } = new(client, group, maxReconsumeTimes);
 
     /// <summary>Returns the time after which a message comes again when no broker has accepted it.</summary>
@@ -85,7 +88,12 @@ internal sealed class SendBack(RocketMQClient client, int? maxReconsumeTimes, st
         try
         {
             if (reason is not null && await StoreWithReasonAsync(message, reason).ConfigureAwait(false)) return true;
-            if (await AskAsync(message, deadLetter ? -1 : delayLevel).ConfigureAwait(false)) return true;
+            if (await AskAsync(message, deadLetter ? -1 : delayLevel).ConfigureAwait(false))
+            {
+                if (_asked.TryAdd(message.Queue.BrokerName, true)) _ = WarnOfDiscardAsync(message.Queue);
+                return true;
+            }
+
             if (!isLast && await IsLockedAnywhereAsync().ConfigureAwait(false)) return false;
             var result = await _dispatch
                 .SendAsync(Copy(message, delayLevel, isLast, null), QueueChoice.InTurn, SendKind.Normal, CancellationToken.None)
@@ -123,6 +131,14 @@ internal sealed class SendBack(RocketMQClient client, int? maxReconsumeTimes, st
     public async ValueTask<bool> TryByLevelAsync(RocketMQReceivedMessage message, TimeSpan delay) =>
         await _delays.LevelAsync(message.Queue, delay).ConfigureAwait(false) is > 0 and var level
         && await AskAsync(message, level).ConfigureAwait(false);
+
+    /// <summary>Such a broker answers with success. Operators may intend that, so the consumer goes on.</summary>
+    private async Task WarnOfDiscardAsync(MessageQueue queue)
+    {
+        var asking = Limit.DiscardsAsync(queue).AsTask();
+        await ((Task)asking).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        if (asking.IsCompletedSuccessfully && await asking.ConfigureAwait(false)) Log.RetriesDiscarded(logger, group, queue.BrokerName);
+    }
 
     /// <summary>A copy that the message's own broker didn't take can go to any broker of the retry topic.</summary>
     private async ValueTask<bool> IsLockedAnywhereAsync()

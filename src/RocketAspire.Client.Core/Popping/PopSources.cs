@@ -9,6 +9,7 @@ namespace RocketAspire.Client.Popping;
 /// <summary>Keeps one source for each subscribed topic and broker group, as routes and subscriptions change.</summary>
 internal sealed class PopSources
 {
+    private static readonly TimeSpan CompareInterval = TimeSpan.FromMinutes(1);
     private static readonly TimeSpan RetryDelay = TimeSpan.FromSeconds(1);
 
     private readonly ConcurrentDictionary<(string Topic, string Broker), PopSource> _sources = new();
@@ -17,6 +18,8 @@ internal sealed class PopSources
     private readonly Action<PopSource> _added;
     private readonly ILogger _logger;
     private readonly WakeableLoop _loop;
+    private readonly WakeableLoop _comparing;
+    private readonly SubscriptionWatch _watch;
 
     // Only the loop accesses these. The topics were logged as missing.
     private readonly HashSet<string> _missing = new(StringComparer.Ordinal);
@@ -27,6 +30,8 @@ internal sealed class PopSources
     {
         (_session, _added, _logger) = (session, added, logger);
         _loop = new WakeableLoop("finding the brokers of topics", RoundAsync, session.Client.Time, logger);
+        _comparing = new WakeableLoop("comparing subscriptions", CompareAsync, session.Client.Time, logger);
+        _watch = new SubscriptionWatch(session.Calls, session.Client.ClientId, () => [.. session.Subscriptions], logger);
     }
 
     public ICollection<PopSource> All => _sources.Values;
@@ -37,9 +42,15 @@ internal sealed class PopSources
         await RoundAsync(cancellationToken).ConfigureAwait(false);
         _session.Client.Routes.Changed += _loop.Wake;
         _loop.Start(TimeSpan.Zero);
+        _comparing.Start(CompareInterval);
     }
 
-    public void Wake() => _loop.Wake();
+    /// <summary>The group's members have changed.</summary>
+    public void Wake()
+    {
+        _loop.Wake();
+        _comparing.Wake();
+    }
 
     /// <summary>The topic's subscription has changed or ended.</summary>
     public void Change(string topic) => _settled.Change(topic);
@@ -52,8 +63,23 @@ internal sealed class PopSources
     {
         _session.Client.Routes.Changed -= _loop.Wake;
         await _loop.DisposeAsync().ConfigureAwait(false);
+        await _comparing.DisposeAsync().ConfigureAwait(false);
         _settled.Cancel();
         foreach (var source in All) source.Retire();
+    }
+
+    /// <summary>A pop passes the messages that its filter doesn't select, also for the members that subscribe to them.</summary>
+    private async Task<TimeSpan> CompareAsync(CancellationToken cancellationToken)
+    {
+        var routes = _session.Client.Routes;
+        if (All.FirstOrDefault(source => routes.IsKnown(source.Topic)) is { } known
+            && await routes.GetAsync(known.Topic, cancellationToken).ConfigureAwait(false) is { } topic
+            && await _session.Calls.MembersAsync(topic, cancellationToken).ConfigureAwait(false) is { } members)
+        {
+            await _watch.CheckAsync(members, cancellationToken).ConfigureAwait(false);
+        }
+
+        return CompareInterval;
     }
 
     private async Task<TimeSpan> RoundAsync(CancellationToken cancellationToken)

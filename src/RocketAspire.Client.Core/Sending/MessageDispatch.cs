@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Runtime.CompilerServices;
 using System.Runtime.ExceptionServices;
 using Microsoft.Extensions.Logging;
@@ -31,6 +32,7 @@ internal sealed class MessageDispatch(RocketMQClient client, RocketMQProducerOpt
     private readonly ObserverSet _observers = new(options, logger);
     private readonly SendCombiner _combiner = new(client, options, group);
     private readonly SendFailures _failures = new(client, group);
+    private readonly ConcurrentDictionary<(string Broker, SendStatus Status), bool> _unacknowledged = new();
     private volatile bool _ending;
 
     public LatencyFaults Faults { get; } = new(client.Time, options.LatencyFaultTolerance);
@@ -245,7 +247,7 @@ internal sealed class MessageDispatch(RocketMQClient client, RocketMQProducerOpt
             if (state.Kind == SendKind.Oneway && state.Sent) return null;
             inTime = state.Left > TimeSpan.Zero;
             if (result is null) continue;
-            if (result.IsAcknowledged || !options.RetryWhenNotSafe) return result;
+            if (result.IsAcknowledged || !options.RetryWhenNotSafe) return Noted(result);
             unsafeResult = result;
             state.Counted++;
             var master = client.Routes.MasterOf(queue.BrokerName);
@@ -253,8 +255,16 @@ internal sealed class MessageDispatch(RocketMQClient client, RocketMQProducerOpt
         }
 
         // A broker has stored the message, which the result says more precisely than an exception.
-        if (unsafeResult is not null) return unsafeResult;
+        if (unsafeResult is not null) return Noted(unsafeResult);
         throw new RocketMQSendException(message.Topic, state.Tried, state.Counted <= options.MaxRetries, state.Took, state.LastError);
+    }
+
+    /// <summary>Many callers never read the result of a send.</summary>
+    private SendResult Noted(SendResult result)
+    {
+        if (!result.IsAcknowledged && _unacknowledged.TryAdd((result.Queue.BrokerName, result.Status), true))
+            Log.SendNotAcknowledged(logger, result.Queue.BrokerName, result.Queue.Topic, result.Status);
+        return result;
     }
 
     /// <summary>Null: the message is probably not stored, and another attempt may succeed.</summary>

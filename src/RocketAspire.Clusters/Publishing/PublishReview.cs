@@ -123,6 +123,8 @@ internal static class PublishReview
         if (cluster.HasProxy && topology.Abilities.WhyNoGrpcConsumers is { } why) yield return why;
         if (release is null) yield return "the release isn't known, so the settings are those of RocketMQ 5.3 and later (--image-tag)";
         else if (!release.Value.HasPop) yield return $"RocketMQ {release} has no proxy, delivery times, recall, pop or metrics";
+        if (release is null && !topology.Brokers.Any(static broker => broker.Settings.Get(BrokerConf.EnableRetryTopicV2)))
+            yield return "without a release, enableRetryTopicV2 stays off, so group a on topic b_c shares pop retries with group a_b on c";
         if (release < ApacheRelease.FirstWithPriorities) yield return $"RocketMQ {release} has no priorities and no Lite topics";
         else if (release < ApacheRelease.FirstWithLiteTopics) yield return $"RocketMQ {release} has no Lite topics";
         if (topology.Abilities.FailsToCopyAttributes)
@@ -139,5 +141,10 @@ internal static class PublishReview
 
         if (release?.Major != 5 && topology.Brokers.Any(static broker => broker.IsDLedger))
             yield return "DLedger nodes of RocketMQ 4 acknowledge a message before it is on the disk";
+        if (release == new ApacheRelease(5, 3, 3) && topology.Brokers.Any(static broker => broker.IsDLedger))
+        {
+            yield return "a DLedger leader of RocketMQ 5.3.3 that is killed right after it has begun a log file can hide messages from "
+                + "consumers; see the manual's page on defects of Apache RocketMQ";
+        }
     }
 }

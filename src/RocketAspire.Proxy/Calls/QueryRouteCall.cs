@@ -1,4 +1,5 @@
 using System.Net;
+using Microsoft.Extensions.Logging;
 using RocketAspire.Protocol.Bodies;
 using RocketAspire.Proxy.Cluster;
 using RocketAspire.Proxy.V2;
@@ -13,11 +14,15 @@ namespace RocketAspire.Proxy.Calls;
 /// Source:
 /// https://github.com/apache/rocketmq/blob/rocketmq-all-5.3.3/proxy/src/main/java/org/apache/rocketmq/proxy/grpc/v2/route/RouteActivity.java
 /// </remarks>
-internal sealed class QueryRouteCall(ClusterKnowledge cluster, ProxyOptions options)
+internal sealed class QueryRouteCall(ClusterKnowledge cluster, ProxyOptions options, ILogger logger)
 {
+    private int _hasSeenNamespace;
+
     public async Task<QueryRouteResponse> AnswerAsync(CallContext call, QueryRouteRequest request)
     {
         if (Checks.Topic(request.Topic) is { } wrong) return new() { Status = wrong };
+        if (request.Topic.ResourceNamespace.Length > 0 && Interlocked.Exchange(ref _hasSeenNamespace, 1) == 0)
+            Log.NamespaceIgnored(logger, request.Topic.ResourceNamespace);
         var route = await cluster.RouteAsync(request.Topic.Name, call.Ended).ConfigureAwait(false);
         var kinds = await cluster.KindsAsync(request.Topic.Name, call.Ended).ConfigureAwait(false);
         IReadOnlyList<MessageType> accepted = [.. kinds.AcceptedFor(call)];

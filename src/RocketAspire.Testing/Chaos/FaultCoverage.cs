@@ -24,7 +24,7 @@ internal sealed class FaultCoverage(ReferenceRun reference, SeededFaults possibl
         {
             Planned = _planned,
             Reached = [.. Count(_fired)],
-            NeverTried = [.. Missed(), .. Unused(), .. Impossible()],
+            NeverTried = [.. Missed(), .. Spared(), .. Unused(), .. Impossible()],
         };
     }
 
@@ -44,6 +44,9 @@ internal sealed class FaultCoverage(ReferenceRun reference, SeededFaults possibl
         .GroupBy(static one => $"{one.Service}, {one.MessageType}")
         .Select(static flow => $"{flow.Key}: no seed hit it with {string.Join(", ", flow.Select(static one => one.Fault))}.");
 
+    private IEnumerable<string> Spared() => Count(possible.Spared).Select(static one =>
+        $"{one.Service}, {one.MessageType}: an ordered group receives it, so {one.Fault} hits it only when Faults names that fault.");
+
     private IEnumerable<string> Unused() =>
         from wanted in reference.Subscriptions
         let type = TrackedMessage.TypeOf(wanted.Topic, wanted.Tag)
@@ -52,7 +55,7 @@ internal sealed class FaultCoverage(ReferenceRun reference, SeededFaults possibl
         select $"{reference.ServiceOf(wanted.Group)}, {type}: group {wanted.Group} subscribes to it, but the test causes no such message.";
 
     private IEnumerable<string> Impossible() => Enum.GetValues<FaultKind>().DistinctBy(FaultKinds.MainFamily)
-        .ExceptBy(possible.All.Select(static fault => fault.Kind.MainFamily()), FaultKinds.MainFamily)
+        .ExceptBy(possible.All.Concat(possible.Spared).Select(static fault => fault.Kind.MainFamily()), FaultKinds.MainFamily)
         .Select(kind => allowed.HasFlag(kind.MainFamily())
             ? $"{kind.MainFamily()} needs {kind.Needs()}."
             : $"{kind.MainFamily()} is not among the Faults of the options.");

@@ -24,20 +24,24 @@ internal sealed class SeededFaults
     private const int MaxOthers = 2;
 
     // For each kind that can fire, the flows that can meet it: the messages of one type, for one group and at one crash point.
-    private readonly List<(FaultKind Kind, List<PlannedFault[]> Flows)> _kinds;
+    private readonly List<(FaultKind Kind, List<PlannedFault[]> Flows)> _kinds = [];
 
     /// <param name="sparesOrder">
     /// Ordered groups get no late duplicate, which only an inbox or a version can tell from a new message.
     /// </param>
-    public SeededFaults(ReferenceRun reference, RocketMQFaults allowed, bool sparesOrder) => _kinds =
-    [
-        .. from kind in Enum.GetValues<FaultKind>()
-           where allowed.HasFlag(kind.Family())
-           let flows = Flows(reference, kind).FindAll(flow => !sparesOrder || kind.Family() != RocketMQFaults.LateDuplicate
-               || !flow.Any(fault => reference.Ordered.Overlaps(fault.Known.Receivers.Keys)))
-           where flows.Count > 0
-           select (kind, flows),
-    ];
+    public SeededFaults(ReferenceRun reference, RocketMQFaults allowed, bool sparesOrder)
+    {
+        foreach (var kind in Enum.GetValues<FaultKind>().Where(kind => allowed.HasFlag(kind.Family())))
+        {
+            var flows = Flows(reference, kind).ToLookup(flow => sparesOrder && kind == FaultKind.LateDuplicate
+                && flow.Any(fault => reference.Ordered.Overlaps(fault.Known.Receivers.Keys)));
+            Spared.AddRange(flows[true].SelectMany(static flow => flow));
+            if (flows.Contains(false)) _kinds.Add((kind, [.. flows[false]]));
+        }
+    }
+
+    /// <summary>The faults that no seed draws because of an ordered group.</summary>
+    public List<PlannedFault> Spared { get; } = [];
 
     public bool IsEmpty => _kinds.Count == 0;
 
