@@ -56,11 +56,14 @@ public sealed record ConsoleOptions
     public string? SettingsFile { get; init; }
 
     /// <summary>The file that keeps open problems over restarts; null without a data folder.</summary>
-    public string? AlertStateFile => DataFolder is { } folder ? Path.Combine(folder, $"alerts-{ClusterKey}.json") : null;
+    public string? AlertStateFile => DataFolder is { } folder ? Path.Combine(folder, $"alerts-{ClusterKey}{Suffix}.json") : null;
+
+    /// <summary>Clusters that share name servers share the console's settings, but not its open problems.</summary>
+    private string Suffix => Cluster is null ? "" : "-" + Uri.EscapeDataString(Cluster);
 
     /// <summary>Consoles of the same user share the default data folder, so each cluster has its own files there.</summary>
     private string ClusterKey => Convert.ToHexStringLower(
-        SHA256.HashData(Encoding.UTF8.GetBytes(string.Join(';', NameServers.Order(StringComparer.Ordinal)) + Cluster)).AsSpan(0, 8)
+        SHA256.HashData(Encoding.UTF8.GetBytes(string.Join(';', NameServers.Order(StringComparer.Ordinal)))).AsSpan(0, 8)
     );
 
     /// <summary>The console hides and refuses changes.</summary>
@@ -112,7 +115,7 @@ public sealed record ConsoleOptions
         {
             NameServers = nameServers,
             HasNameServers = given is not null,
-            Cluster = configuration["cluster"] is { Length: > 0 } cluster ? cluster : null,
+            Cluster = configuration[ConsoleSwitches.Cluster] is { Length: > 0 } cluster ? cluster : null,
             Url = url,
             Public = address,
             ReadOnly = configuration["read-only"] == "true",

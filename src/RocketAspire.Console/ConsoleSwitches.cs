@@ -25,6 +25,9 @@ internal static class ConsoleSwitches
           --poll SECONDS       time between two polls of the cluster, 0.2 to 60 (default 2)
         """;
 
+    /// <summary>The key of <c>--cluster</c>. Under its own name, the common variable CLUSTER would set it.</summary>
+    public const string Cluster = "broker-cluster";
+
     private static readonly string[] WithValue =
     [
         "namesrv", "urls", "auth", "public-url", "proxies", "account", "access-key", "secret-key", "data", "settings", "poll", "trust",
@@ -92,6 +95,7 @@ internal static class ConsoleSwitches
             }
         }
 
-        return [.. read];
+        return [.. read.Select(
+            static one => one.StartsWith("--cluster=", StringComparison.Ordinal) ? $"--{Cluster}={one.Split('=', 2)[1]}" : one)];
     }
 }

@@ -71,47 +71,52 @@ internal static class DeadLetterOps
         var queues = (await QueuesAsync(call, group).ConfigureAwait(false)).FindAll(static queue => queue.Next < queue.End);
         var inbox = toTopic || queues.Count == 0 ? null : await GroupInbox.OpenAsync(call, group).ConfigureAwait(false);
         var (revival, copies) = (new PopRevival(call, group), new ResentCopies(call));
-        foreach (var queue in queues)
+        var done = queues.ToDictionary(static one => (one.Master, one.Id), static one => one.Next);
+        var (marked, gaps, isUnconfirmed) = (done.ToDictionary(), new HashSet<(string, int)>(), false);
+        try
         {
-            var (marked, done, hasGap, isUnconfirmed) = (queue.Next, queue.Next, false, false);
-            try
+            await foreach (var (master, record) in QueueMerge
+                .ReadAsync(queues.Select(queue => (queue.Master, ReadAsync(call, group, queue).Select(static one => one.Record))))
+                .ConfigureAwait(false))
             {
-                await foreach (var letter in ReadAsync(call, group, queue).ConfigureAwait(false))
+                if (beforeEach is not null) await beforeEach().ConfigureAwait(false);
+                var (letter, queue) = (new StoredMessage(record), (master, record.QueueId));
+                if (!await copies.HasAsync(letter).ConfigureAwait(false))
                 {
-                    if (beforeEach is not null) await beforeEach().ConfigureAwait(false);
-                    if (!await copies.HasAsync(letter).ConfigureAwait(false))
-                    {
-                        if (await TryAsync(call, letter, () => SendAsync(call, letter, inbox, revival)).ConfigureAwait(false)) resent++;
-                        else (leftOut, hasGap) = (leftOut + 1, true);
-                    }
-
-                    // The offset stays before a letter that is left out, so that a later call finds it again.
-                    if (!hasGap) done = letter.Record.QueueOffset + 1;
-                    if (revival.OpenCount is 0 or >= MostOpen) await MarkAsync().ConfigureAwait(false);
+                    var isSent = await TryAsync(call, letter, () => SendAsync(call, letter, inbox, revival)).ConfigureAwait(false);
+                    (resent, leftOut) = isSent ? (resent + 1, leftOut) : (resent, leftOut + 1);
+                    if (!isSent) gaps.Add(queue);
                 }
-            }
-            catch (OperationException e) when (e.Refusal == Refusals.NotRevived)
-            {
-                // Unconfirmed letters stay unmarked, so that the next call repeats them.
-                isUnconfirmed = true;
-                throw;
-            }
-            finally
-            {
-                if (!isUnconfirmed) await MarkAsync().ConfigureAwait(false);
-            }
 
-            async Task MarkAsync()
-            {
-                await revival.ConfirmAsync().ConfigureAwait(false);
-                if (done == marked) return;
-                await call.Admin.Groups.SetOffsetAsync(queue.Master, topic, queue.Id, GroupNames.Tools, done, call.Token)
-                    .ConfigureAwait(false);
-                marked = done;
+                // The offset stays before a letter that is left out, so that a later call finds it again.
+                if (!gaps.Contains(queue)) done[queue] = record.QueueOffset + 1;
+                if (revival.OpenCount is 0 or >= MostOpen) await MarkAsync().ConfigureAwait(false);
             }
         }
+        catch (OperationException e) when (e.Refusal == Refusals.NotRevived)
+        {
+            // Unconfirmed letters stay unmarked, so that the next call repeats them.
+            isUnconfirmed = true;
+            throw;
+        }
+        finally
+        {
+            if (!isUnconfirmed) await MarkAsync().ConfigureAwait(false);
+        }
 
+        if (leftOut > 0 && resent > 0 && await copies.IsBlindAsync().ConfigureAwait(false))
+            call.Note("the brokers' index can't be searched, so the next resend repeats the letters behind one that is left out");
         return (resent, leftOut);
+
+        async Task MarkAsync()
+        {
+            await revival.ConfirmAsync().ConfigureAwait(false);
+            foreach (var ((master, id), offset) in done.Except(marked).ToList())
+            {
+                await call.Admin.Groups.SetOffsetAsync(master, topic, id, GroupNames.Tools, offset, call.Token).ConfigureAwait(false);
+                marked[(master, id)] = offset;
+            }
+        }
     }
 
     /// <summary>Returns false for a refusal that concerns only this letter, so that it doesn't block the later ones for good.</summary>

@@ -24,13 +24,31 @@ internal static class Lookup
 
     /// <summary>Refuses a cluster's name that no broker has.</summary>
     /// <param name="isNeeded">Also refuses a missing name when there are several clusters, because the operation would reach all.</param>
-    public static async Task ClusterAsync(OperationContext call, bool isNeeded)
+    /// <param name="named">Broker groups or addresses, which must not belong to another cluster than the named one.</param>
+    public static async Task ClusterAsync(OperationContext call, bool isNeeded, params IReadOnlyList<string> named)
     {
         if (call.Admin.Cluster is null && !isNeeded) return;
-        var known = (await new RocketMQAdmin(call.Connection).Brokers.ListAsync(call.Token).ConfigureAwait(false))
-            .Select(static one => one.Cluster).Distinct().Order(StringComparer.Ordinal).ToList();
-        if (call.Admin.Cluster is { } name && !known.Contains(name)) throw Missing(Refusals.NoCluster, name, known);
-        if (call.Admin.Cluster is null && known.Count > 1) throw new OperationException(Refusals.SeveralClusters, string.Join(", ", known));
+        var brokers = await new RocketMQAdmin(call.Connection).Brokers.ListAsync(call.Token).ConfigureAwait(false);
+        if (call.Admin.Cluster is not { } name)
+        {
+            OneCluster(brokers.Select(static one => one.Cluster));
+            return;
+        }
+
+        var own = brokers.Where(one => one.Cluster == name).Select(static one => one.BrokerName).Distinct().ToList();
+        if (own.Count == 0) throw new OperationException(Refusals.NoCluster, name);
+        if (named.FirstOrDefault(one => brokers.Any(other => other.Cluster != name && (other.BrokerName == one || other.Address == one)))
+            is { } foreign)
+        {
+            throw Missing(Refusals.NoBroker, foreign, own);
+        }
+    }
+
+    /// <exception cref="OperationException">There are several.</exception>
+    public static void OneCluster(IEnumerable<string> clusters)
+    {
+        if (clusters.Distinct().Order(StringComparer.Ordinal).ToList() is [_, _, ..] several)
+            throw new OperationException(Refusals.SeveralClusters, string.Join(", ", several));
     }
 
     /// <summary>Finds a broker by its group's name, which means the master, or by its address.</summary>
@@ -77,5 +95,5 @@ internal static class Lookup
     public static string[] OwnTopics(string cluster, string broker) => [broker, cluster, $"{cluster}_{TopicNames.ReplyPostfix}"];
 
     public static OperationException Missing(string refusal, string name, IEnumerable<string> known) =>
-        new(refusal, name) { Nearest = UnknownKeys.Nearest(name, known) };
+        new(refusal, name) { Nearest = UnknownKeys.Nearest(name, known.Except([name])) };
 }

@@ -15,6 +15,7 @@ internal sealed class ResentCopies(OperationContext call)
     private const long SkewMs = 60_000;
 
     private readonly Dictionary<string, List<string>> _masters = [];
+    private volatile bool _hasFailed;
 
     /// <summary>The id of the letter's first copy. The zeros stand for the time, from which Java's tools begin their search.</summary>
     public static string IdOf(StoredMessage letter)
@@ -45,6 +46,20 @@ internal sealed class ResentCopies(OperationContext call)
         return (await Task.WhenAll(searches).ConfigureAwait(false)).Contains(true);
     }
 
+    /// <summary>Whether the searches so far may have missed a copy, because one failed or a broker keeps no index.</summary>
+    public async Task<bool> IsBlindAsync()
+    {
+        foreach (var master in _masters.Values.SelectMany(static all => all).Distinct().TakeWhile(_ => !_hasFailed))
+        {
+            var asking = call.Admin.Brokers.GetConfigAsync(master, call.Token);
+            await ((Task)asking).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            if (asking.IsCompletedSuccessfully && (await asking.ConfigureAwait(false)).GetValueOrDefault("messageIndexEnable") == "false")
+                return true;
+        }
+
+        return _hasFailed;
+    }
+
     /// <param name="routed">The topic whose brokers are asked.</param>
     private async Task<IEnumerable<Task<bool>>> SearchAsync(string routed, string topic, string id, Predicate<MessageRecord> matches)
     {
@@ -63,6 +78,7 @@ internal sealed class ResentCopies(OperationContext call)
             catch (Exception e) when (e is RocketMQResponseException or Remoting.RemotingConnectException)
             {
                 // The account may not search, or the broker is away. A second copy is better than none.
+                _hasFailed = true;
                 return false;
             }
         });

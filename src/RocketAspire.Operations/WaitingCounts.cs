@@ -1,4 +1,5 @@
 using RocketAspire.Client.Admin;
+using RocketAspire.Protocol.Bodies;
 using RocketAspire.Protocol.Messages;
 
 namespace RocketAspire.Operations;
@@ -12,6 +13,7 @@ internal sealed class WaitingCounts
     private const int UsualDelayLevels = 18;
 
     private readonly Dictionary<string, long> _counts = new(StringComparer.Ordinal);
+    private readonly HashSet<string> _popping = new(StringComparer.Ordinal);
 
     /// <summary>False when brokers have more such messages than were read, or didn't show them.</summary>
     public bool IsComplete { get; private set; } = true;
@@ -33,6 +35,9 @@ internal sealed class WaitingCounts
         if (!onlyDelayed) await counts.TryAsync(() => counts.AddTimedAsync(call)).ConfigureAwait(false);
         return counts;
     }
+
+    /// <summary>Whether Apache's brokers may hold popped messages of the group for a retry, which no request counts.</summary>
+    public bool HasPops(string group) => _popping.Contains(group);
 
     public long Of(string topic) => _counts.GetValueOrDefault(topic);
 
@@ -57,7 +62,15 @@ internal sealed class WaitingCounts
     private async Task AddTimedAsync(OperationContext call)
     {
         await foreach (var (record, _) in WaitingQueues.TimedAsync(call, DateTimeOffset.UtcNow, Most, Cut).ConfigureAwait(false))
+        {
             Add(TopicOf(record));
+            // A check point of a pop waits in the timer until the message's invisible time ends. Its field c is the group.
+            if (TopicOf(record).StartsWith(PopTopics.ReviveLog(""), StringComparison.Ordinal)
+                && FastJson.Parse(record.Body.Span)["c"].AsString() is { } group)
+            {
+                _popping.Add(group);
+            }
+        }
     }
 
     private void Add(string topic) => _counts[topic] = Of(topic) + 1;
@@ -70,7 +83,7 @@ internal sealed class WaitingCounts
         {
             await count().ConfigureAwait(false);
         }
-        catch (Exception e) when (AdminCalls.IsRefusal(e))
+        catch (Exception e) when (AdminCalls.IsRefusal(e) || e is FastJsonException)
         {
             // The account may not read internal topics.
             Cut();

@@ -169,7 +169,9 @@ public sealed class DeclarationTests : IDisposable
         var one = Write("accounts: [{name: first-one}, {name: shop-service, permissions: [{resource: 'Topic:A', actions: [Pub, Sub]}]}]");
         Assert.Equal("", (await RunAsync("apply", one)).Errors);
         Assert.Contains("Group:b", (await RunAsync("export")).Output, StringComparison.Ordinal);
-        Assert.Equal("", (await RunAsync("apply", one, "--prune")).Errors);
+        var pruned = await RunAsync("apply", one, "--prune");
+        Assert.Equal(0, pruned.ExitCode);
+        Assert.Contains("rocketmq-test-server is not in the file, and stays an administrator", pruned.Errors, StringComparison.Ordinal);
         Assert.DoesNotContain("Group:b", (await RunAsync("export")).Output, StringComparison.Ordinal);
         Assert.Equal(0, (await RunAsync("diff", one, "--prune")).ExitCode);
 

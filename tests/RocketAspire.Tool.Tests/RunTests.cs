@@ -76,6 +76,23 @@ public sealed class RunTests : IDisposable
         Assert.Empty(Directory.GetDirectories(_folder.Path, "rocketmq-up-*"));
     }
 
+    [Fact]
+    [Trait("Run", "Long")]
+    public async Task A_script_gets_its_arguments_unchanged()
+    {
+        string[] words = ["a|b&c", "two words"];
+        var script = _folder[OperatingSystem.IsWindows() ? "show.cmd" : "show"];
+        await File.WriteAllTextAsync(
+            script, OperatingSystem.IsWindows() ? "@echo %1\r\n@echo %2\r\n" : "#!/bin/sh\nprintf '%s\\n' \"$@\"\n", Ct);
+        if (!OperatingSystem.IsWindows()) File.SetUnixFileMode(script, UnixFileMode.UserRead | UnixFileMode.UserExecute);
+
+        using var run = Start(["--", _folder["show"], .. words]);
+
+        var lines = (await run.StandardOutput.ReadToEndAsync(Ct).WaitAsync(Limit, Ct)).TrimEnd().Split('\n');
+        await run.EndedAsync();
+        Assert.Equal(words, lines.Select(static line => line.Trim('\r', '"')));
+    }
+
     private Process Start(params string[] args) => Process.Start(new ProcessStartInfo("dotnet", [Tool, "run", .. args])
     {
         RedirectStandardOutput = true,

@@ -72,8 +72,7 @@ internal sealed class Publication
         yield return new(".gitattributes", "# Linux reads these files, also after a checkout on Windows.\n* text=auto eol=lf\n");
         yield return AlertRulesFile.Of(this);
         List<ListedAccount> accounts =
-            [.. Plan.Access?.Accounts.Select(static one =>
-                new ListedAccount(one.Name, one.IsAdministrator ? true : null, OrNull(one.Policies))) ?? []];
+            [.. Plan.Access?.Accounts.Select(static one => new ListedAccount(one.Name, one.IsAdministrator, one.Policies)) ?? []];
         if (Setup is not null || Rules is not null)
             yield return new(TopicsName, TopicsFile.Write(new(OrNull(Plan.Topics), OrNull(Plan.ConsumerGroups), OrNull(accounts))));
         yield return new(RecordFile.Name, RecordFile.Write(Record));

@@ -47,7 +47,10 @@ public sealed class ClusterList : IHostedService
         Clusters =
         [
             .. settings.Clusters.Count == 0 && !_options.HasNameServers
-                ? [new ClusterSettings { Name = ConsoleOptions.FirstCluster, Namesrv = string.Join(';', _options.NameServers) }]
+                ? [new ClusterSettings
+                {
+                    Name = ConsoleOptions.FirstCluster, Namesrv = string.Join(';', _options.NameServers), Cluster = _options.Cluster,
+                }]
                 : settings.Clusters,
             cluster,
         ],

@@ -18,6 +18,7 @@ public sealed class OffsetActions(ClusterActions actions, ClusterGateway gateway
     public async Task ResetAsync(string topic, string group, DateTimeOffset? time)
     {
         actions.DemandPermission();
+        await Lookup.ClusterAsync(gateway.Context, isNeeded: true).ConfigureAwait(false);
         var before = await OffsetOps.BacklogAsync(gateway.Context, group, topic).ConfigureAwait(false);
         await actions.ApplyAsync(
             new Change(Moved, SubjectOf(topic, group), WriteOld(before)),

@@ -30,7 +30,7 @@ internal sealed partial class LinuxProcesses() : UnixProcesses(stopSignal: 19, c
         }
     }
 
-    protected override IEnumerable<int> WithVariable(string variable) => Directory.EnumerateDirectories("/proc")
+    protected override IEnumerable<int> WithVariable(string variable, int? known) => Directory.EnumerateDirectories("/proc")
         .Select(static path => int.TryParse(Path.GetFileName(path), NumberStyles.None, CultureInfo.InvariantCulture, out var id) ? id : 0)
         .Where(id =>
         {

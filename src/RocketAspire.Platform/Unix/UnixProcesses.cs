@@ -34,7 +34,8 @@ internal abstract partial class UnixProcesses(int stopSignal, int continueSignal
     {
         var mark = $"ROCKETMQ_RUN_{Guid.NewGuid():N}";
         start.Environment[mark] = "1";
-        return new UnixFamily(Process.Start(start)!, () => WithVariable(mark + "=1"));
+        var first = Process.Start(start)!;
+        return new UnixFamily(first, () => WithVariable(mark + "=1", first.HasExited ? null : first.Id));
     }
 
     public override void Kill(int processId) => Send(processId, KillSignal);
@@ -49,7 +50,8 @@ internal abstract partial class UnixProcesses(int stopSignal, int continueSignal
 
     /// <summary>Returns this user's processes that were started with the variable.</summary>
     /// <param name="variable">NAME=value.</param>
-    protected abstract IEnumerable<int> WithVariable(string variable);
+    /// <param name="known">One that has it, for a system that hides the variables of some.</param>
+    protected abstract IEnumerable<int> WithVariable(string variable, int? known);
 
     private static void Send(int processId, int signal)
     {

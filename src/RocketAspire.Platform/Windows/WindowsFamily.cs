@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Diagnostics;
 using System.Runtime.InteropServices;
 using System.Runtime.Versioning;
@@ -15,6 +16,14 @@ internal sealed partial class WindowsFamily : ProcessFamily
 
     private static readonly TimeSpan EndLimit = TimeSpan.FromSeconds(5);
 
+    /// <summary>A program may start others before it has joined its job. They inherit this one, which ends with this process.</summary>
+    private static readonly Lazy<SafeWaitHandle> Outer = new(static () =>
+    {
+        var job = NewJob();
+        using var own = Process.GetCurrentProcess();
+        return Assign(job, own.SafeHandle) != 0 ? job : throw new Win32Exception();
+    });
+
     private readonly SafeWaitHandle _job;
 
     private WindowsFamily(Process first, SafeWaitHandle job)
@@ -22,13 +31,10 @@ internal sealed partial class WindowsFamily : ProcessFamily
 
     public static WindowsFamily Start(ProcessStartInfo start)
     {
-        // JOBOBJECT_EXTENDED_LIMIT_INFORMATION has 144 bytes, or 112 in a 32-bit process. The flags follow two times of 64 bits.
-        Span<uint> limits = stackalloc uint[Environment.Is64BitProcess ? 36 : 28];
-        limits.Clear();
-        limits[4] = KillOnClose;
-        var (job, process) = (CreateJob(0, 0), Process.Start(start)!);
-        // The second call fails for a program that has ended already.
-        if (SetInformation(job, ExtendedLimits, limits, limits.Length * sizeof(uint)) != 0) _ = Assign(job, process.SafeHandle);
+        _ = Outer.Value;
+        var (job, process) = (NewJob(), Process.Start(BatchFile.Wrap(start))!);
+        // This fails for a program that has ended already.
+        _ = Assign(job, process.SafeHandle);
         return new(process, job);
     }
 
@@ -46,6 +52,16 @@ internal sealed partial class WindowsFamily : ProcessFamily
         _job.Dispose();
     }
 
+    private static SafeWaitHandle NewJob()
+    {
+        // JOBOBJECT_EXTENDED_LIMIT_INFORMATION has 144 bytes, or 112 in a 32-bit process. The flags follow two times of 64 bits.
+        Span<uint> limits = stackalloc uint[Environment.Is64BitProcess ? 36 : 28];
+        limits.Clear();
+        limits[4] = KillOnClose;
+        var job = CreateJob(0, 0);
+        return SetInformation(job, ExtendedLimits, limits, limits.Length * sizeof(uint)) != 0 ? job : throw new Win32Exception();
+    }
+
     /// <summary>ActiveProcesses is the eleventh of twelve numbers in JOBOBJECT_BASIC_ACCOUNTING_INFORMATION.</summary>
     private bool HasMembers()
     {
@@ -56,13 +72,13 @@ internal sealed partial class WindowsFamily : ProcessFamily
     [LibraryImport("kernel32.dll", EntryPoint = "CreateJobObjectW")]
     private static partial SafeWaitHandle CreateJob(nint security, nint name);
 
-    [LibraryImport("kernel32.dll", EntryPoint = "SetInformationJobObject")]
+    [LibraryImport("kernel32.dll", EntryPoint = "SetInformationJobObject", SetLastError = true)]
     private static partial int SetInformation(SafeWaitHandle job, int informationClass, Span<uint> information, int length);
 
     [LibraryImport("kernel32.dll", EntryPoint = "QueryInformationJobObject")]
     private static partial int QueryInformation(SafeWaitHandle job, int informationClass, Span<uint> information, int length, nint written);
 
-    [LibraryImport("kernel32.dll", EntryPoint = "AssignProcessToJobObject")]
+    [LibraryImport("kernel32.dll", EntryPoint = "AssignProcessToJobObject", SetLastError = true)]
     private static partial int Assign(SafeWaitHandle job, SafeProcessHandle process);
 
     [LibraryImport("kernel32.dll", EntryPoint = "TerminateJobObject")]

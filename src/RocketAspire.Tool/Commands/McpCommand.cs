@@ -10,7 +10,10 @@ internal static class McpCommand
 {
     public static Command Create(ToolHost host, ConnectionOptions connection)
     {
-        var allowChanges = new Option<bool>("--allow-changes") { Description = "Also offer tools that change the cluster; each tells its effect first" };
+        var allowChanges = new Option<bool>("--allow-changes")
+        {
+            Description = "Also offer tools that change the cluster; each previews its effect first",
+        };
         var command = new Command("mcp", "Offers these commands to assistants (Model Context Protocol)") { allowChanges };
         connection.AddTo(command);
         command.SetAction(async (line, cancellationToken) =>

@@ -10,10 +10,10 @@ internal static class RootCommands
 
     public static RootCommand Create(ToolHost host)
     {
-        var root = new RootCommand("Works with any RocketMQ cluster, and starts a local one");
+        var root = new RootCommand("Manages RocketMQ clusters through their name servers, and starts a local one");
         var output = new Option<string>("--output", "-o")
         {
-            Description = "table for people, json for scripts",
+            Description = "Output format: table for people, json for scripts",
             DefaultValueFactory = static _ => "table",
             HelpName = "table|json",
             Recursive = true,

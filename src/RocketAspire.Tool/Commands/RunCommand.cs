@@ -19,11 +19,11 @@ internal static class RunCommand
         var words = new Argument<string[]>("command") { Description = "The program and its arguments, after --" };
         var verbose = new Option<bool>("--verbose") { Description = "Show what the nodes log, not only their warnings" };
         var command = new Command("run", "Runs a command with a local cluster on free ports, and returns its exit code") { words, verbose };
-        var options = new SettingOptions(command, ToolCommands.Up);
+        var options = new SettingOptions(
+            command, ToolCommands.Up, ("port-offset", "auto"), ("console", "false"), ("topology", LocalPlan.DefaultTopology));
         command.SetAction((line, cancellationToken) =>
         {
-            var settings = options.Read(
-                line, new GivenSetting("port-offset", "--port-offset", "auto"), new("console", "--console", "false"));
+            var settings = options.Read(line);
             var start = StartOf(line.GetValue(words) ?? []);
             return ToolCluster.UseAsync(
                 host, settings, line.GetValue(verbose), cluster => RunAsync(host, cluster, start, cancellationToken), cancellationToken);

@@ -30,10 +30,7 @@ internal sealed class AccountDrift(OperationCall call, LiveAccounts live, Drift 
         }
 
         var unlisted = live.All.ExceptBy(accounts.Select(static one => one.Name), static one => one.Name).ToList();
-        // Administrators need no permissions, and the account that signs must be able to finish.
-        var stripped = unlisted.Where(
-            one => prunes && one.IsAdministrator != true && one.Name != call.Connection.Options.Credentials?.AccessKey)
-            .Select(static one => new ListedAccount(one.Name, null, []));
+        var stripped = unlisted.Where(one => prunes && CanStrip(one)).Select(static one => new ListedAccount(one.Name, null, []));
         foreach (var account in accounts.Concat(stripped))
         {
             try
@@ -47,12 +44,23 @@ internal sealed class AccountDrift(OperationCall call, LiveAccounts live, Drift 
             }
         }
 
-        foreach (var account in unlisted)
-        {
-            drift.Add(DriftAction.Keep, Subject, account.Name, null);
-            if (prunes && account.IsAdministrator == true && account.Name != call.Connection.Options.Credentials?.AccessKey)
-                call.Note($"account {account.Name} is not in the file and stays an administrator; rocketmq account delete removes it");
-        }
+        foreach (var account in unlisted) drift.Add(DriftAction.Keep, Subject, account.Name, null);
+    }
+
+    /// <summary>Whether an account that the file lacks can lose its permissions. A note names what it keeps.</summary>
+    private bool CanStrip(ListedAccount account)
+    {
+        // The account that signs must be able to finish.
+        if (account.Name == call.Connection.Options.Credentials?.AccessKey) return false;
+        var whole = account.IsAdministrator == true ? "stays an administrator"
+            : live.Version == 1 && account.Permissions is [_, ..] && TrySecretOf(account.Name) is null
+                ? $"keeps its permissions, because ACL 1.0 needs {VariableOf(account.Name)} for a change"
+            : null;
+        var part = live.Omitted.Where(one => one.Account == account.Name && one.Setting != LiveAccounts.Disabled)
+            .Select(static one => $"keeps its {one.Setting}").FirstOrDefault();
+        if ((whole ?? part) is { } kept)
+            call.Note($"account {account.Name} is not in the file, and {kept}; rocketmq account delete removes it");
+        return whole is null;
     }
 
     private async Task AddAsync(ListedAccount account)
@@ -137,14 +145,15 @@ internal sealed class AccountDrift(OperationCall call, LiveAccounts live, Drift 
                 .ApplyAsync());
     }
 
-    private string SecretOf(string name)
-    {
-        var plain = name.Select(static sign => char.IsAsciiLetterOrDigit(sign) ? char.ToUpperInvariant(sign) : '_');
-        var variable = "ROCKETMQ_SECRET_OF_" + string.Concat(plain);
-        return call.Host!.Variable(variable) is { Length: > 0 } secret ? secret
-            : secrets.Of(name) ?? throw ToolException.WrongArgument(
-                $"the brokers need the secret of account {name}; set {variable}, or add --without-accounts");
-    }
+    private string SecretOf(string name) => TrySecretOf(name)
+        ?? throw ToolException.WrongArgument(
+            $"the brokers need the secret of account {name}; set {VariableOf(name)}, or add --without-accounts");
+
+    private string? TrySecretOf(string name) => call.Host!.Variable(VariableOf(name)) is { Length: > 0 } secret ? secret : secrets.Of(name);
+
+    private static string VariableOf(string name) =>
+        "ROCKETMQ_SECRET_OF_"
+            + string.Concat(name.Select(static sign => char.IsAsciiLetterOrDigit(sign) ? char.ToUpperInvariant(sign) : '_'));
 
     private static PolicyEntryInfo? Find(IEnumerable<PolicyEntryInfo> rules, PolicyEntryInfo like) =>
         rules.FirstOrDefault(one => AccountRules.IsSameResource(one.Resource, like.Resource));

@@ -13,9 +13,9 @@ internal static class DeclarationOperations
 {
     private static readonly Input<string> File = Inputs.Target("file", "a YAML file as rocketmq export writes it; - reads standard input");
     private static readonly Input<bool> Schema = Inputs.Flag("schema", "write the file's JSON schema instead, for editors");
-    private static readonly Input<bool> Shrink = Inputs.Flag("shrink", "topics may lose queues; consumers keep those with unread messages");
+    private static readonly Input<bool> Shrink = Inputs.Flag("shrink", "allow fewer queues; those with unread messages stay readable");
     private static readonly Input<bool> Prune =
-        Inputs.Flag("prune", "topics, groups and permissions that the file's lists lack are deleted, with their messages and offsets");
+        Inputs.Flag("prune", "delete the topics, groups and permissions that the file doesn't list, with their messages and offsets");
 
     private static readonly Input<bool> WithoutAccounts = Inputs.Flag("without-accounts", "leave accounts and permissions out");
 
@@ -23,7 +23,7 @@ internal static class DeclarationOperations
         Inputs.Many("expect", "a broker group that must be running; repeat it for several", InputSubject.Broker);
 
     private static readonly Input<string> Prefix =
-        Inputs.Many("prefix", "only topics, groups and accounts whose names begin so; repeat it for several");
+        Inputs.Many("prefix", "only topics, groups and accounts whose names start with this text; repeat it for several");
 
     public static IReadOnlyList<Operation> Operations { get; } =
     [
@@ -32,13 +32,13 @@ internal static class DeclarationOperations
             Inputs = [Prefix, WithoutAccounts, Schema],
             IsLocal = true,
         },
-        new("", "diff", "Compares the cluster with such a file; exit code 1 when apply would change something.", DiffAsync)
+        new("", "diff", "Compares the cluster with a topics file; exit code 1 when apply would change something.", DiffAsync)
         {
             Inputs = [File, Shrink, Prune, Prefix, WithoutAccounts, Expect],
             DefaultAccount = static values => new SecretsBeside(values.Find(File.Name)[0]).Account,
             IsLocal = true,
         },
-        new("", "apply", "Gives the cluster what such a file declares; it deletes and shrinks only with a switch.", ApplyAsync)
+        new("", "apply", "Applies a topics file; deletes only with --prune, and shrinks only with --shrink.", ApplyAsync)
         {
             Inputs = [File, Shrink, Prune, Prefix, WithoutAccounts, Expect],
             DefaultAccount = static values => new SecretsBeside(values.Find(File.Name)[0]).Account,

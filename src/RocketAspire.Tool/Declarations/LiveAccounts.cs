@@ -12,6 +12,8 @@ namespace RocketAspire.Tool.Declarations;
 /// <param name="Nodes">Empty when the brokers have or list no accounts.</param>
 internal sealed record LiveAccounts(int Version, IReadOnlyList<(string Address, IReadOnlyList<ListedAccount> Accounts)> Nodes)
 {
+    public const string Disabled = "the disabled state";
+
     /// <inheritdoc cref="LiveTables.Owns"/>
     public Predicate<string> Owns { get; init; } = static _ => true;
 
@@ -36,7 +38,7 @@ internal sealed record LiveAccounts(int Version, IReadOnlyList<(string Address, 
                 nodes.Add((
                     node.Address, [.. users.Select(static one => new ListedAccount(one.Info.Username!, one.IsSuper, Sorted(one.Custom)))]));
                 omitted.AddRange(
-                    users.Where(static one => one.IsDisabled).Select(static one => ("the disabled state", one.Info.Username!)));
+                    users.Where(static one => one.IsDisabled).Select(static one => (Disabled, one.Info.Username!)));
                 omitted.AddRange(
                     users.Where(static one => one.Default.Count > 0).Select(static one => ("default policies", one.Info.Username!)));
             }

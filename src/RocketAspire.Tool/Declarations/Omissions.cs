@@ -54,6 +54,10 @@ internal static class Omissions
                 .Select(static one => ("groups", "the request mode pop", one.ConsumerGroup)));
         }
 
+        // Brokers that disagree on the queues have a note of their own.
+        omitted.RemoveAll(one => one.Setting == OfTopics[0].Name && file.Topics!.First(topic => topic.Name == one.Name).Queues is null
+            && live.Masters.Select(master => master.Tables.Topics.GetValueOrDefault(one.Name))
+                .All(static topic => topic?.ReadQueueNums == topic?.WriteQueueNums));
         foreach (var same in omitted.GroupBy(static one => (one.Subject, one.Setting), static one => one.Name))
             call.Note($"the file leaves out {same.Key.Setting} of these {same.Key.Subject}: {Few([.. same.Distinct()])}");
 

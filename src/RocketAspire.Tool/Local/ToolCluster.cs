@@ -3,6 +3,7 @@ using RocketAspire.Hosting.Declarations;
 using RocketAspire.Hosting.Settings;
 using RocketAspire.Hosting.Topology;
 using RocketAspire.Local;
+using RocketAspire.Protocol.Config;
 using RocketAspire.Remoting;
 using RocketAspire.Store;
 
@@ -20,6 +21,8 @@ internal sealed record ToolCluster(InProcessCluster Nodes, LocalFolder Folder, i
         ToolHost host, RocketMQSettings settings, bool isVerbose, Func<ToolCluster, Task<int>> use, CancellationToken cancellationToken)
     {
         var topics = LocalPlan.TopicsOf(settings);
+        if (host.Variable(TlsConf.ServerMode.Name) == "enforcing")
+            host.Errors.WriteLine($"rocketmq: the nodes of a local cluster ignore {TlsConf.ServerMode.Name} and serve plain clients");
         using var folder = LocalFolder.Open(settings.DataPath);
         using var warnings = new NodeWarnings(host.Errors, isVerbose);
         try

@@ -1,4 +1,5 @@
 using System.Globalization;
+using RocketAspire.Operations;
 using RocketAspire.Protocol.Messages;
 
 namespace RocketAspire.Tool.Moving;

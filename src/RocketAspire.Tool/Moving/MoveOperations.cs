@@ -16,7 +16,8 @@ internal static class MoveOperations
 
     private static readonly Input<string> Topic = Inputs.Target("topic", "the topic", InputSubject.Topic);
     private static readonly Input<string> FromFile = Inputs.Text("file", "read this file instead of standard input");
-    private static readonly Input<long?> Skip = Inputs.Number("skip", "pass over so many messages of the input", 0, long.MaxValue);
+    private static readonly Input<long?> Skip = Inputs.Number(
+        "skip", "skip this many messages at the start of the input", 0, long.MaxValue);
     private static readonly Input<string> Fingerprint =
         Inputs.Text("fingerprint", "with --skip: refuse an input that begins with other messages than that of the interrupted command");
 
@@ -26,6 +27,8 @@ internal static class MoveOperations
     private static readonly Input<string> ToContext = Inputs.Text("to-context", "the saved cluster that gets the messages");
     private static readonly Input<IReadOnlyList<string>?> ToNameServers =
         Inputs.Addresses("to-name-servers", "the cluster that gets the messages, when it needs no account");
+
+    private static readonly Input<string> ToCluster = Inputs.Text("to-cluster", "the target's name, when its name servers know several");
 
     private static readonly Input<string> ToTopic =
         Inputs.Text("to-topic", "the topic that gets them, with its namespace; by default the same");
@@ -45,7 +48,7 @@ internal static class MoveOperations
         },
         new(Noun, "copy", "Copies a topic's messages to another cluster or topic.", static call => CopyAsync(call, isDry: false))
         {
-            Inputs = [Topic, ToContext, ToNameServers, ToTopic, TargetQueues, .. TopicExport.Inputs],
+            Inputs = [Topic, ToContext, ToNameServers, ToCluster, ToTopic, TargetQueues, .. TopicExport.Inputs],
             PreviewAsync = static call => CopyAsync(call, isDry: true),
             IsLocal = true,
         },
@@ -105,7 +108,7 @@ internal static class MoveOperations
     /// <summary>Only the reader of a pipe knows how much of it has arrived, so the export offers no position.</summary>
     private static string PipeAdvice(ExportPosition position) =>
         $"repeat the export{(position.From == 0 ? "" : $" with --from {position.From}")}, and let the reader skip what it has taken, "
-        + "as message import does with --skip";
+        + "for message import with the options that it prints (--skip)";
 
     private static async Task<IAnswer> ImportAsync(OperationCall call, bool isDry)
     {
@@ -117,9 +120,11 @@ internal static class MoveOperations
         var rows = new ImportInput(skip, call.Get(Fingerprint));
         var messages = rows.ReadAsync(input, call.Token);
         var move = new MessageMove(call, writer, new Pace(call, "imported"), () => rows.Position);
-        return await (isDry
-            ? move.CountAsync(messages, count => $"would import {count} messages into topic {topic}")
-            : move.RunAsync(messages, count => $"imported {count} messages into topic {topic}")).ConfigureAwait(false);
+        if (isDry)
+            return await move.CountAsync(messages, count => $"would import {count} messages into topic {topic}").ConfigureAwait(false);
+        var answer = await move.RunAsync(messages, count => $"imported {count} messages into topic {topic}").ConfigureAwait(false);
+        // A pipe also ends when the program before it fails.
+        return call.Has(FromFile) ? answer : answer.With("continueWith", rows.Position);
     }
 
     private static async Task<IAnswer> CopyAsync(OperationCall call, bool isDry)
@@ -152,10 +157,15 @@ internal static class MoveOperations
         if (call.Has(ToContext) && call.Has(ToNameServers))
             throw ToolException.WrongArgument("give --to-context or --to-name-servers, not both");
         if (!call.Has(ToContext) && !call.Has(ToNameServers))
-            return new(call.Connection.Options, call.Admin.Cluster) { Name = call.Session.Name };
+        {
+            var name = call.Get(ToCluster) is { } other ? $"{other} at {string.Join(';', call.Connection.NameServers)}" : call.Session.Name;
+            return new(call.Connection.Options, call.Get(ToCluster) ?? call.Admin.Cluster) { Name = name };
+        }
+
         var choice = new ConnectionChoice
         {
             Context = call.Get(ToContext),
+            Cluster = call.Get(ToCluster),
             NameServers = call.Get(ToNameServers) is { } addresses ? string.Join(';', addresses) : null,
             Timeout = call.Connection.Options.RequestTimeout,
         };
@@ -172,7 +182,9 @@ internal static class MoveOperations
         }
         catch (Exception e) when (FailureText.Of(e) is { } failure)
         {
-            throw new ToolException(failure.ExitCode, $"in the target {target.Session.Name}: {failure.Message}", e);
+            throw new ToolException(failure.ExitCode,
+                $"in the target {target.Session.Name}: {failure.Message.Replace("--cluster", "--to-cluster", StringComparison.Ordinal)}",
+                e);
         }
     }
 }

@@ -64,6 +64,7 @@ internal sealed class TopicWriter
         if (TopicNames.IsSendForbidden(topic) || PopTopics.IsRetry(topic))
             throw new OperationException(Refusals.InvalidName, topic, "it belongs to RocketMQ itself");
         var route = await Lookup.TopicAsync(call, topic).ConfigureAwait(false);
+        Lookup.OneCluster(route.BrokerDatas.Select(static one => one.Cluster));
         var writer = new TopicWriter(call, topic, MessageOps.WritableQueues(topic, route));
         foreach (var queue in writer._queues) writer._masters[queue.BrokerName] = Lookup.MasterOf(route, queue.BrokerName);
         if (writer.QueueCount == 0) throw new OperationException(Refusals.NotWritable, topic);
@@ -167,10 +168,14 @@ internal sealed class TopicWriter
         {
             await SendAsync(queue, batch is [var only] ? only.Alone : Join(batch), batch.Length, stop).ConfigureAwait(false);
         }
-        catch (Exception e) when (e is ArgumentException or RocketMQResponseException { Code: ResponseCode.MessageIllegal })
+        catch (Exception e) when (e is ArgumentException or RocketMQResponseException { Code: ResponseCode.MessageIllegal }
+            // Apache 5 fails with an internal error on an empty body, which 4.9 stores.
+            || (e is RocketMQResponseException { Code: ResponseCode.SystemError } && batch is [{ Alone.Body.IsEmpty: true }]))
         {
-            if (batch is [var only]) refused(only.Message, (e as RocketMQResponseException)?.Remark ?? e.Message);
-            else foreach (var one in batch) await SendAsync(queue, [one], refused, stop).ConfigureAwait(false);
+            if (batch is [var only])
+                refused(only.Message, only.Alone.Body.IsEmpty ? "the broker takes no empty body" : e.Message);
+            else
+                foreach (var one in batch) await SendAsync(queue, [one], refused, stop).ConfigureAwait(false);
         }
     }
 

@@ -13,7 +13,7 @@ internal static class AccountOperations
 
     private static readonly Input<string> Account = Inputs.Target("account", "the account: the user name, or the access key");
     private static readonly Input<string> Secret = Inputs.Text("secret", "the secret key, or password");
-    private static readonly Input<string> Admin = Inputs.Choice("admin", "whether it may do everything", "on", "off");
+    private static readonly Input<string> Admin = Inputs.Choice("admin", "whether it is an administrator", "on", "off");
     private static readonly Input<string> Enabled = Inputs.Choice("enabled", "whether brokers accept it; only ACL 2.0", "on", "off");
     private static readonly Input<string> TopicPermissions = Inputs.Many("topic", "only ACL 1.0: topic=PUB, SUB, PUB|SUB or DENY; repeat it for several");
     private static readonly Input<string> GroupPermissions = Inputs.Many("group", "only ACL 1.0: group=SUB or DENY; repeat it for several");
@@ -30,22 +30,22 @@ internal static class AccountOperations
         {
             Inputs = [Account, Secret, Admin, TopicPermissions, GroupPermissions, Force],
         },
-        new(Noun, "update", "Changes an account on all brokers; what isn't given stays.", UpdateAsync)
+        new(Noun, "update", "Changes an account on all brokers; other settings keep their values.", UpdateAsync)
         {
             Inputs = [Account, Secret, Admin, Enabled, TopicPermissions, GroupPermissions, Force],
         },
         new(Noun, "delete", "Deletes an account with its permissions on all brokers.", DeleteAsync) { Inputs = [Account] },
-        new(Noun, "allow", "Lets an account use a resource, in place of its rule for it; only ACL 2.0.", static call =>
+        new(Noun, "allow", "Allows an account a resource, and replaces its rule for it; only ACL 2.0.", static call =>
             PutAsync(call, AclInfo.Allow))
         {
             Inputs = [Account, Resource, Actions, Sources],
         },
-        new(Noun, "deny", "Keeps an account from using a resource, in place of its rule for it; only ACL 2.0.", static call =>
+        new(Noun, "deny", "Denies an account a resource, and replaces its rule for it; only ACL 2.0.", static call =>
             PutAsync(call, AclInfo.Deny))
         {
             Inputs = [Account, Resource, Actions, Sources],
         },
-        new(Noun, "revoke", "Deletes what allow or deny said about a resource; only ACL 2.0.", RevokeAsync)
+        new(Noun, "revoke", "Deletes an account's rule for a resource; only ACL 2.0.", RevokeAsync)
         {
             Inputs = [Account, Resource],
         },

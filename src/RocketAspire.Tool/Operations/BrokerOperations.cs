@@ -32,7 +32,7 @@ internal static class BrokerOperations
         new(Noun, "set", "Changes settings of a running broker.", SetAsync) { Inputs = [Broker, Settings] },
         new(Noun, "writable", "Takes a broker group out of producers' routes, or back in.", WritableAsync) { Inputs = [Broker, Writable] },
         DrainOperation.Instance,
-        new(Noun, "clean", "Deletes what a broker would delete later anyway.", CleanAsync) { Inputs = [What, Brokers] },
+        new(Noun, "clean", "Deletes expired files of a broker now.", CleanAsync) { Inputs = [What, Brokers] },
         new(Noun, "producers", "Lists connected producers by group.", ProducersAsync) { Inputs = [Brokers] },
         new(Noun, "stats", "Shows how many messages each topic received and each group consumed.", TopicRates.ReadAsync),
     ];

@@ -15,8 +15,9 @@ internal static class GroupOperations
     private static readonly Input<string> NewGroup =
         Inputs.Target("group", "the name of the new group", InputSubject.Group) with { IsNew = true };
     private static readonly Input<string> Client = Inputs.Target("client", "the client's id, as rocketmq group clients shows it");
-    private static readonly Input<bool> Stacks = Inputs.Flag("stacks", "also the stacks of the client's threads, which only Java clients have");
-    private static readonly Input<bool> All = Inputs.Flag("all", "also RocketMQ's own groups");
+    private static readonly Input<bool> Stacks = Inputs.Flag(
+        "stacks", "include the stacks of the client's threads, which only Java clients have");
+    private static readonly Input<bool> All = Inputs.Flag("all", "include RocketMQ's own groups");
     private static readonly Input<string> Filter = Inputs.Text("filter", "only groups whose name contains this text");
     private static readonly Input<string> Brokers = Inputs.Many("broker", "only on this broker group; repeat it for several", InputSubject.Broker);
     private static readonly Input<long?> Retries = Inputs.Number("max-retries", "how often a message is retried before it becomes a dead letter");
@@ -36,12 +37,12 @@ internal static class GroupOperations
         new(Noun, "list", "Lists consumer groups with their clients and backlog.", ListAsync) { Inputs = [All, Filter, Inputs.Namespace] },
         new(Noun, "show", "Shows a group's settings and its backlog in each topic.", ShowAsync) { Inputs = [Group] },
         new(Noun, "clients", "Shows a group's connected clients and their subscriptions.", ClientsAsync) { Inputs = [Group] },
-        new(Noun, "client", "Shows what a connected client tells of itself: queues, rates, settings.", ClientAsync)
+        new(Noun, "client", "Shows a connected client's own report: queues, rates, settings.", ClientAsync)
         {
             Inputs = [Group, Client, Stacks],
         },
         new(Noun, "create", "Creates a consumer group.", CreateAsync) { Inputs = [NewGroup, Retries, Enabled, Order, Attributes, Brokers] },
-        new(Noun, "update", "Changes a group's settings; what isn't given stays.", UpdateAsync)
+        new(Noun, "update", "Changes a group's settings; other settings keep their values.", UpdateAsync)
         {
             Inputs = [Group, Retries, Enabled, Order, Attributes, Brokers],
         },

@@ -16,7 +16,11 @@ internal sealed class Losses(OperationContext call)
         return (counts.Of(topic), AtLeast.Of(counts.Of(topic), counts.IsComplete));
     }
 
-    public Task<(long Count, object? Shown)> RetriesAsync(string group) => WaitingAsync(TopicNames.Retry(group));
+    public async Task<(long Count, object? Shown)> RetriesAsync(string group)
+    {
+        var (count, shown) = await WaitingAsync(TopicNames.Retry(group)).ConfigureAwait(false);
+        return (count, (await _waiting!.ConfigureAwait(false)).HasPops(group) ? new AtLeast(count) : shown);
+    }
 
     public async Task<long> DeadLettersAsync(string group) =>
         (await TopicOps.QueuesAsync(call, TopicNames.Dlq(group)).ConfigureAwait(false)).Sum(static one => one.Skipped);

@@ -22,9 +22,10 @@ internal static class MessageOperations
     private static readonly Input<string> OnlyBroker = Inputs.Text("broker", "only this broker group; needs --queue", InputSubject.Broker);
     private static readonly Input<long?> OnlyQueue = Inputs.Number("queue", "only this queue; with --broker and --offset exactly one message");
     private static readonly Input<long?> AtOffset = Inputs.Number("offset", "from this position in the queue on", 0, long.MaxValue);
-    private static readonly Input<long?> Max = Inputs.Number("max", $"at most so many messages ({UsuallyFound})", 1, MostFound);
+    private static readonly Input<long?> Max = Inputs.Number("max", $"at most this many messages ({UsuallyFound})", 1, MostFound);
     private static readonly Input<string> Id = Inputs.Target("id", "the message's id");
-    private static readonly Input<string> OfTopic = Inputs.Text("topic", "the message's topic, which a producer's id needs", InputSubject.Topic);
+    private static readonly Input<string> OfTopic = Inputs.Text(
+        "topic", "the message's topic; required for an id from the producer", InputSubject.Topic);
     private static readonly Input<string> IdOrKey = Inputs.Target("id", "the id that the producer created, or a key");
     private static readonly Input<string> TraceTopic = Inputs.Text("trace-topic", "where clients record traces (RMQ_SYS_TRACE_TOPIC)", InputSubject.Topic);
 

@@ -36,7 +36,7 @@ internal static class OffsetOperations
         {
             Inputs = [Group, Topic, Broker, Queue, Offset],
         },
-        new(Noun, "clone", "Gives a group the offsets of another one.", CloneAsync) { Inputs = [Group, Target, OfTopic] },
+        new(Noun, "clone", "Copies the offsets of one group to another.", CloneAsync) { Inputs = [Group, Target, OfTopic] },
     ];
 
     private static async Task<IAnswer> ListAsync(OperationCall call)

@@ -40,6 +40,6 @@ internal sealed record Operation(string Noun, string Verb, string Summary, Func<
 
     public bool IsChange => PreviewAsync is not null;
 
-    /// <summary>It changes all brokers. Messages follow their topic's route, as any producer's do.</summary>
-    public bool NeedsOneCluster => IsChange && Noun is "topic" or "group" or "offset" or "account" or "broker";
+    /// <summary>It changes all brokers. A message that is sent follows its topic's route, as any producer's does.</summary>
+    public bool NeedsOneCluster => IsChange && (Noun is "topic" or "group" or "offset" or "account" or "broker" || Verb == "resend");
 }

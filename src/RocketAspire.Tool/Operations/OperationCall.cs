@@ -47,7 +47,7 @@ internal sealed record OperationCall : OperationContext
 
     /// <summary>Refuses an operation that would reach several clusters. A named broker belongs to one.</summary>
     public Task CheckClusterAsync(Operation operation) =>
-        Lookup.ClusterAsync(this, operation.NeedsOneCluster && Values.Find("broker").Count == 0);
+        Lookup.ClusterAsync(this, operation.NeedsOneCluster && Values.Find("broker").Count == 0, Values.Find("broker"));
 
     /// <summary>
     /// Runs the operation. A slave that stands in for its master refuses with misleading reasons, so a failure names that.

@@ -7,7 +7,7 @@ namespace RocketAspire.Tool.Operations;
 /// <param name="verb">What happens to the messages, such as "exported".</param>
 internal sealed class Pace(OperationCall call, string verb)
 {
-    public static readonly Input<long?> Rate = Inputs.Number("rate", "at most so many messages a second", 1);
+    public static readonly Input<long?> Rate = Inputs.Number("rate", "at most this many messages a second", 1);
 
     private static readonly TimeSpan ReportInterval = TimeSpan.FromSeconds(2);
 

@@ -12,8 +12,10 @@ internal static class ResendOperations
     private static readonly Input<string> Id = Inputs.Target("id", "the message's id");
     private static readonly Input<string> AnyId = Id with { Description = "the message's id; not with --all", IsRequired = false };
     private static readonly Input<bool> All = Inputs.Flag("all", "all dead letters of --group that were not resent yet");
-    private static readonly Input<bool> ToTopic = Inputs.Flag("to-topic", "with --all: to their topics, and so to all groups of those");
-    private static readonly Input<string> Topic = Inputs.Text("topic", "the message's topic, which a producer's id needs", InputSubject.Topic);
+    private static readonly Input<bool> ToTopic = Inputs.Flag(
+        "to-topic", "with --all: send to the original topics, which reaches every subscribed group");
+    private static readonly Input<string> Topic = Inputs.Text(
+        "topic", "the message's topic; required for an id from the producer", InputSubject.Topic);
     private static readonly Input<string> OnlyGroup = Inputs.Text("group", "only this consumer group gets it again", InputSubject.Group);
     private static readonly Input<string> Group = Inputs.Text("group", "the consumer group", InputSubject.Group) with { IsRequired = true };
     private static readonly Input<string> Client = Inputs.Text("client", "the client's id; without it any client of the group");
@@ -53,7 +55,7 @@ internal static class ResendOperations
         await Lookup.GroupAsync(call, group).ConfigureAwait(false);
         var toTopic = call.Get(ToTopic);
         var (total, target) =
-            (await DeadLetterOps.PreviewAsync(call, group, toTopic).ConfigureAwait(false), toTopic ? "their topics" : "it");
+            (await DeadLetterOps.PreviewAsync(call, group, toTopic).ConfigureAwait(false), toTopic ? "their topics" : "the group");
         var preview =
             new AnswerFacts($"would resend {total} dead letters of group {group} to {target}") { Stake = total }.With("deadLetters", total);
         return new(() => Task.FromResult<IAnswer>(preview), async () =>
@@ -67,13 +69,17 @@ internal static class ResendOperations
                     .ConfigureAwait(false);
                 if (leftOut > 0) call.Session.ExitCode = ToolExit.Failed;
                 return new AnswerFacts($"resent {resent} dead letters of group {group} to {target}").With("resent", resent)
-                    .With("leftOut", leftOut);
+                    .With("leftOut", leftOut).With("brokers", await BrokersAsync().ConfigureAwait(false));
             }
             catch (Exception e) when (Pace.Explains(e))
             {
                 throw Pace.Stopped(e, "the same command continues with the dead letters that were not resent");
             }
         });
+
+        // A group whose nodes have all stopped may have further letters, and only its absence here shows that.
+        async Task<IEnumerable<string>> BrokersAsync() =>
+            (await call.Admin.Brokers.ListAsync(call.Token).ConfigureAwait(false)).Select(static one => one.BrokerName).Distinct();
     }
 
     private static async Task<Proposal> DeliverAsync(OperationCall call)

@@ -27,7 +27,7 @@ internal static class SendOperation
     private static readonly Input<KeyValuePair<string, string>> Properties =
         Inputs.Pairs("property", "a property of the application, name=value; repeat it for several");
 
-    private static readonly Input<string> ShardingKey = Inputs.Text("sharding-key", "messages with the same one stay in order");
+    private static readonly Input<string> ShardingKey = Inputs.Text("sharding-key", "messages with the same sharding key stay in order");
     private static readonly Input<TimeSpan?> Delay =
         new("delay", "deliver it after this time, such as 30s, 10m or 2h; needs RocketMQ 5", static text => TimeText.TryDuration(text)
             ?? throw new FormatException($"'{text}' is not allowed; allowed: a number with s, m, h or d, such as 30s"));
@@ -38,7 +38,7 @@ internal static class SendOperation
     private static readonly Input<long?> Priority = Inputs.Number("priority", "for a topic of the kind priority; needs RocketMQ 5.4");
     private static readonly Input<string> LiteTopic = Inputs.Text("lite-topic", "for a topic of the kind lite; needs RocketMQ 5.5");
     private static readonly Input<long?> Count =
-        Inputs.Number("count", "send it so many times and show how long each send took", 1, 10_000);
+        Inputs.Number("count", "send it this many times and show how long each send took", 1, 10_000);
 
     public static Operation Instance { get; } = new("message", "send", "Sends a message.", SendAsync)
     {

@@ -14,14 +14,15 @@ internal static class TopicOperations
     private static readonly Input<string> Topic = Inputs.Target("topic", "the topic", InputSubject.Topic);
     private static readonly Input<string> NewTopic =
         Inputs.Target("topic", "the name of the new topic", InputSubject.Topic) with { IsNew = true };
-    private static readonly Input<bool> All = Inputs.Flag("all", "also retry topics, dead letters and RocketMQ's own topics");
+    private static readonly Input<bool> All = Inputs.Flag("all", "include retry topics, dead letters and RocketMQ's own topics");
     private static readonly Input<string> Filter = Inputs.Text("filter", "only topics whose name contains this text");
     private static readonly Input<long?> Queues = Inputs.Number("queues", "queues on each broker", 1, 65_536);
     private static readonly Input<long?> ReadQueues = Inputs.Number("read-queues", "queues that consumers read on each broker", 1, 65_536);
     private static readonly Input<long?> WriteQueues = Inputs.Number("write-queues", "queues that producers use on each broker", 1, 65_536);
-    private static readonly Input<bool> Force = Inputs.Flag("force", "also when consumers can then no longer read some messages");
+    private static readonly Input<bool> Force = Inputs.Flag("force", "allow a change that hides unread messages");
     private static readonly Input<string> Kind =
-        Inputs.Choice("kind", "what RocketMQ 5 accepts in it", "normal", "fifo", "delay", "transaction", "priority", "lite");
+        Inputs.Choice(
+            "kind", "the type of messages that RocketMQ 5 accepts in it", "normal", "fifo", "delay", "transaction", "priority", "lite");
 
     private static readonly Input<string> Permission =
         Inputs.Choice("permission", "what clients may do: rw, r (only read) or w (only write)", "rw", "r", "w");
@@ -39,7 +40,7 @@ internal static class TopicOperations
         {
             Inputs = [NewTopic, Queues, ReadQueues, WriteQueues, Kind, Permission, Attributes, Brokers],
         },
-        new(Noun, "update", "Changes a topic's settings; what isn't given stays.", UpdateAsync)
+        new(Noun, "update", "Changes a topic's settings; other settings keep their values.", UpdateAsync)
         {
             Inputs = [Topic, Queues, ReadQueues, WriteQueues, Permission, Attributes, Brokers, Force],
         },

@@ -20,7 +20,7 @@ public sealed class DeclarationLaws(TwoClusters clusters) : IClassFixture<TwoClu
     public async Task A_change_needs_the_name_of_a_cluster(params string[] args)
     {
         (await ToolRun.OfAsync(Server, args)).Failed(2, clusters.Shop, TwoClusters.Payments, "--cluster");
-        (await ToolRun.OfAsync(Server, [.. args, "--cluster", "Payment"])).Failed(4, "did you mean Payments?");
+        (await ToolRun.OfAsync(Server, [.. args, "--cluster", "Payment"])).Failed(4, "no broker of cluster Payment is");
     }
 
     [Fact]

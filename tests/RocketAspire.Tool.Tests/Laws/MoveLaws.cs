@@ -54,7 +54,7 @@ public sealed partial class MoveLaws(TwoClusters clusters) : IClassFixture<TwoCl
         var (random, topic, group) = (new Random(seed), $"Resent{seed}", $"resent{seed}");
         await clusters.ShopAsync("group", "create", group);
         await clusters.ShopAsync("topic", "create", topic);
-        await clusters.ShopAsync("topic", "create", "%DLQ%" + group, "--queues", "1", "--broker", "broker-a");
+        await clusters.ShopAsync("topic", "create", "%DLQ%" + group, "--queues", "1");
         await using var connection = new RocketMQConnection(new() { NameServers = [Server.ConnectionString] });
         List<(string Id, string Topic)> letters = [];
         for (var i = 0; i < 30; i++)
@@ -66,15 +66,17 @@ public sealed partial class MoveLaws(TwoClusters clusters) : IClassFixture<TwoCl
                 ShardingKey = $"{origin}{i % 3}",
                 Properties = new Dictionary<string, string> { [MessageProperties.RetryTopic] = origin, ["traceparent"] = Trace },
             };
-            var sent = await new MessageSender(connection)
-                .SendAsync(Server.Brokers[0].Address, new(letter.Topic, "broker-a", 0), letter, Ct);
+            var broker = Server.Brokers[random.Next(2)];
+            var sent = await new MessageSender(connection).SendAsync(broker.Address, new(letter.Topic, broker.Name, 0), letter, Ct);
+            // Only the clocks of two brokers order their messages.
+            await Task.Delay(2, Ct);
             letters.Add((sent.MessageId, origin));
         }
 
         await Eventually.TrueAsync("the letters", async () => (await clusters.ReadAsync("%DLQ%" + group)).Count == 30);
         var single = letters.FindAll(one => one.Topic == topic)[random.Next(10)].Id;
-        await ToolRun.DoneAsync(Server, "message", "resend", single, "--topic", "%DLQ%" + group);
-        string[] all = ["message", "resend", "--all", "--group", group, "--to-topic"];
+        await clusters.ShopAsync("message", "resend", single, "--topic", "%DLQ%" + group);
+        string[] all = ["message", "resend", "--all", "--group", group, "--to-topic", "--cluster", clusters.Shop];
         await UntilDoneAsync(random, topic, static () => Task.FromResult<byte[]>([]), all);
         await clusters.ShopAsync("topic", "create", topic + "-late");
         await ToolRun.DoneAsync(Server, all);
@@ -152,6 +154,25 @@ public sealed partial class MoveLaws(TwoClusters clusters) : IClassFixture<TwoCl
         var (stored, leftOut) = (run.Json.GetProperty("messages").GetInt32(), run.Json.GetProperty("leftOut").GetInt32());
         Assert.Equal((4, leftOut), (stored + leftOut, Regex.Count(run.Errors, "message [23] of the input is left out")));
         await Eventually.TrueAsync("the others", async () => (await clusters.ReadAsync("Odd")).Count == stored);
+    }
+
+    [Fact]
+    public async Task A_copy_between_the_clusters_needs_their_names_and_an_import_tells_where_its_pipe_ended()
+    {
+        await clusters.ShopAsync("topic", "create", "Both");
+        await ToolRun.DoneAsync(Server, "topic", "create", "Both", "--cluster", TwoClusters.Payments);
+        var input = """{"body":"1"} {"body":"2"}"""u8.ToArray();
+        (await ToolRun.PipedAsync(Server, input, "message", "import", "Both")).Failed(2, "--cluster");
+        var import = await ToolRun.PipedAsync(Server, input, "message", "import", "Both", "--cluster", clusters.Shop);
+        Assert.Equal(["--skip", "2", "--fingerprint"], AdviceOf(import with { Errors = import.Output })[..3]);
+        await Eventually.TrueAsync("the import", async () => (await clusters.ReadAsync("Both")).Count == 2);
+
+        await clusters.ShopAsync("message", "copy", "Both", "--to-cluster", TwoClusters.Payments);
+
+        await Eventually.TrueAsync(
+            "the copies", async () => (await clusters.ReadWithBrokersAsync("Both")).Count(static one => one.Broker == "payments-a") == 2);
+        (await ToolRun.OfAsync(Server, "controller", "elect", "payments-a", "1", "--cluster", clusters.Shop))
+            .Failed(4, "no broker payments-a");
     }
 
     [Fact]

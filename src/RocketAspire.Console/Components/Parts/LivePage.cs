@@ -100,6 +100,14 @@ public abstract class LivePage : ComponentBase, IDisposable
         return moves;
     }
 
+    /// <summary>Returns a sentence about the waiting messages that the deletion of a topic destroys; empty when there are none.</summary>
+    protected async Task<string> DescribeWaitingAsync(string topic)
+    {
+        var waiting = await WaitingCounts.ReadAsync(Gateway.Context);
+        return waiting.Of(topic) == 0 && waiting.IsComplete ? ""
+            : $" {L["Delayed messages and open transactions that are lost too:"]} {Format.Count(waiting.Of(topic), !waiting.IsComplete)}";
+    }
+
     /// <summary>Asks the user to type a name as confirmation of a change in the console's own settings.</summary>
     protected Task<bool> ConfirmAsync(string title, string name, string explanation) => ConfirmAsync(title, name, explanation, []);
 

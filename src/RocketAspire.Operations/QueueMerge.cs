@@ -1,8 +1,8 @@
 using RocketAspire.Protocol.Messages;
 
-namespace RocketAspire.Tool.Moving;
+namespace RocketAspire.Operations;
 
-/// <summary>A message of an export.</summary>
+/// <summary>A message with the broker that has it.</summary>
 internal sealed record ExportedRecord(string Broker, MessageRecord Record);
 
 /// <summary>
