@@ -181,7 +181,7 @@ internal static partial class Log
     public static partial void SendNotAcknowledged(ILogger logger, string broker, string topic, SendStatus status);
 
     [LoggerMessage(81, LogLevel.Warning, "Group {Group} has no retry queues at broker {Broker}, which therefore discards failed messages. "
-        + "To retry them, set the group's retryQueueNums to 1")]
+        + "To retry them, run mqadmin updateSubGroup with -q 1")]
     public static partial void RetriesDiscarded(ILogger logger, string group, string broker);
 
     [LoggerMessage(70, LogLevel.Error, "Message {MessageId} of {Topic} holds no {Payload} and goes to the dead letters of group {Group}")]

@@ -18,21 +18,19 @@ internal sealed class WaitingCounts
     /// <summary>False when brokers have more such messages than were read, or didn't show them.</summary>
     public bool IsComplete { get; private set; } = true;
 
-    /// <param name="onlyDelayed">Counts only messages with a delay level, which the retries of pulling groups have.</param>
-    public static async Task<WaitingCounts> ReadAsync(OperationContext call, bool onlyDelayed = false)
+    public static async Task<WaitingCounts> ReadAsync(OperationContext call)
     {
         var counts = new WaitingCounts();
         var brokers = await call.Admin.Brokers.ListAsync(call.Token).ConfigureAwait(false);
         foreach (var master in brokers.Where(static one => one.IsMaster).Select(static one => one.Address))
         {
             await counts.TryAsync(() => counts.AddDelayedAsync(call, master)).ConfigureAwait(false);
-            if (onlyDelayed) continue;
             await counts.TryAsync(async () =>
                 (await WaitingQueues.OpenHalvesAsync(call, master, Most, TopicOf, counts.Cut).ConfigureAwait(false)).ForEach(counts.Add))
                 .ConfigureAwait(false);
         }
 
-        if (!onlyDelayed) await counts.TryAsync(() => counts.AddTimedAsync(call)).ConfigureAwait(false);
+        await counts.TryAsync(() => counts.AddTimedAsync(call)).ConfigureAwait(false);
         return counts;
     }
 

@@ -62,6 +62,11 @@ public sealed record GroupLag
     /// <summary>The failed messages that brokers hold back for a delay level; 0 when nobody has counted them.</summary>
     public long WaitingRetries { get; init; }
 
+    /// <summary>
+    /// Apache's brokers may hold popped messages of the group for a retry. Their offsets pass a message when it is popped.
+    /// </summary>
+    public bool MayHavePops { get; init; }
+
     /// <summary>Ids that several clients use.</summary>
     public IReadOnlyList<string> DuplicateIds { get; init; } = [];
 

@@ -168,12 +168,10 @@ internal sealed class TopicWriter
         {
             await SendAsync(queue, batch is [var only] ? only.Alone : Join(batch), batch.Length, stop).ConfigureAwait(false);
         }
-        catch (Exception e) when (e is ArgumentException or RocketMQResponseException { Code: ResponseCode.MessageIllegal }
-            // Apache 5 fails with an internal error on an empty body, which 4.9 stores.
-            || (e is RocketMQResponseException { Code: ResponseCode.SystemError } && batch is [{ Alone.Body.IsEmpty: true }]))
+        catch (Exception e) when (e is ArgumentException or RocketMQResponseException { Code: ResponseCode.MessageIllegal })
         {
             if (batch is [var only])
-                refused(only.Message, only.Alone.Body.IsEmpty ? "the broker takes no empty body" : e.Message);
+                refused(only.Message, e.Message);
             else
                 foreach (var one in batch) await SendAsync(queue, [one], refused, stop).ConfigureAwait(false);
         }
@@ -200,6 +198,9 @@ internal sealed class TopicWriter
             var master = _masters[queue.BrokerName];
             var request = message.ToRequest(_call.ProducerGroup, queue, _queues.Count, _call.Connection.Options);
             var answer = await AskAsync(master, request, count).ConfigureAwait(false);
+            // Apache 5 fails with an internal error on an empty body, which 4.9 stores.
+            if (message.Body.IsEmpty && answer.Code == ResponseCode.SystemError)
+                throw new ArgumentException("the broker takes no empty body");
             return SendAnswer.Of(answer, queue).ToResult(master, request.Code, message.Id)
                 ?? throw new RocketMQResponseException(master, request.Code, answer.Code, answer.Remark);
         }, stop).ConfigureAwait(false);

@@ -38,8 +38,8 @@ internal static class LagOperations
 
         if (lag.Backlog == 0)
         {
-            var waiting = await WaitingCounts.ReadAsync(call, onlyDelayed: true).ConfigureAwait(false);
-            lag = lag with { WaitingRetries = waiting.Of(TopicNames.Retry(group.Name)) };
+            var waiting = await WaitingCounts.ReadAsync(call).ConfigureAwait(false);
+            lag = lag with { WaitingRetries = waiting.Of(TopicNames.Retry(group.Name)), MayHavePops = waiting.HasPops(group.Name) };
         }
 
         return Present(group.Name, lag, call.IsComplete);
