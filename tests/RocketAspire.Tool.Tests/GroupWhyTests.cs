@@ -1,4 +1,5 @@
 using RocketAspire.Client;
+using RocketAspire.Testing;
 using RocketAspire.TestSupport;
 
 namespace RocketAspire.Tool.Tests;
@@ -30,7 +31,8 @@ public sealed class GroupWhyTests(SharedCluster cluster)
     [Trait("Run", "Long")]
     public async Task A_group_whose_handler_always_fails_is_in_trouble_without_a_backlog()
     {
-        var (server, token) = (cluster.Server, TestContext.Current.CancellationToken);
+        var token = TestContext.Current.CancellationToken;
+        await using var server = await RocketMQTestServer.StartAsync(new() { Masters = 2 }, token);
         await server.CreateTopicAsync("Failing", cancellationToken: token);
         await using var consumer = await RocketMQConsumer.StartAsync(
             new() { NameServers = server.ConnectionString, Group = "failing", Subscriptions = ["Failing"] },

@@ -101,8 +101,9 @@ public sealed partial class MoveLaws(TwoClusters clusters) : IClassFixture<TwoCl
         var lines = 0;
         using var stop = new CancellationTokenSource();
         var stopped = await ToolRun.OfAsync(
-            host => host with { Stop = stop.Token, IsOutputClosed = () => ++lines == 60 && stop.CancelAsync().IsFaulted },
+            host => host with { Stop = stop.Token, IsOutputClosed = () => ++lines == 60 && Interrupt(stop) },
             "message", "export", "Again", "--rate", "100000", "-n", Server.ConnectionString);
+        Assert.Equal(130, stopped.ExitCode);
         await clusters.ShopAsync("topic", "delete", "Again");
         await FillAsync(random, "Again");
 
@@ -118,7 +119,7 @@ public sealed partial class MoveLaws(TwoClusters clusters) : IClassFixture<TwoCl
         await FillAsync(new(1), "Piped");
         using var stop = new CancellationTokenSource();
         var run = await ToolRun.OfAsync(
-            host => host with { Stop = stop.Token, IsOutputPipe = true, IsOutputClosed = () => stop.CancelAsync().IsFaulted },
+            host => host with { Stop = stop.Token, IsOutputPipe = true, IsOutputClosed = () => Interrupt(stop) },
             "message", "export", "Piped", "--rate", "100", "-n", Server.ConnectionString);
         run.Failed(130, "--skip");
         Assert.DoesNotContain("--continue", run.Errors, StringComparison.Ordinal);
@@ -184,6 +185,13 @@ public sealed partial class MoveLaws(TwoClusters clusters) : IClassFixture<TwoCl
         (await ToolRun.OfAsync(Server, "message", "export", "Half", "--expect", "broker-b")).Failed(3, "broker-b");
         (await ToolRun.OfAsync(Server, "message", "export", "Half", "--from", "2026-01-31", "--to", "2026-01-31"))
             .Failed(2, "--to 2026-02-01");
+    }
+
+    /// <summary>Interrupts a command from its check of the output, which stays open. CancelAsync would let the command run on.</summary>
+    private static bool Interrupt(CancellationTokenSource stop)
+    {
+        stop.Cancel();
+        return false;
     }
 
     private static int NumberOf(RocketMQReceivedMessage message) =>
