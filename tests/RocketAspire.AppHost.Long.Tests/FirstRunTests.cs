@@ -57,8 +57,13 @@ public sealed partial class FirstRunTests
             await host.ReadyAsync();
             await Eventually.TrueAsync(
                 "console and sample to start",
-                () => ConsoleLine().IsMatch(host.Output)
-                    && services.All(name => host.Output.Contains(name + " is ready", StringComparison.Ordinal)),
+                () =>
+                {
+                    var said = host.Output + host.Errors;
+                    Assert.False(said.Contains("its build failed", StringComparison.Ordinal), said);
+                    return ConsoleLine().IsMatch(host.Output)
+                        && services.All(name => host.Output.Contains(name + " is ready", StringComparison.Ordinal));
+                },
                 BuildLimit);
             Assert.Equal(builds, host.Output.Split('\n').Count(static line => line.StartsWith("building ", StringComparison.Ordinal)));
             Assert.Equal(0, await host.InterruptAsync());

@@ -50,8 +50,9 @@ public sealed class AppHostProcess : IAsyncDisposable
         };
         // As the launch profile of an AppHost does that has no developer certificate.
         start.Environment["ASPIRE_ALLOW_UNSECURED_TRANSPORT"] = "true";
-        // The AppHost would read all authorities of the machine at each start, and talks to no server that they vouch for.
-        if (OperatingSystem.IsLinux()) start.Environment["SSL_CERT_FILE"] = start.Environment["SSL_CERT_DIR"] = "/dev/null";
+        // The AppHost would read all authorities of the machine at each start. Only that of a fresh clone needs them, to restore packages.
+        if (OperatingSystem.IsLinux() && executable.StartsWith(Checkout.Root, StringComparison.Ordinal))
+            start.Environment["SSL_CERT_FILE"] = start.Environment["SSL_CERT_DIR"] = "/dev/null";
         return new AppHostProcess(Process.Start(start.Stoppable())!);
     }
 
