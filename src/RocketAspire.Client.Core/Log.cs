@@ -184,6 +184,10 @@ internal static partial class Log
         + "To retry them, run mqadmin updateSubGroup with -q 1")]
     public static partial void RetriesDiscarded(ILogger logger, string group, string broker);
 
+    [LoggerMessage(82, LogLevel.Warning, "Group {Group} has {Count} unfinished messages of pop consumers in {Topic} at broker {Broker}, "
+        + "which this consumer doesn't read. Set ReadPopRetries to receive them")]
+    public static partial void PopRetriesUnread(ILogger logger, string group, long count, string topic, string broker);
+
     [LoggerMessage(70, LogLevel.Error, "Message {MessageId} of {Topic} holds no {Payload} and goes to the dead letters of group {Group}")]
     public static partial void PayloadUnreadable(
         ILogger logger, string messageId, string topic, string payload, string group, Exception error);

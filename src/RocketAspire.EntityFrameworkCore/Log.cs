@@ -24,4 +24,8 @@ internal static partial class Log
 
     [LoggerMessage(6, LogLevel.Warning, "A transient error has ended the transaction of {MessageId}, so {Group} retries it later")]
     public static partial void TransactionFailed(ILogger logger, string group, string messageId);
+
+    [LoggerMessage(7, LogLevel.Warning, "In group {Group}, messages of {First} and {Second} have the same inbox key {Key}, so the inbox "
+        + "skips one of them as a duplicate. If they are different events, include the kind of event in the key")]
+    public static partial void KeyShared(ILogger logger, string group, string first, string second, string key);
 }

@@ -1,4 +1,5 @@
 using System.Runtime.CompilerServices;
+using Microsoft.Extensions.Logging;
 using RocketAspire.Client;
 using RocketAspire.Client.Messages;
 using RocketAspire.Hosting;
@@ -175,6 +176,14 @@ public sealed class RocketMQTestServer : IAsyncDisposable
             kinds[0], FullName(topic), (_, record) =>
                 matches?.Invoke(new RocketMQReceivedMessage(record!, "", _options.Namespace)) != false);
         Running.Faults.Plan.Add(armed);
+        _disposed.Token.Register(() =>
+        {
+            if (armed.Effect is not null) return;
+            var warning = $"The fault {fault} in topic {topic} never fired, so the test didn't try it. It needs {armed.Kind.Needs()}.";
+            if (_options.LoggerFactory?.CreateLogger<RocketMQTestServer>() is { } logger)
+                logger.Log(LogLevel.Warning, default, warning, null, static (text, _) => text);
+            else Console.Error.WriteLine(warning);
+        });
         return new RocketMQTestFault(armed, View);
     }
 

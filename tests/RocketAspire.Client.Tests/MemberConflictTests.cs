@@ -41,6 +41,40 @@ public sealed class MemberConflictTests
     }
 
     [Fact]
+    public async Task A_member_with_queues_is_warned_of_the_retries_that_pops_have_left()
+    {
+        await using var cluster = await EmbeddedCluster.StartAsync();
+        var topic = await cluster.TopicAsync();
+        using var logs = new CollectedLogs();
+        var options = cluster.Consumer(topic) with { LoggerFactory = logs, PersistInterval = TimeSpan.FromMilliseconds(20) };
+        await using var producer = await RocketMQProducer.StartAsync(new() { NameServers = options.NameServers, Group = "shop" }, Ct);
+        await producer.SendAsync(new RocketMQMessage(topic, "x"u8.ToArray()), Ct);
+        var receiving = new RocketMQReceiverOptions
+        {
+            NameServers = options.NameServers,
+            Group = options.Group,
+            Subscriptions = [topic],
+            ConsumeFromWhere = ConsumeFromWhere.FirstOffset,
+        };
+        await using (var receiver = await RocketMQReceiver.StartAsync(receiving, Ct))
+        {
+            await foreach (var message in receiver.ReadAllAsync(Ct))
+            {
+                await receiver.RetryAfterAsync(message, TimeSpan.FromSeconds(1), Ct);
+                break;
+            }
+        }
+
+        // Otherwise the member could take the message from its queue.
+        var admin = new RocketMQAdmin(producer.Client.Connection);
+        await Eventually.TrueAsync("the retry", async () => (await admin.Topics.ListAsync(Ct)).Any(one =>
+            one.Name.StartsWith("%RETRY%", StringComparison.Ordinal) && one.Name.EndsWith(topic, StringComparison.Ordinal)));
+        await using var consumer = await RocketMQConsumer.StartAsync(options, static (_, _) => new(ConsumeResult.Success), Ct);
+
+        await Eventually.TrueAsync("a warning", () => logs.Contains("has 1 unfinished messages of pop consumers"));
+    }
+
+    [Fact]
     public async Task A_group_without_retry_queues_is_warned_that_its_failed_messages_are_discarded()
     {
         await using var cluster = await EmbeddedCluster.StartAsync();

@@ -40,6 +40,24 @@ public abstract partial class DatabaseTests
     }
 
     [Fact]
+    public async Task Two_kinds_of_messages_with_one_key_cause_a_warning_and_duplicates_do_not()
+    {
+        await using var site = await StartAsync();
+        var shop = await site.StartAsync(static builder =>
+        {
+            builder.Services.AddSingleton(new Script());
+            builder.AddRocketMQConsumer<ParcelHandler, OrderPlaced>("rocketmq", "parcels", "Orders", "placed || paid",
+                configureSettings: static consumer => consumer.UseInbox<ShopDb>(static message => message.Keys[0]).Orderly = true);
+        });
+        foreach (var (tag, key) in ((string, string)[])[("placed", "a"), ("placed", "a"), ("placed", "b"), ("paid", "b")])
+            await site.RocketMQ.SendAsync(Placed(1) with { Tag = tag, Keys = [key], ShardingKey = "ann" }, Ct);
+
+        await SettleAsync(site, shop);
+        var warning = Assert.Single(site.Logs.Warnings, static line => line.Contains("same inbox key", StringComparison.Ordinal));
+        Assert.Contains("Orders (placed) and Orders (paid) have the same inbox key b", warning, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task An_own_key_counts_for_each_group_and_distinguishes_the_case_of_letters()
     {
         await using var site = await StartAsync();

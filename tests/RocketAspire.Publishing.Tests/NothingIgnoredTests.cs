@@ -130,6 +130,9 @@ public sealed class NothingIgnoredTests : IDisposable
         Assert.Contains("not with 5.5.0", summary);
         Assert.Contains("runs of the AppHost use RocketMQ 4.9 (BehaveLike)", summary);
         Assert.Contains("issue 10680", summary);
+        Assert.Contains(
+            "first messages of a Lite topic in Chats",
+            Publish("compose", [], static one => one.AddTopic("Chats").WithKind(Client.TopicKind.Lite)).Summary);
 
         Assert.DoesNotContain("WARNING", Publish("compose", [], static one => one.RunAsContainer().WithRelease("5.3.3")).Summary);
     }

@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using RocketAspire.Client;
+using RocketAspire.TestSupport;
 using static RocketAspire.Testing.Tests.Clients;
 
 namespace RocketAspire.Testing.Tests;
@@ -28,6 +29,20 @@ public sealed class SingleFaultTests
 
         Assert.True(fault.HasFired);
         Assert.Equal(["a", "b", "b", "c"], (await server.WaitForMessagesAsync("orders", 4, cancellationToken: Ct)).Select(Text));
+    }
+
+    [Fact]
+    public async Task A_server_warns_at_its_end_of_each_fault_that_never_fired()
+    {
+        using var logs = new CollectedLogs();
+        await using (var server = await ServerAsync(new() { LoggerFactory = logs }))
+        {
+            server.AddFault(RocketMQFaults.RefusedSend, "orders");
+            server.AddFault(RocketMQFaults.Redelivery, "orders");
+            await Assert.ThrowsAnyAsync<RocketMQException>(() => SendAsync(server, "a"));
+        }
+
+        Assert.Equal((true, false), (logs.Contains("Redelivery in topic orders never fired"), logs.Contains("RefusedSend in topic")));
     }
 
     [Fact]

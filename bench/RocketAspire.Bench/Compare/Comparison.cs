@@ -28,7 +28,8 @@ internal sealed class Comparison(Repository repository, string? rocketmq, Timing
     public static string NameOf(string home)
     {
         var library = Directory.EnumerateFiles(Path.Combine(home, "lib"), "rocketmq-common-*.jar")
-            .Select(Path.GetFileNameWithoutExtension).First()!;
+            .Select(Path.GetFileNameWithoutExtension).FirstOrDefault()
+            ?? throw new InvalidOperationException($"{home} has no lib/rocketmq-common-*.jar, so it is no RocketMQ distribution");
         return "RocketMQ " + library[(library.LastIndexOf('-') + 1)..];
     }
 

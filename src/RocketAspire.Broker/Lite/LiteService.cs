@@ -31,6 +31,7 @@ internal sealed class LiteService : IAsyncDisposable
     private readonly ILogger _logger;
     private readonly OrderInfoTable _orders = new();
     private readonly ConcurrentDictionary<string, bool> _indexing = new(StringComparer.Ordinal);
+    private readonly LogInterval _noParent;
     private readonly ITimer _lookTimer;
     private readonly ITimer _cleanTimer;
     private int _hasNews;
@@ -38,6 +39,7 @@ internal sealed class LiteService : IAsyncDisposable
     public LiteService(BrokerContext context, ReplicatedTables tables, IReplicatedWrites writes)
     {
         (_, _liveOptions, _store, _, _time, _logger) = context;
+        _noParent = new(_time, TimeSpan.FromMinutes(1));
         _tables = tables;
         _writes = writes;
         Index = new LiteIndex(_store, LifetimeMs, Mark, (parent, liteTopic) => Offer(parent, liteTopic));
@@ -126,6 +128,12 @@ internal sealed class LiteService : IAsyncDisposable
         lock (parent.Gate)
             if (Reader.HasMessages(parent, liteTopic, group)) Offer(parent, liteTopic, group);
         return null;
+    }
+
+    /// <summary>The broker stores a message with a lite topic in any topic, as Apache's does. Retries keep the property.</summary>
+    public void WarnOfNoParent(string topic)
+    {
+        if (!topic.StartsWith('%') && _noParent.TryBegin(out _)) Log.NoLiteParent(_logger, topic);
     }
 
     /// <summary>Counts the new lite topics of a send against the limit. Null when there is room for all, else the refusal.</summary>

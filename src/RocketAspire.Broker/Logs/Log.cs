@@ -148,4 +148,9 @@ internal static partial class Log
         77, LogLevel.Warning,
         "A record of pops is damaged: group {Group} gets the messages of {Topic}/{QueueId} again from offset {Offset}")]
     public static partial void PopsRepeated(ILogger logger, string group, string topic, int queueId, long offset);
+
+    [LoggerMessage(
+        97, LogLevel.Warning,
+        "A message for {Topic} names a Lite topic, but no consumer of Lite topics receives it, because the topic's kind isn't lite")]
+    public static partial void NoLiteParent(ILogger logger, string topic);
 }

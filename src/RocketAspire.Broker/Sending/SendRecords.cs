@@ -62,7 +62,9 @@ internal sealed class SendRecords(
         var maxBodyBytes = liveOptions.Current.Store.MaxMessageSizeBytes;
         foreach (var record in records)
             if (RecordCheck.Check(record, topic, maxBodyBytes) is { } illegal) return illegal;
-        return LiteService.IsParent(topic) ? lite.Admit(topic, records) : null;
+        if (LiteService.IsParent(topic)) return lite.Admit(topic, records);
+        if (!MessageProperties.Find(records[0].Properties.Span, "__LITE_TOPIC"u8).IsEmpty) lite.WarnOfNoParent(topic.TopicName);
+        return null;
     }
 
     private Refusal? PrepareOne(

@@ -18,6 +18,7 @@ internal sealed class ConsumerSession : GroupSession
     private readonly Rebalancer? _rebalancer;
     private readonly WakeableLoop _persist;
     private readonly WakeableLoop? _renew;
+    private readonly WakeableLoop? _popRetries;
     private readonly DuplicateIdWatch _duplicateIds;
     private readonly Action<ConsumerQueue> _arrived;
 
@@ -48,6 +49,12 @@ internal sealed class ConsumerSession : GroupSession
             _rebalancer = new Rebalancer(client, rebalance, () => [.. Subscriptions], Queues, Calls, _duplicateIds, logger);
         _persist = new WakeableLoop("storing progress", PersistAsync, client.Time, logger);
         if (Locks is not null) _renew = new WakeableLoop("renewing locks", RenewAsync, client.Time, logger);
+        if (settings is { ConsumeType: "CONSUME_PASSIVELY", Model: MessageModel.Clustering, ReadsPopRetries: false })
+        {
+            var watch = new PopRetryWatch(client, Calls, () => Subscriptions, settings.PersistInterval, logger);
+            _popRetries = new WakeableLoop("looking for retries of pops", watch.CheckAsync, client.Time, logger);
+        }
+
         Member = new ConsumerMember(this, direct, logger);
     }
 
@@ -93,6 +100,7 @@ internal sealed class ConsumerSession : GroupSession
     public async ValueTask StopFetchingAsync()
     {
         if (_rebalancer is not null) await _rebalancer.DisposeAsync().ConfigureAwait(false);
+        if (_popRetries is not null) await _popRetries.DisposeAsync().ConfigureAwait(false);
         Queues.StopFetching();
     }
 
@@ -137,6 +145,7 @@ internal sealed class ConsumerSession : GroupSession
         _rebalancer?.Start();
         _persist.Start(Settings.PersistInterval);
         _renew?.Start(QueueLocks.RenewInterval);
+        _popRetries?.Start(Settings.PersistInterval);
         return default;
     }
 

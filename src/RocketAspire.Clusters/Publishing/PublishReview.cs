@@ -1,4 +1,5 @@
 using RocketAspire.Hosting.Topology;
+using RocketAspire.Protocol.Bodies;
 using RocketAspire.Protocol.Config;
 
 namespace RocketAspire.Hosting.Publishing;
@@ -63,6 +64,13 @@ internal static class PublishReview
         {
             yield return $"WARNING: RocketMQ 5.5.0 can lose pop checkpoints (apache/rocketmq issue 10680), so failed messages of "
                 + $"{string.Join(", ", pops.Select(static group => group.Name))} may not come back; pin another release";
+        }
+
+        if (release is { Major: 5, Minor: 5 }
+            && cluster.Plan.Topics.Where(static one => one.Type == TopicAttributes.LiteType).ToList() is [_, ..] parents)
+        {
+            yield return $"WARNING: on RocketMQ {release}, a group that subscribes late can skip the first messages of a Lite topic in "
+                + $"{string.Join(", ", parents.Select(static topic => topic.Name))}; subscribe before you send";
         }
 
         if (release >= new ApacheRelease(5, 5, 1) && cluster.Topology.Brokers.Any(static broker => broker.IsDLedger))

@@ -11,6 +11,8 @@ namespace RocketAspire.EntityFrameworkCore.Inbox;
 internal sealed class InboxTransaction<TContext>(ILogger<RocketMQInbox<TContext>> logger, TimeProvider? time = null)
     where TContext : DbContext
 {
+    private readonly SharedKeyWatch _sharedKeys = new(logger);
+
     public InboxGroups Groups { get; } = new(typeof(TContext));
 
     public async ValueTask<ConsumeResult> RunAsync(
@@ -26,7 +28,9 @@ internal sealed class InboxTransaction<TContext>(ILogger<RocketMQInbox<TContext>
         }
 
         var nowMs = (time ?? TimeProvider.System).GetUtcNow().ToUnixTimeMilliseconds();
-        var keys = call.Messages.Select(message => (Message: message, Row: RowOf(message))).DistinctBy(static one => one.Row.Id).ToList();
+        var all = call.Messages.Select(message => (Message: message, Row: RowOf(message))).ToList();
+        foreach (var (message, row) in all) _sharedKeys.Check(message, row);
+        var keys = all.DistinctBy(static one => one.Row.Id).ToList();
         var hasRun = false;
         try
         {

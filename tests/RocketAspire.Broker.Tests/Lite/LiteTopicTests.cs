@@ -28,6 +28,20 @@ public sealed class LiteTopicTests
             messages.Where(message => message.LiteTopic == liteTopic).Select(static message => message.Text);
     }
 
+    [Theory]
+    [InlineData("NORMAL", true)]
+    [InlineData("LITE", false)]
+    public async Task A_lite_topic_in_a_topic_of_another_kind_causes_a_warning(string kind, bool warns)
+    {
+        using var logs = new CollectedLogs();
+        await using var broker = await TestBroker.StartAsync(loggerFactory: logs);
+        await CreateTopicAsync(broker, "+message.type=" + kind);
+
+        await SendAsync(broker, "anna", "a1");
+
+        Assert.Equal(warns, logs.Contains("the topic's kind isn't lite"));
+    }
+
     [Fact]
     public async Task A_groups_next_messages_wait_until_those_before_them_are_acknowledged()
     {

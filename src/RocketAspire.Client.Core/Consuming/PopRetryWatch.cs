@@ -1,0 +1,57 @@
+using Microsoft.Extensions.Logging;
+using RocketAspire.Client.Common;
+using RocketAspire.Client.Routing;
+using RocketAspire.Protocol.Bodies;
+
+namespace RocketAspire.Client.Consuming;
+
+/// <summary>
+/// Warns when a group that has stopped popping leaves messages in the retry topics of pops, which members with queues read only with
+/// ReadPopRetries. Such messages appear in the minutes after a deployment, so the pauses between the checks double.
+/// </summary>
+internal sealed class PopRetryWatch(
+    RocketMQClient client, ConsumerGroupCalls calls, Func<IEnumerable<SubscriptionData>> subscriptions, TimeSpan firstPause,
+    ILogger logger)
+{
+    private static readonly TimeSpan LongestPause = TimeSpan.FromHours(1);
+
+    // The group's offset in each queue that had a backlog at the last check.
+    private readonly Dictionary<MessageQueue, long> _waiting = [];
+    private readonly TimeSpan _firstPause = firstPause;
+    private TimeSpan _pause = firstPause;
+
+    /// <summary>Returns the pause before the next check.</summary>
+    public async Task<TimeSpan> CheckAsync(CancellationToken cancellationToken)
+    {
+        foreach (var retries in SubscriptionBuilder.PopRetries([.. subscriptions()], calls.Group))
+        {
+            try
+            {
+                var (address, answer) = await client.Connection
+                    .AskAnyNameServerAsync(() => RouteCache.RouteRequest(retries.Topic), cancellationToken).ConfigureAwait(false);
+                if (RouteCache.ReadRoute(answer, address) is not { } route) continue;
+                foreach (var queue in RoutedQueues.Of(retries.Topic, route).Readable)
+                    await CheckAsync(queue, cancellationToken).ConfigureAwait(false);
+            }
+            catch (Exception e) when (Failures.IsCluster(e))
+            {
+                // The consumer's own requests report an outage, and its account needs no permission for these topics.
+            }
+        }
+
+        return _pause = _pause < LongestPause / 2 ? _pause * 2 : LongestPause;
+    }
+
+    private async Task CheckAsync(MessageQueue queue, CancellationToken cancellationToken)
+    {
+        // Without an offset, this is the retry topic of another group with a similar name.
+        var offset = await calls.StoredOffsetAsync(queue, cancellationToken).ConfigureAwait(false);
+        var count = offset < 0 ? 0 : await calls.MaxOffsetAsync(queue, cancellationToken).ConfigureAwait(false) - offset;
+        var isSame = _waiting.Remove(queue, out var before) && before == offset;
+        if (count <= 0) return;
+        _waiting[queue] = offset;
+        // Another member may still read the queue. If so, the offset has moved at the next check, which comes soon.
+        if (isSame) Log.PopRetriesUnread(logger, calls.Group, count, queue.Topic, queue.BrokerName);
+        else _pause = _firstPause;
+    }
+}
