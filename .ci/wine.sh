@@ -11,8 +11,10 @@
 #
 # The build uses a copy of the working tree, so other tests can run from the checkout's bin and obj at the same time. The copy is what
 # git checks out on Windows: text has CRLF unless .gitattributes says otherwise. Its path and the temporary folder of the tests contain
-# blanks and Chinese letters.
+# spaces and Chinese letters.
 set -uo pipefail
+# Debian's Wine has no preloader, so a program doesn't start when Linux happens to put its heap at an address that Windows reserves.
+if (((0x$(cat /proc/self/personality) & 0x40000) == 0)) && setarch -R true 2>/dev/null; then exec setarch -R "$0" "$@"; fi
 root=$(cd "$(dirname "$0")/.." && pwd) || exit
 export DOTNET_CLI_TELEMETRY_OPTOUT=1 DOTNET_NOLOGO=1
 # Wine converts file names by the locale.
@@ -118,6 +120,18 @@ TARGETS
     "-p:CustomAfterMicrosoftCommonTargets=$work/wine.targets")
 }
 
+# On Windows, each node lists the machine's listeners before it binds a port. Wine then reads the kernel's whole table of connections, and
+# searches the files of all processes for the owner of each row, which takes most of the time of a test. So, where this user may create
+# namespaces, Wine's server gets a network with a small table, and its services get a /proc without processes.
+boot_wine() {
+  local boot=(env 'WINEDLLOVERRIDES=mscoree=;mshtml=' timeout 300 wineboot)
+  # shellcheck disable=SC2016 # The inner shell expands it.
+  local hide='mount -t tmpfs tmpfs /proc && mkdir /proc/all && mount -t proc proc /proc/all && ln -s /proc/all/[a-z]* /proc && exec "$@"'
+  unshare -nm sh -c "ip link set lo up && $hide" - true || { wineserver -p && "${boot[@]}"; return; }
+  unshare -n sh -c 'echo 4096 >/proc/sys/net/ipv4/tcp_child_ehash_entries; exec unshare -n "$@"' - \
+    sh -c 'ip link set lo up && wineserver -p && exec unshare -m "$@"' - sh -c "$hide" - "${boot[@]}"
+}
+
 temporary='临时 文件'
 start_wine() {
   export WINEDEBUG=-all DOTNET_ROOT_X64=Z:$runtime WINEPATH=Z:$runtime
@@ -127,7 +141,7 @@ start_wine() {
   # Wine's services inherit the output of the first commands and would keep a pipe open. The overrides stop the offer to download Mono
   # and Gecko; .NET itself needs mscoree.
   {
-    wineserver -p && WINEDLLOVERRIDES='mscoree=;mshtml=' timeout 300 wineboot && timeout 60 wine winecfg -v win10 &&
+    boot_wine && timeout 60 wine winecfg -v win10 &&
       mkdir "$WINEPREFIX/drive_c/$temporary" &&
       timeout 60 wine reg add 'HKCU\Environment' /f /v TMP /d "C:\\$temporary" &&
       timeout 60 wine reg add 'HKCU\Environment' /f /v TEMP /d "C:\\$temporary"

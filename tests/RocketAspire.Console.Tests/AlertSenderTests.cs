@@ -211,6 +211,7 @@ public sealed class AlertSenderTests
     [Fact]
     public async Task A_self_signed_relay_gets_mail_only_with_its_fingerprint()
     {
+        Assert.SkipWhen(Wine.IsInUse, Wine.NoCertificates);
         await using var server = new LocalMailServer(hasTls: true);
         var fingerprint = server.Certificate!.GetCertHashString(HashAlgorithmName.SHA256);
         var target = Target(AlertTargetKind.Mail, server.Url) with { From = "console@example.com", To = "a@example.com" };

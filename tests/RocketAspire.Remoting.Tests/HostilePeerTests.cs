@@ -141,6 +141,7 @@ public sealed class HostilePeerTests
         for (var i = 0; i < 1_000 && seen!.IsOpen; i++) seen.SendOneway(RemotingCommand.CreateRequest(2, body: push));
 
         Assert.False(seen!.IsOpen);
+        Assert.SkipWhen(Wine.IsInUse, Wine.NoCancelAtClose);
         await Eventually.TrueAsync("the connection to be forgotten", () => loop.Server.Connections.Count == 0);
     }
 

@@ -35,7 +35,9 @@ public sealed class Wine : OtherSystem
 
     private ProcessStartInfo InPrefix(string program, string[] arguments)
     {
-        var start = Command(program, arguments);
+        // Debian's Wine has no preloader, so a program doesn't start when Linux puts its heap at an address that Windows reserves.
+        const string WithFixedAddresses = """if setarch -R true 2>/dev/null; then exec setarch -R "$@"; fi; exec "$@" """;
+        var start = Command("sh", ["-c", WithFixedAddresses, "-", program, .. arguments]);
         start.Environment["WINEPREFIX"] = Folder["prefix"];
         start.Environment["WINEDEBUG"] = "-all";
         return start;

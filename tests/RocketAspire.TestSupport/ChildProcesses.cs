@@ -70,7 +70,15 @@ public static partial class ChildProcesses
     /// <summary>Kills it and waits for its end, because Windows deletes no file that a process still has open.</summary>
     public static void KillAndWait(this Process process, bool entireProcessTree = false)
     {
-        process.Kill(entireProcessTree);
+        try
+        {
+            process.Kill(entireProcessTree);
+        }
+        catch (ArgumentOutOfRangeException) when (Wine.IsInUse)
+        {
+            // The process is killed. The search for its children has met one that is ending, for which Wine gives an invalid start time.
+        }
+
         if (!process.WaitForExit(ExitLimit)) throw new TimeoutException($"process {process.Id} was killed and didn't end");
     }
 

@@ -5,6 +5,7 @@ namespace RocketAspire.TestSupport;
 /// <summary>What Wine lacks and Windows has. A test that needs it skips under Wine alone.</summary>
 public static class Wine
 {
+    public const string NoCancelAtClose = "Wine doesn't cancel the pending calls of a closed socket";
     public const string NoCertificates = "Wine can't create certificates";
     public const string NoPasswordHashes = "Wine lacks the PBKDF2 that .NET hashes passwords with";
     public const string NoPortOwners = "Wine gives 0 for the process that has a port";

@@ -13,11 +13,12 @@ namespace RocketAspire.Publishing.Tests.Containers;
 /// <summary>What runs within the containers, run here with our own nodes.</summary>
 public sealed class ContainerScriptsTests : IDisposable
 {
-    private readonly TemporaryFolder _folder = new();
+    private readonly TemporaryFolder _folder;
 
     public ContainerScriptsTests()
     {
         Assert.SkipUnless(OperatingSystem.IsLinux(), "containers run Linux");
+        _folder = new();
         foreach (var (name, text) in ContainerFiles.Scripts) File.WriteAllText(_folder[name], text);
     }
 

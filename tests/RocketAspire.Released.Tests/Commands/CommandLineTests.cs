@@ -76,7 +76,8 @@ public sealed class CommandLineTests
             return transcript;
         var file = Path.Combine(Environment.GetFolderPath(Environment.SpecialFolder.ApplicationData), "rocketmq", "contexts.json");
         Assert.SkipWhen(File.Exists(file), $"the tool would use the contexts in {file}");
-        return new([.. transcript.Steps.Where(static step => !step.Line.Contains("context", StringComparison.Ordinal))]);
+        return new([.. transcript.Steps.Where(static step => !step.Line.Contains("context", StringComparison.Ordinal)
+            && !step.More.Any(static line => line.Contains("wins over the current context", StringComparison.Ordinal)))]);
     }
 
     /// <summary>Runs the commands of each stage side by side, and returns what each said.</summary>

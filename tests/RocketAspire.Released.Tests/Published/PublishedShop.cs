@@ -1,7 +1,9 @@
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
+using Microsoft.Extensions.Logging.Abstractions;
 using RocketAspire.Client;
 using RocketAspire.Hosting;
+using RocketAspire.TestSupport;
 
 namespace RocketAspire.Released.Tests.Published;
 
@@ -48,7 +50,9 @@ internal static class PublishedShop
     {
         public string? First { get; private set; }
 
-        public ILogger CreateLogger(string categoryName) => this;
+        // Aspire's channel to its command line tool needs a Unix socket, which Wine lacks.
+        public ILogger CreateLogger(string categoryName) =>
+            Wine.IsInUse && categoryName.Contains("Backchannel", StringComparison.Ordinal) ? NullLogger.Instance : this;
 
         public IDisposable? BeginScope<TState>(TState state)
             where TState : notnull => null;
