@@ -17,7 +17,7 @@ public static class RocketMQChaos
     /// <summary>
     /// Runs the test many times, one run after the other. What the run without faults throws reaches the caller unchanged.
     /// </summary>
-    /// <param name="test">It creates all its state, such as a database, anew in each run.</param>
+    /// <param name="test">It creates all its state, such as a database, again in each run.</param>
     /// <exception cref="RocketMQChaosException">A seed failed, or no fault fired in any run.</exception>
     [OverloadResolutionPriority(1)] // Lets callers write new() { … }, which could also be a number.
     public static async Task<RocketMQChaosReport> RunAsync(RocketMQChaosOptions options, Func<RocketMQChaosRun, Task> test)

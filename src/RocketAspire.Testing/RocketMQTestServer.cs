@@ -178,11 +178,8 @@ public sealed class RocketMQTestServer : IAsyncDisposable
         Running.Faults.Plan.Add(armed);
         _disposed.Token.Register(() =>
         {
-            if (armed.Effect is not null) return;
-            var warning = $"The fault {fault} in topic {topic} never fired, so the test didn't try it. It needs {armed.Kind.Needs()}.";
-            if (_options.LoggerFactory?.CreateLogger<RocketMQTestServer>() is { } logger)
-                logger.Log(LogLevel.Warning, default, warning, null, static (text, _) => text);
-            else Console.Error.WriteLine(warning);
+            if (armed.Effect is null)
+                Warn($"The fault {fault} in topic {topic} never fired, so the test didn't try it. It needs {armed.Kind.Needs()}.");
         });
         return new RocketMQTestFault(armed, View);
     }
@@ -312,6 +309,20 @@ public sealed class RocketMQTestServer : IAsyncDisposable
     {
         ArgumentException.ThrowIfNullOrEmpty(name, parameter);
         return Namespaces.Wrap(_options.Namespace, name);
+    }
+
+    private void Warn(string warning)
+    {
+        try
+        {
+            if (_options.LoggerFactory?.CreateLogger<RocketMQTestServer>() is not { } logger) Console.Error.WriteLine(warning);
+            else logger.Log(LogLevel.Warning, default, warning, null, static (text, _) => text);
+        }
+        catch (Exception e) when (e is InvalidOperationException or AggregateException)
+        {
+            // A test's logger may have ended before the server of its fixture.
+            Console.Error.WriteLine(warning);
+        }
     }
 
     private async Task LoadAsync(string path, CancellationToken cancellationToken)

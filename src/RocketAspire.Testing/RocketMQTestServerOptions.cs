@@ -77,7 +77,7 @@ public sealed record RocketMQTestServerOptions
 
     /// <summary>
     /// How long a receiver, or another client that pops, may have a message without settling it. After that the helpers take the message
-    /// for one that waits for its retry. A receiver's renewal starts this time anew. It doesn't limit the handlers of
+    /// for one that waits for its retry. A receiver's renewal starts this time again. It doesn't limit the handlers of
     /// <c>RocketAspire.Client</c> in this process.
     /// </summary>
     public TimeSpan PopHandlerTime { get; init; } = TimeSpan.FromSeconds(1);

@@ -18,19 +18,19 @@ public sealed class RefusalTests : IDisposable
     [InlineData("--output-path OUT", "--output-path: only --publish writes there")]
     [InlineData("--hosts 10.0.0.1", "--hosts: only --publish hosts takes it")]
     [InlineData("--publish compose --output-path OUT --hosts 10.0.0.1", "--hosts: only --publish hosts takes it")]
-    [InlineData("--publish hosts --output-path OUT", "--publish hosts: --hosts is missing; allowed: IPv4 addresses parted by commas")]
+    [InlineData("--publish hosts --output-path OUT", "--publish hosts: --hosts is missing; allowed: IPv4 addresses separated by commas")]
     [InlineData("--publish hosts --output-path OUT --hosts 10.0.0.1,10.0.0.2,10.0.0.1", "--hosts: 10.0.0.1 is given twice")]
     [InlineData(
         "--publish hosts --output-path OUT --hosts 10.0.0.1,",
-        "--hosts: '10.0.0.1,' is not allowed; allowed: IPv4 addresses parted by commas"
+        "--hosts: '10.0.0.1,' is not allowed; allowed: IPv4 addresses separated by commas"
     )]
     [InlineData(
         "--publish hosts --output-path OUT --hosts mq1,mq2",
-        "--hosts: 'mq1,mq2' is not allowed; allowed: IPv4 addresses parted by commas"
+        "--hosts: 'mq1,mq2' is not allowed; allowed: IPv4 addresses separated by commas"
     )]
     [InlineData(
         "--publish hosts --output-path OUT --hosts 10.1,10.0.0.1",
-        "--hosts: '10.1,10.0.0.1' is not allowed; allowed: IPv4 addresses parted by commas"
+        "--hosts: '10.1,10.0.0.1' is not allowed; allowed: IPv4 addresses separated by commas"
     )]
     [InlineData(
         "--publish hosts --output-path OUT --hosts 10.0.0.1",

@@ -13,7 +13,7 @@ public sealed class OtherClusterTests
     {
         var home = Cluster.Variable("ROCKETMQ_HOME");
         Assert.True(home is not null, "set ROCKETMQ_HOME to the folder of an unpacked Apache RocketMQ");
-        Assert.True(ScenarioMethod.Selected.Count > 0, "ROCKETMQ_SCENARIOS matches no scenario; their names have blanks between the words");
+        Assert.True(ScenarioMethod.Selected.Count > 0, "ROCKETMQ_SCENARIOS matches no scenario; their names have spaces between the words");
         var distribution = Path.GetFullPath(home);
         var release = ApacheCluster.ReleaseOf(distribution);
         var failures = new List<string>();

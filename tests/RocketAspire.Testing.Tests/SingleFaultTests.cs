@@ -46,6 +46,17 @@ public sealed class SingleFaultTests
     }
 
     [Fact]
+    public async Task A_server_with_an_unfired_fault_stops_although_its_logger_has_ended()
+    {
+        var logs = Microsoft.Extensions.Logging.LoggerFactory.Create(static _ => { });
+        var server = await ServerAsync(new() { LoggerFactory = logs });
+        server.AddFault(RocketMQFaults.Redelivery, "orders");
+        logs.Dispose();
+
+        Assert.Null(await Record.ExceptionAsync(() => server.DisposeAsync().AsTask()));
+    }
+
+    [Fact]
     public async Task A_refused_send_fails_and_stores_nothing()
     {
         await using var server = await ServerAsync();

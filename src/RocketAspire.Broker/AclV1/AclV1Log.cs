@@ -32,7 +32,7 @@ internal static partial class AclV1Log
     [LoggerMessage(
         87, LogLevel.Warning,
         "{Path}: line {Line} is read as a clean file has it; Apache's broker can't read it as it is written. Save the file as UTF-8, "
-            + "with blanks for tabs and plain signs")]
+            + "with spaces for tabs and plain signs")]
     public static partial void ReadOtherwise(ILogger logger, string path, int line);
 
     [LoggerMessage(88, LogLevel.Error, "{Path} was damaged; its copy {Copy} is used, and the damaged file stays as {Path}.damaged")]

@@ -95,7 +95,7 @@ internal sealed class AclV2Store
         if (read.IsLost)
         {
             throw new StoreException(
-                $"{path} can't be read: {read.Damage}; put a copy in its place, or delete it and its .bak to make all users anew");
+                $"{path} can't be read: {read.Damage}; put a copy in its place, or delete it and its .bak to make all users again");
         }
         if (read.Damaged.Count > 0) Log.CopyUsed(logger, read.Source!, read.Damage);
         return read.Value ?? AclV2Metadata.Empty;

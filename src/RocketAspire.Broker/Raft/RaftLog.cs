@@ -37,7 +37,7 @@ internal static partial class RaftLog
     [LoggerMessage(405, LogLevel.Warning, "{Node} cuts its log from {End} back to {Offset}: what stood there was never committed")]
     public static partial void Cuts(ILogger logger, string node, long end, long offset);
 
-    [LoggerMessage(406, LogLevel.Warning, "{Node} begins its log anew at {Offset}: the leader's older files are gone")]
+    [LoggerMessage(406, LogLevel.Warning, "{Node} begins its log again at {Offset}: the leader's older files are gone")]
     public static partial void BeginsAnew(ILogger logger, string node, long offset);
 
     [LoggerMessage(407, LogLevel.Error, "{Node} could not do what its group needs, and tries again: {Reason}")]

@@ -231,7 +231,7 @@ internal sealed class HaServer(
     {
         lock (_lock)
         {
-            if (_connections.TryGetValue(slave.Id, out var older)) older.Close("the slave connected anew");
+            if (_connections.TryGetValue(slave.Id, out var older)) older.Close("the slave connected again");
             _connections[slave.Id] = connection;
         }
         ReplicationLog.SlaveConnected(logger, slave.Id, connection.RemoteAddress, slave.From);

@@ -58,7 +58,7 @@ internal static partial class ReplicationLog
     [LoggerMessage(
         324,
         LogLevel.Warning,
-        "beginning anew at offset {Offset}: the master keeps nothing older (this slave's log ended at {End})"
+        "beginning again at offset {Offset}: the master keeps nothing older (this slave's log ended at {End})"
     )]
     public static partial void Resetting(ILogger logger, long offset, long end);
 

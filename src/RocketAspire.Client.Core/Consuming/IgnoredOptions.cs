@@ -37,7 +37,7 @@ internal static class IgnoredOptions
         if (options.Pop && options.AllocateStrategy != AllocateStrategies.Averagely)
             Log.OptionIgnored(logger, options.Group, nameof(options.AllocateStrategy), "With Pop, every member reads all queues");
         if (options is { Pop: true, PrefetchCount: not RocketMQConsumerOptions.DefaultPrefetchCount })
-            Log.OptionIgnored(logger, options.Group, nameof(options.PrefetchCount), "With Pop, Concurrency limits the messages in hand");
+            Log.OptionIgnored(logger, options.Group, nameof(options.PrefetchCount), "With Pop, Concurrency limits the messages in flight");
         if (options.ConsumeBatchSize > 1 && !takesBatches)
             Log.OptionIgnored(logger, options.Group, nameof(options.ConsumeBatchSize), "Only StartBatchAsync passes batches to a handler");
         if (options is { MessageModel: MessageModel.Clustering, OffsetFile: not null })

@@ -17,6 +17,7 @@ internal sealed class PopRetryWatch(
 
     // The group's offset in each queue that had a backlog at the last check.
     private readonly Dictionary<MessageQueue, long> _waiting = [];
+    private readonly HashSet<string> _refused = new(StringComparer.Ordinal);
     private readonly TimeSpan _firstPause = firstPause;
     private TimeSpan _pause = firstPause;
 
@@ -25,6 +26,7 @@ internal sealed class PopRetryWatch(
     {
         foreach (var retries in SubscriptionBuilder.PopRetries([.. subscriptions()], calls.Group))
         {
+            if (_refused.Contains(retries.Topic)) continue;
             try
             {
                 var (address, answer) = await client.Connection
@@ -36,6 +38,7 @@ internal sealed class PopRetryWatch(
             catch (Exception e) when (Failures.IsCluster(e))
             {
                 // The consumer's own requests report an outage, and its account needs no permission for these topics.
+                if (!Failures.IsTransient(e)) _refused.Add(retries.Topic);
             }
         }
 
@@ -46,7 +49,8 @@ internal sealed class PopRetryWatch(
     {
         // Without an offset, this is the retry topic of another group with a similar name.
         var offset = await calls.StoredOffsetAsync(queue, cancellationToken).ConfigureAwait(false);
-        var count = offset < 0 ? 0 : await calls.MaxOffsetAsync(queue, cancellationToken).ConfigureAwait(false) - offset;
+        var count = offset < 0 ? 0 : await calls.MaxOffsetAsync(queue, cancellationToken).ConfigureAwait(false)
+            - Math.Max(offset, await calls.MinOffsetAsync(queue, cancellationToken).ConfigureAwait(false));
         var isSame = _waiting.Remove(queue, out var before) && before == offset;
         if (count <= 0) return;
         _waiting[queue] = offset;

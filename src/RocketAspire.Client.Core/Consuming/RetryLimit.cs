@@ -28,8 +28,9 @@ internal sealed class RetryLimit(RocketMQClient client, string group, int? confi
         configured is null && ReferenceEquals(await _groups.OfAsync(queue).ConfigureAwait(false), Hidden);
 
     /// <summary>The group has no retry queues, so the broker answers a dead letter with success and stores nothing.</summary>
-    public async ValueTask<bool> DiscardsAsync(MessageQueue queue) =>
-        await _groups.OfAsync(queue).ConfigureAwait(false) is { RetryQueueNums: <= 0 };
+    /// <returns>Null while the broker doesn't answer.</returns>
+    public async ValueTask<bool?> DiscardsAsync(MessageQueue queue) =>
+        await _groups.OfAsync(queue).ConfigureAwait(false) is { } known ? known.RetryQueueNums <= 0 : null;
 
     private static async Task<(SubscriptionGroupConfig?, TimeSpan)> AskAsync(RocketMQClient client, string group, string brokerName)
     {

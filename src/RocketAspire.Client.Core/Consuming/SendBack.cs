@@ -137,7 +137,9 @@ internal sealed class SendBack(RocketMQClient client, int? maxReconsumeTimes, st
     {
         var asking = Limit.DiscardsAsync(queue).AsTask();
         await ((Task)asking).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        if (asking.IsCompletedSuccessfully && await asking.ConfigureAwait(false)) Log.RetriesDiscarded(logger, group, queue.BrokerName);
+        if (!asking.IsCompletedSuccessfully || await asking.ConfigureAwait(false) is not { } discards)
+            _asked.TryRemove(queue.BrokerName, out _);
+        else if (discards) Log.RetriesDiscarded(logger, group, queue.BrokerName);
     }
 
     /// <summary>A copy that the message's own broker didn't take can go to any broker of the retry topic.</summary>

@@ -12,7 +12,14 @@ namespace RocketAspire.Client.Consuming;
 internal sealed class SubscriptionWatch(
     ConsumerGroupCalls calls, string clientId, Func<IReadOnlyCollection<SubscriptionData>> own, ILogger logger)
 {
-    private string? _compared;
+    // An account may lack the permission to ask, and each refusal is an entry in the broker's audit log.
+    private const int MostAttempts = 3;
+
+    private string? _next;
+    private int _attemptsLeft;
+
+    /// <summary>Members that pop read all queues of their topics, so only different filters for one topic lose messages.</summary>
+    public bool OnlySharedTopics { get; init; }
 
     /// <param name="members">The ids of all members, sorted.</param>
     public async ValueTask CheckAsync(IReadOnlyList<string> members, CancellationToken cancellationToken)
@@ -20,20 +27,24 @@ internal sealed class SubscriptionWatch(
         var place = members.ToList().IndexOf(clientId);
         if (place < 0 || members.Count < 2) return;
         var next = members[(place + 1) % members.Count];
-        if (next == _compared || await calls.RunningInfoAsync(next, cancellationToken).ConfigureAwait(false) is not { } info) return;
-        _compared = next;
-        if (Difference(own(), info.Subscriptions) is { } difference)
+        if (next != _next) (_next, _attemptsLeft) = (next, MostAttempts);
+        if (_attemptsLeft == 0) return;
+        _attemptsLeft--;
+        if (await calls.RunningInfoAsync(next, cancellationToken).ConfigureAwait(false) is not { } info) return;
+        _attemptsLeft = 0;
+        if (Difference(own(), info.Subscriptions, OnlySharedTopics) is { } difference)
             Log.SubscriptionsDiffer(logger, calls.Group, clientId, next, difference);
     }
 
     /// <summary>Describes the first difference; null when the subscriptions are equal.</summary>
-    internal static string? Difference(IEnumerable<SubscriptionData> own, IEnumerable<SubscriptionData> others)
+    internal static string? Difference(
+        IEnumerable<SubscriptionData> own, IEnumerable<SubscriptionData> others, bool onlySharedTopics = false)
     {
         var (mine, theirs) = (ByTopic(own), ByTopic(others));
         foreach (var topic in mine.Keys.Union(theirs.Keys).Order(StringComparer.Ordinal))
         {
             var (wanted, there) = (mine.GetValueOrDefault(topic), theirs.GetValueOrDefault(topic));
-            if (wanted is not null && there is not null && wanted.SelectsSame(there)) continue;
+            if (wanted is null || there is null ? onlySharedTopics : wanted.SelectsSame(there)) continue;
             return $"for {topic} the first subscribes to {wanted?.SubString ?? "nothing"} and the second to "
                 + $"{there?.SubString ?? "nothing"}";
         }

@@ -24,7 +24,7 @@ internal sealed class PopSettlement(PopSession session, int? maxReconsumeTimes, 
     {
         // The dead letter of an earlier call exists already when only its acknowledgement has failed.
         if (lease.HasDeadLetter) return;
-        if (await Limit.DiscardsAsync(lease.Message.Queue).ConfigureAwait(false))
+        if (await Limit.DiscardsAsync(lease.Message.Queue).ConfigureAwait(false) is true)
         {
             throw new RocketMQNotSupportedException(
                 $"group {session.Settings.Group} has no retry queues, so broker {lease.Source.BrokerName} would discard its dead letters",

@@ -31,7 +31,10 @@ internal sealed class PopSources
         (_session, _added, _logger) = (session, added, logger);
         _loop = new WakeableLoop("finding the brokers of topics", RoundAsync, session.Client.Time, logger);
         _comparing = new WakeableLoop("comparing subscriptions", CompareAsync, session.Client.Time, logger);
-        _watch = new SubscriptionWatch(session.Calls, session.Client.ClientId, () => [.. session.Subscriptions], logger);
+        _watch = new SubscriptionWatch(session.Calls, session.Client.ClientId, () => [.. session.Subscriptions], logger)
+        {
+            OnlySharedTopics = true,
+        };
     }
 
     public ICollection<PopSource> All => _sources.Values;

@@ -76,7 +76,7 @@ internal static partial class AddressRules
     }
 
     private static IEnumerable<string> ListErrors(string list, string nodes) =>
-        list.Contains(',', StringComparison.Ordinal) ? [$"{nodes} are parted by semicolons; write {list.Replace(',', ';')}"]
+        list.Contains(',', StringComparison.Ordinal) ? [$"{nodes} are separated by semicolons; write {list.Replace(',', ';')}"]
         : Parts(list, ';') is { Length: > 0 } addresses ? addresses.SelectMany(AddressErrors)
         : ["has no address; write ip:port;ip:port"];
 

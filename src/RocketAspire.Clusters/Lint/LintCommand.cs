@@ -44,7 +44,7 @@ public static class LintCommand
         foreach (var remark in remarks) output.WriteLine(remark);
         output.WriteLine(
             remarks.Count == 0
-                ? $"{files} files, nothing to remark"
+                ? $"{files} files, no problems found"
                 : $"{files} files, {remarks.Count(r => r.Severity == ConfSeverity.Error)} errors, "
                     + $"{remarks.Count(r => r.Severity == ConfSeverity.Warning)} warnings"
         );

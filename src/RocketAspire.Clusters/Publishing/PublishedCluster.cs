@@ -62,7 +62,7 @@ internal sealed record PublishedCluster(IReadOnlyList<PublishedFile> Files, IRea
     public static (ClusterPlan Plan, ClusterTopology Topology) Arrange(ClusterPlan plan, PublishRequest request)
     {
         if (request is { Target: PublishTarget.Hosts, Hosts.IsEmpty: true })
-            throw new RocketMQSettingException("--publish hosts: --hosts is missing; allowed: IPv4 addresses parted by commas");
+            throw new RocketMQSettingException("--publish hosts: --hosts is missing; allowed: IPv4 addresses separated by commas");
         plan = plan with { ClusterName = request.Former.Record?.Name ?? plan.ClusterName };
         var placed = Place(plan, request);
         var produced = Place(ProductionSettings.AddTo(plan, placed, request), request);

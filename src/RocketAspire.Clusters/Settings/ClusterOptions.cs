@@ -64,7 +64,7 @@ internal static class ClusterOptions
         "The machines of new nodes, to publish for hosts (default: those with the fewest nodes)", InPublish);
 
     public static readonly ClusterOption<string[]?> Drained = Add("drained",
-        Text("GROUP[,…]", "names of broker groups parted by commas", static text => text.Split(',').All(static one => one.Trim() != ""))
+        Text("GROUP[,…]", "names of broker groups separated by commas", static text => text.Split(',').All(static one => one.Trim() != ""))
             .As(static text => (string[]?)text!.Split(',', StringSplitOptions.TrimEntries)),
         "Published broker groups that rocketmq broker drain has released; publishing removes no others", InPublish);
 

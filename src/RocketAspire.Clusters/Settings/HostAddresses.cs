@@ -15,7 +15,7 @@ internal static class HostAddresses
         var hosts = AddressText.Clean(given.Value).Split([',', ';'], StringSplitOptions.TrimEntries);
         if (hosts.GroupBy(h => h, StringComparer.Ordinal).FirstOrDefault(g => g.Count() > 1)?.Key is { } twice)
             throw new RocketMQSettingException($"{given.Shown}: {(twice.Length > 0 ? twice : "an empty one")} is given twice");
-        return hosts.All(IsAddress) ? [.. hosts] : throw OptionTypes.Refusal(given, "IPv4 addresses parted by commas");
+        return hosts.All(IsAddress) ? [.. hosts] : throw OptionTypes.Refusal(given, "IPv4 addresses separated by commas");
     }
 
     /// <summary>Reads pairs of the form <c>broker-a=10.0.0.1</c>. The last one for a node wins.</summary>
@@ -24,7 +24,7 @@ internal static class HostAddresses
         given.Value.Split(',').Aggregate(ImmutableDictionary<string, string>.Empty, (all, pair) =>
             pair.Split('=', StringSplitOptions.TrimEntries) is [{ Length: > 0 } node, var host] && IsAddress(host)
                 ? all.SetItem(node, host)
-                : throw OptionTypes.Refusal(given, "pairs such as broker-a=10.0.0.1, parted by commas"));
+                : throw OptionTypes.Refusal(given, "pairs such as broker-a=10.0.0.1, separated by commas"));
 
     public static bool IsAddress(string host) =>
         IPAddress.TryParse(host, out var ip)

@@ -153,7 +153,7 @@ internal sealed class BrokerFaultCommands(
         {
             Confirmation = $"Fill the disk of {Name}?",
         };
-        const string UntilRestart = "after the first the broker stores nothing until it is started anew.";
+        const string UntilRestart = "after the first the broker stores nothing until it is started again.";
         yield return Command("fail-disk", "Failing disk", $"Each flush fails; {UntilRestart}", async (faults, _, cancellationToken) =>
         {
             await faults.FailFlushAsync(true, cancellationToken).ConfigureAwait(false);

@@ -312,7 +312,7 @@ public static class BrokerConf
     public static readonly BrokerConfKey<int> HaSendHeartbeatInterval =
         Table.Int("haSendHeartbeatInterval", 5_000, "ms between signs of life of replication", 1);
     public static readonly BrokerConfKey<int> HaHousekeepingInterval =
-        Table.Int("haHousekeepingInterval", 20_000, "ms of silence after which replication connects anew", 1);
+        Table.Int("haHousekeepingInterval", 20_000, "ms of silence after which replication connects again", 1);
     public static readonly BrokerConfKey<int> HaTransferBatchSize =
         Table.Int("haTransferBatchSize", 32_768, "bytes of one piece of log sent to a slave", 1, notHonoured: OwnWay);
     public static readonly BrokerConfKey<int> HaSlaveFallbehindMax =

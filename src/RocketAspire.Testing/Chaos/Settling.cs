@@ -104,7 +104,7 @@ internal sealed class Settling(RocketMQTestServer server, IReadOnlyCollection<Se
 
         waiting.AddRange(_view.Delayed.All());
         return waiting.Find(static some => some.IsInHand) is { } popped
-            ? $"group {popped.Group} has messages of topic {popped.Topic} in hand"
+            ? $"group {popped.Group} has messages of topic {popped.Topic} in flight"
             : null;
     }
 

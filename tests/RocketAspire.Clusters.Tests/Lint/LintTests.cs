@@ -79,7 +79,7 @@ public sealed class LintTests
     [InlineData("brokerId=2", "warning brokerId: has no effect: a master is always 0; write brokerRole=SLAVE if it is one")]
     [InlineData("inSyncReplicas=2", "warning inSyncReplicas: has no effect: ASYNC_MASTER waits for no slave")]
     [InlineData("dLegerGroup=a", "warning dLegerGroup: has no effect without enableDLegerCommitLog=true")]
-    [InlineData("namesrvAddr=a:1,b:2", "error namesrvAddr: name servers are parted by semicolons; write a:1;b:2")]
+    [InlineData("namesrvAddr=a:1,b:2", "error namesrvAddr: name servers are separated by semicolons; write a:1;b:2")]
     [InlineData("namesrvAddr=10.0.0.1", "error namesrvAddr: '10.0.0.1' is not ip:port")]
     [InlineData("deleteWhen=4", "warning deleteWhen: '4' is no hour from 00 to 23: nothing is deleted then")]
     [InlineData("haListenPort=10909", "error haListenPort: the HA port 10909 is also the VIP port (listenPort - 2) of the same node")]

@@ -90,7 +90,7 @@ public sealed class PublishStepTests : IDisposable
 
     [Theory]
     [InlineData("--publish helm", "--publish: 'helm' is not allowed; allowed: hosts, compose, kubernetes")]
-    [InlineData("--publish hosts", "--publish hosts: --hosts is missing; allowed: IPv4 addresses parted by commas")]
+    [InlineData("--publish hosts", "--publish hosts: --hosts is missing; allowed: IPv4 addresses separated by commas")]
     [InlineData("--publish compose --hosts 10.0.0.1", "--hosts: only --publish hosts takes it")]
     public async Task A_wrong_setting_is_told(string args, string reason)
     {

@@ -33,7 +33,7 @@ internal static partial class MetadataEvents
     [LoggerMessage(
         507,
         LogLevel.Warning,
-        "The log ends at metadata record {Max}, the tables hold those up to {Next}: they are written to the log anew"
+        "The log ends at metadata record {Max}, the tables hold those up to {Next}: they are written to the log again"
     )]
     public static partial void AheadOfLog(ILogger logger, long max, long next);
 }
