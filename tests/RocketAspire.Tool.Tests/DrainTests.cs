@@ -140,6 +140,26 @@ public sealed class DrainTests
     }
 
     [Fact]
+    public async Task A_message_that_no_queue_has_yet_keeps_the_group_and_is_no_reason_to_call_it_unreachable()
+    {
+        await using var server = await RocketMQTestServer.StartAsync(new() { Masters = 2 }, Ct);
+        await RunAsync(server, "topic create Orders --queues 1 --broker broker-a");
+        Assert.Equal(0, (await DrainAsync(server, "--copy", "--wait", "1m")).ExitCode);
+
+        // The broker appends the message, and can't flush it. So the message stays between the log and its queue.
+        server.Broker.Disk.IsBroken = true;
+        await using var connection = Connect(server);
+        var send = RemotingCommand.CreateRequest(RequestCode.SendMessage, new()
+        {
+            { "producerGroup", "p" }, { "topic", "Orders" }, { "defaultTopic", TopicNames.SystemDefault }, { "defaultTopicQueueNums", 1 },
+            { "queueId", 0 }, { "sysFlag", 0 }, { "bornTimestamp", 1 }, { "flag", 0 },
+        }, "x"u8.ToArray());
+        await Assert.ThrowsAnyAsync<RocketMQException>(async () => await connection.DemandAsync(server.Broker.Address, send, Ct));
+
+        Assert.Equal(["arriving   "], Waiting(await DrainAsync(server, "--output", "json")));
+    }
+
+    [Fact]
     [Trait("Run", "Long")]
     public async Task A_producer_with_an_old_route_keeps_the_group_although_its_messages_are_abandoned()
     {

@@ -28,6 +28,9 @@ internal enum Remainder
 
     DeadLetters,
 
+    /// <summary>Messages that are in the commit log and not yet in a queue. A busy broker often has some.</summary>
+    Arriving,
+
     /// <summary>A name server, slave or follower that would still lead producers to the group.</summary>
     Writable,
 

@@ -43,7 +43,7 @@ internal sealed class DrainCounter(OperationContext call, DrainCluster cluster)
         if (!runtime.DeclaresCapabilities) await AddPoppedAsync().ConfigureAwait(false);
         foreach (var setting in Uncounted.Where(_source.Has))
             _items.Add(new(Remainder.Unknown, $"{setting} hides messages", Address, null));
-        if (Number(runtime, "dispatchBehindBytes") > 0) _items.Add(new(Remainder.Unknown, "its queues lag behind its log", Address, null));
+        if (Number(runtime, "dispatchBehindBytes") > 0) _items.Add(new(Remainder.Arriving, null, null, null));
         await AddWritersAsync().ConfigureAwait(false);
         return new(Address, sent, _stored, _items);
     }

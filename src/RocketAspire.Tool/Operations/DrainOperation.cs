@@ -183,6 +183,7 @@ internal static class DrainOperation
         Remainder.Transactions => "open, or not yet checked by the broker",
         Remainder.GivenUp => $"transactions whose producers never answered; add --abandon {item.Subject}",
         Remainder.DeadLetters => $"rocketmq message resend --all --group {item.Holder}, or add --abandon {item.Subject}",
+        Remainder.Arriving => "in the commit log, and not yet in a queue",
         Remainder.Writable => "this node has not learned of the drain yet",
         Remainder.Stranded => "this name server knows no other group that accepts the topic",
         Remainder.Unknown => item.Subject,
