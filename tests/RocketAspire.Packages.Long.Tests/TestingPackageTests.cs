@@ -78,6 +78,7 @@ public sealed class TestingPackageTests(TestingPackageTests.PackedFeed packed) :
         [
             "RocketAspire.Testing", "RocketAspire.Client.Core", "RocketAspire.Protocol", "RocketAspire.Remoting",
             "Microsoft.Extensions.Logging.Abstractions", "Microsoft.Extensions.Hosting.Abstractions",
+            "Microsoft.Extensions.DependencyInjection.Abstractions",
         ];
         var spoken = typeof(RocketMQTestServer).Assembly.GetExportedTypes().SelectMany(static type => type.GetMembers()).SelectMany(TypesOf)
             .SelectMany(static type => type.GetGenericArguments().Append(type))
