@@ -17,22 +17,22 @@ internal static class OrderSample
             .WithSubscription(orders).WithSubscription(payments).WithOrderedDelivery();
         var notifiers = rocketmq.AddConsumerGroup("notifiers", "order-notifier").WithSubscription(notices);
 
-        var notifier = AddService(rocketmq, "order-notifier", "OrderNotifier", firstPort + 2)
+        var notifier = AddService<Notifier>(rocketmq, "order-notifier", firstPort + 2)
             .WithReference(notifiers).WaitFor(notifiers);
-        var worker = AddService(rocketmq, "order-worker", "OrderWorker", firstPort + 1)
+        var worker = AddService<Worker>(rocketmq, "order-worker", firstPort + 1)
             .WithReference(workers).WaitFor(workers).WithReference(notices).WaitFor(notices);
-        AddService(rocketmq, "order-api", "OrderApi", firstPort)
+        AddService<Api>(rocketmq, "order-api", firstPort)
             .WithReference(orders).WaitFor(orders).WithReference(payments).WaitFor(payments)
             .WithReference(worker).WithReference(notifier)
             .WithEnvironment("Orders__PerSecond", rocketmq.ApplicationBuilder.Configuration["Orders:PerSecond"] ?? "10");
     }
 
-    private static IResourceBuilder<ProjectResource> AddService(
-        IResourceBuilder<RocketMQClusterResource> rocketmq, string name, string project, int port)
+    private static IResourceBuilder<ProjectResource> AddService<TProject>(
+        IResourceBuilder<RocketMQClusterResource> rocketmq, string name, int port)
+        where TProject : IProjectMetadata, new()
     {
         var app = rocketmq.ApplicationBuilder;
-        // In your own AppHost, use a project reference. This one uses a path, so that it restores EF Core only when you run the sample.
-        return app.AddProject(name, $"../samples/{project}/{project}.csproj")
+        return app.AddProject<TProject>(name)
             // Let the console show the path of each message.
             .WithEnvironment("Aspire__RocketMQ__Client__EnableMessageTrace", "true")
             .WithHttpEndpoint(port, isProxied: false).WithHttpHealthCheck("/health")
@@ -40,4 +40,20 @@ internal static class OrderSample
             .WithEnvironment("ConnectionStrings__database", app.Configuration[$"ConnectionStrings:{name}"] ?? "")
             .WithEnvironment(context => context.EnvironmentVariables["Orders__Store"] = Path.Combine(rocketmq.Resource.DataPath, name));
     }
+
+    // In your own AppHost, add a project reference, and Aspire generates such a class. This AppHost has no references to the services,
+    // so that it restores EF Core only when you run the sample.
+    private abstract class Project(string name) : IProjectMetadata
+    {
+        public string ProjectPath => Path.GetFullPath($"../samples/{name}/{name}.csproj", Projects.RocketAspire_AppHost.ProjectPath);
+
+        // WithSample builds the services one after the other, because they share references.
+        public bool SuppressBuild => true;
+    }
+
+    private sealed class Api() : Project("OrderApi");
+
+    private sealed class Worker() : Project("OrderWorker");
+
+    private sealed class Notifier() : Project("OrderNotifier");
 }

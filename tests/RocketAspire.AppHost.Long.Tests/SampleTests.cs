@@ -60,8 +60,12 @@ public sealed class SampleTests
     [Fact]
     public async Task Its_services_are_told_with_their_addresses_and_stop_with_the_cluster()
     {
+        var stamp = Path.Combine(Path.GetDirectoryName(Checkout.Program("samples/OrderApi"))!, "built.stamp");
+        var built = File.GetLastWriteTimeUtc(stamp);
         await using var host = AppHostProcess.Start("--sample", "--topology", "single", "--port-offset", "auto");
         foreach (var service in Services) await host.SaidAsync($"{service} is ready: http://");
+        // Aspire must not build the services: three builds at once are slow, and they write the same references.
+        if (!host.Output.Contains("building order-api", StringComparison.Ordinal)) Assert.Equal(built, File.GetLastWriteTimeUtc(stamp));
         var store = host.Store;
         var line = host.Output.Split(Environment.NewLine).Single(l => l.StartsWith("order-api is ready: ", StringComparison.Ordinal));
         var address = new Uri(line["order-api is ready: ".Length..]);
