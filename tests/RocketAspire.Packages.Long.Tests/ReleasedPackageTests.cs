@@ -76,7 +76,7 @@ public sealed class ReleasedPackageTests(ReleasedPackageTests.Release release) :
         {
             if (_missing is not null) Assert.Skip(_missing);
             // The SDK compares only when this file is older than what is packed.
-            var compared = _folder[$"{package}.compared"];
+            var compared = _folder[$"{package}-{released}.compared"];
             var result = await Programs.RunAsync(
                 TimeSpan.FromMinutes(15), _folder["today"], null, "dotnet", "pack", $"src/{package}", "-c", Feed.Configuration,
                 "-o", _folder["new"], "-v", "q", "--nologo", "-m:1", LibraryOnly, $"-p:_ApiCompatValidatePackageSemaphoreFile={compared}",
