@@ -22,10 +22,10 @@ public sealed class RocketMQOutboxSettings
 
     public bool DisableHealthChecks { get; set; }
 
-    /// <summary>A chaos test would otherwise wait for the lease of each relay that it crashes.</summary>
+    /// <summary>A chaos test would otherwise wait for a poll or a retry after each fault.</summary>
     internal void ShortenForChaos()
     {
-        (PollInterval, MaxRetryDelay, LeaseTime) = (AtMost(PollInterval, 100), AtMost(MaxRetryDelay, 200), AtMost(LeaseTime, 600));
+        (PollInterval, MaxRetryDelay) = (AtMost(PollInterval, 100), AtMost(MaxRetryDelay, 200));
 
         static TimeSpan AtMost(TimeSpan time, int ms) => TimeSpan.FromMilliseconds(Math.Min(time.TotalMilliseconds, ms));
     }

@@ -1,4 +1,6 @@
+using System.Data.Common;
 using Microsoft.EntityFrameworkCore;
+using Microsoft.EntityFrameworkCore.Diagnostics;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using RocketAspire.EntityFrameworkCore.Tests.Support;
@@ -76,10 +78,31 @@ public abstract partial class DatabaseTests
         });
     }
 
+    [Fact]
+    [Trait("Run", "Long")]
+    public async Task A_slow_relay_keeps_its_lease_in_a_run_without_crashes_and_a_crashed_one_loses_it_at_once()
+    {
+        await RocketMQChaos.RunAsync(new() { Replay = ["CrashBeforeSend of Orders:placed #1"] }, async run =>
+        {
+            // A run that waited for this lease would never settle.
+            var shop = await StartInChaosAsync(run, new SlowDeletes(), TimeSpan.FromHours(1));
+            await shop.CallAsync(static async (services, token) =>
+            {
+                var db = services.GetRequiredService<ShopDb>();
+                if (await db.Orders.AnyAsync(token)) return;
+                _ = (db.Add(new Order(1)), db.Publish(new OrderPlaced(1)));
+                await db.SaveChangesAsync(token);
+            });
+            await run.SettleAsync();
+            Assert.Single(await run.Server.GetMessagesAsync("Orders", Ct));
+        });
+    }
+
     private static Task<List<int>> ParcelsOfAsync(RocketMQChaosService shop) => shop.QueryAsync(static (services, token) =>
         services.GetRequiredService<ShopDb>().Parcels.Select(static parcel => parcel.OrderId).OrderBy(static id => id).ToListAsync(token));
 
-    private async Task<RocketMQChaosService> StartInChaosAsync(RocketMQChaosRun run)
+    private async Task<RocketMQChaosService> StartInChaosAsync(
+        RocketMQChaosRun run, IInterceptor? interceptor = null, TimeSpan? lease = null)
     {
         var site = new Site(run.Server, await CreateDatabaseAsync());
         await using (var db = site.Open())
@@ -96,9 +119,26 @@ public abstract partial class DatabaseTests
             builder.Configuration["ConnectionStrings:rocketmq"] = connectionString;
             site.AddContext<ShopDb>(builder);
             builder.Services.AddSingleton(new Script());
-            builder.AddRocketMQOutbox<ShopDb>("rocketmq");
+            if (interceptor is not null) builder.Services.ConfigureDbContext<ShopDb>(options => options.AddInterceptors(interceptor));
+            builder.AddRocketMQOutbox<ShopDb>("rocketmq", outbox => outbox.LeaseTime = lease ?? outbox.LeaseTime);
             builder.AddRocketMQConsumer<ParcelHandler, OrderPlaced>("rocketmq", "parcels", static consumer => consumer.UseInbox<ShopDb>());
             return builder.Build();
         });
+    }
+
+    /// <summary>Holds a relay between its send and the removal of the row, as the first use of a query does on a busy machine.</summary>
+    private sealed class SlowDeletes : DbCommandInterceptor
+    {
+        public override async ValueTask<InterceptionResult<int>> NonQueryExecutingAsync(
+            DbCommand command, CommandEventData eventData, InterceptionResult<int> result, CancellationToken cancellationToken = default)
+        {
+            if (command.CommandText.Contains("DELETE", StringComparison.Ordinal)
+                && command.CommandText.Contains("RocketMQOutbox", StringComparison.Ordinal))
+            {
+                await Task.Delay(1200, cancellationToken);
+            }
+
+            return result;
+        }
     }
 }

@@ -1,4 +1,5 @@
 using Microsoft.EntityFrameworkCore;
+using RocketAspire.Client;
 using RocketAspire.EntityFrameworkCore.Tables;
 
 namespace RocketAspire.EntityFrameworkCore.Outbox;
@@ -9,8 +10,9 @@ namespace RocketAspire.EntityFrameworkCore.Outbox;
 /// </summary>
 internal sealed class RelayLease(ContextSource contexts, string connection, TimeSpan leaseTime, TimeProvider time)
 {
-    private readonly string _owner = Guid.NewGuid().ToString("N");
-    private (long Version, long At)? _seen;
+    private readonly ClientScope? _chaos = ClientScope.Current;
+    private readonly string _owner = NewOwner();
+    private (long Version, string? Owner, long At)? _seen;
     private long _renewedAt;
     private volatile bool _isTaken;
 
@@ -39,18 +41,29 @@ internal sealed class RelayLease(ContextSource contexts, string connection, Time
             .ExecuteUpdateAsync(static set => set.SetProperty(static row => row.Owner, (string?)null), token)).ConfigureAwait(false);
     }
 
+    private static string NewOwner()
+    {
+        var owner = Guid.NewGuid().ToString("N");
+        ClientScope.Current?.AddLeaseOwner(owner);
+        return owner;
+    }
+
+    /// <summary>A chaos test knows which relays it has crashed, so it doesn't wait for their leases, and disturbs no slow relay.</summary>
+    private bool HasExpired(string? owner, long seenAt) =>
+        time.GetElapsedTime(seenAt) >= leaseTime || (owner is not null && _chaos?.IsLeaseOwnerGone(owner) == true);
+
     private async Task<bool> TakeAsync(DbContext db, CancellationToken token)
     {
         var (name, owner) = (connection, _owner);
-        var expired = _seen is { } seen && time.GetElapsedTime(seen.At) >= leaseTime ? seen.Version : -1;
+        var expired = _seen is { } seen && HasExpired(seen.Owner, seen.At) ? seen.Version : -1;
         var lease = db.Set<OutboxLeaseRow>().Where(row => row.Connection == name);
         var changed = await lease.Where(row => row.Owner == null || row.Owner == owner || row.Version == expired).ExecuteUpdateAsync(
             set => set.SetProperty(static row => row.Owner, owner).SetProperty(static row => row.Version, static row => row.Version + 1),
             token).ConfigureAwait(false);
         if (changed > 0) return true;
-        if (await lease.Select(static row => (long?)row.Version).SingleOrDefaultAsync(token).ConfigureAwait(false) is { } version)
+        if (await lease.Select(static row => new { row.Version, row.Owner }).SingleOrDefaultAsync(token).ConfigureAwait(false) is { } held)
         {
-            if (version != _seen?.Version) _seen = (version, time.GetTimestamp());
+            if (held.Version != _seen?.Version) _seen = (held.Version, held.Owner, time.GetTimestamp());
             return false;
         }
 

@@ -19,6 +19,9 @@ internal sealed class ServiceInstance : ClientScope
     /// <summary>How long a handler runs on after its instance has lost the brokers.</summary>
     private static readonly TimeSpan LastMoment = TimeSpan.FromMilliseconds(200);
 
+    // Runs can share a database, and so its leases.
+    private static readonly ConcurrentDictionary<string, ServiceInstance> LeaseOwners = new(StringComparer.Ordinal);
+
     private readonly ServiceInstances _service;
     private readonly SubscribedTopics _topics;
     private readonly FaultPlan _plan;
@@ -95,6 +98,10 @@ internal sealed class ServiceInstance : ClientScope
     public override void Publishing(string id, RocketMQMessage message) => CrashPoints.Publishing(_plan.Ledger, id, message);
 
     public override void WatchOutbox(Func<CancellationToken, Task<string?>> describeBacklog) => Outboxes.Enqueue(describeBacklog);
+
+    public override void AddLeaseOwner(string owner) => LeaseOwners[owner] = this;
+
+    public override bool IsLeaseOwnerGone(string owner) => !LeaseOwners.TryGetValue(owner, out var instance) || instance.IsDead;
 
     public override void BeginHousekeeping() => MessageCause.Current = MessageCause.None;
 
@@ -263,6 +270,7 @@ internal sealed class ServiceInstance : ClientScope
         await Host.StopAsync(grace).ConfigureAwait(false);
         await ServiceHost.Within(cancelled, ServiceHost.StopTime);
         _isDead = true;
+        foreach (var own in LeaseOwners.Where(one => one.Value == this)) LeaseOwners.TryRemove(own);
         _network.Cut();
         await Host.DisposeHostAsync().ConfigureAwait(false);
     }
