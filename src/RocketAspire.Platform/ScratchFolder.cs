@@ -116,9 +116,9 @@ internal sealed class ScratchFolder : IDisposable
             using (_owner) Empty(new DirectoryInfo(Path), SystemFiles.Current.DeleteFolder);
             SystemFiles.Current.DeleteFolder(Path);
         }
-        catch (DirectoryNotFoundException) when (!Directory.Exists(Path))
+        catch (IOException) when (!Directory.Exists(Path))
         {
-            // Such a start has removed the empty folder.
+            // Such a start has removed the empty folder. The error for that differs between systems.
         }
     }
 

@@ -40,9 +40,11 @@ public sealed class SlowConsumerTests
         Assert.True(most < 32 * 1024 * 1024, $"{most:N0} bytes were held for one slow consumer");
         Assert.Equal(Pulls, await ReadAsync(slow.GetStream()));
         await asking;
-        await Eventually.TrueAsync("its memory is free again", () =>
-            GC.GetTotalMemory(forceFullCollection: true) - before < 16 * 1024 * 1024
-        );
+        // The shared array pool keeps about 1 MiB for each thread that has sent answers, and releases it after 30 s.
+        await Eventually.TrueAsync(
+            "its memory is free again",
+            () => GC.GetTotalMemory(forceFullCollection: true) - before < 16 * 1024 * 1024,
+            TimeSpan.FromSeconds(90));
     }
 
     private static async Task AskAsync(NetworkStream stream)

@@ -12,20 +12,20 @@ public sealed class TemplateTests : IDisposable
 
     public void Dispose() => _folder.Dispose();
 
-    /// <summary>The solution's failover test sends orders through API, cluster and worker.</summary>
+    /// <summary>The tutorial also runs the solution's tests, but under a name that needs no replacement in C#.</summary>
     [Fact]
-    public async Task A_new_solution_builds_without_warnings_and_passes_its_tests()
+    [Trait("Run", "Full")]
+    public async Task A_solution_with_a_hyphen_in_its_name_passes_its_tests()
     {
         await CreateAndBuildAsync("my-shop");
         Assert.Contains("succeeded: 2", await DotnetAsync(Solution, "test", "--no-build"), StringComparison.Ordinal);
     }
 
     [Theory]
-    [InlineData("My.Shop")]
     [InlineData("24h shop")]
-    [InlineData("Order")]
-    [Trait("Run", "Full")]
-    public Task A_solution_with_another_name_builds(string name) => CreateAndBuildAsync(name, "-p:RocketAspirePrecompile=false");
+    [InlineData("My.Shop", Traits = ["Run", "Full"])]
+    [InlineData("Order", Traits = ["Run", "Full"])]
+    public Task A_new_solution_builds_without_warnings(string name) => CreateAndBuildAsync(name, "-p:RocketAspirePrecompile=false");
 
     private async Task CreateAndBuildAsync(string name, params string[] options)
     {

@@ -76,7 +76,8 @@ public static partial class ChildProcesses
         }
         catch (ArgumentOutOfRangeException) when (Wine.IsInUse)
         {
-            // The process is killed. The search for its children has met one that is ending, for which Wine gives an invalid start time.
+            // The search for children, which .NET also runs before the kill, has met an ending process. Wine gives it no valid start time.
+            process.Kill();
         }
 
         if (!process.WaitForExit(ExitLimit)) throw new TimeoutException($"process {process.Id} was killed and didn't end");

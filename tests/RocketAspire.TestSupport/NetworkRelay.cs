@@ -1,4 +1,5 @@
 using System.Buffers.Binary;
+using System.Diagnostics;
 using System.Net;
 using System.Net.Sockets;
 using System.Text;
@@ -11,6 +12,8 @@ namespace RocketAspire.TestSupport;
 /// </summary>
 public sealed class NetworkRelay : IAsyncDisposable
 {
+    private static readonly TimeSpan ReleaseLimit = TimeSpan.FromSeconds(2);
+
     private readonly Lock _gate = new();
     private readonly Dictionary<string, Port> _ports;
     private readonly List<Task> _running = [];
@@ -61,7 +64,7 @@ public sealed class NetworkRelay : IAsyncDisposable
         port.Thaw();
         if (port.Listener is not null) return;
         var listener = port.Listener = new TcpListener(port.Endpoint);
-        listener.Start();
+        Start(listener);
         _running.Add(Task.Run(() => AcceptAsync(port, listener)));
     });
 
@@ -69,6 +72,24 @@ public sealed class NetworkRelay : IAsyncDisposable
     {
         Refuse();
         await Task.WhenAll(_running);
+    }
+
+    /// <summary>Under Wine, a listener that was closed while it began to accept keeps its port for some milliseconds.</summary>
+    private static void Start(TcpListener listener)
+    {
+        var waited = Stopwatch.StartNew();
+        while (true)
+        {
+            try
+            {
+                listener.Start();
+                return;
+            }
+            catch (SocketException e) when (e.SocketErrorCode == SocketError.AddressAlreadyInUse && waited.Elapsed < ReleaseLimit)
+            {
+                Thread.Yield();
+            }
+        }
     }
 
     private static bool IsClosed(Exception e) => e is IOException or SocketException or InvalidOperationException;

@@ -1,6 +1,8 @@
 using System.Net;
 using System.Net.Http.Json;
 using System.Text.Json.Nodes;
+using Aspire.Hosting;
+using Aspire.Hosting.ApplicationModel;
 using Aspire.Hosting.Testing;
 using My_Shop.App.Contracts;
 using RocketAspire.Hosting;
@@ -16,6 +18,10 @@ public sealed class FailoverTests
         var token = TestContext.Current.CancellationToken;
         await using var builder = await DistributedApplicationTestingBuilder.CreateAsync<Projects.My_Shop_App_AppHost>(
             ["--temporary-data=true"], token);
+        // Tests run without the dashboard. A service that exports telemetry to it would need 10 s to stop.
+        foreach (var service in builder.Resources.OfType<ProjectResource>())
+            builder.CreateResourceBuilder(service).WithEnvironment("OTEL_EXPORTER_OTLP_ENDPOINT", "");
+
         await using var app = await builder.BuildAsync(token);
         await app.StartAsync(token);
         await app.ResourceNotifications.WaitForResourceHealthyAsync("api", token);

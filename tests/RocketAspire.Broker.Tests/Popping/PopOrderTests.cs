@@ -137,7 +137,7 @@ public sealed class PopOrderTests
         await PopTests.FillAsync(broker, 2);
         await broker.PoppedAsync(Ordered());
         var path = folder["store/config/consumerOrderInfo.json"];
-        string Written() => File.Exists(path) ? File.ReadAllText(path) : "";
+        string Written() => File.Exists(path) ? LiveFile.Text(path) : "";
         await Eventually.TrueAsync("the queue in hand is written", () => Written().Contains("orders@", StringComparison.Ordinal));
 
         Assert.Equal(0, (await broker.InvokeAsync(RequestCode.DeleteTopicInBroker, new ExtFields { { "topic", "orders" } })).Code);

@@ -63,12 +63,16 @@ public abstract class PopStoreTests(ReleasedStore store) : StoreTests(store)
         {
             var popped = await new PopConsumer(master).PopAsync(Pop(PopContents.Tickets), 5);
 
-            Assert.Equal(
-                [
-                    "ticket 4 of priority 3", "ticket 3 of priority 2", "ticket 0 of priority 1", "ticket 5 of priority 1",
-                    "ticket 2 of priority 0",
-                ],
-                popped.Select(static one => one.Record.Text));
+            string[] expected =
+            [
+                "ticket 4 of priority 3", "ticket 3 of priority 2", "ticket 0 of priority 1", "ticket 5 of priority 1",
+                "ticket 2 of priority 0",
+            ];
+            // A message whose answer was lost returns after its invisible time, and so behind the others.
+            var byRetry = popped.ToLookup(static one => one.Record.Message.ReconsumeTimes > 0, static one => one.Record.Text);
+            Assert.Equal(expected.Order(), popped.Select(static one => one.Record.Text).Order());
+            Assert.Equal(expected.Except(byRetry[true]), byRetry[false]);
+            Assert.NotEmpty(byRetry[false]);
         }
     }
 
