@@ -11,10 +11,10 @@ namespace RocketAspire.Broker;
 /// A broker's topics, groups and offsets, and what makes their changes durable: the broker's own files, or its group's log.
 /// </summary>
 /// <param name="Live">What the broker works with.</param>
-/// <param name="Lasting">The committed state. It differs from the live one only while a group still has changes to commit.</param>
+/// <param name="Committed">Differs from the live state only while a group still has changes to commit.</param>
 /// <param name="Commits">Make changes of the tables durable.</param>
 /// <param name="Group">Null outside of DLedger mode.</param>
-internal sealed record BrokerTables(ReplicatedTables Live, ReplicatedTables Lasting, TableCommits Commits, GroupMetadata? Group)
+internal sealed record BrokerTables(ReplicatedTables Live, ReplicatedTables Committed, TableCommits Commits, GroupMetadata? Group)
 {
     /// <param name="liveOptions">Decides between files and the group's log.</param>
     /// <param name="store">Opened and recovered.</param>

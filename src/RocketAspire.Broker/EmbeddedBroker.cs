@@ -91,7 +91,7 @@ public sealed class EmbeddedBroker : IAsyncDisposable
             producers, consumers, new QueueLockTable(time, _duties), Started(new GroupWatch(consumers, time, logger)));
         _holds = Started(new PullHoldTable(time));
         var messages = new RegistrationMessages(address, Tables.Topics, MasterSlave, liveOptions);
-        _registration = new NameServerRegistration(client, messages, tables.Lasting.Topics, _duties, liveOptions, time, logger);
+        _registration = new NameServerRegistration(client, messages, tables.Committed.Topics, _duties, liveOptions, time, logger);
         CountArrivals(measurements.Counters);
         var popFilters = new FilterFactory(consumers, liveOptions) { Logger = logger };
         _pop = Started(new PopService(context, Tables, _services.Writer, Replication.Writes, _duties, popFilters, client));

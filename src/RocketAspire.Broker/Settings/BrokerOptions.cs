@@ -68,7 +68,7 @@ public sealed record BrokerOptions
     /// <summary>Topics may take messages of every type.</summary>
     public bool EnableMixedMessageType { get; init; }
 
-    public int DefaultTopicQueueNums { get; init; } = 8;
+    public int DefaultTopicQueueNums { get; init; } = QueueCounts.ApacheBrokerDefault;
 
     public bool AutoCreateSubscriptionGroup { get; init; } = true;
 

@@ -81,7 +81,7 @@ public static class BrokerConf
 
     // Topics, groups and clients
     public static readonly BrokerConfKey<int> DefaultTopicQueueNums =
-        Table.Int("defaultTopicQueueNums", 8, "queues of a topic that is created by its first message", 1);
+        Table.Int("defaultTopicQueueNums", QueueCounts.ApacheBrokerDefault, "queues of a topic that is created by its first message", 1);
     public static readonly BrokerConfKey<bool> EnableMixedMessageType =
         Table.Bool("enableMixedMessageType", false, "take topics for messages of every type (message.type=MIXED)", ConfVersions.V5);
     public static readonly BrokerConfKey<bool> AutoCreateTopicEnable =

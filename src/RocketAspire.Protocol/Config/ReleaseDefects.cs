@@ -33,7 +33,7 @@ internal static class ReleaseDefects
         ClusterTraits.Accounts | ClusterTraits.Proxy,
         "gRPC consumers get no messages and no error, because the brokers reject every pop from the proxy (apache/rocketmq issue "
             + "9862).",
-        "Use 5.4 or later, or a client that connects to the brokers, such as the .NET client.")
+        "Use 5.4 or later, or a client of the remoting protocol, such as the .NET client.")
     {
         IsWarned = true,
         IsImitated = true,

@@ -1,3 +1,5 @@
+using RocketAspire.Protocol.Config;
+
 namespace RocketAspire.Protocol.Headers;
 
 /// <summary>Header of UPDATE_AND_CREATE_TOPIC (17).</summary>
@@ -14,9 +16,9 @@ public sealed partial record CreateTopicRequestHeader
     [Field(Absent = "TBW102")]
     public string DefaultTopic { get; init; } = "TBW102";
 
-    public int ReadQueueNums { get; init; } = 4;
+    public int ReadQueueNums { get; init; } = QueueCounts.RocketAspireDefault;
 
-    public int WriteQueueNums { get; init; } = 4;
+    public int WriteQueueNums { get; init; } = QueueCounts.RocketAspireDefault;
 
     /// <summary>2 write, 4 read, 6 both.</summary>
     public int Perm { get; init; } = 6;

@@ -1,3 +1,4 @@
+using RocketAspire.Protocol.Config;
 using RocketAspire.Protocol.Remoting;
 
 namespace RocketAspire.Protocol.Headers;
@@ -24,8 +25,8 @@ public sealed partial record SendMessageRequestHeader
     public string DefaultTopic { get; init; } = "TBW102";
 
     /// <summary>How many queues the producer asks for when the topic is created by this message.</summary>
-    [Field(ShortName = "d", Absent = 4)]
-    public int DefaultTopicQueueNums { get; init; } = 4;
+    [Field(ShortName = "d", Absent = QueueCounts.ApacheProducerDefault)]
+    public int DefaultTopicQueueNums { get; init; } = QueueCounts.ApacheProducerDefault;
 
     /// <summary>Negative: the broker picks one.</summary>
     [Field(ShortName = "e")]

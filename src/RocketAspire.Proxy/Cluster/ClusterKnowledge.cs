@@ -2,6 +2,7 @@ using System.Runtime.CompilerServices;
 using RocketAspire.Client;
 using RocketAspire.Client.Routing;
 using RocketAspire.Protocol.Bodies;
+using RocketAspire.Protocol.Config;
 using RocketAspire.Protocol.Headers;
 using RocketAspire.Protocol.Messages;
 using RocketAspire.Protocol.Remoting;
@@ -15,7 +16,6 @@ namespace RocketAspire.Proxy.Cluster;
 internal sealed class ClusterKnowledge
 {
     private const string Everything = "";
-    private const int CreatedQueues = 4;
 
     private static readonly TimeSpan SoonAfter = TimeSpan.FromMilliseconds(500);
 
@@ -80,8 +80,8 @@ internal sealed class ClusterKnowledge
                         .. found.QueueDatas.Select(static queue =>
                             queue with
                             {
-                                ReadQueueNums = Math.Min(CreatedQueues, queue.ReadQueueNums),
-                                WriteQueueNums = Math.Min(CreatedQueues, queue.WriteQueueNums),
+                                ReadQueueNums = Math.Min(QueueCounts.ApacheProducerDefault, queue.ReadQueueNums),
+                                WriteQueueNums = Math.Min(QueueCounts.ApacheProducerDefault, queue.WriteQueueNums),
                             }
                         ),
                     ],
@@ -147,7 +147,7 @@ internal sealed class ClusterKnowledge
     {
         try
         {
-            return await _maker.EnsureAsync(new(topic, CreatedQueues, messageType)).ConfigureAwait(false);
+            return await _maker.EnsureAsync(new(topic, QueueCounts.ApacheProducerDefault, messageType)).ConfigureAwait(false);
         }
         finally
         {
