@@ -21,6 +21,7 @@ internal sealed class RocketMQCapExtension(string? connection, Action<RocketMQCa
     public void AddServices(IServiceCollection services)
     {
         if (!ServiceCalls.Add<SharedProducer, RocketMQCapExtension>(services, null, this)) return;
+        OpenTelemetryBaggage.Enable();
         services.AddSingleton(new CapMessageQueueMakerService("RocketMQ"));
         services.AddOptions<RocketMQCapOptions>().Configure<IServiceProvider>(Configure);
         services.AddSingleton<SharedProducer>();

@@ -1,6 +1,6 @@
 namespace RocketAspire.Client;
 
-/// <summary>The kind of cluster that receives message traces, with the names of Apache's client.</summary>
+/// <summary>The kind of cluster that receives message traces. It selects the default trace topic.</summary>
 public enum AccessChannel
 {
     /// <summary>Traces go to <c>RMQ_SYS_TRACE_TOPIC</c>.</summary>

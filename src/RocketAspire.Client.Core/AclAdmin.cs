@@ -6,7 +6,10 @@ using RocketAspire.Protocol.Remoting;
 
 namespace RocketAspire.Client;
 
-/// <summary>Accounts of ACL 1.0. Changes go to every broker of the cluster.</summary>
+/// <summary>
+/// Manages the accounts of ACL 1.0, RocketMQ's older access control. Changes go to every registered broker, so a stopped broker keeps its
+/// old accounts.
+/// </summary>
 public sealed class AclAdmin
 {
     private readonly AdminCalls _calls;
@@ -14,9 +17,10 @@ public sealed class AclAdmin
     internal AclAdmin(AdminCalls calls) => _calls = calls;
 
     /// <summary>
-    /// Returns a broker's accounts without their secrets, or null when the broker doesn't support the request, as Apache's brokers from
-    /// 4.9.8 on.
+    /// Returns a broker's accounts without their secrets. Returns null if the broker doesn't support the request, like Apache's brokers of
+    /// 4.9.8 and from 5.2 on.
     /// </summary>
+    /// <param name="brokerAddress">The broker's address as <c>ip:port</c>.</param>
     /// <exception cref="RocketMQResponseException">ACL is off at the broker, or the account lacks the permission.</exception>
     public async Task<AclConfig?> GetAsync(string brokerAddress, CancellationToken cancellationToken = default)
     {
@@ -35,7 +39,8 @@ public sealed class AclAdmin
     }
 
     /// <summary>Creates or changes an account on each broker, including slaves, because each broker has its own file.</summary>
-    /// <exception cref="RocketMQPartialChangeException">A broker refused the change.</exception>
+    /// <exception cref="RocketMQPartialChangeException">At least one broker refused the change or didn't answer.</exception>
+    /// <exception cref="RocketMQBrokerNotFoundException">No broker is registered.</exception>
     public async Task CreateOrUpdateAccountAsync(CreateAccessConfigRequestHeader account, CancellationToken cancellationToken = default) =>
         await OnEachNodeAsync(
                 $"account {account.AccessKey} was not changed on all brokers",
@@ -46,7 +51,8 @@ public sealed class AclAdmin
             .ConfigureAwait(false);
 
     /// <summary>Deletes an account on each broker.</summary>
-    /// <exception cref="RocketMQPartialChangeException">A broker refused the change.</exception>
+    /// <exception cref="RocketMQPartialChangeException">At least one broker refused the change or didn't answer.</exception>
+    /// <exception cref="RocketMQBrokerNotFoundException">No broker is registered.</exception>
     public async Task DeleteAccountAsync(string accessKey, CancellationToken cancellationToken = default) =>
         await OnEachNodeAsync(
                 $"account {accessKey} was not deleted on all brokers",
@@ -56,8 +62,9 @@ public sealed class AclAdmin
             )
             .ConfigureAwait(false);
 
-    /// <summary>Sets the client addresses that need no account, on each broker.</summary>
-    /// <exception cref="RocketMQPartialChangeException">A broker refused the change.</exception>
+    /// <summary>Sets the client addresses that may connect without an account (the global allow list) on each broker.</summary>
+    /// <exception cref="RocketMQPartialChangeException">At least one broker refused the change or didn't answer.</exception>
+    /// <exception cref="RocketMQBrokerNotFoundException">No broker is registered.</exception>
     public async Task SetWhiteAddressesAsync(IEnumerable<string> addresses, CancellationToken cancellationToken = default)
     {
         var joined = string.Join(',', addresses);

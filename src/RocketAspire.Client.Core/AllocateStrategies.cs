@@ -5,17 +5,17 @@ namespace RocketAspire.Client;
 /// </summary>
 public interface IAllocateStrategy
 {
-    /// <summary>The name that Apache's tools show.</summary>
+    /// <summary>The strategy's name, which Apache's tools display.</summary>
     string Name { get; }
 
-    /// <summary>Returns the queues of one member.</summary>
-    /// <param name="clientId">The member; <paramref name="clientIds"/> contains it.</param>
+    /// <summary>Returns the queues that one member of the group consumes.</summary>
+    /// <param name="clientId">The member's client id. It is one of <paramref name="clientIds"/>.</param>
     /// <param name="queues">All queues of the topic, sorted.</param>
-    /// <param name="clientIds">All members, sorted.</param>
+    /// <param name="clientIds">The client ids of all members, sorted.</param>
     IReadOnlyList<MessageQueue> Allocate(string clientId, IReadOnlyList<MessageQueue> queues, IReadOnlyList<string> clientIds);
 }
 
-/// <summary>Apache's strategies.</summary>
+/// <summary>The built-in strategies that assign queues to the members of a group. They match those of Apache's Java client.</summary>
 /// <remarks>
 /// Source: https://github.com/apache/rocketmq/tree/rocketmq-all-4.9.8/client/src/main/java/org/apache/rocketmq/client/consumer/rebalance
 /// </remarks>

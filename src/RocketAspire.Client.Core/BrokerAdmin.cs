@@ -8,14 +8,15 @@ using RocketAspire.Protocol.Remoting;
 
 namespace RocketAspire.Client;
 
-/// <summary>Brokers: runtime information, settings, replication, producers and cleanup.</summary>
+/// <summary>Inspects and manages brokers: their runtime statistics, settings, replication, producers and cleanup.</summary>
 public sealed class BrokerAdmin
 {
     private readonly AdminCalls _calls;
 
     internal BrokerAdmin(AdminCalls calls) => _calls = calls;
 
-    /// <summary>Returns every broker that the name servers know, the masters of each group first.</summary>
+    /// <summary>Returns every broker that the name servers know. Within each broker group, the master comes first.</summary>
+    /// <exception cref="RocketMQNameServersUnavailableException">No name server answers.</exception>
     public async Task<IReadOnlyList<BrokerEndpoint>> ListAsync(CancellationToken cancellationToken = default)
     {
         var info = await _calls.ClusterInfoAsync(cancellationToken).ConfigureAwait(false);
@@ -27,7 +28,11 @@ public sealed class BrokerAdmin
         ];
     }
 
-    /// <summary>Returns the broker's version, rates, disk usage and log offsets by Apache's keys.</summary>
+    /// <summary>
+    /// Returns the broker's version, message rates, disk usage and log offsets, under the keys that Apache's brokers use.
+    /// </summary>
+    /// <param name="brokerAddress">The broker's address as <c>ip:port</c>.</param>
+    /// <inheritdoc cref="RocketMQAdmin.GetMaxOffsetAsync" path="/exception"/>
     public async Task<IReadOnlyDictionary<string, string>> GetRuntimeInfoAsync(
         string brokerAddress,
         CancellationToken cancellationToken = default
@@ -38,7 +43,9 @@ public sealed class BrokerAdmin
                 .ConfigureAwait(false)
         ).Table;
 
-    /// <summary>Returns the broker's effective settings.</summary>
+    /// <summary>Returns the broker's settings, including changed values that take effect only at the next start.</summary>
+    /// <param name="brokerAddress">The broker's address as <c>ip:port</c>.</param>
+    /// <inheritdoc cref="RocketMQAdmin.GetMaxOffsetAsync" path="/exception"/>
     public async Task<IReadOnlyDictionary<string, string>> GetConfigAsync(
         string brokerAddress,
         CancellationToken cancellationToken = default
@@ -48,7 +55,13 @@ public sealed class BrokerAdmin
         return AdminCalls.Properties(answer);
     }
 
-    /// <summary>Changes settings of a running broker. The broker refuses keys that require a restart.</summary>
+    /// <summary>
+    /// Changes settings of a running broker. The call also succeeds for a setting that takes effect only at the next start, and for an
+    /// unknown name, which the broker ignores.
+    /// </summary>
+    /// <param name="brokerAddress">The broker's address as <c>ip:port</c>.</param>
+    /// <param name="settings">The new values by setting name.</param>
+    /// <inheritdoc cref="RocketMQAdmin.GetMaxOffsetAsync" path="/exception"/>
     public Task UpdateConfigAsync(
         string brokerAddress,
         IReadOnlyDictionary<string, string> settings,
@@ -63,6 +76,8 @@ public sealed class BrokerAdmin
         );
 
     /// <summary>Returns the replication status, or null when the broker doesn't support the request (before 5.0).</summary>
+    /// <param name="brokerAddress">The broker's address as <c>ip:port</c>.</param>
+    /// <inheritdoc cref="RocketMQAdmin.GetMaxOffsetAsync" path="/exception"/>
     public async Task<HaRuntimeInfo?> GetHaStatusAsync(string brokerAddress, CancellationToken cancellationToken = default)
     {
         var request = RemotingCommand.CreateRequest(RequestCode.GetBrokerHaStatus);
@@ -75,13 +90,22 @@ public sealed class BrokerAdmin
         };
     }
 
-    /// <summary>Returns under which masters the broker's log was written. Only brokers in controller mode answer.</summary>
+    /// <summary>
+    /// Returns the broker's epochs, which show which master wrote each part of its log. The broker must run in controller mode.
+    /// </summary>
+    /// <param name="brokerAddress">The broker's address as <c>ip:port</c>.</param>
+    /// <inheritdoc cref="RocketMQAdmin.GetMaxOffsetAsync" path="/exception"/>
     public Task<BrokerEpochs> GetEpochsAsync(string brokerAddress, CancellationToken cancellationToken = default) =>
         _calls.ReadAsync(brokerAddress, RequestCode.GetBrokerEpochCache, null, BrokerEpochs.Decode, cancellationToken);
 
-    /// <summary>Returns a broker's counter over the last minute, hour and day, or null when it has counted nothing.</summary>
+    /// <summary>
+    /// Returns a broker's counter over the last minute, hour and day, or null when it has counted nothing. A refusal by ACL 1.0 also yields
+    /// null.
+    /// </summary>
+    /// <param name="brokerAddress">The broker's address as <c>ip:port</c>.</param>
     /// <param name="name">The counter, such as <c>TOPIC_PUT_NUMS</c> or <c>GROUP_GET_NUMS</c>.</param>
     /// <param name="key">A topic's name, or <c>topic@group</c>.</param>
+    /// <inheritdoc cref="RocketMQAdmin.GetMaxOffsetAsync" path="/exception"/>
     public async Task<BrokerStatsData?> GetStatsAsync(
         string brokerAddress,
         string name,
@@ -101,25 +125,37 @@ public sealed class BrokerAdmin
     }
 
     /// <summary>Returns all connected producer groups with their clients.</summary>
+    /// <param name="brokerAddress">The broker's address as <c>ip:port</c>.</param>
+    /// <inheritdoc cref="RocketMQAdmin.GetMaxOffsetAsync" path="/exception"/>
     public async Task<ProducerTableInfo> GetProducersAsync(string brokerAddress, CancellationToken cancellationToken = default) =>
         await _calls
             .ReadAsync(brokerAddress, RequestCode.GetAllProducerInfo, null, ProducerTableInfo.Decode, cancellationToken)
             .ConfigureAwait(false);
 
-    /// <summary>Deletes queues without messages.</summary>
+    /// <summary>
+    /// Makes the broker delete the queue indexes whose messages have all expired. RocketAspire's brokers do so only for topics that they no
+    /// longer have. Apache's brokers include existing topics: such a queue restarts at offset 0, so its consumer groups can miss new
+    /// messages.
+    /// </summary>
+    /// <param name="brokerAddress">The broker's address as <c>ip:port</c>.</param>
+    /// <inheritdoc cref="RocketMQAdmin.GetMaxOffsetAsync" path="/exception"/>
     public Task CleanExpiredQueuesAsync(string brokerAddress, CancellationToken cancellationToken = default) =>
         _calls.DemandAsync(brokerAddress, RequestCode.CleanExpiredConsumequeue, null, cancellationToken);
 
-    /// <summary>Deletes expired log files now instead of at <c>deleteWhen</c>.</summary>
+    /// <summary>Makes the broker delete its expired log files now, instead of at the hour in its setting <c>deleteWhen</c>.</summary>
+    /// <param name="brokerAddress">The broker's address as <c>ip:port</c>.</param>
+    /// <inheritdoc cref="RocketMQAdmin.GetMaxOffsetAsync" path="/exception"/>
     public Task DeleteExpiredLogAsync(string brokerAddress, CancellationToken cancellationToken = default) =>
         _calls.DemandAsync(brokerAddress, RequestCode.DeleteExpiredCommitlog, null, cancellationToken);
 
     /// <summary>
-    /// Revokes or restores the write permission of a broker group at each name server. Producers follow when they next query the route.
+    /// Revokes or restores the write permission of a broker group at each name server. Producers follow when they next query the route. A
+    /// revocation ends when the master or the name server restarts, and at Apache's name servers also when the broker's topics change.
+    /// Restoring makes the routes of all the group's topics readable and writable. The call also succeeds for an unknown broker group.
     /// </summary>
     /// <param name="brokerName">The broker group.</param>
     /// <param name="mayWrite">Whether producers may write to the group.</param>
-    /// <exception cref="RocketMQPartialChangeException">A name server refused the change.</exception>
+    /// <exception cref="RocketMQPartialChangeException">At least one name server refused the change or didn't answer.</exception>
     public Task SetWritableAsync(string brokerName, bool mayWrite, CancellationToken cancellationToken = default) =>
         AdminCalls.OnEachAsync($"write permission of {brokerName} was not changed on all name servers", _calls.Connection.NameServers, address =>
             _calls.DemandAsync(

@@ -4,11 +4,11 @@ using RocketAspire.Client.Consuming;
 
 namespace RocketAspire.Client;
 
-/// <summary>The client's spans and metrics. Nothing is recorded without a listener.</summary>
+/// <summary>Names the source of the client's OpenTelemetry spans and metrics. Nothing is recorded without a listener.</summary>
 /// <remarks>Names follow https://opentelemetry.io/docs/specs/semconv/messaging/</remarks>
 public static class ClientTelemetry
 {
-    /// <summary>The name of the activity source and of the meter.</summary>
+    /// <summary>The name of the activity source and of the meter. Pass it to <c>AddSource</c> and <c>AddMeter</c>.</summary>
     public const string Name = "RocketAspire.Client";
 
     internal const string TraceParent = "traceparent";

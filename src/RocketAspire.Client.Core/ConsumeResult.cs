@@ -5,7 +5,9 @@ using RocketAspire.Client.Messages;
 namespace RocketAspire.Client;
 
 /// <summary>
-/// The result of a message handler. An exception counts as <see cref="RetryLater"/>, in an orderly consumer as <see cref="Suspend"/>.
+/// The result of a message handler, which decides whether the message is finished, retried or moved to the dead letter topic. An exception
+/// from the handler counts as <see cref="RetryLater"/>, or as <see cref="Suspend"/> in an orderly consumer. A broadcasting consumer drops
+/// the message instead of retrying it, unless it is orderly.
 /// </summary>
 public readonly record struct ConsumeResult
 {
@@ -16,22 +18,25 @@ public readonly record struct ConsumeResult
         SuspendFor = suspendFor;
     }
 
-    /// <summary>The message is consumed.</summary>
+    /// <summary>Reports that the message was handled, so the group moves on. This is the default value of the struct.</summary>
     public static ConsumeResult Success => default;
 
     /// <summary>
-    /// The broker delivers the message again through the group's retry topic. The delay grows from 10 s to 2 h, until the retries are used
-    /// up and the message moves to the dead letter topic. In an orderly consumer the same as <see cref="Suspend"/>.
+    /// Asks the broker to deliver the message again later. The delay grows with each retry, from 10 seconds to 2 hours. After the last
+    /// retry, the message moves to the dead letter topic. An orderly consumer treats this result as <see cref="Suspend"/>.
     /// </summary>
     public static ConsumeResult RetryLater => new(ConsumeAction.RetryLater);
 
     /// <summary>
-    /// Orderly only: the queue pauses (1 s by default), then the same message comes again. In other consumers the same as <see
-    /// cref="RetryLater"/>.
+    /// Pauses the message's queue in an orderly consumer, for 1 second by default, and then delivers the same message again. Other
+    /// consumers treat this result as <see cref="RetryLater"/>.
     /// </summary>
     public static ConsumeResult Suspend => new(ConsumeAction.Suspend);
 
-    /// <summary>The message moves to the group's dead letter topic (<c>%DLQ%group</c>) now.</summary>
+    /// <summary>
+    /// Moves the message to the group's dead letter topic (<c>%DLQ%group</c>) without further retries. A broadcasting consumer drops the
+    /// message instead, and so does the broker if the group has no retry queues.
+    /// </summary>
     public static ConsumeResult DeadLetter => new(ConsumeAction.DeadLetter);
 
     /// <summary>
@@ -39,20 +44,26 @@ public readonly record struct ConsumeResult
     /// </summary>
     internal static ConsumeResult Unfinished => new(ConsumeAction.Suspend) { IsUnfinished = true };
 
+    /// <summary>What the consumer does with the message.</summary>
     public ConsumeAction Action { get; }
 
     internal bool IsUnfinished { get; private init; }
 
-    /// <summary>0: the broker derives the level from the number of retries.</summary>
+    /// <summary>
+    /// The delay level that was passed to <see cref="RetryAtLevel"/>. Otherwise it is 0, and the broker derives the level from the number
+    /// of retries.
+    /// </summary>
     public int DelayLevel { get; }
 
-    /// <summary>The delay of <see cref="RetryAfter(TimeSpan)"/>; null: another result.</summary>
+    /// <summary>The delay that was passed to <see cref="RetryAfter(TimeSpan)"/>, or null for other results.</summary>
     public TimeSpan? RetryDelay { get; private init; }
 
-    /// <summary>The pause; null: <see cref="RocketMQConsumerOptions.SuspendTime"/>.</summary>
+    /// <summary>
+    /// The pause that <see cref="SuspendAfter"/> set. If it is null, the consumer uses <see cref="RocketMQConsumerOptions.SuspendTime"/>.
+    /// </summary>
     public TimeSpan? SuspendFor { get; }
 
-    /// <summary>The reason of <see cref="DeadLetterBecause"/>; null: none.</summary>
+    /// <summary>The reason that was passed to <see cref="DeadLetterBecause"/>, or null if there is none.</summary>
     public string? DeadLetterReason { get; private init; }
 
     /// <summary>Every message of the call is consumed. Otherwise <see cref="For"/> says what happens to each.</summary>
@@ -62,10 +73,11 @@ public readonly record struct ConsumeResult
     internal IReadOnlyDictionary<RocketMQReceivedMessage, string>? Unreadable { get; init; }
 
     /// <summary>
-    /// Like <see cref="DeadLetter"/> with a reason, which readers get as <see cref="RocketMQReceivedMessage.DeadLetterReason"/>. When the
-    /// broker refuses the message with its reason, it moves without.
+    /// Moves the message to the dead letter topic with a reason, which readers find in
+    /// <see cref="RocketMQReceivedMessage.DeadLetterReason"/>. If the broker refuses the message with the reason, it is moved without it.
     /// </summary>
-    /// <param name="reason">Shortened to 512 characters; line breaks and other control characters become spaces.</param>
+    /// <param name="reason">The reason. It is cut to 512 characters, and line breaks and other control characters become spaces.</param>
+    /// <exception cref="ArgumentNullException"><paramref name="reason"/> is null.</exception>
     public static ConsumeResult DeadLetterBecause(string reason)
     {
         ArgumentNullException.ThrowIfNull(reason);
@@ -75,19 +87,22 @@ public readonly record struct ConsumeResult
     }
 
     /// <summary>
-    /// Like <see cref="RetryLater"/>, but the message comes again after this delay. RocketMQ 4 rounds it up to a delay level. In an orderly
-    /// consumer the queue pauses for this time.
+    /// Retries the message like <see cref="RetryLater"/>, but after the given delay. RocketMQ 4 rounds the delay up to a delay level. An
+    /// orderly consumer pauses the queue for this time.
     /// </summary>
-    /// <exception cref="ArgumentOutOfRangeException">The delay is negative or longer than 12 h.</exception>
+    /// <exception cref="ArgumentOutOfRangeException">The delay is negative or longer than 12 hours.</exception>
     public static ConsumeResult RetryAfter(TimeSpan delay) => delay < TimeSpan.Zero || delay > InvisibleTimes.Longest
         ? throw new ArgumentOutOfRangeException(nameof(delay), delay, "must be from 0 to 12 h")
         : new(ConsumeAction.RetryLater) { RetryDelay = delay };
 
-    /// <summary>The former name of <see cref="RetryAtLevel"/>. The number is a level and no time: 30 means 2 h.</summary>
+    /// <summary>The former name of <see cref="RetryAtLevel"/>. The number is a delay level, not a time: 30 means 2 hours.</summary>
     [EditorBrowsable(EditorBrowsableState.Never)]
     public static ConsumeResult RetryAfter(int delayLevel) => RetryAtLevel(delayLevel);
 
-    /// <summary>Like <see cref="RetryLater"/> with a delay level of the broker's table (by default, 1 is 1 s and 18 is 2 h).</summary>
+    /// <summary>
+    /// Retries the message like <see cref="RetryLater"/>, but after the delay of the given level. With the broker's default table, level 1
+    /// is 1 second and level 18 is 2 hours. An orderly consumer ignores the level.
+    /// </summary>
     /// <exception cref="ArgumentOutOfRangeException">The level is less than 1.</exception>
     public static ConsumeResult RetryAtLevel(int delayLevel)
     {
@@ -95,7 +110,9 @@ public readonly record struct ConsumeResult
         return new(ConsumeAction.RetryLater, delayLevel);
     }
 
-    /// <summary>Like <see cref="Suspend"/> with a pause of its own, limited to 10 ms to 30 s as in Apache's client.</summary>
+    /// <summary>
+    /// Pauses the queue like <see cref="Suspend"/>, but for the given time. The time is clamped to between 10 milliseconds and 30 seconds.
+    /// </summary>
     public static ConsumeResult SuspendAfter(TimeSpan time) => new(
         ConsumeAction.Suspend, suspendFor: TimeSpan.FromMilliseconds(Math.Clamp(time.TotalMilliseconds, 10, 30_000)));
 
@@ -113,10 +130,18 @@ public readonly record struct ConsumeResult
     internal string? ReasonOr(Exception? error) => DeadLetterReason ?? (error is null ? null : DeadLetters.ReasonOf(error));
 }
 
+/// <summary>What a consumer does with a message after its handler returns. See <see cref="ConsumeResult"/>.</summary>
 public enum ConsumeAction
 {
+    /// <summary>The message is finished.</summary>
     Success,
+
+    /// <summary>The message is delivered again later.</summary>
     RetryLater,
+
+    /// <summary>An orderly consumer pauses the queue and then delivers the message again. Other consumers retry it later.</summary>
     Suspend,
+
+    /// <summary>The message moves to the group's dead letter topic.</summary>
     DeadLetter,
 }

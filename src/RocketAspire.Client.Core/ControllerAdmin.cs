@@ -8,7 +8,7 @@ using RocketAspire.Protocol.Remoting;
 
 namespace RocketAspire.Client;
 
-/// <summary>Controllers: their leader, their settings, and the replicas of the broker groups whose masters they replace.</summary>
+/// <summary>Inspects and manages the controllers, which elect a new master when the master of a broker group fails.</summary>
 public sealed class ControllerAdmin
 {
     /// <summary>An election takes longer than other requests.</summary>
@@ -19,9 +19,11 @@ public sealed class ControllerAdmin
     internal ControllerAdmin(AdminCalls calls) => _calls = calls;
 
     /// <summary>
-    /// Returns the addresses of the controllers from the settings of a name server that contains one, otherwise from the brokers' setting
-    /// <c>controllerAddr</c>. The list is empty when no setting names a controller.
+    /// Finds the controllers' addresses. It reads them from the settings of a name server with an embedded controller, or else from the
+    /// brokers' setting <c>controllerAddr</c>. The list is empty if no setting names a controller.
     /// </summary>
+    /// <exception cref="RocketMQNameServersUnavailableException">No name server answers.</exception>
+    /// <exception cref="RocketMQResponseException">A name server or broker refused to return its settings.</exception>
     public async Task<IReadOnlyList<string>> FindAsync(CancellationToken cancellationToken = default)
     {
         var answer = await _calls
@@ -42,16 +44,21 @@ public sealed class ControllerAdmin
         return Array.Find(found, static addresses => addresses.Length > 0) ?? [];
     }
 
-    /// <summary>Returns a controller's group, and which controller leads it.</summary>
+    /// <summary>Returns the members and the leader of a controller's group.</summary>
+    /// <param name="controller">The controller's address as <c>ip:port</c>.</param>
+    /// <inheritdoc cref="RocketMQAdmin.GetMaxOffsetAsync" path="/exception"/>
     public async Task<ControllerStatus> GetStatusAsync(string controller, CancellationToken cancellationToken = default) =>
         ControllerStatus.Read(
             controller,
             await DemandAsync(controller, RequestCode.ControllerGetMetadataInfo, null, cancellationToken).ConfigureAwait(false)
         );
 
-    /// <summary>Returns the replicas of broker groups by the groups' names. Groups without controllers are omitted.</summary>
-    /// <param name="leader">The controller that leads.</param>
+    /// <summary>
+    /// Returns the replicas of the given broker groups, by group name. Groups that the controllers don't manage are omitted.
+    /// </summary>
+    /// <param name="leader">The address of the leading controller. See <see cref="ControllerStatus.LeaderAddress"/>.</param>
     /// <param name="brokerNames">The broker groups.</param>
+    /// <inheritdoc cref="RocketMQAdmin.GetMaxOffsetAsync" path="/exception"/>
     public async Task<IReadOnlyDictionary<string, GroupReplicas>> GetReplicasAsync(
         string leader,
         IEnumerable<string> brokerNames,
@@ -70,11 +77,15 @@ public sealed class ControllerAdmin
             : ResponseBody.Read(leader, RequestCode.ControllerGetSyncStateData, answer, BrokerReplicasInfo.Decode).Groups;
     }
 
-    /// <summary>Makes a replica the master of its broker group. It has to run and to be in sync.</summary>
-    /// <param name="leader">The controller that leads.</param>
+    /// <summary>
+    /// Makes a replica the master of its broker group. The replica must be running and in sync. With <c>enableElectUncleanMaster</c>,
+    /// Apache's controllers also elect one that isn't in sync, which loses the messages that it lacks.
+    /// </summary>
+    /// <param name="leader">The address of the leading controller. See <see cref="ControllerStatus.LeaderAddress"/>.</param>
     /// <param name="cluster">The cluster of the brokers.</param>
     /// <param name="brokerName">The broker group.</param>
-    /// <param name="brokerId">The replica, by the number that controllers use.</param>
+    /// <param name="brokerId">The replica's id, as <see cref="GetReplicasAsync"/> reports it.</param>
+    /// <inheritdoc cref="RocketMQAdmin.GetMaxOffsetAsync" path="/exception"/>
     public Task ElectMasterAsync(
         string leader,
         string cluster,
@@ -95,13 +106,15 @@ public sealed class ControllerAdmin
     }
 
     /// <summary>
-    /// Makes the controllers forget replicas. They refuse it while a replica runs. One of Apache's brokers can't return to its group with
-    /// its old store afterwards.
+    /// Removes replicas from the controllers' records. The controllers refuse this while a replica is running. A removed Apache broker
+    /// can't rejoin its group with its old data.
     /// </summary>
-    /// <param name="leader">The controller that leads.</param>
-    /// <param name="cluster">The cluster of the brokers; controllers find out by it whether a replica runs.</param>
+    /// <param name="leader">The address of the leading controller. See <see cref="ControllerStatus.LeaderAddress"/>.</param>
+    /// <param name="cluster">The brokers' cluster. The controllers need it to check whether a replica is running.</param>
     /// <param name="brokerName">The broker group.</param>
-    /// <param name="brokerIds">The replicas, by the numbers that controllers use.</param>
+    /// <param name="brokerIds">The replicas' ids, as <see cref="GetReplicasAsync"/> reports them.</param>
+    /// <exception cref="ArgumentException"><paramref name="brokerIds"/> is empty.</exception>
+    /// <inheritdoc cref="RocketMQAdmin.GetMaxOffsetAsync" path="/exception"/>
     public Task ForgetReplicasAsync(
         string leader,
         string cluster,
@@ -123,6 +136,8 @@ public sealed class ControllerAdmin
     }
 
     /// <summary>Returns a controller's settings.</summary>
+    /// <param name="controller">The controller's address as <c>ip:port</c>.</param>
+    /// <inheritdoc cref="RocketMQAdmin.GetMaxOffsetAsync" path="/exception"/>
     public async Task<IReadOnlyDictionary<string, string>> GetConfigAsync(
         string controller,
         CancellationToken cancellationToken = default
@@ -132,8 +147,10 @@ public sealed class ControllerAdmin
         );
 
     /// <summary>
-    /// Changes a controller's settings. Apache's controllers ignore names that they don't know; those of this project refuse every change.
+    /// Changes a controller's settings. Apache's controllers ignore unknown names, and RocketAspire's controllers refuse every change.
     /// </summary>
+    /// <param name="controller">The controller's address as <c>ip:port</c>.</param>
+    /// <inheritdoc cref="RocketMQAdmin.GetMaxOffsetAsync" path="/exception"/>
     public Task UpdateConfigAsync(
         string controller,
         IReadOnlyDictionary<string, string> settings,

@@ -2,7 +2,7 @@ using RocketAspire.Protocol.Remoting;
 
 namespace RocketAspire.Client;
 
-/// <summary>What a controller says about itself and its group.</summary>
+/// <summary>The state that a controller reports for itself and its group. Controllers elect the masters of broker groups.</summary>
 public sealed record ControllerStatus
 {
     /// <summary>The controller that answered, as <c>ip:port</c>.</summary>
@@ -11,10 +11,12 @@ public sealed record ControllerStatus
     /// <summary>The name of the controllers' group.</summary>
     public required string Group { get; init; }
 
-    /// <summary>Whether this controller leads. The leader answers questions about replicas and carries out changes.</summary>
+    /// <summary>
+    /// Whether this controller is the leader. Of Apache's controllers, only the leader answers queries about replicas and makes changes.
+    /// </summary>
     public required bool IsLeader { get; init; }
 
-    /// <summary>The leader's address; null while the controllers have no leader.</summary>
+    /// <summary>The leader's address, or null while the controllers have no leader.</summary>
     public string? LeaderAddress { get; init; }
 
     /// <summary>All controllers of the group.</summary>
@@ -35,9 +37,9 @@ public sealed record ControllerStatus
     };
 }
 
-/// <summary>A controller of a group.</summary>
-/// <param name="Id">Its <c>controllerDLegerSelfId</c>; null for controllers that use JRaft.</param>
-/// <param name="Address"><c>ip:port</c>.</param>
+/// <summary>One member of a controller group.</summary>
+/// <param name="Id">The controller's <c>controllerDLegerSelfId</c>, or null if the controllers use JRaft.</param>
+/// <param name="Address">The controller's address as <c>ip:port</c>.</param>
 public sealed record ControllerMember(string? Id, string Address)
 {
     /// <summary>Reads <c>n0:ip:port</c> and <c>ip:port</c>.</summary>

@@ -8,7 +8,8 @@ using RocketAspire.Protocol.Remoting;
 namespace RocketAspire.Client;
 
 /// <summary>A consumer group and its settings at each broker.</summary>
-/// <param name="Configs">The settings by <c>brokerName</c>.</param>
+/// <param name="Name">The group's name.</param>
+/// <param name="Configs">The group's settings, by broker name.</param>
 public sealed record GroupSummary(string Name, IReadOnlyDictionary<string, SubscriptionGroupConfig> Configs);
 
 /// <summary>A consumer group's progress.</summary>
@@ -23,7 +24,7 @@ public sealed record GroupProgress(IReadOnlyList<KeyValuePair<Protocol.Bodies.Me
     public long Backlog => Queues.Sum(static pair => Math.Max(0, pair.Value.BrokerOffset - pair.Value.ConsumerOffset));
 }
 
-/// <summary>Consumer groups: settings, connected clients, progress and offsets.</summary>
+/// <summary>Inspects and manages consumer groups: their settings, connected clients, progress and offsets.</summary>
 public sealed class GroupAdmin
 {
     private readonly AdminCalls _calls;
@@ -35,7 +36,8 @@ public sealed class GroupAdmin
         _topics = topics;
     }
 
-    /// <summary>Returns all groups of all brokers that answer, ordered by name.</summary>
+    /// <summary>Returns the consumer groups of all brokers, ordered by name.</summary>
+    /// <inheritdoc cref="TopicAdmin.ListAsync" path="/exception"/>
     public async Task<IReadOnlyList<GroupSummary>> ListAsync(CancellationToken cancellationToken = default)
     {
         var nodes = await _calls.GroupsAsync(mastersOnly: false, cancellationToken).ConfigureAwait(false);
@@ -68,11 +70,11 @@ public sealed class GroupAdmin
         return [.. groups.Select(static pair => new GroupSummary(pair.Key, pair.Value))];
     }
 
-    /// <summary>Creates or changes a group on each master.</summary>
+    /// <summary>Creates a consumer group on each master, or changes its settings.</summary>
     /// <param name="group">The group's settings.</param>
-    /// <param name="brokerNames">The broker groups to change; null: all.</param>
-    /// <exception cref="RocketMQPartialChangeException">A broker refused the change.</exception>
-    /// <exception cref="RocketMQBrokerNotFoundException">No master is registered, or none of the given groups has one.</exception>
+    /// <param name="brokerNames">The broker groups to change. The default is all that have a registered master.</param>
+    /// <exception cref="RocketMQPartialChangeException">At least one broker refused the change or didn't answer.</exception>
+    /// <exception cref="RocketMQBrokerNotFoundException">No master is registered, or one of the given broker groups has none.</exception>
     public async Task CreateOrUpdateAsync(
         SubscriptionGroupConfig group,
         IReadOnlyCollection<string>? brokerNames = null,
@@ -87,10 +89,15 @@ public sealed class GroupAdmin
             .ConfigureAwait(false);
     }
 
-    /// <summary>Deletes a group on each master.</summary>
+    /// <summary>
+    /// Deletes a consumer group on each master. It skips broker groups without a registered master, so they keep the group.
+    /// </summary>
     /// <param name="group">The group's name.</param>
-    /// <param name="withOffsets">Also deletes the group's offsets, retry topic and dead letter topic.</param>
-    /// <exception cref="RocketMQPartialChangeException">A broker refused the change.</exception>
+    /// <param name="withOffsets">
+    /// Whether to also delete the group's offsets, retry topic and dead letter topic. The default is false. Apache's brokers before 4.9
+    /// keep the offsets.
+    /// </param>
+    /// <exception cref="RocketMQPartialChangeException">At least one broker refused the change or didn't answer.</exception>
     public async Task DeleteAsync(string group, bool withOffsets = false, CancellationToken cancellationToken = default)
     {
         var nodes = await _calls.GroupsAsync(mastersOnly: true, cancellationToken).ConfigureAwait(false);
@@ -110,6 +117,7 @@ public sealed class GroupAdmin
     }
 
     /// <summary>Returns the group's connected clients, or null when there are none.</summary>
+    /// <inheritdoc cref="TopicAdmin.ListAsync" path="/exception"/>
     public async Task<ConsumerConnections?> GetConnectionsAsync(string group, CancellationToken cancellationToken = default)
     {
         var nodes = await _calls.GroupsAsync(mastersOnly: false, cancellationToken).ConfigureAwait(false);
@@ -170,7 +178,9 @@ public sealed class GroupAdmin
         return _calls.DemandAsync(brokerAddress, RequestCode.InvokeBrokerToResetOffset, header.ToExtFields(), cancellationToken);
     }
 
-    /// <summary>Returns the group's progress in one topic, or in all of its topics.</summary>
+    /// <summary>Returns the group's offsets, backlog and consumption rate.</summary>
+    /// <param name="topic">The topic to report. The default is all of the group's topics.</param>
+    /// <inheritdoc cref="TopicAdmin.ListAsync" path="/exception"/>
     public async Task<GroupProgress> GetProgressAsync(string group, string? topic = null, CancellationToken cancellationToken = default)
     {
         var nodes = topic is null
@@ -190,10 +200,11 @@ public sealed class GroupAdmin
         );
     }
 
-    /// <summary>
-    /// Returns a client's own report as JSON: settings, assigned queues, rates and, on request, the stacks of its threads.
-    /// </summary>
+    /// <summary>Asks a connected consumer for its state and returns it as JSON: its settings, assigned queues and rates.</summary>
+    /// <param name="clientId">The client's id, as <see cref="GetConnectionsAsync"/> reports it.</param>
+    /// <param name="withStacks">Whether to ask for the stack traces of the client's threads. The default is false.</param>
     /// <exception cref="RocketMQResponseException">The client isn't connected, or didn't answer in time.</exception>
+    /// <exception cref="RocketMQBrokerNotFoundException">No master is registered.</exception>
     public async Task<string> GetRunningInfoAsync(
         string group,
         string clientId,
@@ -223,10 +234,11 @@ public sealed class GroupAdmin
     }
 
     /// <summary>
-    /// Resets a group's offsets to a point in time. Connected clients are notified; without clients, the stored offsets change.
+    /// Moves a group's offsets in a topic to a point in time, so that it reads messages again or skips them. Connected clients are
+    /// notified. Without clients, only the stored offsets change.
     /// </summary>
-    /// <param name="time">The point in time; null: the ends of the queues.</param>
-    /// <param name="maySkip">False: offsets only move backwards, so that no message is skipped.</param>
+    /// <param name="time">The point in time, or null for the end of each queue.</param>
+    /// <param name="maySkip">Whether offsets may move forward, which skips messages. The default is true.</param>
     /// <returns>The new offset of each queue.</returns>
     /// <exception cref="RocketMQTopicNotFoundException">No broker holds the topic.</exception>
     /// <exception cref="RocketMQNotSupportedException">The group reads Lite topics at one of Apache's brokers.</exception>
@@ -241,7 +253,12 @@ public sealed class GroupAdmin
         return reset.Offsets;
     }
 
-    /// <summary>Returns the group's offset in a queue, or null when the broker has none.</summary>
+    /// <summary>
+    /// Returns the group's offset in a queue. If the group has none, the result is null, or 0 while the queue's first message is recent. An
+    /// empty queue can also yield 0.
+    /// </summary>
+    /// <param name="brokerAddress">The broker's address as <c>ip:port</c>.</param>
+    /// <inheritdoc cref="RocketMQAdmin.GetMaxOffsetAsync" path="/exception"/>
     public async Task<long?> GetOffsetAsync(
         string brokerAddress,
         string topic,
@@ -263,9 +280,14 @@ public sealed class GroupAdmin
         };
     }
 
-    /// <summary>Sets the group's offset in a queue. A connected client that holds the queue overwrites it.</summary>
+    /// <summary>
+    /// Sets the group's offset in a queue. A connected client that holds the queue overwrites it. A broker with
+    /// <c>useServerSideResetOffset</c> (Apache's default from 5.2 on) ignores the call without an error after
+    /// <see cref="ResetOffsetsAsync"/>, until a client has read the queue.
+    /// </summary>
     /// <param name="brokerAddress">The address of a master.</param>
     /// <param name="offset">The position in the queue, in messages.</param>
+    /// <inheritdoc cref="RocketMQAdmin.GetMaxOffsetAsync" path="/exception"/>
     public Task SetOffsetAsync(
         string brokerAddress,
         string topic,
@@ -281,7 +303,14 @@ public sealed class GroupAdmin
             cancellationToken
         );
 
-    /// <summary>Copies the offsets of one group to another, in one topic or in all.</summary>
+    /// <summary>
+    /// Copies the offsets of one consumer group to another, on each master. It skips broker groups without a registered master. While the
+    /// source group has connected clients, it also skips the topics that they don't subscribe to.
+    /// </summary>
+    /// <param name="from">The group whose offsets are copied.</param>
+    /// <param name="to">The group that receives the offsets.</param>
+    /// <param name="topic">The topic whose offsets are copied. Default: all topics.</param>
+    /// <exception cref="RocketMQPartialChangeException">At least one broker refused the change or didn't answer.</exception>
     public async Task CloneOffsetsAsync(string from, string to, string? topic = null, CancellationToken cancellationToken = default)
     {
         var nodes = await _calls.GroupsAsync(mastersOnly: true, cancellationToken).ConfigureAwait(false);
@@ -289,15 +318,28 @@ public sealed class GroupAdmin
             .OnEachAsync(
                 $"group {to} did not get the offsets of {from} on all brokers",
                 [.. nodes.Select(static node => node.Address)],
-                address =>
-                    _calls.DemandAsync(
-                        address,
-                        RequestCode.CloneGroupOffset,
-                        new CloneGroupOffsetRequestHeader(from, to, topic, Offline: false).ToExtFields(),
-                        cancellationToken
-                    )
+                CloneAtAsync
             )
             .ConfigureAwait(false);
+
+        async Task CloneAtAsync(string address)
+        {
+            await AskAsync(address, topic).ConfigureAwait(false);
+            if (!string.IsNullOrWhiteSpace(topic)) return;
+            // Without a topic, Apache's brokers copy nothing and report success.
+            var offsets = await _calls.ReadAsync(address, RequestCode.GetAllConsumerOffset, null, ConsumerOffsets.Decode, cancellationToken)
+                .ConfigureAwait(false);
+            foreach (var ((one, group), queues) in offsets)
+            {
+                if (group != from || PopTopics.IsRetry(one)) continue;
+                var isCopied = offsets.TryGetValue((one, to), out var copies) && !queues.Except(copies).Any();
+                if (!isCopied) await AskAsync(address, one).ConfigureAwait(false);
+            }
+        }
+
+        Task AskAsync(string address, string? one) => _calls.DemandAsync(
+            address, RequestCode.CloneGroupOffset, new CloneGroupOffsetRequestHeader(from, to, one, Offline: false).ToExtFields(),
+            cancellationToken);
     }
 
     private async Task<ConsumeStats> GetProgressAtAsync(string address, string group, string? topic, CancellationToken cancellationToken)

@@ -1,9 +1,9 @@
 namespace RocketAspire.Client;
 
 /// <summary>
-/// Takes part in the deliveries of a <see cref="RocketMQConsumer"/>, for example to set the tenant for the handler. <see
-/// cref="BeforeDelivery"/> runs in the order of <see cref="RocketMQConsumerOptions.Interceptors"/>, and the other methods in the reverse
-/// order. When a method throws, the consumer logs the exception, and the handler and its result are not affected.
+/// Runs code before and after each handler call of a <see cref="RocketMQConsumer"/>, for example to set the tenant for the handler.
+/// <see cref="BeforeDelivery"/> runs in the order of <see cref="RocketMQConsumerOptions.Interceptors"/>, and the other methods in reverse
+/// order. If a method throws, the consumer logs the exception, and the handler and its result are not affected.
 /// </summary>
 /// <remarks>Methods must not block. Several deliveries call them concurrently.</remarks>
 public interface IDeliveryInterceptor

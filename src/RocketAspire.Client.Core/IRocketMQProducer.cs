@@ -1,15 +1,18 @@
 namespace RocketAspire.Client;
 
 /// <summary>
-/// What <see cref="RocketMQProducer"/> offers to an application, so that unit tests can replace it. Later versions may add members, with a
-/// default implementation.
+/// Sends messages. Depend on this interface instead of <see cref="RocketMQProducer"/>, so that unit tests can replace the producer. Later
+/// versions may add members with default implementations.
 /// </summary>
 public interface IRocketMQProducer
 {
     /// <summary>The producer group without its namespace.</summary>
     string Group { get; }
 
-    /// <summary>Writes the payloads of <see cref="RocketMQProducerExtensions"/>. A wrapper returns that of its inner producer.</summary>
+    /// <summary>
+    /// The serializer for payloads that you send with <see cref="RocketMQProducerExtensions"/>. The default is JSON. A class that wraps
+    /// another producer should return that producer's serializer.
+    /// </summary>
     IPayloadSerializer Serializer => JsonPayloadSerializer.Default;
 
     /// <inheritdoc cref="RocketMQProducer.SendAsync(RocketMQMessage, CancellationToken)"/>

@@ -1,8 +1,9 @@
 namespace RocketAspire.Client;
 
 /// <summary>
-/// What <see cref="RocketMQReceiver"/> offers to an application, so that unit tests can replace it. They get messages from
-/// <see cref="RocketMQReceivedMessage.Create"/>. Later versions may add members, with a default implementation.
+/// Receives messages on request. Depend on this interface instead of <see cref="RocketMQReceiver"/>, so that unit tests can replace the
+/// receiver. Tests can build messages with <see cref="RocketMQReceivedMessage.Create"/>. Later versions may add members with default
+/// implementations.
 /// </summary>
 public interface IRocketMQReceiver
 {

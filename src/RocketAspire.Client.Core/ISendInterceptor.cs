@@ -1,9 +1,9 @@
 namespace RocketAspire.Client;
 
 /// <summary>
-/// Takes part in the sends of a producer, for example to add the tenant to each message. <see cref="BeforeSend"/> runs in the order of <see
-/// cref="RocketMQProducerOptions.Interceptors"/>, and the other methods in the reverse order. When a method throws, the producer logs the
-/// exception and sends the message nevertheless.
+/// Runs code before and after each send of a producer, for example to add the tenant to each message. <see cref="BeforeSend"/> runs in the
+/// order of <see cref="RocketMQProducerOptions.Interceptors"/>, and the other methods in reverse order. If a method throws, the producer
+/// logs the exception and still sends the message.
 /// </summary>
 /// <remarks>Methods run during the send and must not block. Several sends call them concurrently.</remarks>
 public interface ISendInterceptor
@@ -13,9 +13,9 @@ public interface ISendInterceptor
     {
     }
 
-    /// <summary>Called when a broker has stored the message or batch.</summary>
-    /// <param name="send">The same object as before.</param>
-    /// <param name="result">The result; null for one-way sends.</param>
+    /// <summary>Called when a broker has stored the message or batch, or when a one-way send has been written.</summary>
+    /// <param name="send">The same context that <see cref="BeforeSend"/> received.</param>
+    /// <param name="result">The result of the send, or null for a one-way send.</param>
     void AfterSend(SendContext send, SendResult? result)
     {
     }

@@ -4,11 +4,13 @@ using System.Text.Json;
 using System.Text.Json.Serialization;
 using System.Text.Json.Serialization.Metadata;
 using RocketAspire.Client.Messages;
+using RocketAspire.Client.Payloads;
 
 namespace RocketAspire.Client;
 
 /// <summary>
-/// Payloads as JSON in UTF-8. Reading ignores the case of names, and also accepts the camelCase that <see cref="Default"/> writes.
+/// Serializes payloads as UTF-8 JSON. Deserialization ignores the case of property names, and also accepts the camelCase names that
+/// <see cref="Default"/> writes.
 /// </summary>
 public sealed class JsonPayloadSerializer : IPayloadSerializer
 {
@@ -17,31 +19,57 @@ public sealed class JsonPayloadSerializer : IPayloadSerializer
     // Applications may change their options until the first use.
     private readonly Lazy<Variants> _options;
 
-    /// <param name="options">With native AOT or trimming, their <see cref="JsonSerializerOptions.TypeInfoResolver"/> must be a <see
-    /// cref="JsonSerializerContext"/> that knows the payloads' types.</param>
+    /// <summary>Creates a serializer with your own JSON options.</summary>
+    /// <param name="options">
+    /// The JSON options. With native AOT or trimming, their <see cref="JsonSerializerOptions.TypeInfoResolver"/> must be a
+    /// <see cref="JsonSerializerContext"/> that includes the payload types.
+    /// </param>
+    /// <exception cref="ArgumentNullException"><paramref name="options"/> is null.</exception>
     public JsonPayloadSerializer(JsonSerializerOptions options)
+        : this(options ?? throw new ArgumentNullException(nameof(options)), addsFields: false)
     {
-        ArgumentNullException.ThrowIfNull(options);
-        _options = new(() => Variants.Of(options));
     }
 
-    /// <param name="context">Knows the payloads' types.</param>
+    /// <summary>Creates a serializer that uses source-generated JSON metadata, so that it works with native AOT and trimming.</summary>
+    /// <param name="context">A generated context that includes the payload types.</param>
+    /// <exception cref="ArgumentNullException"><paramref name="context"/> is null.</exception>
     public JsonPayloadSerializer(JsonSerializerContext context)
         : this((context ?? throw new ArgumentNullException(nameof(context))).Options)
     {
     }
 
-    /// <summary>Names in camelCase and numbers also in quotes, as ASP.NET Core reads and writes them.</summary>
-    public static JsonPayloadSerializer Default { get; } = new(new JsonSerializerOptions(JsonSerializerDefaults.Web));
+    private JsonPayloadSerializer(JsonSerializerOptions options, bool addsFields) => _options = new(() => Variants.Of(options, addsFields));
 
-    /// <summary>Writes all members of the payload, also when <typeparamref name="T"/> is its base type.</summary>
-    /// <exception cref="NotSupportedException">The options don't know the type.</exception>
-    public ReadOnlyMemory<byte> Serialize<T>(T payload) => typeof(T).IsValueType || payload is null
-        ? JsonSerializer.SerializeToUtf8Bytes(payload, TypeInfo<T>(_options.Value.Given))
-        : JsonSerializer.SerializeToUtf8Bytes(payload, WriterOf(typeof(T), payload.GetType(), _options.Value.Given));
+    /// <summary>
+    /// The serializer that clients use by default. Like ASP.NET Core, it writes camelCase names and also reads numbers in quotes. It
+    /// includes the public fields of tuples and of other types that have no properties.
+    /// </summary>
+    public static JsonPayloadSerializer Default { get; } = new(new JsonSerializerOptions(JsonSerializerDefaults.Web), addsFields: true);
 
-    /// <exception cref="JsonException">The body is no such JSON, or <c>null</c>.</exception>
-    /// <exception cref="NotSupportedException">The options don't know the type.</exception>
+    /// <summary>
+    /// Serializes the payload as its runtime type, even if <typeparamref name="T"/> is a base type. If the JSON leaves out public fields,
+    /// the producer that sends it logs a warning.
+    /// </summary>
+    /// <exception cref="NotSupportedException">The JSON options have no metadata for the type.</exception>
+    public ReadOnlyMemory<byte> Serialize<T>(T payload)
+    {
+        var variants = _options.Value;
+        var options = variants.Watched ?? variants.Given;
+        var writer = typeof(T).IsValueType || payload is null ? TypeInfo<T>(options) : WriterOf(typeof(T), payload.GetType(), options);
+        if (variants.Watched is null) return Write(payload, writer);
+        var (body, losses) = WrittenLosses.Write(payload, writer);
+        PayloadWarnings.Mark(body, losses);
+        return body;
+    }
+
+    /// <summary>
+    /// Deserializes a JSON body. If that skips public fields or properties without a public setter,
+    /// <see cref="RocketMQReceivedMessage.Read{T}(IPayloadSerializer?)"/> and typed handlers log a warning. A direct call logs none.
+    /// </summary>
+    /// <exception cref="JsonException">
+    /// The body isn't valid JSON for <typeparamref name="T"/>, or is the JSON value <c>null</c>.
+    /// </exception>
+    /// <exception cref="NotSupportedException">The JSON options have no metadata for the type.</exception>
     public T Deserialize<T>(ReadOnlyMemory<byte> body)
     {
         foreach (var exact in _options.Value.Exact)
@@ -83,8 +111,20 @@ public sealed class JsonPayloadSerializer : IPayloadSerializer
             && ofDeclared.Properties.All(member => ofActual.Properties.Any(own => own.Name == member.Name)) ? ofActual : ofDeclared;
     }
 
-    private static T Read<T>(ReadOnlyMemory<byte> body, JsonTypeInfo<T> typeInfo) =>
-        JsonSerializer.Deserialize(body.Span, typeInfo) ?? throw new JsonException($"the body is null, not a {typeof(T).Name}");
+    internal static byte[] Write<T>(T payload, JsonTypeInfo writer)
+    {
+        var body = WrittenLosses.Serialize(payload, writer);
+        PayloadWarnings.Mark(body, DeclaredLosses.WhenWriting(writer));
+        return body;
+    }
+
+    private static T Read<T>(ReadOnlyMemory<byte> body, JsonTypeInfo<T> typeInfo)
+    {
+        var payload = JsonSerializer.Deserialize(body.Span, typeInfo)
+            ?? throw new JsonException($"the body is null, not a {typeof(T).Name}");
+        PayloadWarnings.Mark(body, DeclaredLosses.WhenReading(typeInfo));
+        return payload;
+    }
 
     private static JsonTypeInfo<T> TypeInfo<T>(JsonSerializerOptions options) => (JsonTypeInfo<T>)options.GetTypeInfo(typeof(T));
 
@@ -103,13 +143,15 @@ public sealed class JsonPayloadSerializer : IPayloadSerializer
 
     /// <summary>
     /// The application's options, the same for names in any case, and those that read a body only when all of its names are known. The
-    /// last are needed for a naming policy such as snake_case, which changes more than the case.
+    /// last are needed for a naming policy such as snake_case, which changes more than the case. Options with reflection also have a
+    /// variant that notes lost fields while it writes.
     /// </summary>
-    private sealed record Variants(JsonSerializerOptions Given, JsonSerializerOptions AnyCase, JsonSerializerOptions[] Exact)
+    private sealed record Variants(
+        JsonSerializerOptions Given, JsonSerializerOptions AnyCase, JsonSerializerOptions[] Exact, JsonSerializerOptions? Watched)
     {
-        public static Variants Of(JsonSerializerOptions options)
+        public static Variants Of(JsonSerializerOptions options, bool addsFields)
         {
-            var given = options.TypeInfoResolver is null ? new(options) { TypeInfoResolver = Reflection() } : options;
+            var given = options.TypeInfoResolver is null ? new(options) { TypeInfoResolver = Reflection(options, addsFields) } : options;
             var anyCase = new JsonSerializerOptions(given) { PropertyNameCaseInsensitive = true };
             var own = new JsonSerializerOptions(anyCase) { UnmappedMemberHandling = JsonUnmappedMemberHandling.Disallow };
             JsonSerializerOptions[] exact = given.PropertyNamingPolicy is null || given.PropertyNamingPolicy == JsonNamingPolicy.CamelCase
@@ -117,13 +159,20 @@ public sealed class JsonPayloadSerializer : IPayloadSerializer
                 : [own, new(own) { PropertyNamingPolicy = JsonNamingPolicy.CamelCase }];
             // Only options that can't change any more keep what they know of a type.
             foreach (var each in (JsonSerializerOptions[])[given, anyCase, .. exact]) each.MakeReadOnly();
-            return new(given, anyCase, exact);
+            var watched = given.TypeInfoResolver is DefaultJsonTypeInfoResolver reflection
+                ? new JsonSerializerOptions(given) { TypeInfoResolver = reflection.WithAddedModifier(WrittenLosses.Watch) }
+                : null;
+            watched?.MakeReadOnly();
+            return new(given, anyCase, exact, watched);
         }
 
         /// <summary>Trimmed programs have no reflection for JSON, and so no type is known.</summary>
         [UnconditionalSuppressMessage("Trimming", "IL2026", Justification = "Programs with this reflection aren't trimmed.")]
         [UnconditionalSuppressMessage("AOT", "IL3050", Justification = "Programs with this reflection compile at run time.")]
-        private static IJsonTypeInfoResolver Reflection() =>
-            JsonSerializer.IsReflectionEnabledByDefault ? new DefaultJsonTypeInfoResolver() : JsonTypeInfoResolver.Combine();
+        private static IJsonTypeInfoResolver Reflection(JsonSerializerOptions options, bool addsFields)
+        {
+            if (!JsonSerializer.IsReflectionEnabledByDefault) return JsonTypeInfoResolver.Combine();
+            return addsFields ? FieldOnlyTypes.ResolverFor(options) : new DefaultJsonTypeInfoResolver();
+        }
     }
 }

@@ -11,15 +11,21 @@ namespace RocketAspire.Client;
 /// <summary>The state of a message in a consumer group.</summary>
 public enum TrackState
 {
+    /// <summary>
+    /// The group's offset has passed the message, and no failure was found. This doesn't prove that a handler processed it: the offset can
+    /// also pass a popped message before its acknowledgement, or a filtered one.
+    /// </summary>
     Consumed,
 
-    /// <summary>The group's filter excludes the message.</summary>
+    /// <summary>The tag filter of the group's connected clients excludes the message. SQL filters aren't evaluated.</summary>
     FilteredOut,
 
     /// <summary>The group has not reached the message.</summary>
     NotConsumed,
 
-    /// <summary>The group pulls or pops messages, so its offset doesn't show whether it consumed this one.</summary>
+    /// <summary>
+    /// The state can't be determined, for example because the group's clients are pull consumers, or the account lacks a permission.
+    /// </summary>
     Unknown,
 
     /// <summary>The group has no connected client and had not reached the message.</summary>
@@ -28,14 +34,14 @@ public enum TrackState
     /// <summary>Each client of the group receives all messages, and brokers don't know the clients' progress.</summary>
     Broadcast,
 
-    /// <summary>The group has given the message up.</summary>
+    /// <summary>The message is in the group's dead letter topic.</summary>
     DeadLetter,
 
-    /// <summary>The group has failed at least once. Its offsets don't show whether a retry succeeded.</summary>
+    /// <summary>The message failed at least once in this group. The offsets don't show whether a retry succeeded.</summary>
     Retried,
 }
 
-/// <summary>Messages: search, tracking and delivery to a chosen client.</summary>
+/// <summary>Finds stored messages, reports which groups have consumed them, and delivers them to a chosen client.</summary>
 public sealed class MessageAdmin
 {
     private readonly AdminCalls _calls;
@@ -51,16 +57,25 @@ public sealed class MessageAdmin
         _scanner = new TopicScanner(calls, topics);
     }
 
-    /// <summary>Returns the message with the id that its broker created (offsetMsgId), or null when the broker has deleted it.</summary>
-    /// <param name="offsetMessageId">32 or 56 hexadecimal digits.</param>
+    /// <summary>
+    /// Returns the message with the given broker-assigned id, or null if the broker no longer has it. It connects to the broker whose
+    /// address is in the id. A refusal by ACL 1.0 also yields null.
+    /// </summary>
+    /// <param name="offsetMessageId">The id from <see cref="SendResult.OffsetMessageId"/>: 32 hexadecimal digits, or 56 with IPv6.</param>
     /// <exception cref="FormatException">The id has the wrong format.</exception>
+    /// <inheritdoc cref="RocketMQAdmin.GetMaxOffsetAsync" path="/exception"/>
     public Task<MessageRecord?> GetByIdAsync(string offsetMessageId, CancellationToken cancellationToken = default) =>
         MessageId.TryParse(offsetMessageId, out var host, out var offset)
             ? GetAtAsync(host.ToString(), offset, cancellationToken)
             : throw new FormatException($"'{offsetMessageId}' is not a broker's message id: such an id has 32 hexadecimal digits (56 with "
                 + $"IPv6)");
 
-    /// <summary>Returns the message at a byte offset of the broker's log, or null when the broker has deleted it.</summary>
+    /// <summary>
+    /// Returns the message at a byte offset of the broker's log, or null when the broker has deleted it. A refusal by ACL 1.0 also yields
+    /// null.
+    /// </summary>
+    /// <param name="brokerAddress">The broker's address as <c>ip:port</c>.</param>
+    /// <inheritdoc cref="RocketMQAdmin.GetMaxOffsetAsync" path="/exception"/>
     public async Task<MessageRecord?> GetAtAsync(string brokerAddress, long physicalOffset, CancellationToken cancellationToken = default)
     {
         var request = RemotingCommand.CreateRequest(
@@ -74,11 +89,14 @@ public sealed class MessageAdmin
             : throw new RocketMQResponseException(brokerAddress, request.Code, answer.Code, answer.Remark);
     }
 
-    /// <summary>Returns the messages with a key, the newest first.</summary>
+    /// <summary>Returns the messages of a topic that have the given key, newest first.</summary>
     /// <param name="key">The key that the application set.</param>
-    /// <param name="from">Earliest store time.</param>
-    /// <param name="to">Latest store time.</param>
-    /// <param name="max">The maximum per broker; a broker's default limit is 64.</param>
+    /// <param name="from">
+    /// The earliest store time. The index rounds times down by up to a second, so allow a margin. By default, there is no limit.
+    /// </param>
+    /// <param name="to">The latest store time. By default, there is no limit.</param>
+    /// <param name="max">The maximum number of messages per broker. The default is 64, which is also the default limit of brokers.</param>
+    /// <inheritdoc cref="TopicAdmin.ListAsync" path="/exception"/>
     public Task<IReadOnlyList<MessageRecord>> FindByKeyAsync(
         string topic,
         string key,
@@ -88,7 +106,11 @@ public sealed class MessageAdmin
         CancellationToken cancellationToken = default
     ) => FindAsync(topic, key, isUnique: false, from, to, max, cancellationToken);
 
-    /// <summary>Returns the messages with a producer's id (UNIQ_KEY): the first one and the copies that retries stored.</summary>
+    /// <summary>
+    /// Returns the messages of a topic that have the given producer-assigned id (<see cref="SendResult.MessageId"/>), newest first. There
+    /// are several if retries stored copies. Each broker returns up to 32.
+    /// </summary>
+    /// <inheritdoc cref="TopicAdmin.ListAsync" path="/exception"/>
     public Task<IReadOnlyList<MessageRecord>> FindByUniqueIdAsync(
         string topic,
         string uniqueId,
@@ -96,8 +118,9 @@ public sealed class MessageAdmin
     ) => FindAsync(topic, uniqueId, isUnique: true, null, null, 32, cancellationToken);
 
     /// <summary>
-    /// Reads the messages of a topic that were stored in a period, queue by queue. The broker is queried while the caller enumerates.
+    /// Reads the messages of a topic that were stored between two times, queue by queue. It fetches them as you enumerate.
     /// </summary>
+    /// <inheritdoc cref="TopicAdmin.ListAsync" path="/exception"/>
     public IAsyncEnumerable<MessageRecord> FindByTimeAsync(
         string topic,
         DateTimeOffset from,
@@ -115,13 +138,16 @@ public sealed class MessageAdmin
         );
 
     /// <summary>
-    /// Reads the messages of a topic in the requested order. The broker is queried while the caller enumerates, so that a scan buffers
-    /// about 1 MiB per queue.
+    /// Reads the messages of a topic that <paramref name="scan"/> selects, without changing any group's progress. It fetches them as you
+    /// enumerate, and buffers about 1 MiB per queue.
     /// </summary>
+    /// <inheritdoc cref="TopicAdmin.ListAsync" path="/exception"/>
     public IAsyncEnumerable<MessageRecord> ScanAsync(TopicScan scan, CancellationToken cancellationToken = default) =>
         _scanner.ScanAsync(scan, cancellationToken);
 
-    /// <summary>Returns the state of a message in each group that consumes its topic.</summary>
+    /// <summary>Returns the state of a message in each group that consumes its topic, by group name.</summary>
+    /// <exception cref="RocketMQBrokerNotFoundException">The broker that stored the message isn't registered.</exception>
+    /// <inheritdoc cref="TopicAdmin.ListAsync" path="/exception"/>
     public async Task<IReadOnlyDictionary<string, TrackState>> TrackAsync(
         MessageRecord message,
         CancellationToken cancellationToken = default
@@ -141,8 +167,9 @@ public sealed class MessageAdmin
     }
 
     /// <summary>Makes one connected client consume a message now and returns its result as JSON (ConsumeMessageDirectlyResult).</summary>
-    /// <param name="clientId">One of the group's clients; null: any.</param>
+    /// <param name="clientId">The id of one of the group's clients. By default, any connected client is used.</param>
     /// <exception cref="RocketMQResponseException">The client isn't connected, or didn't answer.</exception>
+    /// <exception cref="RocketMQBrokerNotFoundException">The broker that stored the message isn't registered.</exception>
     public async Task<string> ConsumeDirectlyAsync(
         MessageRecord message,
         string group,
@@ -165,12 +192,14 @@ public sealed class MessageAdmin
     }
 
     /// <summary>
-    /// Makes a broker resume the checks of a half message that exceeded the maximum number of checks (TRANS_CHECK_MAX_TIME_TOPIC). The
-    /// broker stores a copy of the message; calling this twice creates two copies.
+    /// Makes a broker resume checking a transactional message that it gave up after the maximum number of checks, and moved to
+    /// <c>TRANS_CHECK_MAX_TIME_TOPIC</c>. Each call stores a new copy of the message.
     /// </summary>
     /// <param name="brokerAddress">The address of the master that stores the message.</param>
     /// <param name="offsetMessageId">The id that the broker created.</param>
-    /// <exception cref="RocketMQResponseException">The broker has no such half message.</exception>
+    /// <exception cref="RocketMQResponseException">
+    /// The broker has no such half message. Apache's brokers don't check that the message is one.
+    /// </exception>
     public Task ResumeHalfAsync(string brokerAddress, string offsetMessageId, CancellationToken cancellationToken = default) =>
         _calls.DemandAsync(
             brokerAddress,
@@ -179,7 +208,9 @@ public sealed class MessageAdmin
             cancellationToken
         );
 
-    /// <summary>Returns entries of a queue's index and whether the group's filter selects them.</summary>
+    /// <summary>Returns entries of a queue's index, and the subscription of the given group if it is connected.</summary>
+    /// <param name="brokerAddress">The broker's address as <c>ip:port</c>.</param>
+    /// <inheritdoc cref="RocketMQAdmin.GetMaxOffsetAsync" path="/exception"/>
     public async Task<QueryConsumeQueueBody> GetQueueEntriesAsync(
         string brokerAddress,
         string topic,

@@ -1,9 +1,12 @@
 namespace RocketAspire.Client;
 
-/// <summary>One queue of a topic at one broker group.</summary>
+/// <summary>Identifies one queue (partition) of a topic on one broker group.</summary>
+/// <param name="Topic">The topic's name.</param>
+/// <param name="BrokerName">The name of the broker group that stores the queue.</param>
+/// <param name="QueueId">The queue's number within the topic on that broker group, starting at 0.</param>
 public sealed record MessageQueue(string Topic, string BrokerName, int QueueId) : IComparable<MessageQueue>
 {
-    /// <summary>Orders queues by topic, broker and number. Clients in all languages use this order for the assignment.</summary>
+    /// <summary>Orders queues by topic, broker name and queue id. Clients in all languages use this order to assign queues.</summary>
     public int CompareTo(MessageQueue? other)
     {
         if (other is null) return 1;

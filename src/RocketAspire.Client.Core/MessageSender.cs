@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using RocketAspire.Client.Messages;
 using RocketAspire.Client.Sending;
 using RocketAspire.Protocol.Headers;
@@ -5,9 +6,14 @@ using RocketAspire.Protocol.Remoting;
 
 namespace RocketAspire.Client;
 
-/// <summary>Sends single messages to one queue of one broker. Producers add queue selection and retries.</summary>
+/// <summary>
+/// Sends single messages to one queue of one broker. This is a low-level class: use <see cref="RocketMQProducer"/>, which also selects
+/// queues and retries.
+/// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class MessageSender(RocketMQConnection connection, string producerGroup = MessageSender.DefaultGroup)
 {
+    /// <summary>The producer group that is used when the constructor gets none.</summary>
     public const string DefaultGroup = "ROCKETASPIRE_PRODUCER";
 
     private readonly UniqueKeyGenerator _ids = new(connection.Options.Time);
@@ -20,7 +26,7 @@ public sealed class MessageSender(RocketMQConnection connection, string producer
     /// <param name="queue">The queue; its topic must equal the message's topic.</param>
     /// <param name="message">The message to send.</param>
     /// <param name="cancellationToken">Stops waiting; the broker may store the message nevertheless.</param>
-    /// <exception cref="ArgumentException">Brokers don't accept such a message.</exception>
+    /// <exception cref="ArgumentException">The message is invalid, for example because its body is empty or too large.</exception>
     /// <exception cref="RocketMQNotSupportedException">The broker would ignore the message's delay, priority or lite topic.</exception>
     /// <exception cref="RocketMQResponseException">The broker did not store it.</exception>
     public async ValueTask<SendResult> SendAsync(
@@ -46,7 +52,7 @@ public sealed class MessageSender(RocketMQConnection connection, string producer
     /// <param name="queue">The queue; its topic must equal the message's topic.</param>
     /// <param name="message">The message to send.</param>
     /// <returns>The message's id (property UNIQ_KEY).</returns>
-    /// <exception cref="ArgumentException">Brokers don't accept such a message.</exception>
+    /// <exception cref="ArgumentException">The message is invalid, for example because its body is empty or too large.</exception>
     /// <exception cref="RocketMQNotSupportedException">The broker would ignore the message's delay, priority or lite topic.</exception>
     public async ValueTask<string> SendOnewayAsync(
         string brokerAddress,

@@ -2,39 +2,43 @@ using RocketAspire.Protocol.Messages;
 
 namespace RocketAspire.Client;
 
-/// <summary>One delivery of a message to one client of a group.</summary>
-/// <param name="Group">The group; null when only the end was recorded, in the format of older clients.</param>
+/// <summary>One delivery of a message to one client of a consumer group, as recorded in a message trace.</summary>
+/// <param name="Group">The consumer group, or null if an older client recorded only the end of the delivery.</param>
 /// <param name="ClientHost">The consuming client's address.</param>
-/// <param name="Start">Unix milliseconds; null when the trace contains no time.</param>
-/// <param name="Took">The handler's duration; null while the end is not recorded.</param>
-/// <param name="Retries">How often the group returned the message before.</param>
+/// <param name="Start">When the handler started, in Unix milliseconds, or null if the trace contains no time.</param>
+/// <param name="Took">How long the handler ran, or null if its end isn't recorded.</param>
+/// <param name="Retries">The number of failed deliveries before this one.</param>
 /// <param name="Outcome">The handler's result.</param>
 public sealed record TraceDelivery(string? Group, string? ClientHost, long? Start, TimeSpan? Took, int Retries, TraceOutcome Outcome);
 
 /// <summary>The history of one message as its clients recorded it.</summary>
 public sealed record MessageTrace
 {
+    /// <summary>The message id that the producer assigned (UNIQ_KEY).</summary>
     public required string MessageId { get; init; }
 
+    /// <summary>The message's topic, or null if no trace event names it.</summary>
     public string? Topic { get; init; }
 
+    /// <summary>The message's tag, or null if no trace event names one.</summary>
     public string? Tag { get; init; }
 
+    /// <summary>The message's keys. The list is empty if no trace event names any.</summary>
     public IReadOnlyList<string> Keys { get; init; } = [];
 
-    /// <summary>Usually one; none when the producer doesn't record traces.</summary>
+    /// <summary>The sends of the message. There is usually one, or none if the producer doesn't record traces.</summary>
     public IReadOnlyList<TraceEvent> Sends { get; init; } = [];
 
     /// <summary>Commits and rollbacks of the message's transaction, including the answers to brokers' checks.</summary>
     public IReadOnlyList<TraceEvent> TransactionEnds { get; init; } = [];
 
-    /// <summary>Recalls of the timed message.</summary>
+    /// <summary>The attempts to recall the message before its scheduled delivery.</summary>
     public IReadOnlyList<TraceEvent> Recalls { get; init; } = [];
 
-    /// <summary>Ordered by time.</summary>
+    /// <summary>The deliveries to consumers, ordered by their start time.</summary>
     public IReadOnlyList<TraceDelivery> Deliveries { get; init; } = [];
 
-    /// <summary>Groups trace lines by message. The message that was sent last comes first.</summary>
+    /// <summary>Groups trace events into one trace per message. The message that was sent last comes first.</summary>
     public static IReadOnlyList<MessageTrace> Build(IEnumerable<TraceEvent> events) =>
         [
             // A client sends its trace again when it doesn't know whether the broker stored it.

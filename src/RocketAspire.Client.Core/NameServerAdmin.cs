@@ -7,7 +7,7 @@ using RocketAspire.Protocol.Remoting;
 
 namespace RocketAspire.Client;
 
-/// <summary>Name servers: settings and key-value tables.</summary>
+/// <summary>Reads and changes the settings and key-value tables of name servers.</summary>
 public sealed class NameServerAdmin
 {
     private readonly AdminCalls _calls;
@@ -15,13 +15,17 @@ public sealed class NameServerAdmin
     internal NameServerAdmin(AdminCalls calls) => _calls = calls;
 
     /// <summary>Returns a name server's settings.</summary>
+    /// <param name="nameServer">The name server's address as <c>ip:port</c>.</param>
+    /// <inheritdoc cref="RocketMQAdmin.GetMaxOffsetAsync" path="/exception"/>
     public async Task<IReadOnlyDictionary<string, string>> GetConfigAsync(string nameServer, CancellationToken cancellationToken = default)
     {
         var answer = await _calls.DemandAsync(nameServer, RequestCode.GetNamesrvConfig, null, cancellationToken).ConfigureAwait(false);
         return AdminCalls.Properties(answer);
     }
 
-    /// <summary>Changes a name server's settings.</summary>
+    /// <summary>Changes a name server's settings. Apache's name servers ignore unknown names and report success.</summary>
+    /// <param name="nameServer">The name server's address as <c>ip:port</c>.</param>
+    /// <inheritdoc cref="RocketMQAdmin.GetMaxOffsetAsync" path="/exception"/>
     public Task UpdateConfigAsync(
         string nameServer,
         IReadOnlyDictionary<string, string> settings,
@@ -35,7 +39,10 @@ public sealed class NameServerAdmin
             Encoding.UTF8.GetBytes(PropertiesFile.Write(settings))
         );
 
-    /// <summary>Returns a value, or null when it doesn't exist.</summary>
+    /// <summary>Returns a value from the name servers' key-value table, or null if it doesn't exist.</summary>
+    /// <param name="space">The namespace of the key in that table.</param>
+    /// <exception cref="RocketMQNameServersUnavailableException">No name server answers.</exception>
+    /// <exception cref="RocketMQResponseException">The name server refused the request.</exception>
     public async Task<string?> GetValueAsync(string space, string key, CancellationToken cancellationToken = default)
     {
         var answer = await _calls
@@ -52,7 +59,9 @@ public sealed class NameServerAdmin
         };
     }
 
-    /// <summary>Returns all values of a namespace; empty when it doesn't exist.</summary>
+    /// <summary>Returns all entries of a namespace in the name servers' key-value table. The result is empty if it doesn't exist.</summary>
+    /// <exception cref="RocketMQNameServersUnavailableException">No name server answers.</exception>
+    /// <exception cref="RocketMQResponseException">The name server refused the request.</exception>
     public async Task<IReadOnlyDictionary<string, string>> GetValuesAsync(string space, CancellationToken cancellationToken = default)
     {
         var answer = await _calls
@@ -69,8 +78,9 @@ public sealed class NameServerAdmin
         };
     }
 
-    /// <summary>Sets a value on each name server.</summary>
-    /// <exception cref="RocketMQPartialChangeException">A name server refused the change.</exception>
+    /// <summary>Sets a value in the key-value table of each name server.</summary>
+    /// <param name="space">The namespace of the key in that table.</param>
+    /// <exception cref="RocketMQPartialChangeException">At least one name server refused the change or didn't answer.</exception>
     public Task SetValueAsync(string space, string key, string value, CancellationToken cancellationToken = default) =>
         AdminCalls.OnEachAsync($"{key} was not set on all name servers", _calls.Connection.NameServers, address => _calls.DemandAsync(
                 address,
@@ -84,8 +94,9 @@ public sealed class NameServerAdmin
                 cancellationToken
             ));
 
-    /// <summary>Deletes a value on each name server.</summary>
-    /// <exception cref="RocketMQPartialChangeException">A name server refused the change.</exception>
+    /// <summary>Deletes a value from the key-value table of each name server.</summary>
+    /// <param name="space">The namespace of the key in that table.</param>
+    /// <exception cref="RocketMQPartialChangeException">At least one name server refused the change or didn't answer.</exception>
     public Task DeleteValueAsync(string space, string key, CancellationToken cancellationToken = default) =>
         AdminCalls.OnEachAsync($"{key} was not deleted on all name servers", _calls.Connection.NameServers, address =>
             _calls.DemandAsync(

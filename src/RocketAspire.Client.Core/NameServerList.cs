@@ -7,19 +7,24 @@ using RocketAspire.Remoting.Tls;
 namespace RocketAspire.Client;
 
 /// <summary>
-/// Parses connection strings: name servers as <c>ip:port;ip:port</c>, the format of Apache's clients and tools. Managed services show their
-/// addresses as <c>http://host:port</c>, which means the same. Of a connection string with keys, it reads <c>NameServers</c>.
+/// Parses a connection string into name server addresses. It accepts <c>ip:port;ip:port</c>, the <c>http://host:port</c> form of managed
+/// services, and <c>key=value</c> pairs with a <c>NameServers</c> key.
 /// </summary>
 public static class NameServerList
 {
     private const string Scheme = "http://";
 
-    /// <summary>Returns the distinct addresses in their original order.</summary>
-    /// <exception cref="FormatException">The string is invalid; the one-line message describes the problem and the allowed
-    /// format.</exception>
+    /// <summary>Returns the distinct name server addresses of a connection string, in their original order.</summary>
+    /// <exception cref="FormatException">
+    /// The string is invalid, or contains credentials or <c>UseTls=true</c>, which a list of addresses would lose.
+    /// </exception>
     public static IReadOnlyList<string> Parse(string? connectionString) =>
         TryParse(connectionString, out var addresses, out var problem) ? addresses : throw new FormatException(problem);
 
+    /// <summary>Parses a connection string like <see cref="Parse"/>, but reports an invalid string instead of throwing.</summary>
+    /// <param name="addresses">The distinct addresses in their original order, or null if the string is invalid.</param>
+    /// <param name="problem">A one-line description of the error, or null if the string is valid.</param>
+    /// <returns>True if the string is valid.</returns>
     public static bool TryParse(
         string? connectionString,
         [NotNullWhen(true)] out IReadOnlyList<string>? addresses,

@@ -6,16 +6,21 @@ using RocketAspire.Protocol.Remoting;
 
 namespace RocketAspire.Client;
 
-/// <summary>
-/// Inspects and changes a cluster. Each call throws an exception of the remoting layer when a node doesn't answer, and <see
-/// cref="RocketMQResponseException"/> when it refuses the request.
-/// </summary>
+/// <summary>Inspects and changes a cluster: its topics, consumer groups, brokers, messages and accounts.</summary>
+/// <remarks>
+/// A call throws <see cref="RocketMQResponseException"/> if a node refuses it. If a node doesn't answer, it throws
+/// <see cref="Remoting.RemotingConnectException"/>, <see cref="Remoting.RemotingTimeoutException"/> or
+/// <see cref="Remoting.RemotingSendException"/>, which don't derive from <see cref="RocketMQException"/>.
+/// </remarks>
 public sealed class RocketMQAdmin
 {
     private readonly RocketMQConnection _connection;
     private readonly SilentNodes _silent;
     private readonly AdminCalls _calls;
 
+    /// <summary>
+    /// Creates an admin client that uses the given connection. The caller remains responsible for disposing the connection.
+    /// </summary>
     public RocketMQAdmin(RocketMQConnection connection)
         : this(connection, cluster: null)
     {
@@ -45,34 +50,41 @@ public sealed class RocketMQAdmin
         Users = new UserAdmin(calls);
     }
 
+    /// <summary>Lists, creates, changes and deletes topics.</summary>
     public TopicAdmin Topics { get; }
 
+    /// <summary>Manages consumer groups and their offsets.</summary>
     public GroupAdmin Groups { get; }
 
+    /// <summary>Inspects brokers and changes their settings.</summary>
     public BrokerAdmin Brokers { get; }
 
+    /// <summary>Finds stored messages and tracks their consumption.</summary>
     public MessageAdmin Messages { get; }
 
+    /// <summary>Reads the message traces that clients have recorded.</summary>
     public TraceAdmin Traces { get; }
 
+    /// <summary>Reads and changes the settings and key-value tables of name servers.</summary>
     public NameServerAdmin NameServers { get; }
 
+    /// <summary>Inspects the controllers and elects masters.</summary>
     public ControllerAdmin Controllers { get; }
 
-    /// <summary>Accounts of ACL 1.0.</summary>
+    /// <summary>Manages the accounts of ACL 1.0, RocketMQ's older access control.</summary>
     public AclAdmin Acl { get; }
 
-    /// <summary>Users and policies of ACL 2.0.</summary>
+    /// <summary>Manages the users and policies of ACL 2.0, the access control of RocketMQ 5.3 and later.</summary>
     public UserAdmin Users { get; }
 
     /// <inheritdoc cref="AdminCalls.Cluster"/>
     internal string? Cluster => _calls.Cluster;
 
     /// <summary>
-    /// Returns an admin client that accepts partial results: queries over several brokers omit the broker groups that don't answer.
+    /// Returns an admin client that accepts partial results. Its queries across several brokers omit the broker groups that don't answer,
+    /// instead of throwing. They still throw if no broker answers.
     /// </summary>
-    /// <param name="onGap">Called on any thread for each omitted group with the reason. When no broker answers at all, the call throws as
-    /// usual.</param>
+    /// <param name="onGap">Called with the reason for each omitted broker group. It can run on any thread.</param>
     public RocketMQAdmin WithGaps(Action<BrokerEndpoint, Exception> onGap) => new(_connection, _silent, onGap, Cluster);
 
     /// <summary>Like <see cref="WithGaps"/>, but queries also omit the broker groups that refuse them.</summary>
@@ -80,10 +92,14 @@ public sealed class RocketMQAdmin
         new(_connection, _silent, onGap, Cluster, skipsRefusals: true);
 
     /// <summary>Returns clusters, broker groups and brokers from the first name server that answers.</summary>
+    /// <exception cref="RocketMQNameServersUnavailableException">No name server answers.</exception>
+    /// <exception cref="RocketMQResponseException">The name server refused the request.</exception>
     public Task<ClusterInfo> GetClusterInfoAsync(CancellationToken cancellationToken = default) =>
         _calls.ClusterInfoAsync(cancellationToken);
 
     /// <summary>Returns clusters, broker groups and brokers from the given name server.</summary>
+    /// <param name="nameServer">The name server's address as <c>ip:port</c>.</param>
+    /// <inheritdoc cref="RocketMQAdmin.GetMaxOffsetAsync" path="/exception"/>
     public async Task<ClusterInfo> GetClusterInfoAsync(string nameServer, CancellationToken cancellationToken = default)
     {
         var answer = await _connection
@@ -94,17 +110,25 @@ public sealed class RocketMQAdmin
     }
 
     /// <summary>Returns the topic's route, or null when the first name server that answers has none.</summary>
+    /// <exception cref="RocketMQNameServersUnavailableException">No name server answers.</exception>
+    /// <exception cref="RocketMQResponseException">The name server refused the request.</exception>
     public Task<TopicRouteData?> GetRouteAsync(string topic, CancellationToken cancellationToken = default) =>
         _calls.RouteAsync(topic, cancellationToken);
 
     /// <summary>Returns the topic's route, or null when the given name server has none.</summary>
+    /// <param name="nameServer">The name server's address as <c>ip:port</c>.</param>
+    /// <inheritdoc cref="RocketMQAdmin.GetMaxOffsetAsync" path="/exception"/>
     public async Task<TopicRouteData?> GetRouteAsync(string nameServer, string topic, CancellationToken cancellationToken = default)
     {
         var answer = await _connection.AskAsync(nameServer, RouteCache.RouteRequest(topic), cancellationToken).ConfigureAwait(false);
         return RouteCache.ReadRoute(answer, nameServer).Of(Cluster);
     }
 
-    /// <summary>Returns all topics except system topics.</summary>
+    /// <summary>
+    /// Returns the names of the topics that the first available name server lists, including retry, dead letter and system topics.
+    /// </summary>
+    /// <exception cref="RocketMQNameServersUnavailableException">No name server answers.</exception>
+    /// <exception cref="RocketMQResponseException">The name server refused the request.</exception>
     public async Task<IReadOnlyCollection<string>> GetTopicsAsync(CancellationToken cancellationToken = default)
     {
         var (address, answer) = await _connection
@@ -114,19 +138,30 @@ public sealed class RocketMQAdmin
         return ResponseBody.Read(address, RequestCode.GetAllTopicListFromNameserver, answer, TopicList.Decode).Topics;
     }
 
-    /// <summary>Creates or changes a topic on one master.</summary>
+    /// <summary>Creates a topic on one master, or changes its settings.</summary>
+    /// <param name="brokerAddress">The master's address as <c>ip:port</c>.</param>
+    /// <inheritdoc cref="RocketMQAdmin.GetMaxOffsetAsync" path="/exception"/>
     public Task CreateTopicAsync(string brokerAddress, TopicConfig topic, CancellationToken cancellationToken = default) =>
         Topics.CreateOrUpdateAsync(brokerAddress, topic, cancellationToken);
 
-    /// <summary>Returns the offset after the queue's last message, in messages.</summary>
+    /// <summary>Returns the offset after the queue's last message. Offsets count messages, not bytes.</summary>
+    /// <param name="brokerAddress">The broker's address as <c>ip:port</c>.</param>
+    /// <exception cref="RocketMQResponseException">The server refused the request.</exception>
+    /// <exception cref="Remoting.RemotingConnectException">The server can't be reached.</exception>
+    /// <exception cref="Remoting.RemotingTimeoutException">The server didn't answer in time.</exception>
+    /// <exception cref="Remoting.RemotingSendException">The connection closed before the response arrived.</exception>
     public Task<long> GetMaxOffsetAsync(string brokerAddress, string topic, int queueId, CancellationToken cancellationToken = default) =>
         GetOffsetAsync(RequestCode.GetMaxOffset, brokerAddress, topic, queueId, cancellationToken);
 
-    /// <summary>Returns the offset of the queue's oldest message, in messages.</summary>
+    /// <summary>Returns the offset of the queue's oldest message. Offsets count messages, not bytes.</summary>
+    /// <param name="brokerAddress">The broker's address as <c>ip:port</c>.</param>
+    /// <inheritdoc cref="RocketMQAdmin.GetMaxOffsetAsync" path="/exception"/>
     public Task<long> GetMinOffsetAsync(string brokerAddress, string topic, int queueId, CancellationToken cancellationToken = default) =>
         GetOffsetAsync(RequestCode.GetMinOffset, brokerAddress, topic, queueId, cancellationToken);
 
     /// <summary>Returns a broker's version, rates, disk usage and log offsets.</summary>
+    /// <param name="brokerAddress">The broker's address as <c>ip:port</c>.</param>
+    /// <inheritdoc cref="RocketMQAdmin.GetMaxOffsetAsync" path="/exception"/>
     public Task<IReadOnlyDictionary<string, string>> GetBrokerRuntimeInfoAsync(
         string brokerAddress,
         CancellationToken cancellationToken = default

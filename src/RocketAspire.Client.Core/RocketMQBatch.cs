@@ -5,18 +5,20 @@ namespace RocketAspire.Client;
 /// <summary>Splits messages into batches that brokers accept.</summary>
 public static class RocketMQBatch
 {
-    /// <summary>The batch size that Apache recommends. Brokers refuse batches over 4 MiB.</summary>
+    /// <summary>The default batch size, 1 MiB, as Apache recommends. Brokers refuse batches over 4 MiB by default.</summary>
     public const int DefaultMaxBytes = 1024 * 1024;
 
     // Lengths, magic number and CRC of each message; then UNIQ_KEY, WAIT and INSTANCE_ID with their separators.
     private const int Overhead = 22 + 96;
 
     /// <summary>
-    /// Returns batches in the original order. Each has one topic, one sharding key and at most <paramref name="maxBytes"/> bytes on the
-    /// wire. A larger message gets a batch of its own.
+    /// Splits messages into batches for <see cref="RocketMQProducer.SendBatchAsync"/>, keeping their order. Each batch has one topic, one
+    /// sharding key and at most <paramref name="maxBytes"/> bytes. A larger message gets a batch of its own. Properties that interceptors
+    /// and tracing add during the send don't count.
     /// </summary>
     /// <param name="messages">The messages to split.</param>
-    /// <param name="maxBytes">The maximum size of a batch; at least 1.</param>
+    /// <param name="maxBytes">The maximum size of a batch in bytes. The default is 1 MiB.</param>
+    /// <exception cref="ArgumentOutOfRangeException"><paramref name="maxBytes"/> is less than 1.</exception>
     public static IEnumerable<IReadOnlyList<RocketMQMessage>> Split(IEnumerable<RocketMQMessage> messages, int maxBytes = DefaultMaxBytes)
     {
         ArgumentOutOfRangeException.ThrowIfLessThan(maxBytes, 1);

@@ -1,6 +1,6 @@
 namespace RocketAspire.Client;
 
-/// <summary>A receiver couldn't reach the broker that a call needs. The inner exception names it.</summary>
+/// <summary>Thrown when a receiver can't reach the broker that a call needs. The inner exception names the broker.</summary>
 public sealed class RocketMQBrokersUnavailableException(Exception reason)
     : RocketMQException($"no broker answered the receiver: {reason.Message}", reason)
 {

@@ -11,15 +11,16 @@ using RocketAspire.Protocol.Bodies;
 namespace RocketAspire.Client;
 
 /// <summary>
-/// The shared part of producers and consumers: connections, routes, heartbeats, and the responses to brokers' requests. Each producer and
-/// consumer creates its own client by default. Several can share one if their groups differ.
+/// Holds the connections, topic routes and heartbeats that producers and consumers use. By default, each producer and consumer creates its
+/// own client. Several can share one through <see cref="RocketMQEndpointOptions.Client"/> if their groups differ.
 /// </summary>
 public sealed class RocketMQClient : IAsyncDisposable
 {
     private int _disposed;
 
-    /// <param name="options">Addresses and timeouts.</param>
-    /// <param name="loggerFactory">Creates the logs; null: no logs.</param>
+    /// <summary>Creates a client that producers and consumers can share. Dispose it after them.</summary>
+    /// <param name="options">The name server addresses, timeouts and credentials.</param>
+    /// <param name="loggerFactory">Creates the loggers. By default, nothing is logged.</param>
     /// <exception cref="ArgumentException">The options contain no name server.</exception>
     public RocketMQClient(RocketMQClientOptions options, ILoggerFactory? loggerFactory = null)
     {
@@ -36,9 +37,13 @@ public sealed class RocketMQClient : IAsyncDisposable
         SilentBrokers = new SilentBrokerWatch(Connection, Routes, () => Groups.Describe(ClientId).Encode(), logger);
     }
 
-    /// <summary>The id that brokers and tools show: address@process#time, Apache's format.</summary>
+    /// <summary>
+    /// The id under which brokers and tools list this client. Its format is <c>address@process#time</c>, or <c>address@name</c> with an
+    /// instance name.
+    /// </summary>
     public string ClientId { get; }
 
+    /// <summary>The client's connection to the cluster. Pass it to <see cref="RocketMQAdmin"/> to share it with an admin client.</summary>
     public RocketMQConnection Connection { get; }
 
     /// <summary>A unique number that distinguishes clients with the same id.</summary>

@@ -4,64 +4,75 @@ using RocketAspire.Remoting.Tls;
 
 namespace RocketAspire.Client;
 
-/// <summary>Settings that all parts of a client share.</summary>
+/// <summary>The options of a <see cref="RocketMQClient"/> or <see cref="RocketMQConnection"/>.</summary>
 public sealed record RocketMQClientOptions
 {
-    /// <summary>The name servers as <c>ip:port</c>; see <see cref="NameServerList.Parse"/>.</summary>
+    /// <summary>
+    /// The name server addresses, each as <c>ip:port</c>. <see cref="NameServerList.Parse"/> reads them from a connection string.
+    /// </summary>
     public required IReadOnlyList<string> NameServers { get; init; }
 
     /// <summary>
-    /// The instance that each request names in its header, as serverless instances of Alibaba Cloud demand; null: none. Names of topics and
-    /// groups stay unchanged. Apache: <c>namespaceV2</c>.
+    /// The instance id that the client sends with each request, as serverless instances of Alibaba Cloud require. It doesn't change topic
+    /// or group names. By default, none is sent. Apache's client calls this <c>namespaceV2</c>.
     /// </summary>
     public string? NamespaceV2 { get; init; }
 
-    /// <summary>The timeout of one request. Apache: 3 s.</summary>
+    /// <summary>How long the client waits for the response to one request. The default is 3 seconds.</summary>
     public TimeSpan RequestTimeout { get; init; } = TimeSpan.FromSeconds(3);
 
-    /// <summary>The timeout of one TCP connection attempt.</summary>
+    /// <summary>How long the client waits for a TCP connection to open. The default is 3 seconds.</summary>
     public TimeSpan ConnectTimeout { get; init; } = TimeSpan.FromSeconds(3);
 
-    /// <summary>The age at which the client queries a route again. Apache: 30 s.</summary>
+    /// <summary>
+    /// How long the client uses a topic's route (its brokers and queues) before it asks a name server again. The default is 30 seconds.
+    /// </summary>
     public TimeSpan RouteMaxAge { get; init; } = TimeSpan.FromSeconds(30);
 
-    /// <summary>The maximum body size in bytes. Apache: 4 MiB, in client and broker.</summary>
+    /// <summary>
+    /// The maximum size in bytes of a message body that a <see cref="MessageSender"/> sends. The default is 4 MiB, which is also the
+    /// default limit of brokers. Producers use <see cref="RocketMQProducerOptions.MaxMessageBytes"/> instead.
+    /// </summary>
     public int MaxMessageBytes { get; init; } = 4 * 1024 * 1024;
 
-    /// <summary>The account that signs requests, for brokers with ACL; null: requests are unsigned.</summary>
+    /// <summary>The account that signs requests, for brokers with access control (ACL). By default, requests are not signed.</summary>
     public AclCredentials? Credentials { get; init; }
 
     /// <summary>
-    /// Returns the account that signs requests, for credentials that change, such as those of a security token service. The client asks
-    /// again before <see cref="AclCredentials.ExpiresAt"/>, every five minutes without it, and when a broker refuses the account. It keeps
-    /// the old credentials while the provider fails. Null: <see cref="Credentials"/> stay.
+    /// A function that supplies credentials that change over time, such as temporary tokens. The client calls it again before
+    /// <see cref="AclCredentials.ExpiresAt"/> (every five minutes if that isn't set), and when a broker refuses the account. While the
+    /// function fails, the client keeps the old credentials. By default, the client uses the fixed <see cref="Credentials"/>.
     /// </summary>
     public Func<CancellationToken, ValueTask<AclCredentials>>? CredentialsProvider { get; init; }
 
-    /// <summary>TLS to name servers and brokers; null: unencrypted connections.</summary>
+    /// <summary>The TLS settings for connections to name servers and brokers. By default, connections are not encrypted.</summary>
     public TlsClient? Tls { get; init; }
 
     /// <summary>
-    /// Sends requests to the brokers' VIP port, which is two below the registered port. Pulls, which the VIP port doesn't support, go to
-    /// the registered port. Apache: <c>vipChannelEnabled</c>.
+    /// Whether the client sends requests to a broker's VIP port, which is its registered port minus 2. Pulls always use the registered
+    /// port. The default is false. Apache's client calls this <c>vipChannelEnabled</c>.
     /// </summary>
     public bool VipChannel { get; init; }
 
-    /// <summary>The interval of heartbeats to brokers. Apache: 30 s; brokers remove a client after 120 s without one.</summary>
+    /// <summary>
+    /// How often the client sends a heartbeat to each broker. The default is 30 seconds. Brokers drop a client after 120 seconds without
+    /// one.
+    /// </summary>
     public TimeSpan HeartbeatInterval { get; init; } = TimeSpan.FromSeconds(30);
 
     /// <summary>
-    /// The part of the client's id after the address. Null: process and time, which make the id unique. See <see
-    /// cref="RocketMQEndpointOptions.InstanceName"/>.
+    /// The part of the client id after the address. The default is built from the process id and the time, which makes the id unique. See
+    /// <see cref="RocketMQEndpointOptions.InstanceName"/> before you set it.
     /// </summary>
     public string? InstanceName { get; init; }
 
     /// <summary>
-    /// How headers of requests are written. Binary ones take less time, and every Apache broker reads them; what they can't hold goes as
-    /// JSON. Choose <see cref="SerializeType.Json"/> for a gateway that reads nothing else.
+    /// The format of request headers. The default is RocketMQ's binary format, which is faster and which every Apache broker reads. Headers
+    /// that don't fit it are sent as JSON. Choose <see cref="SerializeType.Json"/> for a gateway that reads only JSON.
     /// </summary>
     public SerializeType SerializeType { get; init; } = SerializeType.RocketMQ;
 
+    /// <summary>The clock for timeouts, intervals and timestamps. The default is <see cref="TimeProvider.System"/>.</summary>
     public TimeProvider Time { get; init; } = TimeProvider.System;
 
     /// <summary>Lets the command line reach nodes through forwarded ports; null: plain sockets.</summary>

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Globalization;
 using System.Runtime.CompilerServices;
 using Microsoft.Extensions.Logging;
@@ -19,9 +20,10 @@ public sealed class RocketMQConnection : IAsyncDisposable
     // The index of the name server to query first; advances when that server fails.
     private int _current;
 
-    /// <param name="options">Addresses and timeouts.</param>
-    /// <param name="loggerFactory">Creates the logs; null: no logs.</param>
-    /// <param name="callbacks">Handlers of the requests that brokers send to this client.</param>
+    /// <summary>Creates a connection to a cluster. Sockets are opened when the first request needs them.</summary>
+    /// <param name="options">The name server addresses, timeouts and credentials.</param>
+    /// <param name="loggerFactory">Creates the loggers. By default, nothing is logged.</param>
+    /// <param name="callbacks">The handlers for requests that brokers send to this client. By default, there are none.</param>
     /// <exception cref="ArgumentException">The options contain no name server.</exception>
     public RocketMQConnection(
         RocketMQClientOptions options,
@@ -78,12 +80,18 @@ public sealed class RocketMQConnection : IAsyncDisposable
 
     internal BrokerFeatures Features { get; }
 
+    /// <summary>The options with which this connection was created.</summary>
     public RocketMQClientOptions Options { get; }
 
+    /// <summary>The name server addresses, each as <c>ip:port</c>.</summary>
     public IReadOnlyList<string> NameServers => Options.NameServers;
 
-    /// <summary>Creates a connection for a connection string such as <c>127.0.0.1:9876;127.0.0.1:9877</c>.</summary>
+    /// <summary>
+    /// Creates a connection from a connection string such as <c>127.0.0.1:9876;127.0.0.1:9877</c>. If the string has keys for credentials
+    /// or TLS, the connection uses them.
+    /// </summary>
     /// <exception cref="FormatException">The string is invalid; the one-line message describes the problem.</exception>
+    /// <exception cref="InvalidDataException">The string names a file of trusted root certificates that can't be used.</exception>
     public static RocketMQConnection Create(string connectionString, ILoggerFactory? loggerFactory = null)
     {
         var (nameServers, account, tls) = NameServerList.Split(connectionString);
@@ -91,10 +99,12 @@ public sealed class RocketMQConnection : IAsyncDisposable
         return new(options, loggerFactory);
     }
 
-    /// <summary>Sends a request to one node and returns its response, including error codes.</summary>
+    /// <summary>Sends a raw protocol request to one node and returns its response, even if that has an error code.</summary>
+    /// <param name="timeout">How long to wait for the response. The default is <see cref="RocketMQClientOptions.RequestTimeout"/>.</param>
     /// <exception cref="RemotingConnectException">The connection failed, and nothing was sent.</exception>
     /// <exception cref="RemotingTimeoutException">No response arrived in time.</exception>
     /// <exception cref="RemotingSendException">The connection closed before the response.</exception>
+    [EditorBrowsable(EditorBrowsableState.Never)]
     [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
     public async ValueTask<RemotingCommand> AskAsync(
         string address,
@@ -169,6 +179,7 @@ public sealed class RocketMQConnection : IAsyncDisposable
     /// <summary>Sends a request without waiting for a response. Waits only for the connection, or while the node doesn't read.</summary>
     /// <exception cref="RemotingConnectException">The connection failed, and nothing was sent.</exception>
     /// <exception cref="RemotingTimeoutException">The node didn't read the request in time.</exception>
+    [EditorBrowsable(EditorBrowsableState.Never)]
     public ValueTask TellAsync(string address, RemotingCommand request, CancellationToken cancellationToken) =>
         TellExactlyAsync(Port(address, request.Code), request, cancellationToken);
 
@@ -191,6 +202,7 @@ public sealed class RocketMQConnection : IAsyncDisposable
     /// Like <see cref="AskAsync(string, RemotingCommand, CancellationToken, TimeSpan?)"/>, but throws for every error code.
     /// </summary>
     /// <exception cref="RocketMQResponseException">The response has another code than SUCCESS.</exception>
+    [EditorBrowsable(EditorBrowsableState.Never)]
     public async ValueTask<RemotingCommand> DemandAsync(string address, RemotingCommand request, CancellationToken cancellationToken)
     {
         var answer = await AskAsync(address, request, cancellationToken).ConfigureAwait(false);
@@ -202,6 +214,7 @@ public sealed class RocketMQConnection : IAsyncDisposable
     /// <summary>Queries the name servers one after the other until one answers, starting with the last one that answered.</summary>
     /// <param name="createRequest">Creates the request for each attempt.</param>
     /// <exception cref="RocketMQNameServersUnavailableException">No name server answered.</exception>
+    [EditorBrowsable(EditorBrowsableState.Never)]
     public async ValueTask<RemotingCommand> AskNameServersAsync(Func<RemotingCommand> createRequest, CancellationToken cancellationToken) =>
         (await AskAnyNameServerAsync(createRequest, cancellationToken).ConfigureAwait(false)).Answer;
 
@@ -268,6 +281,7 @@ public sealed class RocketMQConnection : IAsyncDisposable
             : address;
     }
 
+    /// <summary>Closes all connections to name servers and brokers.</summary>
     public async ValueTask DisposeAsync()
     {
         await Watch.DisposeAsync().ConfigureAwait(false);

@@ -8,8 +8,8 @@ using RocketAspire.Client.Telemetry;
 namespace RocketAspire.Client;
 
 /// <summary>
-/// Passes messages to a handler, concurrently or in order. The group's members share the messages, or each member receives all of them.
-/// Delivery is at least once: a message can come again after a failure, a failover or a change of the group.
+/// Consumes messages by passing them to a handler, concurrently or in order. Create it with <see cref="StartAsync"/>. Delivery is at least
+/// once: a message can be delivered again after a failure, a failover or a change of the group's members.
 /// </summary>
 public sealed class RocketMQConsumer : IAsyncDisposable
 {
@@ -60,18 +60,23 @@ public sealed class RocketMQConsumer : IAsyncDisposable
     /// <summary>The consumer group without its namespace.</summary>
     public string Group => _options.Group;
 
-    /// <summary>The currently assigned queues, including those of the retry topic. A consumer that pops reads all queues.</summary>
+    /// <summary>
+    /// The queues that are currently assigned to this consumer, including those of the retry topic. In pop mode, the members of a group
+    /// share the queues, so the list holds all queues that the consumer reads.
+    /// </summary>
     public IReadOnlyList<MessageQueue> Assignment => [.. _session.Assignment.Order()];
 
     /// <summary>Whether <see cref="Pause"/> has paused the whole consumer.</summary>
     public bool IsPaused => _session.Pauses.All;
 
-    /// <summary>The assigned queues that are paused, by <see cref="Pause"/>, by their topic or by themselves.</summary>
+    /// <summary>
+    /// The assigned queues that are paused by <see cref="Pause"/>, <see cref="PauseTopics"/> or <see cref="PauseQueues"/>.
+    /// </summary>
     public IReadOnlyList<MessageQueue> PausedQueues => [.. _session.Assignment.Where(_session.Pauses.Covers).Order()];
 
     /// <summary>
-    /// The number of handlers that have exceeded <see cref="RocketMQConsumerOptions.ConsumeTimeout"/> and still run. Other workers have
-    /// replaced theirs, but each hung handler keeps its resources. The health check reports them.
+    /// The number of handler calls that have exceeded <see cref="RocketMQConsumerOptions.ConsumeTimeout"/> and are still running. The
+    /// consumer continues without them, but they keep their resources. The health check reports them.
     /// </summary>
     public int HungHandlers => _consumption.Hung.Count;
 
@@ -90,7 +95,10 @@ public sealed class RocketMQConsumer : IAsyncDisposable
 
     internal ICollection<ConsumerQueue> Queues => (_session as ConsumerSession)?.Queues.All ?? [];
 
-    /// <summary>Joins the group and starts consuming. The consumer waits for topics that don't exist yet.</summary>
+    /// <summary>
+    /// Creates a consumer, joins its group and starts passing messages to the handler. If a topic doesn't exist yet, the consumer starts
+    /// reading it once it does. Dispose the consumer to stop it.
+    /// </summary>
     /// <param name="options">The consumer's settings.</param>
     /// <param name="handler">Receives each message on the thread pool and should not block. Its token is cancelled when the handler exceeds
     /// its timeout, or when the consumer stops and can't wait any longer.</param>
@@ -100,7 +108,7 @@ public sealed class RocketMQConsumer : IAsyncDisposable
     /// <exception cref="RocketMQNameServersUnavailableException">No name server answers.</exception>
     /// <exception cref="RocketMQResponseException">A broker doesn't support a subscription's filter.</exception>
     /// <exception cref="InvalidOperationException">The client already has a consumer of this group.</exception>
-    /// <exception cref="InvalidDataException">The offset file can't be read.</exception>
+    /// <exception cref="IOException">The offset file can't be read. A damaged file causes only a log entry.</exception>
     public static ValueTask<RocketMQConsumer> StartAsync(
         RocketMQConsumerOptions options,
         Func<RocketMQReceivedMessage, CancellationToken, ValueTask<ConsumeResult>> handler,
@@ -108,8 +116,8 @@ public sealed class RocketMQConsumer : IAsyncDisposable
     ) => StartCoreAsync(options, (messages, token) => handler(messages[0], token), takesBatches: false, cancellationToken);
 
     /// <summary>
-    /// Like <see cref="StartAsync"/>, but passes up to <see cref="RocketMQConsumerOptions.ConsumeBatchSize"/> messages of one queue at
-    /// once. The result applies to all of them.
+    /// Starts a consumer like <see cref="StartAsync"/>, but passes up to <see cref="RocketMQConsumerOptions.ConsumeBatchSize"/> messages of
+    /// one queue to each handler call. That option is 1 by default, so raise it. The handler's result applies to the whole batch.
     /// </summary>
     /// <inheritdoc cref="StartAsync"/>
     public static ValueTask<RocketMQConsumer> StartBatchAsync(
@@ -119,9 +127,9 @@ public sealed class RocketMQConsumer : IAsyncDisposable
     ) => StartCoreAsync(options, handler, takesBatches: true, cancellationToken);
 
     /// <summary>
-    /// Waits until this member has received its first queues of all subscribed topics and has fixed where it starts in each. Messages that
-    /// are sent afterwards are not missed, whatever <see cref="RocketMQConsumerOptions.ConsumeFromWhere"/> says. When several members
-    /// start, wait for each of them.
+    /// Waits until this consumer has been assigned its queues for all subscribed topics and has determined its start offsets. Messages that
+    /// are sent afterwards are not missed, regardless of <see cref="RocketMQConsumerOptions.ConsumeFromWhere"/>. If you start several
+    /// members of a group, wait for each of them.
     /// </summary>
     /// <exception cref="OperationCanceledException">The caller cancelled, or the consumer was disposed.</exception>
     public Task WaitUntilAssignedAsync(CancellationToken cancellationToken = default) => _session.WaitUntilAssignedAsync(cancellationToken);
@@ -143,14 +151,14 @@ public sealed class RocketMQConsumer : IAsyncDisposable
     /// </summary>
     /// <param name="topic">The topic without its namespace.</param>
     /// <param name="cancellationToken">Stops waiting for the brokers.</param>
-    /// <returns>False when the consumer has no subscription to the topic.</returns>
+    /// <returns>True if the subscription was removed, or false if the consumer had none for the topic.</returns>
     public ValueTask<bool> UnsubscribeAsync(string topic, CancellationToken cancellationToken = default) =>
         _session.UnsubscribeAsync(Wire(topic), cancellationToken);
 
     /// <summary>
-    /// Stops fetching and delivery until <see cref="Resume"/>, for example while a database is unavailable: failing handlers would move the
-    /// backlog to the dead letters. Running handlers finish. The consumer stays in its group and keeps its queues and their progress.
-    /// One that pops gives the messages that no handler has begun back to the group.
+    /// Stops fetching and delivering messages until you call <see cref="Resume"/>. Use it while a dependency is down, so that failing
+    /// handlers don't move the backlog to the dead letter topic. Running handlers finish. The consumer stays in its group and keeps its
+    /// queues. In pop mode, it returns the messages that no handler has started to the group.
     /// </summary>
     public void Pause()
     {
@@ -158,14 +166,14 @@ public sealed class RocketMQConsumer : IAsyncDisposable
         Paused("all queues");
     }
 
-    /// <summary>Ends <see cref="Pause"/>. Topics and queues that were paused separately stay paused.</summary>
+    /// <summary>Resumes the consumer after <see cref="Pause"/>. Topics and queues that were paused separately stay paused.</summary>
     public void Resume()
     {
         _session.Pauses.All = false;
         Resumed("all queues");
     }
 
-    /// <summary>Like <see cref="Pause"/>, but only for messages of these topics, including their retries.</summary>
+    /// <summary>Stops delivering messages of these topics, including their retries, until you call <see cref="ResumeTopics"/>.</summary>
     /// <param name="topics">The topics without their namespace.</param>
     public void PauseTopics(params string[] topics)
     {
@@ -173,7 +181,10 @@ public sealed class RocketMQConsumer : IAsyncDisposable
         Paused(string.Join(", ", topics));
     }
 
-    /// <summary>Ends <see cref="PauseTopics"/> for these topics.</summary>
+    /// <summary>
+    /// Resumes topics that <see cref="PauseTopics"/> paused. It ignores other topics, and doesn't end a pause of single queues or of the
+    /// whole consumer.
+    /// </summary>
     /// <inheritdoc cref="PauseTopics"/>
     public void ResumeTopics(params string[] topics)
     {
@@ -182,8 +193,8 @@ public sealed class RocketMQConsumer : IAsyncDisposable
     }
 
     /// <summary>
-    /// Like <see cref="Pause"/>, but only for these queues, also when they are assigned later. Retries arrive in the queues of the retry
-    /// topic, which <see cref="Assignment"/> contains.
+    /// Stops delivering messages of these queues until you call <see cref="ResumeQueues"/>, even if a queue is assigned only later. Retries
+    /// arrive in the queues of the retry topic, which <see cref="Assignment"/> also lists.
     /// </summary>
     public void PauseQueues(params MessageQueue[] queues)
     {
@@ -191,7 +202,10 @@ public sealed class RocketMQConsumer : IAsyncDisposable
         Paused(string.Join(", ", queues.AsEnumerable()));
     }
 
-    /// <summary>Ends <see cref="PauseQueues"/> for these queues.</summary>
+    /// <summary>
+    /// Resumes queues that <see cref="PauseQueues"/> paused. It ignores other queues. A queue stays paused while its topic or the whole
+    /// consumer is paused.
+    /// </summary>
     public void ResumeQueues(params MessageQueue[] queues)
     {
         _session.Pauses.Set(queues.Select(Wire), paused: false);
@@ -199,9 +213,9 @@ public sealed class RocketMQConsumer : IAsyncDisposable
     }
 
     /// <summary>
-    /// Stops fetching, waits for running handlers (up to <see cref="RocketMQEndpointOptions.StopGrace"/>, then one more second with their
-    /// tokens cancelled), stores the progress and leaves the group. The group receives the messages of cancelled handlers again, and they
-    /// don't become dead letters.
+    /// Stops fetching, waits for running handlers, stores the progress and leaves the group. After
+    /// <see cref="RocketMQEndpointOptions.StopGrace"/>, it cancels the handlers' tokens and waits one more second. The messages of
+    /// cancelled handlers are delivered to the group again and don't become dead letters.
     /// </summary>
     public async ValueTask DisposeAsync()
     {

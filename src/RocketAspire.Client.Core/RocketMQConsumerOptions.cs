@@ -5,92 +5,127 @@ namespace RocketAspire.Client;
 /// <summary>Which members of a group receive a message.</summary>
 public enum MessageModel
 {
-    /// <summary>One member: the group distributes the queues among its members, and the brokers store the progress.</summary>
+    /// <summary>Each message goes to one member. The members share the queues, and the brokers store the group's progress.</summary>
     Clustering,
 
-    /// <summary>Every member: each stores its own progress, and failed messages are not retried.</summary>
+    /// <summary>
+    /// Each message goes to every member. Each member stores its own progress. A member drops a failed message, unless it is orderly: it
+    /// then retries the message without limit. There is no dead letter topic, so a member also drops a dead letter.
+    /// </summary>
     Broadcasting,
 }
 
 /// <summary>Where a new group starts in a topic. Queues that are added to the topic later are read from their first message.</summary>
 public enum ConsumeFromWhere
 {
-    /// <summary>At the end. By the broker's rule, a queue that still contains its first message is read from the start.</summary>
+    /// <summary>
+    /// Starts at the end of each queue. However, a queue whose first message the broker still has in memory is read from the beginning,
+    /// except with <see cref="MessageModel.Broadcasting"/>. Use <see cref="NewOnly"/> to skip all existing messages.
+    /// </summary>
     LastOffset,
 
-    /// <summary>At the oldest available message.</summary>
+    /// <summary>Starts at the oldest message that the broker still stores.</summary>
     FirstOffset,
 
     /// <summary>
-    /// At <see cref="RocketMQConsumerOptions.ConsumeFromTime"/>. As with <see cref="LastOffset"/>, a queue that still contains its first
-    /// message is read from the start.
+    /// Starts at <see cref="RocketMQConsumerOptions.ConsumeFromTime"/>. As with <see cref="LastOffset"/>, a queue whose first message the
+    /// broker still has in memory is read from the beginning, except with <see cref="MessageModel.Broadcasting"/>.
     /// </summary>
     Timestamp,
 
-    /// <summary>At the end, even in a queue that still contains its first message: only new messages.</summary>
+    /// <summary>Starts at the end of each queue in every case, so the group receives only new messages.</summary>
     NewOnly,
 }
 
-/// <summary>Settings of a consumer. The defaults are those of Apache's client, where it has the setting.</summary>
+/// <summary>The options of a <see cref="RocketMQConsumer"/>.</summary>
 public sealed record RocketMQConsumerOptions : RocketMQEndpointOptions
 {
     internal const int DefaultPrefetchCount = 1000;
 
-    /// <summary>At least one subscription, with each topic once. All members of a group must have the same subscriptions.</summary>
+    /// <summary>
+    /// The topics to consume, with their filters. At least one is required, and each topic may occur only once. All members of a group must
+    /// have the same subscriptions.
+    /// </summary>
     public IReadOnlyList<TopicSubscription> Subscriptions { get; init; } = [];
 
+    /// <summary>
+    /// Whether the group's members share the messages or each receive all of them. The default is <see cref="MessageModel.Clustering"/>, in
+    /// which they share them.
+    /// </summary>
     public MessageModel MessageModel { get; init; }
 
     /// <summary>
-    /// Consumes the messages of each queue in order, one at a time. A lock at the broker assigns each queue to one member at a time.
+    /// Whether the consumer handles the messages of each queue in order, one at a time. A lock at the broker keeps other members off the
+    /// queue. The default is false.
     /// </summary>
     public bool Orderly { get; init; }
 
     /// <summary>
-    /// Consumes by pop: the brokers hand out single messages instead of whole queues, higher priorities first, so that any number of
-    /// members share the work. Needs direct connections to brokers of RocketMQ 5. With <see cref="Orderly"/>, a queue's next messages come
-    /// when those before them are finished.
+    /// Whether the consumer uses pop mode, in which brokers hand out individual messages instead of assigning whole queues. Any number of
+    /// members can then share the work, and higher priorities come first. With <see cref="Orderly"/>, a queue's next messages are delivered
+    /// when the earlier ones are finished. Requires direct connections to RocketMQ 5 brokers. The default is false.
     /// </summary>
     public bool Pop { get; init; }
 
     /// <summary>
-    /// <see cref="Pop"/> only: how long the messages of a crashed consumer stay hidden from the others. The consumer renews this time while
-    /// it has a message. From 1 s to 12 h; Apache: 60 s.
+    /// How long the messages of a crashed consumer stay hidden from the rest of its group. Applies only with <see cref="Pop"/>. A running
+    /// consumer renews this time while it holds a message. The default is 60 seconds.
     /// </summary>
+    /// <exception cref="ArgumentOutOfRangeException">The value is less than 1 second or more than 12 hours.</exception>
     public TimeSpan InvisibleTime { get; init => field = InvisibleTimes.Checked(value, nameof(InvisibleTime)); } = InvisibleTimes.Default;
 
     /// <summary>
-    /// For a group that changes from <see cref="Pop"/> back to queues: also reads the topics in which brokers keep the messages that were
-    /// popped and never finished. All members of the group need the same value.
+    /// Whether the consumer also reads the retry topics of pop mode. Set it after you turn <see cref="Pop"/> off for a group, so that
+    /// messages left unfinished in pop mode are still delivered. All members of the group need the same value. The default is false.
     /// </summary>
     public bool ReadPopRetries { get; init; }
 
+    /// <summary>
+    /// Where a new group starts reading. A group with stored progress continues from there. The default is
+    /// <see cref="ConsumeFromWhere.LastOffset"/>.
+    /// </summary>
     public ConsumeFromWhere ConsumeFromWhere { get; init; }
 
     /// <summary>
-    /// The start for <see cref="ConsumeFromWhere.Timestamp"/>; null: half an hour before the consumer's start, as in Apache's client.
+    /// The time from which a new group reads. Set it only with <see cref="ConsumeFromWhere.Timestamp"/>. The default is 30 minutes before
+    /// the consumer starts.
     /// </summary>
     public DateTimeOffset? ConsumeFromTime { get; init; }
 
-    /// <summary>The number of handlers that run in parallel. Apache: 20.</summary>
+    /// <summary>The maximum number of handler calls that run in parallel. The default is 20.</summary>
+    /// <exception cref="ArgumentOutOfRangeException">The value is less than 1.</exception>
     public int Concurrency { get; init => field = AtLeast(1, value); } = 20;
 
     /// <summary>
-    /// Set it when handlers block their thread, by synchronous database calls for example: each then runs on a thread of its own. On the
-    /// thread pool, blocked handlers delay answers and heartbeats of the whole process.
+    /// Whether each handler call runs on a dedicated thread. Set it for handlers that block, for example in synchronous database calls: on
+    /// the thread pool, they delay responses and heartbeats in the whole process. The default is false.
     /// </summary>
     public bool SynchronousHandlers { get; init; }
 
-    /// <summary>The maximum number of messages per call of a batch handler.</summary>
+    /// <summary>
+    /// The maximum number of messages in one call of a batch handler. The default is 1, or 32 with <c>AddRocketMQBatchConsumer</c>.
+    /// </summary>
+    /// <exception cref="ArgumentOutOfRangeException">The value is less than 1.</exception>
     public int ConsumeBatchSize { get; init => field = AtLeast(1, value); } = 1;
 
-    /// <summary>The number of messages that one pull requests. Brokers return up to 32 by default.</summary>
+    /// <summary>
+    /// The number of messages that one pull asks for. The default is 32, which is also the most that brokers return by default.
+    /// </summary>
+    /// <exception cref="ArgumentOutOfRangeException">The value is less than 1.</exception>
     public int PullBatchSize { get; init => field = AtLeast(1, value); } = 32;
 
-    /// <summary>The number of unfinished messages at which the consumer stops pulling from a queue. Apache: 1000.</summary>
+    /// <summary>
+    /// The number of fetched but unfinished messages at which the consumer stops pulling from a queue. The default is 1,000. It has no
+    /// effect with <see cref="Pop"/>.
+    /// </summary>
+    /// <exception cref="ArgumentOutOfRangeException">The value is less than 1.</exception>
     public int PrefetchCount { get; init => field = AtLeast(1, value); } = DefaultPrefetchCount;
 
-    /// <summary>The bytes of unfinished messages at which the consumer stops pulling from a queue. Apache: 100 MiB.</summary>
+    /// <summary>
+    /// The size in bytes of fetched but unfinished messages at which the consumer stops pulling from a queue. The default is 100 MiB. It
+    /// has no effect with <see cref="Pop"/>.
+    /// </summary>
+    /// <exception cref="ArgumentOutOfRangeException">The value is less than 1.</exception>
     public long PrefetchBytes
     {
         get;
@@ -98,75 +133,112 @@ public sealed record RocketMQConsumerOptions : RocketMQEndpointOptions
     } = 100L * 1024 * 1024;
 
     /// <summary>
-    /// The bytes of unfinished messages in all queues together at which the consumer stops pulling. A queue without messages may still
-    /// pull once, so that full queues never stop the others. Apache has such a limit per topic, which is off by default.
+    /// The size in bytes of fetched but unfinished messages, across all queues, at which the consumer stops pulling. A queue with no
+    /// fetched messages may still pull once, so that full queues never block the others. The default is 256 MiB. It has no effect with
+    /// <see cref="Pop"/>.
     /// </summary>
+    /// <exception cref="ArgumentOutOfRangeException">The value is less than 1.</exception>
     public long TotalPrefetchBytes
     {
         get;
         init => field = value >= 1 ? value : throw new ArgumentOutOfRangeException(nameof(TotalPrefetchBytes), value, "must be at least 1");
     } = 256L * 1024 * 1024;
 
-    /// <summary>Joins the group and takes its queues, but delivers nothing until <see cref="RocketMQConsumer.Resume"/>.</summary>
+    /// <summary>
+    /// Whether the consumer starts paused. It then joins the group and takes its queues, but delivers nothing until you call
+    /// <see cref="RocketMQConsumer.Resume"/>. The default is false.
+    /// </summary>
     public bool StartPaused { get; init; }
 
     /// <summary>
-    /// Concurrent consumers only: the maximum distance between a queue's first and last unfinished message, in messages. Apache: 2000.
+    /// The maximum distance, in messages, between a queue's oldest and newest unfinished message. Beyond it, the consumer stops pulling
+    /// from the queue. Orderly consumers and those with <see cref="Pop"/> ignore it. The default is 2,000.
     /// </summary>
+    /// <exception cref="ArgumentOutOfRangeException">The value is less than 1.</exception>
     public int PrefetchSpan { get; init => field = AtLeast(1, value); } = 2000;
 
     /// <summary>
-    /// The number of retries before a message moves to the dead letter topic. Null: 16, or unlimited in an orderly consumer. Apache: -1 for
-    /// null.
+    /// How many times a failed message is retried before it moves to the dead letter topic. The default, null, uses the group's limit at
+    /// the broker, normally 16. An orderly consumer retries without limit by default. A broadcasting consumer ignores this limit.
     /// </summary>
+    /// <exception cref="ArgumentOutOfRangeException">The value is negative.</exception>
     public int? MaxReconsumeTimes { get; init => field = value is { } times ? AtLeast(0, times) : null; }
 
-    /// <summary>The handler's timeout. Then its token is cancelled, and the message is delivered again. Apache: 15 minutes.</summary>
+    /// <summary>
+    /// The time limit for one handler call. When it expires, the handler's token is cancelled and the call counts as
+    /// <see cref="ConsumeResult.RetryLater"/>. An orderly consumer instead waits for the cancelled handler and applies its result. The
+    /// default is 15 minutes.
+    /// </summary>
+    /// <exception cref="ArgumentOutOfRangeException">The value is zero or negative.</exception>
     public TimeSpan ConsumeTimeout { get; init => field = Positive(value); } = TimeSpan.FromMinutes(15);
 
-    /// <summary>How long an orderly queue pauses after a failure. Apache: 1 s.</summary>
+    /// <summary>How long an orderly consumer pauses a queue before it retries a failed message. The default is 1 second.</summary>
+    /// <exception cref="ArgumentOutOfRangeException">The value is zero or negative.</exception>
     public TimeSpan SuspendTime { get; init => field = Positive(value); } = TimeSpan.FromSeconds(1);
 
-    /// <summary>How long a broker may hold a pull while the queue has no new messages. Apache: 15 s.</summary>
+    /// <summary>How long a broker may hold a pull open while the queue has no new messages. The default is 15 seconds.</summary>
+    /// <exception cref="ArgumentOutOfRangeException">The value is zero or negative.</exception>
     public TimeSpan PollTimeout { get; init => field = Positive(value); } = TimeSpan.FromSeconds(15);
 
-    /// <summary>The interval at which the progress is stored at the brokers or in the file. Apache: 5 s.</summary>
+    /// <summary>
+    /// How often the consumer stores its progress at the brokers or in <see cref="OffsetFile"/>. The default is 5 seconds.
+    /// </summary>
+    /// <exception cref="ArgumentOutOfRangeException">The value is zero or negative.</exception>
     public TimeSpan PersistInterval { get; init => field = Positive(value); } = TimeSpan.FromSeconds(5);
 
-    /// <summary>The interval of regular rebalancing. Apache: 20 s.</summary>
+    /// <summary>
+    /// How often the consumer recomputes its share of the queues, in addition to when members join or leave. The default is 20 seconds.
+    /// </summary>
+    /// <exception cref="ArgumentOutOfRangeException">The value is zero or negative.</exception>
     public TimeSpan RebalanceInterval { get; init => field = Positive(value); } = TimeSpan.FromSeconds(20);
 
-    /// <summary>The assignment of queues to members; must be the same in all members of a group.</summary>
+    /// <summary>
+    /// The strategy that assigns queues to the group's members. All members must use the same one. The default is
+    /// <see cref="AllocateStrategies.Averagely"/>.
+    /// </summary>
     public IAllocateStrategy AllocateStrategy { get; init; } = AllocateStrategies.Averagely;
 
-    /// <summary>Called around each handler call, the first one outermost.</summary>
+    /// <summary>
+    /// The interceptors that run before and after each handler call. The first one is the outermost. By default, there are none.
+    /// </summary>
     public IReadOnlyList<IDeliveryInterceptor> Interceptors { get; init; } = [];
 
     /// <summary>
-    /// Called with new queues before their first message. Queues have the names of <see cref="RocketMQConsumer.Assignment"/>.
+    /// An optional callback for queues that are newly assigned to this consumer. It runs before their first message is delivered, and gets
+    /// the queues as <see cref="RocketMQConsumer.Assignment"/> lists them. It can't be combined with <see cref="Pop"/>.
     /// </summary>
     public Func<IReadOnlyList<MessageQueue>, CancellationToken, ValueTask>? QueuesAssigned { get; init; }
 
     /// <summary>
-    /// Called with queues that this consumer gives up: it has stored their progress and passes on no more messages of them. When consuming
-    /// in order, no handler works on their messages, and other members get the queues only after this call. Otherwise handlers may still
-    /// run, and the next owner also gets their messages.
+    /// An optional callback for queues that this consumer gives up. It runs after their progress is stored and their delivery has stopped.
+    /// In an orderly consumer, their handlers have finished, and other members get the queues only after the callback. Otherwise handlers
+    /// may still be running, and the next owner receives those messages too. It can't be combined with <see cref="Pop"/>.
     /// </summary>
+    /// <remarks>
+    /// Even in an orderly consumer, a handler may still be running after a lost lock, an offset reset, or a stop that couldn't wait for it.
+    /// After a lost lock, the consumer doesn't store the progress, and another member may already have the queue.
+    /// </remarks>
     public Func<IReadOnlyList<MessageQueue>, CancellationToken, ValueTask>? QueuesRevoked { get; init; }
 
     /// <summary>
-    /// How long the consumer waits for one call of <see cref="QueuesAssigned"/> or <see cref="QueuesRevoked"/>. Then it cancels the call's
-    /// token and continues.
+    /// How long the consumer waits for one call of <see cref="QueuesAssigned"/> or <see cref="QueuesRevoked"/> before it cancels the call's
+    /// token and continues. The default is 10 seconds.
     /// </summary>
+    /// <exception cref="ArgumentOutOfRangeException">The value is zero or negative.</exception>
     public TimeSpan AssignmentTimeout { get; init => field = Positive(value); } = TimeSpan.FromSeconds(10);
 
     /// <summary>
-    /// Broadcasting only: the file that stores the progress. Null: memory, so that each start begins at <see cref="ConsumeFromWhere"/>.
-    /// Apache uses <c>~/.rocketmq_offsets/CLIENT/GROUP/offsets.json</c>.
+    /// The path of the file in which a broadcasting consumer stores its progress. By default, progress is kept only in memory, so each
+    /// start begins at <see cref="ConsumeFromWhere"/>. If the file and its backup are damaged, the consumer logs that and starts there too.
+    /// Other consumers ignore it.
     /// </summary>
     public string? OffsetFile { get; init; }
 
-    /// <summary>Reads the payloads of received messages. In an application, the registered one.</summary>
+    /// <summary>
+    /// The serializer that reads the payloads of received messages. The default is JSON. With dependency injection, a registered
+    /// <see cref="IPayloadSerializer"/> replaces that default.
+    /// </summary>
+    /// <exception cref="ArgumentNullException">The value is null.</exception>
     public IPayloadSerializer Serializer { get; init => field = value ?? throw new ArgumentNullException(nameof(value)); } =
         JsonPayloadSerializer.Default;
 

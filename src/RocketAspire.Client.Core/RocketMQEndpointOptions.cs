@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Runtime.CompilerServices;
 using Microsoft.Extensions.Logging;
 using RocketAspire.Client.Messages;
@@ -7,7 +8,7 @@ using RocketAspire.Remoting.Tls;
 
 namespace RocketAspire.Client;
 
-/// <summary>Settings that producers and consumers share.</summary>
+/// <summary>The options that producers, consumers and receivers share.</summary>
 public abstract record RocketMQEndpointOptions
 {
     private readonly string? _namespaceOfAddress;
@@ -15,10 +16,14 @@ public abstract record RocketMQEndpointOptions
     private readonly TlsClient? _tlsOfAddress;
 
     /// <summary>
-    /// The name servers as <c>127.0.0.1:9876;127.0.0.1:9877</c>, the remoting port of a proxy, or the address of a managed service; not
-    /// needed with <see cref="Client"/>. The account of a connection string with keys becomes the default of <see cref="Credentials"/>.
+    /// The address of the cluster: its name servers (<c>127.0.0.1:9876;127.0.0.1:9877</c>), the remoting port of a proxy, or a managed
+    /// service. Required unless <see cref="Client"/> is set. Credentials and TLS keys in a connection string become the defaults of
+    /// <see cref="Credentials"/> and <see cref="Tls"/>.
     /// </summary>
     /// <exception cref="FormatException">The address list is invalid; the one-line message describes the problem.</exception>
+    /// <exception cref="InvalidDataException">
+    /// The connection string names a file of trusted root certificates that can't be used.
+    /// </exception>
     public string NameServers
     {
         get;
@@ -30,12 +35,12 @@ public abstract record RocketMQEndpointOptions
     } = "";
 
     /// <summary>
-    /// A client to share; null: the producer or consumer creates its own. A shared client determines the connection settings (name servers,
-    /// timeouts, TLS, account).
+    /// A client to share with other producers and consumers. Its name servers, timeouts, TLS settings and credentials then apply instead of
+    /// those in these options. By default, each producer or consumer creates its own client.
     /// </summary>
     public RocketMQClient? Client { get; init; }
 
-    /// <summary>The group without its namespace.</summary>
+    /// <summary>The name of the producer or consumer group, without its namespace.</summary>
     /// <exception cref="ArgumentException">The group's name is invalid.</exception>
     public required string Group
     {
@@ -44,8 +49,8 @@ public abstract record RocketMQEndpointOptions
     }
 
     /// <summary>
-    /// The prefix of topics and groups on the wire (<c>NAMESPACE%topic</c>). Null: the instance that the name server's host begins with
-    /// (<c>MQ_INST_…</c>), otherwise none. Empty: none.
+    /// The prefix that the client adds to topic and group names (<c>NAMESPACE%topic</c>). By default there is none, unless the name
+    /// server's host name begins with an instance id (<c>MQ_INST_…</c>). An empty string turns that off too.
     /// </summary>
     public string? Namespace { get => field ?? (Client is { } shared ? shared.NamespaceOfAddress : _namespaceOfAddress); init; }
 
@@ -53,55 +58,69 @@ public abstract record RocketMQEndpointOptions
     public string? NamespaceV2 { get; init; }
 
     /// <summary>
-    /// The part of the client's id after the address; null: process and time. Each process needs its own name, also on different machines,
-    /// because containers often have the same first address. Brokers treat two consumers with the same id as one member, so that both
-    /// receive all of its messages.
+    /// The part of the client id after the address. The default is built from the process id and the time. If you set it, give each process
+    /// its own name, even on different machines, because containers often have the same address. Brokers treat two consumers with the same
+    /// id as one member, and both then receive the same messages.
     /// </summary>
     public string? InstanceName { get; init; }
 
-    /// <summary>The timeout of one request. Apache: 3 s.</summary>
+    /// <summary>How long the client waits for the response to one request. The default is 3 seconds.</summary>
+    /// <exception cref="ArgumentOutOfRangeException">The value is zero or negative.</exception>
     public TimeSpan RequestTimeout { get; init => field = Positive(value); } = TimeSpan.FromSeconds(3);
 
-    /// <summary>The timeout of one TCP connection attempt.</summary>
+    /// <summary>How long the client waits for a TCP connection to open. The default is 3 seconds.</summary>
+    /// <exception cref="ArgumentOutOfRangeException">The value is zero or negative.</exception>
     public TimeSpan ConnectTimeout { get; init => field = Positive(value); } = TimeSpan.FromSeconds(3);
 
-    /// <summary>The interval of route queries. Apache: 30 s.</summary>
+    /// <summary>How often the client asks a name server for each topic's brokers and queues. The default is 30 seconds.</summary>
+    /// <exception cref="ArgumentOutOfRangeException">The value is zero or negative.</exception>
     public TimeSpan RouteInterval { get; init => field = Positive(value); } = TimeSpan.FromSeconds(30);
 
-    /// <summary>The interval of heartbeats to brokers. Apache: 30 s.</summary>
+    /// <summary>How often the client sends a heartbeat to each broker. The default is 30 seconds.</summary>
+    /// <exception cref="ArgumentOutOfRangeException">The value is zero or negative.</exception>
     public TimeSpan HeartbeatInterval { get; init => field = Positive(value); } = TimeSpan.FromSeconds(30);
 
-    /// <summary>How long disposal waits for running work.</summary>
+    /// <summary>How long <c>DisposeAsync</c> waits for running sends or handlers to finish. The default is 10 seconds.</summary>
     public TimeSpan StopGrace { get; init; } = TimeSpan.FromSeconds(10);
 
-    /// <summary>The account that signs requests; null: requests are unsigned.</summary>
+    /// <summary>
+    /// The account that signs requests, for brokers with access control (ACL). The default is the account in the connection string. Without
+    /// one, requests are not signed.
+    /// </summary>
     public AclCredentials? Credentials { get => field ?? _accountOfAddress; init; }
 
     /// <inheritdoc cref="RocketMQClientOptions.CredentialsProvider"/>
     public Func<CancellationToken, ValueTask<AclCredentials>>? CredentialsProvider { get; init; }
 
-    /// <summary>TLS settings; null: those of the connection string, or else unencrypted connections.</summary>
+    /// <summary>The TLS settings. The default comes from the connection string. Without any, connections are not encrypted.</summary>
     public TlsClient? Tls { get => field ?? _tlsOfAddress; init; }
 
     /// <inheritdoc cref="RocketMQClientOptions.SerializeType"/>
     public SerializeType SerializeType { get; init; } = SerializeType.RocketMQ;
 
+    /// <summary>The clock for timeouts, intervals and timestamps. The default is <see cref="TimeProvider.System"/>.</summary>
     public TimeProvider Time { get; init; } = TimeProvider.System;
 
-    /// <summary>Creates the logs; null: no logs.</summary>
+    /// <summary>
+    /// The factory that creates the loggers. The default is that of the shared <see cref="Client"/>. Without either, nothing is logged.
+    /// </summary>
     public ILoggerFactory? LoggerFactory { get; init; }
 
-    /// <summary>Creates no spans, even when <see cref="ClientTelemetry.Name"/> has listeners.</summary>
+    /// <summary>Whether to create no spans, even if <see cref="ClientTelemetry.Name"/> has listeners. The default is false.</summary>
     public bool DisableTracing { get; init; }
 
-    /// <summary>Records no metrics, even when <see cref="ClientTelemetry.Name"/> has listeners.</summary>
+    /// <summary>Whether to record no metrics, even if <see cref="ClientTelemetry.Name"/> has listeners. The default is false.</summary>
     public bool DisableMetrics { get; init; }
 
-    /// <summary>Records the history of each message in <see cref="TraceTopic"/>, which RocketMQ's dashboard and mqadmin read.</summary>
+    /// <summary>
+    /// Whether producers and consumers with a handler record each send and delivery in <see cref="TraceTopic"/>, where RocketMQ's dashboard
+    /// and mqadmin can read them. This is independent of OpenTelemetry. The default is false.
+    /// </summary>
     public bool EnableMessageTrace { get; init; }
 
     /// <summary>
-    /// The topic of message traces; null: the one of the <see cref="AccessChannel"/>. Apache: <c>customizedTraceTopic</c>.
+    /// The topic that receives message traces. By default, <see cref="AccessChannel"/> selects it. Apache's client calls this
+    /// <c>customizedTraceTopic</c>.
     /// </summary>
     /// <exception cref="ArgumentException">The topic's name is invalid.</exception>
     public string? TraceTopic
@@ -112,7 +131,10 @@ public abstract record RocketMQEndpointOptions
             : value;
     }
 
-    /// <summary>Where message traces go, and in which form.</summary>
+    /// <summary>
+    /// The kind of cluster that receives message traces, which selects their topic and format. The default is
+    /// <see cref="AccessChannel.Local"/>.
+    /// </summary>
     public AccessChannel AccessChannel { get; init; }
 
     /// <summary>Observers of sends and deliveries.</summary>
@@ -158,9 +180,15 @@ public abstract record RocketMQEndpointOptions
         return (new RocketMQClient(options, LoggerFactory), true);
     }
 
+    /// <summary>Returns the value if it is greater than zero.</summary>
+    /// <exception cref="ArgumentOutOfRangeException">The value is zero or negative.</exception>
+    [EditorBrowsable(EditorBrowsableState.Never)]
     protected static TimeSpan Positive(TimeSpan value, [CallerMemberName] string name = "") =>
         value > TimeSpan.Zero ? value : throw new ArgumentOutOfRangeException(name, value, "must be positive");
 
+    /// <summary>Returns the value if it is at least <paramref name="minimum"/>.</summary>
+    /// <exception cref="ArgumentOutOfRangeException">The value is less than <paramref name="minimum"/>.</exception>
+    [EditorBrowsable(EditorBrowsableState.Never)]
     protected static int AtLeast(int minimum, int value, [CallerMemberName] string name = "") =>
         value >= minimum ? value : throw new ArgumentOutOfRangeException(name, value, $"must be at least {minimum}");
 }

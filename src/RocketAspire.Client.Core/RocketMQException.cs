@@ -4,21 +4,24 @@ using RocketAspire.Protocol.Remoting;
 
 namespace RocketAspire.Client;
 
-/// <summary>The cluster refused a request or didn't answer.</summary>
+/// <summary>
+/// The base class of the exceptions that report that the cluster refused a request or didn't answer. <see cref="IsTransient"/> shows
+/// whether a retry can succeed.
+/// </summary>
 public abstract class RocketMQException(string message, Exception? inner = null) : Exception(message, inner)
 {
-    /// <summary>A one-line advice for the user; null when there is none.</summary>
+    /// <summary>A one-line suggestion for fixing the problem, or null if there is none.</summary>
     public virtual string? Advice => null;
 
     /// <summary>
-    /// True: a broker may have stored the message, so that sending it again can duplicate it. False: the message is not stored, or the
-    /// exception isn't about a send. For other requests without an answer, true means that the node may have carried them out.
+    /// Whether a broker may have stored the message despite this error, so that sending it again can create a duplicate. For other requests
+    /// that got no response, true means that the server may have carried them out.
     /// </summary>
     public virtual bool MayBeStored => false;
 
     /// <summary>
-    /// True: the cause can pass, such as an election, an outage or an overload, so that the same call can succeed later. False: every
-    /// repetition fails until the request, a setting or a permission changes.
+    /// Whether the cause is temporary, such as an election, an outage or an overload, so that the same call can succeed later. If false,
+    /// the call keeps failing until the request, a setting or a permission changes.
     /// </summary>
     public virtual bool IsTransient => false;
 
@@ -38,7 +41,7 @@ public abstract class RocketMQException(string message, Exception? inner = null)
     }
 }
 
-/// <summary>A name server or broker answered with an error code.</summary>
+/// <summary>Thrown when a name server or broker answers with an error code.</summary>
 public sealed class RocketMQResponseException(string address, int requestCode, int code, string? remark)
     : RocketMQException(
         string.Create(
@@ -50,11 +53,13 @@ public sealed class RocketMQResponseException(string address, int requestCode, i
     /// <summary>The node that answered, as <c>ip:port</c>.</summary>
     public string Address { get; } = address;
 
+    /// <summary>The protocol code of the request that failed. See <see cref="Protocol.Remoting.RequestCode"/>.</summary>
     public int RequestCode { get; } = requestCode;
 
-    /// <summary>See <see cref="Protocol.Remoting.ResponseCode"/>.</summary>
+    /// <summary>The error code of the response. See <see cref="Protocol.Remoting.ResponseCode"/>.</summary>
     public int Code { get; } = code;
 
+    /// <summary>The server's explanation of the error, or null if it gave none.</summary>
     public string? Remark { get; } = remark;
 
     /// <summary>True when an earlier attempt may have stored the message.</summary>
@@ -67,20 +72,21 @@ public sealed class RocketMQResponseException(string address, int requestCode, i
 
     public override bool IsTransient => RefusedCodes.AreTransient(Code, Remark);
 
+    /// <remarks>True if an earlier attempt may have stored the message, or if the code says that the broker stored it.</remarks>
     /// <inheritdoc/>
-    /// <remarks>These codes mean that the broker stored the message, although its response is damaged.</remarks>
     public override bool MayBeStored => IsStoredBefore
         || Code is ResponseCode.Success or ResponseCode.FlushDiskTimeout or ResponseCode.SlaveNotAvailable
             or ResponseCode.FlushSlaveTimeout;
 }
 
-/// <summary>No name server answered; the message contains the reason for each.</summary>
+/// <summary>Thrown when no name server answers. The message contains the reason for each of them.</summary>
 public sealed class RocketMQNameServersUnavailableException(IReadOnlyList<(string Address, Exception Reason)> attempts)
     : RocketMQException(
         "no name server answers: " + string.Join("; ", attempts.Select(static attempt => attempt.Reason.Message)),
         attempts[^1].Reason
     )
 {
+    /// <summary>Each name server that was tried, with the reason why it failed.</summary>
     public IReadOnlyList<(string Address, Exception Reason)> Attempts { get; } = attempts;
 
     public override bool IsTransient => true;
@@ -89,31 +95,32 @@ public sealed class RocketMQNameServersUnavailableException(IReadOnlyList<(strin
         + "the connection";
 }
 
-/// <summary>The topic has no route: no broker holds it, or none of its brokers is registered.</summary>
+/// <summary>Thrown when no name server has a route for a topic: the topic doesn't exist, or none of its brokers is registered.</summary>
 public sealed class RocketMQTopicNotFoundException(string topic)
     : RocketMQException($"no name server knows a route for topic {topic}")
 {
+    /// <summary>The topic that wasn't found.</summary>
     public string Topic { get; } = topic;
 
+    /// <remarks>Always true, because name servers also forget a topic while all of its brokers are down.</remarks>
     /// <inheritdoc/>
-    /// <remarks>Always true, because name servers also forget a topic while all of its brokers are away.</remarks>
     public override bool IsTransient => true;
 
     public override string Advice =>
         "create the topic (in an AppHost: AddTopic, and WithReference for this service), or check that its brokers run";
 }
 
-/// <summary>One attempt to send a message.</summary>
+/// <summary>Describes one failed attempt to send a message.</summary>
 /// <param name="BrokerName">The broker group of the selected queue.</param>
-/// <param name="Address">The master's address as <c>ip:port</c>; null when the group has no master.</param>
-/// <param name="Code">The response's code; null without a response.</param>
-/// <param name="Reason">The reason of the failure.</param>
+/// <param name="Address">The master's address as <c>ip:port</c>, or null if the group has no master.</param>
+/// <param name="Code">The response code, or null if there was no response.</param>
+/// <param name="Reason">Why the attempt failed.</param>
 public sealed record SendAttempt(string BrokerName, string? Address, int? Code, string Reason)
 {
     /// <summary>The number of consecutive attempts with this result.</summary>
     public int Times { get; init; } = 1;
 
-    /// <summary>True: the broker may have stored the message. False: it didn't receive the message or refused it.</summary>
+    /// <summary>Whether the broker may have stored the message. If false, it didn't receive the message or refused it.</summary>
     public bool MayBeStored { get; init; }
 
     public override string ToString() =>
@@ -121,7 +128,10 @@ public sealed record SendAttempt(string BrokerName, string? Address, int? Code, 
             + $"{(Code is { } code ? $"code {code}, " : "")}{Reason}{(Times > 1 ? $" ({Times} times)" : "")}";
 }
 
-/// <summary>No broker acknowledged the message. A broker that didn't answer may have stored it.</summary>
+/// <summary>
+/// Thrown when no broker acknowledged a message. Check <see cref="MayBeStored"/> before you send it again, because a broker that didn't
+/// answer may have stored it.
+/// </summary>
 public sealed class RocketMQSendException(
     string topic,
     IReadOnlyList<SendAttempt> attempts,
@@ -130,23 +140,24 @@ public sealed class RocketMQSendException(
     Exception? inner = null
 ) : RocketMQException(Describe(topic, attempts, ranOutOfTime, after), inner)
 {
+    /// <summary>The topic to which the message was sent.</summary>
     public string Topic { get; } = topic;
 
-    /// <summary>The attempts in order; empty when the timeout expired before the first.</summary>
+    /// <summary>The failed attempts in order. The list is empty if the timeout expired before the first attempt.</summary>
     public IReadOnlyList<SendAttempt> Attempts { get; } = attempts;
 
-    /// <summary>The code of the last response; null without a response.</summary>
+    /// <summary>The response code of the last attempt, or null if it got no response.</summary>
     public int? Code => Attempts.Count == 0 ? null : Attempts[^1].Code;
 
-    /// <summary>True when the send ended by its timeout, false when it used up its attempts.</summary>
+    /// <summary>True if the send timed out, or false if it used up its attempts.</summary>
     public bool RanOutOfTime { get; } = ranOutOfTime;
 
     public override string? Advice => AdviceOf(Attempts);
 
     public override bool MayBeStored => Attempts.Any(static attempt => attempt.MayBeStored);
 
+    /// <remarks>The value depends only on the last attempt.</remarks>
     /// <inheritdoc/>
-    /// <remarks>The last attempt decides.</remarks>
     public override bool IsTransient =>
         Attempts.Count == 0 || Attempts[^1] is var last && (last.Code is not { } code || RefusedCodes.AreTransient(code, last.Reason));
 
@@ -165,7 +176,10 @@ public sealed class RocketMQSendException(
         attempts.Count == 0 ? "increase SendTimeout, or send fewer messages concurrently" : ResponseAdvice.For(attempts[^1].Code, attempts[^1].Reason);
 }
 
-/// <summary>The cluster would accept a message or filter and ignore what the application asked for, so the client refuses it.</summary>
+/// <summary>
+/// Thrown when the cluster doesn't support a requested feature, such as a delay, a priority, a filter or pop mode. The client refuses the
+/// call so that the cluster doesn't silently ignore the feature.
+/// </summary>
 public sealed class RocketMQNotSupportedException(string problem, string alternative) : RocketMQException($"{problem}: {alternative}")
 {
     /// <summary>True when an earlier attempt, at another broker, may have stored the message.</summary>
@@ -176,7 +190,7 @@ public sealed class RocketMQNotSupportedException(string problem, string alterna
     public override bool MayBeStored => IsStoredBefore;
 }
 
-/// <summary>No reply arrived in time.</summary>
+/// <summary>Thrown when <see cref="RocketMQProducer.RequestAsync"/> gets no reply within its timeout.</summary>
 public sealed class RocketMQRequestTimeoutException(string topic, string correlationId, TimeSpan timeout)
     : RocketMQException(
         string.Create(
@@ -185,6 +199,7 @@ public sealed class RocketMQRequestTimeoutException(string topic, string correla
         )
     )
 {
+    /// <summary>The id that links the request to its reply.</summary>
     public string CorrelationId { get; } = correlationId;
 
     public override bool MayBeStored => true;
@@ -194,7 +209,7 @@ public sealed class RocketMQRequestTimeoutException(string topic, string correla
     public override string Advice => "check that a consumer of the topic replies, and that its replies go to brokers of the same cluster";
 }
 
-/// <summary>No suitable broker is registered.</summary>
+/// <summary>Thrown when a call needs a master broker and no name server knows one.</summary>
 public sealed class RocketMQBrokerNotFoundException(string? brokerName)
     : RocketMQException(
         brokerName is null
@@ -202,13 +217,16 @@ public sealed class RocketMQBrokerNotFoundException(string? brokerName)
             : $"no name server knows a master of {brokerName}: check that it runs and registers"
     )
 {
-    /// <summary>The missing broker group; null when no broker group has a master.</summary>
+    /// <summary>The broker group that has no master, or null if no group has one.</summary>
     public string? BrokerName { get; } = brokerName;
 
     public override bool IsTransient => true;
 }
 
-/// <summary>A change was made on some of the nodes only. Repeat it when the others are reachable.</summary>
+/// <summary>
+/// Thrown when an admin change failed on at least one node. The nodes in <see cref="Done"/> keep the change. Repeat the call after you have
+/// fixed the cause.
+/// </summary>
 public sealed class RocketMQPartialChangeException(
     string change,
     IReadOnlyList<string> done,
@@ -222,6 +240,7 @@ public sealed class RocketMQPartialChangeException(
     /// <summary>The nodes that made the change, as <c>ip:port</c>.</summary>
     public IReadOnlyList<string> Done { get; } = done;
 
+    /// <summary>The address of each node that didn't confirm the change, with the reason.</summary>
     public IReadOnlyList<(string Address, Exception Reason)> Failed { get; } = failed;
 
     public override bool IsTransient => Failed.All(static failure => Failures.IsTransient(failure.Reason));

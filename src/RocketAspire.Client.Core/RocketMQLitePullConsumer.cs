@@ -4,16 +4,18 @@ using Microsoft.Extensions.Logging;
 using RocketAspire.Client.Common;
 using RocketAspire.Client.Consuming;
 using RocketAspire.Client.Messages;
+using RocketAspire.Client.Payloads;
 using RocketAspire.Client.Telemetry;
 
 namespace RocketAspire.Client;
 
 /// <summary>
-/// Returns messages as an asynchronous sequence at the application's pace. The group distributes the queues, or the application selects
-/// them. Delivery is at least once, without automatic retries.
+/// A consumer that your code reads at its own pace, with <c>await foreach</c> over <see cref="ReadAllAsync"/>. Either the group shares the
+/// queues, or you select them with <see cref="AssignAsync"/>. Delivery is at least once, and there are no automatic retries.
 /// </summary>
 public sealed class RocketMQLitePullConsumer : IAsyncDisposable
 {
+    private readonly PayloadWarnings _warnings;
     private readonly Channel<ConsumerQueue> _readyQueues = Channel.CreateUnbounded<ConsumerQueue>();
     private readonly SemaphoreSlim _assigning = new(1, 1);
     private readonly RocketMQLitePullOptions _options;
@@ -31,6 +33,7 @@ public sealed class RocketMQLitePullConsumer : IAsyncDisposable
         _options = options;
         _selectsQueues = options.Subscriptions.Count == 0;
         var logger = SafeLoggerFactory.Of(options.LoggerFactory ?? client.LoggerFactory).CreateLogger<RocketMQLitePullConsumer>();
+        _warnings = PayloadWarnings.Of(options.LoggerFactory ?? client.LoggerFactory);
         IgnoredOptions.Report(options, logger);
         var group = Namespaces.Wrap(options.Namespace, options.Group);
         var settings = new ConsumerSessionSettings
@@ -71,8 +74,12 @@ public sealed class RocketMQLitePullConsumer : IAsyncDisposable
     /// <summary>The currently assigned queues. Their topics include the namespace.</summary>
     public IReadOnlyList<MessageQueue> Assignment => [.. _session.Queues.All.Select(static queue => queue.Queue).Order()];
 
-    /// <summary>Joins the group. The consumer waits for topics that don't exist yet.</summary>
-    /// <exception cref="ArgumentException">A topic occurs twice, or the options contain neither name servers nor a client.</exception>
+    /// <summary>
+    /// Creates a consumer and joins its group. If a topic doesn't exist yet, the consumer starts reading it once it does.
+    /// </summary>
+    /// <exception cref="ArgumentException">
+    /// A topic occurs twice, options contradict each other, or they contain neither name servers nor a client.
+    /// </exception>
     /// <exception cref="RocketMQNameServersUnavailableException">No name server answers.</exception>
     /// <exception cref="RocketMQResponseException">A broker doesn't support a subscription's filter.</exception>
     /// <exception cref="InvalidOperationException">The client already has a consumer of this group.</exception>
@@ -99,12 +106,12 @@ public sealed class RocketMQLitePullConsumer : IAsyncDisposable
     /// <inheritdoc cref="RocketMQConsumer.WaitUntilAssignedAsync"/>
     public Task WaitUntilAssignedAsync(CancellationToken cancellationToken = default) => _session.WaitUntilAssignedAsync(cancellationToken);
 
-    /// <summary>Returns the topic's readable queues, sorted; empty when no name server knows the topic.</summary>
+    /// <summary>Returns the topic's readable queues, sorted. The list is empty if no name server knows the topic.</summary>
     /// <exception cref="RocketMQNameServersUnavailableException">No name server answers, and the topic's route is unknown.</exception>
     public async ValueTask<IReadOnlyList<MessageQueue>> GetQueuesAsync(string topic, CancellationToken cancellationToken = default) =>
         (await Client.Routes.GetAsync(Namespaces.Wrap(_options.Namespace, topic), cancellationToken).ConfigureAwait(false))?.Readable ?? [];
 
-    /// <summary>Reads exactly these queues from now on. Each starts at the group's progress.</summary>
+    /// <summary>Replaces the set of queues that this consumer reads. Each new queue starts at the group's stored progress.</summary>
     /// <exception cref="InvalidOperationException">The consumer has subscriptions, so the group distributes the queues.</exception>
     public async ValueTask AssignAsync(IReadOnlyCollection<MessageQueue> queues, CancellationToken cancellationToken = default)
     {
@@ -146,6 +153,7 @@ public sealed class RocketMQLitePullConsumer : IAsyncDisposable
     /// is disposed. Only one reader is allowed at a time.
     /// </summary>
     /// <exception cref="InvalidOperationException">Another reader is active.</exception>
+    /// <exception cref="OperationCanceledException">The token is cancelled.</exception>
     public IAsyncEnumerable<RocketMQReceivedMessage> ReadAllAsync(CancellationToken cancellationToken = default) =>
         ReaderSpans.Around(new Turns(this, ReadAsync(cancellationToken)));
 
@@ -160,7 +168,7 @@ public sealed class RocketMQLitePullConsumer : IAsyncDisposable
             {
                 var messages = queue.Take(_options.PullBatchSize, exclusively: false);
                 if (messages.Count == 0) continue;
-                foreach (var message in messages) message.Serializer = _options.Serializer;
+                foreach (var message in messages) (message.Serializer, message.Warnings) = (_options.Serializer, _warnings);
                 var next = 0;
                 var observers = _observers.Now;
                 var receive = observers.Count == 0 ? null : Observe(messages, Client.Time.GetElapsedTime(asked));
@@ -170,6 +178,8 @@ public sealed class RocketMQLitePullConsumer : IAsyncDisposable
                     // After a rebalance the remaining messages belong to another consumer; after a pause they are returned later.
                     while (next < messages.Count && !queue.IsDropped && !queue.IsSuspended)
                     {
+                        // The channel looks at the token only while it is empty.
+                        cancellationToken.ThrowIfCancellationRequested();
                         _current = new(queue, messages[next], _turn);
                         if (receive is not null) receive.Read++;
                         yield return messages[next];
@@ -196,10 +206,10 @@ public sealed class RocketMQLitePullConsumer : IAsyncDisposable
     }
 
     /// <summary>
-    /// Stores the progress of all returned messages at the brokers. The reader's current message counts when the commit runs in the
-    /// reader's execution context, which includes tasks that the reader started for this message. It doesn't count when other code commits,
-    /// such as a timer.
+    /// Stores the progress of all messages read so far at the brokers. The current message is included if you call this from the reading
+    /// loop, or from a task that the loop started for this message. It isn't included if other code commits, such as a timer.
     /// </summary>
+    /// <remarks>If a broker refuses the commit or can't be reached, the consumer logs the failure, and this method doesn't throw.</remarks>
     public async ValueTask CommitAsync(CancellationToken cancellationToken = default)
     {
         if (_current is { } current && current.Turn == _flow.Value) current.Queue.Finish([current.Message], null);
@@ -207,37 +217,44 @@ public sealed class RocketMQLitePullConsumer : IAsyncDisposable
         await _session.PersistAsync(cancellationToken).ConfigureAwait(false);
     }
 
-    /// <summary>Continues a queue at the given offset and discards its fetched messages.</summary>
+    /// <summary>
+    /// Moves the read position of a queue to the given offset, and discards the messages that were already fetched from it.
+    /// </summary>
     /// <exception cref="InvalidOperationException">The queue isn't assigned to this consumer.</exception>
+    /// <exception cref="ArgumentOutOfRangeException">The offset is negative.</exception>
     public void Seek(MessageQueue queue, long offset)
     {
         ArgumentOutOfRangeException.ThrowIfNegative(offset);
         _session.Queues.Restart(Find(queue), offset);
     }
 
-    /// <summary>Continues a queue at its oldest message.</summary>
-    /// <inheritdoc cref="Seek"/>
+    /// <summary>Moves the read position of a queue to its oldest message.</summary>
+    /// <exception cref="InvalidOperationException">The queue isn't assigned to this consumer.</exception>
     public async ValueTask SeekToBeginAsync(MessageQueue queue, CancellationToken cancellationToken = default)
     {
         var held = Find(queue);
         Seek(queue, await _session.Calls.MinOffsetAsync(held.Queue, cancellationToken).ConfigureAwait(false));
     }
 
-    /// <summary>Continues a queue at its end, with new messages only.</summary>
-    /// <inheritdoc cref="Seek"/>
+    /// <summary>Moves the read position of a queue to its end, so that only new messages are read.</summary>
+    /// <exception cref="InvalidOperationException">The queue isn't assigned to this consumer.</exception>
     public async ValueTask SeekToEndAsync(MessageQueue queue, CancellationToken cancellationToken = default)
     {
         var held = Find(queue);
         Seek(queue, await _session.Calls.MaxOffsetAsync(held.Queue, cancellationToken).ConfigureAwait(false));
     }
 
-    /// <summary>Stops fetching and returning messages of these queues until <see cref="Resume"/>.</summary>
+    /// <summary>
+    /// Stops fetching and returning messages of these queues until <see cref="Resume"/>. A queue's pause also ends when the consumer loses
+    /// the queue, for example in a rebalance.
+    /// </summary>
     /// <exception cref="InvalidOperationException">A queue isn't assigned to this consumer.</exception>
     public void Pause(params IEnumerable<MessageQueue> queues)
     {
         foreach (var queue in queues.Select(Find).ToList()) queue.IsPaused = queue.IsSuspended = true;
     }
 
+    /// <summary>Resumes queues that <see cref="Pause"/> paused.</summary>
     /// <exception cref="InvalidOperationException">A queue isn't assigned to this consumer.</exception>
     public void Resume(params IEnumerable<MessageQueue> queues)
     {
@@ -248,7 +265,10 @@ public sealed class RocketMQLitePullConsumer : IAsyncDisposable
         }
     }
 
-    /// <summary>Returns the group's stored offset in a queue; -1: none.</summary>
+    /// <summary>
+    /// Returns the group's stored offset in a queue, or -1 if there is none. Brokers return 0 instead of -1 while they have the queue's
+    /// first message in memory.
+    /// </summary>
     /// <exception cref="RocketMQResponseException">The broker refused the request.</exception>
     public ValueTask<long> GetCommittedAsync(MessageQueue queue, CancellationToken cancellationToken = default) =>
         _session.Calls.QueryOffsetAsync(Wire(queue), cancellationToken);

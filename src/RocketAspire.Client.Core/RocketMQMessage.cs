@@ -1,6 +1,5 @@
 using System.Collections.ObjectModel;
 using System.Diagnostics.CodeAnalysis;
-using System.Text.Json;
 using System.Text.Json.Serialization;
 using System.Text.Json.Serialization.Metadata;
 using RocketAspire.Client.Messages;
@@ -10,12 +9,14 @@ namespace RocketAspire.Client;
 /// <summary>A message to send.</summary>
 public sealed record RocketMQMessage
 {
+    /// <summary>Creates a message whose <see cref="Topic"/> and <see cref="Body"/> you set in an object initializer.</summary>
     public RocketMQMessage()
     {
     }
 
+    /// <summary>Creates a message with a topic and a body.</summary>
     /// <param name="topic">The topic without its namespace.</param>
-    /// <param name="body">The body; at least one byte.</param>
+    /// <param name="body">The body, which must have at least one byte.</param>
     [SetsRequiredMembers]
     public RocketMQMessage(string topic, ReadOnlyMemory<byte> body)
     {
@@ -23,17 +24,28 @@ public sealed record RocketMQMessage
         Body = body;
     }
 
-    /// <summary>A message whose body holds a payload, with the tag of its <see cref="RocketMQTopicAttribute"/>.</summary>
+    /// <summary>
+    /// Creates a message whose body is the serialized payload. If the payload's type has a <see cref="RocketMQTopicAttribute"/>, the
+    /// message gets its tag.
+    /// </summary>
     /// <param name="topic">The topic without its namespace.</param>
-    /// <param name="payload">What consumers get by <see cref="RocketMQReceivedMessage.Read{T}(IPayloadSerializer?)"/>.</param>
-    /// <param name="serializer">Null: <see cref="JsonPayloadSerializer.Default"/>.</param>
+    /// <param name="payload">
+    /// The object to serialize. Consumers read it with <see cref="RocketMQReceivedMessage.Read{T}(IPayloadSerializer?)"/>.
+    /// </param>
+    /// <param name="serializer">The serializer. The default is <see cref="JsonPayloadSerializer.Default"/>.</param>
     public static RocketMQMessage Of<T>(string topic, T payload, IPayloadSerializer? serializer = null) =>
         new(topic, (serializer ?? JsonPayloadSerializer.Default).Serialize(payload)) { Tag = TypeBinding.Of(payload?.GetType())?.Tag };
 
-    /// <summary>A message whose body holds a payload as JSON; needs no reflection.</summary>
+    /// <summary>
+    /// Creates a message whose body is the payload as JSON, without using reflection. If the payload's type has a
+    /// <see cref="RocketMQTopicAttribute"/>, the message gets its tag.
+    /// </summary>
     /// <param name="topic">The topic without its namespace.</param>
-    /// <param name="payload">What consumers get by <see cref="RocketMQReceivedMessage.Read{T}(JsonTypeInfo{T})"/>.</param>
-    /// <param name="typeInfo">From a generated <see cref="JsonSerializerContext"/>.</param>
+    /// <param name="payload">
+    /// The object to serialize. Consumers read it with <see cref="RocketMQReceivedMessage.Read{T}(JsonTypeInfo{T})"/>.
+    /// </param>
+    /// <param name="typeInfo">The type's metadata from a generated <see cref="JsonSerializerContext"/>.</param>
+    /// <exception cref="ArgumentNullException"><paramref name="typeInfo"/> is null.</exception>
     public static RocketMQMessage Of<T>(string topic, T payload, JsonTypeInfo<T> typeInfo)
     {
         ArgumentNullException.ThrowIfNull(typeInfo);
@@ -41,55 +53,71 @@ public sealed record RocketMQMessage
         // Only a generated context can describe a derived type. Other descriptions are followed exactly.
         var writer = !typeof(T).IsValueType && typeInfo.Options.TypeInfoResolver is JsonSerializerContext context
             && context.GetTypeInfo(typeof(T)) == typeInfo ? JsonPayloadSerializer.WriterOf(typeof(T), actual, typeInfo.Options) : typeInfo;
-        return new(topic, JsonSerializer.SerializeToUtf8Bytes(payload, writer)) { Tag = TypeBinding.Of(actual)?.Tag };
+        return new(topic, JsonPayloadSerializer.Write(payload, writer)) { Tag = TypeBinding.Of(actual)?.Tag };
     }
 
+    /// <summary>The topic to send the message to, without its namespace.</summary>
     public required string Topic { get; init; }
 
-    /// <summary>The body; at least one byte.</summary>
+    /// <summary>The body, which must have at least one byte.</summary>
     public required ReadOnlyMemory<byte> Body { get; init; }
 
     /// <summary>
-    /// The message's id (UNIQ_KEY): up to 128 visible ASCII characters without a comma; null: the producer creates one. Brokers don't
-    /// deduplicate: they store and deliver each message, and consumers can recognize a repeated send by its id.
+    /// The message id (UNIQ_KEY): up to 128 visible ASCII characters without a comma. By default, the producer generates one. Brokers don't
+    /// remove duplicates, but consumers can recognize a repeated send by its id.
     /// </summary>
     public string? MessageId { get; init; }
 
-    /// <summary>The tag for consumers' filters: one tag without <c>||</c> and without surrounding spaces.</summary>
+    /// <summary>
+    /// The tag by which consumers can filter messages. It must not contain <c>||</c> or surrounding spaces. By default, there is none.
+    /// </summary>
     public string? Tag { get; init; }
 
-    /// <summary>Keys for searching the message; must not contain spaces.</summary>
+    /// <summary>
+    /// The keys by which you can search for the message, such as an order number. A key must not contain spaces. By default, there are
+    /// none.
+    /// </summary>
     public IReadOnlyList<string> Keys { get; init; } = [];
 
-    /// <summary>A number for the application's use, which brokers store unchanged.</summary>
+    /// <summary>A number for the application's own use, which brokers store unchanged. The default is 0.</summary>
     public int Flag { get; init; }
 
-    /// <summary>False: the broker answers before it has flushed and replicated the message.</summary>
+    /// <summary>
+    /// Whether the broker flushes and replicates the message, as its settings require, before it answers. The default is true. If false, an
+    /// acknowledged message can be lost when the broker fails.
+    /// </summary>
     public bool WaitUntilStored { get; init; } = true;
 
-    /// <summary>The application's properties. Values must not be empty, because consumers wouldn't receive them.</summary>
+    /// <summary>The application's own properties (headers). Values must not be empty. By default, there are none.</summary>
     public IReadOnlyDictionary<string, string> Properties { get; init; } = ReadOnlyDictionary<string, string>.Empty;
 
     /// <summary>
-    /// A producer sends all messages of one key to the same queue, selected by the key's Java hash as in Apache's clients, while the
-    /// topic's queues stay the same. The queues of an absent broker stay in the selection for five minutes. Failed sends are retried at the
-    /// same queue only. To keep the order, await each send of a key before the next one.
+    /// The key that keeps related messages in order. All messages with the same key go to the same queue, as long as the topic's queues
+    /// don't change. Await each send of a key before you start the next. By default there is no key, and the producer spreads messages over
+    /// the queues.
     /// </summary>
+    /// <remarks>
+    /// The queue is selected by the key's Java hash, as in Apache's clients. Failed sends are retried only on the same queue. The queues of
+    /// a broker that is down stay in the selection for five minutes.
+    /// </remarks>
     public string? ShardingKey { get; init; }
 
     /// <summary>
-    /// A lite topic inside <see cref="Topic"/>: up to 64 letters, digits, <c>-</c> and <c>_</c>. The topic needs the attribute
-    /// <c>message.type=LITE</c>. All messages of a lite topic go to the queue that proxies select for it. Can't be combined with a sharding
-    /// key, a priority, a delay, a queue, a batch or a transaction. The producer refuses it for brokers before 5.5, which would ignore it.
+    /// The Lite topic (a lightweight subtopic of <see cref="Topic"/>) to send to: up to 64 letters, digits, <c>-</c> and <c>_</c>. The
+    /// topic needs the attribute <c>message.type=LITE</c>, and brokers need version 5.5 or later. By default, there is none.
     /// </summary>
+    /// <remarks>
+    /// All messages of a Lite topic go to the same queue. It can't be combined with a sharding key, a priority, a delay, an explicit queue,
+    /// a batch or a transaction.
+    /// </remarks>
     public string? LiteTopic { get; init; }
 
     /// <summary>Selects the queue as <see cref="ShardingKey"/> does, but isn't sent, so that the message's type stays NORMAL.</summary>
     internal string? QueueKey { get; init; }
 
     /// <summary>
-    /// The broker delivers the message after this level of its delay table (by default, 1 is 1 s and 18 is 2 h). Higher levels than its
-    /// last count as the last.
+    /// Delays the delivery by a level of the broker's delay table. With the default table, level 1 is 1 second and level 18 is 2 hours.
+    /// Higher levels count as the last one. By default, there is no delay.
     /// </summary>
     /// <exception cref="ArgumentOutOfRangeException">The level is less than 1.</exception>
     public int? DelayLevel
@@ -103,19 +131,26 @@ public sealed record RocketMQMessage
     }
 
     /// <summary>
-    /// The broker delivers the message at this time, in whole seconds, and refuses times beyond its timerMaxDelaySec (three days). The
-    /// producer refuses it for brokers before 5.0, which would deliver immediately: use <see cref="DelayLevel"/> with them.
+    /// The time at which the broker delivers the message, with a precision of one second. By default, it delivers at once. Brokers refuse
+    /// times beyond their <c>timerMaxDelaySec</c>, normally three days. Requires RocketMQ 5: use <see cref="DelayLevel"/> with older
+    /// brokers.
     /// </summary>
     public DateTimeOffset? DeliverAt { get; init; }
 
-    /// <summary>The broker delivers the message this long after its arrival, with the limits of <see cref="DeliverAt"/>.</summary>
+    /// <summary>
+    /// How long the broker holds the message after its arrival before it delivers it. By default, there is no delay. The limits of
+    /// <see cref="DeliverAt"/> apply.
+    /// </summary>
     public TimeSpan? DeliverAfter { get; init; }
 
     /// <summary>
-    /// Consumers that pop, also receivers and the gRPC clients, get messages of higher priority first. The topic needs the attribute
-    /// <c>message.type=PRIORITY</c> and a queue for each priority from 0 on; higher ones count as the last. Can't be combined with a
-    /// sharding key, a delay, a queue, a batch or a transaction. The producer refuses it for brokers before 5.4, which would ignore it.
+    /// The message's priority, from 0 upwards. Pop consumers, receivers and gRPC clients get higher priorities first. The topic needs the
+    /// attribute <c>message.type=PRIORITY</c>, and brokers need version 5.4 or later. By default, there is none.
     /// </summary>
+    /// <remarks>
+    /// The topic has one queue per priority, and higher values count as the highest one. A priority can't be combined with a sharding key,
+    /// a delay, an explicit queue, a batch or a transaction.
+    /// </remarks>
     /// <exception cref="ArgumentOutOfRangeException">The priority is negative.</exception>
     public int? Priority
     {

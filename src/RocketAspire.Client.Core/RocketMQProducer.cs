@@ -2,6 +2,8 @@ using Microsoft.Extensions.Logging;
 using RocketAspire.Client.Callbacks;
 using RocketAspire.Client.Common;
 using RocketAspire.Client.Messages;
+using RocketAspire.Client.Payloads;
+using RocketAspire.Client.Routing;
 using RocketAspire.Client.Sending;
 using RocketAspire.Client.Telemetry;
 using RocketAspire.Protocol.Messages;
@@ -9,8 +11,8 @@ using RocketAspire.Protocol.Messages;
 namespace RocketAspire.Client;
 
 /// <summary>
-/// Sends messages. Thread-safe; one producer per process is enough. A failed send throws an exception. A send whose message is stored but
-/// not yet flushed or replicated returns a result with that status.
+/// Sends messages. Create it with <see cref="StartAsync"/>. It is thread-safe, so one producer per process is enough. A failed send throws.
+/// If a message is stored but not yet flushed or replicated, the send returns normally, and <see cref="SendResult.Status"/> reports it.
 /// </summary>
 public sealed class RocketMQProducer : IRocketMQProducer, IAsyncDisposable
 {
@@ -39,7 +41,8 @@ public sealed class RocketMQProducer : IRocketMQProducer, IAsyncDisposable
 
         _options = options;
         var group = Namespaces.Wrap(options.Namespace, options.Group);
-        _packer = new MessagePacker(options, Client.Ids, _logger);
+        Warnings = PayloadWarnings.Of(options.LoggerFactory ?? Client.LoggerFactory);
+        _packer = new MessagePacker(options, Client.Ids, _logger, Warnings);
         _dispatch = new MessageDispatch(Client, options, group, _logger);
         _transactions = new TransactionResolver(Client, options, group, _logger);
         if (options.TransactionChecker is not null) _registration = new TransactionRegistration(Client, options, group, _logger);
@@ -61,6 +64,9 @@ public sealed class RocketMQProducer : IRocketMQProducer, IAsyncDisposable
     /// <inheritdoc cref="RocketMQProducerOptions.MaxMessageBytes"/>
     internal int MaxMessageBytes => _options.MaxMessageBytes;
 
+    /// <summary>An outbox reports a body here before it stores it, because the copy that it sends later has no mark.</summary>
+    internal PayloadWarnings Warnings { get; }
+
     /// <inheritdoc cref="TransactionRegistration.Problem"/>
     internal string? TransactionProblem => _registration?.Problem;
 
@@ -71,8 +77,9 @@ public sealed class RocketMQProducer : IRocketMQProducer, IAsyncDisposable
     /// Creates a producer. It connects to brokers when it sends the first message, so an unreachable cluster is reported only then. With a
     /// <see cref="RocketMQProducerOptions.TransactionChecker"/> it connects at once, in the background, to answer the brokers' checks.
     /// </summary>
-    /// <exception cref="ArgumentException">The options contain neither name servers nor a client, or topics of transactions without a
-    /// checker.</exception>
+    /// <exception cref="ArgumentException">
+    /// The options contain neither name servers nor a client, or set <c>TransactionTopics</c> without a <c>TransactionChecker</c>.
+    /// </exception>
     /// <exception cref="InvalidOperationException">The client already has a producer of this group.</exception>
     public static async ValueTask<RocketMQProducer> StartAsync(
         RocketMQProducerOptions options,
@@ -99,21 +106,30 @@ public sealed class RocketMQProducer : IRocketMQProducer, IAsyncDisposable
         return producer;
     }
 
-    /// <summary>Sends a message and waits until the broker has stored it as its flush and replication modes require.</summary>
-    /// <exception cref="ArgumentException">Brokers don't accept such a message.</exception>
+    /// <summary>
+    /// Sends a message and waits until a broker has stored it. Failed attempts are retried, for up to 10 seconds by default.
+    /// </summary>
+    /// <returns>
+    /// The result. Check <see cref="SendResult.IsAcknowledged"/> to see whether the broker also flushed and replicated the message as
+    /// configured.
+    /// </returns>
+    /// <exception cref="ArgumentException">The message is invalid, for example because its body is empty or too large.</exception>
     /// <exception cref="RocketMQTopicNotFoundException">The topic doesn't exist, and no broker creates it.</exception>
     /// <exception cref="RocketMQNameServersUnavailableException">No name server answers, and the topic's route is unknown.</exception>
-    /// <exception cref="RocketMQSendException">All attempts failed.</exception>
+    /// <exception cref="RocketMQSendException">All attempts failed, or the send timed out.</exception>
     /// <exception cref="RocketMQNotSupportedException">The broker would ignore the message's delay, priority or lite topic.</exception>
     /// <exception cref="RocketMQResponseException">A broker refused the message for a reason that applies to all brokers.</exception>
     /// <exception cref="OperationCanceledException">The caller cancelled the send; a broker may have stored the message.</exception>
+    /// <exception cref="ObjectDisposedException">The producer is disposed.</exception>
     public ValueTask<SendResult> SendAsync(RocketMQMessage message, CancellationToken cancellationToken = default)
     {
         ThrowIfDisposed();
         return _dispatch.SendAsync(_packer.Pack(message), QueueChoice.For(message), SendKind.Normal, cancellationToken);
     }
 
-    /// <summary>Sends a message to the given queue. Failed attempts are retried there only.</summary>
+    /// <summary>
+    /// Sends a message to the given queue, which must belong to the message's topic. Failed attempts are retried only on that queue.
+    /// </summary>
     /// <inheritdoc cref="SendAsync(RocketMQMessage, CancellationToken)"/>
     public ValueTask<SendResult> SendAsync(RocketMQMessage message, MessageQueue queue, CancellationToken cancellationToken = default)
     {
@@ -131,8 +147,8 @@ public sealed class RocketMQProducer : IRocketMQProducer, IAsyncDisposable
     }
 
     /// <summary>
-    /// Sends messages of one topic in one request. The broker stores all of them consecutively in one queue, or none, so they
-    /// need the same sharding key. Use <see cref="RocketMQBatch"/> to split other sets.
+    /// Sends several messages in one request. The broker stores all of them consecutively in one queue, or none of them. They must have the
+    /// same topic and sharding key. <see cref="RocketMQBatch.Split"/> divides other lists into valid batches.
     /// </summary>
     /// <inheritdoc cref="SendAsync(RocketMQMessage, CancellationToken)"/>
     public ValueTask<SendResult> SendBatchAsync(IReadOnlyList<RocketMQMessage> messages, CancellationToken cancellationToken = default)
@@ -161,13 +177,21 @@ public sealed class RocketMQProducer : IRocketMQProducer, IAsyncDisposable
     }
 
     /// <summary>
-    /// Sends a message that consumers receive only after its local part returns <see cref="TransactionState.Commit"/>. When the local part
-    /// fails or returns <see cref="TransactionState.Unknown"/>, the broker asks <see cref="RocketMQProducerOptions.TransactionChecker"/>.
+    /// Sends a transactional message. The broker first stores it hidden from consumers (a half message), and then
+    /// <paramref name="execute"/> runs your local transaction. Consumers receive the message only after
+    /// <see cref="TransactionState.Commit"/>. If <paramref name="execute"/> throws or returns <see cref="TransactionState.Unknown"/>, the
+    /// broker later asks the <see cref="RocketMQProducerOptions.TransactionChecker"/>.
     /// </summary>
-    /// <param name="message">The message; must not be delayed.</param>
-    /// <param name="execute">The local part, which receives the message's id. It doesn't run when the half message isn't safely stored; the
-    /// message is rolled back instead.</param>
-    /// <param name="cancellationToken">Stops waiting; the broker then checks an open transaction.</param>
+    /// <param name="message">The message. It must not have a delay, a priority or a Lite topic.</param>
+    /// <param name="execute">
+    /// The local transaction, which receives the message id. If the half message isn't safely stored, it doesn't run, and the message is
+    /// rolled back.
+    /// </param>
+    /// <param name="cancellationToken">Cancels the wait. The broker later checks a transaction that was left open.</param>
+    /// <returns>
+    /// The outcome. An exception from <paramref name="execute"/> isn't rethrown, but returned in
+    /// <see cref="TransactionResult.LocalError"/>.
+    /// </returns>
     /// <exception cref="InvalidOperationException">The options contain no <see
     /// cref="RocketMQProducerOptions.TransactionChecker"/>.</exception>
     /// <inheritdoc cref="SendAsync(RocketMQMessage, CancellationToken)"/>
@@ -211,9 +235,10 @@ public sealed class RocketMQProducer : IRocketMQProducer, IAsyncDisposable
         }
     }
 
-    /// <summary>Sends a request and waits for its reply.</summary>
-    /// <param name="request">The message; its consumer replies with <see cref="ReplyAsync"/>.</param>
-    /// <param name="timeout">The time from the call to the reply.</param>
+    /// <summary>Sends a message as a request and waits for a consumer's reply.</summary>
+    /// <param name="request">The message. Its consumer replies with <see cref="ReplyAsync"/>.</param>
+    /// <param name="timeout">The time limit for sending the request and receiving the reply.</param>
+    /// <returns>The reply.</returns>
     /// <exception cref="RocketMQRequestTimeoutException">No reply arrived in time.</exception>
     /// <inheritdoc cref="SendAsync(RocketMQMessage, CancellationToken)"/>
     public ValueTask<RocketMQReceivedMessage> RequestAsync(
@@ -226,9 +251,12 @@ public sealed class RocketMQProducer : IRocketMQProducer, IAsyncDisposable
         return _requests.RequestAsync(request, timeout, cancellationToken);
     }
 
-    /// <summary>Replies to a request that a consumer received.</summary>
+    /// <summary>Sends the reply to a message that was sent with <see cref="RequestAsync"/>.</summary>
+    /// <param name="request">The request as the consumer received it.</param>
+    /// <param name="body">The body of the reply.</param>
     /// <exception cref="ArgumentException">The message is not a request.</exception>
     /// <exception cref="RocketMQSendException">No broker could forward the reply; the requesting client may have stopped.</exception>
+    /// <exception cref="ObjectDisposedException">The producer is disposed.</exception>
     public ValueTask<SendResult> ReplyAsync(
         RocketMQReceivedMessage request,
         ReadOnlyMemory<byte> body,
@@ -240,16 +268,16 @@ public sealed class RocketMQProducer : IRocketMQProducer, IAsyncDisposable
     }
 
     /// <summary>
-    /// Takes back a message with <see cref="RocketMQMessage.DeliverAt"/> or <see cref="RocketMQMessage.DeliverAfter"/> before its time.
-    /// Brokers support it from 5.3.2 on, with <c>recallMessageEnable=true</c>.
+    /// Cancels a scheduled message (one with <see cref="RocketMQMessage.DeliverAt"/> or <see cref="RocketMQMessage.DeliverAfter"/>) before
+    /// it is delivered. Brokers need version 5.3.2 or later and <c>recallMessageEnable=true</c>.
     /// </summary>
     /// <param name="sent">The result of the message's send.</param>
-    /// <param name="cancellationToken">Stops waiting; the broker may take back the message nevertheless.</param>
+    /// <param name="cancellationToken">Cancels the wait. The broker may still recall the message.</param>
     /// <returns>The message's id.</returns>
     /// <exception cref="ArgumentException">The result contains no recall handle.</exception>
-    /// <exception cref="RocketMQResponseException">The broker didn't take back the message, for example because its time has come.
-    /// </exception>
+    /// <exception cref="RocketMQResponseException">The broker didn't recall the message, for example because it is already due.</exception>
     /// <exception cref="RocketMQBrokerNotFoundException">The broker that stores the message has no master.</exception>
+    /// <exception cref="ObjectDisposedException">The producer is disposed.</exception>
     public ValueTask<string> RecallAsync(SendResult sent, CancellationToken cancellationToken = default) =>
         RecallAsync(
             sent.Queue.Topic,
@@ -259,9 +287,13 @@ public sealed class RocketMQProducer : IRocketMQProducer, IAsyncDisposable
                 nameof(sent)),
             cancellationToken);
 
+    /// <summary>
+    /// Cancels a scheduled message before it is delivered, using a stored recall handle. Brokers need version 5.3.2 or later and
+    /// <c>recallMessageEnable=true</c>.
+    /// </summary>
     /// <param name="topic">The message's topic without its namespace.</param>
     /// <param name="recallHandle">The handle from <see cref="SendResult.RecallHandle"/>, which any producer can use.</param>
-    /// <param name="cancellationToken">Stops waiting; the broker may take back the message nevertheless.</param>
+    /// <param name="cancellationToken">Cancels the wait. The broker may still recall the message.</param>
     /// <exception cref="ArgumentException">The handle is damaged, or belongs to another topic.</exception>
     /// <inheritdoc cref="RecallAsync(SendResult, CancellationToken)"/>
     public ValueTask<string> RecallAsync(string topic, string recallHandle, CancellationToken cancellationToken = default)
@@ -270,7 +302,7 @@ public sealed class RocketMQProducer : IRocketMQProducer, IAsyncDisposable
         return _recall.RecallAsync(topic, recallHandle, cancellationToken);
     }
 
-    /// <summary>Returns the topic's writable queues, sorted; empty when no name server knows the topic.</summary>
+    /// <summary>Returns the topic's writable queues, sorted. The list is empty if no name server knows the topic.</summary>
     /// <exception cref="RocketMQNameServersUnavailableException">No name server answers, and the topic's route is unknown.</exception>
     public async ValueTask<IReadOnlyList<MessageQueue>> GetQueuesAsync(string topic, CancellationToken cancellationToken = default)
     {
@@ -301,6 +333,17 @@ public sealed class RocketMQProducer : IRocketMQProducer, IAsyncDisposable
         await Client.Heartbeats.UnregisterAsync(_member.Group, null, CancellationToken.None).ConfigureAwait(false);
         if (_ownsClient) await Client.DisposeAsync().ConfigureAwait(false);
     }
+
+    /// <summary>The broker groups in a topic's route, and whether others that have left it still keep their sharding keys.</summary>
+    internal (List<KeyedGroup> Groups, bool HasOthers) GroupsOf(string topic)
+    {
+        var name = Namespaces.Wrap(_options.Namespace, topic);
+        return ([.. Client.Routes.KeyedGroupsOf(name)], Client.Routes.MissingFrom(name).Any());
+    }
+
+    /// <inheritdoc cref="TopicRoutes.Expect"/>
+    internal void ExpectGroups(string topic, IReadOnlyList<KeyedGroup> groups) =>
+        Client.Routes.Expect(Namespaces.Wrap(_options.Namespace, topic), groups);
 
     private async ValueTask<(TransactionState State, Exception? Error)> ExecuteAsync(
         string id, Func<string, CancellationToken, ValueTask<TransactionState>> execute, CancellationToken cancellationToken)

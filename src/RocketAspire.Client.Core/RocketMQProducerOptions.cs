@@ -1,115 +1,149 @@
 using Polly;
+using RocketAspire.Protocol.Config;
 
 namespace RocketAspire.Client;
 
-/// <summary>Settings of a producer. The defaults are those of Apache's client, where it has the setting.</summary>
+/// <summary>The options of a <see cref="RocketMQProducer"/>.</summary>
 public sealed record RocketMQProducerOptions : RocketMQEndpointOptions
 {
     /// <summary>
-    /// The timeout of a send, including all attempts and waits. One attempt is limited by <see
-    /// cref="RocketMQEndpointOptions.RequestTimeout"/>.
+    /// The time limit for one send, including all retries and waits. The default is 10 seconds. Each attempt is also limited by
+    /// <see cref="RocketMQEndpointOptions.RequestTimeout"/>.
     /// </summary>
+    /// <exception cref="ArgumentOutOfRangeException">The value is zero or negative.</exception>
     public TimeSpan SendTimeout { get; init => field = Positive(value); } = TimeSpan.FromSeconds(10);
 
     /// <summary>
-    /// The number of attempts after the first, at other brokers if possible. Apache: 2. Attempts that found no connection, no master or
-    /// a busy broker don't count and are repeated until <see cref="SendTimeout"/>, so that a send survives an election, a restart or an
-    /// overload. 0: exactly one attempt.
+    /// How many times the producer retries a failed send, on other brokers if possible. The default is 2. Attempts that find no connection,
+    /// no master or a busy broker don't count, and are repeated until <see cref="SendTimeout"/>, so that a send survives a failover. With
+    /// 0, the producer makes exactly one attempt.
     /// </summary>
+    /// <exception cref="ArgumentOutOfRangeException">The value is negative.</exception>
     public int MaxRetries { get; init => field = AtLeast(0, value); } = 2;
 
     /// <summary>
-    /// True: sends the message again when a broker has stored it without the required flush or replication (codes 10, 11 and 12), which can
-    /// duplicate it. False: the result contains the status.
+    /// Whether the producer sends a message again when a broker stored it but didn't flush or replicate it as required. This can create
+    /// duplicates. The default is false: the send returns, and <see cref="SendResult.Status"/> reports the problem.
     /// </summary>
     public bool RetryWhenNotSafe { get; init; }
 
-    /// <summary>Avoids brokers for a while after slow or missing responses (Apache: sendLatencyFaultEnable).</summary>
+    /// <summary>
+    /// Whether the producer temporarily avoids brokers that answered slowly or not at all. The default is true. Apache's client calls this
+    /// <c>sendLatencyFaultEnable</c>.
+    /// </summary>
     public bool LatencyFaultTolerance { get; init; } = true;
 
-    /// <summary>The maximum size of a body or batch in bytes. Apache: 4 MiB, in client and broker.</summary>
+    /// <summary>
+    /// The maximum size of a message body or batch in bytes. The default is 4 MiB, which is also the default limit of brokers.
+    /// </summary>
+    /// <exception cref="ArgumentOutOfRangeException">The value is less than 1.</exception>
     public int MaxMessageBytes { get; init => field = AtLeast(1, value); } = 4 * 1024 * 1024;
 
-    /// <summary>The body size in bytes from which the producer compresses. Apache: 4096.</summary>
+    /// <summary>
+    /// The body size in bytes from which the producer compresses a message. The default is 4,096. The producer doesn't compress batches.
+    /// </summary>
+    /// <exception cref="ArgumentOutOfRangeException">The value is negative.</exception>
     public int CompressFromBytes { get; init => field = AtLeast(0, value); } = 4096;
 
+    /// <summary>
+    /// The algorithm for bodies of at least <see cref="CompressFromBytes"/> bytes. The default is <see cref="CompressionType.Zlib"/>.
+    /// </summary>
     public CompressionType Compression { get; init; }
 
-    /// <summary>The maximum number of concurrent sends; further sends wait.</summary>
+    /// <summary>The maximum number of concurrent sends. Further sends wait. The default is 4,096.</summary>
+    /// <exception cref="ArgumentOutOfRangeException">The value is less than 1.</exception>
     public int MaxInFlight { get; init => field = AtLeast(1, value); } = 4096;
 
-    /// <summary>The maximum total body size of concurrent sends, in bytes.</summary>
+    /// <summary>The maximum total body size of concurrent sends, in bytes. Further sends wait. The default is 32 MiB.</summary>
+    /// <exception cref="ArgumentOutOfRangeException">The value is less than 1.</exception>
     public int MaxInFlightBytes { get; init => field = AtLeast(1, value); } = 32 * 1024 * 1024;
 
     /// <summary>
-    /// Sends the messages that concurrent callers have for the same queue in one request. A message never waits for others, and keeps its
-    /// queue, id, timeout and errors. Retries and messages with a sharding key, a queue, a delay or a transaction travel alone.
+    /// Whether the producer combines concurrent sends to the same queue into one request. The default is true. A message never waits for
+    /// others, and keeps its own id, timeout and errors. Retries, and messages with a sharding key, an explicit queue, a delay or a
+    /// transaction, are always sent separately.
     /// </summary>
     public bool CombineSends { get; init; } = true;
 
-    /// <summary>The number of queues per broker when a message creates its topic.</summary>
-    public int NewTopicQueues { get; init => field = AtLeast(1, value); } = 4;
+    /// <summary>The number of queues per broker for a topic that is created automatically by its first message. The default is 4.</summary>
+    /// <exception cref="ArgumentOutOfRangeException">The value is less than 1.</exception>
+    public int NewTopicQueues { get; init => field = AtLeast(1, value); } = QueueCounts.ApacheProducerDefault;
 
     /// <summary>
-    /// A pipeline around each whole send. It receives only failures that another attempt may resolve, after the client's own retries. The
-    /// message keeps its id, so that consumers can detect duplicates.
+    /// An optional Polly pipeline around each whole send, except one-way sends. It sees only failures that another attempt may resolve,
+    /// after the producer's own retries. A repeated message keeps its id, so that consumers can detect duplicates.
     /// </summary>
     public ResiliencePipeline? SendPipeline { get; init; }
 
     /// <summary>
-    /// Returns the pipeline of a <c>brokerName</c>, which wraps each attempt at that broker and receives connection failures. The producer
-    /// avoids a broker whose circuit is open.
+    /// An optional function that returns the Polly pipeline for a broker name. The pipeline wraps each attempt at that broker and sees its
+    /// connection failures. The producer avoids a broker whose circuit is open. One-way sends bypass the pipeline.
     /// </summary>
     public Func<string, ResiliencePipeline>? BrokerPipeline { get; init; }
 
-    /// <summary>Called around each send, the first one outermost.</summary>
+    /// <summary>The interceptors that run before and after each send. The first one is the outermost. By default, there are none.</summary>
     public IReadOnlyList<ISendInterceptor> Interceptors { get; init; } = [];
 
     /// <summary>
-    /// Returns the state of a transaction when a broker checks it, as brokers do when they haven't received its end. Required for
-    /// transactions. A broker asks any producer of the group, also while another one still runs the local part. So record a rollback
-    /// in the database before you return it, and let the local part fail when it finds that record. The producer handles one check at a
-    /// time; a check that takes over 30 s counts as <see cref="TransactionState.Unknown"/>.
+    /// The callback that reports the outcome of a local transaction when a broker has received neither its commit nor its rollback.
+    /// Required for <see cref="RocketMQProducer.SendInTransactionAsync"/>. By default, there is none.
     /// </summary>
+    /// <remarks>
+    /// A broker may ask any producer of the group, even while another one is still running the local transaction. So record a rollback in
+    /// the database before you return it, and make the local transaction fail if it finds that record. The producer runs one check at a
+    /// time. A check that takes over 30 seconds counts as <see cref="TransactionState.Unknown"/>.
+    /// </remarks>
     public Func<RocketMQReceivedMessage, CancellationToken, ValueTask<TransactionState>>? TransactionChecker { get; init; }
 
     /// <summary>
-    /// While a message is younger, a Rollback of the <see cref="TransactionChecker"/> counts as Unknown, because another producer may still
-    /// run its local part. Set it above the time of the longest local part. Zero: each Rollback counts.
+    /// The age that a message must reach before a rollback from the <see cref="TransactionChecker"/> takes effect. An earlier rollback
+    /// counts as unknown, because another producer may still be running the local transaction. Set it above the duration of your longest
+    /// local transaction, or to zero to accept every rollback. The default is 2 minutes.
     /// </summary>
+    /// <exception cref="ArgumentOutOfRangeException">The value is negative.</exception>
     public TimeSpan MinRollbackAge { get; init => field = value == TimeSpan.Zero ? value : Positive(value); } = TimeSpan.FromMinutes(2);
 
     /// <summary>
-    /// The topics of this producer's transactions, for clusters that don't list their brokers: proxies and managed services. A producer
-    /// with a <see cref="TransactionChecker"/> registers for their checks at its start, so that it completes the transactions of an earlier
-    /// run.
+    /// The topics to which this producer sends transactional messages. Set them for proxies and managed services, which don't list their
+    /// brokers. The producer then registers for transaction checks at startup, and so completes the transactions of an earlier run.
+    /// Requires a <see cref="TransactionChecker"/>. By default, the list is empty.
     /// </summary>
     public IReadOnlyList<string> TransactionTopics { get; init; } = [];
 
-    /// <summary>Writes the payloads of <see cref="RocketMQProducerExtensions"/>. In an application, the registered one.</summary>
+    /// <summary>
+    /// The serializer for payloads that you send with <see cref="RocketMQProducerExtensions"/>. The default is JSON. With dependency
+    /// injection, a registered <see cref="IPayloadSerializer"/> replaces that default.
+    /// </summary>
+    /// <exception cref="ArgumentNullException">The value is null.</exception>
     public IPayloadSerializer Serializer { get; init => field = value ?? throw new ArgumentNullException(nameof(value)); } =
         JsonPayloadSerializer.Default;
 }
 
-/// <summary>The result of a transaction's local part.</summary>
+/// <summary>The outcome of the local transaction that belongs to a transactional message.</summary>
 public enum TransactionState
 {
-    /// <summary>Not known yet: the broker checks again, 15 times by default.</summary>
+    /// <summary>The outcome isn't known yet. The broker checks again later, up to 15 times by default.</summary>
     Unknown,
 
-    /// <summary>Consumers receive the message.</summary>
+    /// <summary>The transaction succeeded, so consumers receive the message.</summary>
     Commit,
 
-    /// <summary>No consumer receives the message.</summary>
+    /// <summary>The transaction failed, so no consumer receives the message.</summary>
     Rollback,
 }
 
 /// <summary>The result of a transactional send.</summary>
-/// <param name="Send">The result for the half message. Its queue belongs to the topic, its offset to the half message queue.</param>
-/// <param name="State">The local part's result. Unless the broker has confirmed it, a checker decides. <see
-/// cref="TransactionState.Unknown"/> when the local part failed, and <see cref="TransactionState.Rollback"/> when it didn't run because the
-/// half message isn't safely stored.</param>
-/// <param name="EndDelivered">Whether the broker confirmed the end. False: it calls the checker later. Always false behind a proxy,
-/// whose answer confirms nothing.</param>
-/// <param name="LocalError">The exception of the local part.</param>
+/// <param name="Send">
+/// The result of sending the half message, which is hidden from consumers. Its offset refers to the broker's queue of half messages.
+/// </param>
+/// <param name="State">
+/// The outcome of the local transaction: <see cref="TransactionState.Unknown"/> if it threw, and <see cref="TransactionState.Rollback"/> if
+/// it didn't run because the half message wasn't safely stored.
+/// </param>
+/// <param name="EndDelivered">
+/// Whether the broker confirmed the commit or rollback. If it didn't receive it, it asks the transaction checker later. For
+/// <see cref="TransactionState.Unknown"/>, true means only that the producer sent that state. Always false behind a proxy, whose response
+/// confirms nothing.
+/// </param>
+/// <param name="LocalError">The exception that the local transaction threw, or null.</param>
 public sealed record TransactionResult(SendResult Send, TransactionState State, bool EndDelivered, Exception? LocalError);

@@ -4,6 +4,7 @@ using System.Text;
 using System.Text.Json;
 using System.Text.Json.Serialization.Metadata;
 using RocketAspire.Client.Messages;
+using RocketAspire.Client.Payloads;
 using RocketAspire.Client.Popping;
 using RocketAspire.Client.Telemetry;
 using RocketAspire.Protocol.Messages;
@@ -39,14 +40,16 @@ public sealed class RocketMQReceivedMessage
         ReconsumeTimes = record.ReconsumeTimes;
     }
 
-    /// <summary>Returns a message as a consumer gets it, for unit tests of handlers.</summary>
+    /// <summary>Creates a message as a consumer would receive it, for unit tests of handlers.</summary>
     /// <param name="sent">The message as its producer sends it.</param>
-    /// <param name="messageId">Null: that of <paramref name="sent"/>, or else a new one.</param>
-    /// <param name="queue">Null: queue 0 of broker-a.</param>
+    /// <param name="messageId">The message id. The default is the id of <paramref name="sent"/>, or a new one if it has none.</param>
+    /// <param name="queue">The queue that the message comes from. The default is queue 0 of broker-a.</param>
     /// <param name="queueOffset">The message's offset in that queue.</param>
     /// <param name="reconsumeTimes">The number of failed deliveries before this one.</param>
-    /// <param name="bornAt">The time of the send and of the storage; null: now.</param>
-    /// <exception cref="ArgumentException">A property contains a separator.</exception>
+    /// <param name="bornAt">The time at which the message was sent and stored. The default is now.</param>
+    /// <exception cref="ArgumentException">
+    /// <paramref name="sent"/> is null, or a property contains a separator (U+0001 or U+0002).
+    /// </exception>
     public static RocketMQReceivedMessage Create(
         RocketMQMessage sent,
         string? messageId = null,
@@ -76,19 +79,25 @@ public sealed class RocketMQReceivedMessage
         return new RocketMQReceivedMessage(record, queue?.BrokerName ?? "broker-a");
     }
 
-    /// <summary>The topic that the producer sent the message to, without its namespace; for a dead letter <c>%DLQ%group</c>.</summary>
+    /// <summary>
+    /// The topic that the producer sent the message to, without its namespace. For a dead letter, it is <c>%DLQ%group</c>.
+    /// </summary>
     public string Topic { get; }
 
-    /// <summary>Like <see cref="Topic"/>, but for a dead letter the topic that its producer sent it to.</summary>
+    /// <summary>The topic that the producer sent the message to. Unlike <see cref="Topic"/>, it stays the same for a dead letter.</summary>
     public string OriginalTopic { get; }
 
-    /// <summary>Why a consumer of this library made the message a dead letter; null: unknown, or it is none.</summary>
+    /// <summary>
+    /// Why the message was moved to the dead letter topic. It is null if the message isn't a dead letter, or if no reason was recorded.
+    /// Only consumers of this library record one.
+    /// </summary>
     public string? DeadLetterReason => Property(DeadLetters.ReasonProperty);
 
+    /// <summary>The tag that the producer set, or null.</summary>
     public string? Tag { get; }
 
     /// <summary>
-    /// The body, decompressed on first use. It keeps the broker's whole answer in memory: copy it to keep it for long.
+    /// The body, which is decompressed on first use. It can keep the broker's whole response in memory, so copy it if you hold it for long.
     /// </summary>
     /// <exception cref="InvalidDataException">The compressed body is damaged.</exception>
     public ReadOnlyMemory<byte> Body
@@ -102,6 +111,7 @@ public sealed class RocketMQReceivedMessage
         }
     }
 
+    /// <summary>The search keys that the producer set. The list is empty if it set none.</summary>
     public IReadOnlyList<string> Keys =>
         Property(MessageProperties.Keys)?.Split(MessageProperties.KeySeparator, StringSplitOptions.RemoveEmptyEntries) ?? [];
 
@@ -112,48 +122,57 @@ public sealed class RocketMQReceivedMessage
     public IReadOnlyDictionary<string, string> UserProperties =>
         Properties.Where(static pair => !SystemProperties.Contains(pair.Key)).ToDictionary(StringComparer.Ordinal);
 
-    /// <summary>The id that the producer set (UNIQ_KEY), which stays the same in retries; without one, the broker's id.</summary>
+    /// <summary>
+    /// The id that the producer set (UNIQ_KEY). It stays the same in retries, so you can use it to detect duplicates. If the producer set
+    /// none, this is <see cref="OffsetMessageId"/>.
+    /// </summary>
     public string MessageId => Property(MessageProperties.UniqKey) ?? OffsetMessageId;
 
     /// <summary>The id that the broker created from its address and the message's log offset.</summary>
     public string OffsetMessageId => WireId.Create(Record.StoreHost, Record.PhysicalOffset);
 
+    /// <summary>The key by which the producer selected the queue to keep messages in order, or null.</summary>
     public string? ShardingKey => Property(MessageProperties.ShardingKey);
 
-    /// <summary>The lite topic that the producer sent the message to; null: none.</summary>
+    /// <summary>The Lite topic that the producer sent the message to, or null.</summary>
     public string? LiteTopic => Property(MessageProperties.LiteTopic);
 
-    /// <summary>The priority that the producer gave the message; null: none.</summary>
+    /// <summary>The priority that the producer set, or null.</summary>
     public int? Priority =>
         int.TryParse(Property(MessageProperties.Priority), NumberStyles.None, CultureInfo.InvariantCulture, out var priority)
             ? priority
             : null;
 
-    /// <summary>The queue that the message was read from; for retries a queue of the group's retry topic.</summary>
+    /// <summary>The queue that the message was read from. For a retry, this is a queue of the group's retry topic.</summary>
     public MessageQueue Queue { get; internal init; }
 
+    /// <summary>The message's position in <see cref="Queue"/>, counted in messages from 0.</summary>
     public long QueueOffset => Record.QueueOffset;
 
     /// <summary>The number of failed deliveries before this one.</summary>
     public int ReconsumeTimes { get; internal set; }
 
+    /// <summary>The number that the producer set in <see cref="RocketMQMessage.Flag"/>.</summary>
     public int Flag => Record.Flag;
 
-    /// <summary>The producer's time of the send.</summary>
+    /// <summary>When the producer sent the message, by the producer's clock.</summary>
     public DateTimeOffset BornAt => DateTimeOffset.FromUnixTimeMilliseconds(Record.BornTimestamp);
 
-    /// <summary>The broker's time of the storage.</summary>
+    /// <summary>When the broker stored the message, by the broker's clock.</summary>
     public DateTimeOffset StoredAt => DateTimeOffset.FromUnixTimeMilliseconds(Record.StoreTimestamp);
 
+    /// <summary>The address of the client that sent the message.</summary>
     public IPEndPoint BornHost => Record.BornHost;
 
+    /// <summary>The address of the broker that stored the message.</summary>
     public IPEndPoint StoreHost => Record.StoreHost;
 
-    /// <summary>The record as the broker sent it, with a compressed body.</summary>
+    /// <summary>The raw record as the broker sent it. Its body may still be compressed.</summary>
     public MessageRecord Record { get; }
 
     /// <summary>
-    /// When other consumers of the group may get this popped message, by this machine's clock. Null: the message wasn't popped.
+    /// When the message's invisible time ends and other members of the group may receive it, by this machine's clock. It is null unless the
+    /// message came from a receiver or a consumer in pop mode.
     /// </summary>
     public DateTimeOffset? InvisibleUntil => Lease?.InvisibleUntil;
 
@@ -161,6 +180,9 @@ public sealed class RocketMQReceivedMessage
     internal PopLease? Lease { get; set; }
 
     internal IPayloadSerializer Serializer { get; set; } = JsonPayloadSerializer.Default;
+
+    /// <summary>Null: no client has received the message, so there is no log.</summary>
+    internal PayloadWarnings? Warnings { get; set; }
 
     /// <summary>The call of a receiver or pulling consumer that returned the message; null: there is none, or it isn't traced.</summary>
     internal ReceiveObservation? Receive { get; set; }
@@ -174,29 +196,47 @@ public sealed class RocketMQReceivedMessage
     /// <summary>The topic including its namespace.</summary>
     internal string WireTopic { get; }
 
-    /// <summary>Returns a record's body as its producer sent it.</summary>
+    /// <summary>Returns the body of a raw record, such as one from <see cref="MessageAdmin"/>, and decompresses it if needed.</summary>
     /// <exception cref="InvalidDataException">The compressed body is damaged.</exception>
     public static ReadOnlyMemory<byte> UnpackBody(MessageRecord record) => MessageCompression.Decompress(record.Body, record.SysFlag);
 
-    /// <summary>Returns a property's value, or null.</summary>
+    /// <summary>Returns the value of a user or system property, or null if the message doesn't have it.</summary>
     public string? Property(string name) =>
         _properties is { } parsed ? parsed.GetValueOrDefault(name) : MessageProperties.Get(Record.Properties.Span, name);
 
-    /// <summary>Returns the body's payload.</summary>
-    /// <param name="serializer">Null: that of the consumer or producer that got the message; in an application, the registered one.
+    /// <summary>Deserializes the body.</summary>
+    /// <param name="serializer">
+    /// The serializer. The default is that of the consumer, receiver or producer that received the message.
     /// </param>
-    /// <exception cref="JsonException">The body is no such JSON; other serializers throw their own exceptions.</exception>
-    public T Read<T>(IPayloadSerializer? serializer = null) => (serializer ?? Serializer).Deserialize<T>(Body);
+    /// <exception cref="JsonException">
+    /// The body isn't valid JSON for <typeparamref name="T"/>. Other serializers throw their own exceptions.
+    /// </exception>
+    public T Read<T>(IPayloadSerializer? serializer = null)
+    {
+        var body = Body;
+        var payload = (serializer ?? Serializer).Deserialize<T>(body);
+        Warnings?.Report(body);
+        return payload;
+    }
 
-    /// <summary>Returns the body's payload, which is JSON; needs no reflection.</summary>
-    /// <exception cref="JsonException">The body is no such JSON, or <c>null</c>.</exception>
-    public T Read<T>(JsonTypeInfo<T> typeInfo) => JsonPayloadSerializer.Deserialize(Body, typeInfo);
+    /// <summary>Deserializes the JSON body without using reflection.</summary>
+    /// <param name="typeInfo">The type's metadata from a generated JSON context.</param>
+    /// <exception cref="JsonException">
+    /// The body isn't valid JSON for <typeparamref name="T"/>, or is the JSON value <c>null</c>.
+    /// </exception>
+    public T Read<T>(JsonTypeInfo<T> typeInfo)
+    {
+        var body = Body;
+        var payload = JsonPayloadSerializer.Deserialize(body, typeInfo);
+        Warnings?.Report(body);
+        return payload;
+    }
 
     /// <summary>
-    /// Returns a message that forwards this one: with its body, tag, keys, sharding key, priority, lite topic, flag and
-    /// <see cref="UserProperties"/>, and with an id of its own.
+    /// Creates a copy that you can send, for example to forward the message or to replay a dead letter. The copy has the same body, tag,
+    /// keys, sharding key, priority, Lite topic, flag and <see cref="UserProperties"/>, but gets a new id.
     /// </summary>
-    /// <param name="topic">The new message's topic; null: <see cref="OriginalTopic"/>.</param>
+    /// <param name="topic">The topic of the copy. The default is <see cref="OriginalTopic"/>.</param>
     public RocketMQMessage ToMessage(string? topic = null) => new(topic ?? OriginalTopic, Body)
     {
         Tag = Tag,
@@ -210,10 +250,11 @@ public sealed class RocketMQReceivedMessage
     };
 
     /// <summary>
-    /// For a message of <see cref="RocketMQReceiver.ReceiveAsync"/>: continues its producer's trace and baggage in a span, until the result
-    /// is disposed. Handlers and loops over <c>ReadAllAsync</c> already run in such a span.
+    /// Starts a span that continues the producer's trace and baggage. Call it for a message from
+    /// <see cref="RocketMQReceiver.ReceiveAsync"/>, and dispose the result when you have processed the message. Handlers and loops over
+    /// <c>ReadAllAsync</c> already run in such a span.
     /// </summary>
-    /// <returns>Null when the message isn't traced, or when a handler got it.</returns>
+    /// <returns>An object that ends the span, or null if the message isn't traced or was passed to a handler.</returns>
     public IDisposable? BeginProcessing() => ReaderSpans.Process(this);
 
     public override string ToString() => $"{MessageId} ({Queue} at {QueueOffset})";

@@ -2,20 +2,22 @@ using System.Runtime.CompilerServices;
 using Microsoft.Extensions.Logging;
 using RocketAspire.Client.Common;
 using RocketAspire.Client.Consuming;
+using RocketAspire.Client.Payloads;
 using RocketAspire.Client.Popping;
 using RocketAspire.Client.Telemetry;
 
 namespace RocketAspire.Client;
 
 /// <summary>
-/// Gives messages on request, and lets the application settle each of them. A received message is hidden from the group's other members
-/// for the invisible time, and comes again unless it is completed. Needs direct connections to brokers of RocketMQ 5. Any number of tasks
-/// may use one receiver.
+/// Receives messages on request. You settle each message by completing it, retrying it or moving it to the dead letter topic. A received
+/// message is hidden from the rest of the group for the invisible time, and is delivered again unless you settle it. Requires direct
+/// connections to RocketMQ 5 brokers. The class is thread-safe.
 /// </summary>
 public sealed class RocketMQReceiver : IRocketMQReceiver, IAsyncDisposable
 {
     private static readonly TimeSpan DefaultWait = TimeSpan.FromSeconds(30);
 
+    private readonly PayloadWarnings _warnings;
     private readonly RocketMQReceiverOptions _options;
     private readonly ILogger _logger;
     private readonly PopSession _session;
@@ -33,6 +35,7 @@ public sealed class RocketMQReceiver : IRocketMQReceiver, IAsyncDisposable
     {
         (_options, _ownsClient) = (options, ownsClient);
         _logger = SafeLoggerFactory.Of(options.LoggerFactory ?? client.LoggerFactory).CreateLogger<RocketMQReceiver>();
+        _warnings = PayloadWarnings.Of(options.LoggerFactory ?? client.LoggerFactory);
         IgnoredOptions.Report(options, _logger);
         _observers = new ObserverSet(options, _logger);
         _collector = new PopCollector(() => _session!, () => _settlement!);
@@ -46,7 +49,10 @@ public sealed class RocketMQReceiver : IRocketMQReceiver, IAsyncDisposable
     /// <summary>The consumer group without its namespace.</summary>
     public string Group => _options.Group;
 
-    /// <summary>The subscribed Lite topics. In an exclusive group, one leaves this set when another member subscribes to it.</summary>
+    /// <summary>
+    /// The Lite topics that this receiver subscribes to. In an exclusive group, a Lite topic leaves this set when another member subscribes
+    /// to it.
+    /// </summary>
     public IReadOnlySet<string> LiteTopics => _session.Lite?.Names ?? new HashSet<string>();
 
     /// <summary>Why a broker refuses the group for a cause that doesn't pass by itself; null: none does.</summary>
@@ -56,11 +62,11 @@ public sealed class RocketMQReceiver : IRocketMQReceiver, IAsyncDisposable
     internal IEnumerable<(string Topic, RocketMQException? Refusal)> Readings => _session.Readings;
 
     /// <summary>
-    /// Joins the group and fixes where a new group starts, so that messages which are sent afterwards are not missed. The receiver waits
-    /// for topics that don't exist yet.
+    /// Creates a receiver, joins its group and determines where a new group starts, so that messages sent afterwards are not missed. If a
+    /// topic doesn't exist yet, the receiver starts reading it once it does.
     /// </summary>
     /// <exception cref="ArgumentException">The options contradict each other, or contain neither name servers nor a client.</exception>
-    /// <exception cref="RocketMQNotSupportedException">A broker or a proxy offers no pop, or no Lite topics.</exception>
+    /// <exception cref="RocketMQNotSupportedException">A broker or proxy doesn't support pop mode or Lite topics.</exception>
     /// <exception cref="RocketMQNameServersUnavailableException">No name server answers.</exception>
     /// <exception cref="RocketMQResponseException">A broker refuses a filter, or the group can't read these Lite topics.</exception>
     /// <exception cref="InvalidOperationException">The client already has a consumer of this group.</exception>
@@ -80,12 +86,24 @@ public sealed class RocketMQReceiver : IRocketMQReceiver, IAsyncDisposable
         }
     }
 
-    /// <summary>Returns messages as soon as there is one, and none when the wait ends without any.</summary>
-    /// <param name="maxMessages">Take only as many as the application settles within the invisible time.</param>
-    /// <param name="maxWait">Null: 30 s. Zero: only the messages that the brokers have now.</param>
-    /// <param name="cancellationToken">Ends the wait.</param>
+    /// <summary>
+    /// Waits for messages and returns as soon as at least one is available. Settle each of them, for example with
+    /// <see cref="CompleteAsync"/>.
+    /// </summary>
+    /// <param name="maxMessages">
+    /// The maximum number of messages. The default is 1. Take only as many as you can settle within the invisible time.
+    /// </param>
+    /// <param name="maxWait">
+    /// How long to wait. The default is 30 seconds. Zero returns only messages that are available now, and
+    /// <see cref="Timeout.InfiniteTimeSpan"/> waits without limit.
+    /// </param>
+    /// <param name="cancellationToken">Cancels the wait.</param>
+    /// <returns>The messages, or an empty list if none arrived in time.</returns>
     /// <exception cref="RocketMQException">All brokers refuse the receiver, or none could be reached during the wait.</exception>
     /// <exception cref="ObjectDisposedException">The receiver is disposed.</exception>
+    /// <exception cref="ArgumentOutOfRangeException">
+    /// <paramref name="maxMessages"/> is less than 1, or <paramref name="maxWait"/> is negative and not infinite.
+    /// </exception>
     public async ValueTask<IReadOnlyList<RocketMQReceivedMessage>> ReceiveAsync(
         int maxMessages = 1, TimeSpan? maxWait = null, CancellationToken cancellationToken = default)
     {
@@ -99,7 +117,7 @@ public sealed class RocketMQReceiver : IRocketMQReceiver, IAsyncDisposable
             await JoinAsync(ended.Token).ConfigureAwait(false);
             var leases = await _collector.CollectAsync(maxMessages, wait, ended.Token).ConfigureAwait(false);
             List<RocketMQReceivedMessage> messages = [.. leases.Select(static lease => lease.Message)];
-            foreach (var message in messages) message.Serializer = _options.Serializer;
+            foreach (var message in messages) (message.Serializer, message.Warnings) = (_options.Serializer, _warnings);
             Observe(messages, Client.Time.GetElapsedTime(started));
             Client.Scope?.Received(_session.Settings.Group, messages);
             return messages;
@@ -115,10 +133,11 @@ public sealed class RocketMQReceiver : IRocketMQReceiver, IAsyncDisposable
     }
 
     /// <summary>
-    /// Receives one message after the other, until the token is cancelled or the receiver is disposed. It waits while the cluster is away.
-    /// The application settles each message.
+    /// Returns messages one at a time, until the receiver is disposed. While the cluster is unavailable, it keeps trying. Settle each
+    /// message, for example with <see cref="CompleteAsync"/>.
     /// </summary>
-    /// <exception cref="RocketMQException">All brokers refuse the receiver, for a cause that doesn't pass by itself.</exception>
+    /// <exception cref="OperationCanceledException">The token is cancelled.</exception>
+    /// <exception cref="RocketMQException">All brokers refuse the receiver for a reason that isn't temporary.</exception>
     public IAsyncEnumerable<RocketMQReceivedMessage> ReadAllAsync(CancellationToken cancellationToken = default) =>
         ReaderSpans.Around(ReadAsync(cancellationToken));
 
@@ -153,23 +172,27 @@ public sealed class RocketMQReceiver : IRocketMQReceiver, IAsyncDisposable
         }
     }
 
-    /// <summary>Finishes the message, so that the group doesn't receive it again.</summary>
-    /// <param name="message">A message of this receiver.</param>
-    /// <param name="cancellationToken">Ends the wait for the broker, which may still carry out the request.</param>
+    /// <summary>Acknowledges the message, so that the group doesn't receive it again.</summary>
+    /// <param name="message">A message that this receiver returned.</param>
+    /// <param name="cancellationToken">Cancels the wait for the broker, which may still carry out the request.</param>
     /// <exception cref="RocketMQReceiptExpiredException">The message's invisible time has ended.</exception>
-    /// <exception cref="RocketMQException">The broker refused the request, or didn't answer for 5 s (in order: 12 s).</exception>
+    /// <exception cref="RocketMQException">
+    /// The broker refused the request, or didn't answer for 5 seconds (12 for ordered messages).
+    /// </exception>
     /// <exception cref="InvalidOperationException">The message is already settled.</exception>
     /// <exception cref="ArgumentException">The message didn't come from this receiver.</exception>
+    /// <exception cref="ObjectDisposedException">The receiver is disposed.</exception>
     public ValueTask CompleteAsync(RocketMQReceivedMessage message, CancellationToken cancellationToken = default) =>
         SettleAsync(message, static lease => lease.AcknowledgeAsync(), cancellationToken);
 
     /// <summary>
-    /// Lets the group receive the message again after the delay. A message whose retries are used up moves to the dead letters instead. In
-    /// order, the later messages of its queue wait.
+    /// Returns the message to the group, which receives it again after the delay. If its retries are used up, it moves to the dead letter
+    /// topic instead. In an orderly receiver, the later messages of its queue wait for it.
     /// </summary>
-    /// <param name="message">A message of this receiver.</param>
-    /// <param name="delay">Up to 12 h. Brokers add a few seconds.</param>
-    /// <param name="cancellationToken">Ends the wait for the broker, which may still carry out the request.</param>
+    /// <param name="message">A message that this receiver returned.</param>
+    /// <param name="delay">The delay, up to 12 hours. Brokers add a few seconds.</param>
+    /// <param name="cancellationToken">Cancels the wait for the broker, which may still carry out the request.</param>
+    /// <exception cref="ArgumentOutOfRangeException">The delay is negative or longer than 12 hours.</exception>
     /// <inheritdoc cref="CompleteAsync" path="/exception"/>
     public ValueTask RetryAfterAsync(RocketMQReceivedMessage message, TimeSpan delay, CancellationToken cancellationToken = default)
     {
@@ -178,20 +201,23 @@ public sealed class RocketMQReceiver : IRocketMQReceiver, IAsyncDisposable
         return SettleAsync(message, lease => _settlement.RetryAsync(lease, delay), cancellationToken);
     }
 
-    /// <summary>Moves the message to the group's dead letters.</summary>
-    /// <param name="message">A message of this receiver.</param>
-    /// <param name="reason">Readers get it as <see cref="RocketMQReceivedMessage.DeadLetterReason"/>.</param>
-    /// <param name="cancellationToken">Ends the wait for the broker, which may still carry out the request.</param>
+    /// <summary>Moves the message to the group's dead letter topic without further retries.</summary>
+    /// <param name="message">A message that this receiver returned.</param>
+    /// <param name="reason">An optional reason, which readers find in <see cref="RocketMQReceivedMessage.DeadLetterReason"/>.</param>
+    /// <param name="cancellationToken">Cancels the wait for the broker, which may still carry out the request.</param>
     /// <inheritdoc cref="CompleteAsync" path="/exception"/>
     public ValueTask DeadLetterAsync(
         RocketMQReceivedMessage message, string? reason = null, CancellationToken cancellationToken = default) =>
         SettleAsync(message, lease => _settlement.DeadLetterAsync(lease, string.IsNullOrWhiteSpace(reason) ? null : reason),
             cancellationToken);
 
-    /// <summary>Keeps the message hidden from the group for a new time, which begins now.</summary>
-    /// <param name="message">A message of this receiver.</param>
-    /// <param name="invisibleTime">From 1 s to 12 h; null: <see cref="RocketMQReceiverOptions.InvisibleTime"/>.</param>
-    /// <param name="cancellationToken">Ends the wait for the broker, which may still carry out the request.</param>
+    /// <summary>Restarts the message's invisible time, so that you can work on it for longer before it is delivered again.</summary>
+    /// <param name="message">A message that this receiver returned.</param>
+    /// <param name="invisibleTime">
+    /// How long the message stays hidden, counted from now. The default is <see cref="RocketMQReceiverOptions.InvisibleTime"/>.
+    /// </param>
+    /// <param name="cancellationToken">Cancels the wait for the broker, which may still carry out the request.</param>
+    /// <exception cref="ArgumentOutOfRangeException">The time is less than 1 second or more than 12 hours.</exception>
     /// <inheritdoc cref="CompleteAsync" path="/exception"/>
     public ValueTask RenewAsync(
         RocketMQReceivedMessage message, TimeSpan? invisibleTime = null, CancellationToken cancellationToken = default)
@@ -207,14 +233,14 @@ public sealed class RocketMQReceiver : IRocketMQReceiver, IAsyncDisposable
     public ValueTask SubscribeLiteAsync(string liteTopic, CancellationToken cancellationToken = default) =>
         ChangeLiteAsync(liteTopic, isWanted: true, cancellationToken);
 
-    /// <summary>Ends the subscription to a Lite topic. The application can still settle the messages that it has of it.</summary>
+    /// <summary>Unsubscribes from a Lite topic. You can still settle the messages that you have already received from it.</summary>
     /// <inheritdoc cref="SubscribeLiteAsync" path="/exception"/>
     public ValueTask UnsubscribeLiteAsync(string liteTopic, CancellationToken cancellationToken = default) =>
         ChangeLiteAsync(liteTopic, isWanted: false, cancellationToken);
 
     /// <summary>
-    /// Waits for the settlements that are under way, and leaves the group. Unsettled messages come again after their invisible time,
-    /// except that of a cancelled <see cref="ReadAllAsync"/> loop, which goes back at once.
+    /// Waits for running settlements and leaves the group. Unsettled messages are delivered again after their invisible time. The current
+    /// message of a cancelled <see cref="ReadAllAsync"/> loop is returned to the group at once.
     /// </summary>
     public async ValueTask DisposeAsync()
     {

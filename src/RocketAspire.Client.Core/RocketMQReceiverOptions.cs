@@ -2,40 +2,66 @@ using RocketAspire.Client.Consuming;
 
 namespace RocketAspire.Client;
 
-/// <summary>Settings of a receiver. It needs either <see cref="Subscriptions"/> or <see cref="LiteParent"/>.</summary>
+/// <summary>The options of a <see cref="RocketMQReceiver"/>. Set either <see cref="Subscriptions"/> or <see cref="LiteParent"/>.</summary>
 public sealed record RocketMQReceiverOptions : RocketMQEndpointOptions
 {
-    /// <summary>The topics, each once. All members of a group must have the same subscriptions.</summary>
+    /// <summary>
+    /// The topics to receive from, with their filters. Each topic may occur only once, and all members of a group must have the same
+    /// subscriptions.
+    /// </summary>
     public IReadOnlyList<TopicSubscription> Subscriptions { get; init; } = [];
 
-    /// <summary>Reads the payloads of received messages. In an application, the registered one.</summary>
+    /// <summary>
+    /// The serializer that reads the payloads of received messages. The default is JSON. With dependency injection, a registered
+    /// <see cref="IPayloadSerializer"/> replaces that default.
+    /// </summary>
+    /// <exception cref="ArgumentNullException">The value is null.</exception>
     public IPayloadSerializer Serializer { get; init => field = value ?? throw new ArgumentNullException(nameof(value)); } =
         JsonPayloadSerializer.Default;
 
     /// <summary>
-    /// The topic whose Lite topics the receiver reads, each in order. It needs the attribute <c>message.type=LITE</c>, and the group the
-    /// attribute <c>lite.bind.topic</c> with this name.
+    /// The parent topic whose Lite topics (lightweight subtopics) the receiver reads, each in order. The topic needs the attribute
+    /// <c>message.type=LITE</c>, and the group needs the attribute <c>lite.bind.topic</c> with this topic's name. By default, the receiver
+    /// reads no Lite topics.
     /// </summary>
     public string? LiteParent { get; init; }
 
-    /// <summary>The Lite topics at the start. Members of a group may have different ones.</summary>
+    /// <summary>
+    /// The Lite topics of <see cref="LiteParent"/> to subscribe to at startup. Members of a group may have different ones. By default,
+    /// there are none.
+    /// </summary>
     public IReadOnlyList<string> LiteTopics { get; init; } = [];
 
-    /// <summary>A queue's next messages come only when those before them are completed or dead letters.</summary>
+    /// <summary>
+    /// Whether the receiver gets a queue's next messages only after the earlier ones are completed or moved to the dead letter topic. The
+    /// default is false.
+    /// </summary>
     public bool Orderly { get; init; }
 
-    /// <summary>How long the application has to settle or renew a received message. From 1 s to 12 h.</summary>
+    /// <summary>
+    /// How long a received message stays hidden from the rest of the group. Settle or renew the message within this time, or it is
+    /// delivered again. The default is 60 seconds.
+    /// </summary>
+    /// <exception cref="ArgumentOutOfRangeException">The value is less than 1 second or more than 12 hours.</exception>
     public TimeSpan InvisibleTime { get; init => field = InvisibleTimes.Checked(value, nameof(InvisibleTime)); } = InvisibleTimes.Default;
 
     /// <summary>
-    /// How often a message comes again, after a retry or its invisible time, before it moves to the dead letters. Null: the group's
-    /// setting at the broker. When the account may not read that, ordered and unsettled messages come again 16 times.
+    /// How many times a message is delivered again, after a retry or an expired invisible time, before it moves to the dead letter topic.
+    /// The default is the group's limit at the broker. If the account may not read that limit, it is 16 for ordered and unsettled messages.
     /// </summary>
+    /// <exception cref="ArgumentOutOfRangeException">The value is negative.</exception>
     public int? MaxReconsumeTimes { get; init => field = value is { } times ? AtLeast(0, times) : null; }
 
+    /// <summary>
+    /// Where a new group starts reading. A group with stored progress continues from there. The default is
+    /// <see cref="ConsumeFromWhere.LastOffset"/>.
+    /// </summary>
     public ConsumeFromWhere ConsumeFromWhere { get; init; }
 
-    /// <summary>The start for <see cref="ConsumeFromWhere.Timestamp"/>; null: half an hour before the receiver's start.</summary>
+    /// <summary>
+    /// The time from which a new group reads. Set it only with <see cref="ConsumeFromWhere.Timestamp"/>. The default is 30 minutes before
+    /// the receiver starts.
+    /// </summary>
     public DateTimeOffset? ConsumeFromTime { get; init; }
 
     /// <exception cref="ArgumentException">The options contradict each other.</exception>

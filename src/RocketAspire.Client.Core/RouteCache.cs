@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using System.ComponentModel;
 using RocketAspire.Client.Common;
 using RocketAspire.Client.Routing;
 using RocketAspire.Protocol.Bodies;
@@ -6,7 +7,11 @@ using RocketAspire.Protocol.Remoting;
 
 namespace RocketAspire.Client;
 
-/// <summary>Caches routes by topic. The cache queries old routes again, and keeps using them while no name server answers.</summary>
+/// <summary>
+/// Caches the routes of topics for producers and consumers. It refreshes old routes, and keeps using them while no name server answers.
+/// Applications can query routes with <see cref="RocketMQAdmin"/>.
+/// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class RouteCache(RocketMQConnection connection)
 {
     private readonly ConcurrentDictionary<string, Entry> _entries = new(StringComparer.Ordinal);

@@ -2,7 +2,7 @@ using RocketAspire.Client.Messages;
 
 namespace RocketAspire.Client;
 
-/// <summary>One send for its interceptors.</summary>
+/// <summary>Describes one send to an <see cref="ISendInterceptor"/>.</summary>
 /// <param name="group">The producer group without its namespace.</param>
 /// <param name="messages">The message, or those of a batch.</param>
 public sealed class SendContext(string group, IReadOnlyList<RocketMQMessage> messages)
@@ -13,7 +13,10 @@ public sealed class SendContext(string group, IReadOnlyList<RocketMQMessage> mes
     /// <summary>The message, or those of a batch, with the properties that interceptors have set.</summary>
     public IReadOnlyList<RocketMQMessage> Messages { get; private set; } = messages;
 
-    /// <summary>Data that interceptors pass from one method to the next.</summary>
+    /// <summary>
+    /// A place for data that an interceptor passes from one of its methods to the next. It starts empty for each send. All interceptors
+    /// share it, so use a key of your own.
+    /// </summary>
     public IDictionary<object, object?> Items { get; } = new Dictionary<object, object?>();
 
     /// <summary>Sets a property of all messages. Only calls in <see cref="ISendInterceptor.BeforeSend"/> have an effect.</summary>

@@ -9,7 +9,9 @@ public enum SendStatus
     /// <summary>Stored, but not flushed to disk in time (code 10): the message is lost if the broker's machine fails now.</summary>
     FlushDiskTimeout,
 
-    /// <summary>Stored, but no slave is connected (code 11).</summary>
+    /// <summary>
+    /// Stored, but no slave is connected to replicate it (code 11): the message is lost if the master's disk is lost now.
+    /// </summary>
     SlaveNotAvailable,
 
     /// <summary>Stored, but no slave confirmed the message in time (code 12).</summary>
@@ -17,15 +19,19 @@ public enum SendStatus
 }
 
 /// <summary>The result of a send.</summary>
-/// <param name="Status">All values except <see cref="SendStatus.Ok"/> mean that the message is stored but not acknowledged: sending it
-/// again may duplicate it, not sending it again may lose it.</param>
+/// <param name="Status">
+/// How safely the message is stored. With any value but <see cref="SendStatus.Ok"/>, sending it again may duplicate it, and not sending it
+/// again may lose it.
+/// </param>
 /// <param name="MessageId">The id that the client created (property UNIQ_KEY); for a batch the ids of its messages, separated by
 /// commas.</param>
 /// <param name="OffsetMessageId">The id that the broker created from its address and the message's log offset; for a batch the ids of its
 /// messages, separated by commas.</param>
 /// <param name="Queue">The queue that stores the message.</param>
-/// <param name="QueueOffset">The message's offset in that queue.</param>
-/// <param name="Remark">The broker's explanation when the status isn't Ok.</param>
+/// <param name="QueueOffset">
+/// The message's offset in that queue. For a delayed or transactional message, it is an offset in the broker's internal queue instead.
+/// </param>
+/// <param name="Remark">The broker's explanation of a status other than Ok, or null.</param>
 public sealed record SendResult(
     SendStatus Status,
     string MessageId,
@@ -35,11 +41,17 @@ public sealed record SendResult(
     string? Remark
 )
 {
+    /// <summary>
+    /// Whether the broker flushed and replicated the message as its settings require, which means that the status is Ok. If
+    /// <see cref="RocketMQMessage.WaitUntilStored"/> is false, the broker answers Ok without waiting for either.
+    /// </summary>
     public bool IsAcknowledged => Status == SendStatus.Ok;
 
-    /// <summary>The broker's id of the transaction, for half messages.</summary>
+    /// <summary>The broker's id for the transaction of a transactional message, or null.</summary>
     public string? TransactionId { get; init; }
 
-    /// <summary>The handle for recalling a timed message, if the broker supports it (5.x).</summary>
+    /// <summary>
+    /// The handle with which <c>RecallAsync</c> cancels a scheduled message. It is null for other messages, and for brokers before 5.3.2.
+    /// </summary>
     public string? RecallHandle { get; init; }
 }

@@ -10,36 +10,38 @@ namespace RocketAspire.Client;
 /// <summary>What a topic is used for.</summary>
 public enum TopicKind
 {
+    /// <summary>An ordinary topic.</summary>
     Normal,
 
     /// <summary>Messages with the same sharding key stay in order (<c>message.type=FIFO</c>, or the order flag of 4.x).</summary>
     Fifo,
 
-    /// <summary><c>message.type=DELAY</c>.</summary>
+    /// <summary>A topic for delayed and scheduled messages (<c>message.type=DELAY</c>).</summary>
     Delay,
 
-    /// <summary><c>message.type=TRANSACTION</c>.</summary>
+    /// <summary>A topic for transactional messages (<c>message.type=TRANSACTION</c>).</summary>
     Transaction,
 
-    /// <summary>Messages that a group returned for a retry (<c>%RETRY%</c>).</summary>
+    /// <summary>A consumer group's retry topic (<c>%RETRY%</c>), which holds failed messages for another delivery.</summary>
     Retry,
 
-    /// <summary>Messages that exceeded a group's retries (<c>%DLQ%</c>).</summary>
+    /// <summary>A consumer group's dead letter topic (<c>%DLQ%</c>), which holds the messages that the group gave up.</summary>
     DeadLetter,
 
-    /// <summary>A topic of RocketMQ itself.</summary>
+    /// <summary>A topic that RocketMQ uses internally.</summary>
     System,
 
-    /// <summary>Each queue is a priority (<c>message.type=PRIORITY</c>).</summary>
+    /// <summary>A topic with one queue per message priority (<c>message.type=PRIORITY</c>).</summary>
     Priority,
 
-    /// <summary>Messages belong to lite topics (<c>message.type=LITE</c>).</summary>
+    /// <summary>A parent topic whose messages belong to Lite topics (<c>message.type=LITE</c>).</summary>
     Lite,
 }
 
 /// <summary>A topic and its settings at each broker.</summary>
+/// <param name="Name">The topic's name.</param>
 /// <param name="Kind">What the topic is used for.</param>
-/// <param name="Configs">The settings by <c>brokerName</c>.</param>
+/// <param name="Configs">The topic's settings, by broker name.</param>
 public sealed record TopicSummary(string Name, TopicKind Kind, IReadOnlyDictionary<string, TopicConfig> Configs)
 {
     /// <summary>Derives the kind from the topic's name and settings.</summary>
@@ -60,14 +62,23 @@ public sealed record TopicSummary(string Name, TopicKind Kind, IReadOnlyDictiona
     }
 }
 
-/// <summary>Topics: settings, status and consumer groups.</summary>
+/// <summary>Lists, creates, changes and deletes topics, and reports their offsets and consumer groups.</summary>
 public sealed class TopicAdmin
 {
     private readonly AdminCalls _calls;
 
     internal TopicAdmin(AdminCalls calls) => _calls = calls;
 
-    /// <summary>Returns all topics of all broker groups that answer, ordered by name.</summary>
+    /// <summary>Returns the topics of all brokers, ordered by name.</summary>
+    /// <exception cref="RocketMQNameServersUnavailableException">No name server answers.</exception>
+    /// <exception cref="RocketMQResponseException">A name server or broker refused the request.</exception>
+    /// <exception cref="Remoting.RemotingConnectException">
+    /// No broker of a broker group can be reached. See <see cref="RocketMQAdmin.WithGaps"/>.
+    /// </exception>
+    /// <exception cref="Remoting.RemotingTimeoutException">No broker of a broker group answered in time.</exception>
+    /// <exception cref="Remoting.RemotingSendException">
+    /// A broker's connection closed, and no other broker of its group answered.
+    /// </exception>
     public async Task<IReadOnlyList<TopicSummary>> ListAsync(CancellationToken cancellationToken = default)
     {
         var nodes = await _calls.GroupsAsync(mastersOnly: false, cancellationToken).ConfigureAwait(false);
@@ -94,11 +105,11 @@ public sealed class TopicAdmin
         return [.. topics.Select(static pair => new TopicSummary(pair.Key, TopicSummary.KindOf(pair.Value.Values.First()), pair.Value))];
     }
 
-    /// <summary>Creates or changes a topic on each master.</summary>
+    /// <summary>Creates a topic on each master, or changes its settings.</summary>
     /// <param name="topic">The topic's settings. Attributes are added or changed, never removed.</param>
-    /// <param name="brokerNames">The broker groups to change; null: all.</param>
-    /// <exception cref="RocketMQPartialChangeException">A broker refused the change.</exception>
-    /// <exception cref="RocketMQBrokerNotFoundException">No master is registered, or none of the given groups has one.</exception>
+    /// <param name="brokerNames">The broker groups to change. The default is all that have a registered master.</param>
+    /// <exception cref="RocketMQPartialChangeException">At least one broker refused the change or didn't answer.</exception>
+    /// <exception cref="RocketMQBrokerNotFoundException">No master is registered, or one of the given broker groups has none.</exception>
     public async Task CreateOrUpdateAsync(
         TopicConfig topic,
         IReadOnlyCollection<string>? brokerNames = null,
@@ -110,7 +121,9 @@ public sealed class TopicAdmin
             address => CreateOrUpdateAsync(address, topic, cancellationToken)).ConfigureAwait(false);
     }
 
-    /// <summary>Creates or changes a topic on one master.</summary>
+    /// <summary>Creates a topic on one master, or changes its settings.</summary>
+    /// <param name="brokerAddress">The master's address as <c>ip:port</c>.</param>
+    /// <inheritdoc cref="RocketMQAdmin.GetMaxOffsetAsync" path="/exception"/>
     public Task CreateOrUpdateAsync(string brokerAddress, TopicConfig topic, CancellationToken cancellationToken = default)
     {
         var header = new CreateTopicRequestHeader
@@ -129,8 +142,11 @@ public sealed class TopicAdmin
         return _calls.DemandAsync(brokerAddress, RequestCode.UpdateAndCreateTopic, header.ToExtFields(), cancellationToken);
     }
 
-    /// <summary>Deletes a topic with its messages on each master, then its route on each name server.</summary>
-    /// <exception cref="RocketMQPartialChangeException">A broker or name server refused the change.</exception>
+    /// <summary>
+    /// Deletes a topic with its messages on each master, then its route on each name server. It skips broker groups without a registered
+    /// master, so they keep the topic.
+    /// </summary>
+    /// <exception cref="RocketMQPartialChangeException">At least one broker or name server refused the change or didn't answer.</exception>
     public async Task DeleteAsync(string topic, CancellationToken cancellationToken = default)
     {
         var fields = new TopicRequestHeader(topic);
@@ -151,8 +167,10 @@ public sealed class TopicAdmin
     }
 
     /// <summary>
-    /// Returns each queue's first and last offset and the time of its last message; empty when no broker holds the topic.
+    /// Returns the offset range of each of the topic's queues, and the time of its last message. The list is empty if no broker holds the
+    /// topic.
     /// </summary>
+    /// <inheritdoc cref="TopicAdmin.ListAsync" path="/exception"/>
     public async Task<IReadOnlyList<KeyValuePair<Protocol.Bodies.MessageQueue, TopicOffset>>> GetStatusAsync(
         string topic,
         CancellationToken cancellationToken = default
@@ -202,6 +220,7 @@ public sealed class TopicAdmin
     }
 
     /// <summary>Returns the groups that consume the topic or have consumed it.</summary>
+    /// <inheritdoc cref="TopicAdmin.ListAsync" path="/exception"/>
     public async Task<IReadOnlyCollection<string>> GetConsumerGroupsAsync(string topic, CancellationToken cancellationToken = default)
     {
         var nodes = await _calls.HoldersAsync(topic, forChange: false, cancellationToken).ConfigureAwait(false);
@@ -231,14 +250,18 @@ public sealed class TopicAdmin
         }
     }
 
-    /// <summary>Deletes the broker's topics that have neither consumer groups nor messages.</summary>
+    /// <summary>Makes the broker delete leftover queue indexes of topics that it no longer has. It deletes no existing topic.</summary>
+    /// <param name="brokerAddress">The broker's address as <c>ip:port</c>.</param>
+    /// <inheritdoc cref="RocketMQAdmin.GetMaxOffsetAsync" path="/exception"/>
     public Task CleanUnusedAsync(string brokerAddress, CancellationToken cancellationToken = default) =>
         _calls.DemandAsync(brokerAddress, RequestCode.CleanUnusedTopic, null, cancellationToken);
 
     /// <summary>
-    /// Returns the offset of the first message stored at that time or later, or the queue's end when there is none. Brokers before 5.0
+    /// Returns the offset of the first message stored at that time or later, or the queue's end when there is none. Brokers before 5.1.1
     /// return the nearest message, which may be the one before.
     /// </summary>
+    /// <param name="brokerAddress">The broker's address as <c>ip:port</c>.</param>
+    /// <inheritdoc cref="RocketMQAdmin.GetMaxOffsetAsync" path="/exception"/>
     public async Task<long> SearchOffsetAsync(
         string brokerAddress,
         string topic,

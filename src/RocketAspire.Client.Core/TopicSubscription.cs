@@ -2,7 +2,10 @@ using RocketAspire.Client.Messages;
 
 namespace RocketAspire.Client;
 
-/// <summary>A subscription to a topic.</summary>
+/// <summary>
+/// A topic to consume, and the filter that selects its messages. Create it with <see cref="Tags"/> or <see cref="Sql"/>, or pass a topic
+/// name to receive all messages.
+/// </summary>
 public sealed record TopicSubscription
 {
     private TopicSubscription(string topic, string expression, string expressionType)
@@ -16,12 +19,13 @@ public sealed record TopicSubscription
     /// <summary>The topic without its namespace.</summary>
     public string Topic { get; }
 
+    /// <summary>The filter: tags joined by <c>||</c>, <c>*</c> for all messages, or an SQL92 expression.</summary>
     public string Expression { get; }
 
-    /// <summary>TAG or SQL92.</summary>
+    /// <summary>The language of <see cref="Expression"/>: <c>TAG</c> or <c>SQL92</c>.</summary>
     public string ExpressionType { get; }
 
-    /// <summary>Selects messages with one of these tags, or all messages when there are no tags.</summary>
+    /// <summary>Creates a subscription to the messages that have one of these tags. Without tags, it selects all messages.</summary>
     /// <exception cref="ArgumentException">The topic's name is invalid, or a tag is empty.</exception>
     public static TopicSubscription Tags(string topic, params ReadOnlySpan<string> tags)
     {
@@ -30,7 +34,8 @@ public sealed record TopicSubscription
     }
 
     /// <summary>
-    /// Selects messages whose properties satisfy the SQL92 expression. The broker needs <c>enablePropertyFilter=true</c>.
+    /// Creates a subscription to the messages whose properties satisfy an SQL92 expression. The brokers need
+    /// <c>enablePropertyFilter=true</c>.
     /// </summary>
     /// <exception cref="ArgumentException">The topic's name is invalid, or the expression is empty.</exception>
     public static TopicSubscription Sql(string topic, string expression)
@@ -39,6 +44,7 @@ public sealed record TopicSubscription
         return new(topic, expression, "SQL92");
     }
 
-    /// <summary>Selects all messages of the topic.</summary>
+    /// <summary>Creates a subscription to all messages of the topic.</summary>
+    /// <exception cref="ArgumentException">The topic's name is invalid.</exception>
     public static implicit operator TopicSubscription(string topic) => Tags(topic);
 }

@@ -9,11 +9,16 @@ public sealed class TraceAdmin
 
     internal TraceAdmin(MessageAdmin messages) => _messages = messages;
 
-    /// <summary>Returns the traces of a message by its id, or of all messages with a key; empty when none are recorded.</summary>
+    /// <summary>
+    /// Returns the traces of the message with the given id, or of the messages with the given key. It reads up to 64 trace messages per
+    /// broker, so older events can be missing. The list is empty if none are recorded. Clients record traces only with
+    /// <c>EnableMessageTrace</c>.
+    /// </summary>
     /// <param name="idOrKey">The id that the producer created, or one of the message's keys.</param>
-    /// <param name="from">Earliest store time of the trace.</param>
-    /// <param name="to">Latest store time of the trace.</param>
-    /// <param name="traceTopic">The topic with the traces, when clients don't use <c>RMQ_SYS_TRACE_TOPIC</c>.</param>
+    /// <param name="from">The earliest store time of the trace. By default, there is no limit.</param>
+    /// <param name="to">The latest store time of the trace. By default, there is no limit.</param>
+    /// <param name="traceTopic">The topic that holds the traces. The default is <c>RMQ_SYS_TRACE_TOPIC</c>.</param>
+    /// <inheritdoc cref="TopicAdmin.ListAsync" path="/exception"/>
     public async Task<IReadOnlyList<MessageTrace>> FindAsync(
         string idOrKey,
         DateTimeOffset? from = null,

@@ -5,8 +5,8 @@ using RocketAspire.Protocol.Messages;
 namespace RocketAspire.Client;
 
 /// <summary>
-/// Reads the bodies of trace messages: lines that end with U+0002, with fields separated by U+0001, of which the first is the kind. Unknown
-/// and damaged lines are skipped, so that the rest stays readable.
+/// Decodes the messages of a trace topic into trace events. It skips unknown and damaged lines. To look up the trace of a message, use
+/// <see cref="TraceAdmin.FindAsync"/>.
 /// </summary>
 /// <remarks>
 /// Format:
@@ -24,7 +24,10 @@ public static class TraceDecoder
     private const char Field = '\u0001';
     private const char Line = '\u0002';
 
-    /// <summary>Reads all lines of a trace message. Lines without a client address get the address of the message's sender.</summary>
+    /// <summary>
+    /// Decodes the events in a trace message. An event without a client address gets the address of the message's sender. The list is empty
+    /// if the compressed body is damaged.
+    /// </summary>
     public static IReadOnlyList<TraceEvent> Decode(MessageRecord record)
     {
         var host = record.BornHost.ToString();
@@ -42,7 +45,11 @@ public static class TraceDecoder
         }
     }
 
-    /// <param name="body">UTF-8 text, not compressed.</param>
+    /// <summary>
+    /// Decodes the events in the body of a trace message, and skips unknown and damaged lines. Each line ends with U+0002, and U+0001
+    /// separates its fields.
+    /// </summary>
+    /// <param name="body">The uncompressed body as UTF-8 text.</param>
     public static IReadOnlyList<TraceEvent> Decode(ReadOnlySpan<byte> body)
     {
         var events = new List<TraceEvent>();

@@ -6,8 +6,9 @@ using RocketAspire.Protocol.Remoting;
 namespace RocketAspire.Client;
 
 /// <summary>
-/// Users and policies of ACL 2.0 (RocketMQ 5.3). Each broker has its own, including slaves: changes go to every broker, queries to one.
-/// Both need a super user or a user whose policies allow <c>Update</c> or <c>Get</c> on the cluster.
+/// Manages the users and policies of ACL 2.0 (RocketMQ 5.3 and later). Each broker stores its own copy, so changes go to every registered
+/// broker, including slaves, and queries go to one. A stopped broker keeps its old users and policies. The client's account must be a super
+/// user, or have the permission <c>Update</c> (for changes) or <c>Get</c> (for queries) on the cluster.
 /// </summary>
 public sealed class UserAdmin
 {
@@ -15,9 +16,11 @@ public sealed class UserAdmin
 
     internal UserAdmin(AdminCalls calls) => _calls = calls;
 
-    /// <summary>Creates a user on each broker, by default an enabled normal user.</summary>
-    /// <exception cref="RocketMQPartialChangeException">A broker refused, because the user exists or the account lacks the
-    /// permission.</exception>
+    /// <summary>Creates a user on each broker. By default, the user is enabled and isn't a super user.</summary>
+    /// <exception cref="RocketMQPartialChangeException">
+    /// A broker didn't answer, or refused because the user exists or the account lacks the permission.
+    /// </exception>
+    /// <exception cref="RocketMQBrokerNotFoundException">No broker is registered.</exception>
     public Task CreateAsync(UserInfo user, CancellationToken cancellationToken = default) =>
         OnEachNodeAsync(
             $"{user} was not created on all brokers",
@@ -28,8 +31,9 @@ public sealed class UserAdmin
             cancellationToken
         );
 
-    /// <summary>Changes a user on each broker. Null values of <paramref name="user"/> stay unchanged.</summary>
-    /// <exception cref="RocketMQPartialChangeException">A broker refused the change or has no such user.</exception>
+    /// <summary>Changes a user on each broker. Properties of <paramref name="user"/> that are null keep their current values.</summary>
+    /// <exception cref="RocketMQPartialChangeException">A broker refused the change, didn't answer or has no such user.</exception>
+    /// <exception cref="RocketMQBrokerNotFoundException">No broker is registered.</exception>
     public Task UpdateAsync(UserInfo user, CancellationToken cancellationToken = default) =>
         OnEachNodeAsync(
             $"{user} was not changed on all brokers",
@@ -40,8 +44,9 @@ public sealed class UserAdmin
             cancellationToken
         );
 
-    /// <summary>Deletes a user and its policies on each broker. A missing user is no error.</summary>
-    /// <exception cref="RocketMQPartialChangeException">A broker refused the change.</exception>
+    /// <summary>Deletes a user and its policies on each broker. It succeeds even if the user doesn't exist.</summary>
+    /// <exception cref="RocketMQPartialChangeException">At least one broker refused the change or didn't answer.</exception>
+    /// <exception cref="RocketMQBrokerNotFoundException">No broker is registered.</exception>
     public Task DeleteAsync(string username, CancellationToken cancellationToken = default) =>
         OnEachNodeAsync(
             $"user {username} was not deleted on all brokers",
@@ -63,7 +68,9 @@ public sealed class UserAdmin
     }
 
     /// <summary>Returns a user and its policies from the first broker that answers, or null when the broker has no such user.</summary>
-    /// <exception cref="RocketMQException">No broker answers, or the account lacks the permission.</exception>
+    /// <exception cref="RocketMQException">No broker is registered, or all brokers failed and the last one refused the request.</exception>
+    /// <exception cref="Remoting.RemotingConnectException">All brokers failed, and the last one can't be reached.</exception>
+    /// <exception cref="Remoting.RemotingTimeoutException">All brokers failed, and the last one didn't answer in time.</exception>
     public async Task<(UserInfo User, AclInfo? Policies)?> FindAsync(string username, CancellationToken cancellationToken = default)
     {
         var nodes = await _calls.AllNodesAsync(cancellationToken).ConfigureAwait(false);
@@ -83,7 +90,7 @@ public sealed class UserAdmin
 
     /// <summary>Returns a broker's users with their passwords.</summary>
     /// <param name="brokerAddress">The broker's address as <c>ip:port</c>.</param>
-    /// <param name="filter">Selects users whose name contains this text.</param>
+    /// <param name="filter">Selects users whose name contains this text. By default, all users are returned.</param>
     /// <exception cref="RocketMQResponseException">ACL 2.0 is off at the broker, or the account lacks the permission.</exception>
     public async Task<IReadOnlyList<UserInfo>> ListAsync(
         string brokerAddress,
@@ -95,7 +102,8 @@ public sealed class UserAdmin
             .ConfigureAwait(false);
 
     /// <summary>Sets a user's policies on each broker. A policy replaces the one for the same resource.</summary>
-    /// <exception cref="RocketMQPartialChangeException">A broker refused the change or has no such user.</exception>
+    /// <exception cref="RocketMQPartialChangeException">A broker refused the change, didn't answer or has no such user.</exception>
+    /// <exception cref="RocketMQBrokerNotFoundException">No broker is registered.</exception>
     public Task PutPoliciesAsync(AclInfo acl, CancellationToken cancellationToken = default) =>
         OnEachNodeAsync(
             $"the policies of {acl.Subject} were not changed on all brokers",
@@ -108,16 +116,27 @@ public sealed class UserAdmin
 
     /// <summary>Deletes a user's policy for a resource on each broker, or all of the user's policies.</summary>
     /// <param name="username">The user's name.</param>
-    /// <param name="resource">The resource, such as <c>Topic:orders*</c>; null: all resources with custom and default policies.</param>
-    /// <param name="policyType"><see cref="AclInfo.Custom"/> when null, or <see cref="AclInfo.Default"/>.</param>
+    /// <param name="resource">
+    /// The resource, such as <c>Topic:orders*</c>. By default, all of the user's policies are deleted, both custom and default ones.
+    /// </param>
+    /// <param name="policyType">
+    /// The kind of policy: <see cref="AclInfo.Custom"/>, which is used if you pass null, or <see cref="AclInfo.Default"/>.
+    /// </param>
+    /// <exception cref="ArgumentException">The resource has no type, as in <c>orders</c> without <c>Topic:</c>.</exception>
     /// <exception cref="RocketMQPartialChangeException">A broker refused the change, or the user has no policies there.</exception>
+    /// <exception cref="RocketMQBrokerNotFoundException">No broker is registered.</exception>
     public Task DeletePoliciesAsync(
         string username,
         string? resource = null,
         string? policyType = null,
         CancellationToken cancellationToken = default
-    ) =>
-        OnEachNodeAsync(
+    )
+    {
+        // Apache's brokers take a resource of an unknown type for none, and delete all policies.
+        var type = resource?.Split(':')[0].ToUpperInvariant();
+        if (resource != "*" && type is not (null or "TOPIC" or "GROUP" or "CLUSTER" or "NAMESPACE"))
+            throw new ArgumentException($"'{resource}' must be * or begin with Topic:, Group:, Cluster: or Namespace:", nameof(resource));
+        return OnEachNodeAsync(
             $"the policies of user {username} were not deleted on all brokers",
             RequestCode.AuthDeleteAcl,
             () =>
@@ -130,6 +149,7 @@ public sealed class UserAdmin
             null,
             cancellationToken
         );
+    }
 
     /// <summary>Returns a broker's policies by user.</summary>
     /// <param name="brokerAddress">The broker's address as <c>ip:port</c>.</param>

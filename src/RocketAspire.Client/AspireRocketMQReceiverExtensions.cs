@@ -4,13 +4,20 @@ using RocketAspire.Client;
 namespace Microsoft.Extensions.Hosting;
 
 /// <summary>Adds receivers to an application, with health checks, traces and metrics.</summary>
-/// <remarks>Settings come from the same places as with <see cref="AspireRocketMQExtensions"/>.</remarks>
+/// <remarks>For the sources of the settings, see <see cref="AspireRocketMQExtensions"/>.</remarks>
 public static class AspireRocketMQReceiverExtensions
 {
-    /// <summary>Adds a <see cref="RocketMQReceiver"/>, which joins its group when the application starts.</summary>
-    /// <param name="connectionName">The connection string's name, as the AppHost calls the cluster or the group.</param>
-    /// <param name="configureSettings">Changes the settings last.</param>
-    /// <param name="configureOptions">Changes options that have no setting.</param>
+    /// <summary>
+    /// Registers a singleton <see cref="RocketMQReceiver"/>, also as <see cref="IRocketMQReceiver"/>. It joins its consumer group when the
+    /// application starts. Your code then asks it for messages and completes each one.
+    /// </summary>
+    /// <param name="connectionName">
+    /// The name of the connection string. In an AppHost, this is the name of the cluster or consumer group resource.
+    /// </param>
+    /// <param name="configureSettings">Changes the settings after they are read from the configuration.</param>
+    /// <param name="configureOptions">Returns a changed copy of the options. Use it for options without a setting.</param>
+    /// <exception cref="ArgumentException">The connection name is null or blank.</exception>
+    /// <exception cref="InvalidOperationException">A receiver is already registered with the same key, or both have no key.</exception>
     public static void AddRocketMQReceiver(
         this IHostApplicationBuilder builder,
         string connectionName,
@@ -22,7 +29,10 @@ public static class AspireRocketMQReceiverExtensions
         builder.Services.AddRocketMQReceiver(builder.Configuration, connectionName, configureSettings, configureOptions);
     }
 
-    /// <summary>Adds a <see cref="RocketMQReceiver"/> as a keyed service. The key is also the connection's name.</summary>
+    /// <summary>
+    /// Registers a <see cref="RocketMQReceiver"/> as a keyed singleton, so that an application can have several receivers.
+    /// </summary>
+    /// <param name="name">The service key, which is also the name of the connection string.</param>
     /// <inheritdoc cref="AddRocketMQReceiver"/>
     public static void AddKeyedRocketMQReceiver(
         this IHostApplicationBuilder builder,

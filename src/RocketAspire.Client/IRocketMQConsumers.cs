@@ -1,18 +1,23 @@
 namespace RocketAspire.Client;
 
 /// <summary>
-/// The consumers that the application's host runs. A service of the application takes it to pause them while their handlers can't work,
-/// because a database is unavailable for example.
+/// Gives access to the consumers that the application's host runs. Inject it to pause them while their handlers can't work, for example
+/// while a database is unavailable.
 /// </summary>
 public interface IRocketMQConsumers
 {
-    /// <summary>Those that have joined their groups, of all clusters.</summary>
+    /// <summary>The consumers that have joined their groups, across all clusters.</summary>
     IReadOnlyList<RocketMQConsumer> Running { get; }
 
-    /// <summary>Pauses the consumers of a group, also those that join later, until <see cref="Resume"/>.</summary>
-    /// <param name="group">The consumer group, of any cluster.</param>
+    /// <summary>
+    /// Pauses the consumers of a group, including those that join later, until you call <see cref="Resume"/>. Running handlers finish.
+    /// Receivers and other instances of the application continue.
+    /// </summary>
+    /// <param name="group">The consumer group. Groups with this name are paused in all clusters.</param>
+    /// <exception cref="ArgumentException">The group is null or empty.</exception>
     void Pause(string group);
 
-    /// <summary>Ends the pause of a group; does nothing when it isn't paused.</summary>
+    /// <summary>Resumes the consumers of a group. Does nothing if the group isn't paused.</summary>
+    /// <exception cref="ArgumentException">The group is null or empty.</exception>
     void Resume(string group);
 }

@@ -9,15 +9,21 @@ using RocketAspire.Remoting.Tls;
 namespace RocketAspire.Client;
 
 /// <summary>
-/// Settings of a client integration. Later sources override earlier ones: the section <c>Aspire:RocketMQ:Client</c>, the section
-/// <c>Aspire:RocketMQ:Client:NAME</c>, the connection string NAME, then code.
+/// The settings that producers, consumers, receivers and admin clients share. Later sources override earlier ones: the section
+/// <c>Aspire:RocketMQ:Client</c>, the section <c>Aspire:RocketMQ:Client:NAME</c>, the connection string NAME, then code.
 /// </summary>
 public class RocketMQClientSettings
 {
     private bool _hasWarnedOfTls;
 
-    /// <summary>Name servers (<c>127.0.0.1:9876;127.0.0.1:9877</c>), the remoting port of a proxy, or a managed service.</summary>
-    /// <remarks>An AppHost's connection string may have keys. The name servers stay here, and the others move to their settings.</remarks>
+    /// <summary>
+    /// The address of the cluster: its name servers (<c>127.0.0.1:9876;127.0.0.1:9877</c>), the remoting port of a proxy, or a managed
+    /// service. Required.
+    /// </summary>
+    /// <remarks>
+    /// A connection string from an AppHost can consist of <c>key=value</c> pairs. This property then keeps only the name servers, and the
+    /// other values are copied to the matching settings.
+    /// </remarks>
     public string? ConnectionString
     {
         get;
@@ -28,59 +34,85 @@ public class RocketMQClientSettings
         }
     }
 
-    /// <summary>The account's name for brokers with ACL; requires <see cref="SecretKey"/>.</summary>
+    /// <summary>
+    /// The account name for brokers with access control (ACL). Set it together with <see cref="SecretKey"/>. By default, requests are not
+    /// signed.
+    /// </summary>
     public string? AccessKey { get; set; }
 
+    /// <summary>The secret that signs requests. Set it together with <see cref="AccessKey"/>.</summary>
     public string? SecretKey { get; set; }
 
+    /// <summary>The token of temporary credentials, which is sent with <see cref="AccessKey"/>. By default, there is none.</summary>
     public string? SecurityToken { get; set; }
 
-    /// <summary>The prefix of topics and groups on the wire.</summary>
+    /// <summary>
+    /// The prefix that producers, consumers and receivers add to topic and group names (<c>NAMESPACE%topic</c>). By default there is none,
+    /// unless the name server's host name begins with an instance id (<c>MQ_INST_…</c>).
+    /// </summary>
     public string? Namespace { get; set; }
 
     /// <inheritdoc cref="RocketMQClientOptions.NamespaceV2"/>
     public string? NamespaceV2 { get; set; }
 
-    /// <summary>Connects to name servers and brokers with TLS and checks their certificates.</summary>
+    /// <summary>
+    /// Whether the client connects to name servers and brokers with TLS and checks their certificates. The default is false. Without it,
+    /// the other TLS settings have no effect, and connections are not encrypted.
+    /// </summary>
     public bool UseTls { get; set; }
 
     /// <summary>
-    /// A PEM file with the root certificates to trust. Null: the system's root certificates, and the certificate must match the node's
-    /// address.
+    /// The path of a PEM file with the root certificates to trust. By default, the client trusts the system's root certificates, and a
+    /// server's certificate must match its address.
     /// </summary>
     public string? TlsTrustCertPath { get; set; }
 
     /// <summary>
-    /// Refuses a certificate that doesn't name the node's address. Without it, such a certificate of the roots in
-    /// <see cref="TlsTrustCertPath"/> causes only a warning.
+    /// Whether the client rejects a certificate that doesn't match the server's address. The default is false: if the certificate comes
+    /// from a root in <see cref="TlsTrustCertPath"/>, the client only logs a warning.
     /// </summary>
     public bool TlsCheckName { get; set; }
 
-    /// <summary>A PEM file with the client's certificate, for nodes that demand one; requires <see cref="TlsKeyPath"/>.</summary>
+    /// <summary>
+    /// The path of a PEM file with the client certificate, for servers that require one. Set it together with <see cref="TlsKeyPath"/>. By
+    /// default, the client presents no certificate.
+    /// </summary>
     public string? TlsCertPath { get; set; }
 
-    /// <summary>A PEM file with the unencrypted private key of <see cref="TlsCertPath"/>.</summary>
+    /// <summary>The path of a PEM file with the unencrypted private key for <see cref="TlsCertPath"/>.</summary>
     public string? TlsKeyPath { get; set; }
 
-    /// <summary>Accepts every certificate, as Apache's client does by default. Use it for self-signed certificates.</summary>
+    /// <summary>
+    /// Whether the client accepts any server certificate, such as a self-signed one, without checking it. The default is false. It can't be
+    /// combined with <see cref="TlsTrustCertPath"/> or <see cref="TlsCheckName"/>.
+    /// </summary>
     public bool TlsTrustAny { get; set => field = Assign(value); }
 
-    /// <summary>The timeout of one request; null: 3 s.</summary>
+    /// <summary>How long the client waits for the response to one request. The default is 3 seconds.</summary>
     public TimeSpan? RequestTimeout { get; set; }
 
+    /// <summary>
+    /// Whether to leave out the health check for this connection. The default is false. The check stays if another registration with this
+    /// connection name doesn't set it, such as the producer of an outbox.
+    /// </summary>
     public bool DisableHealthChecks { get; set; }
 
+    /// <summary>Whether to turn off the client's OpenTelemetry traces. The default is false.</summary>
     public bool DisableTracing { get; set; }
 
+    /// <summary>Whether to turn off the client's OpenTelemetry metrics. The default is false.</summary>
     public bool DisableMetrics { get; set; }
 
-    /// <summary>Records the history of each message in RocketMQ's trace topic.</summary>
+    /// <summary>
+    /// Whether producers and consumers record each send and delivery in RocketMQ's trace topic. Receivers record nothing. This is
+    /// independent of OpenTelemetry. The default is false.
+    /// </summary>
     public bool EnableMessageTrace { get; set; }
 
-    /// <summary>The topic of message traces; null: the one of the <see cref="AccessChannel"/>.</summary>
+    /// <summary>The topic that receives message traces. By default, <see cref="AccessChannel"/> selects it.</summary>
     public string? TraceTopic { get; set; }
 
-    /// <summary>Where message traces go; null: <see cref="Client.AccessChannel.Local"/>.</summary>
+    /// <summary>The kind of cluster that receives message traces. The default is <see cref="Client.AccessChannel.Local"/>.</summary>
     public AccessChannel? AccessChannel { get; set; }
 
     internal string ConfigurationHint { get; set; } = "set ConnectionString to addresses as 127.0.0.1:9876;127.0.0.1:9877";
@@ -96,14 +128,19 @@ public class RocketMQClientSettings
     /// <summary>Settings that code has assigned. Their values alone don't show an assigned default.</summary>
     internal HashSet<string> Assigned { get; } = [];
 
-    /// <summary>Signs requests with credentials that change. See <see cref="RocketMQClientOptions.CredentialsProvider"/>.</summary>
+    /// <summary>
+    /// Signs requests with credentials that change over time, such as temporary tokens. The client calls <paramref name="provider"/> again
+    /// before they expire. See <see cref="RocketMQClientOptions.CredentialsProvider"/>.
+    /// </summary>
     public void UseCredentials(Func<CancellationToken, ValueTask<AclCredentials>> provider) => CredentialsProvider = provider;
 
     /// <summary>
-    /// Reads the settings that producers, consumers and administration share, from the same places as <c>AddRocketMQProducer</c>. For
-    /// libraries that create their producers and consumers themselves.
+    /// Fills these settings from the configuration, using the same sources as <c>AddRocketMQProducer</c>. Use it in libraries that create
+    /// producers and consumers themselves. From the sections, it reads only the properties of this base class, and not those of a derived
+    /// class, such as <c>Group</c>.
     /// </summary>
-    /// <param name="connectionName">The connection string's name, as the AppHost calls the cluster.</param>
+    /// <param name="connectionName">The name of the connection string. In an AppHost, this is the name of the cluster resource.</param>
+    /// <exception cref="ArgumentException">The connection name is null or blank.</exception>
     public void ReadFrom(IConfiguration configuration, string connectionName) =>
         Registration.Fill(this, configuration, connectionName, static (from, to) => from.Bind(to));
 
@@ -188,8 +225,12 @@ public class RocketMQClientSettings
         }
     }
 
-    /// <summary>Returns the options of a producer or consumer with these settings.</summary>
-    /// <exception cref="InvalidOperationException">A setting is missing or wrong; the message says where to set it.</exception>
+    /// <summary>
+    /// Returns a copy of a producer's or consumer's options with the shared settings applied: addresses, namespace, credentials, TLS,
+    /// request timeout and telemetry.
+    /// </summary>
+    /// <exception cref="InvalidOperationException">A setting is missing or invalid. The message says where to set it.</exception>
+    /// <exception cref="ArgumentException">The request timeout isn't positive, or the trace topic's name is invalid.</exception>
     public T Apply<T>(T options)
         where T : RocketMQEndpointOptions
     {
@@ -211,16 +252,27 @@ public class RocketMQClientSettings
     }
 }
 
-/// <summary>Settings of a producer.</summary>
+/// <summary>The settings of a producer that <c>AddRocketMQProducer</c> registers.</summary>
 public sealed class RocketMQProducerSettings : RocketMQClientSettings
 {
-    /// <summary>The producer group; null: the application's name.</summary>
+    /// <summary>
+    /// The producer group. The default is the application's name, with <c>_</c> for characters that a group name can't contain.
+    /// </summary>
     public string? Group { get; set; }
 
-    /// <summary>The timeout of a send, including all attempts; null: 10 s.</summary>
+    /// <summary>
+    /// The time limit for one send, including all retries. The default is 10 seconds. A send that runs out of time throws
+    /// <c>RocketMQSendException</c>, or <c>RocketMQNameServersUnavailableException</c> if no name server answers. Zero or a negative value
+    /// keeps the producer from starting. A registered <c>rocketmq-send</c> resilience pipeline can repeat the whole send, each time with
+    /// this limit.
+    /// </summary>
     public TimeSpan? SendTimeout { get; set; }
 
-    /// <summary>The number of attempts after the first; null: 2.</summary>
+    /// <summary>
+    /// How many times the producer retries a failed send. The default is 2. Attempts that find no connection, no master or a busy broker
+    /// don't count, and are repeated until <see cref="SendTimeout"/>. With 0, the producer makes exactly one attempt, unless a registered
+    /// <c>rocketmq-send</c> resilience pipeline repeats the send. A negative value keeps the producer from starting.
+    /// </summary>
     public int? MaxRetries { get; set; }
 
     /// <inheritdoc cref="RocketMQProducerOptions.TransactionTopics"/>

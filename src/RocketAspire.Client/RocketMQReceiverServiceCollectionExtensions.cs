@@ -4,7 +4,7 @@ using RocketAspire.Client.DependencyInjection;
 
 namespace Microsoft.Extensions.DependencyInjection;
 
-/// <summary>Adds receivers for code that has no application builder at hand.</summary>
+/// <summary>Adds receivers to a service collection, for code that has no application builder.</summary>
 public static class RocketMQReceiverServiceCollectionExtensions
 {
     /// <inheritdoc cref="Hosting.AspireRocketMQReceiverExtensions.AddRocketMQReceiver"/>

@@ -2,25 +2,34 @@ using RocketAspire.Client.DependencyInjection;
 
 namespace RocketAspire.Client;
 
-/// <summary>Settings of a receiver.</summary>
+/// <summary>The settings of a receiver that <c>AddRocketMQReceiver</c> registers.</summary>
 public sealed class RocketMQReceiverSettings : RocketMQClientSettings, IGroupSettings
 {
-    /// <summary>The consumer group; required.</summary>
+    /// <summary>The consumer group. Required.</summary>
     public string? Group { get; set; }
 
-    /// <summary>The topics to receive from; at least one, or a <see cref="LiteParent"/>.</summary>
+    /// <summary>The topics to receive from, with their filters. At least one is required, unless <see cref="LiteParent"/> is set.</summary>
     public IList<RocketMQSubscriptionSettings> Subscriptions { get; } = [];
 
-    /// <summary>The topic whose Lite topics the receiver reads. It replaces a subscription to this topic.</summary>
+    /// <summary>
+    /// The parent topic whose Lite topics (lightweight subtopics) the receiver reads. It replaces a subscription to that topic. By default,
+    /// the receiver reads no Lite topics.
+    /// </summary>
     public string? LiteParent { get; set; }
 
     /// <inheritdoc cref="RocketMQReceiverOptions.Orderly"/>
     public bool Orderly { get; set; }
 
-    /// <summary>Where a new group starts.</summary>
+    /// <summary>
+    /// Where a new group starts reading. A group with stored progress continues from there. The default is
+    /// <see cref="ConsumeFromWhere.LastOffset"/>.
+    /// </summary>
     public ConsumeFromWhere ConsumeFromWhere { get; set; }
 
-    /// <summary>How long the application has to settle or renew a message; null: 60 s.</summary>
+    /// <summary>
+    /// How long a received message stays hidden from the rest of the group. Complete or renew the message within this time, or it is
+    /// delivered again. The default is 60 seconds, and the range is 1 second to 12 hours. Any other value keeps the receiver from starting.
+    /// </summary>
     public TimeSpan? InvisibleTime { get; set; }
 
     /// <inheritdoc cref="RocketMQReceiverOptions.MaxReconsumeTimes"/>

@@ -10,16 +10,20 @@ using static System.Diagnostics.CodeAnalysis.DynamicallyAccessedMemberTypes;
 namespace Microsoft.Extensions.DependencyInjection;
 
 /// <summary>
-/// Adds RocketMQ producers, consumers and admin clients to a collection of services, for applications that have no <see
-/// cref="Hosting.IHostApplicationBuilder"/> at hand, such as Startup classes and modules.
+/// Adds RocketMQ producers, consumers and admin clients to a service collection. Use it in code that has no
+/// <see cref="Hosting.IHostApplicationBuilder"/>, such as Startup classes and modules.
 /// </summary>
-/// <remarks>Settings come from the same places as with <see cref="Hosting.AspireRocketMQExtensions"/>.</remarks>
+/// <remarks>For the sources of the settings, see <see cref="Hosting.AspireRocketMQExtensions"/>.</remarks>
 public static class RocketMQServiceCollectionExtensions
 {
-    /// <summary>Adds a <see cref="RocketMQProducer"/>, also as <see cref="IRocketMQProducer"/>.</summary>
-    /// <param name="connectionName">The connection string's name, as the AppHost calls the cluster.</param>
-    /// <param name="configureSettings">Changes the settings last.</param>
-    /// <param name="configureOptions">Changes options that have no setting, such as a transaction checker.</param>
+    /// <summary>
+    /// Registers a singleton <see cref="RocketMQProducer"/>, also as <see cref="IRocketMQProducer"/>, with a health check, traces and
+    /// metrics.
+    /// </summary>
+    /// <param name="connectionName">The name of the connection string. In an AppHost, this is the name of the cluster resource.</param>
+    /// <param name="configureSettings">Changes the settings after they are read from the configuration.</param>
+    /// <param name="configureOptions">Returns a changed copy of the options. Use it for options without a setting.</param>
+    /// <exception cref="ArgumentException">The connection name is null or blank.</exception>
     public static IServiceCollection AddRocketMQProducer(
         this IServiceCollection services,
         IConfiguration configuration,
@@ -32,7 +36,10 @@ public static class RocketMQServiceCollectionExtensions
         return services;
     }
 
-    /// <summary>Adds a <see cref="RocketMQProducer"/> as a keyed service. The key is also the connection's name.</summary>
+    /// <summary>
+    /// Registers a <see cref="RocketMQProducer"/> as a keyed singleton, so that an application can have several producers.
+    /// </summary>
+    /// <param name="name">The service key, which is also the name of the connection string.</param>
     /// <inheritdoc cref="AddRocketMQProducer"/>
     public static IServiceCollection AddKeyedRocketMQProducer(
         this IServiceCollection services,
@@ -47,7 +54,8 @@ public static class RocketMQServiceCollectionExtensions
     }
 
     /// <summary>
-    /// Adds a consumer that runs with the application and passes each message to a new <typeparamref name="THandler"/> in its own scope.
+    /// Adds a consumer that runs with the application and passes each message to a scoped <typeparamref name="THandler"/>. The settings
+    /// supply the group and the topics.
     /// </summary>
     /// <typeparam name="THandler">The message handler.</typeparam>
     /// <inheritdoc cref="AddRocketMQProducer"/>
@@ -67,11 +75,13 @@ public static class RocketMQServiceCollectionExtensions
     }
 
     /// <summary>
-    /// Adds a consumer that runs with the application and passes each message's payload to a new <typeparamref name="THandler"/> in its own
-    /// scope.
+    /// Adds a consumer that runs with the application, deserializes each message and passes the payload to a scoped
+    /// <typeparamref name="THandler"/>. The settings supply the group. The topics come from the settings, or from a
+    /// <see cref="RocketMQTopicAttribute"/> on <typeparamref name="TPayload"/>. Bodies are JSON by default. A message that can't be
+    /// deserialized moves to the dead letter topic without retries.
     /// </summary>
     /// <typeparam name="THandler">The message handler.</typeparam>
-    /// <typeparam name="TPayload">What the bodies hold.</typeparam>
+    /// <typeparam name="TPayload">The type to which message bodies are deserialized.</typeparam>
     /// <inheritdoc cref="AddRocketMQProducer"/>
     public static IServiceCollection AddRocketMQConsumer<[DynamicallyAccessedMembers(PublicConstructors)] THandler, TPayload>(
         this IServiceCollection services,
@@ -88,11 +98,19 @@ public static class RocketMQServiceCollectionExtensions
         return services;
     }
 
-    /// <summary>Adds a handler to a group, for the topic and tag of its payload's <see cref="RocketMQTopicAttribute"/>.</summary>
-    /// <param name="connectionName">The connection string's name, as the AppHost calls the cluster.</param>
+    /// <summary>
+    /// Adds a message handler to a consumer group. The <see cref="RocketMQTopicAttribute"/> on <typeparamref name="TPayload"/> supplies the
+    /// topic and the tag.
+    /// </summary>
+    /// <remarks>
+    /// If the connection's settings name this group with subscriptions that exclude this topic and tag, the application doesn't start. An
+    /// AppHost passes these settings only with the group's resource, not with the cluster's.
+    /// </remarks>
+    /// <param name="connectionName">The name of the connection string. In an AppHost, this names the cluster or group resource.</param>
     /// <param name="group">The consumer group.</param>
-    /// <param name="configureSettings">Changes the settings last.</param>
-    /// <param name="configureOptions">Changes options that have no setting.</param>
+    /// <param name="configureSettings">Changes the settings after they are read from the configuration.</param>
+    /// <param name="configureOptions">Returns a changed copy of the options. Use it for options without a setting.</param>
+    /// <exception cref="ArgumentException">The connection name or the group is null or blank.</exception>
     [OverloadResolutionPriority(-1)]
     public static IServiceCollection AddRocketMQConsumer<[DynamicallyAccessedMembers(PublicConstructors)] THandler, TPayload>(
         this IServiceCollection services,
@@ -106,7 +124,9 @@ public static class RocketMQServiceCollectionExtensions
         services.AddRocketMQConsumer<THandler, TPayload>(
             configuration, connectionName, RocketMQConsumerServiceCollectionExtensions.Join(group) + configureSettings, configureOptions);
 
-    /// <summary>Adds a <see cref="RocketMQAdmin"/>.</summary>
+    /// <summary>
+    /// Registers a singleton <see cref="RocketMQAdmin"/>, which inspects and changes the cluster's topics, groups and brokers.
+    /// </summary>
     /// <inheritdoc cref="AddRocketMQProducer"/>
     public static IServiceCollection AddRocketMQAdmin(
         this IServiceCollection services,
@@ -119,7 +139,8 @@ public static class RocketMQServiceCollectionExtensions
         return services;
     }
 
-    /// <summary>Adds a <see cref="RocketMQAdmin"/> as a keyed service. The key is also the connection's name.</summary>
+    /// <summary>Registers a <see cref="RocketMQAdmin"/> as a keyed singleton, so that an application can manage several clusters.</summary>
+    /// <param name="name">The service key, which is also the name of the connection string.</param>
     /// <inheritdoc cref="AddRocketMQProducer"/>
     public static IServiceCollection AddKeyedRocketMQAdmin(
         this IServiceCollection services,

@@ -1,6 +1,9 @@
+using System.ComponentModel;
+
 namespace RocketAspire.Remoting;
 
 /// <summary>Work that a processor combines for all requests that arrived at once. See <see cref="RemotingConnection.Gather{T}"/>.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public interface IGatheredWork
 {
     /// <summary>

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Net;
 using System.Net.Sockets;
 
@@ -11,6 +12,7 @@ namespace RocketAspire.Remoting;
 /// A peer is called as its group calls it: a DLedger node by its <c>dLegerSelfId</c> (<c>n1</c>), a node of a master/slave group by
 /// its <c>brokerId</c> (<c>0</c>), a name server <see cref="PeerNetwork.NameServer"/>. Null is a client.
 /// </remarks>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public interface IPeerNetwork
 {
     /// <summary>
@@ -33,6 +35,7 @@ public interface IPeerNetwork
 }
 
 /// <summary>The network as it is.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class PeerNetwork
 {
     /// <summary>What all name servers are called as peers.</summary>

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Net.NetworkInformation;
 
 namespace RocketAspire.Remoting;
@@ -5,6 +6,7 @@ namespace RocketAspire.Remoting;
 /// <summary>
 /// Lists this machine's network interfaces, and tolerates one that disappears meanwhile, as those of containers do.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class NetworkCards
 {
     private const int Tries = 20;

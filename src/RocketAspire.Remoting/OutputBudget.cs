@@ -1,3 +1,5 @@
+using System.ComponentModel;
+
 namespace RocketAspire.Remoting;
 
 /// <summary>
@@ -5,6 +7,7 @@ namespace RocketAspire.Remoting;
 /// budget is spent, a connection reads no request until its peer has taken the pending answers.
 /// </summary>
 /// <param name="bytes">Unsent bytes.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class OutputBudget(long bytes)
 {
     private const long Least = 32L * 1024 * 1024;

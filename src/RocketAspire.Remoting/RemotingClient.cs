@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using System.ComponentModel;
 using System.Net;
 using System.Net.Sockets;
 using System.Security.Authentication;
@@ -11,6 +12,7 @@ namespace RocketAspire.Remoting;
 /// <summary>
 /// Sends requests to servers. It opens one connection for each address on first use and after a loss; concurrent callers share the attempt.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class RemotingClient : IAsyncDisposable
 {
     private readonly ConcurrentDictionary<string, Slot> _slots = new(StringComparer.Ordinal);

@@ -1,9 +1,11 @@
+using System.ComponentModel;
 using RocketAspire.Protocol.Remoting;
 using RocketAspire.Remoting.Tls;
 
 namespace RocketAspire.Remoting;
 
 /// <summary>Limits of one connection, on both sides.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public record RemotingOptions
 {
     /// <summary>A connection on which nothing was read or written for so long is closed. Apache: 120 s.</summary>
@@ -33,6 +35,7 @@ public record RemotingOptions
     public RemotingSender? Sender { get; init; }
 }
 
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record RemotingServerOptions : RemotingOptions
 {
     /// <summary>How long a stop waits for requests in work.</summary>
@@ -45,6 +48,7 @@ public sealed record RemotingServerOptions : RemotingOptions
     public IReadOnlyList<KeyValuePair<string, object?>> MetricLabels { get; init; } = [];
 }
 
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record RemotingClientOptions : RemotingOptions
 {
     /// <summary>Apache: 3 s.</summary>

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Net;
 using System.Net.Sockets;
 using Microsoft.Extensions.Logging;
@@ -6,6 +7,7 @@ using RocketAspire.Platform;
 namespace RocketAspire.Remoting;
 
 /// <summary>Listens and answers. Plain sockets: no host and no container to start.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class RemotingServer : IAsyncDisposable
 {
     private const int Backlog = 1024;

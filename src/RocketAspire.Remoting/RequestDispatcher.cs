@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Diagnostics;
 using Microsoft.Extensions.Logging;
 using RocketAspire.Protocol.Remoting;
@@ -7,6 +8,7 @@ namespace RocketAspire.Remoting;
 /// <summary>
 /// The table of processors. A code without a processor is answered with REQUEST_CODE_NOT_SUPPORTED, an exception with SYSTEM_ERROR.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class RequestDispatcher
 {
     private readonly Dictionary<int, IRequestProcessor> _table = [];

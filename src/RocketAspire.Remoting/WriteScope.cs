@@ -1,3 +1,5 @@
+using System.ComponentModel;
+
 namespace RocketAspire.Remoting;
 
 /// <summary>
@@ -5,6 +7,7 @@ namespace RocketAspire.Remoting;
 /// thread. Scopes may be nested; the outermost one sends.
 /// </summary>
 /// <example><c>using (WriteScope.Begin()) connection.SendOneway(message);</c></example>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public readonly ref struct WriteScope
 {
     [ThreadStatic]

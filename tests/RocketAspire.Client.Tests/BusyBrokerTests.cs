@@ -1,3 +1,4 @@
+using Polly;
 using RocketAspire.Client.Tests.Scripted;
 using RocketAspire.Protocol.Remoting;
 using RocketAspire.TestSupport;
@@ -40,5 +41,58 @@ public sealed class BusyBrokerTests
 
         var failure = await Assert.ThrowsAsync<RocketMQSendException>(async () => await producer.SendAsync(ScriptedCluster.Topic, 1, Ct));
         Assert.Equal((3, true), (cluster["broker-a"].Count(RequestCode.SendMessageV2), failure.MayBeStored));
+    }
+
+    [Theory]
+    [InlineData(ResponseCode.SystemBusy)]
+    [InlineData(ResponseCode.MessageIllegal)]
+    public async Task A_refusal_of_the_pipelines_second_try_says_that_the_first_may_have_stored_the_message(int refusal)
+    {
+        await using var cluster = await ScriptedCluster.StartAsync(nameServers: 1, queues: 1, "broker-a");
+        var attempts = 0;
+        cluster["broker-a"].Script = (_, request, work) => request.Code != RequestCode.SendMessageV2 ? work()
+            : Interlocked.Increment(ref attempts) == 1
+                ? new(request.CreateResponse(ResponseCode.SystemError, "[PC_SYNCHRONIZED]broker busy"))
+                : new(request.CreateResponse(refusal, "[TIMEOUT_CLEAN_QUEUE]broker busy"));
+        var twice = new ResiliencePipelineBuilder().AddRetry(new() { MaxRetryAttempts = 1, Delay = TimeSpan.Zero }).Build();
+        var options = cluster.Producer() with { SendTimeout = Eventually.Limit, MaxRetries = 0, SendPipeline = twice };
+        await using var producer = await RocketMQProducer.StartAsync(options, Ct);
+
+        var first = await Assert.ThrowsAnyAsync<RocketMQException>(async () => await producer.SendAsync(ScriptedCluster.Topic, 1, Ct));
+        Assert.Equal((2, true), (attempts, first.MayBeStored));
+        var second = await Assert.ThrowsAnyAsync<RocketMQException>(async () => await producer.SendAsync(ScriptedCluster.Topic, 2, Ct));
+        Assert.False(second.MayBeStored);
+    }
+
+    [Fact]
+    public async Task A_refusal_after_a_try_that_the_pipeline_cancelled_says_that_the_message_may_be_stored()
+    {
+        await using var cluster = await ScriptedCluster.StartAsync(nameServers: 1, queues: 1, "broker-a");
+        using var firstTry = new CancellationTokenSource();
+        cluster["broker-a"].Script = (_, request, work) =>
+        {
+            if (request.Code != RequestCode.SendMessageV2) return work();
+            if (firstTry.IsCancellationRequested) return new(request.CreateResponse(ResponseCode.MessageIllegal, "too large"));
+            firstTry.Cancel();
+            return default;
+        };
+        var pipeline = new ResiliencePipelineBuilder().AddStrategy(_ => new CancelledOnce(firstTry.Token)).Build();
+        var options = cluster.Producer() with { SendTimeout = Eventually.Limit, RequestTimeout = Eventually.Limit };
+        await using var producer = await RocketMQProducer.StartAsync(options with { SendPipeline = pipeline }, Ct);
+
+        var send = producer.SendAsync(ScriptedCluster.Topic, 1, Ct).AsTask();
+        Assert.True((await Assert.ThrowsAsync<RocketMQResponseException>(() => send)).MayBeStored);
+    }
+
+    /// <summary>Acts as a timeout with one retry, but needs no clock.</summary>
+    private sealed class CancelledOnce(CancellationToken firstTry) : ResilienceStrategy
+    {
+        protected override async ValueTask<Outcome<TResult>> ExecuteCore<TResult, TState>(
+            Func<ResilienceContext, TState, ValueTask<Outcome<TResult>>> callback, ResilienceContext context, TState state)
+        {
+            var limited = ResilienceContextPool.Shared.Get(firstTry);
+            Assert.IsAssignableFrom<OperationCanceledException>((await callback(limited, state)).Exception);
+            return await callback(context, state);
+        }
     }
 }

@@ -215,6 +215,24 @@ public sealed class ConsumerTests
         Assert.Equal(["later"], again.Texts);
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_broadcasting_consumer_logs_the_dead_letter_that_it_drops(bool isOrderly)
+    {
+        await using var cluster = await EmbeddedCluster.StartAsync();
+        var topic = await cluster.TopicAsync(queues: 1);
+        await using var producer = await RocketMQProducer.StartAsync(cluster.Producer(), Ct);
+        var sent = await producer.SendAsync(Message(topic, 1), Ct);
+        using var logs = new CollectedLogs();
+        var options = cluster.Consumer(topic, "all") with { MessageModel = MessageModel.Broadcasting, Orderly = isOrderly };
+
+        await using var consumer = await RocketMQConsumer.StartAsync(
+            options with { LoggerFactory = logs }, static (_, _) => new(ConsumeResult.DeadLetter), Ct);
+
+        await Eventually.TrueAsync("a warning", () => logs.Contains($"The handler failed for message {sent.MessageId}"));
+    }
+
     [Fact]
     public async Task A_group_begins_where_it_is_told_to()
     {

@@ -56,6 +56,29 @@ public sealed class LitePullTests
     }
 
     [Fact]
+    public async Task A_cancelled_reader_leaves_the_backlog_to_the_next_one()
+    {
+        await using var cluster = await EmbeddedCluster.StartAsync();
+        var topic = await cluster.TopicAsync(queues: 1);
+        await SendAsync(cluster, topic, 0, 4);
+        await using var consumer = await RocketMQLitePullConsumer.StartAsync(Options(cluster, topic, "lite"), Ct);
+        using var stop = CancellationTokenSource.CreateLinkedTokenSource(Ct);
+        List<string> read = [];
+
+        await Assert.ThrowsAnyAsync<OperationCanceledException>(async () =>
+        {
+            await foreach (var message in consumer.ReadAllAsync(stop.Token))
+            {
+                read.Add(Received.Text(message));
+                await stop.CancelAsync();
+            }
+        });
+
+        Assert.Equal(["0"], read);
+        Assert.Equal(["1", "2", "3"], await TakeAsync(consumer, 3));
+    }
+
+    [Fact]
     public async Task Without_auto_commit_only_what_is_committed_is_done()
     {
         await using var cluster = await EmbeddedCluster.StartAsync();

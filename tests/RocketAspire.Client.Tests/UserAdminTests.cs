@@ -80,6 +80,8 @@ public sealed class UserAdminTests
             new("User:shop", [new("Default", [new("Topic:a", ["Pub"], [], AclInfo.Allow), new("Topic:b", ["All"], [], AclInfo.Deny)])]),
             Ct
         );
+        foreach (var untyped in (string[])["b", "", "Topics:b"])
+            await Assert.ThrowsAsync<ArgumentException>(() => users.DeletePoliciesAsync("shop", untyped, AclInfo.Default, Ct));
         await users.DeletePoliciesAsync("shop", "Topic:a", AclInfo.Default, Ct);
         foreach (var broker in (string[])["broker-a", "broker-b"])
         {

@@ -9,7 +9,7 @@ namespace RocketAspire.Client.Common;
 /// </summary>
 internal sealed class FailureLog(TimeProvider time, ILogger logger)
 {
-    private static readonly TimeSpan Lasting = TimeSpan.FromSeconds(2);
+    private static readonly TimeSpan DelayBeforeWarning = TimeSpan.FromSeconds(2);
 
     // A later failure gets its own warning, so that one node that stays away hides no other failure.
     private static readonly TimeSpan SameOutage = TimeSpan.FromSeconds(45);
@@ -103,7 +103,7 @@ internal sealed class FailureLog(TimeProvider time, ILogger logger)
             {
                 warning = Report(work, reason, since, kind);
             }
-            else if (warning is null && time.GetElapsedTime(since, now) >= Lasting)
+            else if (warning is null && time.GetElapsedTime(since, now) >= DelayBeforeWarning)
             {
                 warning = _failures.Values.Select(static other => other.Warning)
                     .FirstOrDefault(other => other is { Kind: null } && time.GetElapsedTime(other.Since, since) < SameOutage)

@@ -48,8 +48,8 @@ internal static class ResponseAdvice
         code switch
         {
             null =>
-                "check that the broker runs, that the address that it advertises (brokerIP1:listenPort) can be reached from here, and "
-                    + "that TLS is enabled on both sides or on none",
+                "check that the broker runs, that the address that it advertises (brokerIP1:listenPort, or a proxy's "
+                    + "remotingAccessAddr) can be reached from here, and that TLS is enabled on both sides or on none",
             ResponseCode.SystemError
             or ResponseCode.NoPermission when remark?.Contains("signature", StringComparison.OrdinalIgnoreCase) == true =>
                 "check the secret key",

@@ -1,4 +1,5 @@
 using Microsoft.Extensions.Logging;
+using RocketAspire.Client.Payloads;
 using RocketAspire.Client.Telemetry;
 
 namespace RocketAspire.Client.Consuming;
@@ -14,6 +15,7 @@ internal sealed class MessageHandler(
 {
     private readonly ObserverSet _observers = new(options, logger);
     private readonly RetryOutlook _outlook = new(client, options, group);
+    private readonly PayloadWarnings _warnings = PayloadWarnings.Of(options.LoggerFactory ?? client.LoggerFactory);
     private volatile bool _isStopping;
 
     /// <summary>The consumer stops. A call that fails because of that leaves its messages unfinished, and uses up no retry.</summary>
@@ -25,7 +27,7 @@ internal sealed class MessageHandler(
     )
     {
         var own = options.Routes?.OptionsOf(messages[0]) ?? options;
-        for (var i = 0; i < messages.Count; i++) messages[i].Serializer = own.Serializer;
+        for (var i = 0; i < messages.Count; i++) (messages[i].Serializer, messages[i].Warnings) = (own.Serializer, _warnings);
         var observers = _observers.Now;
         var seen = observers.Count == 0
             ? null

@@ -1,3 +1,4 @@
+using Microsoft.Extensions.Logging;
 using RocketAspire.Client.Common;
 
 namespace RocketAspire.Client.Consuming;
@@ -12,7 +13,8 @@ internal sealed class OrderlyResultPolicy(
     QueueLocks? locks,
     SendBack sendBack,
     ConsumerCounters counters,
-    TimeProvider time
+    TimeProvider time,
+    ILogger logger
 ) : IResultPolicy<ConsumerQueue>
 {
     public bool MayDeliver(ConsumerQueue queue) => locks is null || locks.IsHeld(queue);
@@ -24,7 +26,7 @@ internal sealed class OrderlyResultPolicy(
         // The lock is held until the handler ends, so its success counts even when the queue is being released.
         var done = messages;
         List<RocketMQReceivedMessage> again = [];
-        if (!result.IsSuccessForAll) (done, again) = await MoveDeadLettersAsync(messages, result, error).ConfigureAwait(false);
+        if (!result.IsSuccessForAll) (done, again) = await MoveDeadLettersAsync(queue, messages, result, error).ConfigureAwait(false);
         queue.Finish(done, offsets, evenIfDropped: MayDeliver(queue));
         if (again.Count == 0) return;
         foreach (var message in again) message.ReconsumeTimes++;
@@ -38,6 +40,7 @@ internal sealed class OrderlyResultPolicy(
     }
 
     private async ValueTask<(List<RocketMQReceivedMessage> Done, List<RocketMQReceivedMessage> Again)> MoveDeadLettersAsync(
+        ConsumerQueue queue,
         List<RocketMQReceivedMessage> messages,
         ConsumeResult result,
         Exception? error
@@ -46,20 +49,25 @@ internal sealed class OrderlyResultPolicy(
         var done = new List<RocketMQReceivedMessage>();
         foreach (var message in messages)
         {
-            var own = result.For(message);
-            var deadLetter = own.Action == ConsumeAction.DeadLetter;
-            var givenUp = deadLetter || message.ReconsumeTimes >= (options.MaxReconsumeTimes ?? int.MaxValue);
-            if (
-                own.Action == ConsumeAction.Success
-                || (options.MessageModel == MessageModel.Broadcasting
-                    ? deadLetter
-                    : givenUp && await sendBack.TryAsync(message, 0, deadLetter: true, own.ReasonOr(error)).ConfigureAwait(false))
-            )
-            {
-                done.Add(message);
-            }
+            var isDone = await FinishAsync(queue, message, result.For(message), error).ConfigureAwait(false);
+            if (isDone) done.Add(message);
         }
 
         return (done, done.Count == 0 ? messages : [.. messages.Except(done)]);
+    }
+
+    /// <returns>False: the handler gets the message again.</returns>
+    private async ValueTask<bool> FinishAsync(ConsumerQueue queue, RocketMQReceivedMessage message, ConsumeResult result, Exception? error)
+    {
+        if (result.Action == ConsumeAction.Success) return true;
+        var isDeadLetter = result.Action == ConsumeAction.DeadLetter;
+        if (options.MessageModel == MessageModel.Broadcasting)
+        {
+            if (isDeadLetter) Log.BroadcastLost(logger, message.MessageId, queue.Queue);
+            return isDeadLetter;
+        }
+
+        var isGivenUp = isDeadLetter || message.ReconsumeTimes >= (options.MaxReconsumeTimes ?? int.MaxValue);
+        return isGivenUp && await sendBack.TryAsync(message, 0, deadLetter: true, result.ReasonOr(error)).ConfigureAwait(false);
     }
 }

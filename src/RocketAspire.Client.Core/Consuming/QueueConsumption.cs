@@ -19,7 +19,7 @@ internal sealed class QueueConsumption : IConsumption
             (message, token) => handler.CallAsync([message], token), logger);
         var sendBack = new SendBack(client, options.MaxReconsumeTimes, group, logger);
         IResultPolicy<ConsumerQueue> policy = options.Orderly
-            ? new OrderlyResultPolicy(options, _session.Offsets, _session.Locks, sendBack, _session.Counters, client.Time)
+            ? new OrderlyResultPolicy(options, _session.Offsets, _session.Locks, sendBack, _session.Counters, client.Time, logger)
             : new ConcurrentResultPolicy(options, _session.Offsets, sendBack, _session.Counters, client.Time, logger);
         _pool = new(options, handler, policy, client.Time, logger, overloadChanged);
     }

@@ -15,7 +15,7 @@ internal static class NameAdvice
     {
         if (whyInvalid(name) is not { } reason) return null;
         var works = Nearest(name ?? "") is { } nearest && whyInvalid(nearest) is null && !TopicNames.IsSystem(nearest) ? nearest : null;
-        return works is null ? reason : $"{reason} '{name}' could be called '{works}'.";
+        return works is null ? reason : $"{reason.TrimEnd('.')}. '{name}' could be called '{works}'.";
     }
 
     /// <summary>Replaces invalid characters. Null: the result would not resemble the original name.</summary>

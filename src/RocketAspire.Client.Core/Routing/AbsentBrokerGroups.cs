@@ -2,6 +2,11 @@ using RocketAspire.Protocol.Bodies;
 
 namespace RocketAspire.Client.Routing;
 
+/// <summary>A broker group in the route of a topic.</summary>
+/// <param name="Queues">The number of its queues that take sharding keys.</param>
+/// <param name="SeenAt">When the route last had the group.</param>
+internal sealed record KeyedGroup(string Name, int Queues, DateTimeOffset SeenAt);
+
 /// <summary>
 /// Broker groups that have lost their master or disappeared from a topic's route. Sharding keys stay assigned to their queues, and the
 /// client queries the route more often until they return.
@@ -47,6 +52,21 @@ internal sealed class AbsentBrokerGroups
         }
 
         return result._groups.Count == 0 ? None : result;
+    }
+
+    /// <summary>Adds the groups that another process saw in the route.</summary>
+    public AbsentBrokerGroups With(IEnumerable<KeyedGroup> seen, TimeProvider time)
+    {
+        var result = new AbsentBrokerGroups();
+        foreach (var (name, group) in _groups) result._groups[name] = group;
+        foreach (var group in seen)
+        {
+            var queues = new QueueData { BrokerName = group.Name, WriteQueueNums = group.Queues, Perm = PermName.Write };
+            var away = TimeSpan.FromTicks(Math.Clamp((time.GetUtcNow() - group.SeenAt).Ticks, 0, KeyRetention.Ticks));
+            result._groups.TryAdd(group.Name, (queues, time.GetTimestamp() - (long)(away.TotalSeconds * time.TimestampFrequency), true));
+        }
+
+        return result;
     }
 
     public bool HasSameNames(AbsentBrokerGroups other) =>

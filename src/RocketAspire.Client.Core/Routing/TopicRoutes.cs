@@ -29,6 +29,9 @@ internal sealed class TopicRoutes : IAsyncDisposable
     private readonly WakeableLoop _poll;
     private readonly FailureLog _failures;
 
+    // By topic, the groups that the next route is compared with. Used under _gate.
+    private readonly Dictionary<string, IReadOnlyList<KeyedGroup>> _expected = new(StringComparer.Ordinal);
+
     // Replaced as a whole under _gate.
     private Dictionary<string, BrokerData> _brokers = new(StringComparer.Ordinal);
     private long _sequence;
@@ -71,6 +74,25 @@ internal sealed class TopicRoutes : IAsyncDisposable
     /// <summary>The broker groups that have left the topic's route in the last minutes.</summary>
     public IEnumerable<string> MissingFrom(string topic) =>
         _topics.GetValueOrDefault(topic)?.Absent.MissingFromRoute.Select(static queues => queues.BrokerName) ?? [];
+
+    /// <summary>The groups in the topic's route; none while the route is unknown.</summary>
+    public IEnumerable<KeyedGroup> KeyedGroupsOf(string topic) =>
+        _topics.GetValueOrDefault(topic) is { GoneSince: null, Queues: var queues }
+            ? queues.Route.QueueDatas.Select(data =>
+                new KeyedGroup(data.BrokerName, queues.Keyed.Count(queue => queue.BrokerName == data.BrokerName), _time.GetUtcNow()))
+            : [];
+
+    /// <summary>Lets groups that left the route before this client saw them keep their sharding keys.</summary>
+    public void Expect(string topic, IReadOnlyList<KeyedGroup> groups)
+    {
+        lock (_gate)
+        {
+            _expected[topic] = groups;
+            if (_topics.GetValueOrDefault(topic) is { GoneSince: null } known) Apply(topic, known.Queues.Route);
+        }
+
+        _poll.Wake();
+    }
 
     public bool IsKnown(string topic) => _topics.ContainsKey(topic);
 
@@ -191,6 +213,14 @@ internal sealed class TopicRoutes : IAsyncDisposable
     {
         Volatile.Write(ref _unansweredSince, long.MinValue);
         _failures.Ended(Work);
+        var (changed, isIncomplete) = Apply(topic, route);
+        if (changed) Changed?.Invoke();
+        // An absent broker shortens the interval of the queries.
+        if (isIncomplete) _poll.Wake();
+    }
+
+    private (bool Changed, bool IsIncomplete) Apply(string topic, TopicRouteData? route)
+    {
         bool changed;
         bool isIncomplete;
         lock (_gate)
@@ -198,7 +228,7 @@ internal sealed class TopicRoutes : IAsyncDisposable
             var old = _topics.GetValueOrDefault(topic);
             if (route is null)
             {
-                if (old is null) return;
+                if (old is null) return (false, false);
                 var now = _time.GetTimestamp();
                 var gone = old with { AskedAt = now, GoneSince = old.GoneSince ?? now };
                 changed = _time.GetElapsedTime(gone.GoneSince!.Value, now) >= GoneRouteRetention;
@@ -208,7 +238,9 @@ internal sealed class TopicRoutes : IAsyncDisposable
             }
             else
             {
-                var absent = AbsentBrokerGroups.Of(route, old?.Queues.Route, old?.Absent ?? AbsentBrokerGroups.None, _time);
+                var last = old?.Absent ?? AbsentBrokerGroups.None;
+                if (_expected.Remove(topic, out var expected)) last = last.With(expected, _time);
+                var absent = AbsentBrokerGroups.Of(route, old?.Queues.Route, last, _time);
                 if (!PopTopics.IsRetry(topic)) ReportAbsent(topic, absent, old?.Absent ?? AbsentBrokerGroups.None);
                 isIncomplete = !absent.HasSameNames(old?.Absent ?? AbsentBrokerGroups.None);
                 changed = old is null || isIncomplete || !IsSame(old.Queues.Route, route);
@@ -220,9 +252,7 @@ internal sealed class TopicRoutes : IAsyncDisposable
             }
         }
 
-        if (changed) Changed?.Invoke();
-        // An absent broker shortens the interval of the queries.
-        if (isIncomplete) _poll.Wake();
+        return (changed, isIncomplete);
     }
 
     /// <summary>No request fails for a broker that the route has lost, although its messages wait.</summary>

@@ -102,7 +102,7 @@ internal sealed class MessageDispatch(RocketMQClient client, RocketMQProducerOpt
         options.SendPipeline is { } pipeline && kind != SendKind.Oneway
             ? SendThroughPipelineAsync(pipeline, message, choice, kind, cancellationToken)
             // Applications may await a result twice or block on it, which only a task allows.
-            : new(SendInWindowAsync(message, choice, kind, cancellationToken).AsTask());
+            : new(SendInWindowAsync(message, choice, kind, doubt: null, cancellationToken).AsTask());
 
     /// <summary>Passes failures that every attempt would repeat around the pipeline.</summary>
     private async ValueTask<SendResult> SendThroughPipelineAsync(
@@ -114,13 +114,14 @@ internal sealed class MessageDispatch(RocketMQClient client, RocketMQProducerOpt
     )
     {
         ExceptionDispatchInfo? final = null;
+        var doubt = new StrongBox<SendAttempt?>();
         var result = await pipeline
             .ExecuteAsync(
                 async token =>
                 {
                     try
                     {
-                        return await SendInWindowAsync(message, choice, kind, token).ConfigureAwait(false);
+                        return await SendInWindowAsync(message, choice, kind, doubt, token).ConfigureAwait(false);
                     }
                     catch (Exception e)
                         when (e is not (RocketMQSendException or RocketMQNameServersUnavailableException or OperationCanceledException))
@@ -136,11 +137,15 @@ internal sealed class MessageDispatch(RocketMQClient client, RocketMQProducerOpt
         return result!;
     }
 
+    /// <param name="doubt">
+    /// Carries an attempt that may have stored the message to the pipeline's next try, whose failure would otherwise deny that.
+    /// </param>
     [AsyncMethodBuilder(typeof(PoolingAsyncValueTaskMethodBuilder<>))]
     private async ValueTask<SendResult> SendInWindowAsync(
         OutgoingMessage message,
         QueueChoice choice,
         SendKind kind,
+        StrongBox<SendAttempt?>? doubt,
         CancellationToken cancellationToken
     )
     {
@@ -153,6 +158,7 @@ internal sealed class MessageDispatch(RocketMQClient client, RocketMQProducerOpt
                 ? null
                 : new SendObservation(group, client.ClientId, kind, message) { Namespace = options.Namespace ?? "" }
         );
+        state.Earlier = doubt?.Value;
         foreach (var observer in observers) observer.BeforeSend(state.Observation!);
         try
         {
@@ -176,6 +182,7 @@ internal sealed class MessageDispatch(RocketMQClient client, RocketMQProducerOpt
         catch (Exception e)
         {
             if (state.Observation is { } seen) seen.Error = e;
+            doubt?.Value = state.History.FirstOrDefault(static attempt => attempt.MayBeStored);
             throw;
         }
         finally
@@ -256,7 +263,7 @@ internal sealed class MessageDispatch(RocketMQClient client, RocketMQProducerOpt
 
         // A broker has stored the message, which the result says more precisely than an exception.
         if (unsafeResult is not null) return Noted(unsafeResult);
-        throw new RocketMQSendException(message.Topic, state.Tried, state.Counted <= options.MaxRetries, state.Took, state.LastError);
+        throw new RocketMQSendException(message.Topic, state.History, state.Counted <= options.MaxRetries, state.Took, state.LastError);
     }
 
     /// <summary>Many callers never read the result of a send.</summary>
@@ -320,6 +327,12 @@ internal sealed class MessageDispatch(RocketMQClient client, RocketMQProducerOpt
         catch (RocketMQNotSupportedException e)
         {
             e.IsStoredBefore = state.MayBeStored;
+            throw;
+        }
+        catch (OperationCanceledException) when (cancellationToken.IsCancellationRequested)
+        {
+            // A pipeline's timeout may try the send again.
+            state.Note(new(queue.BrokerName, address, null, "cancelled before the answer") { MayBeStored = true });
             throw;
         }
         catch (Exception e) when (Failures.IsTransport(e) || e is ExecutionRejectedException)
@@ -473,5 +486,5 @@ internal sealed class MessageDispatch(RocketMQClient client, RocketMQProducerOpt
     }
 
     private static RocketMQSendException OutOfTime(OutgoingMessage message, SendState state, Exception inner) =>
-        new(message.Topic, state.Tried, ranOutOfTime: true, state.Took, inner);
+        new(message.Topic, state.History, ranOutOfTime: true, state.Took, inner);
 }

@@ -3,13 +3,15 @@ using System.Text;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
 using RocketAspire.Client.Messages;
+using RocketAspire.Client.Payloads;
 using RocketAspire.Client.Telemetry;
 using RocketAspire.Protocol.Messages;
 
 namespace RocketAspire.Client.Sending;
 
 /// <summary>Prepares messages for sending: interceptors, validation, ids, properties, compression and namespace.</summary>
-internal sealed class MessagePacker(RocketMQProducerOptions options, UniqueKeyGenerator ids, ILogger? logger = null)
+internal sealed class MessagePacker(
+    RocketMQProducerOptions options, UniqueKeyGenerator ids, ILogger? logger = null, PayloadWarnings? warnings = null)
 {
     /// <summary>Room for the properties that a broker adds, such as the names of its cluster and region.</summary>
     private const int BrokerPropertiesBytes = 512;
@@ -43,6 +45,7 @@ internal sealed class MessagePacker(RocketMQProducerOptions options, UniqueKeyGe
     private OutgoingMessage Pack(RocketMQMessage message, SendInterception? interception)
     {
         MessageRules.CheckForProducer(message, options.MaxMessageBytes);
+        warnings?.Report(message.Body);
         var id = message.MessageId ?? ids.Next();
         var (body, sysFlag) = message.Body.Length < options.CompressFromBytes
             ? (message.Body, 0)
@@ -75,6 +78,7 @@ internal sealed class MessagePacker(RocketMQProducerOptions options, UniqueKeyGe
         foreach (var message in messages)
         {
             MessageRules.CheckForProducer(message, options.MaxMessageBytes);
+            warnings?.Report(message.Body);
             if (WhyNotInBatch(message, first) is { } reason) throw new ArgumentException(reason, nameof(messages));
             var id = message.MessageId ?? ids.Next();
             messageIds.Add(id);

@@ -1,5 +1,6 @@
 using System.Globalization;
 using RocketAspire.Client.Messages;
+using RocketAspire.Client.Payloads;
 using RocketAspire.Client.Telemetry;
 using RocketAspire.Protocol.Messages;
 
@@ -39,6 +40,7 @@ internal sealed class RequestReply(RocketMQClient client, RocketMQProducerOption
             await dispatch.SendAsync(message, QueueChoice.For(request), SendKind.Request, either.Token).ConfigureAwait(false);
             var answer = await reply.WaitAsync(either.Token).ConfigureAwait(false);
             answer.Serializer = options.Serializer;
+            answer.Warnings = PayloadWarnings.Of(options.LoggerFactory ?? client.LoggerFactory);
             return answer;
         }
         catch (OperationCanceledException) when (limit.IsCancellationRequested && !cancellationToken.IsCancellationRequested)

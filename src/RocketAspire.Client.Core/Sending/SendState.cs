@@ -29,8 +29,14 @@ internal sealed class SendState
     /// <summary>The failed attempts in order. Consecutive equal failures are one entry with a count.</summary>
     public IReadOnlyList<SendAttempt> Tried => _tried ?? (IReadOnlyList<SendAttempt>)[];
 
+    /// <summary>An attempt of the send pipeline's earlier tries that may have stored the message. It doesn't steer this try.</summary>
+    public SendAttempt? Earlier { get; set; }
+
+    /// <summary>The attempts that an exception lists.</summary>
+    public IReadOnlyList<SendAttempt> History => Earlier is null ? Tried : [Earlier, .. Tried];
+
     /// <summary>One of the attempts may have stored the message.</summary>
-    public bool MayBeStored => _tried is not null && _tried.Exists(static attempt => attempt.MayBeStored);
+    public bool MayBeStored => Earlier is not null || _tried?.Exists(static attempt => attempt.MayBeStored) == true;
 
     /// <summary>The number of attempts that count towards <see cref="RocketMQProducerOptions.MaxRetries"/>.</summary>
     public int Counted { get; set; }
@@ -56,7 +62,7 @@ internal sealed class SendState
     /// <summary>The send has ended, and another one may use this object.</summary>
     public void End()
     {
-        (_time, _tried, LastError, Observation) = (TimeProvider.System, null, null, null);
+        (_time, _tried, Earlier, LastError, Observation) = (TimeProvider.System, null, null, null, null);
         _spare = this;
     }
 

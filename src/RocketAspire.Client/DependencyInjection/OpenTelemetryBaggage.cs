@@ -9,6 +9,9 @@ internal sealed class OpenTelemetryBaggage : IAmbientBaggage
 {
     public IReadOnlyDictionary<string, string> Current => Baggage.Current.GetBaggage();
 
+    /// <summary>Applies to all clients of the process.</summary>
+    public static void Enable() => MessageBaggage.Ambient ??= new OpenTelemetryBaggage();
+
     public Action Enter(Dictionary<string, string> entries)
     {
         var (before, own) = (Baggage.Current, Baggage.Create(entries));

@@ -3,7 +3,6 @@ using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.DependencyInjection.Extensions;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
 using Microsoft.Extensions.Logging;
-using RocketAspire.Client.Telemetry;
 
 namespace RocketAspire.Client.DependencyInjection;
 
@@ -43,7 +42,7 @@ internal static class Registration
         where T : RocketMQClientSettings, new()
     {
         var settings = source.AtRegistration;
-        MessageBaggage.Ambient ??= new OpenTelemetryBaggage();
+        OpenTelemetryBaggage.Enable();
         collection.TryAddSingleton(static services => new SharedClients(services.GetService<ILoggerFactory>()));
         if (!settings.DisableTracing) collection.AddOpenTelemetry().WithTracing(static tracing => tracing.AddSource(ClientTelemetry.Name));
         if (!settings.DisableMetrics) collection.AddOpenTelemetry().WithMetrics(static metrics => metrics.AddMeter(ClientTelemetry.Name));

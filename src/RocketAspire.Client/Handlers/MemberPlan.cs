@@ -81,6 +81,7 @@ internal sealed class MemberPlan(IServiceProvider services, ILogger<RocketMQCons
             for (var i = 0; i < count; i++)
                 members[group[^(count - i)].Call] = MemberOf(repeats.ConvertAll(same => same[Math.Min(i, same.Count - 1)]));
             ReportUnhandled(group);
+            ReportMissingInboxes(group);
         }
 
         return members;
@@ -117,6 +118,14 @@ internal sealed class MemberPlan(IServiceProvider services, ILogger<RocketMQCons
         return new HostedMember(
             services.GetRequiredService<SharedClients>().Share(settings, made, options), handlers, logger,
             services.GetService<IHostApplicationLifetime>()?.ApplicationStopping ?? default);
+    }
+
+    /// <summary>UseInbox applies to one registration, although it stands among the settings that all handlers of a group share.</summary>
+    private void ReportMissingInboxes(List<RegisteredHandler> handlers)
+    {
+        if (handlers.Find(static one => one.Settings.InboxChecks.Count > 0) is not { } first) return;
+        foreach (var without in handlers.Where(static one => one.Settings.InboxChecks.Count == 0).DistinctBy(static one => one.Text))
+            Log.HandlerWithoutInbox(logger, first.Options.Group, first.Text, without.Text);
     }
 
     private void ReportUnhandled(List<RegisteredHandler> handlers)

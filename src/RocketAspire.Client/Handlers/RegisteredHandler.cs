@@ -123,6 +123,12 @@ internal sealed class RegisteredHandler
     {
         RocketMQHandlerDelegate next = (call, token) =>
             call.Messages.Count == 0 ? new(ConsumeResult.Success) : Call.Type.HandleAsync(call, payloadOf, token);
+        foreach (var check in Settings.InboxChecks)
+        {
+            var handler = next;
+            next = (call, token) => check(call, handler, token);
+        }
+
         for (var i = Settings.Middleware.Count - 1; i >= 0; i--)
         {
             var (middleware, inner) = (Settings.Middleware[i], next);

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Net.Security;
 using System.Net.Sockets;
 using System.Security.Authentication;
@@ -7,6 +8,7 @@ using RocketAspire.Protocol.Config;
 namespace RocketAspire.Remoting.Tls;
 
 /// <summary>TLS of a listening node: looks at a connection's first byte, and at its own certificate's files for changes.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class TlsServer : IAsyncDisposable
 {
     /// <summary>The first byte of a TLS handshake. As the first byte of a frame's length it would be one of 369 MB.</summary>

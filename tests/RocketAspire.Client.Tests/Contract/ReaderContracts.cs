@@ -44,8 +44,10 @@ public abstract class ReceiverContract(bool isOrdered) : RetryContract(isOrdered
 
 public sealed class PullingConsumerTests() : ConsumerContract(isOrdered: true)
 {
-    protected override void Add(HostApplicationBuilder builder) => builder.Services.AddHostedService(services => new Reader(async stop =>
+    protected override void Add(HostApplicationBuilder builder)
     {
+        // This consumer has no registration, and only a registration connects the process's clients to OpenTelemetry's baggage.
+        builder.AddRocketMQProducer("rocketmq");
         var options = new RocketMQLitePullOptions
         {
             NameServers = builder.Configuration.GetConnectionString("rocketmq")!,
@@ -53,9 +55,13 @@ public sealed class PullingConsumerTests() : ConsumerContract(isOrdered: true)
             Subscriptions = ["Orders", "Refunds"],
             Serializer = Shop.SnakeCase,
         };
-        await using var consumer = await RocketMQLitePullConsumer.StartAsync(options, stop);
-        await foreach (var message in consumer.ReadAllAsync(stop)) await services.GetRequiredService<Work>()(Reader.EventOf(message), stop);
-    }));
+        builder.Services.AddHostedService(services => new Reader(async stop =>
+        {
+            var work = services.GetRequiredService<Work>();
+            await using var consumer = await RocketMQLitePullConsumer.StartAsync(options, stop);
+            await foreach (var message in consumer.ReadAllAsync(stop)) await work(Reader.EventOf(message), stop);
+        }));
+    }
 }
 
 internal sealed class Reader(Func<CancellationToken, Task> read) : BackgroundService

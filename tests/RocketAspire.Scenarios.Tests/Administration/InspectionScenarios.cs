@@ -126,6 +126,9 @@ internal static class InspectionScenarios
         await groups.SetOffsetAsync(scenario.Broker, topic, 0, from, 3, scenario.Ct);
         await groups.CloneOffsetsAsync(from, to, topic, scenario.Ct);
         Assert.Equal(3, await groups.GetOffsetAsync(scenario.Broker, topic, 0, to, scenario.Ct));
+        var third = await scenario.GroupAsync();
+        await groups.CloneOffsetsAsync(from, third, topic: null, scenario.Ct);
+        Assert.Equal(3, await groups.GetOffsetAsync(scenario.Broker, topic, 0, third, scenario.Ct));
         await groups.DeleteAsync(to, withOffsets: true, scenario.Ct);
         Assert.DoesNotContain(await groups.ListAsync(scenario.Ct), group => group.Name == to);
         Assert.NotEqual(3, await groups.GetOffsetAsync(scenario.Broker, topic, 0, to, scenario.Ct));
