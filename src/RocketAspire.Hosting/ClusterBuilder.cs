@@ -1,6 +1,9 @@
 using System.Collections.Immutable;
 using Aspire.Hosting;
 using Aspire.Hosting.ApplicationModel;
+using RocketAspire.Clusters.Publishing;
+using RocketAspire.Clusters.Publishing.Records;
+using RocketAspire.Clusters.Settings;
 using RocketAspire.Hosting.Access;
 using RocketAspire.Hosting.Connections;
 using RocketAspire.Hosting.Declarations;
@@ -9,7 +12,6 @@ using RocketAspire.Hosting.Engines;
 using RocketAspire.Hosting.Faults;
 using RocketAspire.Hosting.Lifetime;
 using RocketAspire.Hosting.Publishing;
-using RocketAspire.Hosting.Publishing.Records;
 using RocketAspire.Hosting.Readiness;
 using RocketAspire.Hosting.Reporting;
 using RocketAspire.Hosting.Settings;
@@ -303,7 +305,8 @@ internal sealed class ClusterBuilder : IResourceAnnotation
         }
 
         request = Publishing.Describe(request, _settings).Into(folder);
-        return PublishedCluster.Make(request with { GeneratedSecrets = KeepSecrets(folder) }, Completed());
+        request = request with { GeneratedSecrets = KeepSecrets(folder), SecretParameters = KeptSecrets.ParametersOf(_cluster.Resource) };
+        return PublishedCluster.Make(request, Completed());
     }
 
     /// <summary>Adds what only the finished model and the parameters' values tell.</summary>

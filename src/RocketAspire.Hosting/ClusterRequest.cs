@@ -1,4 +1,5 @@
 using Aspire.Hosting;
+using RocketAspire.Clusters.Settings;
 using RocketAspire.Hosting.Settings;
 
 namespace RocketAspire.Hosting;

@@ -2,6 +2,7 @@ using System.Reflection;
 using Aspire.Hosting;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
+using RocketAspire.Clusters.Settings;
 using RocketAspire.Hosting.Doctor;
 using RocketAspire.Hosting.Lint;
 using RocketAspire.Hosting.Publishing;
@@ -12,7 +13,8 @@ using RocketAspire.Platform;
 namespace RocketAspire.Hosting;
 
 /// <summary>
-/// For AppHosts that are there for their clusters: their switches, their exit codes, and one line instead of a stack trace.
+/// Entry points for an AppHost whose main purpose is to run RocketMQ clusters. They add <c>--help</c>, <c>--lint</c> and <c>--doctor</c>,
+/// report an error in one line instead of a stack trace, and set the exit code.
 /// </summary>
 public static class RocketMQAppHost
 {
@@ -30,12 +32,17 @@ public static class RocketMQAppHost
         """;
 
     /// <summary>
-    /// The first line of an AppHost that is there for its clusters. Does what the command line asks for instead of a run (help, lint, the
-    /// doctor for a cluster that runs elsewhere), and tells a setting that can't be used in one line.
+    /// Reads the command line and prepares the options of the application builder. Call it first in the AppHost. It runs the commands that
+    /// need no application (<c>--help</c>, <c>--lint</c>, <c>--doctor --namesrv</c>), and reports an invalid setting on standard error.
     /// </summary>
-    /// <param name="args">The command line.</param>
-    /// <param name="options">For <see cref="DistributedApplication.CreateBuilder(DistributedApplicationOptions)"/>.</param>
-    /// <returns>False when the AppHost has nothing more to do; <see cref="Environment.ExitCode"/> is its exit code then.</returns>
+    /// <param name="args">The command-line arguments.</param>
+    /// <param name="options">
+    /// The options to pass to <see cref="DistributedApplication.CreateBuilder(DistributedApplicationOptions)"/>.
+    /// </param>
+    /// <returns>
+    /// True if the AppHost should build and run its application. False if it should exit; <see cref="Environment.ExitCode"/> is then
+    /// already set.
+    /// </returns>
     public static bool TryPrepare(string[] args, out DistributedApplicationOptions options)
     {
         ArgumentNullException.ThrowIfNull(args);
@@ -60,10 +67,16 @@ public static class RocketMQAppHost
         }
     }
 
-    /// <summary>Builds the application, runs it until it is told to stop, and turns what went wrong into one line.</summary>
-    /// <param name="args">The command line.</param>
-    /// <param name="compose">Adds the resources.</param>
-    /// <returns>The exit code: 0 it ended as asked, 1 a node failed or the machine is in the way, 2 a setting is wrong.</returns>
+    /// <summary>
+    /// Builds the application and runs it until shutdown. It reports an invalid setting or an Aspire error in one line on standard error,
+    /// instead of throwing.
+    /// </summary>
+    /// <param name="args">The command-line arguments.</param>
+    /// <param name="compose">Adds the application's resources to the builder.</param>
+    /// <returns>
+    /// The exit code: 0 after a normal shutdown, even if a node failed after its cluster was ready. It is 1 if a node fails before that, if
+    /// <c>--doctor</c> finds a fault, or after a problem of the machine such as a port in use. It is 2 for an invalid setting.
+    /// </returns>
     public static async Task<int> RunAsync(string[] args, Action<IDistributedApplicationBuilder> compose)
     {
         ArgumentNullException.ThrowIfNull(args);

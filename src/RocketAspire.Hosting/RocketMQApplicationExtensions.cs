@@ -5,12 +5,12 @@ using RocketAspire.Hosting.Readiness;
 
 namespace RocketAspire.Hosting;
 
-/// <summary>Gives tests the clusters of a running application.</summary>
+/// <summary>Gives tests access to the RocketMQ clusters of a running application.</summary>
 public static class RocketMQApplicationExtensions
 {
-    /// <summary>Returns a cluster of the application, to find its leaders and to cause faults.</summary>
-    /// <param name="name">As in <c>AddRocketMQ</c>.</param>
-    /// <exception cref="ArgumentException">The application runs no cluster of this name.</exception>
+    /// <summary>Returns a handle with which a test finds a cluster's leaders, stops and starts its nodes, and injects faults.</summary>
+    /// <param name="name">The name that was passed to <c>AddRocketMQ</c>. Case is ignored.</param>
+    /// <exception cref="ArgumentException">The application runs no cluster with this name.</exception>
     public static RocketMQClusterHandle GetRocketMQ(this DistributedApplication app, string name)
     {
         ArgumentNullException.ThrowIfNull(app);

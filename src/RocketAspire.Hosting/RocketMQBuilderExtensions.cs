@@ -1,5 +1,6 @@
 using Aspire.Hosting;
 using Aspire.Hosting.ApplicationModel;
+using RocketAspire.Clusters.Settings;
 using RocketAspire.Hosting.Access;
 using RocketAspire.Hosting.Settings;
 using RocketAspire.Hosting.Topology;
@@ -7,15 +8,27 @@ using RocketAspire.Protocol.Config;
 
 namespace RocketAspire.Hosting;
 
-/// <summary>Adds RocketMQ clusters to an AppHost and shapes them.</summary>
+/// <summary>Adds RocketMQ clusters to an AppHost and configures their nodes and data.</summary>
+/// <remarks>
+/// Unless a method lists an exception for it, an invalid value keeps the cluster from starting, and the cluster's log gives the reason. An
+/// AppHost that uses <see cref="RocketMQAppHost"/> prints the reason and exits instead.
+/// </remarks>
 public static class RocketMQBuilderExtensions
 {
     /// <summary>
-    /// Adds a cluster: two masters with a slave each, replicated synchronously, unless the AppHost or the settings say otherwise.
-    /// Settings come from the section <c>RocketMQ</c>, the environment (<c>RocketMQ__Topology</c>) and switches (<c>--topology</c>).
+    /// Adds a RocketMQ cluster. By default it runs on the embedded engine, which needs no Java or containers, and has two name servers and
+    /// two masters with one synchronous slave each. Its data is deleted on exit.
     /// </summary>
-    /// <param name="name">The resource's name, and with <c>-cluster</c> behind it the cluster's.</param>
-    /// <exception cref="RocketMQSettingException">A setting is wrong; its message is one line for the user.</exception>
+    /// <remarks>
+    /// The configuration section <c>RocketMQ</c>, environment variables such as <c>RocketMQ__Topology</c> and command-line switches such as
+    /// <c>--topology</c> override the AppHost's code. An invalid setting keeps the cluster from starting.
+    /// </remarks>
+    /// <param name="name">
+    /// The name of the resource and of its connection string. RocketMQ's cluster name is this name plus <c>-cluster</c>.
+    /// </param>
+    /// <exception cref="RocketMQSettingException">
+    /// A setting is invalid, and <see cref="RocketMQAppHost.RunAsync"/> runs the AppHost. That method catches and prints the exception.
+    /// </exception>
     [AspireExport]
     public static IResourceBuilder<RocketMQClusterResource> AddRocketMQ(
         this IDistributedApplicationBuilder builder,
@@ -25,14 +38,18 @@ public static class RocketMQBuilderExtensions
         ArgumentNullException.ThrowIfNull(builder);
         var cluster = ClusterBuilder.Add(builder, name);
         return ClusterBuilder.Of(cluster).TopicsPath is { } path
-            ? RocketMQTopicsFileExtensions.Load(cluster, Settings.DataFolder.Resolve(path, builder.AppHostAssembly), path)
+            ? RocketMQTopicsFileExtensions.Load(cluster, DataFolder.Resolve(path, builder.AppHostAssembly), path)
             : cluster;
     }
 
     /// <summary>
-    /// The topology unless the settings name one: <c>2m-2s-sync</c>, <c>2m-2s-async</c>, <c>2m-noslave</c>, <c>controller</c>,
-    /// <c>dledger</c>, <c>single</c>.
+    /// Selects a predefined set of name servers and brokers. The default is <c>2m-2s-sync</c>, and <c>--topology</c> overrides this value.
+    /// It replaces the name servers and broker groups of earlier calls, so call it first.
     /// </summary>
+    /// <param name="topology">
+    /// <c>2m-2s-sync</c>, <c>2m-2s-async</c>, <c>2m-noslave</c>, <c>controller</c>, <c>dledger</c> or <c>single</c>. Any other name keeps
+    /// the cluster from starting.
+    /// </param>
     [AspireExport]
     public static IResourceBuilder<RocketMQClusterResource> WithTopology(
         this IResourceBuilder<RocketMQClusterResource> builder,
@@ -43,7 +60,11 @@ public static class RocketMQBuilderExtensions
         return builder;
     }
 
-    /// <summary>How many name servers, 1 to 9, unless the settings say it.</summary>
+    /// <summary>
+    /// Sets the number of name servers. The default is 2, or 3 for the topologies <c>controller</c> and <c>dledger</c>, or 1 for
+    /// <c>single</c>. <c>--name-servers</c> overrides this value.
+    /// </summary>
+    /// <param name="count">1 to 9. Any other number keeps the cluster from starting.</param>
     [AspireExport]
     public static IResourceBuilder<RocketMQClusterResource> WithNameServers(
         this IResourceBuilder<RocketMQClusterResource> builder,
@@ -54,10 +75,14 @@ public static class RocketMQBuilderExtensions
         return builder;
     }
 
-    /// <summary>Groups of a master with slaves, instead of those of the named topology.</summary>
-    /// <param name="groups">1 to 26: <c>broker-a</c>, <c>broker-b</c>, and so on.</param>
-    /// <param name="slavesPerMaster">0 to 9; at least 1 with <see cref="Replication.Sync"/>.</param>
-    /// <param name="replication">Whether a master's answer waits for a slave and the disk.</param>
+    /// <summary>
+    /// Replaces the topology's brokers, and all master-slave groups added before, with equal groups of one master and its slaves.
+    /// <c>--topology</c> overrides this call.
+    /// </summary>
+    /// <param name="groups">The number of groups, 1 to 26. They are named <c>broker-a</c>, <c>broker-b</c> and so on.</param>
+    /// <param name="slavesPerMaster">0 to 9, and at least 1 with <see cref="Replication.Sync"/>.</param>
+    /// <param name="replication">Whether a master waits for a slave and for its disk before it acknowledges a message.</param>
+    /// <exception cref="RocketMQSettingException"><paramref name="groups"/> is less than 1 or greater than 26.</exception>
     [AspireExport]
     public static IResourceBuilder<RocketMQClusterResource> WithMasterSlave(
         this IResourceBuilder<RocketMQClusterResource> builder,
@@ -74,10 +99,13 @@ public static class RocketMQBuilderExtensions
         return builder;
     }
 
-    /// <summary>One master with its slaves, beside the groups added by such calls before.</summary>
-    /// <param name="group">Its <c>brokerName</c>.</param>
-    /// <param name="slaves">0 to 9; at least 1 with <see cref="Replication.Sync"/>.</param>
-    /// <param name="replication">Whether the master's answer waits for a slave and the disk.</param>
+    /// <summary>
+    /// Adds a broker group of one master and its slaves. The groups that you add replace the topology's brokers. <c>--topology</c>
+    /// overrides this call.
+    /// </summary>
+    /// <param name="group">The group's <c>brokerName</c>, such as <c>broker-a</c>.</param>
+    /// <param name="slaves">0 to 9, and at least 1 with <see cref="Replication.Sync"/>.</param>
+    /// <param name="replication">Whether the master waits for a slave and for its disk before it acknowledges a message.</param>
     [AspireExport]
     public static IResourceBuilder<RocketMQClusterResource> WithMasterSlaveGroup(
         this IResourceBuilder<RocketMQClusterResource> builder, string group, int slaves, Replication replication)
@@ -86,9 +114,12 @@ public static class RocketMQBuilderExtensions
         return builder;
     }
 
-    /// <summary>A group of nodes that elect their leader, beside the groups added by such calls before.</summary>
-    /// <param name="group">Its <c>brokerName</c>.</param>
-    /// <param name="nodes">3, 5 or 7.</param>
+    /// <summary>
+    /// Adds a DLedger group, whose brokers elect a leader with Raft and replace it when it fails. The groups that you add replace the
+    /// topology's brokers. <c>--topology</c> overrides this call.
+    /// </summary>
+    /// <param name="group">The group's <c>brokerName</c>, such as <c>broker-a</c>.</param>
+    /// <param name="nodes">The number of brokers: 3, 5 or 7.</param>
     [AspireExport]
     public static IResourceBuilder<RocketMQClusterResource> WithDLedger(
         this IResourceBuilder<RocketMQClusterResource> builder,
@@ -101,11 +132,14 @@ public static class RocketMQBuilderExtensions
     }
 
     /// <summary>
-    /// A group of nodes of which controllers inside the name servers appoint the master, beside the groups added by such calls before.
-    /// Three name servers let the controllers outlive the loss of one; of an even number, the last name server has none.
+    /// Adds a broker group whose master is appointed by controllers, which run inside the name servers. The groups that you add replace the
+    /// topology's brokers. <c>--topology</c> overrides this call.
     /// </summary>
-    /// <param name="group">Its <c>brokerName</c>.</param>
-    /// <param name="nodes">3, 5 or 7.</param>
+    /// <remarks>
+    /// Use three name servers so that the controllers survive the loss of one. With an even number, the last name server has no controller.
+    /// </remarks>
+    /// <param name="group">The group's <c>brokerName</c>, such as <c>broker-a</c>.</param>
+    /// <param name="nodes">The number of brokers: 3, 5 or 7.</param>
     [AspireExport]
     public static IResourceBuilder<RocketMQClusterResource> WithController(
         this IResourceBuilder<RocketMQClusterResource> builder,
@@ -117,10 +151,15 @@ public static class RocketMQBuilderExtensions
         return builder;
     }
 
-    /// <summary>A line of <c>broker.conf</c>, for every broker or for one; the last one given wins.</summary>
-    /// <param name="key">As in <c>broker.conf</c>.</param>
-    /// <param name="value">As in <c>broker.conf</c>.</param>
-    /// <param name="broker">A node's name, such as <c>broker-a-s</c>; null for every broker.</param>
+    /// <summary>
+    /// Sets a <c>broker.conf</c> setting on all brokers or on one. If you set a key twice for the same brokers, the last value applies. A
+    /// value for one broker overrides a value for all, in any order of calls.
+    /// </summary>
+    /// <param name="key">The setting's name, such as <c>flushDiskType</c>.</param>
+    /// <param name="value">The value, as <c>broker.conf</c> spells it.</param>
+    /// <param name="broker">
+    /// A broker's name, such as <c>broker-a-s</c>. The default, null, means all brokers. An unknown name keeps the cluster from starting.
+    /// </param>
     [AspireExport]
     public static IResourceBuilder<RocketMQClusterResource> WithBrokerSetting(
         this IResourceBuilder<RocketMQClusterResource> builder,
@@ -134,8 +173,15 @@ public static class RocketMQBuilderExtensions
         return builder;
     }
 
-    /// <summary>A line of <c>broker.conf</c> whose value is a parameter. It needs its value before the AppHost starts.</summary>
-    /// <inheritdoc cref="WithBrokerSetting(IResourceBuilder{RocketMQClusterResource}, string, string, string)"/>
+    /// <summary>
+    /// Sets a <c>broker.conf</c> setting from a parameter, on all brokers or on one. If you set a key twice for the same brokers, the last
+    /// value applies. A value for one broker overrides a value for all, in any order of calls.
+    /// </summary>
+    /// <param name="key">The setting's name, such as <c>flushDiskType</c>.</param>
+    /// <param name="value">A parameter that has its value when the AppHost starts. Without a value, the cluster doesn't start.</param>
+    /// <param name="broker">
+    /// A broker's name, such as <c>broker-a-s</c>. The default, null, means all brokers. An unknown name keeps the cluster from starting.
+    /// </param>
     [AspireExport("withBrokerSettingParameter")]
     public static IResourceBuilder<RocketMQClusterResource> WithBrokerSetting(
         this IResourceBuilder<RocketMQClusterResource> builder, string key, IResourceBuilder<ParameterResource> value,
@@ -146,10 +192,11 @@ public static class RocketMQBuilderExtensions
         return builder;
     }
 
-    /// <summary>
-    /// Brokers and proxy serve only accounts. Each service gets its own with <c>WithReference</c>: it may send to the topics and consume as
-    /// the groups that it refers to, and use all of them when it refers to the cluster. The secrets are generated parameters.
-    /// </summary>
+    /// <summary>Makes the brokers and the proxy require an account. By default they accept every client.</summary>
+    /// <remarks>
+    /// <c>WithReference</c> gives each service its own account, whose secret is a generated parameter. The service may send to the topics
+    /// and consume as the groups that it references. A reference to the cluster allows all topics and groups.
+    /// </remarks>
     [AspireExport]
     public static IResourceBuilder<RocketMQClusterResource> WithAuthentication(this IResourceBuilder<RocketMQClusterResource> builder)
     {
@@ -158,8 +205,13 @@ public static class RocketMQBuilderExtensions
     }
 
     /// <summary>
-    /// Keeps the cluster's data in a folder, unless the settings name one. A relative path counts from where the AppHost is called.
+    /// Keeps the cluster's data in a folder between runs. By default the data is deleted on exit. <c>--data-path</c> and
+    /// <c>--temporary-data</c> override this call.
     /// </summary>
+    /// <param name="path">
+    /// Each node stores its data in a subfolder of this folder. A relative path starts in the folder from which you run the AppHost. A
+    /// folder that can't be used keeps the cluster from starting.
+    /// </param>
     [AspireExport]
     public static IResourceBuilder<RocketMQClusterResource> WithDataPath(
         this IResourceBuilder<RocketMQClusterResource> builder,
@@ -171,11 +223,14 @@ public static class RocketMQBuilderExtensions
     }
 
     /// <summary>
-    /// Keeps the cluster's data from one run to the next, unless the settings name a folder. Containers keep it in named volumes, one a
-    /// node; other nodes in a folder of that name below the user's application data.
+    /// Keeps the cluster's data between runs. Each container gets a named volume, and other nodes use a folder in the user's local
+    /// application data. By default the data is deleted on exit. <c>--data-path</c> and <c>--temporary-data</c> override this call.
     /// </summary>
-    /// <param name="name">What the volumes' names begin with; null for a name made of the application's and the resource's.</param>
-    /// <exception cref="RocketMQSettingException">No volume can have that name, or the folder can't be used.</exception>
+    /// <param name="name">
+    /// The prefix of the volumes' names, and the name of the folder. The default is generated from the names of the application and the
+    /// resource.
+    /// </param>
+    /// <exception cref="RocketMQSettingException"><paramref name="name"/> is not a valid volume name.</exception>
     [AspireExport]
     public static IResourceBuilder<RocketMQClusterResource> WithDataVolume(
         this IResourceBuilder<RocketMQClusterResource> builder,
@@ -188,11 +243,14 @@ public static class RocketMQBuilderExtensions
     }
 
     /// <summary>
-    /// Keeps the cluster's data in a folder of this machine, unless the settings name one; containers mount it. A relative path counts from
-    /// the AppHost's folder, as Aspire's bind mounts do.
+    /// Keeps the cluster's data between runs in a folder of this machine, which containers mount. By default the data is deleted on exit.
+    /// <c>--data-path</c> and <c>--temporary-data</c> override this call.
     /// </summary>
-    /// <param name="source">The folder that gets a folder a node.</param>
-    /// <exception cref="RocketMQSettingException">The folder can't be used.</exception>
+    /// <param name="source">
+    /// Each node stores its data in a subfolder of this folder. A relative path starts in the AppHost's folder. A folder that can't be used
+    /// keeps the cluster from starting.
+    /// </param>
+    /// <exception cref="ArgumentException"><paramref name="source"/> is null or empty.</exception>
     [AspireExport]
     public static IResourceBuilder<RocketMQClusterResource> WithDataBindMount(
         this IResourceBuilder<RocketMQClusterResource> builder,
@@ -203,8 +261,11 @@ public static class RocketMQBuilderExtensions
         return builder.WithDataPath(Path.GetFullPath(source, builder.ApplicationBuilder.AppHostDirectory));
     }
 
-    /// <summary>Adds an application that shows the cluster at work, when the setting <c>--sample</c> asks for it.</summary>
-    /// <param name="add">Adds its resources; gets the first of three ports that are theirs, the port offset added.</param>
+    /// <summary>Adds a sample application if the AppHost runs with <c>--sample</c>. Otherwise it does nothing.</summary>
+    /// <param name="add">
+    /// Adds the sample's resources. It receives the cluster and the first of three consecutive ports for the sample, which is 8092 plus the
+    /// port offset.
+    /// </param>
     [AspireExportIgnore(Reason = "It is for AppHosts whose command line has the switch --sample.")]
     public static IResourceBuilder<RocketMQClusterResource> WithSample(
         this IResourceBuilder<RocketMQClusterResource> builder,
@@ -216,9 +277,10 @@ public static class RocketMQBuilderExtensions
     }
 
     /// <summary>
-    /// The port a broker listens on, instead of its usual one plus the port offset; two below it is its VIP port, one above its HA port.
+    /// Sets the port on which one broker listens, in place of its default port plus the port offset. The broker also uses the port two
+    /// below (VIP channel) and the port one above (replication).
     /// </summary>
-    /// <param name="broker">The node's name, such as <c>broker-a-s</c>.</param>
+    /// <param name="broker">The broker's name, such as <c>broker-a-s</c>. An unknown name keeps the cluster from starting.</param>
     /// <param name="port">1 to 65535.</param>
     [AspireExport]
     public static IResourceBuilder<RocketMQClusterResource> WithHostPort(
@@ -228,10 +290,12 @@ public static class RocketMQBuilderExtensions
     ) => builder.WithBrokerSetting("listenPort", port.ToString(System.Globalization.CultureInfo.InvariantCulture), broker);
 
     /// <summary>
-    /// Lets the embedded engine's proxy also serve remoting clients, with the rules of Apache's proxy. Services that refer to the cluster
-    /// get the address as the connection property <c>ProxyRemotingEndpoint</c>. When the port is taken, the proxy uses a free one.
+    /// Makes the embedded engine's proxy also serve clients of the remoting protocol, with the rules of Apache's proxy. By default this is
+    /// off, unless a service in a container needs it to reach the brokers. Without that proxy, the call has no effect. Services that
+    /// reference the cluster get the address as the connection property <c>ProxyRemotingEndpoint</c>.
     /// </summary>
-    /// <param name="port">1 to 65535; null: 8080 plus the port offset.</param>
+    /// <param name="port">The default is 8080 plus the port offset. If the port is in use, the proxy takes a free one.</param>
+    /// <exception cref="RocketMQSettingException"><paramref name="port"/> is less than 1 or greater than 65535.</exception>
     [AspireExport]
     public static IResourceBuilder<RocketMQClusterResource> WithProxyRemoting(
         this IResourceBuilder<RocketMQClusterResource> builder,

@@ -8,8 +8,10 @@ using RocketAspire.Hosting.Readiness;
 
 namespace RocketAspire.Hosting;
 
-/// <summary>A cluster of a running application: finds its leaders, and stops and starts its nodes.</summary>
-/// <remarks>A wait ends after <see cref="WaitTimeout"/> with a <see cref="TimeoutException"/> that says what is missing.</remarks>
+/// <summary>
+/// Controls a cluster of a running application from a test: finds its leaders, and stops and starts its nodes. Get one with
+/// <c>app.GetRocketMQ(name)</c>.
+/// </summary>
 public sealed class RocketMQClusterHandle
 {
     private static readonly TimeSpan Pause = TimeSpan.FromMilliseconds(20);
@@ -24,24 +26,36 @@ public sealed class RocketMQClusterHandle
         WaitTimeout = 2 * ClusterBuilder.Of(resource).ReadyLimit;
     }
 
+    /// <summary>The cluster's Aspire resource.</summary>
     public RocketMQClusterResource Resource { get; }
 
-    /// <summary>Name servers first, then brokers.</summary>
+    /// <summary>The name servers, followed by the brokers.</summary>
     public IReadOnlyList<RocketMQNodeHandle> Nodes { get; }
 
-    /// <summary>The limit of each wait. Default: 1 minute for the embedded engine, and 3 minutes for the others.</summary>
+    /// <summary>
+    /// How long each wait of this handle and its nodes may take before it throws a <see cref="TimeoutException"/>. The default is 1 minute
+    /// for the embedded engine and 3 minutes for the others, or twice <c>--ready-seconds</c> if that is set.
+    /// <see cref="Timeout.InfiniteTimeSpan"/> removes the limit.
+    /// </summary>
     public TimeSpan WaitTimeout { get; set; }
 
     /// <summary>The names of the broker groups.</summary>
     internal IReadOnlyList<string> Groups => [.. (Resource.Topology?.Brokers ?? []).Select(static b => b.BrokerName).Distinct()];
 
+    /// <summary>Returns a name server or broker by its name.</summary>
+    /// <param name="name">
+    /// The node's name, such as <c>broker-a-s</c>. You can omit a prefix that is the name of the cluster's resource.
+    /// </param>
     /// <exception cref="ArgumentException">The cluster has no such node.</exception>
     public RocketMQNodeHandle GetNode(string name) =>
         Nodes.FirstOrDefault(node => node.Name == name || node.Name == $"{Resource.Name}-{name}")
         ?? throw new ArgumentException($"{Resource.Name} has no node '{name}'; it has {string.Join(", ", Nodes)}", nameof(name));
 
-    /// <summary>Waits until all nodes, topics and groups of the cluster are healthy.</summary>
-    /// <exception cref="InvalidOperationException">The cluster can't start.</exception>
+    /// <summary>Waits until all nodes, declared topics and declared consumer groups of the cluster are healthy.</summary>
+    /// <exception cref="InvalidOperationException">The cluster can't start, or the application hasn't been started.</exception>
+    /// <exception cref="TimeoutException">
+    /// The cluster wasn't healthy within <see cref="WaitTimeout"/>. The message gives the reason.
+    /// </exception>
     public Task WaitUntilHealthyAsync(CancellationToken cancellationToken = default) => WaitAsync(
         $"{Resource.Name} to be healthy",
         Resource.Nodes,
@@ -51,19 +65,25 @@ public sealed class RocketMQClusterHandle
         cancellationToken);
 
     /// <summary>
-    /// Returns the node that takes the group's messages: its elected leader, or its master. Waits for the cluster's start and for an
-    /// election that is under way.
+    /// Returns the broker that accepts a broker group's messages: its elected leader or its master. It waits for the cluster to start and
+    /// for a running election to finish.
     /// </summary>
     /// <param name="group">The group's <c>brokerName</c>, such as <c>broker-a</c>.</param>
     /// <exception cref="ArgumentException">The cluster has no such group.</exception>
+    /// <exception cref="InvalidOperationException">The cluster can't start, or the application hasn't been started.</exception>
+    /// <exception cref="TimeoutException">The group had no leader within <see cref="WaitTimeout"/>.</exception>
     public Task<RocketMQNodeHandle> GetLeaderAsync(string group, CancellationToken cancellationToken = default) =>
         WaitForLeaderAsync(group, otherThan: null, cancellationToken);
 
-    /// <summary>Waits until a node of the group is registered as its leader and has stored a message.</summary>
+    /// <summary>Waits until a broker is registered as the group's leader and has stored a message, and returns that broker.</summary>
     /// <param name="group">The group's <c>brokerName</c>, such as <c>broker-a</c>.</param>
-    /// <param name="otherThan">A former leader, which doesn't count.</param>
-    /// <exception cref="ArgumentException">The cluster has no such group, or the former leader is none of its nodes.</exception>
-    /// <exception cref="InvalidOperationException">The former leader is a master, which no slave replaces.</exception>
+    /// <param name="otherThan">A former leader to ignore, so that the call waits for a failover. By default any leader counts.</param>
+    /// <exception cref="ArgumentException">The cluster has no such group, or <paramref name="otherThan"/> isn't in it.</exception>
+    /// <exception cref="InvalidOperationException">
+    /// <paramref name="otherThan"/> is the master of a master-slave group, which has no failover. It is also thrown if the cluster can't
+    /// start or the application hasn't been started.
+    /// </exception>
+    /// <exception cref="TimeoutException">The group had no such leader within <see cref="WaitTimeout"/>.</exception>
     public async Task<RocketMQNodeHandle> WaitForLeaderAsync(
         string group, RocketMQNodeHandle? otherThan = null, CancellationToken cancellationToken = default)
     {
@@ -88,7 +108,11 @@ public sealed class RocketMQClusterHandle
         return Nodes.First(node => node.Name == leaders[0].Node);
     }
 
-    /// <summary>Stops all nodes in order, the brokers first. Their data stays.</summary>
+    /// <summary>Shuts all nodes down gracefully, the brokers before the name servers. The nodes keep their data.</summary>
+    /// <exception cref="InvalidOperationException">
+    /// The cluster hasn't started, is an existing cluster that the AppHost doesn't run, or has a node whose stop command failed.
+    /// </exception>
+    /// <exception cref="TimeoutException">A node didn't exit within <see cref="WaitTimeout"/>.</exception>
     public async Task StopAsync(CancellationToken cancellationToken = default)
     {
         ThrowIfBroken();
@@ -111,7 +135,9 @@ public sealed class RocketMQClusterHandle
         await ClusterLife.Of(Resource).FinishAsync(_services, cancellationToken).ConfigureAwait(false);
     }
 
-    /// <summary>Starts each node that doesn't run, and waits until the cluster is healthy.</summary>
+    /// <summary>Starts each node that isn't running, and waits until the cluster is healthy.</summary>
+    /// <exception cref="InvalidOperationException">A node can't start, or the application hasn't been started.</exception>
+    /// <exception cref="TimeoutException">The cluster wasn't healthy within <see cref="WaitTimeout"/>.</exception>
     public async Task StartAsync(CancellationToken cancellationToken = default)
     {
         ThrowIfBroken();
@@ -124,6 +150,8 @@ public sealed class RocketMQClusterHandle
     }
 
     /// <summary>Stops all nodes, starts them with their data, and waits until the cluster is healthy.</summary>
+    /// <exception cref="InvalidOperationException">The cluster can't be stopped or started. The message gives the reason.</exception>
+    /// <exception cref="TimeoutException">A step took longer than <see cref="WaitTimeout"/>.</exception>
     public async Task RestartAsync(CancellationToken cancellationToken = default)
     {
         await StopAsync(cancellationToken).ConfigureAwait(false);

@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using System.ComponentModel;
 using Aspire.Hosting;
 using Aspire.Hosting.ApplicationModel;
 using RocketAspire.Hosting.Access;
@@ -8,21 +9,28 @@ using RocketAspire.Hosting.Topology;
 namespace RocketAspire.Hosting;
 
 /// <summary>
-/// A RocketMQ cluster: the parent of its nodes. Its connection string is the list of name servers: <c>ip:port;ip:port</c>.
+/// A RocketMQ cluster, and the parent resource of its nodes, topics and consumer groups. Create one with <c>AddRocketMQ</c>.
 /// </summary>
 [AspireExport]
+[method: EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class RocketMQClusterResource(string name) : Resource(name), IResourceWithConnectionString, IResourceWithWaitSupport
 {
-    /// <summary>Name servers first, then brokers; each group's master before its slaves.</summary>
+    /// <summary>
+    /// The name servers, followed by the brokers, with each master before its slaves. The list is empty for an existing cluster, while
+    /// publishing, and while the planned nodes, topics or groups are invalid.
+    /// </summary>
     public IReadOnlyList<IRocketMQNode> Nodes { get; internal set; } = [];
 
-    /// <summary>What the cluster consists of; null while the settings given so far don't make one that could work.</summary>
+    /// <summary>
+    /// The planned nodes with their addresses and settings. It is null for an existing cluster, while publishing, and while the planned
+    /// nodes, topics or groups are invalid.
+    /// </summary>
     public ClusterTopology? Topology { get; internal set; }
 
-    /// <summary>The folder with a folder a node.</summary>
+    /// <summary>The data folder, in which each node has a subfolder. The default is a temporary folder.</summary>
     public string DataPath { get; internal set; } = "";
 
-    /// <summary>Whether the folder goes with the AppHost.</summary>
+    /// <summary>Whether the data is deleted when the AppHost exits. It is, unless the AppHost or a setting keeps it.</summary>
     public bool IsDataTemporary { get; internal set; }
 
     /// <summary>What the names of the volumes begin with in which containers keep their stores; null when the AppHost chose none.</summary>
@@ -72,6 +80,10 @@ public sealed class RocketMQClusterResource(string name) : Resource(name), IReso
     /// <summary>The connection properties of a published application beside its name servers.</summary>
     internal List<KeyValuePair<string, ReferenceExpression>> PublishedProperties { get; } = [];
 
+    /// <summary>
+    /// The name servers as <c>ip:port;ip:port</c>. With an account or <c>WithExistingTls</c>, it is a list of <c>key=value</c> pairs that
+    /// includes those settings.
+    /// </summary>
     public ReferenceExpression ConnectionStringExpression => ConnectionExpressions.WithKeys(this, []);
 
     IEnumerable<KeyValuePair<string, ReferenceExpression>> IResourceWithConnectionString.GetConnectionProperties() =>

@@ -2,12 +2,12 @@ using System.Globalization;
 using Aspire.Hosting;
 using Aspire.Hosting.ApplicationModel;
 using RocketAspire.Client;
+using RocketAspire.Clusters.Topology;
 using RocketAspire.Hosting.Connections;
-using RocketAspire.Hosting.Topology;
 
 namespace RocketAspire.Hosting;
 
-/// <summary>A consumer group of a cluster. Its connection string has all that a consumer needs.</summary>
+/// <summary>A consumer group that the AppHost declares on a cluster. Create one with <c>AddConsumerGroup</c>.</summary>
 [AspireExport]
 public sealed class RocketMQConsumerGroupResource
     : Resource, IResourceWithParent<RocketMQClusterResource>, IResourceWithConnectionString, IDeclaredResource
@@ -15,11 +15,13 @@ public sealed class RocketMQConsumerGroupResource
     internal RocketMQConsumerGroupResource(string name, string groupName, RocketMQClusterResource parent)
         : base(name) => (Declaration, Parent) = (new(groupName), parent);
 
+    /// <summary>The cluster that has this group.</summary>
     public RocketMQClusterResource Parent { get; }
 
-    /// <summary>The name that clients use.</summary>
+    /// <summary>The group's name in RocketMQ, which clients use. It can differ from the resource's name.</summary>
     public string GroupName => Declaration.Name;
 
+    /// <summary>The cluster's connection string, with the group's name, subscriptions and declared delivery settings.</summary>
     public ReferenceExpression ConnectionStringExpression => ConnectionExpressions.WithKeys(Parent, Keys());
 
     internal DeclaredGroup Declaration { get; set; }

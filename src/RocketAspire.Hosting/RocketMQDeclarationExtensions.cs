@@ -1,50 +1,69 @@
 using Aspire.Hosting;
 using Aspire.Hosting.ApplicationModel;
 using RocketAspire.Client;
+using RocketAspire.Clusters.Topology;
 using RocketAspire.Hosting.Readiness;
-using RocketAspire.Hosting.Topology;
 using RocketAspire.Protocol.Bodies;
 using RocketAspire.Protocol.Config;
 
 namespace RocketAspire.Hosting;
 
-/// <summary>Declares the topics and consumer groups of a cluster. A wrong declaration keeps the cluster from starting.</summary>
+/// <summary>Declares the topics and consumer groups of a cluster. An invalid declaration keeps the cluster from starting.</summary>
 public static class RocketMQDeclarationExtensions
 {
-    /// <summary>Brokers refuse unknown topics and groups, as most production clusters do.</summary>
+    /// <summary>
+    /// Makes the brokers reject unknown topics and consumer groups, as most production clusters do. By default they create them on first
+    /// use.
+    /// </summary>
     [AspireExport]
     public static IResourceBuilder<RocketMQClusterResource> WithoutAutoCreation(this IResourceBuilder<RocketMQClusterResource> builder) =>
         builder.WithBrokerSetting(BrokerConf.AutoCreateTopicEnable.Name, "false")
             .WithBrokerSetting(BrokerConf.AutoCreateSubscriptionGroup.Name, "false");
 
-    /// <summary>Adds a topic, which is healthy when each master has it. A new topic has 4 queues on each master.</summary>
+    /// <summary>
+    /// Declares a topic, which the AppHost creates on each master. The resource is healthy when each master has the topic. By default a new
+    /// topic has 4 queues on each master.
+    /// </summary>
     /// <param name="name">The name of the resource and of its connection string.</param>
-    /// <param name="topicName">The name that clients use; null: <paramref name="name"/>.</param>
+    /// <param name="topicName">The topic's name in RocketMQ. The default is <paramref name="name"/>.</param>
     [AspireExport]
     public static IResourceBuilder<RocketMQTopicResource> AddTopic(
         this IResourceBuilder<RocketMQClusterResource> builder, [ResourceName] string name, string? topicName = null) =>
         Add(builder, new RocketMQTopicResource(name, topicName ?? name, builder.Resource));
 
-    /// <summary>The number of queues on each master, 1 to 1024. When it shrinks, consumers still read the former queues.</summary>
+    /// <summary>
+    /// Sets the topic's number of queues on each master. The default for a new topic is 4. If you lower the number, consumers can still
+    /// read the queues that producers no longer use.
+    /// </summary>
+    /// <param name="count">1 to 1024. Any other number keeps the cluster from starting.</param>
     [AspireExport]
     public static IResourceBuilder<RocketMQTopicResource> WithQueues(this IResourceBuilder<RocketMQTopicResource> builder, int count) =>
         Change(builder, builder.Resource.Declaration with { Queues = count });
 
-    /// <summary>The kind of messages that a proxy accepts for the topic. A new topic has <see cref="TopicKind.Normal"/>.</summary>
+    /// <summary>
+    /// Sets the type of messages that a proxy accepts for the topic. The default for a new topic is <see cref="TopicKind.Normal"/>.
+    /// </summary>
+    /// <param name="kind">Normal, Fifo, Delay, Transaction, Priority or Lite. Any other kind keeps the cluster from starting.</param>
     [AspireExport]
     public static IResourceBuilder<RocketMQTopicResource> WithKind(this IResourceBuilder<RocketMQTopicResource> builder, TopicKind kind) =>
         Change(builder, builder.Resource.Declaration with { Kind = kind });
 
-    /// <summary>Adds a consumer group, which is healthy when each master has it and its topics.</summary>
+    /// <summary>
+    /// Declares a consumer group, which the AppHost creates on each master. The resource is healthy when each master has the group and its
+    /// topics.
+    /// </summary>
     /// <param name="name">The name of the resource and of its connection string.</param>
-    /// <param name="groupName">The name that clients use; null: <paramref name="name"/>.</param>
+    /// <param name="groupName">The group's name in RocketMQ. The default is <paramref name="name"/>.</param>
     [AspireExport]
     public static IResourceBuilder<RocketMQConsumerGroupResource> AddConsumerGroup(
         this IResourceBuilder<RocketMQClusterResource> builder, [ResourceName] string name, string? groupName = null) =>
         Add(builder, new RocketMQConsumerGroupResource(name, groupName ?? name, builder.Resource));
 
-    /// <summary>The group consumes this topic.</summary>
-    /// <param name="tags">One tag, several joined by <c>||</c>, or <c>*</c> for all messages.</param>
+    /// <summary>
+    /// Subscribes the group to a topic. Services that reference the group get the subscription in their connection string. Subscribing to
+    /// the same topic twice keeps the cluster from starting.
+    /// </summary>
+    /// <param name="tags">One tag, or several joined by <c>||</c>. The default, <c>*</c>, selects all messages.</param>
     /// <exception cref="ArgumentException">The topic belongs to another cluster.</exception>
     [AspireExport]
     public static IResourceBuilder<RocketMQConsumerGroupResource> WithSubscription(
@@ -60,10 +79,11 @@ public static class RocketMQDeclarationExtensions
     }
 
     /// <summary>
-    /// The group reads the Lite topics inside this topic. With <see cref="WithSubscription"/>, it would read the topic's own queues.
+    /// Makes the group consume the Lite topics (lightweight subtopics) of a parent topic. <see cref="WithSubscription"/> would consume the
+    /// parent's own queues instead.
     /// </summary>
     /// <param name="parent">A topic of the kind <see cref="TopicKind.Lite"/>.</param>
-    /// <exception cref="ArgumentException">The topic belongs to another cluster, or the group already has a parent.</exception>
+    /// <exception cref="ArgumentException">The topic belongs to another cluster, or the group already has a parent topic.</exception>
     [AspireExport]
     public static IResourceBuilder<RocketMQConsumerGroupResource> WithLiteTopics(
         this IResourceBuilder<RocketMQConsumerGroupResource> builder, IResourceBuilder<RocketMQTopicResource> parent)
@@ -75,21 +95,29 @@ public static class RocketMQDeclarationExtensions
         return Change(builder, group with { Attributes = attributes });
     }
 
-    /// <summary>The group receives the messages of each queue in order, one at a time.</summary>
+    /// <summary>
+    /// Makes the group receive the messages of each queue in order, one at a time. By default messages are handled concurrently. It applies
+    /// to gRPC clients, and to consumers of <c>RocketAspire.Client</c> that use the group's connection string. Other consumers must ask for
+    /// order in their own settings.
+    /// </summary>
     [AspireExport]
     public static IResourceBuilder<RocketMQConsumerGroupResource> WithOrderedDelivery(
         this IResourceBuilder<RocketMQConsumerGroupResource> builder) =>
         Change(builder, builder.Resource.Declaration with { IsOrdered = true });
 
     /// <summary>
-    /// The group's handlers consume by pop: brokers hand out single messages, so that any number of instances share the work. It needs
-    /// RocketMQ 5.
+    /// Makes the group's handlers consume in pop mode, which needs RocketMQ 5. Brokers then hand out single messages, so any number of
+    /// instances can share the work. By default each queue is assigned to one instance.
     /// </summary>
     [AspireExport]
     public static IResourceBuilder<RocketMQConsumerGroupResource> WithPop(this IResourceBuilder<RocketMQConsumerGroupResource> builder) =>
         Change(builder, builder.Resource.Declaration with { Pops = true });
 
-    /// <summary>How often a failed message comes again before it becomes a dead letter.</summary>
+    /// <summary>
+    /// Sets how many times a failed message is redelivered before it moves to the dead-letter queue. The default is 16, and unlimited for
+    /// ordered handlers. A remoting client that sends its own limit, as Apache's push consumer does, overrides this value.
+    /// </summary>
+    /// <param name="count">0 or more. A negative number keeps the cluster from starting.</param>
     [AspireExport]
     public static IResourceBuilder<RocketMQConsumerGroupResource> WithMaxRetries(
         this IResourceBuilder<RocketMQConsumerGroupResource> builder, int count) =>

@@ -4,12 +4,18 @@ using RocketAspire.Client;
 
 namespace RocketAspire.Hosting;
 
-/// <summary>Describes the existing cluster of the preceding <c>AsExisting</c>, <c>RunAsExisting</c> or <c>PublishAsExisting</c>.</summary>
+/// <summary>
+/// Configures the connection to an existing cluster. Call these methods after <c>AsExisting</c>, <c>RunAsExisting</c> or
+/// <c>PublishAsExisting</c>; they apply when that call does.
+/// </summary>
 public static class RocketMQExistingExtensions
 {
-    /// <summary>Names the proxy of the existing cluster. Services in other languages get its address as <c>PROXYENDPOINT</c>.</summary>
-    /// <param name="endpoint">The gRPC address as <c>host:port</c>.</param>
-    /// <exception cref="InvalidOperationException">No call before this one names an existing cluster.</exception>
+    /// <summary>
+    /// Sets the address of the existing cluster's proxy, which gRPC clients need. Services that reference the cluster get it as the
+    /// connection property <c>ProxyEndpoint</c>. By default they get none.
+    /// </summary>
+    /// <param name="endpoint">A parameter with the gRPC address as <c>host:port</c>.</param>
+    /// <exception cref="InvalidOperationException">No earlier call names an existing cluster.</exception>
     [AspireExport]
     public static IResourceBuilder<RocketMQClusterResource> WithExistingProxy(
         this IResourceBuilder<RocketMQClusterResource> builder, IResourceBuilder<ParameterResource> endpoint)
@@ -18,11 +24,14 @@ public static class RocketMQExistingExtensions
         return Change(builder, nameof(WithExistingProxy), existing => existing with { Proxy = endpoint.Resource });
     }
 
-    /// <summary>Services, console and health checks connect to the existing cluster with TLS.</summary>
-    /// <param name="trustCertPath">A PEM file of trusted roots, in a run relative to the AppHost's folder; null: the system's.</param>
-    /// <param name="trustAny">Accepts every certificate, as Apache's client does by default.</param>
+    /// <summary>Makes services, the console and health checks connect to the existing cluster with TLS. TLS is off by default.</summary>
+    /// <param name="trustCertPath">
+    /// A PEM file of trusted root certificates. In a local run, a relative path starts in the AppHost's folder. By default the system's
+    /// root certificates are trusted.
+    /// </param>
+    /// <param name="trustAny">True accepts any certificate without validation, as Apache's client does by default.</param>
     /// <exception cref="ArgumentException">Both <paramref name="trustCertPath"/> and <paramref name="trustAny"/> are given.</exception>
-    /// <exception cref="InvalidOperationException">No call before this one names an existing cluster.</exception>
+    /// <exception cref="InvalidOperationException">No earlier call names an existing cluster.</exception>
     [AspireExport]
     public static IResourceBuilder<RocketMQClusterResource> WithExistingTls(
         this IResourceBuilder<RocketMQClusterResource> builder, string? trustCertPath = null, bool trustAny = false)

@@ -4,27 +4,36 @@ using RocketAspire.Hosting.Readiness;
 
 namespace RocketAspire.Hosting;
 
-/// <summary>A name server or broker of a running application. When a call returns, states and health already show its effect.</summary>
-/// <remarks>Each call throws <see cref="InvalidOperationException"/> with the reason when the node's command fails.</remarks>
+/// <summary>
+/// Controls one name server or broker of a running application. When a call returns, the resource's state and health already show its
+/// effect.
+/// </summary>
 public sealed class RocketMQNodeHandle
 {
     private readonly RocketMQClusterHandle _cluster;
 
     internal RocketMQNodeHandle(RocketMQClusterHandle cluster, IRocketMQNode resource) => (_cluster, Resource) = (cluster, resource);
 
-    /// <summary>The node's resource, with its role and the faults of disk, clock and network.</summary>
+    /// <summary>
+    /// The node's Aspire resource. Its <see cref="IRocketMQNode.Faults"/> property injects disk, clock and network faults.
+    /// </summary>
     public IRocketMQNode Resource { get; }
 
-    /// <summary>The name of its resource, such as <c>broker-a-n1</c>.</summary>
+    /// <summary>The name of the node's resource, such as <c>broker-a-n1</c>.</summary>
     public string Name => Resource.Name;
 
-    /// <summary><c>ip:port</c>.</summary>
+    /// <summary>The address that clients connect to, as <c>ip:port</c>.</summary>
     public string Address => Resource.Address;
 
-    /// <summary>Ends the node as a crash does. Its data stays.</summary>
+    /// <summary>Kills the node without a graceful shutdown, as a crash does. The node keeps its data.</summary>
+    /// <exception cref="InvalidOperationException">The command failed, for example because the node isn't running.</exception>
     public Task KillAsync(CancellationToken cancellationToken = default) => RunAsync(NodeCommand.Kill, cancellationToken);
 
-    /// <summary>Ends the node in order.</summary>
+    /// <summary>
+    /// Shuts the node down gracefully and waits until it has exited. It resumes a paused node first. The node keeps its data.
+    /// </summary>
+    /// <exception cref="InvalidOperationException">The stop command failed.</exception>
+    /// <exception cref="TimeoutException">The node didn't exit within <see cref="RocketMQClusterHandle.WaitTimeout"/>.</exception>
     public async Task StopAsync(CancellationToken cancellationToken = default)
     {
         // A paused process can't end in order.
@@ -34,8 +43,11 @@ public sealed class RocketMQNodeHandle
     }
 
     /// <summary>
-    /// Starts the node with its data, and returns when its process runs. It may become ready only after other nodes have started.
+    /// Starts a stopped node with its data and waits until its process runs. The node may become healthy only after other nodes have
+    /// started.
     /// </summary>
+    /// <exception cref="InvalidOperationException">The node can't start. The message gives the reason.</exception>
+    /// <exception cref="TimeoutException">The node didn't run within <see cref="RocketMQClusterHandle.WaitTimeout"/>.</exception>
     public async Task StartAsync(CancellationToken cancellationToken = default)
     {
         // Aspire would replace a node that is starting.
@@ -45,16 +57,23 @@ public sealed class RocketMQNodeHandle
         if (Refusal is { } refusal) throw new InvalidOperationException($"{Name} can't start: {refusal}");
     }
 
-    /// <summary>Stops the node's process where it is. Its connections stay open and fall silent.</summary>
+    /// <summary>Freezes the node until <see cref="ResumeAsync"/>. Its connections stay open, but it answers nothing.</summary>
+    /// <exception cref="InvalidOperationException">The command failed, for example because the node isn't running.</exception>
     public Task PauseAsync(CancellationToken cancellationToken = default) => RunAsync("pause", cancellationToken);
 
-    /// <summary>Lets a paused node go on.</summary>
+    /// <summary>Resumes a node that <see cref="PauseAsync"/> has frozen.</summary>
+    /// <exception cref="InvalidOperationException">The command failed, for example because the node isn't running.</exception>
     public Task ResumeAsync(CancellationToken cancellationToken = default) => RunAsync("resume", cancellationToken);
 
-    /// <summary>Keeps an embedded broker apart from its group and the name servers, or takes a container off its network.</summary>
+    /// <summary>
+    /// Partitions the node until <see cref="HealAsync"/>. An embedded broker loses contact with its group and the name servers, but clients
+    /// still reach it. A container is disconnected from its network, so clients don't.
+    /// </summary>
+    /// <exception cref="InvalidOperationException">The engine can't isolate this node, or the command failed.</exception>
     public Task IsolateAsync(CancellationToken cancellationToken = default) => RunAsync("isolate", cancellationToken);
 
-    /// <summary>Ends all faults of the node's network.</summary>
+    /// <summary>Ends all network faults of the node.</summary>
+    /// <exception cref="InvalidOperationException">The engine has no network faults for this node, or the command failed.</exception>
     public Task HealAsync(CancellationToken cancellationToken = default) => RunAsync("heal", cancellationToken);
 
     public override string ToString() => Name;

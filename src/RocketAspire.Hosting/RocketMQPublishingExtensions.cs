@@ -1,22 +1,22 @@
 using System.Globalization;
 using Aspire.Hosting;
 using Aspire.Hosting.ApplicationModel;
+using RocketAspire.Clusters.Settings;
 using RocketAspire.Hosting.Publishing;
-using RocketAspire.Hosting.Settings;
 using RocketAspire.Protocol.Config;
 
 namespace RocketAspire.Hosting;
 
-/// <summary>Says what becomes of a cluster when Aspire publishes its application.</summary>
+/// <summary>Configures how <c>aspire publish</c> and <c>aspire deploy</c> handle a cluster.</summary>
 public static class RocketMQPublishingExtensions
 {
     /// <summary>
-    /// For what <c>aspire publish</c> writes the cluster, unless the settings say it. Without this call, it is the environment of the
-    /// application, and Docker Compose where no cluster can run in that one.
+    /// Chooses the platform for which <c>aspire publish</c> writes the cluster's files. The default is the application's compute
+    /// environment, or Docker Compose if a cluster can't run there. <c>--publish</c> overrides this value.
     /// </summary>
-    /// <param name="target">For what.</param>
-    /// <param name="hosts">The machines' IPv4 addresses, for <see cref="PublishTarget.Hosts"/> alone.</param>
-    /// <exception cref="RocketMQSettingException">One of the hosts is no IPv4 address, or is given twice.</exception>
+    /// <param name="target">The platform that will run the cluster.</param>
+    /// <param name="hosts">The IPv4 addresses of the machines. Give them only with <see cref="PublishTarget.Hosts"/>.</param>
+    /// <exception cref="RocketMQSettingException">A host isn't an IPv4 address, or is given twice.</exception>
     [AspireExport]
     public static IResourceBuilder<RocketMQClusterResource> PublishAs(
         this IResourceBuilder<RocketMQClusterResource> builder,
@@ -30,8 +30,8 @@ public static class RocketMQPublishingExtensions
     }
 
     /// <summary>
-    /// Makes <c>aspire deploy</c> write the cluster's files and deploy only the services. Without this call, it also starts the cluster
-    /// and applies its topics, groups and accounts.
+    /// Makes <c>aspire deploy</c> write the cluster's files but deploy only the services. By default it also starts the cluster and applies
+    /// its topics, groups and accounts, if the cluster is published for the application's Docker Compose or Kubernetes environment.
     /// </summary>
     [AspireExport]
     public static IResourceBuilder<RocketMQClusterResource> WithoutDeployment(this IResourceBuilder<RocketMQClusterResource> builder)
@@ -41,11 +41,11 @@ public static class RocketMQPublishingExtensions
     }
 
     /// <summary>
-    /// Pins the release of Apache RocketMQ that is published, and that <c>RunAsContainer</c> starts unless it names a tag. Without this
-    /// call, a published cluster keeps its release, and a new one gets that of the default image.
+    /// Pins the Apache RocketMQ release that is published, and that <c>RunAsContainer</c> starts unless it names a tag. By default a
+    /// cluster that is already published keeps its release, and a new one gets that of the default image.
     /// </summary>
-    /// <param name="release">Such as <c>5.3.3</c>; it becomes the tag of the image.</param>
-    /// <exception cref="RocketMQSettingException">It names no supported release.</exception>
+    /// <param name="release">A release such as <c>5.3.3</c>. It becomes the tag of the image.</param>
+    /// <exception cref="RocketMQSettingException"><paramref name="release"/> is not a supported release.</exception>
     [AspireExport]
     public static IResourceBuilder<RocketMQClusterResource> WithRelease(this IResourceBuilder<RocketMQClusterResource> builder,
         string release)
@@ -60,10 +60,13 @@ public static class RocketMQPublishingExtensions
         return builder;
     }
 
-    /// <summary>Chooses the machine of a node that is published for hosts. A published node can't move away from its data.</summary>
-    /// <param name="node">Such as <c>broker-a-s</c> or <c>namesrv-2</c>.</param>
-    /// <param name="host">One of the hosts' addresses.</param>
-    /// <exception cref="RocketMQSettingException">The host is no IPv4 address.</exception>
+    /// <summary>
+    /// Assigns a node to a machine when the cluster is published for <see cref="PublishTarget.Hosts"/>. By default a new node goes to a
+    /// machine with the fewest nodes. A node that is already published can't move, because its data stays on its machine.
+    /// </summary>
+    /// <param name="node">The node's name, such as <c>broker-a-s</c> or <c>namesrv-2</c>.</param>
+    /// <param name="host">The IPv4 address of one of the cluster's machines.</param>
+    /// <exception cref="RocketMQSettingException"><paramref name="host"/> isn't an IPv4 address.</exception>
     [AspireExport]
     public static IResourceBuilder<RocketMQClusterResource> PublishOnHost(
         this IResourceBuilder<RocketMQClusterResource> builder, string node, string host)
@@ -72,12 +75,19 @@ public static class RocketMQPublishingExtensions
         return builder;
     }
 
-    /// <summary>Sets the resources of published nodes. A second call changes only the values that it gives.</summary>
-    /// <param name="heap">Options of the JVM for each node, such as <c>-Xms4g -Xmx4g</c>; the memory of containers follows from it.</param>
-    /// <param name="brokerCpus">The processors of each broker.</param>
-    /// <param name="claimSize">The volume of each new broker on Kubernetes, such as <c>100Gi</c>.</param>
-    /// <param name="claimClass">The storage class of new volumes on Kubernetes.</param>
-    /// <exception cref="RocketMQSettingException">A value is not allowed.</exception>
+    /// <summary>Sets the memory, processors and storage of published nodes. A later call changes only the values that it passes.</summary>
+    /// <param name="heap">
+    /// JVM options for each node, such as <c>-Xms4g -Xmx4g</c>. The memory of containers is derived from them. By default a broker gets a
+    /// heap of 2 GB in a container, and 4 GB on a host.
+    /// </param>
+    /// <param name="brokerCpus">
+    /// The number of processors for each broker, 1 to 1024. The default is 2 in a container, and all on a host.
+    /// </param>
+    /// <param name="claimSize">The volume size of each new broker on Kubernetes, such as <c>100Gi</c>. The default is <c>20Gi</c>.</param>
+    /// <param name="claimClass">
+    /// The storage class of new volumes on Kubernetes. The default is the Kubernetes cluster's default class.
+    /// </param>
+    /// <exception cref="RocketMQSettingException">A value is invalid.</exception>
     [AspireExport]
     public static IResourceBuilder<RocketMQClusterResource> PublishWithResources(
         this IResourceBuilder<RocketMQClusterResource> builder, string? heap = null, int? brokerCpus = null, string? claimSize = null,

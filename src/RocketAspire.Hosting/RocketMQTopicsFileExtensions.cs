@@ -1,18 +1,22 @@
 using System.Text.RegularExpressions;
 using Aspire.Hosting;
 using Aspire.Hosting.ApplicationModel;
-using RocketAspire.Hosting.Settings;
+using RocketAspire.Clusters.Settings;
 
 namespace RocketAspire.Hosting;
 
-/// <summary>Declares the topics and consumer groups of a YAML file, as <c>rocketmq export</c> writes it.</summary>
+/// <summary>Declares topics and consumer groups from a YAML file, and looks up declared ones by name.</summary>
 public static partial class RocketMQTopicsFileExtensions
 {
     private const int LongestName = 58;
 
-    /// <summary>Adds each topic and group of the file as a resource, named <c>topic-orders</c> or <c>group-parcels</c>.</summary>
-    /// <remarks>A mistake in the file keeps the cluster from starting. The file's accounts and broker names are left out.</remarks>
-    /// <param name="path">Relative to the AppHost's folder.</param>
+    /// <summary>
+    /// Adds each topic and consumer group of a YAML file as a resource, with a name such as <c>topic-orders</c> or <c>group-parcels</c>.
+    /// The file has the format that <c>rocketmq export</c> writes.
+    /// </summary>
+    /// <remarks>An invalid file keeps the cluster from starting. Accounts and broker names in the file are ignored.</remarks>
+    /// <param name="path">The file. A relative path starts in the AppHost's folder.</param>
+    /// <exception cref="ArgumentException"><paramref name="path"/> is null or empty.</exception>
     [AspireExport]
     public static IResourceBuilder<RocketMQClusterResource> WithTopicsFile(
         this IResourceBuilder<RocketMQClusterResource> builder, string path)
@@ -21,14 +25,16 @@ public static partial class RocketMQTopicsFileExtensions
         return Load(builder, Path.GetFullPath(path, builder.ApplicationBuilder.AppHostDirectory), path);
     }
 
-    /// <summary>Returns a declared topic by the name that clients use, for <c>WithReference</c> and <c>WaitFor</c>.</summary>
+    /// <summary>Returns a declared topic, so that you can pass it to <c>WithReference</c> or <c>WaitFor</c>.</summary>
+    /// <param name="topicName">The topic's name in RocketMQ, not the name of its resource.</param>
     /// <exception cref="ArgumentException">The cluster declares no such topic.</exception>
     [AspireExport]
     public static IResourceBuilder<RocketMQTopicResource> GetTopic(
         this IResourceBuilder<RocketMQClusterResource> builder, string topicName) =>
         Find<RocketMQTopicResource>(builder, "topic", topicName, static one => one.TopicName);
 
-    /// <summary>Returns a declared consumer group by the name that clients use, for <c>WithReference</c> and <c>WaitFor</c>.</summary>
+    /// <summary>Returns a declared consumer group, so that you can pass it to <c>WithReference</c> or <c>WaitFor</c>.</summary>
+    /// <param name="groupName">The group's name in RocketMQ, not the name of its resource.</param>
     /// <exception cref="ArgumentException">The cluster declares no such group.</exception>
     [AspireExport]
     public static IResourceBuilder<RocketMQConsumerGroupResource> GetConsumerGroup(

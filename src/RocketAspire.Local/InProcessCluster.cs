@@ -2,7 +2,7 @@ using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
 using RocketAspire.Broker.Replication;
 using RocketAspire.Broker.Settings;
-using RocketAspire.Hosting.Readiness;
+using RocketAspire.Clusters.Readiness;
 using RocketAspire.Hosting.Topology;
 using RocketAspire.Protocol.Config;
 using RocketAspire.Remoting.Tls;

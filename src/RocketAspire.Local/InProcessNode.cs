@@ -1,8 +1,8 @@
 using System.Net;
 using RocketAspire.Broker;
 using RocketAspire.Broker.Settings;
+using RocketAspire.Clusters.Settings;
 using RocketAspire.Hosting;
-using RocketAspire.Hosting.Settings;
 using RocketAspire.Hosting.Topology;
 using RocketAspire.NameServer;
 using RocketAspire.Protocol.Config;

@@ -1,6 +1,6 @@
+using RocketAspire.Clusters.Readiness;
+using RocketAspire.Clusters.Settings;
 using RocketAspire.Hosting;
-using RocketAspire.Hosting.Readiness;
-using RocketAspire.Hosting.Settings;
 using RocketAspire.Hosting.Topology;
 
 namespace RocketAspire.Local;

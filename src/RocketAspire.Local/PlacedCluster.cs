@@ -1,3 +1,4 @@
+using RocketAspire.Clusters.Settings;
 using RocketAspire.Hosting;
 using RocketAspire.Hosting.Settings;
 using RocketAspire.Hosting.Topology;

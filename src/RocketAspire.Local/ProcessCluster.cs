@@ -1,5 +1,5 @@
 using System.Diagnostics;
-using RocketAspire.Hosting.Readiness;
+using RocketAspire.Clusters.Readiness;
 using RocketAspire.Protocol.Remoting;
 using RocketAspire.Remoting.Tls;
 

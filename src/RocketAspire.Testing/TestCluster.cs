@@ -1,9 +1,9 @@
 using System.Diagnostics;
 using RocketAspire.Client;
+using RocketAspire.Clusters.Declarations;
+using RocketAspire.Clusters.Topology;
 using RocketAspire.Faults;
 using RocketAspire.Hosting;
-using RocketAspire.Hosting.Declarations;
-using RocketAspire.Hosting.Topology;
 using RocketAspire.Local;
 using RocketAspire.Protocol.Config;
 using RocketAspire.Remoting;

@@ -1,5 +1,5 @@
+using RocketAspire.Clusters.Settings;
 using RocketAspire.Hosting;
-using RocketAspire.Hosting.Settings;
 using RocketAspire.Hosting.Topology;
 using RocketAspire.Local;
 using RocketAspire.Protocol.Config;

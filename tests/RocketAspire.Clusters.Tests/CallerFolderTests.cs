@@ -1,4 +1,4 @@
-using RocketAspire.Hosting.Settings;
+using RocketAspire.Clusters.Settings;
 using RocketAspire.TestSupport;
 
 namespace RocketAspire.Clusters.Tests;

@@ -1,5 +1,5 @@
 using RocketAspire.Client;
-using RocketAspire.Hosting.Readiness;
+using RocketAspire.Clusters.Readiness;
 using RocketAspire.Protocol.Config;
 using RocketAspire.Protocol.Remoting;
 using RocketAspire.TestSupport;

@@ -1,4 +1,5 @@
 using Microsoft.Extensions.Configuration;
+using RocketAspire.Clusters.Settings;
 using RocketAspire.Hosting.Settings;
 using RocketAspire.TestSupport;
 using static RocketAspire.Hosting.Tests.TestModel;

@@ -130,6 +130,19 @@ public sealed class NodeCommandTests
     }
 
     [Fact]
+    public void A_network_fault_for_a_resources_name_is_refused_with_the_names_of_the_peers()
+    {
+        Assert.SkipWhen(Wine.IsInUse, Wine.NoUnixSockets);
+        Model(["--topology", "dledger"], static cluster =>
+        {
+            var faults = Node(cluster, "broker-a-n0").Faults!;
+            var token = TestContext.Current.CancellationToken;
+            var refusal = Assert.Throws<ArgumentException>(() => { _ = faults.IsolateAsync("broker-a-n1", cancellationToken: token); });
+            Assert.StartsWith("broker-a-n0 has no peer 'broker-a-n1'; allowed: n0, n1, n2, namesrv, *", refusal.Message);
+        });
+    }
+
+    [Fact]
     public void A_store_too_deep_for_a_socket_gets_a_short_one()
     {
         Assert.SkipWhen(Wine.IsInUse, Wine.NoUnixSockets);

@@ -1,3 +1,4 @@
+using RocketAspire.Clusters.Readiness;
 using RocketAspire.Hosting.Readiness;
 using RocketAspire.TestSupport;
 

@@ -1,4 +1,4 @@
-using RocketAspire.Hosting.Settings;
+using RocketAspire.Clusters.Settings;
 using RocketAspire.Hosting.Topology;
 
 namespace RocketAspire.Hosting.Tests;

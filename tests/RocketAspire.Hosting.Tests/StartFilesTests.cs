@@ -1,5 +1,5 @@
 using System.Text;
-using RocketAspire.Hosting.Access;
+using RocketAspire.Clusters.Access;
 using RocketAspire.Hosting.Engines.Containers;
 using RocketAspire.Hosting.Topology;
 using RocketAspire.Protocol.Config;

@@ -8,13 +8,18 @@ public sealed partial class FolderTests
     // Types that users of these packages know by their full names keep them wherever their files lie: they are in the package's root
     // namespace, or in that of the library that they extend.
     private static readonly string[] Released =
-        ["RocketAspire.Cap", "RocketAspire.Client", "RocketAspire.Clusters", "RocketAspire.EntityFrameworkCore", "RocketAspire.Hosting"];
+        ["RocketAspire.Cap", "RocketAspire.Client", "RocketAspire.EntityFrameworkCore", "RocketAspire.Hosting"];
 
     // Samples and templates have names of their own. The others extend another project's namespace, or keep frameworks apart in one folder.
     private static readonly string[] Others = ["RocketAspire.Testing.Proxy", "RocketAspire.Docs.Tests"];
 
     /// <summary>Users know the types of its folders by their full names, also those that lie in the wrong one.</summary>
     private const string ReleasedNamespaces = "RocketAspire.Protocol";
+
+    private const string Clusters = "RocketAspire.Clusters";
+
+    /// <summary>The public types of <see cref="Clusters"/> were released below this namespace.</summary>
+    private const string PublicRootOfClusters = "RocketAspire.Hosting";
 
     [Fact]
     public void A_files_namespace_is_its_folder()
@@ -30,6 +35,7 @@ public sealed partial class FolderTests
             var project = projects[folder];
             if (Others.Contains(project, StringComparer.Ordinal)) continue;
             var root = RootOf(folder + project + ".csproj") ?? project;
+            if (project == Clusters && Declarations(file).Any(IsPublic)) root = PublicRootOfClusters;
             var isKnownName = found == root || !found.StartsWith("RocketAspire.", StringComparison.Ordinal);
             if (isKnownName && Released.Contains(project, StringComparer.Ordinal)) continue;
             var expected = $"{root}.{Folder(file[folder.Length..]).Replace('/', '.')}".TrimEnd('.');
@@ -37,6 +43,21 @@ public sealed partial class FolderTests
         }
 
         Assert.True(problems.Count == 0, string.Join(Environment.NewLine, problems));
+    }
+
+    [Fact]
+    public void The_internal_types_of_Clusters_are_in_its_own_namespaces()
+    {
+        var problems =
+            from file in Repository.SourceFiles()
+            where file.StartsWith($"src/{Clusters}/", StringComparison.Ordinal)
+            let found = NamespaceOf(file)
+            where !$"{found}.".StartsWith($"{Clusters}.", StringComparison.Ordinal)
+            from declaration in Declarations(file)
+            where !IsPublic(declaration)
+            select $"{file} has the internal type {NameTests.TypeOf(declaration)} in {found}: give it a file in a namespace of {Clusters}";
+
+        Assert.Empty(problems);
     }
 
     /// <summary>A project's root holds what users call, so it may use all folders, and all may use its types.</summary>
@@ -65,6 +86,11 @@ public sealed partial class FolderTests
 
         Assert.True(problems.Count == 0, string.Join(Environment.NewLine, problems));
     }
+
+    private static IEnumerable<string> Declarations(string file) =>
+        Repository.Lines(file).Where(static line => NameTests.TypeOf(line) is not null);
+
+    private static bool IsPublic(string declaration) => declaration.StartsWith("public ", StringComparison.Ordinal);
 
     private static bool IsInFolder(string file) => file.StartsWith("src/", StringComparison.Ordinal) && file.Count('/') > 2;
 

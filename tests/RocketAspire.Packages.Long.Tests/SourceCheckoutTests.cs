@@ -3,7 +3,7 @@ using RocketAspire.TestSupport;
 
 namespace RocketAspire.Packages.Long.Tests;
 
-/// <summary>The project file of docs/source-checkout.md with the program of docs/apphost.md, beside a clone.</summary>
+/// <summary>The project file and the program of docs/apphost.md, beside a clone.</summary>
 public sealed class SourceCheckoutTests
 {
     private static readonly TimeSpan BuildLimit = TimeSpan.FromMinutes(10);
@@ -23,7 +23,7 @@ public sealed class SourceCheckoutTests
             </Project>
             """);
         Write(folder["Shop/Program.cs"], "return 0;");
-        Write(folder["Shop.AppHost/Shop.AppHost.csproj"], Block("source-checkout.md", "<Project Sdk="));
+        Write(folder["Shop.AppHost/Shop.AppHost.csproj"], Block("apphost.md", "<Project Sdk="));
         Write(folder["Shop.AppHost/AppHost.cs"], Block("apphost.md", "var builder = "));
         Write(folder["Shop.AppHost/Properties/launchSettings.json"], Regex.Replace(
             Block("apphost.md", "{"), @"(?<=127\.0\.0\.1:)\d+", static _ => $"{FreePorts.Next()}"));

@@ -1,7 +1,7 @@
 using System.Text.Json.Nodes;
 using RocketAspire.Client;
+using RocketAspire.Clusters.Publishing;
 using RocketAspire.Hosting;
-using RocketAspire.Hosting.Publishing;
 using RocketAspire.TestSupport;
 
 namespace RocketAspire.Publishing.Tests;

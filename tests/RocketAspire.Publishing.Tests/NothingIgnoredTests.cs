@@ -1,6 +1,6 @@
 using System.Reflection;
+using RocketAspire.Clusters.Settings;
 using RocketAspire.Hosting;
-using RocketAspire.Hosting.Settings;
 using RocketAspire.Publishing.Tests.Renewal;
 using RocketAspire.TestSupport;
 
@@ -30,6 +30,8 @@ public sealed class NothingIgnoredTests : IDisposable
         ["console"] = "false",
         ["dashboard"] = "false",
         ["proxy"] = "false",
+        ["telemetry"] = "true",
+        ["volumes"] = "true",
         ["heap"] = "-Xmx3g",
         ["container-engine"] = "podman",
         ["image"] = "own/rocketmq",
@@ -77,6 +79,8 @@ public sealed class NothingIgnoredTests : IDisposable
     private readonly TemporaryFolder _folder = new();
     private int _count;
 
+    private static IEnumerable<ClusterOption> Switches => ClusterOptions.All.Where(static option => !Elsewhere.Contains(option.Name));
+
     public void Dispose() => _folder.Dispose();
 
     [Fact]
@@ -86,14 +90,21 @@ public sealed class NothingIgnoredTests : IDisposable
             .Where(static call => call.GetParameters().FirstOrDefault()?.ParameterType == typeof(IResourceBuilder<RocketMQClusterResource>))
             .Select(static call => call.Name).Except(Calls.Keys).Except(Elsewhere));
 
+    /// <summary>A wrong value is refused with the name of its switch too, which would hide that the switch is ignored.</summary>
+    [Fact]
+    public void The_table_has_a_valid_value_for_each_switch()
+    {
+        Assert.All(Switches, static option => option.Parse(new(option.Name, "--" + option.Name, ValueOf(option))));
+        Assert.Empty(Values.Keys.Except(Switches.Select(static option => option.Name)));
+    }
+
     [Theory]
     [MemberData(nameof(RenewalTests.Kinds), MemberType = typeof(RenewalTests))]
     [Trait("Run", "Long")]
     public void Each_switch_and_call_has_an_effect_or_is_named(string kind)
     {
         var usual = Publish(kind, [], null).Files;
-        foreach (var option in ClusterOptions.All.Where(static option => !Elsewhere.Contains(option.Name)))
-            Check("--" + option.Name, ["--" + option.Name, Values.GetValueOrDefault(option.Name, "true")], null);
+        foreach (var option in Switches) Check("--" + option.Name, ["--" + option.Name, ValueOf(option)], null);
         foreach (var (name, call) in Calls) Check(name, [], call);
 
         void Check(string name, string[] switches, Action<IResourceBuilder<RocketMQClusterResource>>? call)
@@ -108,6 +119,7 @@ public sealed class NothingIgnoredTests : IDisposable
             catch (RocketMQSettingException e)
             {
                 Assert.True(call is null && e.Message.Contains(name), $"{name}: {e.Message}");
+                Assert.False(e.Message.Contains("is not allowed"), $"{name} needs a valid value in {nameof(Values)}: {e.Message}");
             }
         }
     }
@@ -146,6 +158,13 @@ public sealed class NothingIgnoredTests : IDisposable
         var text = Publish(kind, [], static one => one.WithAuthentication()).Files.Single(one => one.Path == file).Text;
         Assert.Contains("ROCKETMQ_CONFIG_LOGINREQUIRED", text);
         Assert.Matches(@"administrator=\$+ROCKETMQ_ADMINISTRATOR_SECRET,1", text);
+    }
+
+    private static string ValueOf(ClusterOption option)
+    {
+        if (option.IsFlag) return "true";
+        Assert.True(Values.ContainsKey(option.Name), $"--{option.Name} needs a valid value in {nameof(Values)}");
+        return Values[option.Name];
     }
 
     /// <summary>The READMEs and the record repeat the settings, also those that deploy nothing.</summary>

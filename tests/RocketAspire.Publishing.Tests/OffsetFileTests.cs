@@ -1,5 +1,6 @@
-using RocketAspire.Hosting.Publishing.Containers;
-using RocketAspire.Hosting.Settings;
+using RocketAspire.Clusters.Publishing.Containers;
+using RocketAspire.Clusters.Settings;
+using RocketAspire.Clusters.Topology;
 using RocketAspire.Hosting.Topology;
 using RocketAspire.Protocol.Config;
 using RocketAspire.Publishing.Tests.Renewal;

@@ -1,3 +1,4 @@
+using RocketAspire.Clusters.Publishing;
 using RocketAspire.Hosting;
 using RocketAspire.Hosting.Publishing;
 using RocketAspire.Hosting.Topology;

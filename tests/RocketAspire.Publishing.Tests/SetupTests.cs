@@ -1,7 +1,7 @@
 using System.Text.RegularExpressions;
 using RocketAspire.Client;
+using RocketAspire.Clusters.Publishing;
 using RocketAspire.Hosting;
-using RocketAspire.Hosting.Publishing;
 using RocketAspire.Protocol.Bodies;
 using RocketAspire.Testing;
 using RocketAspire.TestSupport;

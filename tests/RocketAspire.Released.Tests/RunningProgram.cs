@@ -59,7 +59,7 @@ internal sealed class RunningProgram : IDisposable
     public void Terminate() => _process.AskToStop();
 
     /// <summary>Ends it at once, without a word of its own.</summary>
-    public void Kill() => _process.Kill(entireProcessTree: true);
+    public void Kill() => _process.KillAndWait(entireProcessTree: true);
 
     public async Task<int> ExitAsync(TimeSpan limit)
     {

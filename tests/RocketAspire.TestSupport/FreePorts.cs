@@ -1,5 +1,5 @@
 using System.Diagnostics;
-using RocketAspire.Hosting.Settings;
+using RocketAspire.Clusters.Settings;
 
 namespace RocketAspire.TestSupport;
 

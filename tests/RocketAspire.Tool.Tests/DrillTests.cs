@@ -1,5 +1,5 @@
 using RocketAspire.Client;
-using RocketAspire.Hosting.Publishing.Records;
+using RocketAspire.Clusters.Publishing.Records;
 using RocketAspire.Hosting.Topology;
 using RocketAspire.Local;
 using RocketAspire.Operations.Drills;

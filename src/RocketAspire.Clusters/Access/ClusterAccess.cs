@@ -4,7 +4,7 @@ using System.Text;
 using RocketAspire.Protocol.Config;
 using RocketAspire.Protocol.Remoting;
 
-namespace RocketAspire.Hosting.Access;
+namespace RocketAspire.Clusters.Access;
 
 /// <summary>The accounts of a cluster that serves no other clients.</summary>
 /// <param name="NodesSecret">The secret with which brokers, proxy and probes sign.</param>

@@ -2,7 +2,7 @@ using System.Collections.Immutable;
 using RocketAspire.Protocol.Bodies;
 using RocketAspire.Protocol.Messages;
 
-namespace RocketAspire.Hosting.Access;
+namespace RocketAspire.Clusters.Access;
 
 /// <summary>An account that each broker of a cluster must have.</summary>
 /// <param name="Name">Longer than six characters, as ACL 1.0 demands.</param>

@@ -2,7 +2,7 @@ using RocketAspire.Client;
 using RocketAspire.Protocol.Bodies;
 using RocketAspire.Protocol.Remoting;
 
-namespace RocketAspire.Hosting.Access;
+namespace RocketAspire.Clusters.Access;
 
 /// <summary>Gives one broker the users and policies of the plan (ACL 2.0). Each broker stores its own, also a slave or follower.</summary>
 internal sealed class UserSync(ClusterAccess access, RocketMQConnection connection, string address)

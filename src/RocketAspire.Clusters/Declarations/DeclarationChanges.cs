@@ -1,11 +1,11 @@
 using System.Diagnostics;
 using RocketAspire.Client;
-using RocketAspire.Hosting.Topology;
+using RocketAspire.Clusters.Topology;
 using RocketAspire.Operations;
 using RocketAspire.Protocol.Bodies;
 using RocketAspire.Protocol.Remoting;
 
-namespace RocketAspire.Hosting.Declarations;
+namespace RocketAspire.Clusters.Declarations;
 
 /// <summary>A master can't have a topic or group as it is declared.</summary>
 internal sealed class DeclarationException(string message) : RocketMQException(message);

@@ -1,9 +1,9 @@
 using RocketAspire.Client;
-using RocketAspire.Hosting.Topology;
+using RocketAspire.Clusters.Topology;
 using RocketAspire.Operations;
 using RocketAspire.Protocol.Config;
 
-namespace RocketAspire.Hosting.Declarations;
+namespace RocketAspire.Clusters.Declarations;
 
 /// <summary>A running master that gets declarations: what it can do, and the topics and groups that it has.</summary>
 internal sealed record DeclaredMaster(BrokerEndpoint Broker, BrokerAbilities Abilities, MasterTables Tables)

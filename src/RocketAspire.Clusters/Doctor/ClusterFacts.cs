@@ -1,10 +1,10 @@
 using System.Collections.Immutable;
-using RocketAspire.Hosting.Doctor.Replication;
+using RocketAspire.Clusters.Doctor.Replication;
 using RocketAspire.Hosting.Topology;
 using RocketAspire.Protocol.Bodies;
 using RocketAspire.Protocol.Config;
 
-namespace RocketAspire.Hosting.Doctor;
+namespace RocketAspire.Clusters.Doctor;
 
 /// <summary>Everything the checks judge by, collected at one time. The checks themselves ask no node.</summary>
 internal sealed record ClusterFacts
@@ -32,8 +32,8 @@ internal sealed record ClusterFacts
 /// <summary>What a name server says.</summary>
 /// <param name="Address">Where it was asked.</param>
 /// <param name="Unreachable">Why it can't be asked; null when it answered.</param>
-/// <param name="Sees">The brokers that it knows; null when it didn't answer.</param>
-internal sealed record NameServerFacts(string Name, string Address, string? Unreachable, ClusterInfo? Sees)
+/// <param name="RegisteredBrokers">Null when it didn't answer.</param>
+internal sealed record NameServerFacts(string Name, string Address, string? Unreachable, ClusterInfo? RegisteredBrokers)
 {
     /// <summary>Whether a node that can't be asked takes connections all the same.</summary>
     public bool IsListening { get; init; }

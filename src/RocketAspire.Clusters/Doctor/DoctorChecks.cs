@@ -1,7 +1,8 @@
 using System.Globalization;
-using RocketAspire.Hosting.Doctor.Checks;
+using RocketAspire.Clusters.Doctor.Checks;
+using RocketAspire.Hosting.Doctor;
 
-namespace RocketAspire.Hosting.Doctor;
+namespace RocketAspire.Clusters.Doctor;
 
 /// <summary>Runs all checks. Causes are reported before their consequences.</summary>
 internal static class DoctorChecks

@@ -1,6 +1,9 @@
 using System.Collections.Immutable;
+using System.ComponentModel;
 using System.Globalization;
 using RocketAspire.Client;
+using RocketAspire.Clusters.Doctor;
+using RocketAspire.Clusters.Topology;
 using RocketAspire.Hosting.Topology;
 using RocketAspire.Protocol.Config;
 using RocketAspire.Protocol.Remoting;
@@ -9,6 +12,7 @@ using RocketAspire.Remoting;
 namespace RocketAspire.Hosting.Doctor;
 
 /// <summary><c>--doctor --namesrv ip:port;ip:port</c>: examines a cluster that runs already, wherever it is, and starts nothing.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class DoctorCommand
 {
     public const string Switch = "--doctor";
@@ -78,7 +82,7 @@ public static class DoctorCommand
             var topology = await FindAsync(connection, silent, cancellationToken).ConfigureAwait(false);
             var facts = await collector.CollectAsync(topology, storesAreHere: false, cancellationToken).ConfigureAwait(false);
             // A busy node can miss only the first request. The topology then lacks its brokers, or has guessed its settings.
-            if (facts.NameServers.Any(n => n.Sees is not null && silent.Contains(n.Address))
+            if (facts.NameServers.Any(n => n.RegisteredBrokers is not null && silent.Contains(n.Address))
                 || facts.Brokers.Any(b => b.InForce is not null && silent.Contains(b.Node.Address)))
             {
                 topology = await FindAsync(connection, silent, cancellationToken).ConfigureAwait(false);

@@ -1,6 +1,9 @@
+using System.ComponentModel;
+
 namespace RocketAspire.Hosting.Doctor;
 
 /// <summary>How bad a finding is.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public enum DoctorSeverity
 {
     /// <summary>As it should be.</summary>
@@ -17,6 +20,7 @@ public enum DoctorSeverity
 /// <param name="Check">The name of the check, such as <c>address</c> or <c>store</c>.</param>
 /// <param name="Message">The finding and the node that it concerns, in one line.</param>
 /// <param name="NextStep">What to do about it; empty when nothing is to be done.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record DoctorFinding(string Check, DoctorSeverity Severity, string Message, string NextStep = "")
 {
     public static DoctorFinding Ok(string check, string message) => new(check, DoctorSeverity.Ok, message);

@@ -1,6 +1,7 @@
 using System.Globalization;
+using RocketAspire.Hosting.Doctor;
 
-namespace RocketAspire.Hosting.Doctor;
+namespace RocketAspire.Clusters.Doctor;
 
 /// <summary>Formats findings as lines of text.</summary>
 internal static class DoctorReport

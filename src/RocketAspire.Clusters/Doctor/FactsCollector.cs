@@ -1,8 +1,8 @@
 using System.Globalization;
 using System.Net.Sockets;
 using RocketAspire.Client;
-using RocketAspire.Hosting.Doctor.Checks;
-using RocketAspire.Hosting.Doctor.Replication;
+using RocketAspire.Clusters.Doctor.Checks;
+using RocketAspire.Clusters.Doctor.Replication;
 using RocketAspire.Hosting.Topology;
 using RocketAspire.Operations;
 using RocketAspire.Protocol.Bodies;
@@ -10,7 +10,7 @@ using RocketAspire.Protocol.Config;
 using RocketAspire.Protocol.Remoting;
 using RocketAspire.Remoting;
 
-namespace RocketAspire.Hosting.Doctor;
+namespace RocketAspire.Clusters.Doctor;
 
 /// <summary>Asks every node, tries its ports and looks at its store.</summary>
 /// <param name="say">Receives the progress of a wait, on any thread.</param>
@@ -41,7 +41,7 @@ internal sealed class FactsCollector(RocketMQConnection connection, TimeProvider
     private static ReplicaGroup? GroupOf(List<BrokerFacts> members, NameServerFacts[] seen) => ReplicaGroup.Of(
         [.. members.Select(static b => b.Node)],
         [.. from b in members where b.Unreachable is null select new ReplicaNode(b.Node, b.Node.Address, b.Node.Address, b.Runtime)],
-        seen.Select(static n => n.Sees).OfType<ClusterInfo>());
+        seen.Select(static n => n.RegisteredBrokers).OfType<ClusterInfo>());
 
     private static bool IsSilence(Exception e) => e is RemotingConnectException or RemotingSendException or RemotingTimeoutException;
 

@@ -1,6 +1,6 @@
 using System.Globalization;
 
-namespace RocketAspire.Hosting.Doctor;
+namespace RocketAspire.Clusters.Doctor;
 
 /// <summary>How much memory this machine has, and how much of it a control group leaves.</summary>
 /// <param name="root">The root of the file system, for tests.</param>

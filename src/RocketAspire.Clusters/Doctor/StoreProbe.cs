@@ -1,7 +1,7 @@
 using System.Globalization;
 using RocketAspire.Platform;
 
-namespace RocketAspire.Hosting.Doctor;
+namespace RocketAspire.Clusters.Doctor;
 
 /// <summary>Looks at a store's folder from outside.</summary>
 internal static class StoreProbe

@@ -1,6 +1,9 @@
+using System.ComponentModel;
+
 namespace RocketAspire.Hosting.Engines;
 
 /// <summary>The images of real RocketMQ: the one place that pins them.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class RocketMQImages
 {
     /// <summary>Name servers, brokers and proxies.</summary>

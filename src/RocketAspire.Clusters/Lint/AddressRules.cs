@@ -3,7 +3,7 @@ using System.Net;
 using System.Text.RegularExpressions;
 using RocketAspire.Protocol.Config;
 
-namespace RocketAspire.Hosting.Lint;
+namespace RocketAspire.Clusters.Lint;
 
 /// <summary>The forms of hosts, addresses and their lists. No rule resolves a name or opens a connection.</summary>
 internal static partial class AddressRules

@@ -1,8 +1,9 @@
 using System.Globalization;
+using RocketAspire.Clusters.Topology;
 using RocketAspire.Hosting.Topology;
 using RocketAspire.Protocol.Config;
 
-namespace RocketAspire.Hosting.Lint;
+namespace RocketAspire.Clusters.Lint;
 
 /// <summary>The rules for a broker's whole file: values without effect, and harmful combinations.</summary>
 internal static class BrokerRules

@@ -1,7 +1,9 @@
+using RocketAspire.Clusters.Topology;
+using RocketAspire.Hosting.Lint;
 using RocketAspire.Hosting.Topology;
 using RocketAspire.Protocol.Config;
 
-namespace RocketAspire.Hosting.Lint;
+namespace RocketAspire.Clusters.Lint;
 
 /// <summary>
 /// Compares the files of one cluster. Ports and stores clash only on one machine, so a clash is an error only where the files show one.

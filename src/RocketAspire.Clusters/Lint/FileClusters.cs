@@ -1,6 +1,6 @@
 using RocketAspire.Protocol.Config;
 
-namespace RocketAspire.Hosting.Lint;
+namespace RocketAspire.Clusters.Lint;
 
 /// <summary>
 /// Finds the files that describe one cluster: those that name the same address, and those of a folder unless they name different name

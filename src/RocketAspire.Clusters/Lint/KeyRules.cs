@@ -1,6 +1,6 @@
 using RocketAspire.Protocol.Config;
 
-namespace RocketAspire.Hosting.Lint;
+namespace RocketAspire.Clusters.Lint;
 
 /// <summary>The rules for a single line: a node must read the key, and the value must have the key's type.</summary>
 internal static class KeyRules

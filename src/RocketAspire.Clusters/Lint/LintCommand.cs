@@ -1,9 +1,11 @@
-using RocketAspire.Hosting.Settings;
+using System.ComponentModel;
+using RocketAspire.Clusters.Settings;
 using RocketAspire.Protocol.Config;
 
 namespace RocketAspire.Hosting.Lint;
 
 /// <summary><c>--lint FILE…|DIR</c>: the linter from the command line.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class LintCommand
 {
     public const string Switch = "--lint";

@@ -1,6 +1,6 @@
 using RocketAspire.Protocol.Config;
 
-namespace RocketAspire.Hosting.Lint;
+namespace RocketAspire.Clusters.Lint;
 
 /// <summary>The program that reads a file.</summary>
 internal enum LintFileKind

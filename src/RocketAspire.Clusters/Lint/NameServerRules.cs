@@ -1,6 +1,6 @@
 using RocketAspire.Protocol.Config;
 
-namespace RocketAspire.Hosting.Lint;
+namespace RocketAspire.Clusters.Lint;
 
 /// <summary>The rules for the whole file of a name server or controller.</summary>
 internal static class NameServerRules

@@ -1,3 +1,5 @@
+using System.ComponentModel;
+using RocketAspire.Clusters.Lint;
 using RocketAspire.Protocol.Config;
 
 namespace RocketAspire.Hosting.Lint;
@@ -7,6 +9,7 @@ namespace RocketAspire.Hosting.Lint;
 /// <param name="Line">From 1; 1 when the remark is about something that isn't there.</param>
 /// <param name="Severity">Whether a node can start with it.</param>
 /// <param name="Message">What is wrong and what to write instead.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record LintRemark(string File, int Line, ConfSeverity Severity, string Key, string Message)
 {
     /// <summary><c>file:line: severity key: message</c>.</summary>
@@ -14,6 +17,7 @@ public sealed record LintRemark(string File, int Line, ConfSeverity Severity, st
 }
 
 /// <summary>Reads RocketMQ's properties files, generated or written by hand, and reports what their authors probably didn't mean.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class RocketMQLint
 {
     /// <summary>Checks files, each alone and all together.</summary>

@@ -1,11 +1,12 @@
 using System.Text.RegularExpressions;
-using RocketAspire.Hosting.Publishing.Kubernetes;
+using RocketAspire.Clusters.Publishing.Kubernetes;
+using RocketAspire.Hosting.Publishing;
 using RocketAspire.Hosting.Topology;
 using RocketAspire.Protocol.Config;
 using RocketAspire.Protocol.Messages;
-using static RocketAspire.Hosting.Settings.Yaml;
+using static RocketAspire.Clusters.Settings.Yaml;
 
-namespace RocketAspire.Hosting.Publishing;
+namespace RocketAspire.Clusters.Publishing;
 
 /// <summary>The rules with which Prometheus reports a lost node, backlog, dead letters and a filling disk.</summary>
 /// <remarks>They select by the labels that the nodes report, so they work with any names of scrape jobs.</remarks>

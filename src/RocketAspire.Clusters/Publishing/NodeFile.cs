@@ -1,7 +1,7 @@
 using RocketAspire.Hosting.Topology;
 using RocketAspire.Protocol.Config;
 
-namespace RocketAspire.Hosting.Publishing;
+namespace RocketAspire.Clusters.Publishing;
 
 /// <summary>A port that a node opens.</summary>
 /// <param name="What">What it is for, in a few words.</param>

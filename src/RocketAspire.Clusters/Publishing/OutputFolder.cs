@@ -1,8 +1,10 @@
 using System.Text;
-using RocketAspire.Hosting.Publishing.Records;
+using RocketAspire.Clusters.Publishing.Records;
+using RocketAspire.Hosting;
+using RocketAspire.Hosting.Publishing;
 using RocketAspire.Platform;
 
-namespace RocketAspire.Hosting.Publishing;
+namespace RocketAspire.Clusters.Publishing;
 
 /// <summary>
 /// Replaces the files of an earlier publish, all or none. The folder itself and the user's files stay where they are, because it may be
@@ -41,10 +43,11 @@ internal sealed class OutputFolder
             _files = [.. merged.Append(new(ListName, string.Concat(files.Select(static file => file.Path + "\n"))))
                 .OrderBy(static file => file.Path == RecordFile.Name)];
             string[] ours = [.. former ?? [], .. GitFiles, ListName, RecordFile.Name, PublishedSecrets.FileName(PublishTarget.Compose)];
-            if (Array.Find(_files, file => !ours.Contains(file.Path) && File.Exists(At(file.Path)) && !IsThere(file)) is { } own)
+            var usersFile = Array.Find(_files, file => !ours.Contains(file.Path) && File.Exists(At(file.Path)) && !IsThere(file));
+            if (usersFile is not null)
             {
                 throw new RocketMQSettingException(
-                    $"{shown}: no earlier publish wrote its {own.Path}; nothing is overwritten: move this file");
+                    $"{shown}: no earlier publish wrote its {usersFile.Path}; nothing is overwritten: move this file");
             }
 
             _removed = [.. (former ?? []).Except(_files.Select(static file => file.Path)).Where(IsInside)];
@@ -69,7 +72,9 @@ internal sealed class OutputFolder
     /// <exception cref="RocketMQSettingException">The folder can't be written; it is as it was before.</exception>
     public void Write()
     {
-        var (staging, isNew, undo) = (At(StagingName), !Directory.Exists(_path), new Stack<Action>());
+        var staging = At(StagingName);
+        var isNew = !Directory.Exists(_path);
+        var undo = new Stack<Action>();
         try
         {
             Remove(staging);
@@ -103,8 +108,13 @@ internal sealed class OutputFolder
     }
 
     /// <summary>The user's own mask may be tighter, but another user reads the file, on the host or in the container.</summary>
-    private static void SetMode(string path, PublishedFile file) => SystemFiles.Current.SetMode(
-        path, file.IsPrivate ? SystemFiles.PrivateFileMode : file.IsExecutable ? Readable | Runnable : Readable);
+    private static void SetMode(string path, PublishedFile file) => SystemFiles.Current.SetMode(path, ModeOf(file));
+
+    private static UnixFileMode ModeOf(PublishedFile file)
+    {
+        if (file.IsPrivate) return SystemFiles.PrivateFileMode;
+        return file.IsExecutable ? Readable | Runnable : Readable;
+    }
 
     private static void Remove(string folder) => Try(() =>
     {

@@ -1,9 +1,10 @@
 using System.Globalization;
-using RocketAspire.Hosting.Publishing.Records;
+using RocketAspire.Clusters.Publishing.Records;
+using RocketAspire.Hosting.Publishing;
 using RocketAspire.Hosting.Topology;
 using RocketAspire.Protocol.Config;
 
-namespace RocketAspire.Hosting.Publishing;
+namespace RocketAspire.Clusters.Publishing;
 
 /// <summary>The settings with which Apache's brokers do in production what a local cluster does. The user's own settings win.</summary>
 internal static class ProductionSettings

@@ -3,7 +3,7 @@ using System.Text.Json.Nodes;
 using RocketAspire.Hosting.Topology;
 using RocketAspire.Protocol.Config;
 
-namespace RocketAspire.Hosting.Publishing;
+namespace RocketAspire.Clusters.Publishing;
 
 /// <summary>The settings of Apache's proxy, with the limits and the access control of the brokers. They contain no secret.</summary>
 internal static class ProxyFile
@@ -33,7 +33,13 @@ internal static class ProxyFile
         };
         if (!topology.Abilities.StoresKinds) file["enableTopicMessageTypeCheck"] = false;
         if (remotingHost is not null) file["remotingAccessAddr"] = remotingHost;
-        if (tls is var (certificate, key)) (file["tlsTestModeEnable"], file["tlsCertPath"], file["tlsKeyPath"]) = (false, certificate, key);
+        if (tls is var (certificate, key))
+        {
+            file["tlsTestModeEnable"] = false;
+            file["tlsCertPath"] = certificate;
+            file["tlsKeyPath"] = key;
+        }
+
         if (metricsPort is { } port)
         {
             (file["metricsExporterType"], file["metricsPromExporterHost"], file["metricsPromExporterPort"]) = ("PROM", "0.0.0.0", port);

@@ -1,9 +1,11 @@
-using RocketAspire.Hosting.Publishing.Hosts;
-using RocketAspire.Hosting.Publishing.Records;
-using RocketAspire.Hosting.Settings;
+using RocketAspire.Clusters.Publishing.Hosts;
+using RocketAspire.Clusters.Publishing.Records;
+using RocketAspire.Clusters.Settings;
+using RocketAspire.Clusters.Topology;
+using RocketAspire.Hosting;
 using RocketAspire.Hosting.Topology;
 
-namespace RocketAspire.Hosting.Publishing;
+namespace RocketAspire.Clusters.Publishing;
 
 /// <summary>What each format writes: the nodes' settings without secrets, the secrets, and the step that sets the cluster up.</summary>
 internal sealed class Publication

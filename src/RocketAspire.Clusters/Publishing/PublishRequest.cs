@@ -1,22 +1,13 @@
 using System.Collections.Immutable;
 using System.Net;
-using RocketAspire.Hosting.Publishing.Records;
+using RocketAspire.Clusters.Publishing.Records;
+using RocketAspire.Clusters.Settings;
+using RocketAspire.Hosting;
+using RocketAspire.Hosting.Publishing;
 using RocketAspire.Hosting.Settings;
 using RocketAspire.Protocol.Config;
 
-namespace RocketAspire.Hosting.Publishing;
-
-/// <summary>The environment that a cluster is published for.</summary>
-public enum PublishTarget
-{
-    /// <summary>Machines without containers, each with its systemd units.</summary>
-    Hosts,
-
-    /// <summary>One machine with Docker or Podman.</summary>
-    Compose,
-
-    Kubernetes,
-}
+namespace RocketAspire.Clusters.Publishing;
 
 /// <summary>A request to publish the cluster instead of running it.</summary>
 /// <param name="OutputPath">The folder to write, as the user gave it.</param>
@@ -42,6 +33,9 @@ internal sealed record PublishRequest(
 
     /// <summary>The variables of the secrets that the user didn't choose for this publish.</summary>
     public IReadOnlyCollection<string> GeneratedSecrets { get; init; } = [];
+
+    /// <summary>For the name of a secret in the secrets file, the environment variable that sets its parameter.</summary>
+    public IReadOnlyDictionary<string, string> SecretParameters { get; init; } = new Dictionary<string, string>();
 
     /// <summary>The AppHost's calls that shape only runs, for the summary.</summary>
     public IReadOnlyList<string> LocalCalls { get; init; } = [];
@@ -204,10 +198,10 @@ internal sealed record PublishRequest(
         ClaimSize = settings.Get(ClusterOptions.ClaimSize),
         ClaimClass = settings.Get(ClusterOptions.ClaimClass),
         BrokerCpus = settings.Get(ClusterOptions.BrokerCpus),
-        ProxyAddress = Target == PublishTarget.Kubernetes && settings.Get(ClusterOptions.ProxyAddress) is not "none" and var host
-            ? host
-            : null,
+        ProxyAddress = Target == PublishTarget.Kubernetes ? UnlessNone(settings.Get(ClusterOptions.ProxyAddress)) : null,
     };
+
+    private static string? UnlessNone(string? host) => "none".Equals(host, StringComparison.OrdinalIgnoreCase) ? null : host;
 
     private static void CheckHosts(PublishTarget target, RocketMQSettings settings)
     {

@@ -1,13 +1,15 @@
+using RocketAspire.Clusters.Topology;
 using RocketAspire.Hosting.Engines;
+using RocketAspire.Hosting.Publishing;
 using RocketAspire.Hosting.Topology;
 using RocketAspire.Protocol.Config;
 
-namespace RocketAspire.Hosting.Publishing;
+namespace RocketAspire.Clusters.Publishing;
 
 /// <summary>Compares a cluster that is to be published with what its release can do, and with a local run.</summary>
 internal static class PublishReview
 {
-    /// <summary>The releases that docs/versions.md lists as tested.</summary>
+    /// <summary>The releases that docs/compatibility.md lists as tested.</summary>
     private static readonly ApacheRelease[] Tested = [new(4, 7, 0), new(4, 9, 7), new(4, 9, 8), new(5, 3, 3), new(5, 5, 0)];
 
     /// <summary>Refuses the settings that would lose messages or a protection there.</summary>
@@ -17,22 +19,28 @@ internal static class PublishReview
         ?? NodeFile.Of(topology).SelectMany(node => StoreProblems(node, request)).FirstOrDefault();
 
     /// <returns>Null when a published node can keep its data in the folder.</returns>
-    public static string? WhyNoStore(string folder) =>
-        !folder.StartsWith('/') || folder.Split('/').Contains("..") ? "is no full path of Linux"
-        : folder.Any(static c => char.IsWhiteSpace(c) || c is '%' or '\\' or '"' or '\'') ? "has a character that systemd misreads"
-        : null;
+    public static string? WhyNoStore(string folder)
+    {
+        if (!folder.StartsWith('/') || folder.Split('/').Contains("..")) return "is no full path of Linux";
+        if (folder.Any(static c => char.IsWhiteSpace(c) || c is '%' or '\\' or '"' or '\'')) return "has a character that systemd misreads";
+        return null;
+    }
 
     /// <summary>The lines of the summary about release, accounts, TLS and differences from a local run.</summary>
     public static IEnumerable<string> Notes(Publication cluster) =>
         [.. Release(cluster), .. Defects(cluster), .. Access(cluster), .. Tls(cluster),
             .. Differences(cluster).Select(static one => "unlike in development: " + one)];
 
-    private static string? OutsideProblem(ClusterTopology topology, PublishRequest request) =>
-        request.ProxyAddress is null ? null
-        : request.WithoutProxy || request.Release?.HasPop == false
-            ? "--proxy-address: this cluster has no proxy; use RocketMQ 5, and publish with --proxy true"
-        : topology.Access is null ? "--proxy-address: everyone outside could read, send and delete; use WithAuthentication"
-        : null;
+    private static string? OutsideProblem(ClusterTopology topology, PublishRequest request)
+    {
+        if (request.ProxyAddress is null) return null;
+        if (request.WithoutProxy || request.Release?.HasPop == false)
+            return "--proxy-address: this cluster has no proxy; use RocketMQ 5, and publish with --proxy true";
+        if (request.Release < ApacheRelease.FirstWithUsers)
+            return $"--proxy-address: the proxy of RocketMQ {request.Release} may serve gRPC clients without an account; use 5.3 or later";
+        if (topology.Access is null) return "--proxy-address: everyone outside could read, send and delete; use WithAuthentication";
+        return null;
+    }
 
     private static IEnumerable<string> StoreProblems(NodeFile node, PublishRequest request) =>
         from store in node.Stores
@@ -81,7 +89,8 @@ internal static class PublishReview
         var doubt = request.Release is null ? "if the nodes run " : "";
         var defects = ReleaseDefects.AllOf(release, traits).ToLookup(static defect => defect.IsWarned);
         foreach (var defect in defects[true]) yield return $"WARNING: {doubt}{defect.Describe(release)}";
-        if (request.Release is not null && defects[false].Count() is > 0 and var lesser)
+        var lesser = defects[false].Count();
+        if (request.Release is not null && lesser > 0)
             yield return $"{lesser} lesser defects of this release can appear in this cluster; see apache-defects.md in the manual";
     }
 

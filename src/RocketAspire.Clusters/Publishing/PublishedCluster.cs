@@ -1,11 +1,14 @@
-using RocketAspire.Hosting.Publishing.Compose;
-using RocketAspire.Hosting.Publishing.Hosts;
-using RocketAspire.Hosting.Publishing.Kubernetes;
-using RocketAspire.Hosting.Publishing.Records;
-using RocketAspire.Hosting.Settings;
+using RocketAspire.Clusters.Publishing.Compose;
+using RocketAspire.Clusters.Publishing.Hosts;
+using RocketAspire.Clusters.Publishing.Kubernetes;
+using RocketAspire.Clusters.Publishing.Records;
+using RocketAspire.Clusters.Settings;
+using RocketAspire.Clusters.Topology;
+using RocketAspire.Hosting;
+using RocketAspire.Hosting.Publishing;
 using RocketAspire.Hosting.Topology;
 
-namespace RocketAspire.Hosting.Publishing;
+namespace RocketAspire.Clusters.Publishing;
 
 /// <summary>The files of a published cluster, in memory.</summary>
 /// <param name="Files">Every file, in a fixed order: the same cluster gives the same bytes.</param>
@@ -39,9 +42,9 @@ internal sealed record PublishedCluster(IReadOnlyList<PublishedFile> Files, IRea
         var tls = PublishedTls.Of(plan, request);
         var (finished, topology) = Arrange(tls?.AddTo(plan) ?? plan, request);
         if (tls is not null) topology = topology with { NameServers = [.. topology.NameServers.Select(tls.AddTo)] };
-        if (PublishReview.Problem(topology, request) is { } problem) throw new RocketMQSettingException(problem);
-        var cluster = new Publication(finished, topology, request, tls, broker =>
-            (request.Target == PublishTarget.Kubernetes ? KubernetesPublisher.PodOf(broker.Host) : broker.Name) + ".properties");
+        var problem = PublishReview.Problem(topology, request);
+        if (problem is not null) throw new RocketMQSettingException(problem);
+        var cluster = new Publication(finished, topology, request, tls, broker => SettingsFileOf(broker, request.Target));
         var made = request.Target switch
         {
             PublishTarget.Hosts => HostsPublisher.Make(cluster),
@@ -67,55 +70,95 @@ internal sealed record PublishedCluster(IReadOnlyList<PublishedFile> Files, IRea
     /// </exception>
     public static (ClusterPlan Plan, ClusterTopology Topology) Arrange(ClusterPlan plan, PublishRequest request)
     {
+        CheckHosts(request);
+        CheckGroupNames(plan);
+        var userPlan = plan with { ClusterName = request.Former.Record?.Name ?? plan.ClusterName };
+
+        // Only placement turns a plan into the settings of nodes, and two steps need those as their input. So it runs three times.
+        // 1. The settings of production depend on each node's role, host and ports.
+        var plainNodes = Place(userPlan, request);
+        var productionPlan = ProductionSettings.AddTo(userPlan, plainNodes, request);
+
+        // 2. The record is compared with the values that the nodes would run with, which include those of production.
+        var productionNodes = Place(productionPlan, request);
+        var boundPlan = BoundSettings.Keep(userPlan, productionNodes, request);
+
+        // 3. The kept values now count as the user's own, so they win over those of production in the published nodes.
+        var finalPlan = ProductionSettings.AddTo(boundPlan, plainNodes, request);
+        var finalNodes = Place(finalPlan, request);
+
+        var nameServers = finalNodes.NameServers.Select(node => BoundSettings.Keep(node, request));
+        return (finalPlan, finalNodes with { NameServers = [.. nameServers] });
+    }
+
+    private static string SettingsFileOf(BrokerNode broker, PublishTarget target)
+    {
+        var name = target == PublishTarget.Kubernetes ? KubernetesPublisher.PodOf(broker.Host) : broker.Name;
+        return name + ".properties";
+    }
+
+    private static void CheckHosts(PublishRequest request)
+    {
         if (request is { Target: PublishTarget.Hosts, Hosts.IsEmpty: true })
             throw new RocketMQSettingException("--publish hosts: --hosts is missing; allowed: IPv4 addresses separated by commas");
+        if (request.Hosts.All(HostAddresses.IsAddress)) return;
+
         // Brokers and clients must resolve a name alike, which only a cluster that runs with names has shown.
-        if (!request.Hosts.All(HostAddresses.IsAddress) && request.Former.Record?.Hosts.All(HostAddresses.IsAddress) != false)
-        {
-            throw new RocketMQSettingException(
-                $"--hosts: '{string.Join(',', request.Hosts)}' is not allowed; allowed: {HostAddresses.Allowed}");
-        }
+        var runsWithNames = request.Former.Record is { } record && !record.Hosts.All(HostAddresses.IsAddress);
+        if (runsWithNames) return;
+        throw new RocketMQSettingException(
+            $"--hosts: '{string.Join(',', request.Hosts)}' is not allowed; allowed: {HostAddresses.Allowed}");
+    }
 
-        if (plan.Groups.FirstOrDefault(static group => !PlainWords.IsPlain(group.Name)) is { } odd)
-        {
-            throw new RocketMQSettingException(
-                $"brokerName {odd.Name}: published files and scripts can't have this name; allowed are {PlainWords.Allowed}");
-        }
-
-        plan = plan with { ClusterName = request.Former.Record?.Name ?? plan.ClusterName };
-        var placed = Place(plan, request);
-        var produced = Place(ProductionSettings.AddTo(plan, placed, request), request);
-        plan = ProductionSettings.AddTo(BoundSettings.Keep(plan, produced, request), placed, request);
-        var topology = Place(plan, request);
-        return (plan, topology with { NameServers = [.. topology.NameServers.Select(node => BoundSettings.Keep(node, request))] });
+    private static void CheckGroupNames(ClusterPlan plan)
+    {
+        var odd = plan.Groups.FirstOrDefault(static group => !PlainWords.IsPlain(group.Name));
+        if (odd is null) return;
+        throw new RocketMQSettingException(
+            $"brokerName {odd.Name}: published files and scripts can't have this name; allowed are {PlainWords.Allowed}");
     }
 
     private static ClusterTopology Place(ClusterPlan plan, PublishRequest request)
     {
-        var (release, isFirst) = (request.Release, request.Former.Record is null);
-        var isUsual = isFirst && (request.Target != PublishTarget.Hosts || request.NodeHosts.Count == 0);
-        // A recorded group stays where it is, even on one host.
-        var growing = plan with
+        var placement = UsualPlacement(plan, request);
+        var placementProblem = PlacementProblem(plan, request);
+
+        // Problems of the plan are reported before problems of its placement: the planner below names them.
+        var isPlanSound = !plan.Problems(runsApache: true).Any();
+        if (isPlanSound)
         {
-            Groups = [.. plan.Groups.Where(group => NodeNames.Of(group).Any(node => request.Former.Record?.Find(node) is null))],
-        };
-        var (placement, problem) = request.Target switch
-        {
-            PublishTarget.Hosts => (
-                (Placement)new HostsPlacement(request.Hosts, plan.Groups, request.PortOffset) { ImageRelease = release },
-                isUsual ? HostsPlacement.Problem(request.Hosts, plan) : HostsPlacement.WhyTooFew(request.Hosts, growing)),
-            PublishTarget.Compose => (new ComposePlacement(request.PortOffset) { ImageRelease = release }, null),
-            _ => (new KubernetesPlacement { ImageRelease = release }, KubernetesPlacement.Problem(plan)),
-        };
-        // Problems of the plan are reported before problems of its placement.
-        if (!plan.Problems(runsApache: true).Any())
-        {
-            if ((RenewalRules.Problem(plan, request) ?? problem) is { } first) throw new RocketMQSettingException(first);
+            var refusal = RenewalRules.Problem(plan, request) ?? placementProblem;
+            if (refusal is not null) throw new RocketMQSettingException(refusal);
             // A pod's name and claim follow from its group alone.
-            if (!isUsual && request.Target != PublishTarget.Kubernetes) placement = new KeptPlacement(placement, plan, request);
+            if (HasGivenPlaces(request) && request.Target != PublishTarget.Kubernetes)
+                placement = new KeptPlacement(placement, plan, request);
         }
 
-        return TopologyPlanner.Place(plan, placement, out var problems)
-            ?? throw new RocketMQSettingException(problems[0] + (problems.Count > 1 ? $" (and {problems.Count - 1} more)" : ""));
+        var topology = TopologyPlanner.Place(plan, placement, out var problems);
+        if (topology is not null) return topology;
+        var others = problems.Count > 1 ? $" (and {problems.Count - 1} more)" : "";
+        throw new RocketMQSettingException(problems[0] + others);
+    }
+
+    /// <summary>Whether the record or the user says where some nodes run.</summary>
+    private static bool HasGivenPlaces(PublishRequest request) =>
+        request.Former.Record is not null || (request.Target == PublishTarget.Hosts && request.NodeHosts.Count > 0);
+
+    private static Placement UsualPlacement(ClusterPlan plan, PublishRequest request) => request.Target switch
+    {
+        PublishTarget.Hosts => new HostsPlacement(request.Hosts, plan.Groups, request.PortOffset) { ImageRelease = request.Release },
+        PublishTarget.Compose => new ComposePlacement(request.PortOffset) { ImageRelease = request.Release },
+        _ => new KubernetesPlacement { ImageRelease = request.Release },
+    };
+
+    private static string? PlacementProblem(ClusterPlan plan, PublishRequest request)
+    {
+        if (request.Target == PublishTarget.Compose) return null;
+        if (request.Target == PublishTarget.Kubernetes) return KubernetesPlacement.Problem(plan);
+        if (!HasGivenPlaces(request)) return HostsPlacement.Problem(request.Hosts, plan);
+
+        // A recorded group stays where it is, even on one host.
+        var growing = plan.Groups.Where(group => NodeNames.Of(group).Any(node => request.Former.Record?.Find(node) is null));
+        return HostsPlacement.WhyTooFew(request.Hosts, plan with { Groups = [.. growing] });
     }
 }

@@ -1,4 +1,4 @@
-namespace RocketAspire.Hosting.Publishing;
+namespace RocketAspire.Clusters.Publishing;
 
 /// <summary>One file to write.</summary>
 /// <param name="Path">Below the output folder, with forward slashes.</param>

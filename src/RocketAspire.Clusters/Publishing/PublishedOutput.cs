@@ -1,6 +1,7 @@
-using RocketAspire.Hosting.Publishing.Records;
+using RocketAspire.Clusters.Publishing.Records;
+using RocketAspire.Hosting;
 
-namespace RocketAspire.Hosting.Publishing;
+namespace RocketAspire.Clusters.Publishing;
 
 /// <summary>Puts published clusters on the disk and tells what they are and what comes next.</summary>
 internal static class PublishedOutput
@@ -43,9 +44,18 @@ internal static class PublishedOutput
         var root = FormerFolder.Open(folder);
         var own = names.ConvertAll(name => FormerFolder.Open(Path.Combine(folder, name)));
         var hasOwn = own.Exists(static one => one.Record is not null);
-        if (names.Count == 1) return hasOwn && root.Record?.Name is var name && name != names[0] + "-cluster" ? own : [root];
+        if (names.Count == 1)
+        {
+            var isInRoot = root.Record?.Name == names[0] + "-cluster";
+            return hasOwn && !isInRoot ? own : [root];
+        }
+
         if (root.Record is null)
-            return hasOwn || OutputFolder.IsEmpty(folder) ? own : throw OutputFolder.NotOurs(shown);
+        {
+            if (!hasOwn && !OutputFolder.IsEmpty(folder)) throw OutputFolder.NotOurs(shown);
+            return own;
+        }
+
         var first = names.FindIndex(name => name + "-cluster" == root.Record.Name);
         if (first < 0 || own[first].Record is not null)
         {

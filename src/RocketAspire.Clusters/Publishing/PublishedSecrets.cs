@@ -1,11 +1,14 @@
 using System.Text;
-using RocketAspire.Hosting.Settings;
+using RocketAspire.Clusters.Settings;
+using RocketAspire.Clusters.Topology;
+using RocketAspire.Hosting;
+using RocketAspire.Hosting.Publishing;
 using RocketAspire.Hosting.Topology;
 using RocketAspire.Protocol.Bodies;
 using RocketAspire.Protocol.Config;
 using RocketAspire.Protocol.Remoting;
 
-namespace RocketAspire.Hosting.Publishing;
+namespace RocketAspire.Clusters.Publishing;
 
 /// <summary>
 /// The secrets of a published cluster, and of local containers. They stand only in an environment file, and <c>access.sh</c> adds them to
@@ -93,16 +96,16 @@ internal sealed class PublishedSecrets
     /// <param name="former">The secrets of the earlier publish.</param>
     public void AddFormerAccount(IReadOnlyDictionary<string, string> former)
     {
-        var (key, secret) = former.GetValueOrDefault(KeyVariable) == Nodes?.AccessKey
-            ? (FormerKeyVariable, FormerSecretVariable)
-            : (KeyVariable, SecretVariable);
         if (Nodes is null) return;
+        var hasChanged = former.GetValueOrDefault(KeyVariable) != Nodes.AccessKey;
+        var key = hasChanged ? KeyVariable : FormerKeyVariable;
+        var secret = hasChanged ? SecretVariable : FormerSecretVariable;
         if (former.TryGetValue(key, out var name) && former.TryGetValue(secret, out var value))
             All = [.. All, (FormerKeyVariable, name), (FormerSecretVariable, value)];
 
         var earlier = former.Where(static pair => pair.Key.StartsWith(EarlierSecretPrefix, StringComparison.Ordinal))
             .Select(static pair => (pair.Key, pair.Value)).ToList();
-        if (secret == SecretVariable && former.TryGetValue(FormerSecretVariable, out var dropped))
+        if (hasChanged && former.TryGetValue(FormerSecretVariable, out var dropped))
             earlier.Add(($"{EarlierSecretPrefix}{earlier.Count + 1}", dropped));
         All = [.. All, .. earlier];
     }
@@ -116,27 +119,33 @@ internal sealed class PublishedSecrets
     private static AclCredentials? HandWrittenAccount(ClusterTopology topology)
     {
         if (topology.Brokers.FirstOrDefault(static one => one.HasUsers) is not { } broker) return null;
-        AclCredentials? account;
+        var account = SuperUserOf(broker);
+        if (account is null)
+            throw Refusal("needs a super user in innerClientAuthenticationCredentials, as JSON with accessKey and secretKey");
+        if ((account.AccessKey + account.SecretKey).Any(static c => c is < ' ' or > '~' or '"' or '\'' or '\\'))
+            throw Refusal("has a super user with a quote, a backslash or a character outside ASCII, which an environment file can't hold");
+        return account;
+
+        RocketMQSettingException Refusal(string problem) =>
+            new($"{broker.Name} keeps users, and {problem}; or use WithAuthentication instead");
+    }
+
+    /// <returns>Null when the broker's settings have none, or one that can't be read.</returns>
+    private static AclCredentials? SuperUserOf(BrokerNode broker)
+    {
         try
         {
-            var first = broker.Settings.Get(AuthConf.InitAuthenticationUser);
-            account = AuthConf.ReadInnerCredentials(broker.Settings)
-                ?? (first.Length > 0 && UserInfo.Decode(Encoding.UTF8.GetBytes(first)) is { Username: { } name, Password: { } secret }
-                    ? new(name, secret)
-                    : null);
+            var inner = AuthConf.ReadInnerCredentials(broker.Settings);
+            if (inner is not null) return inner;
+            var json = broker.Settings.Get(AuthConf.InitAuthenticationUser);
+            if (json.Length == 0) return null;
+            var user = UserInfo.Decode(Encoding.UTF8.GetBytes(json));
+            return user is { Username: { } name, Password: { } secret } ? new(name, secret) : null;
         }
         catch (FastJsonException)
         {
-            account = null;
+            return null;
         }
-
-        var problem = account is null ? "needs a super user in innerClientAuthenticationCredentials, as JSON with accessKey and secretKey"
-            : (account.AccessKey + account.SecretKey).Any(static c => c is < ' ' or > '~' or '"' or '\'' or '\\')
-                ? "has a super user with a quote, a backslash or a character outside ASCII, which an environment file can't hold"
-                : null;
-        return problem is null
-            ? account
-            : throw new RocketMQSettingException($"{broker.Name} keeps users, and {problem}; or use WithAuthentication instead");
     }
 
     private bool IsSecret(string key) => _fromParameters.Contains(key) || SecretKeys.Has(key);

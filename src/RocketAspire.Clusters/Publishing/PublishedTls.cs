@@ -1,10 +1,12 @@
 using System.Security.Cryptography;
 using System.Security.Cryptography.X509Certificates;
-using RocketAspire.Hosting.Publishing.Containers;
+using RocketAspire.Clusters.Publishing.Containers;
+using RocketAspire.Hosting;
+using RocketAspire.Hosting.Publishing;
 using RocketAspire.Hosting.Topology;
 using RocketAspire.Protocol.Config;
 
-namespace RocketAspire.Hosting.Publishing;
+namespace RocketAspire.Clusters.Publishing;
 
 /// <summary>
 /// Brings the plan's <c>tls.*</c> settings and their files to all nodes. Apache ignores these keys in a node's own file, and reads them
@@ -73,13 +75,9 @@ internal sealed class PublishedTls
         if (given.Count == 0) return null;
         foreach (var (broker, key, value) in given)
         {
-            var why = broker is not null ? $"all published nodes share the settings of TLS, so set it without the node {broker}"
-                : key == TlsConf.ConfigFile.Name ? "publishing writes this file; give its lines with WithBrokerSetting"
-                : key.EndsWith("Password", StringComparison.Ordinal) ? "give a key without a password; the folder keeps it private"
-                : TlsConf.Find(key)?.Check(value);
-            tls._settings[key] = why is not null ? throw new RocketMQSettingException($"{key}: {why}")
-                : key.EndsWith("Path", StringComparison.Ordinal) ? value
-                : value.ToLowerInvariant();
+            var why = WhyRefused(broker, key, value);
+            if (why is not null) throw new RocketMQSettingException($"{key}: {why}");
+            tls._settings[key] = key.EndsWith("Path", StringComparison.Ordinal) ? value : value.ToLowerInvariant();
         }
 
         if (tls._settings.ContainsKey(TlsConf.ServerCertPath.Name)) tls._settings.TryAdd(TlsConf.TestMode.Name, "false");
@@ -111,6 +109,14 @@ internal sealed class PublishedTls
 
     public NameServerNode AddTo(NameServerNode node) => new(node.Name, node.Host,
         PropertiesFile.From(node.Conf.Lines.Select(static line => KeyValuePair.Create(line.Key, line.Value)).Concat(_settings)));
+
+    private static string? WhyRefused(string? broker, string key, string value)
+    {
+        if (broker is not null) return $"all published nodes share the settings of TLS, so set it without the node {broker}";
+        if (key == TlsConf.ConfigFile.Name) return "publishing writes this file; give its lines with WithBrokerSetting";
+        if (key.EndsWith("Password", StringComparison.Ordinal)) return "give a key without a password; the folder keeps it private";
+        return TlsConf.Find(key)?.Check(value);
+    }
 
     private static bool IsOfTls(BrokerSetting setting) =>
         setting.Key.StartsWith(Prefix, StringComparison.Ordinal) || setting.Key == TlsConf.UseTls.Name;

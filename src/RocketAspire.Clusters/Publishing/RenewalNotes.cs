@@ -1,14 +1,18 @@
-using RocketAspire.Hosting.Publishing.Containers;
-using RocketAspire.Hosting.Publishing.Records;
-using RocketAspire.Hosting.Settings;
+using RocketAspire.Clusters.Publishing.Containers;
+using RocketAspire.Clusters.Publishing.Records;
+using RocketAspire.Clusters.Settings;
+using RocketAspire.Hosting.Publishing;
 using RocketAspire.Hosting.Topology;
 using RocketAspire.Protocol.Config;
 
-namespace RocketAspire.Hosting.Publishing;
+namespace RocketAspire.Clusters.Publishing;
 
 /// <summary>The part of the summary that compares a publish with the one before it.</summary>
 internal static class RenewalNotes
 {
+    private const string NoRestart = "no node must restart";
+    private const string Restarts = "must restart: ";
+
     /// <param name="plan">With the settings of the user only.</param>
     public static IEnumerable<string> Of(Publication cluster, ClusterPlan plan, IReadOnlyList<PublishedFile> files)
     {
@@ -35,9 +39,11 @@ internal static class RenewalNotes
             .. changes.Select(static line => "changes: " + line).DefaultIfEmpty("nothing changes since the last publish"),
             .. Kept(cluster, old),
             .. ReleaseChange.Notes(old, cluster),
-            restarts.Count == 0 ? "no node must restart" : "must restart: " + string.Join(", ", restarts),
+            restarts.Count == 0 ? NoRestart : Restarts + string.Join(", ", restarts),
         ];
     }
+
+    public static bool IsAboutRestarts(string note) => note == NoRestart || note.StartsWith(Restarts, StringComparison.Ordinal);
 
     public static string NextStep(Publication cluster)
     {
@@ -51,10 +57,18 @@ internal static class RenewalNotes
             PublishTarget.Hosts => ReleaseChange.InstallStep(old, now) + string.Concat(StopsOnHosts(old, now))
                 + (isRotated ? "setup.sh on one host, " : "") + Restart + (cluster.Setup is null ? "" : "setup.sh on one host, ") + Verify,
             PublishTarget.Compose => (isRotated ? Compose + " run --rm --no-deps setup, " : "") + Restart
-                + OtherServices(cluster, Compose) + Compose + " up -d --wait --no-recreate --remove-orphans, " + Verify,
+                + OtherServices(cluster, Compose) + Up(cluster, Compose, " --no-recreate --remove-orphans") + ", " + Verify,
             _ => $"kubectl apply -n {now.Project} -k {{folder}}, " + Deletion(old, now)
                 + (isRotated ? "wait for the set-up Job, " : "") + Restart + (isRotated ? "delete the Job and apply again, " : "") + Verify,
         };
+    }
+
+    /// <summary><c>up --wait</c> takes the end of the set-up for a failure, unless a proxy or a dashboard waits for that end.</summary>
+    public static string Up(Publication cluster, string compose, string options)
+    {
+        var up = $"{compose} up -d --wait{options}";
+        if (cluster.Setup is null || cluster.HasProxy || cluster.Request.HasDashboard) return up;
+        return $"{up} {string.Join(' ', cluster.Nodes.Select(static node => node.Name))}, {compose} run --rm --no-deps setup";
     }
 
     /// <summary>The start scripts of a publish replace those that were written by hand.</summary>

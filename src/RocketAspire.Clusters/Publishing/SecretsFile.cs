@@ -1,7 +1,8 @@
 using System.Text;
-using RocketAspire.Hosting.Publishing.Records;
+using RocketAspire.Clusters.Publishing.Records;
+using RocketAspire.Hosting.Publishing;
 
-namespace RocketAspire.Hosting.Publishing;
+namespace RocketAspire.Clusters.Publishing;
 
 /// <summary>
 /// The format of <c>secrets.env</c> and <c>.env</c>. Users edit these files, so a comment at the end repeats the published values: the
@@ -68,7 +69,8 @@ internal static class SecretsFile
     private static string ValueOf(string text, bool isLiteral)
     {
         text = text.Trim();
-        if (text is ['\'' or '"', ..] && text.IndexOf(text[0], 1) is > 0 and var close) return text[1..close];
+        var closingQuote = text is ['\'' or '"', ..] ? text.IndexOf(text[0], 1) : -1;
+        if (closingQuote > 0) return text[1..closingQuote];
         var comment = isLiteral ? -1 : text.Replace('\t', ' ').IndexOf(" #", StringComparison.Ordinal);
         return comment < 0 ? text : text[..comment].TrimEnd();
     }

@@ -1,8 +1,10 @@
+using RocketAspire.Clusters.Settings;
+using RocketAspire.Hosting.Publishing;
 using RocketAspire.Hosting.Settings;
 using RocketAspire.Hosting.Topology;
 using RocketAspire.Protocol.Config;
 
-namespace RocketAspire.Hosting.Publishing;
+namespace RocketAspire.Clusters.Publishing;
 
 /// <summary>Tells which switches, calls and settings have shaped a published cluster, and names each one that has not.</summary>
 internal static class SettingsReview
@@ -34,18 +36,22 @@ internal static class SettingsReview
     {
         var (option, request) = (ClusterOptions.Find(setting.Name)!, cluster.Request);
         bool Is(params ClusterOption[] options) => options.Contains(option);
-        return Is(ClusterOptions.Image, ClusterOptions.ImageRegistry, ClusterOptions.Dashboard) ? request.Target != PublishTarget.Hosts
-            : Is(ClusterOptions.Hosts, ClusterOptions.NodeHosts) ? request.Target == PublishTarget.Hosts
-            : Is(ClusterOptions.ClaimSize, ClusterOptions.ClaimClass, ClusterOptions.ProxyAddress)
-                ? request.Target == PublishTarget.Kubernetes
-            : Is(ClusterOptions.ComposeProject) ? request.Target == PublishTarget.Compose
-            : Is(ClusterOptions.Host) ? request.AdvertisedHost is not null
-            : Is(ClusterOptions.PortOffset) ? request.Target != PublishTarget.Kubernetes && setting.Value != "auto"
+        if (Is(ClusterOptions.Image, ClusterOptions.ImageRegistry, ClusterOptions.Dashboard)) return request.Target != PublishTarget.Hosts;
+        if (Is(ClusterOptions.Hosts, ClusterOptions.NodeHosts)) return request.Target == PublishTarget.Hosts;
+        if (Is(ClusterOptions.ClaimSize, ClusterOptions.ClaimClass, ClusterOptions.ProxyAddress))
+            return request.Target == PublishTarget.Kubernetes;
+        if (Is(ClusterOptions.ComposeProject)) return request.Target == PublishTarget.Compose;
+        if (Is(ClusterOptions.Host)) return request.AdvertisedHost is not null;
+        if (Is(ClusterOptions.PortOffset)) return request.Target != PublishTarget.Kubernetes && setting.Value != "auto";
+        if (Is(ClusterOptions.ImageTag))
+        {
             // The name of an image may have a tag of its own.
-            : Is(ClusterOptions.ImageTag) ? request.Containers.FullImage.EndsWith(":" + setting.Value, StringComparison.Ordinal)
-                && (request.Target != PublishTarget.Hosts || request.Release is not null)
-            : Is(ClusterOptions.Proxy) ? cluster.HasProxy == (setting.Value == "true")
-            : Is(ClusterOptions.Drained) ? request.Former.Record is not null
-            : Is(ClusterOptions.Publish) || option.Commands.HasFlag(ToolCommands.Publish);
+            var isInImage = request.Containers.FullImage.EndsWith(":" + setting.Value, StringComparison.Ordinal);
+            return isInImage && (request.Target != PublishTarget.Hosts || request.Release is not null);
+        }
+
+        if (Is(ClusterOptions.Proxy)) return cluster.HasProxy == (setting.Value == "true");
+        if (Is(ClusterOptions.Drained)) return request.Former.Record is not null;
+        return Is(ClusterOptions.Publish) || option.Commands.HasFlag(ToolCommands.Publish);
     }
 }

@@ -1,11 +1,12 @@
 using System.Globalization;
 using System.Text;
-using RocketAspire.Hosting.Publishing.Hosts;
+using RocketAspire.Clusters.Publishing.Hosts;
+using RocketAspire.Clusters.Topology;
 using RocketAspire.Hosting.Topology;
 using RocketAspire.Protocol.Bodies;
 using RocketAspire.Protocol.Config;
 
-namespace RocketAspire.Hosting.Publishing;
+namespace RocketAspire.Clusters.Publishing;
 
 /// <summary>The script that creates the declared topics, groups and users with <c>mqadmin</c>.</summary>
 internal static class SetupScript
@@ -28,7 +29,7 @@ internal static class SetupScript
             var attributes = topic.Attributes.Over(
                 topology.Abilities.StoresKinds && topic.Type is { } type ? new() { [TopicAttributes.MessageType] = type } : null)
                 .ToLookup(static one => TopicAttributes.TryChange(null, new[] { one }.Signed(), isNew: false, out _) is null);
-            Call("topic", topic.Name, topic.Queues, DeclaredTopic.DefaultQueues, topic.Permission, Changes(attributes[true]),
+            Call("topic", topic.Name, topic.Queues, QueueCounts.RocketAspireDefault, topic.Permission, Changes(attributes[true]),
                 Changes(attributes[false]));
         }
 

@@ -4,7 +4,7 @@ using RocketAspire.Protocol.Bodies;
 using RocketAspire.Protocol.Messages;
 using RocketAspire.Remoting;
 
-namespace RocketAspire.Hosting.Readiness;
+namespace RocketAspire.Clusters.Readiness;
 
 /// <summary>The two questions that readiness puts to a broker. Each answer is a problem in one clause, or null.</summary>
 internal interface IBrokerCheck

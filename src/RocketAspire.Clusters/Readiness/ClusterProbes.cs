@@ -1,9 +1,9 @@
 using System.Diagnostics;
 using RocketAspire.Client;
-using RocketAspire.Hosting.Access;
+using RocketAspire.Clusters.Access;
 using RocketAspire.Hosting.Topology;
 
-namespace RocketAspire.Hosting.Readiness;
+namespace RocketAspire.Clusters.Readiness;
 
 /// <summary>
 /// The readiness check of a cluster. Open ports and log text don't count: each master must take messages, and each name server must see

@@ -1,11 +1,12 @@
 using RocketAspire.Client;
-using RocketAspire.Hosting.Access;
+using RocketAspire.Clusters.Access;
+using RocketAspire.Clusters.Topology;
 using RocketAspire.Hosting.Topology;
 using RocketAspire.Protocol.Config;
 using RocketAspire.Protocol.Messages;
 using RocketAspire.Remoting;
 
-namespace RocketAspire.Hosting.Readiness;
+namespace RocketAspire.Clusters.Readiness;
 
 /// <summary>What a probe has learned of one node.</summary>
 /// <param name="Problem">What is missing, in one clause; null when the node is ready.</param>

@@ -3,7 +3,7 @@ using RocketAspire.Hosting.Topology;
 using RocketAspire.Protocol.Remoting;
 using RocketAspire.Remoting.Tls;
 
-namespace RocketAspire.Hosting.Readiness;
+namespace RocketAspire.Clusters.Readiness;
 
 /// <summary>The connection through which probes and the doctor ask the nodes.</summary>
 internal static class ProbeConnection

@@ -2,7 +2,7 @@ using RocketAspire.Hosting.Topology;
 using RocketAspire.Protocol.Config;
 using RocketAspire.Remoting.Tls;
 
-namespace RocketAspire.Hosting.Readiness;
+namespace RocketAspire.Clusters.Readiness;
 
 /// <summary>
 /// Probes speak TLS when a node takes nothing else. They believe its certificate: it is a process that the AppHost itself started.

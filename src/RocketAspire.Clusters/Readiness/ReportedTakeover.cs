@@ -1,7 +1,7 @@
 using System.Diagnostics;
 using RocketAspire.Protocol.Bodies;
 
-namespace RocketAspire.Hosting.Readiness;
+namespace RocketAspire.Clusters.Readiness;
 
 /// <summary>A leader's report of its election, which keeps ageing after it has arrived.</summary>
 internal sealed class ReportedTakeover(Takeover takeover)

@@ -1,7 +1,9 @@
+using RocketAspire.Clusters.Topology;
+using RocketAspire.Hosting.Settings;
 using RocketAspire.Hosting.Topology;
 using RocketAspire.Protocol.Config;
 
-namespace RocketAspire.Hosting.Settings;
+namespace RocketAspire.Clusters.Settings;
 
 /// <summary>
 /// Places a cluster in <see cref="PortBlock.Size"/> consecutive ports of 127.0.0.1, so that hundreds of clusters fit on one machine. Name

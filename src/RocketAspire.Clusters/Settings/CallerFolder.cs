@@ -1,6 +1,6 @@
 using System.Reflection;
 
-namespace RocketAspire.Hosting.Settings;
+namespace RocketAspire.Clusters.Settings;
 
 /// <summary>The folder in which the user ran the command. <c>dotnet run</c> starts an AppHost in its project's folder instead.</summary>
 /// <remarks>

@@ -1,6 +1,8 @@
 using System.Globalization;
+using RocketAspire.Hosting;
+using RocketAspire.Hosting.Settings;
 
-namespace RocketAspire.Hosting.Settings;
+namespace RocketAspire.Clusters.Settings;
 
 /// <summary>The commands of <c>rocketmq</c> that take an option. An AppHost takes all options.</summary>
 [Flags]

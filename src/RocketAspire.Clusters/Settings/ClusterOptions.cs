@@ -1,11 +1,12 @@
 using System.Collections.Immutable;
 using System.Net;
 using RocketAspire.Hosting.Engines;
+using RocketAspire.Hosting.Settings;
 using RocketAspire.Hosting.Topology;
 using RocketAspire.Protocol.Config;
-using static RocketAspire.Hosting.Settings.OptionTypes;
+using static RocketAspire.Clusters.Settings.OptionTypes;
 
-namespace RocketAspire.Hosting.Settings;
+namespace RocketAspire.Clusters.Settings;
 
 /// <summary>
 /// The table of a cluster's options. The switches, configuration keys and help of an AppHost and the options of <c>rocketmq up</c> and
@@ -121,7 +122,7 @@ internal static class ClusterOptions
     public static readonly ClusterOption<string> Heap = Add("heap",
         Text("OPTIONS", $"options of the JVM, such as {RocketMQImages.DefaultHeap}", HeapOptions.AreSound)
             .As(static text => string.Join(' ', text!.Split(' ', StringSplitOptions.RemoveEmptyEntries))),
-        "The memory of each node that runs on Java; published brokers get 2 GB without it",
+        "The memory of each node that runs on Java; published brokers get 2 GB in a container and 4 GB on a host without it",
         InPublish, byDefault: RocketMQImages.DefaultHeap);
 
     public static readonly ClusterOption<string?> ContainerEngine = Add("container-engine", OneOf(["docker", "podman"]),

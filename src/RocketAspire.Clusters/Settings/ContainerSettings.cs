@@ -1,8 +1,11 @@
+using System.ComponentModel;
+using RocketAspire.Clusters.Settings;
 using RocketAspire.Hosting.Engines;
 
 namespace RocketAspire.Hosting.Settings;
 
 /// <summary>What the user chose for the engine <c>container</c>.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record ContainerSettings
 {
     /// <summary><c>docker</c> or <c>podman</c>; null means the first that answers.</summary>

@@ -1,9 +1,11 @@
 using System.Reflection;
+using RocketAspire.Clusters.Topology;
+using RocketAspire.Hosting;
 using RocketAspire.Hosting.Topology;
 using RocketAspire.Platform;
 using RocketAspire.Protocol.Config;
 
-namespace RocketAspire.Hosting.Settings;
+namespace RocketAspire.Clusters.Settings;
 
 /// <summary>The folder that holds the nodes' folders.</summary>
 internal static class DataFolder

@@ -1,4 +1,4 @@
-namespace RocketAspire.Hosting.Settings;
+namespace RocketAspire.Clusters.Settings;
 
 /// <summary>Lists the files below a folder that a user has copied from a host, where links such as <c>current</c> may form loops.</summary>
 internal static class FolderFiles

@@ -1,4 +1,6 @@
-namespace RocketAspire.Hosting.Settings;
+using RocketAspire.Hosting;
+
+namespace RocketAspire.Clusters.Settings;
 
 /// <summary>
 /// Held on a kept data folder for as long as its cluster runs. A second cluster would write its own ports into the nodes' files, and the

@@ -1,9 +1,11 @@
 using System.Collections.Immutable;
 using System.Net;
 using System.Net.Sockets;
+using RocketAspire.Hosting;
+using RocketAspire.Hosting.Settings;
 using RocketAspire.Protocol.Input;
 
-namespace RocketAspire.Hosting.Settings;
+namespace RocketAspire.Clusters.Settings;
 
 /// <summary>The machines that a cluster is published for.</summary>
 internal static class HostAddresses

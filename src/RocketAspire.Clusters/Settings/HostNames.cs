@@ -2,7 +2,7 @@ using System.Globalization;
 using System.Net;
 using System.Net.Sockets;
 
-namespace RocketAspire.Hosting.Settings;
+namespace RocketAspire.Clusters.Settings;
 
 /// <summary>Tells which machine a hand-written address means. One machine must have one name, because it gets one folder.</summary>
 internal static class HostNames

@@ -1,8 +1,10 @@
+using RocketAspire.Clusters.Topology;
+using RocketAspire.Hosting;
 using RocketAspire.Hosting.Topology;
 using RocketAspire.Platform;
 using RocketAspire.Protocol.Config;
 
-namespace RocketAspire.Hosting.Settings;
+namespace RocketAspire.Clusters.Settings;
 
 /// <summary>
 /// Keeps a broker of a local run with the tables in its kept store. It matters for Apache's brokers and for those that imitate them.

@@ -2,7 +2,7 @@ using System.Text;
 using RocketAspire.Platform;
 using RocketAspire.Protocol.Config;
 
-namespace RocketAspire.Hosting.Settings;
+namespace RocketAspire.Clusters.Settings;
 
 /// <summary>
 /// The settings file of one node: the plan's settings and the changes of administrators, which the node writes into the same file.

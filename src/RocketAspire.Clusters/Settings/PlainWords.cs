@@ -1,4 +1,4 @@
-namespace RocketAspire.Hosting.Settings;
+namespace RocketAspire.Clusters.Settings;
 
 /// <summary>Words that stay text in a shell, a file name and a systemd unit.</summary>
 internal static class PlainWords

@@ -1,6 +1,7 @@
+using RocketAspire.Hosting.Settings;
 using RocketAspire.Hosting.Topology;
 
-namespace RocketAspire.Hosting.Settings;
+namespace RocketAspire.Clusters.Settings;
 
 /// <summary>Applies the options that change a cluster's plan.</summary>
 internal static class PlanOptions

@@ -1,9 +1,10 @@
 using System.Globalization;
 using System.Net;
 using System.Net.Sockets;
+using RocketAspire.Hosting;
 using RocketAspire.Platform;
 
-namespace RocketAspire.Hosting.Settings;
+namespace RocketAspire.Clusters.Settings;
 
 /// <summary>
 /// Ports that no other cluster of this machine takes, also while a node is stopped. The system ends a reservation with its process.

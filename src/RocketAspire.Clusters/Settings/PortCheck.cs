@@ -4,7 +4,7 @@ using RocketAspire.Hosting.Topology;
 using RocketAspire.Platform;
 using RocketAspire.Remoting;
 
-namespace RocketAspire.Hosting.Settings;
+namespace RocketAspire.Clusters.Settings;
 
 /// <summary>Finds ports that someone else holds, before anything starts.</summary>
 internal static class PortCheck

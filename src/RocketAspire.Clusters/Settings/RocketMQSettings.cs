@@ -1,10 +1,13 @@
 using System.Collections.Immutable;
+using System.ComponentModel;
+using RocketAspire.Clusters.Settings;
 using RocketAspire.Protocol.Config;
-using Options = RocketAspire.Hosting.Settings.ClusterOptions;
+using Options = RocketAspire.Clusters.Settings.ClusterOptions;
 
 namespace RocketAspire.Hosting.Settings;
 
 /// <summary>What a node runs as.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public enum ClusterEngine
 {
     /// <summary>A process of our own name server or broker.</summary>
@@ -21,6 +24,7 @@ public enum ClusterEngine
 /// What the user chose, checked: from switches, the environment (<c>RocketMQ__Topology</c>) or the section <c>RocketMQ</c> of the settings
 /// files.
 /// </summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record RocketMQSettings
 {
     /// <summary>OTLP over HTTP has the highest port of all; a larger offset would push it past the last port.</summary>
@@ -153,4 +157,5 @@ public sealed record RocketMQSettings
 /// <summary>One setting as it was given.</summary>
 /// <param name="Name">Its name in lower case with hyphens: <c>data-path</c>.</param>
 /// <param name="Shown">As the user wrote it: <c>--data-path</c>, <c>RocketMQ:DataPath</c>.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record GivenSetting(string Name, string Shown, string Value);

@@ -1,4 +1,4 @@
-namespace RocketAspire.Hosting.Settings;
+namespace RocketAspire.Clusters.Settings;
 
 /// <summary>Recognizes the settings whose values no message and no published settings file may show.</summary>
 internal static class SecretKeys

@@ -1,11 +1,12 @@
 using RocketAspire.Client;
-using RocketAspire.Hosting.Topology;
+using RocketAspire.Clusters.Topology;
+using RocketAspire.Hosting;
 using RocketAspire.Protocol.Bodies;
 using RocketAspire.Protocol.Input;
 using YamlDotNet.Core;
 using YamlDotNet.RepresentationModel;
 
-namespace RocketAspire.Hosting.Settings;
+namespace RocketAspire.Clusters.Settings;
 
 /// <summary>
 /// Reads and writes a YAML file of topics, groups and permissions, without secrets. Each key is one row of a table here;

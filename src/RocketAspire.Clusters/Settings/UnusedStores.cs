@@ -1,7 +1,8 @@
+using RocketAspire.Hosting.Settings;
 using RocketAspire.Hosting.Topology;
 using RocketAspire.Protocol.Config;
 
-namespace RocketAspire.Hosting.Settings;
+namespace RocketAspire.Clusters.Settings;
 
 /// <summary>
 /// Finds the brokers of earlier runs that a topology lacks. Their messages stay in the data folder, and no consumer receives them.

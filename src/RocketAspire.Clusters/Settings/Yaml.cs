@@ -3,7 +3,7 @@ using YamlDotNet.Core;
 using YamlDotNet.Serialization;
 using YamlDotNet.Serialization.EventEmitters;
 
-namespace RocketAspire.Hosting.Settings;
+namespace RocketAspire.Clusters.Settings;
 
 /// <summary>Writes YAML from maps and lists, in the order in which they were made.</summary>
 internal static partial class Yaml

@@ -1,10 +1,11 @@
 using System.Collections.Immutable;
 using System.Globalization;
+using RocketAspire.Hosting;
 using RocketAspire.Protocol.Config;
 using YamlDotNet.Core;
 using YamlDotNet.RepresentationModel;
 
-namespace RocketAspire.Hosting.Settings;
+namespace RocketAspire.Clusters.Settings;
 
 /// <summary>A map in a YAML file that a user wrote. Each mistake causes an exception that names file and line.</summary>
 internal sealed class YamlFields

@@ -1,10 +1,11 @@
 using System.Text;
-using RocketAspire.Hosting.Access;
+using RocketAspire.Clusters.Access;
+using RocketAspire.Hosting.Topology;
 using RocketAspire.Platform;
 using RocketAspire.Protocol.Config;
 using RocketAspire.Protocol.Remoting;
 
-namespace RocketAspire.Hosting.Topology;
+namespace RocketAspire.Clusters.Topology;
 
 /// <summary>The files of ACL 1.0, for releases before 5.3.</summary>
 internal static class AccountFiles

@@ -1,6 +1,7 @@
+using RocketAspire.Hosting.Topology;
 using RocketAspire.Protocol.Config;
 
-namespace RocketAspire.Hosting.Topology;
+namespace RocketAspire.Clusters.Topology;
 
 /// <summary>
 /// As <see cref="LocalPlacement"/>, for nodes that are Apache's: what their release doesn't read isn't written, and a DLedger group has no

@@ -1,9 +1,10 @@
 using RocketAspire.Client;
+using RocketAspire.Hosting.Topology;
 using RocketAspire.Operations;
 using RocketAspire.Protocol.Bodies;
 using RocketAspire.Protocol.Config;
 
-namespace RocketAspire.Hosting.Topology;
+namespace RocketAspire.Clusters.Topology;
 
 /// <summary>
 /// Decides whether a kind of topic and a mode of a group work on brokers of one release and topology. The plan asks before a node starts or

@@ -1,10 +1,13 @@
 using System.Collections.Immutable;
-using RocketAspire.Hosting.Access;
+using System.ComponentModel;
+using RocketAspire.Clusters.Access;
+using RocketAspire.Clusters.Topology;
 
 namespace RocketAspire.Hosting.Topology;
 
 /// <summary>Brokers that hold copies of the same log.</summary>
 /// <param name="Name">The <c>brokerName</c>.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public abstract record BrokerGroup(string Name)
 {
     /// <summary>How many nodes it has.</summary>
@@ -12,18 +15,21 @@ public abstract record BrokerGroup(string Name)
 }
 
 /// <summary>A master with slaves that copy it.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record MasterSlaveGroup(string Name, int Slaves, Replication Replication) : BrokerGroup(Name)
 {
     internal override int Size => 1 + Slaves;
 }
 
 /// <summary>Nodes that elect their leader.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record DLedgerGroup(string Name, int Nodes) : BrokerGroup(Name)
 {
     internal override int Size => Nodes;
 }
 
 /// <summary>Nodes of which the controllers inside the name servers appoint one as the master.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record ControllerGroup(string Name, int Nodes) : BrokerGroup(Name)
 {
     internal override int Size => Nodes;
@@ -37,6 +43,7 @@ public sealed record ControllerGroup(string Name, int Nodes) : BrokerGroup(Name)
 /// name), or null for each broker.</param>
 /// <param name="Key">As in <c>broker.conf</c>.</param>
 /// <param name="Value">As in <c>broker.conf</c>.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record BrokerSetting(string? Broker, string Key, string Value)
 {
     /// <summary>Whether the value comes from a secret parameter.</summary>
@@ -44,6 +51,7 @@ public sealed record BrokerSetting(string? Broker, string Key, string Value)
 }
 
 /// <summary>What a cluster consists of, before it has addresses and folders.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record ClusterPlan
 {
     public const string DefaultTopology = "2m-2s-sync";

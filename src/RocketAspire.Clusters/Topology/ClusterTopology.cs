@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using System.Globalization;
-using RocketAspire.Hosting.Access;
+using RocketAspire.Clusters.Access;
+using RocketAspire.Clusters.Topology;
 using RocketAspire.Protocol.Config;
 
 namespace RocketAspire.Hosting.Topology;

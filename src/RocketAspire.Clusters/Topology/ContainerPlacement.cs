@@ -1,3 +1,5 @@
+using System.ComponentModel;
+
 namespace RocketAspire.Hosting.Topology;
 
 /// <summary>
@@ -8,6 +10,7 @@ namespace RocketAspire.Hosting.Topology;
 /// <param name="ownAddress">Gives the address with that number, from 0 on, when each node has its own.</param>
 /// <param name="portOffset">Added to each port.</param>
 /// <param name="hasLeaderAddress">Whether nodes share addresses and know how to hand on one that only a group's leader has.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class ContainerPlacement(
     string? host,
     string bindAddress,

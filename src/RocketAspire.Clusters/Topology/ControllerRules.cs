@@ -1,7 +1,8 @@
 using System.Globalization;
+using RocketAspire.Hosting.Topology;
 using RocketAspire.Protocol.Config;
 
-namespace RocketAspire.Hosting.Topology;
+namespace RocketAspire.Clusters.Topology;
 
 /// <summary>The rules between name servers with controllers inside, and between them and the brokers that they lead.</summary>
 internal static class ControllerRules

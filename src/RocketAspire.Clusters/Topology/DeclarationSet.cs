@@ -1,6 +1,6 @@
 using RocketAspire.Protocol.Bodies;
 
-namespace RocketAspire.Hosting.Topology;
+namespace RocketAspire.Clusters.Topology;
 
 /// <summary>The content of a topics file. A null list means that the file says nothing about that subject.</summary>
 internal sealed record DeclarationSet(

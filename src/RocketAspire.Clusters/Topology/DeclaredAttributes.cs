@@ -1,6 +1,6 @@
 using System.Collections.Immutable;
 
-namespace RocketAspire.Hosting.Topology;
+namespace RocketAspire.Clusters.Topology;
 
 /// <summary>The attributes of a declared topic or group.</summary>
 internal static class DeclaredAttributes

@@ -2,7 +2,7 @@ using System.Collections.Immutable;
 using RocketAspire.Protocol.Bodies;
 using RocketAspire.Protocol.Messages;
 
-namespace RocketAspire.Hosting.Topology;
+namespace RocketAspire.Clusters.Topology;
 
 /// <summary>A consumer group that each master of a cluster must have. A null setting keeps the value of an existing group.</summary>
 internal sealed record DeclaredGroup(string Name)

@@ -1,15 +1,14 @@
 using System.Collections.Immutable;
 using RocketAspire.Client;
 using RocketAspire.Protocol.Bodies;
+using RocketAspire.Protocol.Config;
 using RocketAspire.Protocol.Messages;
 
-namespace RocketAspire.Hosting.Topology;
+namespace RocketAspire.Clusters.Topology;
 
 /// <summary>A topic that each master of a cluster must have. A null setting keeps the value of an existing topic.</summary>
 internal sealed record DeclaredTopic(string Name)
 {
-    public const int DefaultQueues = 4;
-
     public const int MaxQueues = 1024;
 
     /// <summary>The number of queues on each master.</summary>
@@ -44,7 +43,7 @@ internal sealed record DeclaredTopic(string Name)
     /// <param name="existing">The settings that stay where the declaration has none; null: those of a new topic.</param>
     public TopicConfig On(TopicConfig? existing, BrokerAbilities brokers)
     {
-        var topic = existing ?? new() { TopicName = Name, ReadQueueNums = 0, WriteQueueNums = DefaultQueues };
+        var topic = existing ?? new() { TopicName = Name, ReadQueueNums = 0, WriteQueueNums = QueueCounts.RocketAspireDefault };
         var queues = Queues ?? topic.WriteQueueNums;
         var attributes = Attributes.Over(topic.Attributes);
         // A topic without the attribute is normal.

@@ -1,4 +1,6 @@
-namespace RocketAspire.Hosting.Topology;
+using RocketAspire.Hosting.Topology;
+
+namespace RocketAspire.Clusters.Topology;
 
 /// <summary>
 /// A group that can have any of its nodes as the leader, as a name server sees it: the leader is brokerId 0. In a DLedger group node

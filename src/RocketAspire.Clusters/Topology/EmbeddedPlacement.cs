@@ -1,6 +1,7 @@
+using RocketAspire.Hosting.Topology;
 using RocketAspire.Protocol.Config;
 
-namespace RocketAspire.Hosting.Topology;
+namespace RocketAspire.Clusters.Topology;
 
 /// <summary>As <see cref="LocalPlacement"/>, with a proxy beside the nodes when it is wanted and the release has one.</summary>
 internal class EmbeddedPlacement(string host, int portOffset, string dataPath, bool hasProxy = true, ImitatedRelease? release = null)

@@ -1,6 +1,6 @@
 using RocketAspire.Protocol.Config;
 
-namespace RocketAspire.Hosting.Topology;
+namespace RocketAspire.Clusters.Topology;
 
 /// <summary>How a broker's group gets its master, as the broker's own settings say.</summary>
 internal static class GroupKinds

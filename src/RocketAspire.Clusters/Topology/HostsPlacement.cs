@@ -1,3 +1,6 @@
+using System.ComponentModel;
+using RocketAspire.Protocol.Config;
+
 namespace RocketAspire.Hosting.Topology;
 
 /// <summary>
@@ -7,6 +10,7 @@ namespace RocketAspire.Hosting.Topology;
 /// <param name="hosts">The hosts' addresses, one at least.</param>
 /// <param name="groups">The groups that will be placed.</param>
 /// <param name="portOffset">Added to each port.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class HostsPlacement(IReadOnlyList<string> hosts, IReadOnlyList<BrokerGroup> groups, int portOffset = 0) : Placement
 {
     /// <summary>The folder of a host that holds its nodes' folders.</summary>
@@ -25,7 +29,7 @@ public sealed class HostsPlacement(IReadOnlyList<string> hosts, IReadOnlyList<Br
 
     public override IReadOnlyList<KeyValuePair<string, string>> Defaults { get; } =
     [
-        new("defaultTopicQueueNums", "4"),
+        BrokerConf.DefaultTopicQueueNums.With(QueueCounts.RocketAspireDefault),
         new("autoCreateTopicEnable", "true"),
         new("autoCreateSubscriptionGroup", "true"),
         new("deleteWhen", "04"),

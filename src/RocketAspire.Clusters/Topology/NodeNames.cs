@@ -1,6 +1,7 @@
 using System.Globalization;
+using RocketAspire.Hosting.Topology;
 
-namespace RocketAspire.Hosting.Topology;
+namespace RocketAspire.Clusters.Topology;
 
 /// <summary>The names of a plan's nodes. Published stores, volumes and records are found by them.</summary>
 internal static class NodeNames

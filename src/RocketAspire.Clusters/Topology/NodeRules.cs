@@ -1,3 +1,5 @@
+using System.ComponentModel;
+using RocketAspire.Clusters.Topology;
 using RocketAspire.Protocol.Config;
 
 namespace RocketAspire.Hosting.Topology;
@@ -7,9 +9,11 @@ namespace RocketAspire.Hosting.Topology;
 /// <param name="Key">That setting.</param>
 /// <param name="Severity">Whether the node can't start with it.</param>
 /// <param name="Message">In one line, with the other party's name.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record NodeFinding(NodeView Node, string Key, ConfSeverity Severity, string Message);
 
 /// <summary>The rules that hold between the nodes of a cluster, for generated files and for those written by hand.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public static class NodeRules
 {
     public static IEnumerable<NodeFinding> Check(IReadOnlyList<NodeView> nodes) =>

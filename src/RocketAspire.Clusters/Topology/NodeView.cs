@@ -1,8 +1,11 @@
+using System.ComponentModel;
+using RocketAspire.Clusters.Topology;
 using RocketAspire.Protocol.Config;
 
 namespace RocketAspire.Hosting.Topology;
 
 /// <summary>A node as the rules between nodes see it: made from a topology's node or from a file written by hand.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class NodeView
 {
     /// <summary>What <see cref="Ports"/> names as the setting of the port that a group's leader opens.</summary>

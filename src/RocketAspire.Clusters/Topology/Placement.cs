@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using System.Globalization;
 using RocketAspire.Protocol.Config;
 
@@ -9,6 +10,7 @@ namespace RocketAspire.Hosting.Topology;
 /// <param name="Folder">The node's own folder; its store and state lie in it.</param>
 /// <param name="PeerPort">For a DLedger node: the port for its peers. For a name server: the port of its controller.</param>
 /// <param name="Disk">Nodes with the same one would share a folder of the same path; null means that of their host.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record NodePlace(string Host, int Port, string Folder, int PeerPort, string? Disk = null)
 {
     /// <summary>Up to nine name servers of one machine have the ports before the first controller's.</summary>
@@ -25,6 +27,7 @@ public sealed record ProxyPlace(string Host, int Port)
 }
 
 /// <summary>Gives nodes their places.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public abstract class Placement
 {
     /// <summary>The address to listen on, or null for all.</summary>
@@ -89,6 +92,7 @@ public abstract class Placement
 /// <param name="host">The advertised address.</param>
 /// <param name="portOffset">Added to each port.</param>
 /// <param name="dataPath">The folder that holds a folder a node.</param>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public class LocalPlacement(string host, int portOffset, string dataPath) : Placement
 {
     public const int FirstNameServerPort = 9876;
@@ -118,7 +122,7 @@ public class LocalPlacement(string host, int portOffset, string dataPath) : Plac
 
     public override IReadOnlyList<KeyValuePair<string, string>> Defaults { get; } =
     [
-        new("defaultTopicQueueNums", "4"),
+        BrokerConf.DefaultTopicQueueNums.With(QueueCounts.RocketAspireDefault),
         new("autoCreateTopicEnable", "true"),
         new("autoCreateSubscriptionGroup", "true"),
         new("enablePropertyFilter", "true"),

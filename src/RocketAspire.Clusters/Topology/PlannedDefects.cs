@@ -1,7 +1,8 @@
 using System.Runtime.InteropServices;
+using RocketAspire.Hosting.Topology;
 using RocketAspire.Protocol.Config;
 
-namespace RocketAspire.Hosting.Topology;
+namespace RocketAspire.Clusters.Topology;
 
 /// <summary>Finds the rows of <see cref="ReleaseDefects"/> that apply to a planned cluster.</summary>
 internal static class PlannedDefects

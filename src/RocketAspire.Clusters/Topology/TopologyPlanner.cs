@@ -1,11 +1,14 @@
 using System.Collections.Immutable;
+using System.ComponentModel;
 using System.Globalization;
+using RocketAspire.Clusters.Topology;
 using RocketAspire.Operations;
 using RocketAspire.Protocol.Config;
 
 namespace RocketAspire.Hosting.Topology;
 
 /// <summary>Turns what a cluster consists of into nodes, each with the file that it will read. Pure: it writes nothing.</summary>
+[EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class TopologyPlanner
 {
     // The leader of a group of three is found at 14911.

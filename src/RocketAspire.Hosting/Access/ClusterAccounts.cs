@@ -2,6 +2,7 @@ using System.Security.Cryptography;
 using System.Text;
 using Aspire.Hosting;
 using Aspire.Hosting.ApplicationModel;
+using RocketAspire.Clusters.Access;
 using RocketAspire.Hosting.Connections;
 using RocketAspire.Hosting.Settings;
 

@@ -1,6 +1,6 @@
 using Aspire.Hosting;
+using RocketAspire.Clusters.Readiness;
 using RocketAspire.Hosting.Connections;
-using RocketAspire.Hosting.Readiness;
 
 namespace RocketAspire.Hosting.Access;
 

@@ -1,6 +1,7 @@
 using System.Net.Sockets;
 using Aspire.Hosting;
 using Aspire.Hosting.ApplicationModel;
+using RocketAspire.Clusters.Settings;
 using RocketAspire.Hosting.Settings;
 
 namespace RocketAspire.Hosting.Connections;

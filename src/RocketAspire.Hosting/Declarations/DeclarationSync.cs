@@ -3,6 +3,7 @@ using System.Diagnostics;
 using Aspire.Hosting.ApplicationModel;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
 using RocketAspire.Client;
+using RocketAspire.Clusters.Declarations;
 using RocketAspire.Hosting.Readiness;
 using RocketAspire.Operations;
 using RocketAspire.Protocol.Bodies;

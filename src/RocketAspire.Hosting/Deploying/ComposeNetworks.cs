@@ -17,7 +17,7 @@ internal sealed class ComposeNetworks(PipelineStepContext context, DeployedClust
     // The steps of several clusters run at the same time.
     private static readonly Lock Gate = new();
 
-    private string Network => cluster.Project + "_default";
+    public string Network => cluster.Project + "_default";
 
     /// <summary>Whether the AppHost's own code has put the network into a file.</summary>
     public bool IsJoined()

@@ -1,5 +1,5 @@
 using System.Text.Json;
-using RocketAspire.Hosting.Publishing;
+using RocketAspire.Clusters.Publishing;
 
 namespace RocketAspire.Hosting.Deploying;
 

@@ -1,8 +1,8 @@
 using Aspire.Hosting.Pipelines;
 using Aspire.Hosting.Publishing;
 using Microsoft.Extensions.DependencyInjection;
-using RocketAspire.Hosting.Publishing;
-using RocketAspire.Hosting.Publishing.Compose;
+using RocketAspire.Clusters.Publishing;
+using RocketAspire.Clusters.Publishing.Compose;
 
 // Aspire marks these APIs as experimental, so a later version may change them.
 #pragma warning disable ASPIREPIPELINES001, ASPIRECONTAINERRUNTIME001
@@ -20,10 +20,10 @@ internal sealed class ComposeTarget(DeployedCluster cluster, bool needsNetwork) 
     private ComposeState _state = null!;
     private string? _owner;
 
+    public override string Place => "the Compose project " + Cluster.Project;
+
     /// <summary>An empty volume, whose label names the application. A label on the nodes would make Compose recreate them.</summary>
     private string OwnerVolume => Cluster.Project + "_application";
-
-    private string Place => "the Compose project " + Cluster.Project;
 
     private string OwnProject => $"give this one its own with RocketMQ:{Cluster.Name}:ComposeProject, and other ports with PortOffset";
 
@@ -45,23 +45,44 @@ internal sealed class ComposeTarget(DeployedCluster cluster, bool needsNetwork) 
         var nodes = _state.Containers.Where(one => Cluster.Record.Find(one.Service) is { IsRetired: false }).ToList();
         var isRunning = nodes.Exists(static node => node.IsRunning);
         if (isRunning) DemandCurrent(nodes);
-        await MarkAsync(ApplicationOf(context)).ConfigureAwait(false);
-        await StartAsync(context, isRunning).ConfigureAwait(false);
+        await MarkAsync(Cluster.Application.Mark).ConfigureAwait(false);
+        try
+        {
+            await StartAsync(context, isRunning).ConfigureAwait(false);
+        }
+        catch (RocketMQSettingException e) when (_state.IsEmpty && Cluster.Former.Record is null)
+        {
+            // The folder has recorded the ports already, and a later publish would keep them.
+            var engine = _engine.Words[0];
+            var removal = $"{engine} compose -p {Cluster.Project} down --volumes, and {engine} volume rm {OwnerVolume}";
+            throw new RocketMQSettingException(
+                $"{e.Message}; deploy again, or to start over with another PortOffset, run {removal}, and delete {Cluster.Folder}",
+                RocketMQSettingException.Machine);
+        }
+
         if (needsNetwork) await networks.JoinAsync().ConfigureAwait(false);
+    }
+
+    public override async Task AdmitServicesAsync(PipelineStepContext context)
+    {
+        var networks = new ComposeNetworks(context, Cluster);
+        if (!needsNetwork || networks.IsJoined()) return;
+        var engine = await FindEngineAsync(context).ConfigureAwait(false);
+        var network = await engine.AskAsync("network", "inspect", networks.Network).ConfigureAwait(false);
+        if (network.IsGood) await networks.JoinAsync().ConfigureAwait(false);
+        else await WarnAsync(context, $"the services can't reach {Cluster.Name}: start {Place}, and deploy again").ConfigureAwait(false);
     }
 
     protected override async Task LookAsync(PipelineStepContext context)
     {
-        var resolver = context.Services.GetRequiredService<IContainerRuntimeResolver>();
-        var runtime = await resolver.ResolveAsync(context.CancellationToken).ConfigureAwait(false);
-        _engine = ProgramOf(context, runtime.Name.ToLowerInvariant());
+        _engine = await FindEngineAsync(context).ConfigureAwait(false);
         _state = await ComposeState.ReadAsync(_engine, Cluster.Project).ConfigureAwait(false);
         var label = await _engine.AskAsync("volume", "inspect", "--format", $"{{{{index .Labels \"{OwnerKey}\"}}}}", OwnerVolume)
             .ConfigureAwait(false);
         _owner = label.IsGood ? TargetProgram.Lines(label.Output).FirstOrDefault() : null;
         if (_state.IsEmpty) return;
 
-        if (_owner is not null && _owner != ApplicationOf(context))
+        if (_owner is not null && !Cluster.Application.Owns(_owner))
         {
             throw new RocketMQSettingException(
                 $"{Place} belongs to {_owner}; {OwnProject}. "
@@ -80,6 +101,13 @@ internal sealed class ComposeTarget(DeployedCluster cluster, bool needsNetwork) 
             throw new RocketMQSettingException($"{Place} has volumes; deploy with -o into the folder that published them, or {OwnProject}");
         var stores = _state.Volumes.Except([PublishedTls.FolderName, ComposePublisher.DashboardName]);
         DemandKnownNodes(Place, stores.Select(static name => (name, (string?)null)), static node => node.Name);
+    }
+
+    private static async Task<TargetProgram> FindEngineAsync(PipelineStepContext context)
+    {
+        var resolver = context.Services.GetRequiredService<IContainerRuntimeResolver>();
+        var runtime = await resolver.ResolveAsync(context.CancellationToken).ConfigureAwait(false);
+        return ProgramOf(context, runtime.Name.ToLowerInvariant());
     }
 
     /// <returns>The folder from which the containers were made; null when it is this deployment's, or when there are none.</returns>
@@ -121,8 +149,9 @@ internal sealed class ComposeTarget(DeployedCluster cluster, bool needsNetwork) 
 
         if (File.Exists(Path.Combine(Cluster.Folder, SetupScript.Name)))
         {
-            await ShowAsync(context, $"Setting up the topics, groups and accounts of {Cluster.Name}", () =>
-                Compose.RunAsync("run", "--rm", "--no-deps", "-T", ComposePublisher.Setup)).ConfigureAwait(false);
+            await ShowAsync(context, $"Setting up the topics, groups and accounts of {Cluster.Name}", report =>
+                (Compose with { OnLine = report }).RunAsync("run", "--rm", "--no-deps", "-T", ComposePublisher.Setup))
+                .ConfigureAwait(false);
         }
 
         if (Cluster.Record.Proxies.Count > 0)

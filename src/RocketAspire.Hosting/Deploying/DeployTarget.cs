@@ -1,9 +1,8 @@
 using Aspire.Hosting.Pipelines;
 using Microsoft.Extensions.DependencyInjection;
-using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
-using RocketAspire.Hosting.Publishing;
-using RocketAspire.Hosting.Publishing.Records;
+using RocketAspire.Clusters.Publishing;
+using RocketAspire.Clusters.Publishing.Records;
 
 // Aspire marks its pipeline API as experimental, so a later version may change it.
 #pragma warning disable ASPIREPIPELINES001
@@ -13,13 +12,15 @@ namespace RocketAspire.Hosting.Deploying;
 /// <summary>A cluster that is deployed with its application.</summary>
 /// <param name="Former">Its folder before this deployment has published into it.</param>
 /// <param name="Record">What this deployment publishes.</param>
-/// <param name="UnknownSecrets">The secrets that neither a parameter nor the folder gives.</param>
+/// <param name="UnknownSecrets">The variables for the parameters of those secrets that neither the user nor the folder gives.</param>
 /// <param name="Services">The names of the resources that refer to it.</param>
 internal sealed record DeployedCluster(
     string Name, FormerFolder Former, ClusterRecord Record, IReadOnlyList<string> UnknownSecrets, IReadOnlyList<string> Services)
 {
     /// <summary>The secret that nodes get from this publish; null without accounts.</summary>
     public string? NodesSecret { get; init; }
+
+    public required DeployedApplication Application { get; init; }
 
     public string Folder => Former.Path;
 
@@ -35,6 +36,11 @@ internal abstract class DeployTarget(DeployedCluster cluster)
 
     private Task? _check;
 
+    public string Folder => cluster.Folder;
+
+    /// <summary>Names the Compose project or the namespace.</summary>
+    public abstract string Place { get; }
+
     protected DeployedCluster Cluster => cluster;
 
     /// <summary>Looks at the target, and changes nothing. Only the first call has an effect.</summary>
@@ -45,6 +51,9 @@ internal abstract class DeployTarget(DeployedCluster cluster)
     /// <exception cref="RocketMQSettingException">The services must not be deployed.</exception>
     public abstract Task DeployAsync(PipelineStepContext context);
 
+    /// <summary>Lets the services reach a cluster that the user deploys, where the cluster's own instructions can't do that.</summary>
+    public virtual Task AdmitServicesAsync(PipelineStepContext context) => Task.CompletedTask;
+
     public static Task WarnAsync(PipelineStepContext context, string line)
     {
         Log.NodeLine(context.Logger, LogLevel.Warning, line);
@@ -53,25 +62,21 @@ internal abstract class DeployTarget(DeployedCluster cluster)
 
     protected abstract Task LookAsync(PipelineStepContext context);
 
-    /// <summary>Staging and production of one AppHost are two applications.</summary>
-    protected static string ApplicationOf(PipelineStepContext context)
-    {
-        var host = context.Services.GetRequiredService<IHostEnvironment>();
-        return $"{host.ApplicationName}/{host.EnvironmentName.ToLowerInvariant()}";
-    }
-
     protected static TargetProgram ProgramOf(PipelineStepContext context, params string[] words) =>
         new(context.Services.GetService<CommandRunner>() ?? TargetProgram.RunProcessAsync, words, context.CancellationToken);
 
     /// <summary>Shows the work as a task of the step.</summary>
-    protected static async Task ShowAsync(PipelineStepContext context, string title, Func<Task> work)
+    protected static Task ShowAsync(PipelineStepContext context, string title, Func<Task> work) => ShowAsync(context, title, _ => work());
+
+    /// <summary>Shows the work as a task of the step. The work gets a function that reports its progress.</summary>
+    protected static async Task ShowAsync(PipelineStepContext context, string title, Func<Func<string, Task>, Task> work)
     {
         var task = await context.ReportingStep.CreateTaskAsync(title, context.CancellationToken).ConfigureAwait(false);
         await using (task.ConfigureAwait(false))
         {
             try
             {
-                await work().ConfigureAwait(false);
+                await work(line => task.UpdateAsync(line, context.CancellationToken)).ConfigureAwait(false);
             }
             catch (RocketMQSettingException)
             {
@@ -85,10 +90,10 @@ internal abstract class DeployTarget(DeployedCluster cluster)
     /// <param name="place">Names the project or namespace that has nodes or volumes.</param>
     protected void DemandKnownSecrets(string place)
     {
-        if (cluster.Former.Record is not null || cluster.UnknownSecrets is not [var first, ..]) return;
+        if (cluster.Former.Record is not null || cluster.UnknownSecrets.Count == 0) return;
         throw new RocketMQSettingException(
             $"{place} has a cluster already, and new secrets would lock its clients out; deploy with -o into the folder that has its "
-            + $"{PublishedSecrets.FileName(cluster.Record.Target)}, or give each secret as a parameter, such as Parameters__{first}");
+            + $"{PublishedSecrets.FileName(cluster.Record.Target)}, or set {string.Join(", ", cluster.UnknownSecrets)}");
     }
 
     /// <summary>Only a folder that has the running nodes' secret can change it, because the set-up signs with that one.</summary>
@@ -103,7 +108,7 @@ internal abstract class DeployTarget(DeployedCluster cluster)
         if (known.Contains(running)) return;
         throw new RocketMQSettingException(
             $"{place} runs with other secrets than this deployment has; deploy with -o into the folder that has its "
-            + $"{PublishedSecrets.FileName(cluster.Record.Target)}, or give its secrets as parameters");
+            + $"{PublishedSecrets.FileName(cluster.Record.Target)}, or give the nodes' secret as a parameter");
     }
 
     /// <summary>The rules that protect a cluster's data need its record, so only a folder with that record may change its nodes.</summary>

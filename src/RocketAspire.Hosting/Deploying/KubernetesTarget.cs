@@ -4,8 +4,8 @@ using System.Text;
 using System.Text.RegularExpressions;
 using Aspire.Hosting.ApplicationModel;
 using Aspire.Hosting.Pipelines;
-using RocketAspire.Hosting.Publishing;
-using RocketAspire.Hosting.Publishing.Kubernetes;
+using RocketAspire.Clusters.Publishing;
+using RocketAspire.Clusters.Publishing.Kubernetes;
 
 // Aspire marks its pipeline API as experimental, so a later version may change it.
 #pragma warning disable ASPIREPIPELINES001
@@ -24,7 +24,7 @@ internal sealed partial class KubernetesTarget(DeployedCluster cluster, IReadOnl
     private TargetProgram _kubectl = null!;
     private string? _whyLeftAlone;
 
-    private string Place => "the namespace " + Cluster.Project;
+    public override string Place => "the namespace " + Cluster.Project;
 
     private TargetProgram InNamespace => _kubectl.With("-n", Cluster.Project);
 
@@ -39,7 +39,7 @@ internal sealed partial class KubernetesTarget(DeployedCluster cluster, IReadOnl
         await ShowAsync(context, $"Applying {Cluster.Name} to {Place}", async () =>
         {
             await CreateNamespaceAsync(Cluster.Project).ConfigureAwait(false);
-            await _kubectl.RunAsync("annotate", "--overwrite", "namespace", Cluster.Project, $"{OwnerKey}={ApplicationOf(context)}")
+            await _kubectl.RunAsync("annotate", "--overwrite", "namespace", Cluster.Project, $"{OwnerKey}={Cluster.Application.Mark}")
                 .ConfigureAwait(false);
             // Kubernetes doesn't run a Job again while it keeps a finished one of that name.
             if (JobName() is { } job) await InNamespace.RunAsync("delete", job, "--ignore-not-found").ConfigureAwait(false);
@@ -76,9 +76,9 @@ internal sealed partial class KubernetesTarget(DeployedCluster cluster, IReadOnl
         if (TargetProgram.Lines(found.Output).Length == 0) return;
         var path = "{.metadata.annotations." + OwnerKey.Replace(".", @"\.", StringComparison.Ordinal) + "}";
         var annotation = await _kubectl.AskAsync("get", "namespace", Cluster.Project, "-o", "jsonpath=" + path).ConfigureAwait(false);
-        var (owner, application) = (annotation.IsGood ? annotation.Output.Trim() : "", ApplicationOf(context));
-        var takeOver = $"kubectl annotate --overwrite namespace {Cluster.Project} {OwnerKey}={application}";
-        if (owner.Length > 0 && owner != application)
+        var owner = annotation.IsGood ? annotation.Output.Trim() : "";
+        var takeOver = $"kubectl annotate --overwrite namespace {Cluster.Project} {OwnerKey}={Cluster.Application.Mark}";
+        if (owner.Length > 0 && !Cluster.Application.Owns(owner))
         {
             throw new RocketMQSettingException(
                 $"{Place} belongs to {owner}; give this cluster another name in AddRocketMQ. After a renaming, run {takeOver}");

@@ -3,7 +3,7 @@ using RocketAspire.Hosting.Engines.Containers;
 namespace RocketAspire.Hosting.Deploying;
 
 /// <summary>Runs a command line. A test registers its own among the AppHost's services.</summary>
-internal delegate Task<ContainerAnswer> CommandRunner(IReadOnlyList<string> words, TimeSpan limit, CancellationToken token);
+internal delegate Task<ContainerAnswer> CommandRunner(IReadOnlyList<string> words, Func<string, Task>? onLine, CancellationToken token);
 
 /// <summary>The program through which a deployment reaches its target: docker, podman or kubectl, with its first arguments.</summary>
 internal sealed record TargetProgram(CommandRunner Runner, IReadOnlyList<string> Words, CancellationToken Token)
@@ -11,11 +11,15 @@ internal sealed record TargetProgram(CommandRunner Runner, IReadOnlyList<string>
     /// <summary>A first start pulls images, and the set-up starts a JVM for each change.</summary>
     public static readonly TimeSpan Limit = TimeSpan.FromMinutes(30);
 
-    public static async Task<ContainerAnswer> RunProcessAsync(IReadOnlyList<string> words, TimeSpan limit, CancellationToken token)
+    /// <summary>Gets each line of the output while the program runs.</summary>
+    public Func<string, Task>? OnLine { get; init; }
+
+    public static async Task<ContainerAnswer> RunProcessAsync(
+        IReadOnlyList<string> words, Func<string, Task>? onLine, CancellationToken token)
     {
         try
         {
-            return await new ContainerProgram(words[0]).RunAsync(words.Skip(1), limit, token).ConfigureAwait(false);
+            return await new ContainerProgram(words[0]).RunAsync(words.Skip(1), Limit, onLine, token).ConfigureAwait(false);
         }
         catch (RocketMQSettingException)
         {
@@ -29,7 +33,7 @@ internal sealed record TargetProgram(CommandRunner Runner, IReadOnlyList<string>
 
     public TargetProgram With(params IEnumerable<string> arguments) => this with { Words = [.. Words, .. arguments] };
 
-    public Task<ContainerAnswer> AskAsync(params IEnumerable<string> arguments) => Runner([.. Words, .. arguments], Limit, Token);
+    public Task<ContainerAnswer> AskAsync(params IEnumerable<string> arguments) => Runner([.. Words, .. arguments], OnLine, Token);
 
     /// <returns>What the program wrote to its output.</returns>
     /// <exception cref="RocketMQSettingException">It failed; the message has its last lines.</exception>

@@ -1,5 +1,5 @@
 using System.Globalization;
-using RocketAspire.Hosting.Doctor.Replication;
+using RocketAspire.Clusters.Doctor.Replication;
 
 namespace RocketAspire.Hosting.Doctor;
 

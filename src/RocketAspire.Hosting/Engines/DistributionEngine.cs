@@ -3,6 +3,8 @@ using System.Net;
 using Aspire.Hosting;
 using Aspire.Hosting.ApplicationModel;
 using Microsoft.Extensions.DependencyInjection;
+using RocketAspire.Clusters.Settings;
+using RocketAspire.Clusters.Topology;
 using RocketAspire.Hosting.Engines.Distribution;
 using RocketAspire.Hosting.Faults;
 using RocketAspire.Hosting.Lifetime;

@@ -98,6 +98,7 @@ internal abstract class NodeEngine(IDistributedApplicationBuilder app)
         {
             var group = nodes.Where(other => other != node && other.Plan.Broker is { } b && b.BrokerName == node.Plan.Broker?.BrokerName);
             FollowGroup(node, [.. group.Select(static other => (other.Builder.Resource.Name, other.Plan.Identity.PeerName))]);
+            node.Plan.Identity.Faults?.Peers = [.. group.Prepend(node).Select(static one => one.Plan.Identity.PeerName).Order()];
         }
 
         if (cluster.Resource.Topology is { } topology) AddOptionalResources(cluster, topology);
@@ -154,7 +155,10 @@ internal abstract class NodeEngine(IDistributedApplicationBuilder app)
     {
         var node = _nodes.GetValueOrDefault(plan.Name);
         var name = node?.Builder.Resource.Name ?? Unique(plan);
-        plan = plan with { Identity = plan.Identity with { Faults = FaultsOf(name, plan) } };
+        var faults = FaultsOf(name, plan);
+        // The AppHost may hold the earlier object, which must learn of new peers too.
+        if (node?.Plan.Identity.Faults is { } earlier && earlier.SocketPath == faults?.SocketPath) faults = earlier;
+        plan = plan with { Identity = plan.Identity with { Faults = faults } };
         if (node is null) node = _nodes[plan.Name] = new Node(this, name, plan);
         else if (!app.Resources.Contains(node.Builder.Resource)) app.AddResource(node.Builder.Resource);
         node.Plan = plan;

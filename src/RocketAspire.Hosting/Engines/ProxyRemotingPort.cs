@@ -3,7 +3,7 @@ using System.Net;
 using System.Net.Sockets;
 using Aspire.Hosting;
 using Aspire.Hosting.ApplicationModel;
-using RocketAspire.Hosting.Settings;
+using RocketAspire.Clusters.Settings;
 using RocketAspire.Hosting.Topology;
 
 namespace RocketAspire.Hosting.Engines;

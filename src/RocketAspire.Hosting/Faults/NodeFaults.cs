@@ -2,12 +2,14 @@ using System.Globalization;
 using System.Net.Sockets;
 using System.Text;
 using System.Text.Json;
+using RocketAspire.Remoting;
 
 namespace RocketAspire.Hosting.Faults;
 
 /// <summary>The direction of traffic, seen from the node that gets the fault.</summary>
 public enum FaultDirection
 {
+    /// <summary>Traffic that the node receives or sends.</summary>
     Both,
 
     /// <summary>Traffic that the node receives.</summary>
@@ -18,15 +20,16 @@ public enum FaultDirection
 }
 
 /// <summary>
-/// What a test can do to one broker of the embedded engine while it runs; all of it ends with the broker's process. It reaches the
-/// broker through a Unix socket in its store's folder that only this user may open.
+/// Injects network, disk, clock and delivery faults into one running broker of the embedded engine. All faults end when the broker's
+/// process exits.
 /// </summary>
+/// <remarks>Commands reach the broker through a Unix socket that only the current user can open.</remarks>
 public sealed class NodeFaults
 {
-    /// <summary>As a peer: every other node of the group.</summary>
+    /// <summary>A value for the <c>peer</c> parameters that means all other brokers of the group.</summary>
     public const string AllPeers = "*";
 
-    /// <summary>As a peer: the name servers.</summary>
+    /// <summary>A value for the <c>peer</c> parameters that means the name servers.</summary>
     public const string NameServers = "namesrv";
 
     private static readonly TimeSpan Limit = TimeSpan.FromSeconds(5);
@@ -41,9 +44,18 @@ public sealed class NodeFaults
 
     internal string SocketPath { get; }
 
-    /// <summary>Partitions the node from its peers. Data in transit is held until the network heals.</summary>
-    /// <param name="peer">A peer's <see cref="IRocketMQNode.PeerName"/>, <see cref="NameServers"/>, or <see cref="AllPeers"/>.</param>
-    /// <param name="direction">Seen from this node.</param>
+    /// <summary>The peer names of the brokers in this broker's group.</summary>
+    internal IReadOnlyList<string> Peers { get; set; } = [];
+
+    /// <summary>
+    /// Partitions the broker from a peer. Data in transit is held until <see cref="HealAsync"/>. Clients still reach the broker.
+    /// </summary>
+    /// <param name="peer">
+    /// A broker's <see cref="IRocketMQNode.PeerName"/>, <see cref="NameServers"/>, or the default, <see cref="AllPeers"/>.
+    /// </param>
+    /// <param name="direction">The traffic to block, seen from this broker. The default is both directions.</param>
+    /// <exception cref="ArgumentException">The broker's group has no such peer.</exception>
+    /// <exception cref="InvalidOperationException">The broker is stopped or paused.</exception>
     public Task IsolateAsync(
         string peer = AllPeers,
         FaultDirection direction = FaultDirection.Both,
@@ -52,7 +64,7 @@ public sealed class NodeFaults
         SendAsync(
             Command(
                 "isolate",
-                ("peer", peer),
+                ("peer", Known(peer)),
                 (
                     "direction",
                     direction switch
@@ -66,52 +78,87 @@ public sealed class NodeFaults
             cancellationToken
         );
 
-    /// <summary>Delays the traffic to the peer.</summary>
+    /// <summary>Delays the traffic that the broker sends to a peer.</summary>
+    /// <param name="by">The delay, up to 10 minutes. Zero ends the fault.</param>
+    /// <param name="peer">
+    /// A broker's <see cref="IRocketMQNode.PeerName"/>, <see cref="NameServers"/>, or the default, <see cref="AllPeers"/>.
+    /// </param>
+    /// <exception cref="ArgumentException">The broker's group has no such peer.</exception>
+    /// <exception cref="InvalidOperationException">The value is out of range, or the broker is stopped or paused.</exception>
     public Task DelayAsync(TimeSpan by, string peer = AllPeers, CancellationToken cancellationToken = default) =>
-        SendAsync(Command("delay", ("peer", peer), ("ms", (int)by.TotalMilliseconds)), cancellationToken);
+        SendAsync(Command("delay", ("peer", Known(peer)), ("ms", (int)by.TotalMilliseconds)), cancellationToken);
 
-    /// <summary>Drops this percentage of the writes to the peer.</summary>
+    /// <summary>Drops a percentage of the broker's network writes to a peer.</summary>
+    /// <param name="percent">0 to 100. Zero ends the fault.</param>
+    /// <param name="peer">
+    /// A broker's <see cref="IRocketMQNode.PeerName"/>, <see cref="NameServers"/>, or the default, <see cref="AllPeers"/>.
+    /// </param>
+    /// <exception cref="ArgumentException">The broker's group has no such peer.</exception>
+    /// <exception cref="InvalidOperationException">The value is out of range, or the broker is stopped or paused.</exception>
     public Task DropAsync(double percent, string peer = AllPeers, CancellationToken cancellationToken = default) =>
-        SendAsync(Command("drop", ("peer", peer), ("percent", percent)), cancellationToken);
+        SendAsync(Command("drop", ("peer", Known(peer)), ("percent", percent)), cancellationToken);
 
-    /// <summary>Sends this percentage of the writes to the peer twice.</summary>
+    /// <summary>Sends a percentage of the broker's network writes to a peer twice.</summary>
+    /// <param name="percent">0 to 100. Zero ends the fault.</param>
+    /// <param name="peer">
+    /// A broker's <see cref="IRocketMQNode.PeerName"/>, <see cref="NameServers"/>, or the default, <see cref="AllPeers"/>.
+    /// </param>
+    /// <exception cref="ArgumentException">The broker's group has no such peer.</exception>
+    /// <exception cref="InvalidOperationException">The value is out of range, or the broker is stopped or paused.</exception>
     public Task DuplicateAsync(double percent, string peer = AllPeers, CancellationToken cancellationToken = default) =>
-        SendAsync(Command("duplicate", ("peer", peer), ("percent", percent)), cancellationToken);
+        SendAsync(Command("duplicate", ("peer", Known(peer)), ("percent", percent)), cancellationToken);
 
     /// <summary>Ends all network faults, and delivers the data that was held.</summary>
+    /// <exception cref="InvalidOperationException">The broker is stopped or paused.</exception>
     public Task HealAsync(CancellationToken cancellationToken = default) => SendAsync("""{"heal":true}""", cancellationToken);
 
-    /// <summary>Adds a delay to each flush; zero ends the fault.</summary>
+    /// <summary>Makes each flush to disk take longer.</summary>
+    /// <param name="flush">The added time, up to 10 minutes. Zero ends the fault.</param>
+    /// <exception cref="InvalidOperationException">The value is out of range, or the broker is stopped or paused.</exception>
     public Task SlowDiskAsync(TimeSpan flush, CancellationToken cancellationToken = default) =>
         SendAsync(Command("disk", ("slowMs", (int)flush.TotalMilliseconds)), cancellationToken);
 
-    /// <summary>Makes the disk full, or gives it room again.</summary>
+    /// <summary>Simulates a full disk.</summary>
+    /// <param name="isFull">False ends the fault.</param>
+    /// <exception cref="InvalidOperationException">The broker is stopped or paused.</exception>
     public Task FullDiskAsync(bool isFull = true, CancellationToken cancellationToken = default) =>
         SendAsync(Command("disk", ("full", isFull)), cancellationToken);
 
-    /// <summary>Makes each flush fail. After one failed flush, the broker stores nothing until it restarts.</summary>
+    /// <summary>Makes each flush to disk fail. After one failed flush, the broker stores nothing until it restarts.</summary>
+    /// <param name="fails">False ends the fault.</param>
+    /// <exception cref="InvalidOperationException">The broker is stopped or paused.</exception>
     public Task FailFlushAsync(bool fails = true, CancellationToken cancellationToken = default) =>
         SendAsync(Command("disk", ("failFlush", fails)), cancellationToken);
 
-    /// <summary>Ends all disk faults.</summary>
+    /// <summary>Ends all disk faults. A broker that has had a failed flush still needs a restart.</summary>
+    /// <exception cref="InvalidOperationException">The broker is stopped or paused.</exception>
     public Task HealDiskAsync(CancellationToken cancellationToken = default) =>
         SendAsync(Command("disk", ("slowMs", 0), ("full", false), ("failFlush", false)), cancellationToken);
 
-    /// <summary>Shifts the broker's clock from the machine's by this amount.</summary>
+    /// <summary>Sets the broker's clock ahead of or behind the machine's clock.</summary>
+    /// <param name="offset">The difference from the machine's clock, up to 10 years either way. Zero ends the fault.</param>
+    /// <exception cref="InvalidOperationException">The value is out of range, or the broker is stopped or paused.</exception>
     public Task ShiftClockAsync(TimeSpan offset, CancellationToken cancellationToken = default) =>
         SendAsync(Command("clock", ("offsetMs", (long)offset.TotalMilliseconds)), cancellationToken);
 
-    /// <summary>Delivers this percentage of the messages again, as after a lost offset commit; zero ends the fault.</summary>
+    /// <summary>Delivers a percentage of the messages to consumers again, as happens after a lost offset commit.</summary>
+    /// <param name="percent">0 to 100. Zero ends the fault.</param>
+    /// <exception cref="InvalidOperationException">The value is out of range, or the broker is stopped or paused.</exception>
     public Task DuplicateMessagesAsync(double percent, CancellationToken cancellationToken = default) =>
         SendAsync(Command("messages", ("duplicatePercent", percent)), cancellationToken);
 
-    /// <summary>Delivers this percentage of the messages after later ones, except within an ordered queue; zero ends the fault.</summary>
+    /// <summary>Delivers a percentage of the messages after later ones, except within an ordered queue.</summary>
+    /// <param name="percent">0 to 100. Zero ends the fault.</param>
+    /// <exception cref="InvalidOperationException">The value is out of range, or the broker is stopped or paused.</exception>
     public Task ReorderMessagesAsync(double percent, CancellationToken cancellationToken = default) =>
         SendAsync(Command("messages", ("reorderPercent", percent)), cancellationToken);
 
-    /// <summary>Sends one line of fault control's own language, such as <c>{"status":true}</c>.</summary>
-    /// <returns>The broker's answer, which lists the faults in force.</returns>
-    /// <exception cref="InvalidOperationException">The broker doesn't answer or refuses the command.</exception>
+    /// <summary>Sends a raw fault command to the broker. The other methods of this class cover the usual faults.</summary>
+    /// <param name="command">A JSON object, such as <c>{"status":true}</c>.</param>
+    /// <returns>The broker's JSON response, which lists the active faults.</returns>
+    /// <exception cref="InvalidOperationException">
+    /// The broker rejects the command, isn't running, or doesn't answer within 5 seconds.
+    /// </exception>
     public async Task<string> SendAsync(string command, CancellationToken cancellationToken = default)
     {
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
@@ -139,6 +186,12 @@ public sealed class NodeFaults
             );
         }
     }
+
+    /// <summary>The broker accepts a fault for any name, so a test with a wrong name would pass without a fault.</summary>
+    private string Known(string peer) => peer is AllPeers or NameServers or PeerNetwork.Unknown || Peers.Contains(peer)
+        ? peer
+        : throw new ArgumentException(
+            $"{_node} has no peer '{peer}'; allowed: {string.Join(", ", [.. Peers, NameServers, AllPeers])}", nameof(peer));
 
     private static string? ErrorOf(string answer)
     {

@@ -3,9 +3,10 @@ using Aspire.Hosting.ApplicationModel;
 using Aspire.Hosting.Pipelines;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Options;
+using RocketAspire.Clusters.Publishing;
+using RocketAspire.Clusters.Publishing.Records;
 using RocketAspire.Hosting.Connections;
 using RocketAspire.Hosting.Deploying;
-using RocketAspire.Hosting.Publishing.Records;
 
 // Aspire marks its pipeline API as experimental, so a later version may change it.
 #pragma warning disable ASPIREPIPELINES001
@@ -21,6 +22,9 @@ internal sealed class DeployStep(IResourceBuilder<RocketMQClusterResource> clust
 
     private string Name => "deploy-" + cluster.Resource.Name;
 
+    /// <summary>Whether <c>aspire deploy</c> would deploy the cluster.</summary>
+    public bool CanDeploy => IsOn && _target is not null;
+
     private bool IsOn => PublishStep.Publishes(cluster.Resource) && !ClusterBuilder.Of(cluster).Publishing.IsDeploymentOff;
 
     public void Attach(ParameterResource nameServers)
@@ -31,9 +35,14 @@ internal sealed class DeployStep(IResourceBuilder<RocketMQClusterResource> clust
             dependsOn: [WellKnownPipelineSteps.Publish, WellKnownPipelineSteps.DeployPrereq],
             requiredBy: [WellKnownPipelineSteps.Deploy],
             description: $"Starts the RocketMQ cluster {cluster.Resource.Name} with Docker Compose or on Kubernetes, and sets it up.");
+        cluster.WithPipelineStepFactory(
+            "keep-" + cluster.Resource.Name,
+            ReportKeptAsync,
+            requiredBy: [WellKnownPipelineSteps.Destroy],
+            description: $"Reports that the RocketMQ cluster {cluster.Resource.Name} stays with its messages.");
         cluster.WithPipelineConfiguration(context =>
         {
-            if (!IsOn) return;
+            if (!PublishStep.Publishes(cluster.Resource)) return;
             var ofEnvironments = context.Model.Resources.OfType<IComputeEnvironmentResource>().SelectMany(context.GetSteps);
             foreach (var step in ofEnvironments.Where(static step => step.RequiredBySteps.Contains(WellKnownPipelineSteps.Deploy)))
                 step.DependsOn(Name);
@@ -47,16 +56,15 @@ internal sealed class DeployStep(IResourceBuilder<RocketMQClusterResource> clust
         var record = content.Record!;
         _derived = content.NameServers;
         if (record.Target == PublishTarget.Hosts) return;
-        var parameters = cluster.Resource.Accounts?.Secrets ?? [];
-        var unknown = unchosen.Except(folder.EditedSecrets.Keys).ToList();
+        var parameters = KeptSecrets.ParametersOf(cluster.Resource);
         var deployed = new DeployedCluster(
             cluster.Resource.Name,
             folder,
             record,
-            [.. parameters.Where(one => unknown.Contains(KeptSecrets.VariableOf(cluster.Resource, one)))
-                .Select(static one => one.Name.Replace('-', '_'))],
+            [.. unchosen.Except(folder.EditedSecrets.Keys).Select(name => parameters[name])],
             [.. ServiceConnections.ServicesOf(cluster.ApplicationBuilder, cluster.Resource).Select(static service => service.Name)])
         {
+            Application = DeployedApplication.Of(cluster.ApplicationBuilder),
             NodesSecret = cluster.Resource.Accounts?.Resolve().NodesSecret,
         };
         List<IResource> environments = [.. model.Resources.OfType<IComputeEnvironmentResource>()];
@@ -77,7 +85,7 @@ internal sealed class DeployStep(IResourceBuilder<RocketMQClusterResource> clust
     public bool Follows(PipelineStepContext context)
     {
         var asked = context.Services.GetRequiredService<IOptions<PipelineOptions>>().Value.Step;
-        return IsOn && _target is not null && (asked == WellKnownPipelineSteps.Deploy || asked == Name);
+        return CanDeploy && (asked == WellKnownPipelineSteps.Deploy || asked == Name);
     }
 
     /// <summary>A refused deployment must leave no folder with new secrets, which the next one would take for the cluster's.</summary>
@@ -87,16 +95,29 @@ internal sealed class DeployStep(IResourceBuilder<RocketMQClusterResource> clust
     private async Task RunAsync(PipelineStepContext context, ParameterResource nameServers)
     {
         if (_derived is not null) await DeploymentCache.NoteDerivedAsync(context, nameServers.Name, _derived).ConfigureAwait(false);
-        if (!IsOn) return;
+        if (_target is not null && cluster.Resource.Accounts is not null) IgnoreRules.ForServiceSecrets(_target.Folder);
+        if (!IsOn)
+        {
+            if (_target is not null) await _target.AdmitServicesAsync(context).ConfigureAwait(false);
+            return;
+        }
+
         if (_warning is not null) await DeployTarget.WarnAsync(context, _warning).ConfigureAwait(false);
         if (_target is null)
         {
-            await DemandValueAsync(nameServers, context.CancellationToken).ConfigureAwait(false);
+            var hasServices = ServiceConnections.ServicesOf(cluster.ApplicationBuilder, cluster.Resource).Any();
+            if (hasServices) await DemandValueAsync(nameServers, context.CancellationToken).ConfigureAwait(false);
             return;
         }
 
         await _target.CheckAsync(context).ConfigureAwait(false);
         await _target.DeployAsync(context).ConfigureAwait(false);
+    }
+
+    private Task ReportKeptAsync(PipelineStepContext context)
+    {
+        if (CanDeploy) context.Summary.Add(cluster.Resource.Name, $"aspire destroy keeps {_target!.Place} with its nodes and messages");
+        return Task.CompletedTask;
     }
 
     private async Task DemandValueAsync(ParameterResource nameServers, CancellationToken token)

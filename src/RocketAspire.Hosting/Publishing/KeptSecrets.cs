@@ -1,6 +1,7 @@
 using Aspire.Hosting.ApplicationModel;
 using Aspire.Hosting.Publishing;
 using Microsoft.Extensions.Configuration;
+using RocketAspire.Clusters.Publishing;
 using RocketAspire.Hosting.Access;
 
 namespace RocketAspire.Hosting.Publishing;
@@ -36,6 +37,11 @@ internal static class KeptSecrets
 
         return generated;
     }
+
+    /// <summary>For the name of each secret in the published file, the environment variable that sets its parameter.</summary>
+    public static Dictionary<string, string> ParametersOf(RocketMQClusterResource cluster) => (cluster.Accounts?.Secrets ?? [])
+        .DistinctBy(secret => VariableOf(cluster, secret))
+        .ToDictionary(secret => VariableOf(cluster, secret), static secret => "Parameters__" + secret.Name.Replace('-', '_'));
 
     /// <summary>The secret's name in the published file.</summary>
     public static string VariableOf(RocketMQClusterResource cluster, ParameterResource secret) =>

@@ -1,3 +1,5 @@
+using RocketAspire.Clusters.Publishing;
+using RocketAspire.Clusters.Settings;
 using RocketAspire.Hosting.Engines;
 using RocketAspire.Hosting.Settings;
 using RocketAspire.Protocol.Config;

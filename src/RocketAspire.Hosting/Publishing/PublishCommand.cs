@@ -1,7 +1,8 @@
 using Aspire.Hosting;
 using Aspire.Hosting.ApplicationModel;
-using RocketAspire.Hosting.Publishing.Records;
-using RocketAspire.Hosting.Settings;
+using RocketAspire.Clusters.Publishing;
+using RocketAspire.Clusters.Publishing.Records;
+using RocketAspire.Clusters.Settings;
 using RocketAspire.Hosting.Standalone;
 
 namespace RocketAspire.Hosting.Publishing;

@@ -4,7 +4,8 @@ using Aspire.Hosting.Pipelines;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
-using RocketAspire.Hosting.Publishing.Records;
+using RocketAspire.Clusters.Publishing;
+using RocketAspire.Clusters.Publishing.Records;
 
 // Aspire marks its pipeline API as experimental, so a later version may change it.
 #pragma warning disable ASPIREPIPELINES001, ASPIREPIPELINES004
@@ -24,7 +25,7 @@ internal static class PublishStep
             async context =>
             {
                 await deployment.CheckBeforePublishAsync(context).ConfigureAwait(false);
-                await RunAsync(context, cluster.Resource, plan, nameServers, name, deployment.Follows(context)).ConfigureAwait(false);
+                await RunAsync(context, cluster.Resource, plan, nameServers, name, deployment).ConfigureAwait(false);
             },
             requiredBy: [WellKnownPipelineSteps.Publish],
             description: $"Writes the RocketMQ cluster {cluster.Resource.Name} for hosts, Docker Compose or Kubernetes."
@@ -45,15 +46,19 @@ internal static class PublishStep
         ClusterBuilder plan,
         ParameterResource nameServers,
         string name,
-        bool isDeployed
+        DeployStep deployment
     )
     {
         // The folder of an earlier publish has secrets too.
-        if (ApplicationEnvironment.Of(context.Model) == PublishTarget.Kubernetes) ChartExclusion.Add(PathOf(cluster, context.Services));
+        if (ApplicationEnvironment.Of(context.Model) == PublishTarget.Kubernetes) IgnoreRules.ForChart(PathOf(cluster, context.Services));
         if (!Publishes(cluster)) return;
+        var isDeployed = deployment.Follows(context);
         try
         {
-            await WriteAsync(context, cluster, plan, isDeployed).ConfigureAwait(false);
+            var byHand = await WriteAsync(context, cluster, plan, isDeployed).ConfigureAwait(false);
+            if (!isDeployed)
+                context.Summary.Add(cluster.Name, deployment.CanDeploy ? "run aspire deploy with the same -o, or " + byHand : byHand);
+
             // Files of the application may leave the value open; its user fills it in then.
             if (nameServers.Default is null) return;
             var value = await nameServers.GetValueAsync(context.CancellationToken).ConfigureAwait(false);
@@ -77,7 +82,8 @@ internal static class PublishStep
         || step == WellKnownPipelineSteps.Publish
         || step == name;
 
-    private static async Task WriteAsync(PipelineStepContext context, IResource cluster, ClusterBuilder plan, bool isDeployed)
+    /// <returns>How to deploy the folder by hand.</returns>
+    private static async Task<string> WriteAsync(PipelineStepContext context, IResource cluster, ClusterBuilder plan, bool isDeployed)
     {
         var former = FolderOf(cluster, context.Services);
         var (folder, content) = (former.Path, plan.BesideApplication(ApplicationEnvironment.Of(context.Model), former));
@@ -94,8 +100,10 @@ internal static class PublishStep
         }
 
         // Aspire's tool shows the log of a step only on request.
-        foreach (var (line, number) in content.Notes.Select(static (line, index) => (line, index + 1)))
+        // A deployment compares with the nodes that run, and reports by itself which must restart.
+        var notes = content.Notes.Where(line => !isDeployed || !RenewalNotes.IsAboutRestarts(line));
+        foreach (var (line, number) in notes.Select(static (line, index) => (line, index + 1)))
             context.Summary.Add($"{cluster.Name} note {number}", line);
-        if (!isDeployed) context.Summary.Add(cluster.Name, PublishedOutput.NextStepIn(content.NextStep, folder));
+        return PublishedOutput.NextStepIn(content.NextStep, folder);
     }
 }

@@ -2,6 +2,7 @@ using Aspire.Hosting;
 using Aspire.Hosting.ApplicationModel;
 using Aspire.Hosting.Publishing;
 using Microsoft.Extensions.Configuration;
+using RocketAspire.Clusters.Publishing;
 using RocketAspire.Hosting.Connections;
 
 namespace RocketAspire.Hosting.Publishing;
@@ -19,7 +20,8 @@ internal static class PublishedConnection
     public static ParameterResource Attach(IResourceBuilder<RocketMQClusterResource> cluster, ClusterBuilder plan, DeployStep deployment)
     {
         var app = cluster.ApplicationBuilder;
-        var nameServers = app.AddParameter(cluster.Resource.Name + Suffix).WithDescription(Description).Resource;
+        var nameServers = app.AddParameter(cluster.Resource.Name + Suffix)
+            .WithDescription(Description + " PublishAsExisting names them in the AppHost instead.").Resource;
         cluster.Resource.Published = ReferenceExpression.Create($"{nameServers}");
         // At this event the cluster and its environment are complete, and nothing has read the parameter yet.
         app.Eventing.Subscribe<BeforeStartEvent>(async (e, token) =>

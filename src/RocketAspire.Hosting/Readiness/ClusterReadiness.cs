@@ -4,6 +4,7 @@ using Aspire.Hosting.ApplicationModel;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
 using RocketAspire.Client;
+using RocketAspire.Clusters.Readiness;
 using RocketAspire.Hosting.Topology;
 
 namespace RocketAspire.Hosting.Readiness;

@@ -1,3 +1,5 @@
+using RocketAspire.Clusters.Readiness;
+
 namespace RocketAspire.Hosting.Readiness;
 
 /// <summary>What is known of one node.</summary>

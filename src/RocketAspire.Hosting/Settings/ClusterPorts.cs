@@ -2,6 +2,7 @@ using Aspire.Hosting;
 using Aspire.Hosting.ApplicationModel;
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
+using RocketAspire.Clusters.Settings;
 using RocketAspire.Hosting.Topology;
 
 namespace RocketAspire.Hosting.Settings;

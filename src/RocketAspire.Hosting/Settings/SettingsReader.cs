@@ -1,5 +1,6 @@
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.Configuration.CommandLine;
+using RocketAspire.Clusters.Settings;
 using RocketAspire.Protocol.Config;
 
 namespace RocketAspire.Hosting.Settings;

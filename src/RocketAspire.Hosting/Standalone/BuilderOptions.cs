@@ -1,6 +1,7 @@
 using System.Globalization;
 using Aspire.Hosting;
 using Microsoft.Extensions.Configuration;
+using RocketAspire.Clusters.Settings;
 using RocketAspire.Hosting.Settings;
 
 namespace RocketAspire.Hosting.Standalone;

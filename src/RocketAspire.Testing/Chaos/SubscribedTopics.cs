@@ -1,5 +1,5 @@
-using RocketAspire.Hosting.Topology;
 using RocketAspire.Protocol.Bodies;
+using RocketAspire.Protocol.Config;
 using RocketAspire.Protocol.Messages;
 
 namespace RocketAspire.Testing.Chaos;
@@ -22,7 +22,7 @@ internal sealed class SubscribedTopics(RocketMQTestServer server)
         var isRetry = PopTopics.IsRetry(topic);
         // Brokers have the template only while a first message may create a topic.
         if (server.View.Topics.Exists(topic) || !(isRetry || server.View.Topics.Exists(TopicNames.SystemDefault))) return;
-        var queues = isRetry ? 1 : DeclaredTopic.DefaultQueues;
+        var queues = isRetry ? 1 : QueueCounts.RocketAspireDefault;
         var config = new TopicConfig { TopicName = topic, ReadQueueNums = queues, WriteQueueNums = queues };
         // A broker that is down makes it fail. The consumer then finds its topic in the usual time.
         await server.Admin.Topics.CreateOrUpdateAsync(config).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);

@@ -1,8 +1,8 @@
 using System.CommandLine;
-using RocketAspire.Hosting.Publishing;
-using RocketAspire.Hosting.Publishing.Adoption;
-using RocketAspire.Hosting.Publishing.Records;
-using RocketAspire.Hosting.Settings;
+using RocketAspire.Clusters.Publishing;
+using RocketAspire.Clusters.Publishing.Adoption;
+using RocketAspire.Clusters.Publishing.Records;
+using RocketAspire.Clusters.Settings;
 using RocketAspire.Tool.Connections;
 using RocketAspire.Tool.Deployments;
 

@@ -1,9 +1,11 @@
 using System.CommandLine;
+using RocketAspire.Clusters.Doctor;
+using RocketAspire.Clusters.Publishing;
+using RocketAspire.Clusters.Publishing.Adoption;
+using RocketAspire.Clusters.Publishing.Records;
+using RocketAspire.Clusters.Settings;
 using RocketAspire.Hosting.Doctor;
 using RocketAspire.Hosting.Lint;
-using RocketAspire.Hosting.Publishing;
-using RocketAspire.Hosting.Publishing.Adoption;
-using RocketAspire.Hosting.Publishing.Records;
 using RocketAspire.Hosting.Settings;
 using RocketAspire.Hosting.Topology;
 using RocketAspire.Tool.Local;

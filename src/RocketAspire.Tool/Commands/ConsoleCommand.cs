@@ -2,6 +2,7 @@ using System.CommandLine;
 using System.ComponentModel;
 using System.Diagnostics;
 using RocketAspire.Client;
+using RocketAspire.Clusters.Settings;
 using RocketAspire.Hosting.Settings;
 using RocketAspire.Operations;
 using RocketAspire.Tool.Local;

@@ -1,7 +1,8 @@
 using System.CommandLine;
+using RocketAspire.Clusters.Doctor;
+using RocketAspire.Clusters.Doctor.Replication;
+using RocketAspire.Clusters.Publishing.Records;
 using RocketAspire.Hosting.Doctor;
-using RocketAspire.Hosting.Doctor.Replication;
-using RocketAspire.Hosting.Publishing.Records;
 using RocketAspire.Tool.Connections;
 using RocketAspire.Tool.Deployments;
 using RocketAspire.Tool.Mcp;

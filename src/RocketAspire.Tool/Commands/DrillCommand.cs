@@ -1,5 +1,6 @@
 using System.CommandLine;
 using RocketAspire.Client;
+using RocketAspire.Clusters.Settings;
 using RocketAspire.Hosting.Settings;
 using RocketAspire.Operations.Drills;
 using RocketAspire.Tool.Connections;

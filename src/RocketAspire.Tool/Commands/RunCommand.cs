@@ -1,7 +1,7 @@
 using System.CommandLine;
 using System.ComponentModel;
 using System.Diagnostics;
-using RocketAspire.Hosting.Settings;
+using RocketAspire.Clusters.Settings;
 using RocketAspire.Platform;
 using RocketAspire.Tool.Connections;
 using RocketAspire.Tool.Local;

@@ -1,4 +1,5 @@
 using System.CommandLine;
+using RocketAspire.Clusters.Settings;
 using RocketAspire.Hosting.Settings;
 
 namespace RocketAspire.Tool.Commands;

@@ -1,6 +1,6 @@
 using System.CommandLine;
 using System.Diagnostics;
-using RocketAspire.Hosting.Settings;
+using RocketAspire.Clusters.Settings;
 using RocketAspire.Hosting.Topology;
 using RocketAspire.Tool.Local;
 using RocketAspire.Tool.Output;

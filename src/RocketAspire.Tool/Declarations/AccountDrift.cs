@@ -1,5 +1,5 @@
-using RocketAspire.Hosting.Access;
-using RocketAspire.Hosting.Topology;
+using RocketAspire.Clusters.Access;
+using RocketAspire.Clusters.Topology;
 using RocketAspire.Operations;
 using RocketAspire.Protocol.Bodies;
 using RocketAspire.Tool.Operations;

@@ -1,7 +1,7 @@
 using System.Runtime.ExceptionServices;
 using RocketAspire.Client.Admin;
-using RocketAspire.Hosting.Settings;
-using RocketAspire.Hosting.Topology;
+using RocketAspire.Clusters.Settings;
+using RocketAspire.Clusters.Topology;
 using RocketAspire.Operations;
 using RocketAspire.Tool.Operations;
 using RocketAspire.Tool.Output;

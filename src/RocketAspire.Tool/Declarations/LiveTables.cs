@@ -1,7 +1,7 @@
 using System.Collections.Immutable;
 using RocketAspire.Client;
-using RocketAspire.Hosting.Declarations;
-using RocketAspire.Hosting.Topology;
+using RocketAspire.Clusters.Declarations;
+using RocketAspire.Clusters.Topology;
 using RocketAspire.Operations;
 using RocketAspire.Protocol.Bodies;
 using RocketAspire.Protocol.Messages;

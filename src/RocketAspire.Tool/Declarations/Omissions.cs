@@ -1,5 +1,5 @@
 using RocketAspire.Client;
-using RocketAspire.Hosting.Topology;
+using RocketAspire.Clusters.Topology;
 using RocketAspire.Operations;
 using RocketAspire.Protocol.Bodies;
 using RocketAspire.Tool.Output;

@@ -1,5 +1,5 @@
-using RocketAspire.Hosting.Access;
-using RocketAspire.Hosting.Publishing;
+using RocketAspire.Clusters.Access;
+using RocketAspire.Clusters.Publishing;
 using RocketAspire.Protocol.Remoting;
 
 namespace RocketAspire.Tool.Declarations;

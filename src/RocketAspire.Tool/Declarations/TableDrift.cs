@@ -1,6 +1,6 @@
-using RocketAspire.Hosting.Declarations;
-using RocketAspire.Hosting.Settings;
-using RocketAspire.Hosting.Topology;
+using RocketAspire.Clusters.Declarations;
+using RocketAspire.Clusters.Settings;
+using RocketAspire.Clusters.Topology;
 using RocketAspire.Operations;
 using RocketAspire.Protocol.Bodies;
 using RocketAspire.Tool.Operations;

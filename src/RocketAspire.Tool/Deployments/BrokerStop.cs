@@ -1,4 +1,4 @@
-using RocketAspire.Hosting.Doctor.Replication;
+using RocketAspire.Clusters.Doctor.Replication;
 
 namespace RocketAspire.Tool.Deployments;
 
@@ -19,7 +19,8 @@ internal sealed class BrokerStop(Deployment deployment, RoutePolls polls, Limite
     /// <returns>Null when the broker that has restarted last has its offsets; otherwise the reason for another look.</returns>
     public async Task<string?> WhyNotKeptAsync(RunningCluster cluster, CancellationToken token)
     {
-        var why = _former is null ? null : await _former.WhyNotKeptAsync(cluster, wait.Limit, token).ConfigureAwait(false);
+        if (_former is null) return null;
+        var why = await _former.WhyNotKeptAsync(cluster, wait.Limit, token).ConfigureAwait(false);
         if (why is null) _former = null;
         return why;
     }
@@ -30,19 +31,21 @@ internal sealed class BrokerStop(Deployment deployment, RoutePolls polls, Limite
     {
         var group = cluster.ReplicasOf(next.Node.Group!);
         var leads = group?.Leader.Name == next.Name;
-        if (leads && await TableCopies.AwaitAsync(cluster, group!, wait, token).ConfigureAwait(false) is { } lacking)
+        if (leads)
         {
-            if (await TableCopies.DemandTopicsAsync(cluster, group!, token).ConfigureAwait(false) is { } unknown) return unknown;
-            say($"{lacking}, so the next leader may have other settings; apply your declarations again after this restart");
+            var unknownTables = await AwaitTablesAsync(cluster, group!, token).ConfigureAwait(false);
+            if (unknownTables is not null) return unknownTables;
         }
 
-        var offsets = await NodeAnswer.OfAsync(new BrokerQueries(cluster.Session.Connection, token).OffsetsAsync(next.Address))
-            .ConfigureAwait(false);
+        var queries = new BrokerQueries(cluster.Session.Connection, token);
+        var offsets = await NodeAnswer.OfAsync(queries.OffsetsAsync(next.Address)).ConfigureAwait(false);
         if (offsets.Value is null) return $"{next.Name} doesn't tell its consumer offsets: {offsets.WhyNot}";
         if (group is not null)
         {
-            if (await WhyNotCopiedAsync(cluster, group, leads, token).ConfigureAwait(false) is { } why) return why;
-            var isHandedOver = leads && await HandOverAsync(cluster, group, token).ConfigureAwait(false);
+            var notCopied = await CopyOffsetsAsync(cluster, group, leads, token).ConfigureAwait(false);
+            if (notCopied is not null) return notCopied;
+            var isHandedOver = false;
+            if (leads) isHandedOver = await HandOverAsync(cluster, group, token).ConfigureAwait(false);
             if (GroupPause.IsCausedBy(next.Name, group))
                 say("expect on open topics: " + GroupPause.Describe(next.Name, group, isHandedOver, polls.Period));
         }
@@ -51,7 +54,20 @@ internal sealed class BrokerStop(Deployment deployment, RoutePolls polls, Limite
         return null;
     }
 
-    private async Task<string?> WhyNotCopiedAsync(RunningCluster cluster, ReplicaGroup group, bool leads, CancellationToken token)
+    /// <summary>Followers must have each topic of their leader. Other differences only cause a warning.</summary>
+    /// <returns>Null when the leader may stop; otherwise the reason for another look.</returns>
+    private async Task<string?> AwaitTablesAsync(RunningCluster cluster, ReplicaGroup group, CancellationToken token)
+    {
+        var lacking = await TableCopies.AwaitAsync(cluster, group, wait, token).ConfigureAwait(false);
+        if (lacking is null) return null;
+        var unknown = await TableCopies.DemandTopicsAsync(cluster, group, token).ConfigureAwait(false);
+        if (unknown is not null) return unknown;
+        say($"{lacking}, so the next leader may have other settings; apply your declarations again after this restart");
+        return null;
+    }
+
+    /// <returns>Null when the broker may stop; otherwise the reason for another look.</returns>
+    private async Task<string?> CopyOffsetsAsync(RunningCluster cluster, ReplicaGroup group, bool leads, CancellationToken token)
     {
         var handover = new OffsetHandover(cluster, group, say, token);
         if (leads) return await handover.RunAsync(wait.Limit).ConfigureAwait(false);
@@ -66,17 +82,29 @@ internal sealed class BrokerStop(Deployment deployment, RoutePolls polls, Limite
     {
         if (!LeadHandover.IsNeeded(group)) return group.Leader.Node.HasElectedMaster;
         var name = group.Leader.Name;
-        var why = await new LeadHandover(deployment, cluster, group, token).WhyNotAsync().ConfigureAwait(false)
-            ?? await wait.AtMost(ForNewLeader).TryAsync(WhyNoNewLeaderAsync, group.Name, token).ConfigureAwait(false);
+        var why = await new LeadHandover(deployment, cluster, group, token).WhyNotAsync().ConfigureAwait(false);
+        why ??= await AwaitNewLeaderAsync(cluster, group, token).ConfigureAwait(false);
         if (why is not null) say($"{name} stops without handing over the lead: {why}");
         return why is null;
+    }
 
-        async Task<string?> WhyNoNewLeaderAsync()
+    /// <returns>Null when the name servers list another leader; otherwise the reason.</returns>
+    private async Task<string?> AwaitNewLeaderAsync(RunningCluster cluster, ReplicaGroup group, CancellationToken token)
+    {
+        const string NoOtherLeader = "the name servers list no other leader";
+        var former = group.Leader.Name;
+        var rounds = wait.AtMost(ForNewLeader).Begin(group.Name);
+        while (true)
         {
             var leader = await cluster.AskForLeaderAsync(group.Name, token).ConfigureAwait(false);
-            if (leader is null || leader == name) return "the name servers list no other leader";
-            say($"{name} has handed the lead of {group.Name} to {leader}");
-            return null;
+            if (leader is not null && leader != former)
+            {
+                say($"{former} has handed the lead of {group.Name} to {leader}");
+                return null;
+            }
+
+            if (rounds.HasExpired) return NoOtherLeader;
+            await rounds.PauseAsync(NoOtherLeader, token).ConfigureAwait(false);
         }
     }
 }

@@ -1,5 +1,5 @@
-using RocketAspire.Hosting.Doctor.Replication;
-using RocketAspire.Hosting.Publishing.Records;
+using RocketAspire.Clusters.Doctor.Replication;
+using RocketAspire.Clusters.Publishing.Records;
 using RocketAspire.Operations;
 using RocketAspire.Protocol.Bodies;
 using RocketAspire.Protocol.Config;
@@ -44,7 +44,8 @@ internal sealed class ClientRoutes(RoutePolls polls, bool closesTopics, LimitedW
     public async Task<(string? WhyNot, TimeSpan Remaining)> PrepareAsync(RunningCluster cluster, RunningNode? next, CancellationToken token)
     {
         var staysClosed = next?.Node.Group == ClosedGroup ? ClosedGroup : null;
-        if (await WhyNotReopenedAsync(cluster, staysClosed, token).ConfigureAwait(false) is { } why) return (why, TimeSpan.Zero);
+        var notReopened = await WhyNotReopenedAsync(cluster, staysClosed, token).ConfigureAwait(false);
+        if (notReopened is not null) return (notReopened, TimeSpan.Zero);
         foreach (var one in cluster.Groups) polls.See(one.Key, cluster.ReplicasOf(one.Key)?.Leader.Registered);
         if (next is not null && !_hasReadPermissions) await NameUnwritableGroupsAsync(cluster, token).ConfigureAwait(false);
 
@@ -57,8 +58,9 @@ internal sealed class ClientRoutes(RoutePolls polls, bool closesTopics, LimitedW
             _hasAdvised = true;
         }
 
-        var mustClose = closesTopics && (ClosedGroup != group.Name || !_isClosingComplete);
-        var failure = mustClose ? await FailureOfAsync(CloseAsync(cluster, group, token)).ConfigureAwait(false) : null;
+        var isClosed = ClosedGroup == group.Name && _isClosingComplete;
+        string? failure = null;
+        if (closesTopics && !isClosed) failure = await FailureOfAsync(CloseAsync(cluster, group, token)).ConfigureAwait(false);
         return (failure, polls.RemainingFor(group.Name));
     }
 
@@ -117,7 +119,8 @@ internal sealed class ClientRoutes(RoutePolls polls, bool closesTopics, LimitedW
         ClosedGroup = group.Name;
         _isClosingComplete = false;
         _open.Remove(group.Name);
-        if (await new ClosedTopics(cluster, group, wait, say, token).CloseAsync().ConfigureAwait(false)) polls.NoteClosing(group.Name);
+        var hasClosedTopics = await new ClosedTopics(cluster, group, wait, say, token).CloseAsync().ConfigureAwait(false);
+        if (hasClosedTopics) polls.NoteClosing(group.Name);
         _isClosingComplete = true;
     }
 }

@@ -1,6 +1,6 @@
 using RocketAspire.Client;
-using RocketAspire.Hosting.Doctor;
-using RocketAspire.Hosting.Doctor.Replication;
+using RocketAspire.Clusters.Doctor;
+using RocketAspire.Clusters.Doctor.Replication;
 using RocketAspire.Operations;
 using RocketAspire.Operations.Draining;
 using RocketAspire.Protocol.Bodies;
@@ -36,8 +36,9 @@ internal sealed class ClosedTopics(
         {
             var topic = master.Tables.Topics[views.Key];
             if (!views.Any(IsWrittenHere)) continue;
+            var hasOtherWriter = views.All(route => DrainCluster.WritersOf(route).Intersect(others).Any());
             if (IsOrdered(master, topic, views)) ordered.Add(topic.TopicName);
-            else if (!views.All(route => DrainCluster.WritersOf(route).Intersect(others).Any())) alone.Add(topic.TopicName);
+            else if (!hasOtherWriter) alone.Add(topic.TopicName);
             else writes.Add(new(Master, topic, DrainMark.CloseForRestart(topic) with { Attributes = null }));
         }
 
@@ -63,8 +64,8 @@ internal sealed class ClosedTopics(
         await WriteAsync(writes, $"not all topics of {group.Name} were reopened").ConfigureAwait(false);
         say(isDrained ? $"{group.Name} is drained, so its topics stay closed" : $"reopened {Describe(writes)} on {group.Name}");
         // Otherwise an election would close them again.
-        if (await TableCopies.AwaitAsync(cluster, group, wait, token).ConfigureAwait(false) is { } why)
-            say($"run rocketmq verify after the next election in {group.Name}: {why}");
+        var notCopied = await TableCopies.AwaitAsync(cluster, group, wait, token).ConfigureAwait(false);
+        if (notCopied is not null) say($"run rocketmq verify after the next election in {group.Name}: {notCopied}");
     }
 
     /// <summary>All that a broker knows of order. It can't know that a producer chooses queues by a key.</summary>

@@ -1,6 +1,7 @@
-using RocketAspire.Hosting.Doctor.Replication;
-using RocketAspire.Hosting.Publishing.Adoption;
-using RocketAspire.Hosting.Settings;
+using RocketAspire.Clusters.Doctor.Replication;
+using RocketAspire.Clusters.Publishing.Adoption;
+using RocketAspire.Clusters.Settings;
+using RocketAspire.Clusters.Topology;
 using RocketAspire.Hosting.Topology;
 using RocketAspire.Operations;
 using RocketAspire.Protocol.Bodies;

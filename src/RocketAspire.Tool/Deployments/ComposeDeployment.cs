@@ -1,5 +1,5 @@
-using RocketAspire.Hosting.Publishing.Compose;
-using RocketAspire.Hosting.Publishing.Records;
+using RocketAspire.Clusters.Publishing.Compose;
+using RocketAspire.Clusters.Publishing.Records;
 
 namespace RocketAspire.Tool.Deployments;
 

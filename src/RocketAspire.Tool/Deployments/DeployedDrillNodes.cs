@@ -1,5 +1,5 @@
-using RocketAspire.Hosting.Doctor.Replication;
-using RocketAspire.Hosting.Publishing.Records;
+using RocketAspire.Clusters.Doctor.Replication;
+using RocketAspire.Clusters.Publishing.Records;
 using RocketAspire.Operations.Drills;
 
 namespace RocketAspire.Tool.Deployments;

@@ -1,5 +1,5 @@
+using RocketAspire.Clusters.Publishing.Records;
 using RocketAspire.Hosting.Publishing;
-using RocketAspire.Hosting.Publishing.Records;
 
 namespace RocketAspire.Tool.Deployments;
 

@@ -1,6 +1,6 @@
 using RocketAspire.Client;
-using RocketAspire.Hosting.Access;
-using RocketAspire.Hosting.Publishing;
+using RocketAspire.Clusters.Access;
+using RocketAspire.Clusters.Publishing;
 using RocketAspire.Tool.Connections;
 
 namespace RocketAspire.Tool.Deployments;

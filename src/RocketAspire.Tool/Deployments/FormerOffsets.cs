@@ -1,5 +1,5 @@
-using RocketAspire.Hosting.Doctor.Replication;
-using RocketAspire.Hosting.Publishing.Records;
+using RocketAspire.Clusters.Doctor.Replication;
+using RocketAspire.Clusters.Publishing.Records;
 
 namespace RocketAspire.Tool.Deployments;
 
@@ -21,9 +21,12 @@ internal sealed class FormerOffsets(RecordedNode node, bool hasLed, IReadOnlyDic
     /// <exception cref="ToolException">It has none of its offsets.</exception>
     public async Task CheckStartAsync(RunningCluster cluster, CancellationToken token)
     {
-        if (_hasStarted || _before.Count == 0 || Find(cluster) is not { Failure: null } running) return;
+        if (_hasStarted || _before.Count == 0) return;
+        var running = Find(cluster);
+        if (running.Failure is not null) return;
         var queries = new BrokerQueries(cluster.Session.Connection, token);
-        if ((await NodeAnswer.OfAsync(queries.OffsetsAsync(running.Address)).ConfigureAwait(false)).Value is not { } now) return;
+        var answer = await NodeAnswer.OfAsync(queries.OffsetsAsync(running.Address)).ConfigureAwait(false);
+        if (answer.Value is not { } now) return;
         _hasStarted = true;
         if (!_before.Keys.Any(now.ContainsKey)) throw Lost(node.Name, _before.Keys);
     }
@@ -46,15 +49,24 @@ internal sealed class FormerOffsets(RecordedNode node, bool hasLed, IReadOnlyDic
         // While another node leads, a group may be reset there, and this node then follows it.
         long Least(OffsetKey key) =>
             leader.Name == node.Name ? _before[key] : Math.Min(_before[key], tables.Offsets.GetValueOrDefault(key, -1));
-        var (loser, lost) = (node.Name, needed.FindAll(key => now.GetValueOrDefault(key, -1) < Least(key)));
-        if (lost.Count == 0 && hasLed) (loser, lost) = (leader.Name, needed.FindAll(key => !tables.Offsets.ContainsKey(key)));
-        if (lost.Count == 0) return null;
+        var lostByNode = needed.FindAll(key => now.GetValueOrDefault(key, -1) < Least(key));
+        if (lostByNode.Count > 0) return AllowTimeForCommits(cluster, limit, node.Name, lostByNode);
+        if (!hasLed) return null;
+        var lostByLeader = needed.FindAll(key => !tables.Offsets.ContainsKey(key));
+        if (lostByLeader.Count > 0) return AllowTimeForCommits(cluster, limit, leader.Name, lostByLeader);
+        return null;
+    }
 
+    /// <summary>Gives running consumers the time to commit missing offsets again. That time begins with the first miss.</summary>
+    /// <returns>The reason for another look.</returns>
+    /// <exception cref="ToolException">The time has passed.</exception>
+    private string AllowTimeForCommits(RunningCluster cluster, TimeSpan limit, string loser, List<OffsetKey> lost)
+    {
         var time = cluster.Session.Connection.Options.Time;
         _firstMiss ??= time.GetTimestamp();
-        return time.GetElapsedTime(_firstMiss.Value) >= (limit < ForCommits ? limit : ForCommits)
-            ? throw Lost(loser, lost)
-            : $"{loser} lacks {OffsetKey.Describe(lost)} that {node.Name} had before its restart";
+        var allowed = limit < ForCommits ? limit : ForCommits;
+        if (time.GetElapsedTime(_firstMiss.Value) >= allowed) throw Lost(loser, lost);
+        return $"{loser} lacks {OffsetKey.Describe(lost)} that {node.Name} had before its restart";
     }
 
     private RunningNode Find(RunningCluster cluster) => cluster.Nodes.First(one => one.Name == node.Name);

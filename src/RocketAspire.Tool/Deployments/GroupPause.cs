@@ -1,4 +1,4 @@
-using RocketAspire.Hosting.Doctor.Replication;
+using RocketAspire.Clusters.Doctor.Replication;
 using RocketAspire.Protocol.Config;
 
 namespace RocketAspire.Tool.Deployments;

@@ -1,9 +1,9 @@
 using System.Collections.Concurrent;
 using System.Diagnostics;
 using System.Text.RegularExpressions;
-using RocketAspire.Hosting.Publishing;
-using RocketAspire.Hosting.Publishing.Kubernetes;
-using RocketAspire.Hosting.Publishing.Records;
+using RocketAspire.Clusters.Publishing;
+using RocketAspire.Clusters.Publishing.Kubernetes;
+using RocketAspire.Clusters.Publishing.Records;
 
 namespace RocketAspire.Tool.Deployments;
 

@@ -1,5 +1,5 @@
-using RocketAspire.Hosting.Doctor.Replication;
-using RocketAspire.Hosting.Topology;
+using RocketAspire.Clusters.Doctor.Replication;
+using RocketAspire.Clusters.Topology;
 using RocketAspire.Operations;
 using RocketAspire.Protocol.Config;
 
@@ -47,7 +47,8 @@ internal sealed class LeadHandover(Deployment deployment, RunningCluster cluster
         var running = cluster.Nodes.First(one => one.Name == _leader.Name).Settings;
         if (running.GetValueOrDefault(BrokerConf.AllAckInSyncStateSet.Name) != "true")
             return $"without {BrokerConf.AllAckInSyncStateSet.Name}, the new master could lack acknowledged messages";
-        if (await LeadingControllerAsync().ConfigureAwait(false) is not { } controller) return "no controller in a name server leads";
+        var controller = await LeadingControllerAsync().ConfigureAwait(false);
+        if (controller is null) return "no controller in a name server leads";
 
         var controllers = cluster.Session.Admin.Controllers;
         var groups = await controllers.GetReplicasAsync(controller, [group.Name], token).ConfigureAwait(false);

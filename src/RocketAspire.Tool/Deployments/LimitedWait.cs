@@ -16,27 +16,47 @@ internal sealed class LimitedWait(TimeSpan limit, TimeProvider time, Action<stri
     /// <exception cref="ToolException">The limit has passed.</exception>
     public async Task UntilAsync(Func<Task<string?>> whyNot, string subject, CancellationToken token)
     {
-        if (await TryAsync(whyNot, subject, token).ConfigureAwait(false) is { } why)
-            throw new ToolException(ToolExit.Failed, $"{subject} isn't ready after {limit.TotalSeconds:0} s: {why}");
+        var why = await TryAsync(whyNot, subject, token).ConfigureAwait(false);
+        if (why is not null) throw Expired(subject, why);
     }
 
     /// <returns>Null when the wait is over; otherwise the last reason before the limit.</returns>
     public async Task<string?> TryAsync(Func<Task<string?>> whyNot, string subject, CancellationToken token)
     {
-        var start = time.GetTimestamp();
-        var said = start;
-        while (await whyNot().ConfigureAwait(false) is { } why)
+        var rounds = Begin(subject);
+        while (true)
         {
-            if (time.GetElapsedTime(start) > limit) return why;
-            if (time.GetElapsedTime(said) > BetweenLines)
+            var why = await whyNot().ConfigureAwait(false);
+            if (why is null) return null;
+            if (rounds.HasExpired) return why;
+            await rounds.PauseAsync(why, token).ConfigureAwait(false);
+        }
+    }
+
+    /// <summary>Starts the clock for a caller with a loop of its own.</summary>
+    public Rounds Begin(string subject) => new(subject, limit, time, say);
+
+    public ToolException Expired(string subject, string why) =>
+        new(ToolExit.Failed, $"{subject} isn't ready after {limit.TotalSeconds:0} s: {why}");
+
+    /// <summary>The clock of one wait.</summary>
+    public sealed class Rounds(string subject, TimeSpan limit, TimeProvider time, Action<string> say)
+    {
+        private readonly long _start = time.GetTimestamp();
+        private long? _lastReport;
+
+        public bool HasExpired => time.GetElapsedTime(_start) > limit;
+
+        /// <summary>Waits until the next look is due, and reports the reason from time to time.</summary>
+        public Task PauseAsync(string why, CancellationToken token)
+        {
+            if (time.GetElapsedTime(_lastReport ?? _start) > BetweenLines)
             {
                 say($"waiting for {subject}: {why}");
-                said = time.GetTimestamp();
+                _lastReport = time.GetTimestamp();
             }
 
-            await Task.Delay(BetweenLooks, time, token).ConfigureAwait(false);
+            return Task.Delay(BetweenLooks, time, token);
         }
-
-        return null;
     }
 }

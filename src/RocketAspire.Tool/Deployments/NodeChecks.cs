@@ -1,5 +1,5 @@
+using RocketAspire.Clusters.Doctor.Replication;
 using RocketAspire.Hosting.Doctor;
-using RocketAspire.Hosting.Doctor.Replication;
 using RocketAspire.Protocol.Config;
 using RocketAspire.Tool.Connections;
 
@@ -59,7 +59,8 @@ internal sealed class NodeChecks
     private void CheckRole(RunningNode node)
     {
         var broker = node.Node.Broker!;
-        if (node.Settings.GetValueOrDefault(BrokerConf.BrokerName.Name) is var name && name != broker.BrokerName)
+        var name = node.Settings.GetValueOrDefault(BrokerConf.BrokerName.Name);
+        if (name != broker.BrokerName)
             Fail("role", $"a node of {name} answers in the place of {node.Name}", "stop it, and start the right one", node);
         if (!_cluster.Nodes.Any(one => one.Node.IsNameServer && node.Knows(one.Node)))
             Fail("role", $"{node.Name} registers at no recorded name server", "publish with one that it knows", node);

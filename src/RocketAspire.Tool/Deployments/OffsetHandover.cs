@@ -1,6 +1,6 @@
 using RocketAspire.Client;
-using RocketAspire.Hosting.Doctor;
-using RocketAspire.Hosting.Doctor.Replication;
+using RocketAspire.Clusters.Doctor;
+using RocketAspire.Clusters.Doctor.Replication;
 using RocketAspire.Operations;
 using RocketAspire.Protocol.Headers;
 using RocketAspire.Protocol.Messages;
@@ -40,8 +40,8 @@ internal sealed class OffsetHandover(RunningCluster cluster, ReplicaGroup group,
             var tables = await LeadersTablesAsync().ConfigureAwait(false);
             List<Receiver> receivers = [.. group.Copies.Select(copy => new Receiver(copy, new(tables)))];
             var interval = group.Copies.Max(copy => CopyInterval.Of(copy, _leader));
-            if (!await CopyAsync(receivers, interval < limit ? interval : limit).ConfigureAwait(false))
-                return $"{_leader.Name} no longer leads {group.Name}";
+            var outcome = await CopyAsync(receivers, interval < limit ? interval : limit).ConfigureAwait(false);
+            if (outcome == CopyOutcome.LeaderChanged) return $"{_leader.Name} no longer leads {group.Name}";
             foreach (var receiver in receivers) Report(receiver);
             return null;
         }
@@ -58,7 +58,10 @@ internal sealed class OffsetHandover(RunningCluster cluster, ReplicaGroup group,
         {
             var tables = await LeadersTablesAsync().ConfigureAwait(false);
             foreach (var receiver in group.Copies.Select(copy => new Receiver(copy, new(tables))))
-                if (await RoundAsync(receiver).ConfigureAwait(false)) Report(receiver);
+            {
+                var outcome = await RoundAsync(receiver).ConfigureAwait(false);
+                if (outcome == CopyOutcome.Finished) Report(receiver);
+            }
         }
         catch (Exception e) when (NodeAnswer.IsMissing(e))
         {
@@ -73,16 +76,21 @@ internal sealed class OffsetHandover(RunningCluster cluster, ReplicaGroup group,
     }
 
     /// <summary>A replica that has just started may lack a group and refuse its offset, so the rounds go on while it may copy.</summary>
-    /// <returns>False when another node has become the leader.</returns>
-    private async Task<bool> CopyAsync(List<Receiver> receivers, TimeSpan limit)
+    private async Task<CopyOutcome> CopyAsync(List<Receiver> receivers, TimeSpan limit)
     {
-        var (start, hasSaid) = (_time.GetTimestamp(), false);
+        var start = _time.GetTimestamp();
+        var hasSaid = false;
         while (true)
         {
             var isLast = _time.GetElapsedTime(start) >= limit;
             foreach (var receiver in receivers)
-                if (!await RoundAsync(receiver).ConfigureAwait(false)) return false;
-            if (receivers.Find(static one => one.Missing.Keys.Count > 0) is not { } open) return true;
+            {
+                var outcome = await RoundAsync(receiver).ConfigureAwait(false);
+                if (outcome == CopyOutcome.LeaderChanged) return outcome;
+            }
+
+            var open = receivers.Find(static one => one.Missing.Keys.Count > 0);
+            if (open is null) return CopyOutcome.Finished;
             var lacks = $"{open.Node.Name} lacks {OffsetKey.Describe(open.Missing.Keys)} of {_leader.Name}";
             if (isLast)
             {
@@ -102,7 +110,7 @@ internal sealed class OffsetHandover(RunningCluster cluster, ReplicaGroup group,
     }
 
     /// <summary>Writes each offset that differs, and reads the replica's table back.</summary>
-    private async Task<bool> RoundAsync(Receiver receiver)
+    private async Task<CopyOutcome> RoundAsync(Receiver receiver)
     {
         var before = await _queries.OffsetsAsync(receiver.Node.Address).ConfigureAwait(false);
         var leader = await LeadersTablesAsync().ConfigureAwait(false);
@@ -111,8 +119,9 @@ internal sealed class OffsetHandover(RunningCluster cluster, ReplicaGroup group,
         // The broker's own offsets tell which transactions and pops are finished.
         var different = leader.Offsets
             .Where(one => (leader.Needs(one.Key) || one.Key.IsSystem) && before.GetValueOrDefault(one.Key, -1) != one.Value).ToList();
-        if (different.Count == 0) return true;
-        if (await cluster.AskForLeaderAsync(group.Name, token).ConfigureAwait(false) != _leader.Name) return false;
+        if (different.Count == 0) return CopyOutcome.Finished;
+        var leaderNow = await cluster.AskForLeaderAsync(group.Name, token).ConfigureAwait(false);
+        if (leaderNow != _leader.Name) return CopyOutcome.LeaderChanged;
         await CreateSystemGroupsAsync(receiver.Node, different.Select(static one => one.Key.Group).Except(leader.Groups.Keys))
             .ConfigureAwait(false);
         foreach (var batch in different.Chunk(ParallelWrites))
@@ -124,7 +133,7 @@ internal sealed class OffsetHandover(RunningCluster cluster, ReplicaGroup group,
 
         var after = await _queries.OffsetsAsync(receiver.Node.Address).ConfigureAwait(false);
         receiver.Missing.RemoveReached(after);
-        return true;
+        return CopyOutcome.Finished;
     }
 
     /// <summary>
@@ -173,6 +182,12 @@ internal sealed class OffsetHandover(RunningCluster cluster, ReplicaGroup group,
         // After a failover without copied offsets, the replica had the only record of the group's progress.
         foreach (var (key, former) in receiver.Lowered)
             say($"{receiver.Node.Name} had the offset {former} for {key.Group} in queue {key.Queue} of {key.Topic}");
+    }
+
+    private enum CopyOutcome
+    {
+        Finished,
+        LeaderChanged,
     }
 
     private sealed record Receiver(ReplicaNode Node, MissingOffsets Missing)

@@ -1,6 +1,6 @@
+using RocketAspire.Clusters.Publishing;
+using RocketAspire.Clusters.Publishing.Records;
 using RocketAspire.Hosting.Doctor;
-using RocketAspire.Hosting.Publishing;
-using RocketAspire.Hosting.Publishing.Records;
 using RocketAspire.Hosting.Topology;
 using RocketAspire.Operations;
 using RocketAspire.Protocol.Config;
@@ -20,11 +20,9 @@ internal sealed class RecordChecks(RunningCluster cluster, ClusterRecord record,
         if (_running.Count == 0) return [];
         var settings = await Task.WhenAll(_running.Select(SettingsAsync)).ConfigureAwait(false);
         var agreed = DoctorFinding.Ok("settings", $"{_running.Count} nodes run with their recorded settings");
-        return
-        [
-            .. Releases(), .. settings.OfType<DoctorFinding>().DefaultIfEmpty(agreed),
-            .. await Task.WhenAll(Strangers().Select(one => StrangerAsync(one.Group, one.Address))).ConfigureAwait(false),
-        ];
+        var unexpected = await Task.WhenAll(UnexpectedBrokers().Select(one => JudgeUnexpectedBrokerAsync(one.Group, one.Address)))
+            .ConfigureAwait(false);
+        return [.. Releases(), .. settings.OfType<DoctorFinding>().DefaultIfEmpty(agreed), .. unexpected];
     }
 
     /// <summary>Compares the folders of a broker that was started by hand with those of its first published files.</summary>
@@ -70,11 +68,16 @@ internal sealed class RecordChecks(RunningCluster cluster, ClusterRecord record,
         from node in _running
         where !node.Node.IsNameServer
         group node.Node by node.Runtime.Release into same
-        let text = $"{RecordedNode.Names(same)}: RocketMQ {same.Key?.ToString() ?? "of an unknown release"}"
-        select record.Release is null ? DoctorFinding.Warn("release", text + "; the record names none", "pin it with WithRelease")
-            : same.Key is null ? DoctorFinding.Fail("release", $"{text}, and the record has {record.Release}", "ask again")
-            : same.Key == record.Release ? DoctorFinding.Ok("release", text)
-            : DoctorFinding.Fail("release", $"{text}, and the record has {record.Release}", "install it, then rocketmq restart --all");
+        select JudgeRelease(RecordedNode.Names(same), same.Key);
+
+    private DoctorFinding JudgeRelease(string nodes, ApacheRelease? running)
+    {
+        var text = $"{nodes}: RocketMQ {running?.ToString() ?? "of an unknown release"}";
+        if (record.Release is null) return DoctorFinding.Warn("release", text + "; the record names none", "pin it with WithRelease");
+        if (running == record.Release) return DoctorFinding.Ok("release", text);
+        var nextStep = running is null ? "ask again" : "install it, then rocketmq restart --all";
+        return DoctorFinding.Fail("release", $"{text}, and the record has {record.Release}", nextStep);
+    }
 
     private async Task<DoctorFinding?> SettingsAsync(RunningNode node)
     {
@@ -88,27 +91,30 @@ internal sealed class RecordChecks(RunningCluster cluster, ClusterRecord record,
             .Select(one =>
                 $"{one.Key} of {node.Name} is {(one.Running is null or "" ? "not set" : one.Running)}, and the record has {one.Recorded}")
             .Concat(different.Count > MostDifferences ? [$"{different.Count - MostDifferences} more settings differ"] : []);
-        return node.IsOutdated
-            ? DoctorFinding.Fail("settings", string.Join("; ", texts.Prepend($"{node.Name} has not started with this publish")),
-                "deploy the folder, and run rocketmq restart")
-            : different.Count == 0 ? null
-            : DoctorFinding.Fail("settings", string.Join("; ", texts),
-                $"restart it with rocketmq restart FOLDER {node.Name}, or publish the running values");
+        if (node.IsOutdated)
+        {
+            return DoctorFinding.Fail("settings", string.Join("; ", texts.Prepend($"{node.Name} has not started with this publish")),
+                "deploy the folder, and run rocketmq restart");
+        }
+
+        if (different.Count == 0) return null;
+        return DoctorFinding.Fail("settings", string.Join("; ", texts),
+            $"restart it with rocketmq restart FOLDER {node.Name}, or publish the running values");
     }
 
-    /// <summary>The brokers that the name servers list for this cluster, and that aren't to run. Other clusters may share them.</summary>
-    private IEnumerable<(string Group, string Address)> Strangers()
+    private IEnumerable<(string Group, string Address)> UnexpectedBrokers()
     {
+        // Other clusters may share the name servers.
         var name = record.Nodes.First(static node => !node.IsNameServer).Broker!.Settings.Get(BrokerConf.BrokerClusterName);
         // The address of a container that doesn't answer is not known.
         var silent = cluster.Nodes.Where(static one => one.Failure is not null).Select(static one => one.Node.Group).ToList();
-        return cluster.NameServers.SelectMany(static one => one.Sees!.BrokerAddrTable.Values)
+        return cluster.NameServers.SelectMany(static one => one.RegisteredBrokers!.BrokerAddrTable.Values)
             .Where(group => group.Cluster == name && !silent.Contains(group.BrokerName))
             .SelectMany(static group => group.BrokerAddrs.Values.Select(address => (Group: group.BrokerName, Address: address)))
             .Where(one => !_running.Exists(node => node.Registered == one.Address)).Distinct();
     }
 
-    private async Task<DoctorFinding> StrangerAsync(string group, string address)
+    private async Task<DoctorFinding> JudgeUnexpectedBrokerAsync(string group, string address)
     {
         if (!record.Nodes.Any(node => node.IsRetired && node.Group == group))
             return DoctorFinding.Fail("node", $"{address} is registered as a node of {group}, and the record lacks it", "publish it");

@@ -1,5 +1,5 @@
 using RocketAspire.Client;
-using RocketAspire.Hosting.Publishing.Records;
+using RocketAspire.Clusters.Publishing.Records;
 
 namespace RocketAspire.Tool.Deployments;
 
@@ -30,17 +30,30 @@ internal sealed class RestartCleanup(
 
         if (routes.ClosedGroup is not { } group) return;
         var limited = isInterrupted ? wait : wait.AtMost(AfterFailure);
-        if (await limited.TryAsync(() => WhyNotReopenedAsync(group), group, default).ConfigureAwait(false) is { } why)
-            say($"topics of {group} stay closed, and the next restart reopens them: {why}");
+        var rounds = limited.Begin(group);
+        while (true)
+        {
+            var why = await ReopenAsync(group).ConfigureAwait(false);
+            if (why is null) return;
+            if (rounds.HasExpired)
+            {
+                say($"topics of {group} stay closed, and the next restart reopens them: {why}");
+                return;
+            }
+
+            await rounds.PauseAsync(why, default).ConfigureAwait(false);
+        }
     }
 
-    private async Task<string?> WhyNotReopenedAsync(string group)
+    /// <returns>Null when the group is open again; otherwise the reason.</returns>
+    private async Task<string?> ReopenAsync(string group)
     {
         var cluster = await RunningCluster.LookAsync(deployment, options, default).ConfigureAwait(false);
         await using (cluster.ConfigureAwait(false))
         {
             var why = await routes.WhyNotReopenedAsync(cluster, except: null, default).ConfigureAwait(false);
-            return routes.ClosedGroup is null ? null : why ?? $"{group} has no master";
+            if (routes.ClosedGroup is null) return null;
+            return why ?? $"{group} has no master";
         }
     }
 }

@@ -1,6 +1,6 @@
 using RocketAspire.Client;
-using RocketAspire.Hosting.Doctor.Replication;
-using RocketAspire.Hosting.Publishing.Records;
+using RocketAspire.Clusters.Doctor.Replication;
+using RocketAspire.Clusters.Publishing.Records;
 using RocketAspire.Protocol.Config;
 using RocketAspire.Tool.Connections;
 
@@ -58,7 +58,7 @@ internal sealed class RollingRestart
         try
         {
             await BeginAsync(token).ConfigureAwait(false);
-            while (await NextAsync(token).ConfigureAwait(false) is { } node) await RestartAsync(node, token).ConfigureAwait(false);
+            await RestartNodesAsync(token).ConfigureAwait(false);
         }
         catch (Exception e) when (e is OperationCanceledException || FailureText.Of(e) is not null)
         {
@@ -82,6 +82,18 @@ internal sealed class RollingRestart
         return [.. new NodeChecks(cluster).Faults, .. logs.SelectMany(static faults => faults)];
     }
 
+    /// <summary>A node that refuses this command, or that would start with another store, ends the run before any node stops.</summary>
+    private static void CheckNodes(RunningCluster cluster)
+    {
+        var failures = cluster.Nodes.Select(static one => one.Failure).OfType<ToolException>();
+        var refusal = failures.FirstOrDefault(static failure => failure.ExitCode != ToolExit.Unreachable);
+        if (refusal is not null) throw refusal;
+
+        var otherStore = cluster.Nodes.Select(RecordChecks.WhyAnotherStore).OfType<string>().FirstOrDefault();
+        if (otherStore is not null)
+            throw new ToolException(ToolExit.Failed, otherStore + "; adopt the running cluster into a new folder with rocketmq adopt -n");
+    }
+
     /// <summary>Reopens what a killed run has left, checks the deployment, and starts the silent nodes.</summary>
     private async Task BeginAsync(CancellationToken token)
     {
@@ -90,10 +102,7 @@ internal sealed class RollingRestart
         {
             await _routes.WhyNotReopenedAsync(cluster, except: null, token).ConfigureAwait(false);
             await _deployment.PrepareAsync(token).ConfigureAwait(false);
-            if (cluster.Nodes.FirstOrDefault(static one => one.Failure is { ExitCode: not ToolExit.Unreachable })?.Failure is { } refusal)
-                throw refusal;
-            if (cluster.Nodes.Select(RecordChecks.WhyAnotherStore).OfType<string>().FirstOrDefault() is { } moved)
-                throw new ToolException(ToolExit.Failed, moved + "; adopt the running cluster into a new folder with rocketmq adopt -n");
+            CheckNodes(cluster);
 
             // The nodes of a new group need each other, so all start before any is awaited.
             foreach (var node in cluster.Nodes.Where(static one => one.Failure is not null))
@@ -105,6 +114,16 @@ internal sealed class RollingRestart
         }
 
         _began = _options.Time.GetTimestamp();
+    }
+
+    private async Task RestartNodesAsync(CancellationToken token)
+    {
+        while (true)
+        {
+            var node = await NextAsync(token).ConfigureAwait(false);
+            if (node is null) return;
+            await RestartAsync(node, token).ConfigureAwait(false);
+        }
     }
 
     private async Task RestartAsync(RecordedNode node, CancellationToken token)
@@ -155,7 +174,7 @@ internal sealed class RollingRestart
         while (true)
         {
             var look = await AwaitSyncAsync(token).ConfigureAwait(false);
-            if (look.ForClients == TimeSpan.Zero) return look.Next;
+            if (look.State == LookState.Ready) return look.Next;
             if (paused > _wait.Limit + _polls.Wait)
                 throw new ToolException(ToolExit.Failed, $"the masters have kept changing for {paused.TotalSeconds:0} s");
             // A timer may end a moment early, which would cost another look.
@@ -166,54 +185,85 @@ internal sealed class RollingRestart
         }
     }
 
+    /// <returns>The first look whose state is not <see cref="LookState.Blocked"/>.</returns>
     private async Task<Look> AwaitSyncAsync(CancellationToken token)
     {
-        Look look = new();
-        await _wait.UntilAsync(WhyNotAsync, "the cluster", token).ConfigureAwait(false);
-        return look;
-
-        async Task<string?> WhyNotAsync()
+        const string Subject = "the cluster";
+        var rounds = _wait.Begin(Subject);
+        while (true)
         {
-            var cluster = await RunningCluster.LookAsync(_deployment, _options, token).ConfigureAwait(false);
-            await using (cluster.ConfigureAwait(false))
-            {
-                look = await JudgeAsync(cluster, token).ConfigureAwait(false);
-                return look.WhyNot;
-            }
+            var look = await LookAndPrepareAsync(token).ConfigureAwait(false);
+            if (look.State != LookState.Blocked) return look;
+            if (rounds.HasExpired) throw _wait.Expired(Subject, look.WhyNot);
+            await rounds.PauseAsync(look.WhyNot, token).ConfigureAwait(false);
         }
     }
 
-    private async Task<Look> JudgeAsync(RunningCluster cluster, CancellationToken token)
+    /// <summary>Confirms the last restart, chooses the next node, and prepares its stop. A blocked look is repeated as a whole.</summary>
+    private async Task<Look> LookAndPrepareAsync(CancellationToken token)
     {
-        if (cluster.Nodes.Any(one => one.Name == _catchingUp?.Name && one is { Failure: null, IsOutdated: true }))
-            throw new ToolException(ToolExit.Failed, $"{_catchingUp!.Name} has restarted, but not with the files of this publish");
-        await _stop.CheckStartAsync(cluster, token).ConfigureAwait(false);
-
-        var faults = await FaultsAsync(cluster, token).ConfigureAwait(false);
-        var choice = NextNode.Choose(StateOf(cluster, faults));
-        if (choice.Fault is { } index) return new() { WhyNot = faults[index].Finding.Message };
-        if (await _stop.WhyNotKeptAsync(cluster, token).ConfigureAwait(false) is { } notKept) return new() { WhyNot = notKept };
-        var restartedGroup = _catchingUp?.Group is { } name ? cluster.ReplicasOf(name) : null;
-        if (await TestMessage.WhyNotReplicatedAsync(cluster.Context(token), restartedGroup).ConfigureAwait(false) is { } notReplicated)
-            return new() { WhyNot = notReplicated };
-        if (_catchingUp is not null)
+        var cluster = await RunningCluster.LookAsync(_deployment, _options, token).ConfigureAwait(false);
+        await using (cluster.ConfigureAwait(false))
         {
-            _say($"{_catchingUp.Name} has caught up");
-            Named.Remove(_catchingUp.Name);
-            _catchingUp = null;
-        }
+            CheckRevisionOfRestarted(cluster);
+            await _stop.CheckStartAsync(cluster, token).ConfigureAwait(false);
 
-        var next = cluster.Nodes.FirstOrDefault(one => one.Name == choice.Node);
-        var routes = await _routes.PrepareAsync(cluster, next, token).ConfigureAwait(false);
-        if (routes.WhyNot is not null || routes.Remaining > TimeSpan.Zero)
-            return new() { WhyNot = routes.WhyNot, Next = next?.Node, ForClients = routes.Remaining };
-        if (next is not { Node.IsNameServer: false, Failure: null }) return new() { Next = next?.Node };
-        return new() { WhyNot = await _stop.PrepareAsync(cluster, next, token).ConfigureAwait(false), Next = next.Node };
+            var faults = await FaultsAsync(cluster, token).ConfigureAwait(false);
+            var choice = NextNode.Choose(StateOf(cluster, faults));
+            if (choice.Fault is { } index) return Look.Blocked(faults[index].Finding.Message);
+
+            var notCaughtUp = await WhyNotCaughtUpAsync(cluster, token).ConfigureAwait(false);
+            if (notCaughtUp is not null) return Look.Blocked(notCaughtUp);
+            NoteCaughtUp();
+
+            var next = cluster.Nodes.FirstOrDefault(one => one.Name == choice.Node);
+            return await PrepareStopAsync(cluster, next, token).ConfigureAwait(false);
+        }
     }
 
-    private bool IsPending(RunningNode node) => _takesOnlyNamed
-        ? Named.Contains(node.Name) && node.Name != _catchingUp?.Name
-        : node is { Failure: null, IsOutdated: true };
+    private void CheckRevisionOfRestarted(RunningCluster cluster)
+    {
+        var restarted = cluster.Nodes.FirstOrDefault(one => one.Name == _catchingUp?.Name);
+        if (restarted is { Failure: null, IsOutdated: true })
+            throw new ToolException(ToolExit.Failed, $"{restarted.Name} has restarted, but not with the files of this publish");
+    }
+
+    /// <returns>Null when the broker that has restarted last has its offsets, and its group acknowledges messages.</returns>
+    private async Task<string?> WhyNotCaughtUpAsync(RunningCluster cluster, CancellationToken token)
+    {
+        var notKept = await _stop.WhyNotKeptAsync(cluster, token).ConfigureAwait(false);
+        if (notKept is not null) return notKept;
+        var group = _catchingUp?.Group is { } name ? cluster.ReplicasOf(name) : null;
+        return await TestMessage.WhyNotReplicatedAsync(cluster.Context(token), group).ConfigureAwait(false);
+    }
+
+    private void NoteCaughtUp()
+    {
+        if (_catchingUp is null) return;
+        _say($"{_catchingUp.Name} has caught up");
+        Named.Remove(_catchingUp.Name);
+        _catchingUp = null;
+    }
+
+    /// <param name="next">Null when all nodes have restarted, so that only closed topics remain to be reopened.</param>
+    private async Task<Look> PrepareStopAsync(RunningCluster cluster, RunningNode? next, CancellationToken token)
+    {
+        var routes = await _routes.PrepareAsync(cluster, next, token).ConfigureAwait(false);
+        if (routes.WhyNot is not null) return Look.Blocked(routes.WhyNot);
+        if (next is null) return Look.Ready(null);
+        if (routes.Remaining > TimeSpan.Zero) return Look.AwaitingClients(next.Node, routes.Remaining);
+
+        var isRunningBroker = !next.Node.IsNameServer && next.Failure is null;
+        if (!isRunningBroker) return Look.Ready(next.Node);
+        var notPrepared = await _stop.PrepareAsync(cluster, next, token).ConfigureAwait(false);
+        return notPrepared is null ? Look.Ready(next.Node) : Look.Blocked(notPrepared);
+    }
+
+    private bool IsPending(RunningNode node)
+    {
+        if (_takesOnlyNamed) return Named.Contains(node.Name) && node.Name != _catchingUp?.Name;
+        return node is { Failure: null, IsOutdated: true };
+    }
 
     private RestartState StateOf(RunningCluster cluster, List<ReplicationFault> faults)
     {
@@ -234,16 +284,35 @@ internal sealed class RollingRestart
         };
     }
 
-    /// <summary>The result of one look at the cluster.</summary>
-    private sealed record Look
+    private enum LookState
     {
-        /// <summary>Why no node can stop yet; null when the cluster is in sync.</summary>
-        public string? WhyNot { get; init; }
+        /// <summary>No node can stop yet.</summary>
+        Blocked,
 
-        /// <summary>Null when all nodes have restarted.</summary>
-        public RecordedNode? Next { get; init; }
+        /// <summary>The cluster can spare the next node, but clients may still have former routes.</summary>
+        AwaitingClients,
+
+        /// <summary>The next node may stop, or none is left.</summary>
+        Ready,
+    }
+
+    /// <summary>The result of one look at the cluster.</summary>
+    private sealed record Look(LookState State)
+    {
+        /// <summary>Empty unless the look is blocked.</summary>
+        public string WhyNot { get; private init; } = "";
+
+        /// <summary>Null when the look is blocked, and when all nodes have restarted.</summary>
+        public RecordedNode? Next { get; private init; }
 
         /// <summary>How long clients still need to learn the routes before <see cref="Next"/> may stop.</summary>
-        public TimeSpan ForClients { get; init; }
+        public TimeSpan ForClients { get; private init; }
+
+        public static Look Blocked(string why) => new(LookState.Blocked) { WhyNot = why };
+
+        public static Look AwaitingClients(RecordedNode next, TimeSpan remaining) =>
+            new(LookState.AwaitingClients) { Next = next, ForClients = remaining };
+
+        public static Look Ready(RecordedNode? next) => new(LookState.Ready) { Next = next };
     }
 }

@@ -2,10 +2,10 @@ using System.Collections.Concurrent;
 using System.Net;
 using System.Net.Sockets;
 using RocketAspire.Client;
-using RocketAspire.Hosting.Doctor.Replication;
-using RocketAspire.Hosting.Publishing.Adoption;
-using RocketAspire.Hosting.Publishing.Records;
-using RocketAspire.Hosting.Settings;
+using RocketAspire.Clusters.Doctor.Replication;
+using RocketAspire.Clusters.Publishing.Adoption;
+using RocketAspire.Clusters.Publishing.Records;
+using RocketAspire.Clusters.Settings;
 using RocketAspire.Operations;
 using RocketAspire.Protocol.Config;
 using RocketAspire.Remoting;
@@ -32,7 +32,7 @@ internal sealed class RunningCluster : IAsyncDisposable
     public IReadOnlyList<RunningNode> Nodes { get; private set; } = [];
 
     /// <summary>The name servers that have answered.</summary>
-    public IEnumerable<RunningNode> NameServers => Nodes.Where(static one => one.Sees is not null);
+    public IEnumerable<RunningNode> NameServers => Nodes.Where(static one => one.RegisteredBrokers is not null);
 
     public IEnumerable<IGrouping<string, RunningNode>> Groups =>
         Nodes.Where(static one => !one.Node.IsNameServer).GroupBy(static one => one.Node.Group!);
@@ -74,7 +74,9 @@ internal sealed class RunningCluster : IAsyncDisposable
 
     /// <summary>The nodes that a name server lists for a group, by their ids.</summary>
     public static IReadOnlyDictionary<long, string> Listed(RunningNode nameServer, string group) =>
-        nameServer.Sees!.BrokerAddrTable.TryGetValue(group, out var found) ? found.BrokerAddrs : new Dictionary<long, string>();
+        nameServer.RegisteredBrokers!.BrokerAddrTable.TryGetValue(group, out var found)
+            ? found.BrokerAddrs
+            : new Dictionary<long, string>();
 
     /// <summary>The node that answers and that all name servers take for the master; null when there is none.</summary>
     public RunningNode? LeaderOf(IGrouping<string, RunningNode> group) =>
@@ -101,7 +103,7 @@ internal sealed class RunningCluster : IAsyncDisposable
         var nodes = Groups.First(one => one.Key == group).ToList();
         var answering = nodes.Where(static one => one.Failure is null)
             .Select(static one => new ReplicaNode(one.Node.Broker!, one.Address, one.Registered, one.Runtime));
-        var views = nameServers.Select(static one => one.Sees!);
+        var views = nameServers.Select(static one => one.RegisteredBrokers!);
         return ReplicaGroup.Of([.. nodes.Select(static one => one.Node.Broker!)], [.. answering], views);
     }
 
@@ -116,7 +118,7 @@ internal sealed class RunningCluster : IAsyncDisposable
             {
                 return node with
                 {
-                    Sees = await admin.GetClusterInfoAsync(address, token).ConfigureAwait(false),
+                    RegisteredBrokers = await admin.GetClusterInfoAsync(address, token).ConfigureAwait(false),
                     Settings = await admin.NameServers.GetConfigAsync(address, token).ConfigureAwait(false),
                 };
             }

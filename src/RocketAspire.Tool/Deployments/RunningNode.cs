@@ -1,4 +1,4 @@
-using RocketAspire.Hosting.Publishing.Records;
+using RocketAspire.Clusters.Publishing.Records;
 using RocketAspire.Protocol.Bodies;
 using RocketAspire.Protocol.Config;
 
@@ -17,8 +17,8 @@ internal sealed record RunningNode(RecordedNode Node, string Address)
     /// <summary>Empty for a name server, and for a broker that didn't tell it in time.</summary>
     public IReadOnlyDictionary<string, string> Runtime { get; init; } = new Dictionary<string, string>();
 
-    /// <summary>The brokers that a name server lists; null for a broker.</summary>
-    public ClusterInfo? Sees { get; init; }
+    /// <summary>Null for a broker, and for a name server that didn't answer.</summary>
+    public ClusterInfo? RegisteredBrokers { get; init; }
 
     /// <summary>A broker's <c>namesrvAddr</c>, with each machine named as in the record.</summary>
     public IReadOnlyList<string> NameServers { get; init; } = [];

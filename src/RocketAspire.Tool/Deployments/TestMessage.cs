@@ -1,6 +1,6 @@
 using System.Text;
 using RocketAspire.Client;
-using RocketAspire.Hosting.Doctor.Replication;
+using RocketAspire.Clusters.Doctor.Replication;
 using RocketAspire.Operations;
 using RocketAspire.Protocol.Bodies;
 using RocketAspire.Protocol.Config;

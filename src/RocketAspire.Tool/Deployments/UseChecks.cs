@@ -1,7 +1,8 @@
 using RocketAspire.Client;
+using RocketAspire.Clusters.Doctor;
+using RocketAspire.Clusters.Publishing;
+using RocketAspire.Clusters.Settings;
 using RocketAspire.Hosting.Doctor;
-using RocketAspire.Hosting.Publishing;
-using RocketAspire.Hosting.Settings;
 using RocketAspire.Operations;
 using RocketAspire.Protocol.Bodies;
 using RocketAspire.Protocol.Config;

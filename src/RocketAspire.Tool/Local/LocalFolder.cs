@@ -1,4 +1,4 @@
-using RocketAspire.Hosting.Settings;
+using RocketAspire.Clusters.Settings;
 using RocketAspire.Platform;
 
 namespace RocketAspire.Tool.Local;

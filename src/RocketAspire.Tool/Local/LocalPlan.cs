@@ -1,7 +1,9 @@
 using System.Globalization;
 using RocketAspire.Client;
+using RocketAspire.Clusters.Readiness;
+using RocketAspire.Clusters.Settings;
+using RocketAspire.Clusters.Topology;
 using RocketAspire.Hosting;
-using RocketAspire.Hosting.Readiness;
 using RocketAspire.Hosting.Settings;
 using RocketAspire.Hosting.Topology;
 using RocketAspire.Local;

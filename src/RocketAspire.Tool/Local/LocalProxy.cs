@@ -1,7 +1,7 @@
 using System.Net;
 using Microsoft.Extensions.Logging;
-using RocketAspire.Hosting.Readiness;
-using RocketAspire.Hosting.Settings;
+using RocketAspire.Clusters.Readiness;
+using RocketAspire.Clusters.Settings;
 using RocketAspire.Local;
 using RocketAspire.Protocol.Config;
 using RocketAspire.Proxy;

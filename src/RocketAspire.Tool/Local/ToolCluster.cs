@@ -1,5 +1,7 @@
 using RocketAspire.Client;
-using RocketAspire.Hosting.Declarations;
+using RocketAspire.Clusters.Declarations;
+using RocketAspire.Clusters.Settings;
+using RocketAspire.Clusters.Topology;
 using RocketAspire.Hosting.Settings;
 using RocketAspire.Hosting.Topology;
 using RocketAspire.Local;

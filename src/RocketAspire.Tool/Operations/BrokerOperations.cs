@@ -171,7 +171,8 @@ internal static class BrokerOperations
         var isLog = call.Need(What) == "log";
         var files = isLog
             ? "log files whose retention time (fileReservedTime) has passed, with the messages in them"
-            : "queue files whose messages are gone; no message is lost";
+            : "queue files whose messages are gone; Apache's brokers restart an emptied queue at offset 0, so its groups miss new messages "
+                + "until you reset their offsets";
         // Brokers delete in the background, and their answer names no file.
         return new PlannedChange(
             () => AdminCalls.OnEachAsync("not all brokers clean", [.. brokers.Select(static one => one.Address)], address =>

@@ -2,6 +2,7 @@ using RocketAspire.Client;
 using RocketAspire.Client.Admin;
 using RocketAspire.Operations;
 using RocketAspire.Protocol.Bodies;
+using RocketAspire.Protocol.Config;
 using RocketAspire.Tool.Output;
 
 namespace RocketAspire.Tool.Operations;
@@ -48,8 +49,6 @@ internal static class TopicOperations
         new(Noun, "clean", "Removes the queue files that deleted topics have left, and lists unused topics.",
             CleanAsync) { Inputs = [Brokers] },
     ];
-
-    private const int DefaultQueues = 8;
 
     private static async Task<IAnswer> ListAsync(OperationCall call)
     {
@@ -119,7 +118,13 @@ internal static class TopicOperations
         var exists = call.Has(Brokers) && await call.Admin.GetRouteAsync(name, call.Token).ConfigureAwait(false) is not null;
         var blank = exists
             ? await TopicOps.SettingsAsync(call, name).ConfigureAwait(false)
-            : new() { TopicName = name, ReadQueueNums = DefaultQueues, WriteQueueNums = DefaultQueues, Order = call.Get(Kind) == "fifo" };
+            : new()
+            {
+                TopicName = name,
+                ReadQueueNums = QueueCounts.MqadminDefault,
+                WriteQueueNums = QueueCounts.MqadminDefault,
+                Order = call.Get(Kind) == "fifo",
+            };
         if (call.Get(Kind) is { } asked && exists && KindText(TopicSummary.KindOf(blank)) is var has && has != asked)
             throw ToolException.WrongArgument($"--kind: topic {name} has the kind {has} on the other brokers");
         var config = Edit(call, blank, 0);

@@ -48,7 +48,9 @@ public sealed class AspirePublishTests : IDisposable
         Assert.Contains("--hosts: 1 given, but broker-a has 2 nodes", refused, StringComparison.Ordinal);
         Assert.DoesNotContain("   at RocketAspire.", refused, StringComparison.Ordinal);
 
-        var deployed = await AspireAsync(0, ["deploy", .. tooFew]);
+        // No service refers to the second cluster, so it needs no name servers.
+        Assert.Contains("can't reach rocketmq", await AspireAsync(null, ["deploy", .. tooFew]), StringComparison.Ordinal);
+        var deployed = await AspireAsync(0, ["deploy", .. tooFew, "--Parameters:rocketmq-name-servers", "192.0.2.1:9876"]);
         Assert.Contains("rocketmq isn't published: --hosts: 1 given", deployed, StringComparison.Ordinal);
         Assert.False(Directory.Exists(_folder["none/rocketmq"]));
     }

@@ -1,6 +1,6 @@
 using System.Text;
-using RocketAspire.Hosting.Declarations;
-using RocketAspire.Hosting.Topology;
+using RocketAspire.Clusters.Declarations;
+using RocketAspire.Clusters.Topology;
 using RocketAspire.Protocol.Bodies;
 using RocketAspire.Protocol.Remoting;
 using RocketAspire.TestSupport;

@@ -1,5 +1,6 @@
+using RocketAspire.Clusters.Doctor;
+using RocketAspire.Clusters.Doctor.Replication;
 using RocketAspire.Hosting.Doctor;
-using RocketAspire.Hosting.Doctor.Replication;
 using RocketAspire.Protocol.Bodies;
 using RocketAspire.Protocol.Config;
 
@@ -36,7 +37,7 @@ public sealed class CheckTests
             "namesrv-2 doesn't answer at 127.0.0.1:9877: silent",
             facts with
             {
-                NameServers = [facts.NameServers[0], facts.NameServers[1] with { Unreachable = "silent", Sees = null }],
+                NameServers = [facts.NameServers[0], facts.NameServers[1] with { Unreachable = "silent", RegisteredBrokers = null }],
             }
         );
         Warns(

@@ -1,5 +1,5 @@
-using RocketAspire.Hosting.Doctor;
-using RocketAspire.Hosting.Doctor.Checks;
+using RocketAspire.Clusters.Doctor;
+using RocketAspire.Clusters.Doctor.Checks;
 using RocketAspire.Protocol.Bodies;
 using RocketAspire.TestSupport;
 

@@ -1,5 +1,5 @@
-using RocketAspire.Hosting.Doctor;
-using RocketAspire.Hosting.Doctor.Replication;
+using RocketAspire.Clusters.Doctor;
+using RocketAspire.Clusters.Doctor.Replication;
 using RocketAspire.Hosting.Topology;
 using RocketAspire.Protocol.Bodies;
 using RocketAspire.Protocol.Config;
@@ -29,9 +29,10 @@ internal static class SoundFacts
     /// <summary>A name server's view, changed.</summary>
     public static ClusterFacts Seeing(this ClusterFacts facts, string nameServer, Action<ClusterInfo> change)
     {
-        var info = ClusterInfo.Decode(facts.NameServers[0].Sees!.Encode(quoteKeys: true));
+        var info = ClusterInfo.Decode(facts.NameServers[0].RegisteredBrokers!.Encode(quoteKeys: true));
         change(info);
-        return facts with { NameServers = [.. facts.NameServers.Select(n => n.Name == nameServer ? n with { Sees = info } : n)] };
+        var nameServers = facts.NameServers.Select(n => n.Name == nameServer ? n with { RegisteredBrokers = info } : n);
+        return facts with { NameServers = [.. nameServers] };
     }
 
     public static PropertiesFile Set(PropertiesFile file, string key, string? value) =>

@@ -1,4 +1,4 @@
-using RocketAspire.Hosting.Settings;
+using RocketAspire.Clusters.Settings;
 
 namespace RocketAspire.Clusters.Tests.Settings;
 

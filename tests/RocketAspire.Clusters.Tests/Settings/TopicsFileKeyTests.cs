@@ -1,7 +1,7 @@
 using System.Text;
 using System.Text.Json.Nodes;
-using RocketAspire.Hosting.Settings;
-using RocketAspire.Hosting.Topology;
+using RocketAspire.Clusters.Settings;
+using RocketAspire.Clusters.Topology;
 
 namespace RocketAspire.Clusters.Tests.Settings;
 

@@ -1,3 +1,5 @@
+using RocketAspire.Clusters.Publishing;
+using RocketAspire.Clusters.Topology;
 using RocketAspire.Hosting.Publishing;
 using RocketAspire.Hosting.Topology;
 using RocketAspire.Protocol.Config;

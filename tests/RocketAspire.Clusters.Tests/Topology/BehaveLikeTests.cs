@@ -1,5 +1,6 @@
+using RocketAspire.Clusters.Publishing;
+using RocketAspire.Clusters.Topology;
 using RocketAspire.Hosting.Lint;
-using RocketAspire.Hosting.Publishing;
 using RocketAspire.Hosting.Settings;
 using RocketAspire.Hosting.Topology;
 using RocketAspire.Protocol.Config;

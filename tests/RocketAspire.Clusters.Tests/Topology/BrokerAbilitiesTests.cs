@@ -1,6 +1,7 @@
 using System.Collections.Immutable;
 using RocketAspire.Client;
-using RocketAspire.Hosting.Publishing;
+using RocketAspire.Clusters.Publishing;
+using RocketAspire.Clusters.Topology;
 using RocketAspire.Hosting.Settings;
 using RocketAspire.Hosting.Topology;
 using RocketAspire.Protocol.Config;

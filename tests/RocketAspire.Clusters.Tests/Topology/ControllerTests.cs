@@ -1,3 +1,4 @@
+using RocketAspire.Clusters.Topology;
 using RocketAspire.Hosting.Topology;
 using RocketAspire.Protocol.Config;
 

@@ -1,5 +1,5 @@
 using RocketAspire.Client;
-using RocketAspire.Hosting.Topology;
+using RocketAspire.Clusters.Topology;
 using RocketAspire.Protocol.Bodies;
 
 namespace RocketAspire.Clusters.Tests.Topology;

@@ -138,7 +138,7 @@ public sealed partial class ReplacementTests : IAsyncDisposable
                 $"pid=$(cat $PREFIX/{node}.pid); kill -s TERM -- -$pid; while kill -s 0 -- -$pid 2>/dev/null; do sleep 0.2; done");
         }
 
-        Assert.Equal(["namesrv-1", "namesrv-2", "broker-a-s", "broker-b-s", "broker-a", "broker-b"], order);
+        Assert.Equal(["namesrv-1", "namesrv-2", "broker-a-s", "broker-a", "broker-b-s", "broker-b"], order);
     }
 
     private async Task RestartAsync(int code, string words)

@@ -1,6 +1,6 @@
 using System.Diagnostics;
+using RocketAspire.Clusters.Settings;
 using RocketAspire.Hosting.Engines.Containers;
-using RocketAspire.Hosting.Settings;
 using RocketAspire.TestSupport;
 
 namespace RocketAspire.Containers.Tests.Publishing;

@@ -1,7 +1,8 @@
 using System.Text.Json;
+using RocketAspire.Clusters.Publishing;
+using RocketAspire.Clusters.Publishing.Records;
+using RocketAspire.Hosting.Deploying;
 using RocketAspire.Hosting.Engines.Containers;
-using RocketAspire.Hosting.Publishing;
-using RocketAspire.Hosting.Publishing.Records;
 using static RocketAspire.Hosting.Tests.Publishing.TestDeployment;
 
 namespace RocketAspire.Hosting.Tests.Publishing;
@@ -120,6 +121,14 @@ public sealed class ComposeDeployTests : IDisposable
         Assert.EndsWith("/staging", _owner, StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData("AppHost/production/1111", "1111", true)]
+    [InlineData("AppHost/production", "1111", true)]
+    [InlineData("AppHost/production/2222", "1111", false)]
+    [InlineData("AppHost/production/2222", null, false)]
+    public void The_id_of_its_project_tells_an_AppHost_from_another_of_the_same_name(string mark, string? id, bool isOwner) =>
+        Assert.Equal(isOwner, new DeployedApplication("AppHost/production", id).Owns(mark));
+
     [Fact]
     public async Task A_cluster_that_was_started_by_hand_is_taken_over_only_from_its_folder()
     {
@@ -168,12 +177,42 @@ public sealed class ComposeDeployTests : IDisposable
     [Theory]
     [InlineData("--hosts=192.0.2.1")]
     [InlineData("--Parameters:rocketmq-name-servers=192.0.2.1:9876")]
-    [InlineData("--call=WithoutDeployment")]
     public async Task A_cluster_that_the_user_runs_is_only_published(string setting)
     {
-        if (setting.Contains("WithoutDeployment")) _deployment.Shape = static cluster => cluster.WithoutDeployment();
         await _deployment.DeploysAsync(setting);
         Assert.Equal([Services], _deployment.Calls);
+    }
+
+    [Fact]
+    public async Task Without_its_deployment_the_services_join_the_network_of_a_running_cluster_or_cause_a_warning()
+    {
+        (_deployment.Shape, _failing) = (static cluster => cluster.WithoutDeployment(), "rocketmq_default");
+        Assert.Contains("the services can't reach rocketmq: start", await _deployment.RunAsync(), StringComparison.Ordinal);
+        _failing = null;
+        await _deployment.DeploysAsync();
+        Assert.Equal(["docker network inspect rocketmq_default", Services], _deployment.Calls);
+        Assert.Contains("rocketmq_default", File.ReadAllText(_deployment.Folder["out/docker-compose.yaml"]), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task A_fresh_checkout_is_told_each_missing_parameter_and_git_ignores_the_secrets_of_the_services()
+    {
+        _deployment.Shape = static cluster => cluster.WithAuthentication();
+        await _deployment.DeploysAsync();
+        Assert.Contains(".env.*", File.ReadAllLines(_deployment.Folder["out/.gitignore"]));
+        File.Delete(Path.Combine(_deployment.ClusterFolder, ".env"));
+        var refusal = await _deployment.RunAsync();
+        Assert.Contains("Parameters__rocketmq_nodes_secret", refusal, StringComparison.Ordinal);
+        Assert.Contains("Parameters__rocketmq_service_shop_secret", refusal, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task Only_a_first_start_that_fails_is_told_how_to_start_over()
+    {
+        _failing = "-T setup";
+        await _deployment.RefusesAsync("to start over with another PortOffset, run docker compose -p rocketmq down --volumes");
+        StartAsPublished();
+        Assert.DoesNotContain("start over", await _deployment.RunAsync(), StringComparison.Ordinal);
     }
 
     [Fact]

@@ -80,7 +80,8 @@ public sealed class KubernetesDeployTests : IDisposable
     {
         Assert.Contains("use WithAuthentication", await _deployment.RunAsync("publish", "--proxy-address=mq.example.com"));
         _deployment.Shape = static cluster => cluster.WithAuthentication();
-        (string, bool)[] publishes = [("--proxy-address=mq.example.com", true), ("--proxy=true", true), ("--proxy-address=none", false)];
+        Assert.Contains("use 5.3 or later", await _deployment.RunAsync("publish", "--proxy-address=mq.example.com", "--image-tag=5.1.0"));
+        (string, bool)[] publishes = [("--proxy-address=mq.example.com", true), ("--proxy=true", true), ("--proxy-address=None", false)];
         foreach (var (setting, isOpen) in publishes)
         {
             Assert.Equal("", await _deployment.RunAsync("publish", setting));

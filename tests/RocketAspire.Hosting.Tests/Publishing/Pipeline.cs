@@ -1,6 +1,8 @@
 using System.Collections.Concurrent;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
+using Microsoft.Extensions.Logging.Abstractions;
+using RocketAspire.TestSupport;
 
 namespace RocketAspire.Hosting.Tests.Publishing;
 
@@ -28,7 +30,9 @@ internal static class Pipeline
     {
         public ConcurrentQueue<string> All { get; } = new();
 
-        public ILogger CreateLogger(string categoryName) => this;
+        /// <summary>Aspire's channel to its command line tool needs Unix sockets, which Wine lacks.</summary>
+        public ILogger CreateLogger(string categoryName) =>
+            Wine.IsInUse && categoryName.Contains("Backchannel", StringComparison.Ordinal) ? NullLogger.Instance : this;
 
         public IDisposable? BeginScope<TState>(TState state)
             where TState : notnull => null;

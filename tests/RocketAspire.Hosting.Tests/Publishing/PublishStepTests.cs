@@ -1,4 +1,5 @@
 using System.Text.Json;
+using RocketAspire.Clusters.Publishing;
 using RocketAspire.Hosting.Publishing;
 using RocketAspire.TestSupport;
 

@@ -2,8 +2,9 @@ using System.Globalization;
 using System.Net;
 using System.Net.Sockets;
 using RocketAspire.Client;
+using RocketAspire.Clusters.Publishing.Records;
+using RocketAspire.Clusters.Settings;
 using RocketAspire.Hosting;
-using RocketAspire.Hosting.Settings;
 using RocketAspire.Hosting.Topology;
 using RocketAspire.TestSupport;
 
@@ -83,7 +84,7 @@ public sealed class HostScriptsTests : IDisposable
             await InstallTwice();
             Assert.Equal(0, (await RunAsync("start.sh", "namesrv-1")).Code);
             File.AppendAllText(_folder["root/etc/rocketmq/rocketmq.env"], "JAVA_HOME=/none\n");
-            var revision = Hosting.Publishing.Records.FormerFolder.Open(_folder["out"]).Record!.Find("namesrv-1")!.Revision!;
+            var revision = FormerFolder.Open(_folder["out"]).Record!.Find("namesrv-1")!.Revision!;
 
             var (code, output) = await Programs.RunAsync(Host, Prefix, "sh", "restart.sh", "restart", "namesrv-1", revision);
 

@@ -1,7 +1,8 @@
+using RocketAspire.Clusters.Publishing;
+using RocketAspire.Clusters.Publishing.Adoption;
+using RocketAspire.Clusters.Publishing.Records;
 using RocketAspire.Hosting;
 using RocketAspire.Hosting.Publishing;
-using RocketAspire.Hosting.Publishing.Adoption;
-using RocketAspire.Hosting.Publishing.Records;
 using RocketAspire.Hosting.Topology;
 using RocketAspire.TestSupport;
 

@@ -1,6 +1,6 @@
 using System.Text.RegularExpressions;
+using RocketAspire.Clusters.Publishing;
 using RocketAspire.Hosting;
-using RocketAspire.Hosting.Publishing;
 using RocketAspire.Hosting.Topology;
 using RocketAspire.TestSupport;
 using static RocketAspire.Publishing.Tests.Renewal.PlanPublisher;

@@ -1,6 +1,6 @@
+using RocketAspire.Clusters.Publishing;
+using RocketAspire.Clusters.Publishing.Records;
 using RocketAspire.Hosting;
-using RocketAspire.Hosting.Publishing;
-using RocketAspire.Hosting.Publishing.Records;
 using RocketAspire.Hosting.Settings;
 using RocketAspire.Hosting.Topology;
 

@@ -1,6 +1,6 @@
+using RocketAspire.Clusters.Publishing.Adoption;
+using RocketAspire.Clusters.Publishing.Records;
 using RocketAspire.Hosting;
-using RocketAspire.Hosting.Publishing.Adoption;
-using RocketAspire.Hosting.Publishing.Records;
 using RocketAspire.Hosting.Topology;
 using RocketAspire.Protocol.Config;
 using RocketAspire.TestSupport;

@@ -1,3 +1,4 @@
+using RocketAspire.Clusters.Topology;
 using RocketAspire.Hosting;
 using RocketAspire.Hosting.Topology;
 using RocketAspire.TestSupport;

@@ -1,5 +1,5 @@
-using RocketAspire.Hosting.Publishing.Adoption;
-using RocketAspire.Hosting.Publishing.Records;
+using RocketAspire.Clusters.Publishing.Adoption;
+using RocketAspire.Clusters.Publishing.Records;
 using RocketAspire.Hosting.Topology;
 using RocketAspire.TestSupport;
 using static RocketAspire.Publishing.Tests.Renewal.PlanPublisher;

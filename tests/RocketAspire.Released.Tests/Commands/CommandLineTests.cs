@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using RocketAspire.TestSupport;
 
 namespace RocketAspire.Released.Tests.Commands;
 
@@ -14,6 +15,9 @@ public sealed class CommandLineTests
     {
         var transcript = Transcript.Read(PathOf(release, name));
         if (!OperatingSystem.IsLinux()) transcript = WithoutContexts(transcript);
+        // Wine has no git for Windows.
+        if (Wine.IsInUse)
+            transcript = new([.. transcript.Steps.Where(static step => !step.Line.Contains(" -- git ", StringComparison.Ordinal))]);
         Assert.NotEmpty(transcript.Commands);
 
         var said = await RunAsync(transcript, Programs.Today);

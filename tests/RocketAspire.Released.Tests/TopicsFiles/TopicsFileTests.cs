@@ -1,5 +1,5 @@
+using RocketAspire.Clusters.Settings;
 using RocketAspire.Hosting;
-using RocketAspire.Hosting.Settings;
 using RocketAspire.Released.Tests.Published;
 using RocketAspire.Released.Tests.Stores;
 using RocketAspire.TestSupport;

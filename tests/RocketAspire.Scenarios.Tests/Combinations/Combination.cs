@@ -1,7 +1,9 @@
 using System.Collections.Immutable;
 using RocketAspire.Client;
+using RocketAspire.Clusters.Access;
+using RocketAspire.Clusters.Settings;
+using RocketAspire.Clusters.Topology;
 using RocketAspire.Hosting;
-using RocketAspire.Hosting.Access;
 using RocketAspire.Hosting.Settings;
 using RocketAspire.Hosting.Topology;
 using RocketAspire.Local;

@@ -1,8 +1,10 @@
 using System.Diagnostics;
 using System.Text.Json.Nodes;
 using RocketAspire.Client;
-using RocketAspire.Hosting.Publishing;
-using RocketAspire.Hosting.Readiness;
+using RocketAspire.Clusters.Publishing;
+using RocketAspire.Clusters.Readiness;
+using RocketAspire.Clusters.Settings;
+using RocketAspire.Clusters.Topology;
 using RocketAspire.Hosting.Settings;
 using RocketAspire.Hosting.Topology;
 using RocketAspire.Protocol.Config;

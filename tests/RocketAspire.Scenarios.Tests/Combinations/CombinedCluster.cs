@@ -1,6 +1,6 @@
 using RocketAspire.Client;
-using RocketAspire.Hosting.Declarations;
-using RocketAspire.Hosting.Readiness;
+using RocketAspire.Clusters.Declarations;
+using RocketAspire.Clusters.Readiness;
 using RocketAspire.Hosting.Topology;
 using RocketAspire.Scenarios.Tests.Harness;
 using RocketAspire.TestSupport;

@@ -1,7 +1,7 @@
 using System.Diagnostics;
 using System.Security.Cryptography;
-using RocketAspire.Hosting.Publishing.Kubernetes;
-using RocketAspire.Hosting.Publishing.Records;
+using RocketAspire.Clusters.Publishing.Kubernetes;
+using RocketAspire.Clusters.Publishing.Records;
 using RocketAspire.TestSupport;
 
 namespace RocketAspire.Tool.Tests.Deployments;

@@ -1,4 +1,4 @@
-using RocketAspire.Hosting.Publishing.Records;
+using RocketAspire.Clusters.Publishing.Records;
 using RocketAspire.Protocol.Bodies;
 using RocketAspire.Testing;
 using RocketAspire.TestSupport;

@@ -1,5 +1,5 @@
+using RocketAspire.Clusters.Publishing.Records;
 using RocketAspire.Hosting.Publishing;
-using RocketAspire.Hosting.Publishing.Records;
 using RocketAspire.Protocol.Config;
 using RocketAspire.Testing;
 using RocketAspire.TestSupport;

@@ -1,7 +1,7 @@
 using RocketAspire.Client;
-using RocketAspire.Hosting.Doctor.Replication;
-using RocketAspire.Hosting.Publishing;
-using RocketAspire.Hosting.Publishing.Records;
+using RocketAspire.Clusters.Doctor.Replication;
+using RocketAspire.Clusters.Publishing;
+using RocketAspire.Clusters.Publishing.Records;
 using RocketAspire.Protocol.Bodies;
 using RocketAspire.Protocol.Remoting;
 using RocketAspire.Testing;

@@ -33,6 +33,7 @@ public sealed class ProxyProbeTests : IDisposable
     [Fact]
     public async Task A_server_that_enforces_tls_passes()
     {
+        Assert.SkipWhen(Wine.IsInUse, Wine.NoCertificates);
         using var key = RSA.Create(2048);
         using var made = new CertificateRequest("CN=proxy", key, HashAlgorithmName.SHA256, RSASignaturePadding.Pkcs1)
             .CreateSelfSigned(DateTimeOffset.UtcNow.AddDays(-1), DateTimeOffset.UtcNow.AddDays(1));

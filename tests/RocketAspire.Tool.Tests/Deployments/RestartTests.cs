@@ -1,6 +1,6 @@
 using System.Diagnostics;
 using RocketAspire.Client;
-using RocketAspire.Hosting.Publishing.Records;
+using RocketAspire.Clusters.Publishing.Records;
 using RocketAspire.Protocol.Config;
 using RocketAspire.Protocol.Remoting;
 using RocketAspire.TestSupport;

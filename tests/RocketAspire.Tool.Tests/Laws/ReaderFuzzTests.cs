@@ -1,6 +1,7 @@
 using System.Text;
+using RocketAspire.Clusters.Settings;
+using RocketAspire.Clusters.Topology;
 using RocketAspire.Hosting;
-using RocketAspire.Hosting.Settings;
 using RocketAspire.Tool.Moving;
 
 namespace RocketAspire.Tool.Tests.Laws;
@@ -85,7 +86,7 @@ public sealed class ReaderFuzzTests
         }
     }
 
-    private static Hosting.Topology.DeclarationSet Read(byte[] bytes) => TopicsFile.Read(new MemoryStream(bytes), "topics.yml");
+    private static DeclarationSet Read(byte[] bytes) => TopicsFile.Read(new MemoryStream(bytes), "topics.yml");
 
     private static IEnumerable<byte[]> Mutations(int seed, string text)
     {

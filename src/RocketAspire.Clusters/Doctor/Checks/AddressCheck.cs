@@ -1,4 +1,6 @@
-namespace RocketAspire.Hosting.Doctor.Checks;
+using RocketAspire.Hosting.Doctor;
+
+namespace RocketAspire.Clusters.Doctor.Checks;
 
 /// <summary>Each node answers at the address that clients are told.</summary>
 internal static class AddressCheck

@@ -1,7 +1,8 @@
 using System.Globalization;
+using RocketAspire.Hosting.Doctor;
 using RocketAspire.Protocol.Bodies;
 
-namespace RocketAspire.Hosting.Doctor.Checks;
+namespace RocketAspire.Clusters.Doctor.Checks;
 
 /// <summary>
 /// Checks that the brokers' clocks agree with this machine's and with each other. Delays, retention and traces depend on them.

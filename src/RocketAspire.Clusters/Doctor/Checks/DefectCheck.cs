@@ -1,9 +1,10 @@
-using RocketAspire.Hosting.Doctor.Replication;
-using RocketAspire.Hosting.Topology;
+using RocketAspire.Clusters.Doctor.Replication;
+using RocketAspire.Clusters.Topology;
+using RocketAspire.Hosting.Doctor;
 using RocketAspire.Protocol.Bodies;
 using RocketAspire.Protocol.Config;
 
-namespace RocketAspire.Hosting.Doctor.Checks;
+namespace RocketAspire.Clusters.Doctor.Checks;
 
 /// <summary>Warns of each known defect of the running release that this cluster can meet.</summary>
 internal static class DefectCheck

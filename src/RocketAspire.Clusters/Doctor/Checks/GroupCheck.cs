@@ -1,6 +1,7 @@
+using RocketAspire.Hosting.Doctor;
 using RocketAspire.Protocol.Bodies;
 
-namespace RocketAspire.Hosting.Doctor.Checks;
+namespace RocketAspire.Clusters.Doctor.Checks;
 
 /// <summary>
 /// Checks that the members of each consumer group have the same subscriptions. Only our brokers report this, and only a fault is a finding.

@@ -1,7 +1,8 @@
 using System.Globalization;
+using RocketAspire.Hosting.Doctor;
 using RocketAspire.Protocol.Config;
 
-namespace RocketAspire.Hosting.Doctor.Checks;
+namespace RocketAspire.Clusters.Doctor.Checks;
 
 /// <summary>A broker tells clients its own listen port: they miss the broker when that port is published under another number.</summary>
 internal static class ListenPortCheck

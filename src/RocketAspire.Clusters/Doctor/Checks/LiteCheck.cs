@@ -1,9 +1,10 @@
 using RocketAspire.Client;
+using RocketAspire.Hosting.Doctor;
 using RocketAspire.Operations;
 using RocketAspire.Protocol.Bodies;
 using RocketAspire.Protocol.Remoting;
 
-namespace RocketAspire.Hosting.Doctor.Checks;
+namespace RocketAspire.Clusters.Doctor.Checks;
 
 /// <summary>Checks that the brokers of a Lite topic deliver its messages. Only a fault is a finding.</summary>
 internal static class LiteCheck

@@ -1,6 +1,7 @@
 using System.Globalization;
+using RocketAspire.Hosting.Doctor;
 
-namespace RocketAspire.Hosting.Doctor.Checks;
+namespace RocketAspire.Clusters.Doctor.Checks;
 
 /// <summary>Checks that the nodes' largest heaps fit into the machine's memory and its cgroup limit.</summary>
 internal static class MemoryCheck

@@ -1,6 +1,7 @@
-using RocketAspire.Hosting.Doctor.Replication;
+using RocketAspire.Clusters.Doctor.Replication;
+using RocketAspire.Hosting.Doctor;
 
-namespace RocketAspire.Hosting.Doctor.Checks;
+namespace RocketAspire.Clusters.Doctor.Checks;
 
 /// <summary>Checks that no consumer group has an offset beyond the end of its queue. A sound broker has no finding.</summary>
 internal static class OffsetCheck

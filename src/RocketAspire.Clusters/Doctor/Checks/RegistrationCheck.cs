@@ -1,7 +1,9 @@
+using RocketAspire.Clusters.Topology;
+using RocketAspire.Hosting.Doctor;
 using RocketAspire.Hosting.Topology;
 using RocketAspire.Protocol.Config;
 
-namespace RocketAspire.Hosting.Doctor.Checks;
+namespace RocketAspire.Clusters.Doctor.Checks;
 
 /// <summary>Each name server sees each master and each slave, at the address that it should have.</summary>
 internal static class RegistrationCheck
@@ -12,15 +14,16 @@ internal static class RegistrationCheck
         Bad(facts)
             .OrOk(
                 Name,
-                facts.NameServers.Count(n => n.Sees is not null),
+                facts.NameServers.Count(n => n.RegisteredBrokers is not null),
                 $"{DoctorChecks.Count(facts.Brokers.Length, "broker")} known to "
-                    + $"{DoctorChecks.Count(facts.NameServers.Count(n => n.Sees is not null), "name server")}, each with its number and "
-                    + $"address"
+                    + $"{DoctorChecks.Count(facts.NameServers.Count(n => n.RegisteredBrokers is not null), "name server")}, "
+                    + "each with its number and "
+                    + "address"
             );
 
     private static IEnumerable<DoctorFinding> Bad(ClusterFacts facts)
     {
-        if (facts.Brokers.Length == 0 && facts.NameServers.Any(static n => n.Sees is not null))
+        if (facts.Brokers.Length == 0 && facts.NameServers.Any(static n => n.RegisteredBrokers is not null))
             yield return DoctorFinding.Fail(Name, "no broker is registered", "start a broker whose namesrvAddr names these name servers");
         foreach (var gone in facts.NameServers.SelectMany(static n => n.Mentioned).Concat(facts.ExpectedGroups)
             .Except(facts.Brokers.Select(static b => b.Node.BrokerName)))
@@ -33,10 +36,10 @@ internal static class RegistrationCheck
             foreach (var finding in Missing([.. group])) yield return finding;
         foreach (var n in facts.NameServers)
         {
-            if (n.Sees is not { } sees) continue;
+            if (n.RegisteredBrokers is not { } registered) continue;
             foreach (var group in facts.Brokers.Select(b => b.Node).GroupBy(b => b.BrokerName, StringComparer.Ordinal))
             {
-                var seen = sees.BrokerAddrTable.TryGetValue(group.Key, out var found) ? found.BrokerAddrs : null;
+                var seen = registered.BrokerAddrTable.TryGetValue(group.Key, out var found) ? found.BrokerAddrs : null;
                 if (group.First().HasElectedMaster)
                 {
                     if (ElectedGroup.Of([.. group], seen).Problem is { } problem)

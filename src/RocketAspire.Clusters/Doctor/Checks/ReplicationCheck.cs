@@ -1,6 +1,7 @@
-using RocketAspire.Hosting.Doctor.Replication;
+using RocketAspire.Clusters.Doctor.Replication;
+using RocketAspire.Hosting.Doctor;
 
-namespace RocketAspire.Hosting.Doctor.Checks;
+namespace RocketAspire.Clusters.Doctor.Checks;
 
 /// <summary>Reports the faults of each <see cref="ReplicationReport"/>, or one line for all replicas.</summary>
 internal static class ReplicationCheck

@@ -1,7 +1,8 @@
-using RocketAspire.Hosting.Settings;
+using RocketAspire.Clusters.Settings;
+using RocketAspire.Hosting.Doctor;
 using RocketAspire.Protocol.Config;
 
-namespace RocketAspire.Hosting.Doctor.Checks;
+namespace RocketAspire.Clusters.Doctor.Checks;
 
 /// <summary>Each line of the file that was generated is in force at the broker.</summary>
 internal static class SettingsCheck

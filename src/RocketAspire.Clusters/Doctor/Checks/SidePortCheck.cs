@@ -1,4 +1,6 @@
-namespace RocketAspire.Hosting.Doctor.Checks;
+using RocketAspire.Hosting.Doctor;
+
+namespace RocketAspire.Clusters.Doctor.Checks;
 
 /// <summary>The ports beside the listen port: for slaves and peers, and the VIP port, which older clients send to.</summary>
 internal static class SidePortCheck

@@ -1,8 +1,9 @@
 using System.Globalization;
+using RocketAspire.Hosting.Doctor;
 using RocketAspire.Protocol.Bodies;
 using RocketAspire.Protocol.Config;
 
-namespace RocketAspire.Hosting.Doctor.Checks;
+namespace RocketAspire.Clusters.Doctor.Checks;
 
 /// <summary>Checks that each store is writable and that its disk is below the usage at which the broker refuses messages.</summary>
 internal static class StoreCheck

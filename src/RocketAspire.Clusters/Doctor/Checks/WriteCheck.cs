@@ -1,7 +1,8 @@
+using RocketAspire.Hosting.Doctor;
 using RocketAspire.Protocol.Bodies;
 using RocketAspire.Protocol.Config;
 
-namespace RocketAspire.Hosting.Doctor.Checks;
+namespace RocketAspire.Clusters.Doctor.Checks;
 
 /// <summary>Finds broker groups that have a master and still get no messages. Only such a group is a finding.</summary>
 internal static class WriteCheck

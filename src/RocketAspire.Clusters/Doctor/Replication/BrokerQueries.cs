@@ -4,7 +4,7 @@ using RocketAspire.Protocol.Bodies;
 using RocketAspire.Protocol.Headers;
 using RocketAspire.Protocol.Remoting;
 
-namespace RocketAspire.Hosting.Doctor.Replication;
+namespace RocketAspire.Clusters.Doctor.Replication;
 
 /// <summary>The requests of the replication checks that can take a broker longer than the usual timeout.</summary>
 internal sealed class BrokerQueries(RocketMQConnection connection, CancellationToken token)

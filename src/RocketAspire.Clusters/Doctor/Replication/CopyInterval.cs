@@ -3,7 +3,7 @@ using RocketAspire.Operations;
 using RocketAspire.Protocol.Bodies;
 using RocketAspire.Protocol.Config;
 
-namespace RocketAspire.Hosting.Doctor.Replication;
+namespace RocketAspire.Clusters.Doctor.Replication;
 
 /// <summary>How long a sound replica may take to copy its leader's offsets, topics and groups.</summary>
 /// <remarks>

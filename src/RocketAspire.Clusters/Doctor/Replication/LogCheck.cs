@@ -1,7 +1,8 @@
 using RocketAspire.Client;
+using RocketAspire.Hosting.Doctor;
 using RocketAspire.Operations;
 
-namespace RocketAspire.Hosting.Doctor.Replication;
+namespace RocketAspire.Clusters.Doctor.Replication;
 
 /// <summary>Checks that each replica has its leader's log and is connected, and that no master has less than its slave.</summary>
 internal sealed class LogCheck(RocketMQConnection connection, CancellationToken token)

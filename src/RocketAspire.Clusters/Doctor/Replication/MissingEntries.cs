@@ -1,4 +1,4 @@
-namespace RocketAspire.Hosting.Doctor.Replication;
+namespace RocketAspire.Clusters.Doctor.Replication;
 
 /// <summary>
 /// The topics or groups that a leader had at one moment, and that a replica hasn't shown yet. One look at an entry is enough, because

@@ -1,4 +1,4 @@
-namespace RocketAspire.Hosting.Doctor.Replication;
+namespace RocketAspire.Clusters.Doctor.Replication;
 
 /// <summary>
 /// The offsets that a leader had at one moment, and that a replica hasn't reached yet. The leader's offsets keep moving, so a replica has

@@ -1,7 +1,7 @@
 using RocketAspire.Client;
 using RocketAspire.Remoting;
 
-namespace RocketAspire.Hosting.Doctor.Replication;
+namespace RocketAspire.Clusters.Doctor.Replication;
 
 /// <summary>What a node has told, or why it hasn't. A check concludes nothing from a missing answer.</summary>
 /// <param name="WhyNot">Null when the node has answered.</param>

@@ -1,7 +1,7 @@
 using RocketAspire.Protocol.Bodies;
 using RocketAspire.Protocol.Messages;
 
-namespace RocketAspire.Hosting.Doctor.Replication;
+namespace RocketAspire.Clusters.Doctor.Replication;
 
 /// <summary>Names the offset of one consumer group in one queue.</summary>
 internal readonly record struct OffsetKey(string Group, string Topic, int Queue)

@@ -1,7 +1,8 @@
+using RocketAspire.Clusters.Topology;
 using RocketAspire.Hosting.Topology;
 using RocketAspire.Protocol.Bodies;
 
-namespace RocketAspire.Hosting.Doctor.Replication;
+namespace RocketAspire.Clusters.Doctor.Replication;
 
 /// <summary>The master or leader of a broker group, and the slaves or followers that answer.</summary>
 /// <param name="IsComplete">Whether all nodes of the group answer.</param>

@@ -3,7 +3,7 @@ using RocketAspire.Hosting.Topology;
 using RocketAspire.Operations;
 using RocketAspire.Protocol.Config;
 
-namespace RocketAspire.Hosting.Doctor.Replication;
+namespace RocketAspire.Clusters.Doctor.Replication;
 
 /// <summary>A broker that answers, as the replication checks see it.</summary>
 /// <param name="Address">Where this machine reaches it.</param>

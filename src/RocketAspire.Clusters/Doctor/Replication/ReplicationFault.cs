@@ -1,4 +1,6 @@
-namespace RocketAspire.Hosting.Doctor.Replication;
+using RocketAspire.Hosting.Doctor;
+
+namespace RocketAspire.Clusters.Doctor.Replication;
 
 /// <summary>A finding that is not ok. The doctor only warns of some, and <c>verify</c> fails for each.</summary>
 /// <param name="Suspects">The names of the nodes whose restart may cure it.</param>

@@ -1,8 +1,9 @@
 using RocketAspire.Client;
+using RocketAspire.Hosting.Doctor;
 using RocketAspire.Protocol.Bodies;
 using RocketAspire.Protocol.Config;
 
-namespace RocketAspire.Hosting.Doctor.Replication;
+namespace RocketAspire.Clusters.Doctor.Replication;
 
 /// <summary>Whether the replicas of one group have what a failover needs. <c>doctor</c> and <c>verify</c> both report this.</summary>
 internal sealed record ReplicationReport(ReplicaGroup Group, IReadOnlyList<ReplicationFault> Faults)

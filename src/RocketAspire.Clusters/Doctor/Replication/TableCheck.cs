@@ -2,7 +2,7 @@ using RocketAspire.Client;
 using RocketAspire.Protocol.Bodies;
 using RocketAspire.Protocol.Config;
 
-namespace RocketAspire.Hosting.Doctor.Replication;
+namespace RocketAspire.Clusters.Doctor.Replication;
 
 /// <summary>Checks that the replicas of one group reach the offsets, topics and groups that their leader has now.</summary>
 /// <param name="say">Receives the progress.</param>

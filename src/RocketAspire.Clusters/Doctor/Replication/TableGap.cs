@@ -2,7 +2,7 @@ using RocketAspire.Protocol.Bodies;
 using RocketAspire.Protocol.Config;
 using RocketAspire.Protocol.Messages;
 
-namespace RocketAspire.Hosting.Doctor.Replication;
+namespace RocketAspire.Clusters.Doctor.Replication;
 
 /// <summary>What one replica still lacks of the tables that its leader had when the check began.</summary>
 internal sealed class TableGap

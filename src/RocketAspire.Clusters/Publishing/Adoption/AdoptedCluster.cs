@@ -1,11 +1,13 @@
 using System.Text;
-using RocketAspire.Hosting.Publishing.Containers;
-using RocketAspire.Hosting.Publishing.Records;
-using RocketAspire.Hosting.Settings;
+using RocketAspire.Clusters.Publishing.Containers;
+using RocketAspire.Clusters.Publishing.Records;
+using RocketAspire.Clusters.Settings;
+using RocketAspire.Hosting;
+using RocketAspire.Hosting.Publishing;
 using RocketAspire.Hosting.Topology;
 using RocketAspire.Protocol.Config;
 
-namespace RocketAspire.Hosting.Publishing.Adoption;
+namespace RocketAspire.Clusters.Publishing.Adoption;
 
 /// <summary>Turns hand-built nodes into a record, and into the calls of an AppHost that publishes the same cluster.</summary>
 internal sealed class AdoptedCluster
@@ -128,9 +130,9 @@ internal sealed class AdoptedCluster
     /// <summary>Keeps each value of the node, and each default of Apache's that publishing would replace for a new cluster.</summary>
     private void Compare(RecordedNode node, BrokerNode published)
     {
-        string[] replaced = published.IsControlled ? [.. KeptDefaults, "allAckInSyncStateSet", "minInSyncReplicas"]
-            : published.IsDLedger ? KeptDefaults
-            : [.. KeptDefaults, "brokerRole"];
+        var replaced = KeptDefaults;
+        if (published.IsControlled) replaced = [.. replaced, "allAckInSyncStateSet", "minInSyncReplicas"];
+        else if (!published.IsDLedger) replaced = [.. replaced, "brokerRole"];
         // A master that waits for its slave must not begin to acknowledge without it.
         if (node.Broker!.Settings.Get(BrokerConf.InSyncReplicas) > 1) replaced = [.. replaced, BrokerConf.EnableAutoInSyncReplicas.Name];
         foreach (var key in node.Settings.Lines.Select(static line => line.Key).Union(replaced).Except(FromRecord))

@@ -1,11 +1,13 @@
-using RocketAspire.Hosting.Lint;
-using RocketAspire.Hosting.Publishing.Records;
-using RocketAspire.Hosting.Settings;
+using RocketAspire.Clusters.Lint;
+using RocketAspire.Clusters.Publishing.Records;
+using RocketAspire.Clusters.Settings;
+using RocketAspire.Clusters.Topology;
+using RocketAspire.Hosting;
 using RocketAspire.Hosting.Topology;
 using RocketAspire.Operations;
 using RocketAspire.Protocol.Config;
 
-namespace RocketAspire.Hosting.Publishing.Adoption;
+namespace RocketAspire.Clusters.Publishing.Adoption;
 
 /// <summary>The found nodes under the names and in the groups that a plan gives them, each with the settings that a record keeps.</summary>
 internal sealed class AdoptedNodes
@@ -69,16 +71,14 @@ internal sealed class AdoptedNodes
             _found.Refuse(name, $"has {nodes.Count} DLedger nodes, and a plan has 3, 5 or 7; {Move}");
         }
 
-        if (!first.HasElectedMaster && nodes.Count(static one => one.Node.IsMaster) is not 1 and var masters)
+        var masters = nodes.Count(static one => one.Node.IsMaster);
+        if (!first.HasElectedMaster && masters != 1)
         {
             _found.Refuse(name,
                 $"has {masters} masters, and needs one; start the master or add its file, and give a slave the brokerName of its master");
         }
 
-        Groups.Add(first.IsControlled ? new ControllerGroup(name, nodes.Count)
-            : first.IsDLedger ? new DLedgerGroup(name, nodes.Count)
-            : new MasterSlaveGroup(name, nodes.Count - 1,
-                nodes.Count > 1 && ProductionSettings.IsSynchronous(nodes[0].Node) ? Replication.Sync : Replication.Async));
+        Groups.Add(GroupOf(name, first, [.. nodes.Select(static one => one.Node)]));
         foreach (var (member, one) in nodes.Index())
             Add(NodeNames.OfBroker(name, member, first.HasElectedMaster), one.Found, isNameServer: false);
     }
@@ -115,11 +115,22 @@ internal sealed class AdoptedNodes
         Nodes.Add(node);
     }
 
-    private string? WhyLeftOut(BrokerConfKey? key, string name, string value, bool isNameServer) =>
-        key is null ? isNameServer || SecretKeys.Has(name) ? "is not known" : UnknownKeys.Explain(name, value).Split(';')[0].Split(':')[0]
-        : key.Versions == ConfVersions.Ours ? "has no effect in this file on Apache's nodes"
-        : _found.Release?.Reads(key) == false ? $"is ignored by RocketMQ {_found.Release}"
-        : null;
+    private static BrokerGroup GroupOf(string name, BrokerNode first, List<BrokerNode> members)
+    {
+        if (first.IsControlled) return new ControllerGroup(name, members.Count);
+        if (first.IsDLedger) return new DLedgerGroup(name, members.Count);
+        var isSynchronous = members.Count > 1 && ProductionSettings.IsSynchronous(members[0]);
+        return new MasterSlaveGroup(name, members.Count - 1, isSynchronous ? Replication.Sync : Replication.Async);
+    }
+
+    private string? WhyLeftOut(BrokerConfKey? key, string name, string value, bool isNameServer)
+    {
+        if (key is null && (isNameServer || SecretKeys.Has(name))) return "is not known";
+        if (key is null) return UnknownKeys.Explain(name, value).Split(';')[0].Split(':')[0];
+        if (key.Versions == ConfVersions.Ours) return "has no effect in this file on Apache's nodes";
+        if (_found.Release?.Reads(key) == false) return $"is ignored by RocketMQ {_found.Release}";
+        return null;
+    }
 
     private void AddSecret(string key, string value, bool isNameServer)
     {

@@ -1,6 +1,7 @@
+using RocketAspire.Hosting;
 using RocketAspire.Protocol.Config;
 
-namespace RocketAspire.Hosting.Publishing.Adoption;
+namespace RocketAspire.Clusters.Publishing.Adoption;
 
 /// <summary>A broker or name server that was set up by hand.</summary>
 /// <param name="Label">What messages call it: its file or its address.</param>
@@ -27,10 +28,13 @@ internal sealed class FoundNodes
         (list ?? "").Split(';', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries);
 
     /// <exception cref="RocketMQSettingException">The text names no supported release.</exception>
-    public static ApacheRelease? ReleaseOf(string? text) => text is null ? null
-        : ApacheRelease.Find(text) is { IsSupported: true } release ? release
-        : throw new RocketMQSettingException(
+    public static ApacheRelease? ReleaseOf(string? text)
+    {
+        if (text is null) return null;
+        if (ApacheRelease.Find(text) is { IsSupported: true } release) return release;
+        throw new RocketMQSettingException(
             $"--release: '{text}' is not allowed; allowed: a release from {ApacheRelease.Oldest} on, such as 5.3.3");
+    }
 
     /// <summary>Notes why the cluster can't be adopted, and goes on, so that the user learns all reasons in one run.</summary>
     /// <param name="problem">Ends with the way out.</param>

@@ -1,9 +1,11 @@
-using RocketAspire.Hosting.Lint;
-using RocketAspire.Hosting.Settings;
+using RocketAspire.Clusters.Lint;
+using RocketAspire.Clusters.Settings;
+using RocketAspire.Clusters.Topology;
+using RocketAspire.Hosting;
 using RocketAspire.Hosting.Topology;
 using RocketAspire.Protocol.Config;
 
-namespace RocketAspire.Hosting.Publishing.Adoption;
+namespace RocketAspire.Clusters.Publishing.Adoption;
 
 /// <summary>Finds the nodes of a stopped cluster in its hand-written settings files.</summary>
 internal sealed class HandWrittenFiles

@@ -1,7 +1,7 @@
 using System.Globalization;
 using RocketAspire.Protocol.Config;
 
-namespace RocketAspire.Hosting.Publishing.Adoption;
+namespace RocketAspire.Clusters.Publishing.Adoption;
 
 /// <summary>Reduces all that a running node reports to the lines that a file needs to start the node with the same values.</summary>
 internal static class ReportedSettings

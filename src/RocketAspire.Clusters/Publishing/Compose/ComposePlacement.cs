@@ -1,7 +1,7 @@
-using RocketAspire.Hosting.Publishing.Containers;
+using RocketAspire.Clusters.Publishing.Containers;
 using RocketAspire.Hosting.Topology;
 
-namespace RocketAspire.Hosting.Publishing.Compose;
+namespace RocketAspire.Clusters.Publishing.Compose;
 
 /// <summary>
 /// Containers of one machine: each has ports of its own, since a broker's port inside must be the published one. They find name

@@ -1,6 +1,7 @@
-using RocketAspire.Hosting.Publishing.Records;
+using RocketAspire.Clusters.Publishing.Records;
+using RocketAspire.Hosting;
 
-namespace RocketAspire.Hosting.Publishing.Compose;
+namespace RocketAspire.Clusters.Publishing.Compose;
 
 /// <summary>The name of a Compose project. Volumes are named after it, so a project with another name is an empty cluster.</summary>
 /// <remarks>

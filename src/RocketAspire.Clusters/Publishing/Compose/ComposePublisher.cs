@@ -1,10 +1,11 @@
 using System.Globalization;
+using RocketAspire.Clusters.Publishing.Containers;
 using RocketAspire.Hosting.Engines;
-using RocketAspire.Hosting.Publishing.Containers;
+using RocketAspire.Hosting.Publishing;
 using RocketAspire.Hosting.Topology;
-using static RocketAspire.Hosting.Settings.Yaml;
+using static RocketAspire.Clusters.Settings.Yaml;
 
-namespace RocketAspire.Hosting.Publishing.Compose;
+namespace RocketAspire.Clusters.Publishing.Compose;
 
 /// <summary>Writes a cluster for one machine with Docker or Podman.</summary>
 internal sealed class ComposePublisher(Publication cluster)
@@ -42,7 +43,7 @@ internal sealed class ComposePublisher(Publication cluster)
                         + "cluster unless you publish with --compose-project",
                 host is null ? "ports are open only on 127.0.0.1" : "ports are open on all addresses, except the dashboard's",
             ],
-            "docker compose -f {folder}/docker-compose.yml up -d --wait")
+            RenewalNotes.Up(cluster, "docker compose -f {folder}/docker-compose.yml", ""))
         {
             NameServers = host is null ? cluster.Topology.NameServerList : publisher.Outside(host),
             KnownIn = host is null ? PublishTarget.Compose : null,

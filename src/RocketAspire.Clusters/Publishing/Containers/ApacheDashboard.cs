@@ -1,6 +1,6 @@
-using RocketAspire.Hosting.Access;
+using RocketAspire.Clusters.Access;
 
-namespace RocketAspire.Hosting.Publishing.Containers;
+namespace RocketAspire.Clusters.Publishing.Containers;
 
 /// <summary>The variables of Apache's dashboard.</summary>
 internal static class ApacheDashboard

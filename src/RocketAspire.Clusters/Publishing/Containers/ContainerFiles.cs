@@ -1,7 +1,7 @@
-using RocketAspire.Hosting.Publishing.Hosts;
-using RocketAspire.Hosting.Topology;
+using RocketAspire.Clusters.Publishing.Hosts;
+using RocketAspire.Clusters.Topology;
 
-namespace RocketAspire.Hosting.Publishing.Containers;
+namespace RocketAspire.Clusters.Publishing.Containers;
 
 /// <summary>What containers get from Compose and from Kubernetes.</summary>
 internal static class ContainerFiles

@@ -1,7 +1,8 @@
+using RocketAspire.Clusters.Settings;
 using RocketAspire.Hosting.Engines;
 using RocketAspire.Hosting.Settings;
 
-namespace RocketAspire.Hosting.Publishing.Containers;
+namespace RocketAspire.Clusters.Publishing.Containers;
 
 /// <summary>The options of a JVM, and the memory that its container needs for them.</summary>
 internal sealed record NodeMemory(string Options, long LimitMegabytes)

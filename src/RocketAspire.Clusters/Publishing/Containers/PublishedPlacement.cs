@@ -1,6 +1,7 @@
 using RocketAspire.Hosting.Topology;
+using RocketAspire.Protocol.Config;
 
-namespace RocketAspire.Hosting.Publishing.Containers;
+namespace RocketAspire.Clusters.Publishing.Containers;
 
 /// <summary>Each node in a container of its own. Sizes and times stay Apache's defaults.</summary>
 internal abstract class PublishedPlacement : Placement
@@ -16,7 +17,7 @@ internal abstract class PublishedPlacement : Placement
 
     public override IReadOnlyList<KeyValuePair<string, string>> Defaults { get; } =
     [
-        new("defaultTopicQueueNums", "4"),
+        BrokerConf.DefaultTopicQueueNums.With(QueueCounts.RocketAspireDefault),
         new("autoCreateTopicEnable", "true"),
         new("autoCreateSubscriptionGroup", "true"),
     ];

@@ -1,6 +1,6 @@
 using System.Reflection;
 
-namespace RocketAspire.Hosting.Publishing.Hosts;
+namespace RocketAspire.Clusters.Publishing.Hosts;
 
 /// <summary>The shell scripts that every host gets; they are the same for each and read what is this host's own from its files.</summary>
 internal static class HostScripts
@@ -13,7 +13,7 @@ internal static class HostScripts
     /// <summary>A text that is part of this assembly.</summary>
     internal static string Read(string name)
     {
-        using var stream = Assembly.GetExecutingAssembly().GetManifestResourceStream("RocketAspire.Hosting.Publishing." + name)!;
+        using var stream = Assembly.GetExecutingAssembly().GetManifestResourceStream("RocketAspire.Clusters.Publishing." + name)!;
         using var reader = new StreamReader(stream);
         return reader.ReadToEnd().ReplaceLineEndings("\n");
     }

@@ -1,11 +1,12 @@
 using System.Globalization;
 using System.Text;
-using RocketAspire.Hosting.Publishing.Containers;
+using RocketAspire.Clusters.Publishing.Containers;
+using RocketAspire.Clusters.Topology;
+using RocketAspire.Hosting.Publishing;
 using RocketAspire.Hosting.Settings;
-using RocketAspire.Hosting.Topology;
 using RocketAspire.Protocol.Config;
 
-namespace RocketAspire.Hosting.Publishing.Hosts;
+namespace RocketAspire.Clusters.Publishing.Hosts;
 
 /// <summary>Writes a cluster for machines without containers. Each host gets a folder with its files and an installation script.</summary>
 internal static class HostsPublisher

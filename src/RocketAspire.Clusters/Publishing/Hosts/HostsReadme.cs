@@ -3,7 +3,7 @@ using System.Text;
 using RocketAspire.Hosting.Topology;
 using RocketAspire.Protocol.Config;
 
-namespace RocketAspire.Hosting.Publishing.Hosts;
+namespace RocketAspire.Clusters.Publishing.Hosts;
 
 /// <summary>The instructions for operators: one text for the cluster, and one for each host.</summary>
 internal sealed class HostsReadme(Publication cluster, ClusterTopology topology, IReadOnlyList<NodeFile> nodes)

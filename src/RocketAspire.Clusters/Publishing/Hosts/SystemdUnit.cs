@@ -1,6 +1,6 @@
 using RocketAspire.Hosting.Topology;
 
-namespace RocketAspire.Hosting.Publishing.Hosts;
+namespace RocketAspire.Clusters.Publishing.Hosts;
 
 /// <summary>The systemd unit of one node.</summary>
 internal static class SystemdUnit

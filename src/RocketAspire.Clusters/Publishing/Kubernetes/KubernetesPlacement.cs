@@ -1,8 +1,8 @@
 using System.Globalization;
-using RocketAspire.Hosting.Publishing.Containers;
+using RocketAspire.Clusters.Publishing.Containers;
 using RocketAspire.Hosting.Topology;
 
-namespace RocketAspire.Hosting.Publishing.Kubernetes;
+namespace RocketAspire.Clusters.Publishing.Kubernetes;
 
 /// <summary>One StatefulSet for the name servers, and one for each group. Each pod has a stable name, and all use the same ports.</summary>
 internal sealed class KubernetesPlacement : PublishedPlacement

@@ -1,11 +1,14 @@
-using RocketAspire.Hosting.Publishing.Containers;
-using RocketAspire.Hosting.Publishing.Records;
+using RocketAspire.Clusters.Publishing.Containers;
+using RocketAspire.Clusters.Publishing.Records;
+using RocketAspire.Clusters.Topology;
+using RocketAspire.Hosting;
+using RocketAspire.Hosting.Publishing;
 using RocketAspire.Hosting.Settings;
 using RocketAspire.Hosting.Topology;
-using static RocketAspire.Hosting.Publishing.Kubernetes.PodParts;
-using static RocketAspire.Hosting.Settings.Yaml;
+using static RocketAspire.Clusters.Publishing.Kubernetes.PodParts;
+using static RocketAspire.Clusters.Settings.Yaml;
 
-namespace RocketAspire.Hosting.Publishing.Kubernetes;
+namespace RocketAspire.Clusters.Publishing.Kubernetes;
 
 /// <summary>Writes a cluster for Kubernetes: one file for each part, and a kustomization that lists them.</summary>
 internal sealed class KubernetesPublisher(Publication publication)

@@ -1,6 +1,6 @@
 using RocketAspire.Hosting.Topology;
 
-namespace RocketAspire.Hosting.Publishing.Kubernetes;
+namespace RocketAspire.Clusters.Publishing.Kubernetes;
 
 /// <summary>The instructions for operators.</summary>
 internal static class KubernetesReadme

@@ -1,7 +1,7 @@
-using static RocketAspire.Hosting.Publishing.Kubernetes.PodParts;
-using static RocketAspire.Hosting.Settings.Yaml;
+using static RocketAspire.Clusters.Publishing.Kubernetes.PodParts;
+using static RocketAspire.Clusters.Settings.Yaml;
 
-namespace RocketAspire.Hosting.Publishing.Kubernetes;
+namespace RocketAspire.Clusters.Publishing.Kubernetes;
 
 /// <summary>
 /// The NetworkPolicy of a cluster. Its own pods reach each other. Clients reach their ports from its namespace and from namespaces with a

@@ -1,8 +1,8 @@
+using RocketAspire.Clusters.Publishing.Containers;
 using RocketAspire.Hosting.Engines;
-using RocketAspire.Hosting.Publishing.Containers;
-using static RocketAspire.Hosting.Settings.Yaml;
+using static RocketAspire.Clusters.Settings.Yaml;
 
-namespace RocketAspire.Hosting.Publishing.Kubernetes;
+namespace RocketAspire.Clusters.Publishing.Kubernetes;
 
 /// <summary>The parts that pods have in common.</summary>
 internal static class PodParts

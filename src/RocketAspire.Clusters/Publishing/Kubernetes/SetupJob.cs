@@ -1,10 +1,11 @@
 using System.Security.Cryptography;
 using System.Text;
-using RocketAspire.Hosting.Publishing.Containers;
-using static RocketAspire.Hosting.Publishing.Kubernetes.PodParts;
-using static RocketAspire.Hosting.Settings.Yaml;
+using RocketAspire.Clusters.Publishing.Containers;
+using RocketAspire.Hosting.Publishing;
+using static RocketAspire.Clusters.Publishing.Kubernetes.PodParts;
+using static RocketAspire.Clusters.Settings.Yaml;
 
-namespace RocketAspire.Hosting.Publishing.Kubernetes;
+namespace RocketAspire.Clusters.Publishing.Kubernetes;
 
 /// <summary>The Job that creates the declared topics, groups and users.</summary>
 internal static class SetupJob

@@ -1,7 +1,9 @@
+using RocketAspire.Hosting;
+using RocketAspire.Hosting.Publishing;
 using RocketAspire.Hosting.Topology;
 using RocketAspire.Protocol.Config;
 
-namespace RocketAspire.Hosting.Publishing.Records;
+namespace RocketAspire.Clusters.Publishing.Records;
 
 /// <summary>
 /// The settings that bind a node to its data, with those of <see cref="TableSettings"/>. A recorded node keeps their values, and a plan
@@ -39,9 +41,17 @@ internal static class BoundSettings
         foreach (var broker in placed.Brokers)
         {
             if (record.Find(broker.Name) is { Broker: { } old } node && !RenewalRules.IsPlacedAnew(node, request))
-                kept.AddRange([.. Of(old, broker, plan, request), .. TablesOf(old, broker, plan, request)]);
+            {
+                CheckRole(old, broker);
+                kept.AddRange(DelayLevelsOf(old, broker, plan));
+                kept.AddRange(StoreSettingsOf(old, broker, plan, request));
+                kept.AddRange(AddressesOf(old, broker, plan, request));
+                kept.AddRange(TablesOf(old, broker, plan, request));
+            }
             else if (!IsSet(plan, broker, BrokerConf.BrokerClusterName.Name) && cluster != plan.ClusterName)
+            {
                 kept.Add(new(broker.Name, BrokerConf.BrokerClusterName.Name, cluster));
+            }
         }
 
         return plan with { Settings = [.. plan.Settings, .. kept] };
@@ -50,18 +60,18 @@ internal static class BoundSettings
     /// <exception cref="RocketMQSettingException">The controllers would get other members.</exception>
     public static NameServerNode Keep(NameServerNode node, PublishRequest request)
     {
-        if (request.Former.Record?.Find(node.Name) is not { IsNameServer: true } old || RenewalRules.IsPlacedAnew(old, request))
-            return node;
+        var old = request.Former.Record?.Find(node.Name);
+        if (old is null || !old.IsNameServer || RenewalRules.IsPlacedAnew(old, request)) return node;
         var peers = NameServerConf.ControllerDLegerPeers.Name;
-        if (old.HasController && node.Conf.Get(peers) is { } planned && Members(planned) != Members(old.Settings.Get(peers)!))
+        var planned = node.Conf.Get(peers);
+        if (old.HasController && planned is not null && Members(planned) != Members(old.Settings.Get(peers)!))
         {
             throw new RocketMQSettingException(
                 $"the controllers inside the name servers would change from {old.Settings.Get(peers)} to {planned}, and could forget which "
                 + "nodes have all messages; keep the number of name servers");
         }
 
-        var lines = node.Conf.Lines.Select(line =>
-            KeyValuePair.Create(line.Key, (OfNameServer.Contains(line.Key) ? old.Settings.Get(line.Key) : null) ?? line.Value));
+        var lines = node.Conf.Lines.Select(line => KeyValuePair.Create(line.Key, BoundValue(line.Key) ?? line.Value));
         // A plan has no settings for name servers, so only the record can keep the adopted ones.
         var adopted = old.Settings.Lines.Select(static line => line.Key).Except(OfNameServer)
             .Where(static key => key != NameServerConf.EnableControllerInNamesrv.Name && TlsConf.Find(key) is null)
@@ -69,55 +79,77 @@ internal static class BoundSettings
             .Select(key => KeyValuePair.Create(key, old.Settings.Get(key)!));
         return new(node.Name, node.Host, PropertiesFile.From([.. lines, .. adopted]));
 
+        string? BoundValue(string key) => OfNameServer.Contains(key) ? old.Settings.Get(key) : null;
+
         // Other rules keep each controller on its host, which an adopted list may name differently.
         static int Members(string list) => PeerList.Read(list).Count();
     }
 
     /// <summary>The value with which a broker runs.</summary>
-    public static string ValueOf(PropertiesFile settings, string key) =>
-        (settings.Get(key)?.Trim() is { Length: > 0 } value ? value
-        : key == BrokerConf.StorePathCommitLog.Name ? ValueOf(settings, BrokerConf.StorePathRootDir.Name) + "/commitlog"
-        : BrokerConf.Find(key)?.Default ?? "").TrimEnd('/');
-
-    private static IEnumerable<BrokerSetting> Of(BrokerNode old, BrokerNode planned, ClusterPlan plan, PublishRequest request)
+    public static string ValueOf(PropertiesFile settings, string key)
     {
-        if (!old.HasElectedMaster && !planned.HasElectedMaster && old.IsMaster != planned.IsMaster)
-            throw Refusal(BrokerConf.BrokerRole.Name);
-        if (Levels(planned) < Levels(old))
-        {
-            var levels = BrokerConf.MessageDelayLevel.Name;
-            yield return IsSet(plan, planned, levels) ? throw Refusal(levels) : new(planned.Name, levels, ValueOf(old.Conf, levels));
-        }
-
-        var features = Features.Where(key => ValueOf(old.Conf, key).Equals("true", StringComparison.OrdinalIgnoreCase)
-            && request.Release?.Reads(BrokerConf.Find(key)!) != false);
-        // Controllers and DLedger give a node its number.
-        foreach (var key in OfBroker.Concat(features).Except(plan.SecretSettings).Where(key => key != "brokerId" || !old.HasElectedMaster))
-        {
-            var value = ValueOf(old.Conf, key);
-            if (value.Equals(ValueOf(planned.Conf, key), key.StartsWith("enable", StringComparison.Ordinal) || Features.Contains(key)
-                ? StringComparison.OrdinalIgnoreCase
-                : StringComparison.Ordinal))
-            {
-                continue;
-            }
-
-            if (IsSet(plan, planned, key)) throw Refusal(key);
-            if (key == BrokerConf.StorePathRootDir.Name && !IsSet(plan, planned, BrokerConf.StorePathCommitLog.Name))
-                yield return new(planned.Name, BrokerConf.StorePathCommitLog.Name, ValueOf(old.Conf, BrokerConf.StorePathCommitLog.Name));
-            yield return new(planned.Name, key, value);
-        }
-
-        foreach (var key in request.Target == PublishTarget.Hosts ? Addresses : [])
-        {
-            if (old.Conf.Get(key) is { } value && value != planned.Conf.Get(key) && !IsSet(plan, planned, key))
-                yield return new(planned.Name, key, value);
-        }
-
-        RocketMQSettingException Refusal(string key) => new(
-            $"{key} of {planned.Name} is {Shown(old, key)}, and with {Shown(planned, key)} the node would not find all of its messages; "
-            + $"keep the value, or {RenewalRules.SafeWay(old.BrokerName)}");
+        var written = settings.Get(key)?.Trim();
+        if (!string.IsNullOrEmpty(written)) return written.TrimEnd('/');
+        if (key == BrokerConf.StorePathCommitLog.Name) return ValueOf(settings, BrokerConf.StorePathRootDir.Name) + "/commitlog";
+        var byDefault = BrokerConf.Find(key)?.Default ?? "";
+        return byDefault.TrimEnd('/');
     }
+
+    private static void CheckRole(BrokerNode old, BrokerNode planned)
+    {
+        var hasFixedRole = !old.HasElectedMaster && !planned.HasElectedMaster;
+        if (hasFixedRole && old.IsMaster != planned.IsMaster) throw Refusal(old, planned, BrokerConf.BrokerRole.Name);
+    }
+
+    /// <summary>Each level has a queue of waiting messages, so a node may gain levels but not lose any.</summary>
+    private static IEnumerable<BrokerSetting> DelayLevelsOf(BrokerNode old, BrokerNode planned, ClusterPlan plan)
+    {
+        if (Levels(planned) >= Levels(old)) return [];
+        var key = BrokerConf.MessageDelayLevel.Name;
+        if (IsSet(plan, planned, key)) throw Refusal(old, planned, key);
+        return [new(planned.Name, key, ValueOf(old.Conf, key))];
+    }
+
+    private static IEnumerable<BrokerSetting> StoreSettingsOf(BrokerNode old, BrokerNode planned, ClusterPlan plan, PublishRequest request)
+    {
+        var usedFeatures = Features
+            .Where(key => ValueOf(old.Conf, key).Equals("true", StringComparison.OrdinalIgnoreCase))
+            .Where(key => request.Release?.Reads(BrokerConf.Find(key)!) != false);
+        var log = BrokerConf.StorePathCommitLog.Name;
+        foreach (var key in OfBroker.Concat(usedFeatures).Except(plan.SecretSettings))
+        {
+            // Controllers and DLedger give a node its number.
+            if (key == "brokerId" && old.HasElectedMaster) continue;
+            var recorded = ValueOf(old.Conf, key);
+            if (AreEqual(key, recorded, ValueOf(planned.Conf, key))) continue;
+            if (IsSet(plan, planned, key)) throw Refusal(old, planned, key);
+
+            var keepsLogWithStore = key == BrokerConf.StorePathRootDir.Name && !IsSet(plan, planned, log);
+            if (keepsLogWithStore) yield return new(planned.Name, log, ValueOf(old.Conf, log));
+            yield return new(planned.Name, key, recorded);
+        }
+    }
+
+    private static IEnumerable<BrokerSetting> AddressesOf(BrokerNode old, BrokerNode planned, ClusterPlan plan, PublishRequest request)
+    {
+        if (request.Target != PublishTarget.Hosts) yield break;
+        foreach (var key in Addresses)
+        {
+            var recorded = old.Conf.Get(key);
+            if (recorded is null || recorded == planned.Conf.Get(key)) continue;
+            if (!IsSet(plan, planned, key)) yield return new(planned.Name, key, recorded);
+        }
+    }
+
+    private static bool AreEqual(string key, string recorded, string planned)
+    {
+        var isSwitch = key.StartsWith("enable", StringComparison.Ordinal) || Features.Contains(key);
+        return recorded.Equals(planned, isSwitch ? StringComparison.OrdinalIgnoreCase : StringComparison.Ordinal);
+    }
+
+    private static RocketMQSettingException Refusal(BrokerNode old, BrokerNode planned, string key) => new(
+        $"{key} of {planned.Name} is {Shown(old, key)}, and with {Shown(planned, key)} the node would not find all of its messages; "
+        + $"keep the value, or {RenewalRules.SafeWay(old.BrokerName)}");
 
     /// <summary>A release may ignore a setting that the other one reads, so the values count as each release runs with them.</summary>
     private static IEnumerable<BrokerSetting> TablesOf(BrokerNode old, BrokerNode planned, ClusterPlan plan, PublishRequest request)

@@ -1,6 +1,7 @@
+using RocketAspire.Hosting.Publishing;
 using RocketAspire.Protocol.Config;
 
-namespace RocketAspire.Hosting.Publishing.Records;
+namespace RocketAspire.Clusters.Publishing.Records;
 
 /// <summary>What a published folder deploys: its release, and each node's place, store and settings. It has no secret.</summary>
 /// <param name="Name">The name of the plan, which Kubernetes has in its selectors.</param>

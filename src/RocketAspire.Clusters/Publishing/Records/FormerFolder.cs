@@ -1,6 +1,7 @@
+using RocketAspire.Hosting;
 using RocketAspire.Protocol.Input;
 
-namespace RocketAspire.Hosting.Publishing.Records;
+namespace RocketAspire.Clusters.Publishing.Records;
 
 /// <summary>What an output folder tells of the cluster that may run from it.</summary>
 /// <param name="Path">The folder's full path.</param>
@@ -38,7 +39,7 @@ internal sealed record FormerFolder(string Path)
         {
             var file = System.IO.Path.Combine(path, RecordFile.Name);
             var record = File.Exists(file) ? RecordFile.Read(ReadText(file), file) : UnrecordedFolder.Read(path);
-            var isUnlisted = record is not null && !File.Exists(System.IO.Path.Combine(path, OutputFolder.ListName));
+            var unlisted = UnlistedFilesOf(path, record);
             // Each host's folder has a copy of the secrets.
             string[] folders = [path, .. record?.Hosts.Select(host => System.IO.Path.Combine(path, host)) ?? []];
             return new(path)
@@ -46,7 +47,7 @@ internal sealed record FormerFolder(string Path)
                 Record = record,
                 Secrets = FirstOfEach(folders.SelectMany(SecretsFile.ReadPublished)),
                 EditedSecrets = FirstOfEach(EditsIn(folders).Concat(folders.SelectMany(SecretsFile.ReadPublished))),
-                UnlistedFiles = !isUnlisted ? null : File.Exists(file) ? [RecordFile.Name] : UnrecordedFolder.FilesOf(record!),
+                UnlistedFiles = unlisted,
             };
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
@@ -57,13 +58,28 @@ internal sealed record FormerFolder(string Path)
 
     /// <summary>Editors and checkouts change encodings and line endings.</summary>
     /// <exception cref="IOException">The file can't be read, or is larger than any that a publish writes.</exception>
-    public static string ReadText(string file) => new FileInfo(file).Length > MaxFileBytes
-        ? throw new IOException($"{file} has more than {MaxFileBytes >> 20} MB; restore it from version control")
-        : WrittenText.Decode(File.ReadAllBytes(file)).Text.ReplaceLineEndings("\n");
+    public static string ReadText(string file)
+    {
+        if (new FileInfo(file).Length > MaxFileBytes)
+            throw new IOException($"{file} has more than {MaxFileBytes >> 20} MB; restore it from version control");
+        return WrittenText.Decode(File.ReadAllBytes(file)).Text.ReplaceLineEndings("\n");
+    }
 
     /// <summary>Null when the folder lacks the file.</summary>
-    public string? TextOf(string name) =>
-        Record is not null && System.IO.Path.Combine(Path, name) is var file && File.Exists(file) ? ReadText(file) : null;
+    public string? TextOf(string name)
+    {
+        if (Record is null) return null;
+        var file = System.IO.Path.Combine(Path, name);
+        return File.Exists(file) ? ReadText(file) : null;
+    }
+
+    private static IReadOnlyList<string>? UnlistedFilesOf(string path, ClusterRecord? record)
+    {
+        if (record is null) return null;
+        if (File.Exists(System.IO.Path.Combine(path, OutputFolder.ListName))) return null;
+        var isAdopted = File.Exists(System.IO.Path.Combine(path, RecordFile.Name));
+        return isAdopted ? [RecordFile.Name] : UnrecordedFolder.FilesOf(record);
+    }
 
     /// <summary>An edit of a host's copy counts too, because that copy is the one that reaches the nodes.</summary>
     /// <exception cref="RocketMQSettingException">Two copies have different edits of one secret.</exception>
@@ -71,9 +87,9 @@ internal sealed record FormerFolder(string Path)
     {
         var edits = folders.SelectMany(static folder => SecretsFile.Read(folder).Except(SecretsFile.ReadPublished(folder)))
             .Distinct().ToList();
-        return edits.GroupBy(static pair => pair.Key).FirstOrDefault(static same => same.Count() > 1) is { } conflict
-            ? throw new RocketMQSettingException($"{folders[0]}: its secrets files differ in {conflict.Key}; make them equal")
-            : edits;
+        var conflict = edits.GroupBy(static pair => pair.Key).FirstOrDefault(static same => same.Count() > 1);
+        if (conflict is null) return edits;
+        throw new RocketMQSettingException($"{folders[0]}: its secrets files differ in {conflict.Key}; make them equal");
     }
 
     private static Dictionary<string, string> FirstOfEach(IEnumerable<KeyValuePair<string, string>> pairs) =>

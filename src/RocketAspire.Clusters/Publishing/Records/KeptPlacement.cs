@@ -1,7 +1,10 @@
+using RocketAspire.Clusters.Topology;
+using RocketAspire.Hosting;
+using RocketAspire.Hosting.Publishing;
 using RocketAspire.Hosting.Topology;
 using RocketAspire.Protocol.Config;
 
-namespace RocketAspire.Hosting.Publishing.Records;
+namespace RocketAspire.Clusters.Publishing.Records;
 
 /// <summary>Leaves each recorded node where it is, and puts new nodes on the hosts that the user names or that have the fewest.</summary>
 internal sealed class KeptPlacement : Placement
@@ -87,25 +90,28 @@ internal sealed class KeptPlacement : Placement
 
     /// <param name="peers">The nodes that should not share a host.</param>
     /// <param name="others">The nodes that load a host.</param>
-    private string ChooseHost(string node, List<string> peers, List<string> others) =>
-        IsOnHosts ? HostOf(node) ?? _request.Hosts.MinBy(host => (CountOn(host, peers), CountOn(host, others)))! : node;
-
-    private bool TryTake(string host, IEnumerable<int> ports)
+    private string ChooseHost(string node, List<string> peers, List<string> others)
     {
-        var wanted = ports.Select(port => (MachineOf(host), port)).ToList();
-        if (_ports.Overlaps(wanted)) return false;
-        _ports.UnionWith(wanted);
-        return true;
+        if (!IsOnHosts) return node;
+        return HostOf(node) ?? _request.Hosts.MinBy(host => (CountOn(host, peers), CountOn(host, others)))!;
     }
+
+    private bool AreFree(string host, int[] ports) => !ports.Any(port => _ports.Contains((MachineOf(host), port)));
+
+    private void Reserve(string host, int[] ports) => _ports.UnionWith(ports.Select(port => (MachineOf(host), port)));
 
     private void AddNameServer(string name, List<string> nameServers)
     {
         var host = ChooseHost(name, nameServers, []);
         var folder = IsOnHosts ? $"{HostsPlacement.DataRoot}/{name}" : _usual.NameServer(0, name).Folder;
-        for (var port = LocalPlacement.FirstNameServerPort + _request.PortOffset; !_places.ContainsKey(name); port++)
+        for (var port = LocalPlacement.FirstNameServerPort + _request.PortOffset; ; port++)
         {
             var place = NodePlace.OfNameServer(host, port, folder);
-            if (TryTake(host, [place.Port, place.PeerPort])) _places[name] = place;
+            int[] ports = [place.Port, place.PeerPort];
+            if (!AreFree(host, ports)) continue;
+            Reserve(host, ports);
+            _places[name] = place;
+            return;
         }
     }
 
@@ -116,7 +122,9 @@ internal sealed class KeptPlacement : Placement
         foreach (var name in added) _places[name] = NewPlace(name, group, ChooseHost(name, members, brokers));
         if (!IsOnHosts || added.Count == 0 || group.Size == 1) return;
         var (host, most) = members.CountBy(name => _places[name].Host).MaxBy(static pair => pair.Value);
-        if (most > (group is MasterSlaveGroup or { Size: 2 } ? group.Size - 1 : (group.Size - 1) / 2))
+        var needsMajority = group is not MasterSlaveGroup && group.Size != 2;
+        var mostOnOneHost = needsMajority ? (group.Size - 1) / 2 : group.Size - 1;
+        if (most > mostOnOneHost)
         {
             throw new RocketMQSettingException(
                 $"{host} would run {most} of the {group.Size} nodes of {group.Name}, so the group would not survive the loss of this "
@@ -128,12 +136,24 @@ internal sealed class KeptPlacement : Placement
     {
         for (var distance = _request.PortOffset; ; distance += LocalPlacement.BrokerPortStep)
         {
-            var (port, peerPort) = (LocalPlacement.FirstBrokerPort + distance, FirstPeerPort + distance);
-            if (!TryTake(host, BrokerPorts.Select(one => port + one).Concat(IsOnHosts ? [peerPort] : []))) continue;
+            var port = LocalPlacement.FirstBrokerPort + distance;
+            var peerPort = FirstPeerPort + distance;
+            int[] ports = [.. BrokerPorts.Select(one => port + one)];
+            if (IsOnHosts) ports = [.. ports, peerPort];
+            if (!AreFree(host, ports)) continue;
+            Reserve(host, ports);
             if (!IsOnHosts) return _usual.Broker(0, 0, 0, name, group.Name) with { Port = port };
-            var names = Enumerable.Range(2, 100).Select(number => $"{name}-{number}").Prepend(name).Prepend(group.Name);
-            return new(host, port, names.Select(static one => $"{HostsPlacement.DataRoot}/{one}").First(one => _folders.Add((host, one))),
-                peerPort);
+
+            var folder = FreeFolder(host, name, group);
+            _folders.Add((host, folder));
+            return new(host, port, folder, peerPort);
         }
+    }
+
+    /// <summary>Prefers the name of the group, then that of the node, then the node's name with a number.</summary>
+    private string FreeFolder(string host, string node, BrokerGroup group)
+    {
+        string[] names = [group.Name, node, .. Enumerable.Range(2, 100).Select(number => $"{node}-{number}")];
+        return names.Select(static name => $"{HostsPlacement.DataRoot}/{name}").First(folder => !_folders.Contains((host, folder)));
     }
 }

@@ -1,4 +1,4 @@
-namespace RocketAspire.Hosting.Publishing.Records;
+namespace RocketAspire.Clusters.Publishing.Records;
 
 /// <summary>Tells what a publish changes in a cluster that may run.</summary>
 internal static class RecordChanges

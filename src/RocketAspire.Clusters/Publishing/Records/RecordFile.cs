@@ -1,9 +1,12 @@
 using System.Globalization;
+using RocketAspire.Clusters.Settings;
+using RocketAspire.Hosting;
+using RocketAspire.Hosting.Publishing;
 using RocketAspire.Hosting.Settings;
 using RocketAspire.Protocol.Config;
-using static RocketAspire.Hosting.Settings.Yaml;
+using static RocketAspire.Clusters.Settings.Yaml;
 
-namespace RocketAspire.Hosting.Publishing.Records;
+namespace RocketAspire.Clusters.Publishing.Records;
 
 /// <summary>Reads and writes the record of a published folder.</summary>
 internal static class RecordFile
@@ -75,19 +78,22 @@ internal static class RecordFile
     public static ClusterRecord Read(string text, string shown)
     {
         var document = TopicsFile.Parse(text, shown, whenEmpty: "restore it from version control");
-        if (new YamlFields(shown, document).Required("version") is not "1" and var version)
+        var version = new YamlFields(shown, document).Required("version");
+        if (version != "1")
             throw new RocketMQSettingException($"{shown}: a later RocketAspire wrote version {version} of the record; use that one");
         if (text.Contains(EndAnnouncement, StringComparison.Ordinal) && !text.Contains(End, StringComparison.Ordinal))
             throw new RocketMQSettingException($"{shown}: the file is cut short; restore it from version control");
         var root = new YamlFields(shown, document, Keys);
         var common = root.Pairs("brokerSettings");
         var nodes = root.Items("nodes", NodeKeys, fields => ReadNode(fields, common)) ?? [];
-        if (nodes.Where(static node => !node.IsRetired).DistinctBy(static node => node.IsNameServer).Count() < 2)
+        var hasNameServer = nodes.Any(static node => !node.IsRetired && node.IsNameServer);
+        var hasBroker = nodes.Any(static node => !node.IsRetired && !node.IsNameServer);
+        if (!hasNameServer || !hasBroker)
             throw root.Wrong("nodes", "nodes: a name server and a broker are missing; restore the file from version control");
         var kind = root.OneOf("kind", root.Required("kind"), [.. RocketMQSettings.PublishTargets]);
         return new(root.Required("name"), (PublishTarget)RocketMQSettings.PublishTargets.IndexOf(kind), nodes)
         {
-            Release = root.Text("release") is { } release ? ApacheRelease.Find(release) ?? throw Unreadable(root, "release") : null,
+            Release = ReadRelease(root),
             Image = root.Text("image"),
             Project = root.Text("project"),
             IsProjectPinned = root.Truth("projectIsPinned") == true,
@@ -96,14 +102,27 @@ internal static class RecordFile
             Proxies = root.Texts("proxies"),
             ProxyRevision = root.Text("proxyRevision"),
             HasDashboard = root.Truth("dashboard") == true,
-            Heap = root.Text("heap") is not { } heap ? null
-                : HeapOptions.AreSound(heap) ? HeapOptions.Complete(heap)
-                : throw Unreadable(root, "heap"),
+            Heap = ReadHeap(root),
             BrokerCpus = root.Number("brokerCpus", 1, int.MaxValue),
             ProxyAddress = root.Text("proxyAddress"),
             Secrets = root.Texts("secrets"),
             SecretsRevision = root.Number("secretsRevision", 0, int.MaxValue) ?? 0,
         };
+    }
+
+    private static ApacheRelease? ReadRelease(YamlFields root)
+    {
+        var text = root.Text("release");
+        if (text is null) return null;
+        return ApacheRelease.Find(text) ?? throw Unreadable(root, "release");
+    }
+
+    private static string? ReadHeap(YamlFields root)
+    {
+        var heap = root.Text("heap");
+        if (heap is null) return null;
+        if (!HeapOptions.AreSound(heap)) throw Unreadable(root, "heap");
+        return HeapOptions.Complete(heap);
     }
 
     private static RocketMQSettingException Unreadable(YamlFields fields, string key) =>

@@ -1,8 +1,9 @@
 using System.Globalization;
+using RocketAspire.Clusters.Topology;
 using RocketAspire.Hosting.Topology;
 using RocketAspire.Protocol.Config;
 
-namespace RocketAspire.Hosting.Publishing.Records;
+namespace RocketAspire.Clusters.Publishing.Records;
 
 /// <summary>A name server or broker as it was published.</summary>
 /// <param name="Host">The address of its machine, or its name in the network of containers.</param>

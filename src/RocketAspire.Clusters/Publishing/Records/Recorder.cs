@@ -1,9 +1,10 @@
 using System.Security.Cryptography;
 using System.Text;
-using RocketAspire.Hosting.Publishing.Containers;
-using RocketAspire.Hosting.Publishing.Kubernetes;
+using RocketAspire.Clusters.Publishing.Containers;
+using RocketAspire.Clusters.Publishing.Kubernetes;
+using RocketAspire.Hosting.Publishing;
 
-namespace RocketAspire.Hosting.Publishing.Records;
+namespace RocketAspire.Clusters.Publishing.Records;
 
 /// <summary>Makes the record of a publication. Volumes keep their size, and removed nodes stay as retired ones.</summary>
 internal sealed class Recorder(Publication cluster)
@@ -53,12 +54,17 @@ internal sealed class Recorder(Publication cluster)
         return recorded with
         {
             Volume = $"{PodParts.Data}-{KubernetesPublisher.PodOf(node.Host)}",
-            // A controller's log has files of 1 GiB.
-            ClaimSize = former?.ClaimSize
-                ?? (node.IsNameServer ? cluster.Topology.HasControllers ? "4Gi" : "1Gi" : _request.ClaimSize ?? "20Gi"),
+            ClaimSize = former?.ClaimSize ?? NewClaimSize(node),
             ClaimClass = former is null ? _request.ClaimClass : former.ClaimClass,
             Revision = RevisionOf([.. cluster.Nodes.Where(one => one.Group == node.Group)]),
         };
+    }
+
+    private string NewClaimSize(NodeFile node)
+    {
+        if (!node.IsNameServer) return _request.ClaimSize ?? "20Gi";
+        // A controller's log has files of 1 GiB.
+        return cluster.Topology.HasControllers ? "4Gi" : "1Gi";
     }
 
     private string RevisionOf(List<NodeFile> nodes)
@@ -90,7 +96,8 @@ internal sealed class Recorder(Publication cluster)
 
     private int SecretsRevision()
     {
-        var (former, read) = (_request.Former.Secrets, cluster.NodeVariables.ToList());
+        var former = _request.Former.Secrets;
+        var read = cluster.NodeVariables.ToList();
         var hasChanged = cluster.Secrets.All.Any(pair =>
             read.Contains(pair.Name) && former.TryGetValue(pair.Name, out var value) && value != pair.Value);
         var isNew = _old is not null && read.Except(_old.Secrets).Any();

@@ -1,6 +1,7 @@
+using RocketAspire.Hosting.Publishing;
 using RocketAspire.Protocol.Config;
 
-namespace RocketAspire.Hosting.Publishing.Records;
+namespace RocketAspire.Clusters.Publishing.Records;
 
 /// <summary>The preconditions of a change to another release of RocketMQ. "Upgrading RocketMQ" in the manual describes them.</summary>
 internal static class ReleaseChange
@@ -44,9 +45,10 @@ internal static class ReleaseChange
         var keepsAclFile = IsOn(now, BrokerConf.AclEnable) && cluster.Rules is null;
         if (hasOwnAclFile && !keepsAclFile)
         {
-            yield return "WARNING: restarted brokers no longer read your plain_acl.yml, and " + (cluster.Secrets.Nodes is null
+            var consequence = cluster.Secrets.Nodes is null
                 ? "serve every client; declare its accounts in the AppHost"
-                : "refuse each of its accounts and whitelisted addresses; only the accounts that the AppHost declares work");
+                : "refuse each of its accounts and whitelisted addresses; only the accounts that the AppHost declares work";
+            yield return $"WARNING: restarted brokers no longer read your plain_acl.yml, and {consequence}";
         }
 
         if (old.Release is not { } before || now.Release is not { } after || before == after) yield break;

@@ -1,9 +1,13 @@
-using RocketAspire.Hosting.Access;
+using RocketAspire.Clusters.Access;
+using RocketAspire.Clusters.Settings;
+using RocketAspire.Clusters.Topology;
+using RocketAspire.Hosting;
+using RocketAspire.Hosting.Publishing;
 using RocketAspire.Hosting.Settings;
 using RocketAspire.Hosting.Topology;
 using RocketAspire.Protocol.Config;
 
-namespace RocketAspire.Hosting.Publishing.Records;
+namespace RocketAspire.Clusters.Publishing.Records;
 
 /// <summary>Refuses the changes of groups, hosts, release and secrets that would separate a recorded node from its data.</summary>
 internal static class RenewalRules
@@ -17,10 +21,10 @@ internal static class RenewalRules
     public static bool IsPlacedAnew(RecordedNode node, PublishRequest request)
     {
         if (request.Target != PublishTarget.Hosts) return false;
+        if (!IsMovable(node)) return false;
         var isAssignedElsewhere = request.NodeHosts.GetValueOrDefault(node.Name, node.Host) != node.Host;
-        var isMovable = node.Broker is not { } broker ? !node.HasController : node.IsRetired && !broker.IsMaster
-            && !broker.HasElectedMaster;
-        return isMovable && (isAssignedElsewhere || (node.IsRetired && !request.Hosts.Contains(node.Host)));
+        var hasLostItsHost = node.IsRetired && !request.Hosts.Contains(node.Host);
+        return isAssignedElsewhere || hasLostItsHost;
     }
 
     /// <returns>The first reason, in one line; null when the plan may replace the record.</returns>
@@ -33,11 +37,19 @@ internal static class RenewalRules
             .FirstOrDefault();
     }
 
+    private static bool IsMovable(RecordedNode node)
+    {
+        if (node.Broker is not { } broker) return !node.HasController;
+        var isSlave = !broker.IsMaster && !broker.HasElectedMaster;
+        return isSlave && node.IsRetired;
+    }
+
     /// <summary>A broker that finds no log deletes its queues.</summary>
     private static IEnumerable<string> OfUnknownLogs(PublishRequest request, ClusterRecord record)
     {
         var key = BrokerConf.StorePathCommitLog.Name;
-        if (!request.Former.IsAdopted || (record.Release ?? request.Release) is not { } release) yield break;
+        if (!request.Former.IsAdopted) yield break;
+        if ((record.Release ?? request.Release) is not { } release) yield break;
         if (release >= ApacheDefaults.FirstWithLogInStore) yield break;
         foreach (var node in record.Active.Where(node => node.Broker is { IsDLedger: false } && node.Settings.Get(key) is null))
         {
@@ -59,30 +71,55 @@ internal static class RenewalRules
 
         foreach (var group in groups)
         {
-            var (name, first, active) = (group.Key, group.First().Broker!, group.Count(static node => !node.IsRetired));
-            var planned = plan.Groups.FirstOrDefault(one => one.Name == name);
-            var kind = first.IsControlled ? typeof(ControllerGroup) : first.IsDLedger ? typeof(DLedgerGroup) : typeof(MasterSlaveGroup);
-            if (planned is null)
-            {
-                if (active == 0 || request.Drained.Contains(name)) continue;
-                yield return $"the plan lacks {name}, so its messages would be lost; keep it in the AppHost, run rocketmq broker drain "
-                    + $"{name} until it says that the group can go, then publish with --drained {name}";
-            }
-            else if (planned.GetType() != kind)
-            {
-                yield return $"{name} has the stores of {Describe(kind)}, and as {Describe(planned.GetType())} it would lose their "
-                    + "messages; " + (active == 0 ? "give the new group another name" : SafeWay(name));
-            }
-            else if (first.IsDLedger ? planned.Size != group.Count() : first.IsControlled && planned.Size < group.Count())
-            {
-                yield return $"{name} has {group.Count()} nodes, and with {planned.Size} a node without its messages could lead; "
-                    + SafeWay(name);
-            }
+            var problem = OfGroup(group.Key, [.. group], plan, request);
+            if (problem is not null) yield return problem;
         }
     }
 
-    private static string Describe(Type kind) =>
-        kind == typeof(DLedgerGroup) ? "a DLedger group" : kind == typeof(ControllerGroup) ? "a group with controllers" : "a master";
+    /// <param name="nodes">The group's recorded nodes, retired ones included.</param>
+    private static string? OfGroup(string name, List<RecordedNode> nodes, ClusterPlan plan, PublishRequest request)
+    {
+        var isRetired = nodes.TrueForAll(static node => node.IsRetired);
+        var planned = plan.Groups.FirstOrDefault(one => one.Name == name);
+        if (planned is null)
+        {
+            if (isRetired || request.Drained.Contains(name)) return null;
+            return $"the plan lacks {name}, so its messages would be lost; keep it in the AppHost, run rocketmq broker drain "
+                + $"{name} until it says that the group can go, then publish with --drained {name}";
+        }
+
+        var first = nodes[0].Broker!;
+        var kind = KindOf(first);
+        if (planned.GetType() != kind)
+        {
+            var way = isRetired ? "give the new group another name" : SafeWay(name);
+            return $"{name} has the stores of {Describe(kind)}, and as {Describe(planned.GetType())} it would lose their messages; {way}";
+        }
+
+        if (MayResize(first, nodes.Count, planned.Size)) return null;
+        return $"{name} has {nodes.Count} nodes, and with {planned.Size} a node without its messages could lead; {SafeWay(name)}";
+    }
+
+    private static bool MayResize(BrokerNode member, int recordedSize, int plannedSize)
+    {
+        if (member.IsDLedger) return plannedSize == recordedSize;
+        if (member.IsControlled) return plannedSize >= recordedSize;
+        return true;
+    }
+
+    private static Type KindOf(BrokerNode member)
+    {
+        if (member.IsControlled) return typeof(ControllerGroup);
+        if (member.IsDLedger) return typeof(DLedgerGroup);
+        return typeof(MasterSlaveGroup);
+    }
+
+    private static string Describe(Type kind)
+    {
+        if (kind == typeof(DLedgerGroup)) return "a DLedger group";
+        if (kind == typeof(ControllerGroup)) return "a group with controllers";
+        return "a master";
+    }
 
     private static IEnumerable<string> OfHosts(ClusterPlan plan, PublishRequest request, ClusterRecord record)
     {
@@ -90,21 +127,30 @@ internal static class RenewalRules
         var planned = plan.Groups.SelectMany(NodeNames.Of).Concat(Enumerable.Range(0, plan.NameServers).Select(NodeNames.OfNameServer));
         foreach (var node in planned.Select(record.Find).OfType<RecordedNode>().Where(node => !IsPlacedAnew(node, request)))
         {
-            var way = node.Group is { } group ? SafeWay(group)
-                : node.HasController ? "drain and remove the groups with controllers first"
-                : $"or move this name server with --node-hosts {node.Name}=ADDRESS";
-            if (request.NodeHosts.GetValueOrDefault(node.Name, node.Host) is var host && host != node.Host)
-                yield return $"{node.Name} has its data on {node.Host}, and would start empty on {host}; {way}";
+            var way = HowToMove(node);
+            var assigned = request.NodeHosts.GetValueOrDefault(node.Name, node.Host);
+            if (assigned != node.Host) yield return $"{node.Name} has its data on {node.Host}, and would start empty on {assigned}; {way}";
             if (!request.Hosts.Contains(node.Host))
                 yield return $"the hosts lack {node.Host}, which has the data of {node.Name}; keep this host; {way}";
         }
     }
 
-    private static IEnumerable<string> OfSecrets(PublishRequest request, ClusterRecord record) =>
-        from name in record.Secrets.Intersect(request.GeneratedSecrets)
-        where !request.Former.Secrets.ContainsKey(name)
-        select $"{PublishedSecrets.FileName(request.Target)} lacks {name}, and a new secret would lock the running programs out; git "
-            + "ignores that file, so copy it from the deployed cluster, or give each secret as a parameter (Parameters__NAME)";
+    private static string HowToMove(RecordedNode node)
+    {
+        if (node.Group is { } group) return SafeWay(group);
+        if (node.HasController) return "drain and remove the groups with controllers first";
+        return $"or move this name server with --node-hosts {node.Name}=ADDRESS";
+    }
+
+    private static IEnumerable<string> OfSecrets(PublishRequest request, ClusterRecord record)
+    {
+        var missing = record.Secrets.Intersect(request.GeneratedSecrets).Where(name => !request.Former.Secrets.ContainsKey(name)).ToList();
+        if (missing.Count == 0) yield break;
+        var parameters = missing.Select(name => request.SecretParameters.GetValueOrDefault(name, "Parameters__NAME")).Distinct();
+        yield return $"{PublishedSecrets.FileName(request.Target)} lacks {missing[0]}, and a new secret would lock the running programs "
+            + "out; git ignores that file, so copy it from the deployed cluster, or give each secret as a parameter "
+            + $"({string.Join(", ", parameters)})";
+    }
 
     /// <summary>A deployed topic stays when the plan drops it, and only a release with Lite topics delivers its unread messages.</summary>
     private static IEnumerable<string> OfLiteTopics(PublishRequest request)
@@ -119,12 +165,13 @@ internal static class RenewalRules
     /// <summary>The name of the nodes' account follows from its secret, which shows an edit in a file of version 0.2.0.</summary>
     private static IEnumerable<string> OfEditedSecret(PublishRequest request)
     {
-        var (secrets, file) = (request.Former.Secrets, PublishedSecrets.FileName(request.Target));
+        var secrets = request.Former.Secrets;
+        var file = PublishedSecrets.FileName(request.Target);
         if (secrets.GetValueOrDefault(PublishedSecrets.KeyVariable) is not { } key) yield break;
         if (secrets.GetValueOrDefault(PublishedSecrets.SecretVariable) is not { } secret) yield break;
         var derived = new ClusterAccess(secret, []).Nodes.AccessKey;
-        if (key == derived || key.Length != derived.Length || !key.StartsWith(ClusterAccess.NodesPrefix, StringComparison.Ordinal))
-            yield break;
+        var isGeneratedName = key.Length == derived.Length && key.StartsWith(ClusterAccess.NodesPrefix, StringComparison.Ordinal);
+        if (!isGeneratedName || key == derived) yield break;
         yield return $"{PublishedSecrets.SecretVariable} in {file} was edited, and the set-up needs the secret that the brokers "
             + "still have; restore it from the deployed cluster, and give the new one as the parameter NAME-nodes-secret";
     }

@@ -1,7 +1,7 @@
 using System.Globalization;
 using RocketAspire.Protocol.Config;
 
-namespace RocketAspire.Hosting.Publishing.Records;
+namespace RocketAspire.Clusters.Publishing.Records;
 
 /// <summary>Lists the values with which recorded nodes will run differently after a publish, also where only a default changes.</summary>
 /// <param name="chosen">The keys that the user sets. A change of another key gets its reason.</param>
@@ -41,16 +41,25 @@ internal sealed class SettingChanges(ClusterRecord old, ClusterRecord now, IRead
         _ => null,
     };
 
-    private static string? DefaultOf(string key, RecordedNode node, ApacheRelease? release) =>
-        node.IsNameServer ? ApacheDefaults.OfNameServer(key, release ?? ApacheRelease.OfEngine)
-        : key == BrokerConf.StorePathCommitLog.Name ? BoundSettings.ValueOf(node.Settings, key)
-        : ApacheDefaults.OfBroker(key, release ?? ApacheRelease.OfEngine);
+    private static string? DefaultOf(string key, RecordedNode node, ApacheRelease? release)
+    {
+        if (node.IsNameServer) return ApacheDefaults.OfNameServer(key, release ?? ApacheRelease.OfEngine);
+        if (key == BrokerConf.StorePathCommitLog.Name) return BoundSettings.ValueOf(node.Settings, key);
+        return ApacheDefaults.OfBroker(key, release ?? ApacheRelease.OfEngine);
+    }
+
+    private static bool IsIgnoredByBrokers(string key, ApacheRelease? release)
+    {
+        if (release is not { } known) return false;
+        if (BrokerConf.Find(key) is not { } setting) return false;
+        if (!known.Reads(setting)) return true;
+        return known.Major < 5 && key.StartsWith("metrics", StringComparison.Ordinal);
+    }
 
     /// <summary>A file can have generated settings that only a later release reads. They change when that release comes.</summary>
     private string? InForce(string key, RecordedNode node, ApacheRelease? release)
     {
-        var isIgnored = !node.IsNameServer && release is { } known && BrokerConf.Find(key) is { } setting
-            && (!known.Reads(setting) || (known.Major < 5 && key.StartsWith("metrics", StringComparison.Ordinal)));
+        var isIgnored = !node.IsNameServer && IsIgnoredByBrokers(key, release);
         return isIgnored && !chosen.Contains(key) ? null : node.Settings.Get(key);
     }
 
@@ -63,8 +72,10 @@ internal sealed class SettingChanges(ClusterRecord old, ClusterRecord now, IRead
     {
         // The first pin names the release that the nodes already run.
         var formerRelease = old.Release ?? now.Release;
-        var (was, value) = (InForce(key, before, formerRelease), InForce(key, node, now.Release));
-        var (formerDefault, newDefault) = (DefaultOf(key, before, formerRelease), DefaultOf(key, node, now.Release));
+        var was = InForce(key, before, formerRelease);
+        var value = InForce(key, node, now.Release);
+        var formerDefault = DefaultOf(key, before, formerRelease);
+        var newDefault = DefaultOf(key, node, now.Release);
         if (key == ApacheDefaults.MemoryRatio && was == value && BeginsToLowerRatio(node))
         {
             var ratio = int.Parse(value ?? newDefault!, CultureInfo.InvariantCulture);
@@ -75,17 +86,21 @@ internal sealed class SettingChanges(ClusterRecord old, ClusterRecord now, IRead
         {
             var known = node.IsNameServer ? NameServerConf.Find(key) : BrokerConf.Find(key);
             var isRead = known is not null && old.Release?.Reads(known) == true && now.Release?.Reads(known) == true;
-            return isRead && formerDefault != newDefault
-                ? ($"{formerDefault ?? "by processors"} → {newDefault ?? "by processors"}", $"; the default of RocketMQ {now.Release}")
-                : null;
+            if (!isRead || formerDefault == newDefault) return null;
+            return ($"{formerDefault ?? "by processors"} → {newDefault ?? "by processors"}", $"; the default of RocketMQ {now.Release}");
         }
 
-        if (was == value || (node.Broker?.HasElectedMaster == true && key is "brokerId" or "brokerRole")) return null;
+        if (was == value) return null;
+        var isSetByElection = node.Broker?.HasElectedMaster == true && key is "brokerId" or "brokerRole";
+        if (isSetByElection) return null;
         // The first publish after an adoption writes out many defaults.
         if (before.Revision is null && (was ?? formerDefault) == (value ?? newDefault)) return null;
-        var usual = was is null ? formerDefault : value is null ? newDefault : null;
-        var reason = value is null || chosen.Contains(key) ? null : ReasonFor(key);
-        return ($"{was ?? "default"} → {value ?? "default"}",
-            (string.IsNullOrEmpty(usual) ? "" : $"; the default is {usual}") + (reason is null ? "" : $"; why: {reason}"));
+
+        var note = "";
+        if (was is null && !string.IsNullOrEmpty(formerDefault)) note += $"; the default is {formerDefault}";
+        if (value is null && !string.IsNullOrEmpty(newDefault)) note += $"; the default is {newDefault}";
+        var isGenerated = value is not null && !chosen.Contains(key);
+        if (isGenerated && ReasonFor(key) is { } reason) note += $"; why: {reason}";
+        return ($"{was ?? "default"} → {value ?? "default"}", note);
     }
 }

@@ -1,13 +1,16 @@
 using System.Text.RegularExpressions;
-using RocketAspire.Hosting.Publishing.Compose;
-using RocketAspire.Hosting.Publishing.Kubernetes;
-using RocketAspire.Hosting.Settings;
+using RocketAspire.Clusters.Publishing.Compose;
+using RocketAspire.Clusters.Publishing.Kubernetes;
+using RocketAspire.Clusters.Settings;
+using RocketAspire.Clusters.Topology;
+using RocketAspire.Hosting;
+using RocketAspire.Hosting.Publishing;
 using RocketAspire.Hosting.Topology;
 using RocketAspire.Protocol.Config;
 using YamlDotNet.Core;
 using YamlDotNet.RepresentationModel;
 
-namespace RocketAspire.Hosting.Publishing.Records;
+namespace RocketAspire.Clusters.Publishing.Records;
 
 /// <summary>Derives the record of a folder from its files, for the releases that published none.</summary>
 internal static partial class UnrecordedFolder
@@ -21,12 +24,7 @@ internal static partial class UnrecordedFolder
     {
         try
         {
-            var record = File.Exists(Path.Combine(folder, ComposePublisher.FileName)) && Directory.Exists(Path.Combine(folder, "conf"))
-                && File.Exists(Path.Combine(folder, "run-node.sh")) ? OfCompose(folder)
-                : File.Exists(Path.Combine(folder, NameServerSet))
-                    && File.Exists(Path.Combine(folder, KubernetesPublisher.Scripts + ".yaml"))
-                    ? OfKubernetes(folder)
-                : OfHosts(folder);
+            var record = OfAnyKind(folder);
             if (record is null) return null;
             var nameServers = record.Nodes.Where(static node => node.IsNameServer).ToList();
             var listed = record.Nodes.First(static node => !node.IsNameServer).Settings.Get(BrokerConf.NamesrvAddr.Name);
@@ -79,6 +77,17 @@ internal static partial class UnrecordedFolder
 
     private static string FileOf(RecordedNode node) => node.Name + (node.IsNameServer ? ".conf" : ".properties");
 
+    private static ClusterRecord? OfAnyKind(string folder)
+    {
+        var isCompose = Has(ComposePublisher.FileName) && Has("run-node.sh") && Directory.Exists(Path.Combine(folder, "conf"));
+        if (isCompose) return OfCompose(folder);
+        var isKubernetes = Has(NameServerSet) && Has(KubernetesPublisher.Scripts + ".yaml");
+        if (isKubernetes) return OfKubernetes(folder);
+        return OfHosts(folder);
+
+        bool Has(string file) => File.Exists(Path.Combine(folder, file));
+    }
+
     private static ClusterRecord? OfHosts(string folder)
     {
         var hosts = Directory.EnumerateDirectories(folder)
@@ -96,8 +105,8 @@ internal static partial class UnrecordedFolder
                select Node(line.Name, line.Host, line.Launcher == "mqnamesrv", Text(folder, line.Host, "conf", line.File)),
         ];
         var readme = File.Exists(Path.Combine(folder, "README.md")) ? Text(folder, "README.md") : "";
-        if (HostRows().Matches(readme).Select(static row => row.Groups[1].Value).Except(hosts).FirstOrDefault() is { } missing)
-            throw new FormatException($"the folder of {missing} is missing");
+        var missing = HostRows().Matches(readme).Select(static row => row.Groups[1].Value).Except(hosts).FirstOrDefault();
+        if (missing is not null) throw new FormatException($"the folder of {missing} is missing");
         return new(NameOf(nodes), PublishTarget.Hosts, nodes)
         {
             Hosts = hosts,

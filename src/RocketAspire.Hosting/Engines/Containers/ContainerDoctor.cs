@@ -1,6 +1,7 @@
 using System.Net;
 using System.Net.Sockets;
 using System.Runtime.InteropServices;
+using RocketAspire.Clusters.Doctor;
 using RocketAspire.Hosting.Doctor;
 using RocketAspire.Hosting.Topology;
 

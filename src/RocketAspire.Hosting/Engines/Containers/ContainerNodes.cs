@@ -1,10 +1,11 @@
 using System.Net;
 using Aspire.Hosting;
 using Aspire.Hosting.ApplicationModel;
+using RocketAspire.Clusters.Publishing;
+using RocketAspire.Clusters.Publishing.Containers;
+using RocketAspire.Clusters.Settings;
 using RocketAspire.Hosting.Doctor;
 using RocketAspire.Hosting.Lifetime;
-using RocketAspire.Hosting.Publishing;
-using RocketAspire.Hosting.Publishing.Containers;
 using RocketAspire.Hosting.Settings;
 using RocketAspire.Hosting.Topology;
 using RocketAspire.Protocol.Config;

@@ -1,7 +1,8 @@
 using Aspire.Hosting;
 using Aspire.Hosting.ApplicationModel;
-using RocketAspire.Hosting.Publishing;
-using RocketAspire.Hosting.Publishing.Containers;
+using RocketAspire.Clusters.Publishing;
+using RocketAspire.Clusters.Publishing.Containers;
+using RocketAspire.Clusters.Settings;
 using RocketAspire.Hosting.Settings;
 
 namespace RocketAspire.Hosting.Engines.Containers;

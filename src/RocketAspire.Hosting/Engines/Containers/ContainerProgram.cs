@@ -57,17 +57,21 @@ internal sealed record ContainerProgram(string Name)
         RunAsync(arguments, Limit, cancellationToken);
 
     /// <exception cref="RocketMQSettingException">It can't be started any more.</exception>
+    public Task<ContainerAnswer> RunAsync(IEnumerable<string> arguments, TimeSpan limit, CancellationToken cancellationToken = default) =>
+        RunAsync(arguments, limit, null, cancellationToken);
+
+    /// <param name="onLine">Gets each line of the output while the program runs.</param>
+    /// <exception cref="RocketMQSettingException">It can't be started any more.</exception>
     public async Task<ContainerAnswer> RunAsync(
-        IEnumerable<string> arguments,
-        TimeSpan limit,
-        CancellationToken cancellationToken = default
-    )
+        IEnumerable<string> arguments, TimeSpan limit, Func<string, Task>? onLine, CancellationToken cancellationToken)
     {
         using var process = Start(arguments)
             ?? throw new RocketMQSettingException($"--engine container: {Name} is gone", RocketMQSettingException.Machine);
         using var either = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         either.CancelAfter(limit);
-        var output = process.StandardOutput.ReadToEndAsync(CancellationToken.None);
+        var output = onLine is null
+            ? process.StandardOutput.ReadToEndAsync(CancellationToken.None)
+            : ReadLinesAsync(process.StandardOutput, onLine);
         var error = process.StandardError.ReadToEndAsync(CancellationToken.None);
         try
         {
@@ -83,6 +87,18 @@ internal sealed record ContainerProgram(string Name)
 
     /// <summary>Blocks the caller. Use it only while the model is built, which is synchronous.</summary>
     public ContainerAnswer Run(params IEnumerable<string> arguments) => Task.Run(() => RunAsync(arguments)).GetAwaiter().GetResult();
+
+    private static async Task<string> ReadLinesAsync(StreamReader reader, Func<string, Task> onLine)
+    {
+        List<string> lines = [];
+        while (await reader.ReadLineAsync().ConfigureAwait(false) is { } line)
+        {
+            lines.Add(line);
+            await onLine(line).ConfigureAwait(false);
+        }
+
+        return string.Join('\n', lines);
+    }
 
     // Null when it answers; empty when there is no such program.
     private string? Ask(out bool isLocal, out string? dockerRelease)

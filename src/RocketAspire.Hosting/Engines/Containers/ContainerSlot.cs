@@ -1,8 +1,8 @@
 using System.Globalization;
 using System.Net;
 using System.Net.Sockets;
+using RocketAspire.Clusters.Settings;
 using RocketAspire.Hosting.Lifetime;
-using RocketAspire.Hosting.Settings;
 using RocketAspire.Remoting;
 
 namespace RocketAspire.Hosting.Engines.Containers;

@@ -1,7 +1,8 @@
 using System.Text;
-using RocketAspire.Hosting.Publishing;
-using RocketAspire.Hosting.Publishing.Containers;
-using RocketAspire.Hosting.Readiness;
+using RocketAspire.Clusters.Publishing;
+using RocketAspire.Clusters.Publishing.Containers;
+using RocketAspire.Clusters.Readiness;
+using RocketAspire.Clusters.Topology;
 using RocketAspire.Hosting.Topology;
 using RocketAspire.Platform;
 

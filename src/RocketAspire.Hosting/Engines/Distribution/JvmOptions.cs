@@ -1,5 +1,5 @@
 using System.Globalization;
-using RocketAspire.Hosting.Settings;
+using RocketAspire.Clusters.Settings;
 using RocketAspire.Protocol.Config;
 
 namespace RocketAspire.Hosting.Engines.Distribution;

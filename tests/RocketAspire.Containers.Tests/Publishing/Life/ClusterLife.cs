@@ -1,7 +1,7 @@
 using RocketAspire.Client;
+using RocketAspire.Clusters.Publishing.Records;
 using RocketAspire.Hosting;
 using RocketAspire.Hosting.Publishing;
-using RocketAspire.Hosting.Publishing.Records;
 
 namespace RocketAspire.Containers.Tests.Publishing.Life;
 

@@ -1,5 +1,5 @@
+using RocketAspire.Clusters.Publishing.Records;
 using RocketAspire.Hosting.Engines.Containers;
-using RocketAspire.Hosting.Publishing.Records;
 
 namespace RocketAspire.Containers.Tests.Publishing.Life;
 

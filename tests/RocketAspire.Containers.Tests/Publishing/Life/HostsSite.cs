@@ -1,5 +1,5 @@
 using System.Text.RegularExpressions;
-using RocketAspire.Hosting.Publishing.Records;
+using RocketAspire.Clusters.Publishing.Records;
 using RocketAspire.TestSupport;
 
 namespace RocketAspire.Containers.Tests.Publishing.Life;

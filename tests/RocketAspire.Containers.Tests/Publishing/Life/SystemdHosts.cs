@@ -1,4 +1,4 @@
-using RocketAspire.Hosting.Publishing.Records;
+using RocketAspire.Clusters.Publishing.Records;
 using RocketAspire.TestSupport;
 
 namespace RocketAspire.Containers.Tests.Publishing.Life;

@@ -1,0 +1,25 @@
+using System.Reflection;
+using Aspire.Hosting;
+using Microsoft.Extensions.Configuration.UserSecrets;
+
+namespace RocketAspire.Hosting.Deploying;
+
+/// <summary>The application that owns a deployed cluster. Staging and production of one AppHost are two applications.</summary>
+/// <param name="Name">The names of the AppHost and of its environment.</param>
+/// <param name="Id">Tells AppHosts of the same name apart. Null: the project has no id.</param>
+internal sealed record DeployedApplication(string Name, string? Id)
+{
+    /// <summary>The text with which a deployment marks the cluster.</summary>
+    public string Mark => Id is null ? Name : $"{Name}/{Id}";
+
+    public static DeployedApplication Of(IDistributedApplicationBuilder app)
+    {
+        // A file-based AppHost derives its id from its path, which differs between runners. That id is no GUID.
+        var secretsId = app.AppHostAssembly?.GetCustomAttribute<UserSecretsIdAttribute>()?.UserSecretsId;
+        var id = Guid.TryParse(secretsId, out var guid) ? guid.ToString("N")[..8] : null;
+        return new($"{app.Environment.ApplicationName}/{app.Environment.EnvironmentName.ToLowerInvariant()}", id);
+    }
+
+    /// <summary>The project may have got its id after it marked the cluster.</summary>
+    public bool Owns(string mark) => mark == Mark || mark == Name;
+}
