@@ -26,6 +26,54 @@ internal static partial class Log
     public static partial void TransactionFailed(ILogger logger, string group, string messageId);
 
     [LoggerMessage(7, LogLevel.Warning, "In group {Group}, messages of {First} and {Second} have the same inbox key {Key}, so the inbox "
-        + "skips one of them as a duplicate. If they are different events, include the kind of event in the key")]
+        + "skips one of them as a duplicate. If they are different events, give them different ids, or keys that name the kind of event")]
     public static partial void KeyShared(ILogger logger, string group, string first, string second, string key);
+
+    [LoggerMessage(8, LogLevel.Warning, "{Context} ends with {Count} published messages that it hasn't saved, such as {MessageId} for "
+        + "{Topic}, so they are lost. Call SaveChanges after Publish and before the commit, or ChangeTracker.Clear() to withdraw them")]
+    public static partial void MessagesNotSaved(ILogger logger, string context, int count, string messageId, string topic);
+
+    [LoggerMessage(9, LogLevel.Warning, "{Context} has saved message {MessageId} for {Topic}, which was published before a failed save, a "
+        + "rollback or the end of a transaction. It may announce a change that isn't stored: call ChangeTracker.Clear() before you "
+        + "publish again")]
+    public static partial void OutdatedMessageSaved(ILogger logger, string context, string messageId, string topic);
+
+    [LoggerMessage(10, LogLevel.Warning, "In {Outbox}, the relay sends messages of a context that was made with new. They have the default "
+        + "serializer, and later messages can overtake them. Take the context from the application's services")]
+    public static partial void RowsAdopted(ILogger logger, OutboxTarget outbox);
+
+    [LoggerMessage(11, LogLevel.Warning, "The application stops, and {Outbox} may have unsent messages. The next relay sends them")]
+    public static partial void StopsWithUnsent(ILogger logger, OutboxTarget outbox);
+
+    [LoggerMessage(12, LogLevel.Warning, "In {Outbox}, each open transaction that has published blocks the relay. To prevent this, run "
+        + "ALTER DATABASE CURRENT SET READ_COMMITTED_SNAPSHOT ON")]
+    public static partial void ReadsBlock(ILogger logger, OutboxTarget outbox);
+
+    [LoggerMessage(13, LogLevel.Error, "In group {Group}, a middleware gives the handler other services than the inbox has, so the inbox "
+        + "neither saves the handler's changes nor commits them with the key. Add this middleware before UseInbox")]
+    public static partial void HandlerOutsideInbox(ILogger logger, string group);
+
+    [LoggerMessage(14, LogLevel.Error, "In group {Group}, a middleware calls the handler again after it has succeeded, so the inbox "
+        + "commits the effect of both calls. If that is a retry, add this middleware before UseInbox")]
+    public static partial void HandlerRepeated(ILogger logger, string group);
+
+    [LoggerMessage(15, LogLevel.Warning, "A commit of {Context} stores message {MessageId} for {Topic}, which was published before the "
+        + "transaction began. If it announces a later change, publish it after this commit; otherwise publish it inside the transaction")]
+    public static partial void EarlierMessageCommitted(ILogger logger, string context, string messageId, string topic);
+
+    [LoggerMessage(16, LogLevel.Warning, "A context made with new has stored messages for the connection '{Connection}' in the table of "
+        + "{Context}, and no relay sends them. Pass the name of a registered outbox to PublishTo, and correct these rows")]
+    public static partial void RowsForgotten(ILogger logger, string context, string connection);
+
+    [LoggerMessage(17, LogLevel.Warning, "With a database in memory, {Outbox} sends a message only if EF commits it. For a transaction "
+        + "that you commit outside of EF, let the test use a SQLite file")]
+    public static partial void ForeignTransactionInMemory(ILogger logger, OutboxTarget outbox);
+
+    [LoggerMessage(18, LogLevel.Warning, "{Context} commits without message {MessageId} for {Topic}, which ChangeTracker.Clear() or a "
+        + "savepoint has withdrawn, although it was published for changes that stay. Call SaveChanges right after Publish")]
+    public static partial void MessageDropped(ILogger logger, string context, string messageId, string topic);
+
+    [LoggerMessage(19, LogLevel.Warning, "The handlers and requests of {Context} share one SQLite connection, so they fail when their "
+        + "transactions overlap. Let the test use a SQLite file")]
+    public static partial void ConnectionShared(ILogger logger, string context);
 }

@@ -8,15 +8,14 @@ namespace Microsoft.EntityFrameworkCore;
 public static class RocketMQModelBuilderExtensions
 {
     internal const int MaxConnectionLength = 100;
+    internal const int MaxNameLength = 255;
+    internal const int MaxTextLength = 512;
+    internal const int HashLength = 32;
 
-    private const int MaxNameLength = 255;
-    private const int MaxTextLength = 512;
-    private const int HashLength = 32;
-
-    /// <summary>Adds the tables RocketMQOutbox, RocketMQOutboxLease and RocketMQInbox. A migration creates them.</summary>
+    /// <summary>Adds the tables RocketMQOutbox, RocketMQOutboxLease and RocketMQInbox to the model. Create them with a migration.</summary>
     /// <param name="prefix">The start of the tables' names. Two contexts on one database need different prefixes or schemas.</param>
-    /// <param name="schema">Null: the model's default schema.</param>
-    /// <param name="excludeFromMigrations">True: the migrations of another context create the tables, and both contexts use them.</param>
+    /// <param name="schema">The schema of the tables. The default is the model's default schema.</param>
+    /// <param name="excludeFromMigrations">Pass true to share tables that the migrations of another context create.</param>
     public static ModelBuilder AddRocketMQTables(
         this ModelBuilder modelBuilder, string prefix = "RocketMQ", string? schema = null, bool excludeFromMigrations = false)
     {
@@ -47,9 +46,10 @@ public static class RocketMQModelBuilderExtensions
         inbox.Property(static row => row.MessageKey).HasMaxLength(MaxTextLength);
         return modelBuilder;
 
+        // EF's change-tracking proxies demand notifications, and added columns with defaults need original values.
         EntityTypeBuilder<T> Table<T>(string name)
             where T : class => modelBuilder.Entity<T>()
             .ToTable(prefix + name, schema, table => table.ExcludeFromMigrations(excludeFromMigrations))
-            .HasChangeTrackingStrategy(ChangeTrackingStrategy.Snapshot);
+            .HasChangeTrackingStrategy(ChangeTrackingStrategy.ChangingAndChangedNotificationsWithOriginalValues);
     }
 }

@@ -3,7 +3,10 @@ using RocketAspire.EntityFrameworkCore.Outbox;
 
 namespace RocketAspire.EntityFrameworkCore;
 
-/// <summary>Shows and repairs the outbox of a context, for all instances of the service. A singleton service.</summary>
+/// <summary>
+/// Reports the unsent messages of a context's outbox, and retries or discards failed ones. It covers the messages of all instances of the
+/// service. <c>AddRocketMQOutbox</c> registers it as a singleton.
+/// </summary>
 public sealed class RocketMQOutbox<TContext>
     where TContext : DbContext
 {
@@ -11,12 +14,13 @@ public sealed class RocketMQOutbox<TContext>
 
     internal RocketMQOutbox(OutboxTarget target) => _target = target;
 
-    /// <summary>Counts the committed messages that no broker has acknowledged.</summary>
+    /// <summary>Queries the database for the number and age of the committed messages that are still unsent.</summary>
     public Task<RocketMQOutboxStatus> GetStatusAsync(CancellationToken cancellationToken = default) =>
         _target.Store.GetStatusAsync(cancellationToken);
 
-    /// <summary>Returns the oldest messages whose last send failed. The later messages of their keys wait for them.</summary>
-    /// <param name="limit">From 1 to 1,000.</param>
+    /// <summary>Returns the oldest messages whose last send failed. Later messages with the same sharding key wait for them.</summary>
+    /// <param name="limit">The most messages to return, from 1 to 1,000.</param>
+    /// <exception cref="ArgumentOutOfRangeException">The limit is outside that range.</exception>
     public Task<IReadOnlyList<RocketMQOutboxFailure>> GetFailuresAsync(int limit = 100, CancellationToken cancellationToken = default)
     {
         ArgumentOutOfRangeException.ThrowIfLessThan(limit, 1);
@@ -24,13 +28,16 @@ public sealed class RocketMQOutbox<TContext>
         return _target.Store.GetFailuresAsync(limit, cancellationToken);
     }
 
-    /// <summary>Ends the delay of a failed message, so that a relay sends it again now.</summary>
-    /// <param name="id">The <see cref="RocketMQOutboxFailure.Id"/>.</param>
-    /// <returns>False: the outbox has no such failed message.</returns>
+    /// <summary>Makes the relay send a failed message again now, instead of after its retry delay.</summary>
+    /// <param name="id">The <see cref="RocketMQOutboxFailure.Id"/> that <see cref="GetFailuresAsync"/> has returned.</param>
+    /// <returns>False if the outbox has no failed message with this id.</returns>
     public Task<bool> RetryAsync(long id, CancellationToken cancellationToken = default) =>
         ThenWakeAsync(_target.Store.RetryAsync(id, cancellationToken));
 
-    /// <summary>Deletes a failed message, so that the later messages of its key leave. A send that has begun can still arrive.</summary>
+    /// <summary>
+    /// Deletes a failed message for good, so that the relay sends the later messages with its sharding key. If a send of the message is
+    /// under way, it can still arrive.
+    /// </summary>
     /// <inheritdoc cref="RetryAsync"/>
     public Task<bool> DiscardAsync(long id, CancellationToken cancellationToken = default) =>
         ThenWakeAsync(_target.Store.DiscardAsync(id, cancellationToken));
@@ -43,17 +50,17 @@ public sealed class RocketMQOutbox<TContext>
     }
 }
 
-/// <summary>The backlog of an outbox.</summary>
-/// <param name="Pending">All messages that no broker has acknowledged.</param>
-/// <param name="Failed">Those whose last send failed.</param>
-/// <param name="Refused">Those failed ones whose cause won't pass by itself.</param>
-/// <param name="OldestAge">The time since the oldest one was published; zero for an empty outbox.</param>
+/// <summary>The number and age of the unsent messages in an outbox.</summary>
+/// <param name="Pending">The number of messages that no broker has acknowledged.</param>
+/// <param name="Failed">The number of pending messages whose last send failed.</param>
+/// <param name="Refused">The number of failed messages that retrying alone can't deliver, for example without a permission.</param>
+/// <param name="OldestAge">The time since the oldest pending message was published. It is zero for an empty outbox.</param>
 public sealed record RocketMQOutboxStatus(long Pending, long Failed, long Refused, TimeSpan OldestAge);
 
 /// <summary>A message whose last send failed.</summary>
-/// <param name="Id">The id of its row.</param>
+/// <param name="Id">The id of its row, which <c>RetryAsync</c> and <c>DiscardAsync</c> take.</param>
 /// <param name="Attempts">The number of failed sends.</param>
 /// <param name="Error">The reason of the last failure.</param>
-/// <param name="IsRefused">True: each send fails until a setting or a permission changes. False: the cause can pass.</param>
+/// <param name="IsRefused">Whether each send will fail until you change a setting or a permission, unlike after an outage.</param>
 public sealed record RocketMQOutboxFailure(
     long Id, string MessageId, string Topic, string? ShardingKey, DateTimeOffset PublishedAt, int Attempts, string Error, bool IsRefused);

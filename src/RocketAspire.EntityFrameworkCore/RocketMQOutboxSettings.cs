@@ -2,33 +2,40 @@ using System.Runtime.CompilerServices;
 
 namespace RocketAspire.EntityFrameworkCore;
 
-/// <summary>Settings of an outbox. Its producer has the settings of the connection.</summary>
+/// <summary>
+/// Settings of an outbox. The configuration section <c>Aspire:RocketMQ:Outbox</c> overrides them. Each time must be from 10 ms to one day.
+/// </summary>
 public sealed class RocketMQOutboxSettings
 {
-    /// <summary>How often an idle relay looks for rows. A commit in this process wakes it at once. Default: 1 s.</summary>
+    /// <summary>How often an idle relay looks for unsent messages. A commit in this process wakes it at once. Default: 1 s.</summary>
+    /// <exception cref="ArgumentOutOfRangeException">The value is less than 10 ms or more than one day.</exception>
     public TimeSpan PollInterval { get; set => field = Checked(value); } = TimeSpan.FromSeconds(1);
 
     /// <summary>How long the other instances wait for a relay that died or paused while it was sending. Default: 10 s.</summary>
+    /// <exception cref="ArgumentOutOfRangeException">The value is less than 10 ms or more than one day.</exception>
     public TimeSpan LeaseTime { get; set => field = Checked(value); } = TimeSpan.FromSeconds(10);
 
-    /// <summary>The delay after a failed send doubles from <see cref="PollInterval"/> up to this time. Default: 30 s.</summary>
+    /// <summary>
+    /// The longest delay after a failed send. The delay starts at <see cref="PollInterval"/> and doubles. Default: 30 s. The relay finds a
+    /// due message only when it polls, so a retry can come later.
+    /// </summary>
+    /// <exception cref="ArgumentOutOfRangeException">The value is less than 10 ms or more than one day.</exception>
     public TimeSpan MaxRetryDelay { get; set => field = Checked(value); } = TimeSpan.FromSeconds(30);
 
-    /// <summary>The health check is degraded while a message is older. Default: 1 minute.</summary>
+    /// <summary>
+    /// How long a message can stay unsent before the health check reports Degraded. Default: 1 minute. A failed send makes the check
+    /// Degraded at once.
+    /// </summary>
+    /// <exception cref="ArgumentOutOfRangeException">The value is less than 10 ms or more than one day.</exception>
     public TimeSpan DegradedAfter { get; set => field = Checked(value); } = TimeSpan.FromMinutes(1);
 
-    /// <summary>This instance only stores messages, and another one sends them.</summary>
+    /// <summary>Makes this instance only store messages, which another instance must send. Default: false.</summary>
     public bool DisableRelay { get; set; }
 
+    /// <summary>
+    /// Omits the outbox's health check, but not the producer's. Default: false. If code sets it, the configuration can't add the check.
+    /// </summary>
     public bool DisableHealthChecks { get; set; }
-
-    /// <summary>A chaos test would otherwise wait for a poll or a retry after each fault.</summary>
-    internal void ShortenForChaos()
-    {
-        (PollInterval, MaxRetryDelay) = (AtMost(PollInterval, 100), AtMost(MaxRetryDelay, 200));
-
-        static TimeSpan AtMost(TimeSpan time, int ms) => TimeSpan.FromMilliseconds(Math.Min(time.TotalMilliseconds, ms));
-    }
 
     private static TimeSpan Checked(TimeSpan value, [CallerMemberName] string setting = "") =>
         value >= TimeSpan.FromMilliseconds(10) && value <= TimeSpan.FromDays(1)

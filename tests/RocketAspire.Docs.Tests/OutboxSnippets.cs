@@ -41,6 +41,12 @@ internal static class OutboxSnippets
         });
     }
 
+    public static async Task<int> CountAsync(ShopDb db)
+    {
+        var published = await db.GetOutboxMessagesAsync();
+        return published.Count;
+    }
+
     public static async Task RepairAsync(RocketMQOutbox<ShopDb> outbox, RocketMQInbox<ShopDb> inbox, string messageId)
     {
         foreach (var failure in await outbox.GetFailuresAsync())

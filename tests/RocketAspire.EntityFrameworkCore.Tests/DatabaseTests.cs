@@ -338,10 +338,10 @@ public abstract partial class DatabaseTests
 
     protected abstract Task<Action<DbContextOptionsBuilder>> CreateDatabaseAsync();
 
-    private protected async Task<Site> StartAsync(bool createsTables = true, bool autoCreation = true)
+    private protected async Task<Site> StartAsync(bool createsTables = true, bool autoCreation = true, int masters = 1)
     {
         var useDatabase = await CreateDatabaseAsync();
-        var site = new Site(await RocketMQTestServer.StartAsync(new() { AutoCreation = autoCreation }, Ct), useDatabase);
+        var site = new Site(await RocketMQTestServer.StartAsync(new() { AutoCreation = autoCreation, Masters = masters }, Ct), useDatabase);
         await site.RocketMQ.CreateTopicAsync("Orders", cancellationToken: Ct);
         await using var db = site.Open();
         if (createsTables) await db.Database.EnsureCreatedAsync(Ct);

@@ -117,6 +117,7 @@ public sealed class RegistrationTests
         Assert.Throws<ArgumentException>(() => db.Publish(message with { Topic = "a b" }));
         Assert.Throws<ArgumentException>(() => db.Publish(message with { Body = new byte[5 << 20] }));
         Assert.Throws<ArgumentException>(() => db.Publish(message with { Keys = [new string('k', 40_000)] }));
+        Assert.Throws<ArgumentException>(() => db.Publish(message with { Keys = ["a\0b"] }));
         Assert.Throws<ArgumentException>(() => db.Publish(message with { WaitUntilStored = false }));
         Assert.Throws<ArgumentException>(() => db.Publish(message with { ShardingKey = "ann" }, "bob"));
         Assert.False(db.ChangeTracker.HasChanges());

@@ -18,6 +18,9 @@ internal sealed class InboxCleanup<TContext>(IServiceProvider services, ILogger<
     public override async Task StartAsync(CancellationToken cancellationToken)
     {
         await InboxSetup<TContext>.CheckAsync(services).ConfigureAwait(false);
+        var isShared = await _contexts.RunAsync(static db => Task.FromResult(Providers.IsSqlite(db) && Providers.IsTestDatabase(db)))
+            .ConfigureAwait(false);
+        if (isShared) Log.ConnectionShared(logger, _contexts.Name);
         await base.StartAsync(cancellationToken).ConfigureAwait(false);
     }
 
@@ -43,8 +46,9 @@ internal sealed class InboxCleanup<TContext>(IServiceProvider services, ILogger<
     /// <summary>Deletes by primary key, because a delete of a range would lock the gaps into which handlers insert.</summary>
     private async Task<int> RemoveBatchAsync(DbContext db, CancellationToken token)
     {
+        if (Providers.IsTestDatabase(db)) return 0;
         var nowMs = _time.GetUtcNow().ToUnixTimeMilliseconds();
-        var expired = db.Set<InboxRow>().Where(row => row.ExpiresAtMs <= nowMs);
+        var expired = db.Rows<InboxRow>().Where(row => row.ExpiresAtMs <= nowMs);
         var ids = await expired.OrderBy(static row => row.ExpiresAtMs).Select(static row => row.Id).Take(InboxKeys.BatchRows)
             .ToListAsync(token).ConfigureAwait(false);
         // After a pause of this instance, a key may have been removed and handled anew.

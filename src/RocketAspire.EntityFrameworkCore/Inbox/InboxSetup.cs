@@ -22,7 +22,6 @@ internal sealed class InboxSetup<TContext>(RocketMQConsumerSettings consumer)
         services.AddSingleton<InboxTransaction<TContext>>();
         services.AddSingleton(static provider => new RocketMQInbox<TContext>(new(provider, typeof(TContext))));
         services.AddHostedService<InboxCleanup<TContext>>();
-        services.ConfigureDbContext<TContext>(static options => options.AddInterceptors(new InboxGuard()));
     }
 
     /// <summary>Configuration that is added after the registration can switch on an inbox whose services the container lacks.</summary>
@@ -39,7 +38,7 @@ internal sealed class InboxSetup<TContext>(RocketMQConsumerSettings consumer)
     /// <exception cref="InvalidOperationException">With this registration, the inbox would lose effects.</exception>
     public static async Task CheckAsync(IServiceProvider services)
     {
-        await new ContextSource(services, typeof(TContext)).CheckAsync().ConfigureAwait(false);
+        await new ContextSource(services, typeof(TContext)).CheckAsync(ModelCheck.Inbox).ConfigureAwait(false);
         var (scope, other) = (services.CreateAsyncScope(), services.CreateAsyncScope());
         await using (scope.ConfigureAwait(false))
         await using (other.ConfigureAwait(false))

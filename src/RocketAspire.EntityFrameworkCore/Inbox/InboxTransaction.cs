@@ -3,6 +3,7 @@ using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
 using RocketAspire.Client;
 using RocketAspire.Client.Messages;
+using RocketAspire.EntityFrameworkCore.Publishing;
 using RocketAspire.EntityFrameworkCore.Tables;
 
 namespace RocketAspire.EntityFrameworkCore.Inbox;
@@ -61,13 +62,16 @@ internal sealed class InboxTransaction<TContext>(ILogger<RocketMQInbox<TContext>
             {
                 Id = InboxKeys.IdOf(call.Group, key),
                 ConsumerGroup = call.Group,
-                MessageKey = DeadLetters.Fit(key),
+                MessageKey = StartOf(key, ModelCheck.LimitOf(db, typeof(InboxRow), nameof(InboxRow.MessageKey))),
                 HandledAtMs = nowMs,
                 ExpiresAtMs = nowMs + (long)retention.TotalMilliseconds,
             }
             : throw new InvalidOperationException(
                 $"the inbox key of message {message.MessageId} is empty: let the function of UseInbox return a key for each message");
     }
+
+    private static string StartOf(string key, int limit) =>
+        key.Length <= limit ? DeadLetters.Fit(key) : DeadLetters.Fit(key[..(char.IsHighSurrogate(key[limit - 1]) ? limit - 1 : limit)]);
 
     private async Task<ConsumeResult> AttemptAsync(
         TContext db, RocketMQHandlerContext call, RocketMQHandlerDelegate next, List<(RocketMQReceivedMessage Message, InboxRow Row)> keys,
@@ -84,40 +88,66 @@ internal sealed class InboxTransaction<TContext>(ILogger<RocketMQInbox<TContext>
                 call = call with { Messages = [.. keys.Where(one => fresh.Contains(one.Row)).Select(static one => one.Message)] };
             }
 
+            // No message of the handler announces the key.
+            UncommittedSaves.Forget(db);
             var key = new OpenKey(db, fresh[0], call.Messages[0].MessageId);
-            InboxGuard.Enter(db, key);
-            var result = await next(call, token).ConfigureAwait(false);
-            InboxGuard.Leave(db);
+            var result = await HandleAsync(db, key, call, next, token).ConfigureAwait(false);
             if (result.Action != ConsumeAction.Success) return result;
             await key.CheckBeforeSaveAsync(token).ConfigureAwait(false);
-            var saved = await SaveAsync(db, token).ConfigureAwait(false);
-            // PostgreSQL answers the commit of a failed transaction with success. Any statement before it reveals the failure.
-            if (saved == 0 && !key.CanEndUnnoticed && !await key.Stored.AnyAsync(token).ConfigureAwait(false)) throw key.Ended();
-            await key.Transaction.CommitAsync(token).ConfigureAwait(false);
+            if (key.Transaction is null) fresh.ForEach(row => AddedColumns.Fill(db.Add(row)));
+            var hasWritten = await SaveAsync(db, token).ConfigureAwait(false);
+            if (!hasWritten) await key.CheckBeforeCommitAsync(token).ConfigureAwait(false);
+            if (key.Transaction is { } transaction) await transaction.CommitAsync(token).ConfigureAwait(false);
             isCommitted = true;
             return result;
         }
         finally
         {
-            InboxGuard.Leave(db);
             // Neither the next attempt nor an outer middleware may save what this attempt has left.
             if (!isCommitted) db.ChangeTracker.Clear();
             if (db.Database.CurrentTransaction is { } open) await open.DisposeAsync().ConfigureAwait(false);
         }
     }
 
-    /// <summary>A failure rolls back the whole transaction, so a savepoint would only cost a round trip.</summary>
-    private static async Task<int> SaveAsync(TContext db, CancellationToken token)
+    private static async Task<ConsumeResult> HandleAsync(
+        TContext db, OpenKey key, RocketMQHandlerContext call, RocketMQHandlerDelegate next, CancellationToken token)
     {
+        InboxGuard.Enter(db, key);
+        db.SavedChanges += key.Attempts.OnSaved;
+        try
+        {
+            var result = await next(call, token).ConfigureAwait(false);
+            return key.Refusal is { } refusal ? throw refusal : result;
+        }
+        finally
+        {
+            db.SavedChanges -= key.Attempts.OnSaved;
+            InboxGuard.Leave(db);
+        }
+    }
+
+    /// <summary>Saves until nothing is left, because an interceptor may handle domain events after a save.</summary>
+    /// <returns>Whether the last save has written something.</returns>
+    private static async Task<bool> SaveAsync(TContext db, CancellationToken token)
+    {
+        // A failure rolls back the whole transaction, so a savepoint would only cost a round trip.
         var usesSavepoints = db.Database.AutoSavepointsEnabled;
         db.Database.AutoSavepointsEnabled = false;
         try
         {
-            return await db.SaveChangesAsync(token).ConfigureAwait(false);
+            for (var saves = 0; saves < PublishedRows.MostSavesPerCommit; saves++)
+            {
+                var written = await db.SaveChangesAsync(token).ConfigureAwait(false);
+                if (!db.ChangeTracker.HasChanges()) return written > 0;
+            }
         }
         finally
         {
             db.Database.AutoSavepointsEnabled = usesSavepoints;
         }
+
+        throw new InvalidOperationException(
+            $"{typeof(TContext).Name} still has changes after {PublishedRows.MostSavesPerCommit} saves, so the inbox can't commit: let no "
+            + "interceptor change entities after each save");
     }
 }

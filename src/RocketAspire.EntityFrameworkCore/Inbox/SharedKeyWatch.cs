@@ -18,7 +18,6 @@ internal sealed class SharedKeyWatch(ILogger logger)
 
     public void Check(RocketMQReceivedMessage message, InboxRow row)
     {
-        if (row.MessageKey == message.MessageId) return;
         var kind = message.Tag is { } tag ? $"{message.Topic} ({tag})" : message.Topic;
         lock (_gate)
         {

@@ -21,7 +21,7 @@ internal sealed class HeldSweep(TimeSpan interval, TimeProvider time)
     {
         _pages++;
         _isRepeated |= hasSent;
-        if (page.Count == OutboxStore.PageRows)
+        if (page.Count == IOutboxStore.PageRows)
         {
             NextKey = page[^1].KeyHash + 1;
             return;

@@ -35,6 +35,9 @@ internal static partial class OutboxCodec
         MessageRules.Text(wire);
         var properties = message.Properties.Concat(wire.Skip(count)).ToDictionary(StringComparer.Ordinal);
         var headers = HeadersOf(message, properties, message.DeliverAt ?? now + message.DeliverAfter);
+        var own = wire.Count == count && message.DeliverAfter is null
+            ? headers
+            : HeadersOf(message, message.Properties.ToDictionary(StringComparer.Ordinal), message.DeliverAt);
         return new OutboxRow
         {
             Connection = connection,
@@ -45,9 +48,7 @@ internal static partial class OutboxCodec
             Body = message.Body.ToArray(),
             SizeBytes = (headers.Length * sizeof(char)) + message.Body.Length,
             CreatedAtMs = now.ToUnixTimeMilliseconds(),
-            Fingerprint = message.MessageId is not null ? null
-                : wire.Count == count && message.DeliverAfter is null ? headers
-                : HeadersOf(message, message.Properties.ToDictionary(StringComparer.Ordinal), message.DeliverAt) + message.DeliverAfter,
+            Fingerprint = message.MessageId + own + message.DeliverAfter,
         };
     }
 

@@ -1,7 +1,5 @@
 using System.Diagnostics.Metrics;
 using Microsoft.EntityFrameworkCore;
-using Microsoft.EntityFrameworkCore.Infrastructure;
-using Microsoft.EntityFrameworkCore.ValueGeneration;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using RocketAspire.Client;
@@ -18,6 +16,7 @@ internal sealed class OutboxMonitor(OutboxTarget target, IServiceProvider servic
     private const int PollsPerReading = 10;
 
     private volatile RocketMQOutboxStatus? _status;
+    private bool _hasWarnedOfRows;
 
     public override async Task StartAsync(CancellationToken cancellationToken)
     {
@@ -37,12 +36,16 @@ internal sealed class OutboxMonitor(OutboxTarget target, IServiceProvider servic
             Gauge(meter, "oldest.age", "s", "Age of the oldest pending message.", static status => status.OldestAge.TotalSeconds),
         ];
         var interval = target.Settings.PollInterval * PollsPerReading;
+        var isDatabaseChecked = !target.UsesTables;
         while (!stoppingToken.IsCancellationRequested)
         {
             try
             {
                 var isRead = gauges.Any(static gauge => gauge.Enabled);
                 _status = isRead ? await target.Store.GetStatusAsync(stoppingToken).ConfigureAwait(false) : null;
+                if (!isDatabaseChecked) await target.Contexts.RunAsync(db => WarnOfLocksAsync(db, stoppingToken)).ConfigureAwait(false);
+                isDatabaseChecked = true;
+                await WarnOfForgottenRowsAsync(stoppingToken).ConfigureAwait(false);
             }
             catch (Exception)
             {
@@ -54,23 +57,39 @@ internal sealed class OutboxMonitor(OutboxTarget target, IServiceProvider servic
         }
     }
 
-    private static void Check(DbContext db)
+    private void Check(DbContext db)
     {
-        OutboxInterceptor.Of(db);
-        var rows = db.Model.FindEntityType(typeof(OutboxRow))!;
-        var id = rows.FindPrimaryKey()!.Properties[0];
-        if (!db.GetService<IValueGeneratorSelector>().TrySelect(id, rows, out var ids) || ids is not { GeneratesTemporaryValues: false })
-            return;
-        throw new InvalidOperationException(
-            $"the model of {db.GetType().Name} gives the outbox ids from blocks (HiLo), which would change the order of messages: call "
-            + "UseHiLo for the keys of your own entities instead of the whole model");
+        ModelCheck.Outbox(db);
+        target.ChooseStore(db);
     }
 
-    private async Task<string?> DescribeBacklogAsync(CancellationToken token) =>
-        await target.Store.PeekAsync(token).ConfigureAwait(false) is null ? null
-        : await target.Store.GetFailuresAsync(1, token).ConfigureAwait(false) is [var first]
+    /// <summary>Without snapshots, a reader on SQL Server waits for each uncommitted row.</summary>
+    private async Task WarnOfLocksAsync(DbContext db, CancellationToken token)
+    {
+        if (!Providers.IsSqlServer(db)) return;
+        var usesSnapshots = await db.Database
+            .SqlQuery<bool>($"SELECT is_read_committed_snapshot_on AS [Value] FROM sys.databases WHERE name = DB_NAME()")
+            .SingleAsync(token).ConfigureAwait(false);
+        if (!usesSnapshots) Log.ReadsBlock(target.Logger, target);
+    }
+
+    private async Task WarnOfForgottenRowsAsync(CancellationToken token)
+    {
+        if (!target.UsesTables || _hasWarnedOfRows) return;
+        var name = await new UnassignedRows(target).FindForgottenAsync(target.Settings.DegradedAfter, token).ConfigureAwait(false);
+        _hasWarnedOfRows = name is not null;
+        if (name is not null) Log.RowsForgotten(target.Logger, target.Contexts.Name, name);
+    }
+
+    private async Task<string?> DescribeBacklogAsync(CancellationToken token)
+    {
+        // An adoption moves rows from the first query to the second.
+        var hasUnassigned = await new UnassignedRows(target).ExistAsync(token).ConfigureAwait(false);
+        if (!hasUnassigned && await target.Store.PeekAsync(token).ConfigureAwait(false) is null) return null;
+        return await target.Store.GetFailuresAsync(1, token).ConfigureAwait(false) is [var first]
             ? $"{target} can't send to {first.Topic}: {first.Error}"
             : $"{target} has unsent messages";
+    }
 
     private ObservableGauge<double> Gauge(Meter meter, string name, string unit, string text, Func<RocketMQOutboxStatus, double> read)
     {

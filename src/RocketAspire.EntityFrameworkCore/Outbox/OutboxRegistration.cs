@@ -1,64 +1,96 @@
+using System.Reflection;
 using Microsoft.EntityFrameworkCore;
+using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
-using RocketAspire.Client;
 using RocketAspire.EntityFrameworkCore.Tables;
 
 namespace RocketAspire.EntityFrameworkCore.Outbox;
 
-/// <summary>One call that adds an outbox. As a service of its context's own, it keeps the outboxes of two contexts apart.</summary>
+/// <summary>One call that adds an outbox. It is also the key of that outbox's services.</summary>
 /// <param name="key">The key of the producer; null: the application's default one.</param>
-internal sealed class OutboxRegistration<TContext>(string connection, string? key)
-    where TContext : DbContext
+internal sealed class OutboxRegistration(Type context, string connection, string? key)
 {
+    private const string Section = "Aspire:RocketMQ:Outbox";
+
     private static readonly TimeSpan HealthTimeout = TimeSpan.FromSeconds(10);
+
+    private Type Context => context;
 
     private string Connection => connection;
 
     private string? Key => key;
 
-    public static IServiceCollection Add(
-        IServiceCollection collection, string connection, string? key, Action<RocketMQOutboxSettings>? configure)
+    /// <summary>Returns the outboxes of a context. A derived context has those of its base, unless it has its own.</summary>
+    public static OutboxTarget[] TargetsOf(IServiceProvider services, Type context)
+    {
+        var calls = services.GetServices<OutboxRegistration>().Where(call => call.Context.IsAssignableFrom(context)).ToList();
+        if (calls.Exists(call => call.Context == context)) calls.RemoveAll(call => call.Context != context);
+        return [.. calls.Select(call => call.TargetIn(services))];
+    }
+
+    /// <exception cref="InvalidOperationException">The context already has this outbox.</exception>
+    public static void Add<TContext>(
+        IServiceCollection collection, IConfiguration configuration, string connection, string? key, RocketMQOutboxSettings settings)
+        where TContext : DbContext
     {
         ArgumentOutOfRangeException.ThrowIfGreaterThan(connection.Length, RocketMQModelBuilderExtensions.MaxConnectionLength);
-        var context = typeof(TContext).Name;
-        var earlier = collection.Where(static service => service.ServiceType == typeof(OutboxRegistration<TContext>))
-            .Select(static service => (OutboxRegistration<TContext>)service.ImplementationInstance!).ToList();
-        if (earlier.Find(other => other.Key == key || other.Connection.Equals(connection, StringComparison.OrdinalIgnoreCase)) is { } same)
-        {
-            throw new InvalidOperationException(
-                $"{context} already has an outbox for the connection {same.Connection}: keep one call for each connection, and add a "
-                + "further cluster with AddKeyedRocketMQOutbox");
-        }
-
-        var settings = new RocketMQOutboxSettings();
-        configure?.Invoke(settings);
-        if (ClientScope.Current is not null) settings.ShortenForChaos();
-        var call = new OutboxRegistration<TContext>(connection, key);
+        var call = new OutboxRegistration(typeof(TContext), connection, key);
+        call.RefuseRepetition(collection);
         collection.AddSingleton(call);
-        collection.AddKeyedSingleton(
-            call, (services, _) => new OutboxTarget(services, new ContextSource(services, typeof(TContext)), connection, key, settings));
+        collection.AddKeyedSingleton(call, (services, _) =>
+            call.CreateTarget(services, Configured(settings, configuration, services), typeof(RocketMQOutbox<TContext>)));
         collection.AddKeyedSingleton(key, (services, _) => new RocketMQOutbox<TContext>(call.TargetIn(services)));
         collection.AddSingleton<IHostedService>(services => new OutboxMonitor(call.TargetIn(services), services));
-        if (!settings.DisableRelay)
-        {
-            collection.AddSingleton<IHostedService>(services =>
-                new OutboxRelay(call.TargetIn(services), services.GetRequiredService<ILogger<RocketMQOutbox<TContext>>>()));
-        }
-
+        collection.AddSingleton<IHostedService>(services => new OutboxRelay(call.TargetIn(services)));
         collection.AddOpenTelemetry().WithMetrics(static metrics => metrics.AddMeter(OutboxMonitor.MeterName));
-        if (!settings.DisableHealthChecks)
-        {
-            collection.AddHealthChecks().Add(new HealthCheckRegistration(
-                $"RocketMQ_outbox_{context}_{connection}", services => new OutboxHealthCheck(call.TargetIn(services)), null,
-                [OutboxHealthCheck.Tag], HealthTimeout));
-        }
+        if (settings.DisableHealthChecks) return;
+        collection.AddHealthChecks();
+        collection.AddOptions<HealthCheckServiceOptions>().Configure<IServiceProvider>(call.AddHealthCheck);
+    }
 
-        if (earlier.Count > 0) return collection;
-        return collection.ConfigureDbContext<TContext>(static (services, options) => options.AddInterceptors(
-            new OutboxInterceptor([.. services.GetServices<OutboxRegistration<TContext>>().Select(one => one.TargetIn(services))])));
+    /// <summary>The configuration wins over the code, so that a test or one instance can differ. Tests add their sources late.</summary>
+    private static RocketMQOutboxSettings Configured(RocketMQOutboxSettings settings, IConfiguration given, IServiceProvider services)
+    {
+        try
+        {
+            foreach (var configuration in (IConfiguration?[])[given, services.GetService<IConfiguration>()])
+                configuration?.GetSection(Section).Bind(settings, static binder => binder.ErrorOnUnknownConfiguration = true);
+            return settings;
+        }
+        catch (TargetInvocationException e) when (e.InnerException is ArgumentException refusal)
+        {
+            throw new InvalidOperationException($"{Section}: {refusal.Message}", refusal);
+        }
+    }
+
+    private void RefuseRepetition(IServiceCollection collection)
+    {
+        var same = collection.Where(static service => service.ServiceType == typeof(OutboxRegistration))
+            .Select(static service => (OutboxRegistration)service.ImplementationInstance!)
+            .Where(other => other.Context == context)
+            .FirstOrDefault(other => other.Key == key || other.Connection.Equals(connection, StringComparison.OrdinalIgnoreCase));
+        if (same is null) return;
+        throw new InvalidOperationException(
+            $"{context.Name} already has an outbox for the connection {same.Connection}: keep one call for each connection, and add a "
+            + "further cluster with AddKeyedRocketMQOutbox");
+    }
+
+    private OutboxTarget CreateTarget(IServiceProvider services, RocketMQOutboxSettings settings, Type category) =>
+        new(services, new ContextSource(services, context), connection, key, settings)
+        {
+            IsDefault = key is null || services.GetServices<OutboxRegistration>().Count(other => other.Context == context) == 1,
+            Logger = services.GetRequiredService<ILoggerFactory>().CreateLogger(category),
+        };
+
+    private void AddHealthCheck(HealthCheckServiceOptions options, IServiceProvider services)
+    {
+        var target = TargetIn(services);
+        if (target.Settings.DisableHealthChecks) return;
+        options.Registrations.Add(new(
+            $"RocketMQ_outbox_{context.Name}_{connection}", new OutboxHealthCheck(target), null, [OutboxHealthCheck.Tag], HealthTimeout));
     }
 
     private OutboxTarget TargetIn(IServiceProvider services) => services.GetRequiredKeyedService<OutboxTarget>(this);

@@ -1,13 +1,12 @@
 using System.Diagnostics;
 using Microsoft.Extensions.Hosting;
-using Microsoft.Extensions.Logging;
 
 namespace RocketAspire.EntityFrameworkCore.Outbox;
 
 /// <summary>
 /// Sends the rows of one outbox. It holds the lease only while there is work, so at a low load the instance that commits also sends.
 /// </summary>
-internal sealed class OutboxRelay(OutboxTarget target, ILogger logger) : BackgroundService
+internal sealed class OutboxRelay(OutboxTarget target) : BackgroundService, IHostedLifecycleService
 {
     // Limits how often the commits of a busy instance make it ask for the lease of another one.
     private static readonly TimeSpan LeasePause = TimeSpan.FromMilliseconds(20);
@@ -15,17 +14,48 @@ internal sealed class OutboxRelay(OutboxTarget target, ILogger logger) : Backgro
     // At a stop, running sends get this time, and the statements that record them get as much again.
     private static readonly TimeSpan StopGrace = TimeSpan.FromSeconds(2);
 
-    private readonly RelayLease _lease = new(target.Contexts, target.Connection, target.Settings.LeaseTime, target.Time);
+    private readonly RelayLease _lease = new(target);
+    private readonly UnassignedRows _unassigned = new(target);
+    private readonly KnownQueues _queues = new(target);
     private readonly HeldSweep _sweep = new(target.Settings.PollInterval, target.Time);
     private readonly TopicPauses _pauses = new(target.Settings.MaxRetryDelay, target.Time);
     private readonly CancellationTokenSource _sends = new();
     private readonly CancellationTokenSource _statements = new();
+    private bool _stopsLast;
+
+    private enum Round
+    {
+        Done,
+        More,
+        ClusterDown,
+    }
 
     public override Task StartAsync(CancellationToken cancellationToken)
     {
+        if (target.Settings.DisableRelay) return Task.CompletedTask;
         // Wrong settings of the connection end the start.
         _ = target.Producer;
         return base.StartAsync(cancellationToken);
+    }
+
+    public Task StartingAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+
+    public Task StartedAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+
+    /// <summary>Only a host calls this method. Its other services may still commit while they stop.</summary>
+    public Task StoppingAsync(CancellationToken cancellationToken)
+    {
+        _stopsLast = true;
+        return Task.CompletedTask;
+    }
+
+    public override Task StopAsync(CancellationToken cancellationToken) =>
+        _stopsLast ? Task.CompletedTask : StoppedAsync(cancellationToken);
+
+    public async Task StoppedAsync(CancellationToken cancellationToken)
+    {
+        if (ExecuteTask is { IsCompleted: false }) await LastMessages.WaitAsync(target, cancellationToken).ConfigureAwait(false);
+        await base.StopAsync(cancellationToken).ConfigureAwait(false);
     }
 
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
@@ -42,13 +72,13 @@ internal sealed class OutboxRelay(OutboxTarget target, ILogger logger) : Backgro
             try
             {
                 await WorkOrWaitAsync(stoppingToken).ConfigureAwait(false);
-                if (problem is not null) Log.RelayRecovered(logger, target);
+                if (problem is not null) Log.RelayRecovered(target.Logger, target);
                 problem = null;
             }
             catch (Exception e)
             {
                 if (stoppingToken.IsCancellationRequested) return;
-                if (problem != e.Message) Log.RelayFailed(logger, target, e.Message, e);
+                if (problem != e.Message) Log.RelayFailed(target.Logger, target, e.Message, e);
                 problem = e.Message;
                 await PauseAsync(target.Settings.PollInterval, stoppingToken).ConfigureAwait(false);
             }
@@ -58,32 +88,52 @@ internal sealed class OutboxRelay(OutboxTarget target, ILogger logger) : Backgro
     /// <summary>The call after a release looks at the table again, and so finds the rows of instances that didn't get the lease.</summary>
     private async Task WorkOrWaitAsync(CancellationToken stopping)
     {
-        var hasWork = target.Signal.Take()
-            || (await target.Store.PeekAsync(stopping).ConfigureAwait(false) is { } first && (first == 0 || _sweep.IsDue));
-        if (hasWork && await _lease.KeepAsync(_statements.Token).ConfigureAwait(false))
+        await _unassigned.AdoptAsync(stopping).ConfigureAwait(false);
+        if (await FindWorkAsync(stopping).ConfigureAwait(false))
         {
-            Round round;
-            try
+            var hasLease = await _lease.KeepAsync(_statements.Token).ConfigureAwait(false);
+            if (hasLease)
             {
-                do
-                {
-                    round = await RunRoundAsync(stopping).ConfigureAwait(false);
-                }
-                while (round != Round.ClusterDown && !stopping.IsCancellationRequested && (target.Signal.Take() || round == Round.More)
-                    && await _lease.KeepAsync(_statements.Token).ConfigureAwait(false));
-            }
-            finally
-            {
-                await _lease.ReleaseAsync(_statements.Token).ConfigureAwait(false);
+                var last = await RunRoundsAsync(stopping).ConfigureAwait(false);
+                // Another instance may reach the cluster.
+                if (last == Round.ClusterDown) await PauseAsync(target.Settings.PollInterval, stopping).ConfigureAwait(false);
+                return;
             }
 
-            // Another instance may reach the cluster.
-            if (round == Round.ClusterDown) await PauseAsync(target.Settings.PollInterval, stopping).ConfigureAwait(false);
-            return;
+            await PauseAsync(LeasePause, stopping).ConfigureAwait(false);
         }
 
-        if (hasWork) await PauseAsync(LeasePause, stopping).ConfigureAwait(false);
         await target.Signal.WaitAsync(target.Settings.PollInterval, target.Time, stopping).ConfigureAwait(false);
+    }
+
+    private async Task<bool> FindWorkAsync(CancellationToken stopping)
+    {
+        var isSignalled = target.Signal.Take();
+        if (isSignalled) return true;
+        var first = await target.Store.PeekAsync(stopping).ConfigureAwait(false);
+        return first is not null && (first.IsReady || _sweep.IsDue);
+    }
+
+    /// <summary>Works while there is work and the lease lasts, and then releases the lease.</summary>
+    private async Task<Round> RunRoundsAsync(CancellationToken stopping)
+    {
+        try
+        {
+            while (true)
+            {
+                var round = await RunRoundAsync(stopping).ConfigureAwait(false);
+                if (round == Round.ClusterDown || stopping.IsCancellationRequested) return round;
+                await _unassigned.AdoptAsync(_statements.Token).ConfigureAwait(false);
+                var isSignalled = target.Signal.Take();
+                if (round == Round.Done && !isSignalled) return round;
+                var hasLease = await _lease.KeepAsync(_statements.Token).ConfigureAwait(false);
+                if (!hasLease) return round;
+            }
+        }
+        finally
+        {
+            await _lease.ReleaseAsync(_statements.Token).ConfigureAwait(false);
+        }
     }
 
     /// <summary>Sends a page of ready rows and, during a sweep, a page of held rows.</summary>
@@ -94,7 +144,8 @@ internal sealed class OutboxRelay(OutboxTarget target, ILogger logger) : Backgro
         // This query must follow the page. An earlier row that the page lacks was held then, so it is still held or it is gone.
         var heldKeys = await store.FindHeldKeysAsync(ready.Select(static row => row.KeyHash).Where(OutboxCodec.HasKey), token)
             .ConfigureAwait(false);
-        if (target.Signal.TakeForHeldRows())
+        var hasOperatorActed = target.Signal.TakeForHeldRows();
+        if (hasOperatorActed)
         {
             _sweep.Restart();
             _pauses.Clear();
@@ -105,14 +156,17 @@ internal sealed class OutboxRelay(OutboxTarget target, ILogger logger) : Backgro
         if (isBlocked.Contains(true)) await store.HoldAsync([.. isBlocked[true]], token).ConfigureAwait(false);
         var held = _sweep.IsDue ? await store.ReadHeldAsync(_sweep.NextKey, token).ConfigureAwait(false) : null;
         var retried = (held ?? []).Where(row => !paused.Contains(row.Topic));
+        await _queues.RestoreAsync(ready.Concat(retried), token).ConfigureAwait(false);
         // Slow reads may have used up the lease.
-        if (!await _lease.KeepAsync(token).ConfigureAwait(false)) return Round.Done;
+        var hasLease = await _lease.KeepAsync(token).ConfigureAwait(false);
+        if (!hasLease) return Round.Done;
 
-        using var sender = new OutboxSender(target, () => _lease.IsHeld && !stopping.IsCancellationRequested, logger);
+        using var sender = new OutboxSender(target, () => _lease.IsHeld && !stopping.IsCancellationRequested);
         try
         {
             var sending = Task.WhenAll(sender.SendAsync(isBlocked[false], _sends.Token), sender.SendAsync(retried, _sends.Token));
             await RenewDuringAsync(sending).ConfigureAwait(false);
+            await _queues.RecordAsync(sender.Sent, token).ConfigureAwait(false);
         }
         finally
         {
@@ -121,9 +175,8 @@ internal sealed class OutboxRelay(OutboxTarget target, ILogger logger) : Backgro
 
         _pauses.Passed(sender.Sent, sender.Failed);
         if (held is not null) _sweep.Passed(held, sender.Sent.Intersect(held).Any());
-        return sender.IsClusterDown ? Round.ClusterDown
-            : ready.Count == OutboxStore.PageRows || _sweep.IsDue ? Round.More
-            : Round.Done;
+        if (sender.IsClusterDown) return Round.ClusterDown;
+        return ready.Count == IOutboxStore.PageRows || _sweep.IsDue ? Round.More : Round.Done;
     }
 
     /// <summary>Always waits for the end of the sends, so that no two rounds of this relay overlap.</summary>
@@ -131,11 +184,13 @@ internal sealed class OutboxRelay(OutboxTarget target, ILogger logger) : Backgro
     {
         try
         {
-            do
+            var hasLease = true;
+            while (hasLease)
             {
                 await sending.WaitAsync(_lease.RenewalInterval, target.Time).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+                if (sending.IsCompleted) return;
+                hasLease = await _lease.KeepAsync(_statements.Token).ConfigureAwait(false);
             }
-            while (!sending.IsCompleted && await _lease.KeepAsync(_statements.Token).ConfigureAwait(false));
         }
         finally
         {
@@ -145,11 +200,4 @@ internal sealed class OutboxRelay(OutboxTarget target, ILogger logger) : Backgro
 
     private async Task PauseAsync(TimeSpan time, CancellationToken stopping) =>
         await Task.Delay(time, target.Time, stopping).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-
-    private enum Round
-    {
-        Done,
-        More,
-        ClusterDown,
-    }
 }

@@ -9,7 +9,7 @@ namespace RocketAspire.EntityFrameworkCore.Outbox;
 
 /// <summary>Sends one round of rows, the keys in parallel and the rows of each key in turn, and then records the results.</summary>
 /// <param name="maySend">False: the relay stops or has lost its lease.</param>
-internal sealed class OutboxSender(OutboxTarget target, Func<bool> maySend, ILogger logger) : IDisposable
+internal sealed class OutboxSender(OutboxTarget target, Func<bool> maySend) : IDisposable
 {
     private const int MaxLargeSends = 4;
 
@@ -44,7 +44,7 @@ internal sealed class OutboxSender(OutboxTarget target, Func<bool> maySend, ILog
                 settings.PollInterval.TotalMilliseconds * Math.Pow(2, first.Row.Attempts), settings.MaxRetryDelay.TotalMilliseconds));
             await target.Store.FailAsync(rows, DeadLetters.Fit(first.Error), first.IsRefused, delay, token).ConfigureAwait(false);
             var level = first.Row.Attempts > 0 ? LogLevel.Debug : first.IsRefused ? LogLevel.Error : LogLevel.Warning;
-            Log.SendFailed(logger, level, target, rows.Count, first.Row.Topic, first.Row.MessageId, first.Error);
+            Log.SendFailed(target.Logger, level, target, rows.Count, first.Row.Topic, first.Row.MessageId, first.Error);
         }
     }
 
@@ -65,10 +65,17 @@ internal sealed class OutboxSender(OutboxTarget target, Func<bool> maySend, ILog
             }
 
             var row = rows[next++];
-            if (row.RetryAtMs > target.Time.GetUtcNow().ToUnixTimeMilliseconds()) return;
+            if (!IsDue(row)) return;
             if (!await (row.Body is null ? SendLargeAsync(row, token) : SendOneAsync(row, token)).ConfigureAwait(false)) return;
             _sent.Enqueue(row);
         }
+    }
+
+    /// <summary>No relay sets a longer delay than the limit, so a later time comes from a clock that was ahead.</summary>
+    private bool IsDue(PendingMessage row)
+    {
+        var leftMs = row.RetryAtMs - target.Time.GetUtcNow().ToUnixTimeMilliseconds();
+        return leftMs <= 0 || leftMs > target.Settings.MaxRetryDelay.TotalMilliseconds;
     }
 
     /// <summary>Returns the first messages that a batch can contain.</summary>

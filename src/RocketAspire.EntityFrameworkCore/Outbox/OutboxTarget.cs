@@ -1,6 +1,9 @@
+using Microsoft.EntityFrameworkCore;
 using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Logging;
 using RocketAspire.Client;
 using RocketAspire.Client.Messages;
+using RocketAspire.Client.Payloads;
 using RocketAspire.EntityFrameworkCore.Tables;
 
 namespace RocketAspire.EntityFrameworkCore.Outbox;
@@ -10,12 +13,16 @@ internal sealed class OutboxTarget
 {
     private readonly IServiceProvider _services;
     private readonly UniqueKeyGenerator _ids;
+    private readonly TableOutboxStore _table;
+    private readonly Lock _gate = new();
+    private IOutboxStore? _chosen;
+    private long _lastCommittedId;
 
     public OutboxTarget(IServiceProvider services, ContextSource contexts, string connection, string? key, RocketMQOutboxSettings settings)
     {
         (_services, Contexts, Connection, Key, Settings) = (services, contexts, connection, key, settings);
         Time = services.GetService<TimeProvider>() ?? TimeProvider.System;
-        Store = new OutboxStore(contexts, connection, Time);
+        _table = new TableOutboxStore(contexts, connection, Time);
         _ids = new UniqueKeyGenerator(Time);
     }
 
@@ -30,18 +37,65 @@ internal sealed class OutboxTarget
 
     public TimeProvider Time { get; }
 
-    public OutboxStore Store { get; }
+    /// <summary>Whether it takes the messages for which no connection is named.</summary>
+    public required bool IsDefault { get; init; }
+
+    public required ILogger Logger { get; init; }
+
+    public IOutboxStore Store => Volatile.Read(ref _chosen) ?? _table;
+
+    /// <summary>Whether the relay may use the database. Only a test's database in memory forbids it.</summary>
+    public bool UsesTables => Store == _table;
+
+    /// <summary>The highest id of a row that this process has committed; 0: none.</summary>
+    public long LastCommittedId => Volatile.Read(ref _lastCommittedId);
 
     public RelaySignal Signal { get; } = new();
 
     /// <summary>Created at its first use, because EF's tools create contexts without a connection string for RocketMQ.</summary>
     public IRocketMQProducer Producer => field ??= _services.GetRequiredKeyedService<IRocketMQProducer>(Key);
 
+    /// <summary>The producer that sends; null: the application has replaced it, as a test does.</summary>
+    public RocketMQProducer? Client => Producer as RocketMQProducer;
+
+    private PayloadWarnings Warnings => field ??= PayloadWarnings.Of(_services.GetRequiredService<ILoggerFactory>());
+
     /// <exception cref="ArgumentException">Brokers don't accept such a message.</exception>
     public OutboxRow RowOf(RocketMQMessage message)
     {
-        MessageRules.CheckForProducer(message, (Producer as RocketMQProducer)?.MaxMessageBytes ?? int.MaxValue);
+        MessageRules.CheckForOutbox(message, Client?.MaxMessageBytes ?? int.MaxValue);
+        // The row gets a copy of the body, which the relay's producer doesn't recognize.
+        Warnings.Report(message.Body);
         return OutboxCodec.Write(message, message.MessageId ?? _ids.Next(), Connection, Time.GetUtcNow());
+    }
+
+    /// <summary>Only the first context decides.</summary>
+    public void ChooseStore(DbContext db)
+    {
+        if (Volatile.Read(ref _chosen) is not null) return;
+        Interlocked.CompareExchange(ref _chosen, Providers.IsTestDatabase(db) ? new MemoryOutboxStore(Time) : _table, null);
+    }
+
+    public void Committed(List<(long Id, OutboxRow Row)> rows)
+    {
+        var lastId = Store is MemoryOutboxStore memory
+            ? memory.Add(rows.Select(static one => one.Row))
+            : rows.Max(static one => one.Id);
+        lock (_gate) _lastCommittedId = Math.Max(_lastCommittedId, lastId);
+        Signal.Set();
+    }
+
+    /// <summary>Notes a row that was saved in a transaction whose commit EF may not see.</summary>
+    public void MayCommit(long id)
+    {
+        if (!UsesTables)
+        {
+            Log.ForeignTransactionInMemory(Logger, this);
+            return;
+        }
+
+        lock (_gate) _lastCommittedId = Math.Max(_lastCommittedId, id);
+        Signal.Set();
     }
 
     public override string ToString() => $"the outbox of {Contexts.Name} for {Connection}";

@@ -11,15 +11,6 @@ internal sealed class ContextSource(IServiceProvider services, Type type)
 {
     public string Name => type.Name;
 
-    /// <exception cref="InvalidOperationException">The model lacks the tables.</exception>
-    public static void CheckModel(DbContext db)
-    {
-        if (db.Model.FindEntityType(typeof(OutboxRow)) is not null) return;
-        throw new InvalidOperationException(
-            $"the model of {db.GetType().Name} lacks the tables of the outbox and the inbox: call modelBuilder.AddRocketMQTables() in "
-            + "its OnModelCreating, and add a migration");
-    }
-
     /// <summary>Returns the remedy when the error says that the database lacks one of the tables, and otherwise null.</summary>
     public static string? WhyTableIsMissing(DbContext db, Exception error)
     {
@@ -41,12 +32,18 @@ internal sealed class ContextSource(IServiceProvider services, Type type)
 
     /// <summary>Checks the registration and the model, but not the database, whose migration may run after the start.</summary>
     /// <exception cref="InvalidOperationException">The application lacks the context, or its model lacks the tables.</exception>
-    public async Task CheckAsync(Action<DbContext>? check = null) => await RunAsync(db =>
+    public Task CheckAsync(Action<DbContext> check) => RunAsync(db =>
     {
-        CheckModel(db);
-        check?.Invoke(db);
-        return Task.FromResult(true);
-    }).ConfigureAwait(false);
+        ModelCheck.HasTables(db);
+        check(db);
+        return Task.CompletedTask;
+    });
+
+    public Task RunAsync(Func<DbContext, Task> work) => RunAsync(async db =>
+    {
+        await work(db).ConfigureAwait(false);
+        return true;
+    });
 
     public async Task<T> RunAsync<T>(Func<DbContext, Task<T>> work)
     {

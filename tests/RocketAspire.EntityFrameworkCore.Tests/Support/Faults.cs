@@ -39,6 +39,14 @@ internal sealed class BeforeQueries(string text, Func<CancellationToken, Task> b
     }
 }
 
+/// <summary>Hides the number of changed rows, as SQL Server does with NOCOUNT.</summary>
+internal sealed class NoCount : DbCommandInterceptor
+{
+    public override ValueTask<int> NonQueryExecutedAsync(
+        DbCommand command, CommandExecutedEventData eventData, int result, CancellationToken cancellationToken = default) =>
+        new(command.CommandText.StartsWith("INSERT", StringComparison.Ordinal) ? result : -1);
+}
+
 /// <summary>A producer that runs a function of the test before each send.</summary>
 public class GuardedProducer : DispatchProxy
 {

@@ -16,16 +16,21 @@ internal sealed class Site(RocketMQTestServer rocketmq, Action<DbContextOptionsB
 
     public RocketMQTestServer RocketMQ => rocketmq;
 
+    public Action<DbContextOptionsBuilder> UseDatabase => useDatabase;
+
     public CollectedLogs Logs { get; } = new();
 
     public LostCommits Commits { get; } = new();
 
     /// <summary>A context from outside of the service.</summary>
-    public ShopDb Open()
+    public ShopDb Open() => new(OptionsOf<ShopDb>());
+
+    public DbContextOptions<T> OptionsOf<T>()
+        where T : DbContext
     {
-        var options = new DbContextOptionsBuilder<ShopDb>();
+        var options = new DbContextOptionsBuilder<T>();
         useDatabase(options);
-        return new ShopDb(options.Options);
+        return options.Options;
     }
 
     /// <summary>Starts an instance with an outbox that polls quickly.</summary>

@@ -4,16 +4,6 @@ using RocketAspire.EntityFrameworkCore.Tables;
 
 namespace RocketAspire.EntityFrameworkCore.Outbox;
 
-/// <summary>A row as the relay reads it.</summary>
-internal sealed record PendingMessage(long Id, long KeyHash, string MessageId, string Topic, int Attempts, long RetryAtMs)
-{
-    /// <summary>Null for a large message, which the relay reads only when it sends it.</summary>
-    public string? Headers { get; init; }
-
-    /// <inheritdoc cref="Headers"/>
-    public byte[]? Body { get; init; }
-}
-
 /// <summary>
 /// The statements on the rows of one connection. Each is a transaction of its own and can be repeated, so a paused relay holds no lock,
 /// and a lost answer does no harm.
@@ -22,26 +12,22 @@ internal sealed record PendingMessage(long Id, long KeyHash, string MessageId, s
 /// The relay's queries select a range of <see cref="OutboxRow.HeldKey"/> and sort by it, so that only the index gives their order. With
 /// an equality, planners choose the primary key, and then pass over all held rows in each query.
 /// </remarks>
-internal sealed class OutboxStore(ContextSource contexts, string connection, TimeProvider time)
+internal sealed class TableOutboxStore(ContextSource contexts, string connection, TimeProvider time) : IOutboxStore
 {
-    public const int PageRows = 500;
-
     // A page then takes at most 8 MB.
     private const int MaxInlineBytes = 16 * 1024;
     private const int HeldKeysPerQuery = 100;
 
-    /// <summary>Returns null for an empty outbox, 0 when a row is ready, and another number when all rows are held.</summary>
-    public Task<long?> PeekAsync(CancellationToken token) =>
-        RunAsync(rows => rows.OrderBy(static row => row.HeldKey).Select(static row => (long?)row.HeldKey).FirstOrDefaultAsync(token));
+    public Task<FirstRow?> PeekAsync(CancellationToken token) => RunAsync(rows => rows
+        .OrderBy(static row => row.HeldKey).ThenBy(static row => row.Id)
+        .Select(static row => new FirstRow(row.Id, row.HeldKey == 0)).FirstOrDefaultAsync(token));
 
-    /// <summary>Always reads from the start, because a row with a lower id can appear at any time.</summary>
     public Task<List<PendingMessage>> ReadReadyAsync(CancellationToken token) => ReadAsync(static row => row.HeldKey <= 0, token);
 
-    /// <summary>Returns held rows by key, and those of one key in their order.</summary>
     public Task<List<PendingMessage>> ReadHeldAsync(long fromKey, CancellationToken token) =>
         ReadAsync(row => row.HeldKey >= fromKey, token);
 
-    /// <summary>Returns those of the keys that have held rows. It skips through the index, so the number of rows doesn't matter.</summary>
+    /// <summary>This skips through the index, so the number of rows doesn't matter.</summary>
     public async Task<HashSet<long>> FindHeldKeysAsync(IEnumerable<long> keys, CancellationToken token)
     {
         HashSet<long> held = [];
@@ -57,7 +43,6 @@ internal sealed class OutboxStore(ContextSource contexts, string connection, Tim
         return held;
     }
 
-    /// <summary>Null: another relay has sent the message, or an operator has discarded it.</summary>
     public Task<PendingMessage?> ReadLargeAsync(PendingMessage message, CancellationToken token) => contexts.RunAsync(async db =>
         await Only(db, [message]).Select(static row => new { row.Headers, row.Body }).SingleOrDefaultAsync(token).ConfigureAwait(false)
             is { } row ? message with { Headers = row.Headers, Body = row.Body } : null);
@@ -65,12 +50,10 @@ internal sealed class OutboxStore(ContextSource contexts, string connection, Tim
     public Task DeleteAsync(IReadOnlyCollection<PendingMessage> messages, CancellationToken token) => contexts.RunAsync(db =>
         MySqlStatements.AreNeeded(db) ? MySqlStatements.DeleteAsync(db, messages, token) : Only(db, messages).ExecuteDeleteAsync(token));
 
-    /// <summary>Moves rows behind the held rows of their keys.</summary>
     public Task HoldAsync(IReadOnlyCollection<PendingMessage> messages, CancellationToken token) => contexts.RunAsync(db =>
         MySqlStatements.AreNeeded(db) ? MySqlStatements.HoldAsync(db, messages, [], token) : Only(db, messages)
             .ExecuteUpdateAsync(static set => set.SetProperty(static row => row.HeldKey, static row => row.KeyHash), token));
 
-    /// <summary>Holds rows whose sends failed in the same manner and equally often.</summary>
     public Task FailAsync(IReadOnlyList<PendingMessage> messages, string error, bool isRefused, TimeSpan delay, CancellationToken token)
     {
         var (attempts, retryAtMs) = (messages[0].Attempts + 1, (time.GetUtcNow() + delay).ToUnixTimeMilliseconds());
@@ -88,11 +71,10 @@ internal sealed class OutboxStore(ContextSource contexts, string connection, Tim
                 token));
     }
 
-    /// <summary>Throws unless both tables of the relay can be read. The backlog doesn't change how long this takes.</summary>
     public async Task CheckTablesAsync(CancellationToken token)
     {
         await PeekAsync(token).ConfigureAwait(false);
-        await contexts.RunAsync(db => db.Set<OutboxLeaseRow>().AnyAsync(token)).ConfigureAwait(false);
+        await contexts.RunAsync(db => db.Rows<OutboxLeaseRow>().AnyAsync(token)).ConfigureAwait(false);
     }
 
     public async Task<RocketMQOutboxStatus> GetStatusAsync(CancellationToken token)
@@ -117,11 +99,12 @@ internal sealed class OutboxStore(ContextSource contexts, string connection, Tim
             .ToListAsync(token)).ConfigureAwait(false);
 
     public async Task<bool> RetryAsync(long id, CancellationToken token) =>
-        await RunAsync(rows => rows.Where(row => row.Id == id && row.Attempts > 0)
-            .ExecuteUpdateAsync(static set => set.SetProperty(static row => row.RetryAtMs, 0), token)).ConfigureAwait(false) > 0;
+        await ChangeFailedAsync(
+            id, rows => rows.ExecuteUpdateAsync(static set => set.SetProperty(static row => row.RetryAtMs, 0), token), token)
+            .ConfigureAwait(false) > 0;
 
     public async Task<bool> DiscardAsync(long id, CancellationToken token) =>
-        await RunAsync(rows => rows.Where(row => row.Id == id && row.Attempts > 0).ExecuteDeleteAsync(token)).ConfigureAwait(false) > 0;
+        await ChangeFailedAsync(id, rows => rows.ExecuteDeleteAsync(token), token).ConfigureAwait(false) > 0;
 
     private static DateTimeOffset TimeOf(long ms) => DateTimeOffset.FromUnixTimeMilliseconds(ms);
 
@@ -129,11 +112,14 @@ internal sealed class OutboxStore(ContextSource contexts, string connection, Tim
     private static IQueryable<OutboxRow> Only(DbContext db, IReadOnlyCollection<PendingMessage> messages)
     {
         var (ids, messageIds) = (messages.Select(static one => one.Id).ToList(), messages.Select(static one => one.MessageId).ToList());
-        return db.Set<OutboxRow>().Where(row => ids.Contains(row.Id) && messageIds.Contains(row.MessageId));
+        return db.Rows<OutboxRow>().Where(row => ids.Contains(row.Id) && messageIds.Contains(row.MessageId));
     }
 
+    private Task<int> ChangeFailedAsync(long id, Func<IQueryable<OutboxRow>, Task<int>> change, CancellationToken token) =>
+        RunAsync(rows => rows.Where(row => row.Id == id && row.Attempts > 0).ChangeAsync(change, token));
+
     private Task<List<PendingMessage>> ReadAsync(Expression<Func<OutboxRow, bool>> range, CancellationToken token) => RunAsync(rows => rows
-        .Where(range).OrderBy(static row => row.HeldKey).ThenBy(static row => row.Id).Take(PageRows)
+        .Where(range).OrderBy(static row => row.HeldKey).ThenBy(static row => row.Id).Take(IOutboxStore.PageRows)
         .Select(static row => new PendingMessage(row.Id, row.KeyHash, row.MessageId, row.Topic, row.Attempts, row.RetryAtMs)
         {
             Headers = row.SizeBytes <= MaxInlineBytes ? row.Headers : null,
@@ -144,6 +130,6 @@ internal sealed class OutboxStore(ContextSource contexts, string connection, Tim
     private Task<T> RunAsync<T>(Func<IQueryable<OutboxRow>, Task<T>> query)
     {
         var name = connection;
-        return contexts.RunAsync(db => query(db.Set<OutboxRow>().Where(row => row.Connection == name)));
+        return contexts.RunAsync(db => query(db.Rows<OutboxRow>().Where(row => row.Connection == name)));
     }
 }

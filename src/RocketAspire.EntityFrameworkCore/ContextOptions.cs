@@ -1,0 +1,31 @@
+using Microsoft.EntityFrameworkCore;
+using Microsoft.EntityFrameworkCore.Infrastructure;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.DependencyInjection.Extensions;
+using RocketAspire.EntityFrameworkCore.Inbox;
+using RocketAspire.EntityFrameworkCore.Outbox;
+using RocketAspire.EntityFrameworkCore.Publishing;
+
+namespace RocketAspire.EntityFrameworkCore;
+
+internal static class ContextOptions
+{
+    /// <summary>
+    /// Registers an open generic service. Tests replace a database by removing the one configuration of their context, so a second one for
+    /// that type would either break their search or be removed too.
+    /// </summary>
+    public static void Extend(IServiceCollection services) =>
+        services.TryAddEnumerable(ServiceDescriptor.Singleton(typeof(IDbContextOptionsConfiguration<>), typeof(Configuration<>)));
+
+    /// <summary>Adds the interceptors of the outbox and the inbox to the contexts that have one.</summary>
+    private sealed class Configuration<TContext> : IDbContextOptionsConfiguration<TContext>
+        where TContext : DbContext
+    {
+        public void Configure(IServiceProvider serviceProvider, DbContextOptionsBuilder optionsBuilder)
+        {
+            if (serviceProvider.GetService<InboxSetup<TContext>>() is not null) optionsBuilder.AddInterceptors(new InboxGuard());
+            if (OutboxRegistration.TargetsOf(serviceProvider, typeof(TContext)) is [_, ..] targets)
+                OutboxExtension.AddTo(optionsBuilder, targets);
+        }
+    }
+}

@@ -1,0 +1,70 @@
+using Microsoft.EntityFrameworkCore;
+using Microsoft.EntityFrameworkCore.Diagnostics;
+using Microsoft.EntityFrameworkCore.Infrastructure;
+using Microsoft.Extensions.DependencyInjection;
+using RocketAspire.EntityFrameworkCore.Outbox;
+
+namespace RocketAspire.EntityFrameworkCore.Publishing;
+
+/// <summary>The part of a context's options that leads to its outboxes.</summary>
+internal sealed class OutboxExtension(OutboxTarget[] targets) : IDbContextOptionsExtension
+{
+    public OutboxTarget[] Targets => targets;
+
+    public DbContextOptionsExtensionInfo Info => new Description(this);
+
+    public static void AddTo(DbContextOptionsBuilder options, OutboxTarget[] targets)
+    {
+        ((IDbContextOptionsBuilderInfrastructure)options).AddOrUpdateExtension(new OutboxExtension(targets));
+        options.AddInterceptors(new SaveWatch(), new TransactionWatch(), new RollbackWatch(), new CommitCheck());
+    }
+
+    /// <summary>Makes the end of a context report its unsaved messages. With UseInternalServiceProvider, it does nothing.</summary>
+    public static void WatchEnd(DbContext db, PublishedRows rows) => db.GetInfrastructure().GetService<ContextEnd>()?.Rows = rows;
+
+    public void ApplyServices(IServiceCollection services)
+    {
+        services.AddScoped<IInterceptors, InterceptorOrder>();
+        services.AddScoped<ContextEnd>();
+        // A pool resets the services in their order, and one of EF's own clears the change tracker.
+        services.Insert(0, ServiceDescriptor.Scoped<IResettableService>(static scope => scope.GetRequiredService<ContextEnd>()));
+    }
+
+    public void Validate(IDbContextOptions options)
+    {
+    }
+
+    /// <summary>EF disposes this service with its context, and resets it when the context returns to a pool.</summary>
+    private sealed class ContextEnd(ICurrentDbContext current) : IResettableService, IDisposable
+    {
+        public PublishedRows? Rows { get; set; }
+
+        public void Dispose() => ResetState();
+
+        public void ResetState()
+        {
+            Rows?.End();
+            Rows = null;
+            UncommittedSaves.Forget(current.Context);
+        }
+
+        public Task ResetStateAsync(CancellationToken cancellationToken = default)
+        {
+            ResetState();
+            return Task.CompletedTask;
+        }
+    }
+
+    private sealed class Description(IDbContextOptionsExtension extension) : DbContextOptionsExtensionInfo(extension)
+    {
+        public override bool IsDatabaseProvider => false;
+
+        public override string LogFragment => "using RocketMQOutbox ";
+
+        public override int GetServiceProviderHashCode() => 0;
+
+        public override bool ShouldUseSameServiceProvider(DbContextOptionsExtensionInfo other) => other is Description;
+
+        public override void PopulateDebugInfo(IDictionary<string, string> debugInfo) => debugInfo["RocketMQ:Outbox"] = "1";
+    }
+}

@@ -1,0 +1,349 @@
+using Microsoft.EntityFrameworkCore;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Hosting;
+using RocketAspire.Client;
+using RocketAspire.EntityFrameworkCore.Tests.Laws;
+using RocketAspire.EntityFrameworkCore.Tests.Support;
+using RocketAspire.TestSupport;
+
+namespace RocketAspire.EntityFrameworkCore.Tests;
+
+/// <summary>This part checks the two laws with drawn sequences of calls, and with the sequences that people write most often.</summary>
+public abstract partial class DatabaseTests
+{
+    private static int LawSeeds => int.TryParse(Environment.GetEnvironmentVariable("OUTBOX_SEEDS"), out var seeds) ? seeds : 150;
+
+    [Fact]
+    public async Task When_EF_commits_each_published_message_is_stored_unless_it_was_withdrawn()
+    {
+        await using var site = await StartAsync();
+        var shop = await site.StartAsync(WithEvents, static outbox => outbox.DisableRelay = true);
+        await using var reader = site.Open();
+        for (var seed = 1; seed <= LawSeeds; seed++)
+        {
+            site.Logs.Clear();
+            OutboxSequence sequence = null!;
+            await shop.RequestAsync<ShopDb>(db =>
+            {
+                sequence = new(db, seed);
+                return db.Database.CreateExecutionStrategy().ExecuteAsync(sequence.RunAsync);
+            });
+
+            var stored = (await reader.GetOutboxMessagesAsync(Ct)).Select(static message => message.Read<OrderPlaced>().Id);
+            sequence.Check([.. stored], await reader.Orders.Select(static order => order.Id).ToListAsync(Ct), site.Logs.Warnings);
+        }
+    }
+
+    [Theory]
+    [InlineData("none")]
+    [InlineData("inside")]
+    [InlineData("outside")]
+    public async Task Each_message_has_its_effect_once_wherever_a_middleware_repeats_its_handler(string retries)
+    {
+        await using var site = await StartAsync();
+        List<int> ids = [.. Enumerable.Range(1, LawSeeds / 8)];
+        foreach (var id in ids.Concat(ids)) await site.RocketMQ.SendAsync(Placed(id), Ct);
+        await site.StartAsync(Consume, static outbox => outbox.DisableRelay = true);
+
+        Assert.Empty(await site.RocketMQ.RunRetriesAsync("Orders", "parcels", Eventually.Limit, Ct));
+        await using var db = site.Open();
+        Assert.Equal(ids, await site.ParcelsAsync());
+        Assert.Equal(ids.Count, await db.Orders.CountAsync(Ct));
+        Assert.Equal(ids, (await db.GetOutboxMessagesAsync(Ct)).Select(static message => message.Read<ParcelPacked>().OrderId).Order());
+
+        void Consume(HostApplicationBuilder builder)
+        {
+            WithEvents(builder);
+            builder.Services.AddSingleton<DrawnFailures>();
+            builder.AddRocketMQConsumer<DrawnHandler, OrderPlaced>("rocketmq", "parcels", consumer =>
+            {
+                consumer.Concurrency = 1;
+                if (retries == "outside") consumer.Use(RetryAsync);
+                consumer.UseInbox<ShopDb>();
+                if (retries == "inside") consumer.Use(RetryAsync);
+            });
+        }
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task A_commit_stores_a_message_that_follows_the_last_save_unless_other_changes_are_unsaved(bool isFromServices)
+    {
+        await using var site = await StartAsync();
+        var shop = await site.StartAsync();
+        await using var own = site.Open();
+        await (isFromServices ? shop.RequestAsync<ShopDb>(PlaceAsync) : PlaceAsync(own));
+
+        var sent = await site.RocketMQ.WaitForMessagesAsync("Orders", cancellationToken: Ct);
+        Assert.Equal(1, Assert.Single(sent).Read<OrderPlaced>().Id);
+        Assert.Equal([1], await own.Orders.Select(static order => order.Id).ToListAsync(Ct));
+
+        static Task PlaceAsync(ShopDb db) => db.Database.CreateExecutionStrategy().ExecuteAsync(async () =>
+        {
+            await using var first = await db.Database.BeginTransactionAsync(Ct);
+            db.Add(new Order(1));
+            await db.SaveChangesAsync(Ct);
+            db.Publish(new OrderPlaced(1));
+            await first.CommitAsync(Ct);
+
+            await using var second = await db.Database.BeginTransactionAsync(Ct);
+            db.Add(new Order(2));
+            db.Publish(new OrderPlaced(2));
+            var refusal = await Assert.ThrowsAsync<InvalidOperationException>(() => second.CommitAsync(Ct));
+            Assert.Contains("call SaveChanges before the commit", refusal.Message);
+        });
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task A_commit_stores_a_message_of_an_interceptor_that_is_added_after_the_outbox(bool isSynchronous)
+    {
+        await using var site = await StartAsync();
+        var shop = await site.StartAsync(static builder =>
+            builder.Services.ConfigureDbContext<ShopDb>(static options => options.AddInterceptors(new TransactionEvents())));
+        foreach (var id in (int[])[1, 2])
+        {
+            await shop.RequestAsync<ShopDb>(db => db.Database.CreateExecutionStrategy().ExecuteAsync(async () =>
+            {
+                await using var transaction = await db.Database.BeginTransactionAsync(Ct);
+                db.Add(new Order(id));
+                await db.SaveChangesAsync(Ct);
+                TransactionEvents.Raise(db, () => db.Publish(new OrderPlaced(id), "one key"));
+                if (isSynchronous) transaction.Commit();
+                else await transaction.CommitAsync(Ct);
+            }));
+        }
+
+        await shop.WaitForAsync(pending: 0);
+        Assert.Equal([1, 2], await site.IdsAsync());
+        Assert.False(site.Logs.Contains("hasn't saved"));
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task A_rollback_keeps_the_message_that_an_interceptor_publishes_about_it(bool isAddedFirst)
+    {
+        await using var site = await StartAsync();
+        var shop = await site.StartBareAsync(builder =>
+        {
+            if (isAddedFirst) AddInterceptor(builder);
+            builder.AddRocketMQOutbox<ShopDb>("rocketmq");
+            if (!isAddedFirst) AddInterceptor(builder);
+        });
+        await shop.RequestAsync<ShopDb>(static db => db.Database.CreateExecutionStrategy().ExecuteAsync(async () =>
+        {
+            await using var transaction = await db.Database.BeginTransactionAsync(Ct);
+            await transaction.CreateSavepointAsync("attempt", Ct);
+            db.Publish(new OrderPlaced(1));
+            TransactionEvents.Raise(db, () => db.Publish(new OrderPlaced(2)));
+            transaction.RollbackToSavepoint("attempt");
+            await transaction.CommitAsync(Ct);
+        }));
+
+        await shop.WaitForAsync(pending: 0);
+        Assert.Equal([2], await site.IdsAsync());
+
+        static void AddInterceptor(HostApplicationBuilder builder) =>
+            builder.Services.ConfigureDbContext<ShopDb>(static options => options.AddInterceptors(new TransactionEvents()));
+    }
+
+    [Theory]
+    [InlineData(1, false)]
+    [InlineData(11, true)]
+    [InlineData(null, true)]
+    public async Task A_message_from_before_a_conflict_and_a_reload_causes_a_warning_unless_it_is_published_again(int? second, bool warns)
+    {
+        await using var site = await StartAsync();
+        var shop = await site.StartAsync();
+        await shop.RequestAsync<ShopDb>(async db =>
+        {
+            var wrong = db.Remove(new Order(8));
+            db.Publish(new OrderPlaced(1));
+            await Assert.ThrowsAsync<DbUpdateConcurrencyException>(() => db.SaveChangesAsync(Ct));
+            await wrong.ReloadAsync(Ct);
+            if (second is { } id) db.Publish(new OrderPlaced(id));
+            await db.SaveChangesAsync(Ct);
+        });
+
+        Assert.Equal(warns, site.Logs.Contains("before you publish again"));
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task A_message_that_a_commit_outside_of_EF_leaves_unsaved_is_logged_and_a_withdrawn_one_is_not(bool isPooled)
+    {
+        await using var site = await StartAsync();
+        var shop = await site.StartBareAsync(builder =>
+        {
+            if (isPooled) site.AddContext<GuestDb>(builder);
+            else builder.Services.AddDbContext<GuestDb>(site.UseDatabase);
+            builder.AddRocketMQOutbox<GuestDb>("rocketmq");
+        });
+        foreach (var isWithdrawn in (bool[])[true, false])
+        {
+            await shop.RequestAsync<GuestDb>(async db =>
+            {
+                await db.Database.OpenConnectionAsync(Ct);
+                await using var foreign = await db.Database.GetDbConnection().BeginTransactionAsync(Ct);
+                await db.Database.UseTransactionAsync(foreign, Ct);
+                db.Publish(new OrderPlaced(1));
+                await foreign.CommitAsync(Ct);
+                if (isWithdrawn) db.ChangeTracker.Clear();
+            });
+            Assert.Equal(!isWithdrawn, site.Logs.Contains("GuestDb ends with 1 published messages that it hasn't saved"));
+        }
+    }
+
+    [Fact]
+    public async Task A_rollback_to_a_savepoint_withdraws_its_message_and_leaves_equal_ones_of_other_rounds()
+    {
+        await using var site = await StartAsync();
+        var shop = await site.StartAsync();
+        await shop.RequestAsync<ShopDb>(db => db.Database.CreateExecutionStrategy().ExecuteAsync(async () =>
+        {
+            await using var transaction = await db.Database.BeginTransactionAsync(Ct);
+            foreach (var round in (int[])[1, 2, 3])
+            {
+                await transaction.CreateSavepointAsync("round", Ct);
+                await OutboxSequence.InsertOrderAsync(db, round);
+                db.Publish(new OrderPlaced(1));
+                if (round == 2) await transaction.RollbackToSavepointAsync("round", Ct);
+                await transaction.ReleaseSavepointAsync("round", Ct);
+            }
+
+            await transaction.CommitAsync(Ct);
+        }));
+
+        await shop.WaitForAsync(0);
+        Assert.Equal([1, 1], await site.IdsAsync());
+    }
+
+    [Theory]
+    [InlineData("outer savepoint")]
+    [InlineData("earlier message")]
+    public async Task A_message_whose_data_a_rollback_may_have_undone_is_stored_only_with_a_warning(string kind)
+    {
+        await using var site = await StartAsync();
+        var shop = await site.StartAsync();
+        await shop.RequestAsync<ShopDb>(db => db.Database.CreateExecutionStrategy().ExecuteAsync(async () =>
+        {
+            if (kind == "earlier message") db.Publish(new OrderPlaced(1));
+            await using var transaction = await db.Database.BeginTransactionAsync(Ct);
+            await transaction.CreateSavepointAsync("a", Ct);
+            // Without another change, the second savepoint would save the message, and the rollback would undo it.
+            db.Add(new Order(2));
+            if (kind == "outer savepoint") db.Publish(new OrderPlaced(1));
+            await OutboxSequence.InsertOrderAsync(db, 1);
+            await transaction.CreateSavepointAsync("b", Ct);
+            await (kind == "outer savepoint" ? transaction.RollbackToSavepointAsync("a", Ct) : transaction.RollbackAsync(Ct));
+            await db.SaveChangesAsync(Ct);
+        }));
+
+        Assert.True(site.Logs.Contains("may announce a change"));
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task A_message_for_saved_changes_survives_a_later_savepoint_and_is_reported_when_Clear_drops_it(bool usesSavepoint)
+    {
+        await using var site = await StartAsync();
+        var shop = await site.StartAsync();
+        await shop.RequestAsync<ShopDb>(db => db.Database.CreateExecutionStrategy().ExecuteAsync(async () =>
+        {
+            await using var transaction = await db.Database.BeginTransactionAsync(Ct);
+            db.Add(new Order(1));
+            await db.SaveChangesAsync(Ct);
+            db.Publish(new OrderPlaced(1));
+            if (usesSavepoint)
+            {
+                await transaction.CreateSavepointAsync("second", Ct);
+                db.Add(new Order(2));
+                await db.SaveChangesAsync(Ct);
+                await transaction.RollbackToSavepointAsync("second", Ct);
+            }
+
+            db.ChangeTracker.Clear();
+            await transaction.CommitAsync(Ct);
+        }));
+
+        await shop.WaitForAsync(0);
+        Assert.Equal(usesSavepoint ? 1 : 0, (await site.IdsAsync()).Count);
+        Assert.Equal(!usesSavepoint, site.Logs.Contains("commits without message"));
+    }
+
+    [Fact]
+    public async Task A_middleware_that_repeats_a_successful_handler_keeps_both_effects_and_is_reported()
+    {
+        await using var site = await StartAsync();
+        var shop = await site.StartAsync(static builder =>
+        {
+            builder.Services.AddSingleton(new Script());
+            builder.AddRocketMQConsumer<ParcelHandler, OrderPlaced>("rocketmq", "parcels", static consumer =>
+                consumer.UseInbox<ShopDb>().Use(static async (call, next, token) =>
+                {
+                    await next(call, token);
+                    return await next(call, token);
+                }));
+        });
+        await site.RocketMQ.SendAsync(Placed(1), Ct);
+
+        await SettleAsync(site, shop);
+        Assert.Equal([1, 1], await site.ParcelsAsync());
+        Assert.True(site.Logs.Contains("calls the handler again after it has succeeded"));
+    }
+
+    [Fact]
+    public async Task A_message_of_a_context_made_with_new_for_an_unknown_connection_is_reported()
+    {
+        await using var site = await StartAsync();
+        await using var db = site.Open();
+        db.PublishTo("typo", new OrderPlaced(1));
+        await db.SaveChangesAsync(Ct);
+
+        await site.StartAsync(outbox: static outbox => outbox.DegradedAfter = TimeSpan.FromMilliseconds(10));
+        await Eventually.TrueAsync("the warning", () => site.Logs.Contains("for the connection '?TYPO'"));
+    }
+
+    [Fact]
+    public async Task Dapper_and_a_message_share_a_transaction_in_a_request_and_in_a_handler()
+    {
+        await using var site = await StartAsync();
+        await using var reader = site.Open();
+        var shop = await site.StartAsync(Packing(new Script(static async (db, call) =>
+        {
+            await DapperSnippets.PackAsync(db, -call);
+            return call == 1 ? ConsumeResult.RetryLater : ConsumeResult.Success;
+        })));
+        await shop.RequestAsync<ShopDb>(static db =>
+            db.Database.CreateExecutionStrategy().ExecuteAsync(() => DapperSnippets.PlaceAsync(db, 1)));
+
+        await Eventually.TrueAsync("the parcel", async () =>
+        {
+            await site.RocketMQ.AdvanceAsync(TimeSpan.FromMinutes(1), Ct);
+            return (await site.ParcelsAsync()).Count > 0;
+        });
+        Assert.Equal([-2, 1], await reader.Orders.Select(static order => order.Id).OrderBy(static id => id).ToListAsync(Ct));
+    }
+
+    private static void WithEvents(HostApplicationBuilder builder) =>
+        builder.Services.ConfigureDbContext<ShopDb>(static options => options.AddInterceptors(new DomainEvents()));
+
+    /// <summary>Calls the handler up to three times, and hides its exceptions.</summary>
+    private static async ValueTask<ConsumeResult> RetryAsync(
+        RocketMQHandlerContext call, RocketMQHandlerDelegate next, CancellationToken token)
+    {
+        for (var attempt = 0; attempt < 3; attempt++)
+        {
+            var result = ConsumeResult.RetryLater;
+            await Record.ExceptionAsync(async () => result = await next(call, token));
+            if (result == ConsumeResult.Success) return result;
+        }
+
+        return ConsumeResult.RetryLater;
+    }
+}

@@ -1,0 +1,142 @@
+using Microsoft.EntityFrameworkCore;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Hosting;
+using RocketAspire.Client;
+using RocketAspire.EntityFrameworkCore.Tables;
+using RocketAspire.EntityFrameworkCore.Tests.Support;
+using RocketAspire.Protocol.Remoting;
+using RocketAspire.TestSupport;
+
+namespace RocketAspire.EntityFrameworkCore.Tests;
+
+/// <summary>This part is about what surrounds the outbox: conventions, clocks, restarts and other handlers.</summary>
+public abstract partial class DatabaseTests
+{
+    [Fact]
+    public async Task Filters_audit_columns_proxies_and_a_demand_for_a_user_stop_neither_outbox_nor_inbox()
+    {
+        await using var site = await StartAsync(createsTables: false);
+        await using var reader = new TenantDb(site.OptionsOf<TenantDb>());
+        await reader.Database.EnsureCreatedAsync(Ct);
+        var shop = await site.StartBareAsync(builder =>
+        {
+            builder.Services.AddDbContext<TenantDb>(site.UseDatabase);
+            builder.AddRocketMQOutbox<TenantDb>("rocketmq");
+            builder.AddRocketMQConsumer<TenantHandler, OrderPlaced>("rocketmq", "parcels", static one => one.UseInbox<TenantDb>());
+        });
+        await shop.RequestAsync<TenantDb>(static db =>
+        {
+            db.User = "ann";
+            foreach (var id in (int[])[1, 1, 2]) db.Publish(Placed(id));
+            return db.SaveChangesAsync(Ct);
+        });
+
+        await site.RocketMQ.WaitForMessagesAsync("Orders", 3, cancellationToken: Ct);
+        await site.RocketMQ.WaitUntilConsumedAsync("Orders", "parcels", cancellationToken: Ct);
+        await Eventually.TrueAsync("an empty outbox", async () => await reader.GetOutboxMessagesAsync(Ct) is []);
+        Assert.Equal(2, (await site.RocketMQ.GetMessagesAsync("Parcels", Ct)).Count);
+        Assert.True(await shop.Services.GetRequiredService<RocketMQInbox<TenantDb>>().ForgetAsync("parcels", "order-1", Ct));
+    }
+
+    [Fact]
+    public async Task A_database_that_reports_no_row_counts_keeps_the_relay_and_its_repairs_working()
+    {
+        await using var site = await StartAsync();
+        var shop = await site.StartAsync(static builder =>
+            builder.Services.ConfigureDbContext<ShopDb>(static options => options.AddInterceptors(new NoCount())));
+        await shop.PublishAsync(null, 1);
+        await shop.WaitForAsync(0);
+        site.RocketMQ.Broker.Requests.Refuse(ResponseCode.MessageIllegal);
+        await shop.PublishAsync(null, 2);
+        await shop.WaitForAsync(1, failed: 1);
+
+        var id = (await shop.Outbox().GetFailuresAsync(1, Ct))[0].Id;
+        Assert.True(await shop.Outbox().DiscardAsync(id, Ct));
+        Assert.False(await shop.Outbox().DiscardAsync(id, Ct));
+    }
+
+    [Fact]
+    public async Task A_retry_time_from_a_clock_that_was_ahead_blocks_no_key()
+    {
+        await using var site = await StartAsync();
+        await (await site.StartAsync(outbox: static outbox => outbox.DisableRelay = true)).PublishAsync("ann", 1);
+        await using var db = site.Open();
+        var inAnHourMs = DateTimeOffset.UtcNow.AddHours(1).ToUnixTimeMilliseconds();
+        await db.Set<OutboxRow>().ExecuteUpdateAsync(
+            set => set.SetProperty(static row => row.HeldKey, static row => row.KeyHash)
+                .SetProperty(static row => row.RetryAtMs, inAnHourMs),
+            Ct);
+
+        await (await site.StartAsync()).WaitForAsync(0);
+        Assert.Equal([1], await site.IdsAsync());
+    }
+
+    [Fact]
+    public async Task A_job_that_commits_and_stops_sends_its_messages_first()
+    {
+        await using var site = await StartAsync();
+        var job = await site.StartAsync(outbox: static outbox => outbox.PollInterval = TimeSpan.FromDays(1));
+        await job.PublishAsync("ann", Enumerable.Range(0, 600));
+        await job.StopAsync(Ct);
+
+        Assert.Equal(Enumerable.Range(0, 600), await site.IdsAsync());
+    }
+
+    [Fact]
+    public async Task A_publisher_that_starts_while_a_master_is_down_keeps_each_key_in_its_queue()
+    {
+        await using var site = await StartAsync(masters: 2);
+        var keys = Enumerable.Range(0, 16).Select(static key => $"key-{key}").ToList();
+        var first = await site.StartAsync();
+        foreach (var key in keys) await first.PublishAsync(key, 1);
+        await first.StopAsync(Ct);
+        await site.RocketMQ.Brokers[1].StopAsync();
+
+        var second = await site.StartAsync(builder =>
+        {
+            builder.Configuration["Aspire:RocketMQ:Client:SendTimeout"] = "00:00:00.5";
+            builder.Configuration["Aspire:RocketMQ:Outbox:MaxRetryDelay"] = "00:00:00.1";
+        });
+        await second.SaveAsync(db => keys.ForEach(key => db.Publish(new OrderPlaced(2), key)));
+        await Eventually.TrueAsync("the first attempts", async () =>
+            await second.Outbox().GetStatusAsync(Ct) is var status && status.Pending == status.Failed);
+        await site.RocketMQ.Brokers[1].StartAsync(Ct);
+        await second.WaitForAsync(0);
+
+        var sent = (await site.RocketMQ.GetMessagesAsync("Orders", Ct)).ToLookup(static message => message.ShardingKey);
+        Assert.All(keys, key => Assert.Single(sent[key].Select(static message => message.Queue).Distinct()));
+    }
+
+    [Fact]
+    public async Task A_handler_without_the_inbox_of_its_group_and_one_id_on_two_kinds_of_messages_cause_warnings()
+    {
+        await using var site = await StartAsync();
+        var shop = await site.StartAsync(static builder =>
+        {
+            builder.Services.AddSingleton(new Script());
+            builder.AddRocketMQConsumer<ParcelHandler, OrderPlaced>("rocketmq", "parcels", "Orders", "placed || paid",
+                configureSettings: static consumer => consumer.UseInbox<ShopDb>());
+            builder.AddRocketMQConsumer<ParcelHandler, OrderPlaced>("rocketmq", "parcels", "Orders", "cancelled");
+        });
+        Assert.Contains("cancelled does not", Assert.Single(site.Logs.Warnings, static line => line.Contains("uses an inbox")));
+
+        foreach (var tag in (string[])["placed", "paid"]) await site.RocketMQ.SendAsync(Placed(1) with { Tag = tag }, Ct);
+        await SettleAsync(site, shop);
+        Assert.True(site.Logs.Contains("have the same inbox key order-1"));
+    }
+
+    [Fact]
+    public async Task A_payload_with_a_field_beside_its_properties_causes_one_warning()
+    {
+        await using var site = await StartAsync();
+        var shop = await site.StartAsync();
+        for (var id = 0; id < 2; id++) await shop.SaveAsync(db => db.Publish(RocketMQMessage.Of("Orders", new Mixed(id) { Note = "x" })));
+
+        Assert.Single(site.Logs.Warnings, static line => line.Contains(nameof(Mixed.Note), StringComparison.Ordinal));
+    }
+
+    private sealed record Mixed(int Id)
+    {
+        public string? Note;
+    }
+}

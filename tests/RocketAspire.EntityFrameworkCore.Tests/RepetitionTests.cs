@@ -1,0 +1,92 @@
+using Microsoft.EntityFrameworkCore;
+using Microsoft.Extensions.Hosting;
+using RocketAspire.EntityFrameworkCore.Tests.Laws;
+using RocketAspire.EntityFrameworkCore.Tests.Support;
+using RocketAspire.Testing;
+using RocketAspire.TestSupport;
+
+namespace RocketAspire.EntityFrameworkCore.Tests;
+
+/// <summary>What a context remembers of failed work. None of it depends on the database.</summary>
+public sealed class RepetitionTests : IAsyncLifetime
+{
+    private readonly TemporaryFolder _folder = new();
+    private Site _site = null!;
+    private IHost _shop = null!;
+
+    private static CancellationToken Ct => TestContext.Current.CancellationToken;
+
+    public async ValueTask InitializeAsync()
+    {
+        var server = await RocketMQTestServer.StartAsync(cancellationToken: Ct);
+        _site = new(server, options => options.UseSqlite($"Data Source={_folder["shop.db"]};Pooling=False"));
+        await using var db = _site.Open();
+        await db.Database.EnsureCreatedAsync(Ct);
+        _shop = await _site.StartAsync(outbox: static outbox => outbox.DisableRelay = true);
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        await _site.DisposeAsync();
+        _folder.Dispose();
+    }
+
+    [Fact]
+    public async Task An_equal_message_before_a_repeated_transaction_causes_a_warning()
+    {
+        await _shop.RequestAsync<ShopDb>(static async db =>
+        {
+            foreach (var commits in (bool[])[false, true])
+            {
+                db.Publish(new OrderPlaced(1));
+                await using var transaction = await db.Database.BeginTransactionAsync(Ct);
+                if (commits) await db.SaveChangesAsync(Ct);
+                if (commits) await transaction.CommitAsync(Ct);
+            }
+        });
+
+        Assert.True(_site.Logs.Contains("may announce a change"));
+    }
+
+    [Theory]
+    [InlineData("statement after the message")]
+    [InlineData("deletion before the message")]
+    public async Task A_message_survives_a_rollback_to_a_later_savepoint(string write)
+    {
+        await _shop.SaveAsync(static db => db.Add(new Order(9)));
+        await _shop.RequestAsync<ShopDb>(async db =>
+        {
+            await using var transaction = await db.Database.BeginTransactionAsync(Ct);
+            if (write == "deletion before the message") db.Remove(new Order(9));
+            await db.SaveChangesAsync(Ct);
+            db.Publish(new OrderPlaced(1));
+            if (write == "statement after the message") await OutboxSequence.InsertOrderAsync(db, 1);
+            await transaction.CreateSavepointAsync("later", Ct);
+            db.Add(new Order(2));
+            await db.SaveChangesAsync(Ct);
+            await transaction.RollbackToSavepointAsync("later", Ct);
+            await transaction.CommitAsync(Ct);
+            Assert.Single(await db.GetOutboxMessagesAsync(Ct));
+        });
+    }
+
+    [Fact]
+    public async Task A_pooled_context_forgets_the_failed_transaction_of_its_last_request()
+    {
+        var order = new Order(1);
+        foreach (var commits in (bool[])[false, true])
+        {
+            await _shop.RequestAsync<ShopDb>(async db =>
+            {
+                await using var transaction = await db.Database.BeginTransactionAsync(Ct);
+                db.Add(order);
+                db.Publish(new OrderPlaced(1));
+                await db.SaveChangesAsync(Ct);
+                if (commits) await transaction.CommitAsync(Ct);
+            });
+        }
+
+        await using var reader = _site.Open();
+        Assert.Single(await reader.GetOutboxMessagesAsync(Ct));
+    }
+}
