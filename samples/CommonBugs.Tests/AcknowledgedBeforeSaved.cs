@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using System.Data.Common;
 using System.Threading.Channels;
 
 namespace RocketAspire.Samples.CommonBugs;
@@ -63,9 +64,17 @@ public sealed class AcknowledgedBeforeSaved : CommonBug
         {
             await foreach (var (order, saved) in _orders.Reader.ReadAllAsync(stoppingToken))
             {
-                await db.RunAsync(() => db.AddParcelOnce(order.Id), stoppingToken);
+                try
+                {
+                    await db.RunAsync(() => db.AddParcelOnce(order.Id), stoppingToken);
+                    saved.SetResult();
+                }
+                catch (DbException e)
+                {
+                    saved.SetException(e);
+                }
+
                 Interlocked.Decrement(ref _unsaved);
-                saved.SetResult();
             }
         }
     }

@@ -39,12 +39,16 @@ public sealed class CheckerFromMemory : CommonBug
     {
         private readonly ConcurrentDictionary<int, bool> _placed = new();
 
-        public async Task PlaceAsync(IRocketMQProducer producer, Order order, CancellationToken cancellationToken) =>
-            await producer.SendInTransactionAsync(RocketMQMessage.Of("Orders", order), async (_, token) =>
+        public async Task PlaceAsync(IRocketMQProducer producer, Order order, CancellationToken cancellationToken)
+        {
+            var result = await producer.SendInTransactionAsync(RocketMQMessage.Of("Orders", order), async (_, token) =>
             {
                 _placed[order.Id] = await DecideAsync(order, commits: true, token);
                 return _placed[order.Id] ? TransactionState.Commit : TransactionState.Rollback;
             }, cancellationToken);
+            // After a failed commit, the caller must place the order again.
+            if (result.LocalError is { } error) throw new InvalidOperationException($"Order {order.Id} isn't placed.", error);
+        }
 
         public ValueTask<TransactionState> AskMemoryAsync(RocketMQReceivedMessage message, CancellationToken _) =>
             new(_placed.GetValueOrDefault(message.Read<Order>().Id) ? TransactionState.Commit : TransactionState.Rollback);

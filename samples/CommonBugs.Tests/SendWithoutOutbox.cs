@@ -1,3 +1,5 @@
+using System.Data.Common;
+
 namespace RocketAspire.Samples.CommonBugs;
 
 /// <summary>The send fails after the commit. The retry finds the parcel, and never sends the notice.</summary>
@@ -50,8 +52,15 @@ public sealed class SendWithoutOutbox : CommonBug
         {
             while (true)
             {
-                var messages = await db.RunAsync(() => db.Outbox.ToList(), stoppingToken);
-                await Task.WhenAll(messages.Select(message => SendAsync(message, stoppingToken)));
+                try
+                {
+                    var messages = await db.RunAsync(() => db.Outbox.ToList(), stoppingToken);
+                    await Task.WhenAll(messages.Select(message => SendAsync(message, stoppingToken)));
+                }
+                catch (DbException e) when (e.IsTransient)
+                {
+                    // An exception would stop the host. The next round sends what is left.
+                }
             }
         }
 

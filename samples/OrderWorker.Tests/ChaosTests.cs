@@ -24,6 +24,7 @@ public sealed class ChaosTests
         output.WriteLine(report.ToString());
         Assert.Contains(report.Reached, one => one is { Service: "api", Fault: RocketMQFaults.CrashAtCommit });
         Assert.Contains(report.Reached, one => one is { Service: "worker", Fault: RocketMQFaults.CrashAtCommit });
+        Assert.Contains(report.Reached, one => one is { Service: "worker", Fault: RocketMQFaults.FailedCommit });
         Assert.Contains(report.Reached, one => one is { MessageType: "OrderPayments:paid", Fault: RocketMQFaults.LostTransactionEnd });
     }
 

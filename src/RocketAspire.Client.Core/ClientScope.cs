@@ -59,14 +59,6 @@ internal abstract class ClientScope
     {
     }
 
-    /// <summary>Called when an outbox creates the name under which this process takes its lease.</summary>
-    public virtual void AddLeaseOwner(string owner)
-    {
-    }
-
-    /// <summary>Whether the process that took a lease under this name has ended.</summary>
-    public virtual bool IsLeaseOwnerGone(string owner) => false;
-
     /// <summary>The rest of the calling async method is work of the outbox or the inbox itself, and not of the application.</summary>
     public virtual void BeginHousekeeping()
     {

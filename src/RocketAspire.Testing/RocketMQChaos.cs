@@ -4,21 +4,32 @@ using RocketAspire.Testing.Chaos;
 
 namespace RocketAspire.Testing;
 
-/// <summary>Runs a test once without faults and then with the faults of each seed, and judges the service by the results.</summary>
+/// <summary>
+/// Tests whether a service survives duplicates, reordering, failovers and crashes. It runs a test without faults, repeats it with faults
+/// chosen by random seeds, and compares the results.
+/// </summary>
 public static class RocketMQChaos
 {
     internal const string SeedVariable = "ROCKETASPIRE_CHAOS_SEED";
 
     /// <inheritdoc cref="RunAsync(RocketMQChaosOptions, Func{RocketMQChaosRun, Task})"/>
-    /// <param name="seeds">How many runs with faults follow the run without.</param>
+    /// <param name="seeds">How many seeds to try after the run without faults, at least 1. All other options have their defaults.</param>
     public static Task<RocketMQChaosReport> RunAsync(int seeds, Func<RocketMQChaosRun, Task> test) =>
         RunAsync(new() { Seeds = seeds }, test);
 
     /// <summary>
-    /// Runs the test many times, one run after the other. What the run without faults throws reaches the caller unchanged.
+    /// Runs a test once without faults and then with the faults of each seed, one run at a time and each on a new server. An exception from
+    /// the run without faults reaches the caller unchanged.
     /// </summary>
-    /// <param name="test">It creates all its state, such as a database, again in each run.</param>
-    /// <exception cref="RocketMQChaosException">A seed failed, or no fault fired in any run.</exception>
+    /// <param name="test">
+    /// The test. It must create all its state, such as a database, in each run, and call <c>SettleAsync</c> after its last send.
+    /// </param>
+    /// <returns>A report of the faults that fired and of the cases that weren't tried.</returns>
+    /// <exception cref="RocketMQChaosException">
+    /// The test failed with a seed, no fault fired in any run, or <c>ROCKETASPIRE_CHAOS_SEED</c> isn't a number.
+    /// </exception>
+    /// <exception cref="ArgumentException">An option is out of range, or <c>Server.Folder</c> is set.</exception>
+    /// <exception cref="InvalidOperationException">The test returned without calling <c>SettleAsync</c> after its last send.</exception>
     [OverloadResolutionPriority(1)] // Lets callers write new() { … }, which could also be a number.
     public static async Task<RocketMQChaosReport> RunAsync(RocketMQChaosOptions options, Func<RocketMQChaosRun, Task> test)
     {
@@ -27,6 +38,7 @@ public static class RocketMQChaos
         ArgumentOutOfRangeException.ThrowIfLessThan(options.Seeds, 1);
         ArgumentOutOfRangeException.ThrowIfNegative(options.FirstSeed);
         ArgumentOutOfRangeException.ThrowIfLessThanOrEqual(options.Timeout, TimeSpan.Zero);
+        ArgumentOutOfRangeException.ThrowIfLessThanOrEqual(options.RecoveryTime, TimeSpan.Zero);
         ArgumentOutOfRangeException.ThrowIfLessThan(options.QuietTime, TimeSpan.Zero);
         ArgumentOutOfRangeException.ThrowIfGreaterThanOrEqual(options.QuietTime, options.Timeout);
         if (options.Server.Folder is not null)
@@ -38,6 +50,12 @@ public static class RocketMQChaos
                 ? options with { FirstSeed = seed, Seeds = 1 }
                 : throw new RocketMQChaosException($"{SeedVariable} is '{text}'. Set it to the number of a seed, or remove it.");
             await Console.Error.WriteLineAsync($"{SeedVariable} limits this chaos test to seed {seed}.").ConfigureAwait(false);
+        }
+
+        if (options.Replay.Count == 0 && FaultSelection.Of(options.Faults).Warning() is { } warning)
+        {
+            options.Progress?.Invoke(warning);
+            await Console.Error.WriteLineAsync(warning).ConfigureAwait(false);
         }
 
         return await new ChaosTrial(options, test).RunAsync().ConfigureAwait(false);

@@ -1,14 +1,19 @@
 namespace RocketAspire.Testing;
 
-/// <summary>The verdict of <see cref="RocketMQChaos"/> against a service, or against a test that proves nothing.</summary>
+/// <summary>
+/// Thrown when a service fails a <see cref="RocketMQChaos"/> test, or when the test proves nothing, for example because no fault fired.
+/// </summary>
 public sealed class RocketMQChaosException(string message, Exception? inner = null) : Exception(message, inner)
 {
-    /// <summary>The seed that failed; null when the failure isn't that of a seed.</summary>
+    /// <summary>The seed that failed, or null if the failure doesn't belong to a seed.</summary>
     public int? Seed { get; init; }
 
-    /// <summary>The kinds in the smallest set of faults that still failed.</summary>
+    /// <summary>The kinds of fault in the smallest set found that still fails the test.</summary>
     public RocketMQFaults Faults { get; init; }
 
-    /// <summary>That set, for <see cref="RocketMQChaosOptions.Replay"/>.</summary>
+    /// <summary>
+    /// The smallest set of faults found that still fails the test. Assign it to <see cref="RocketMQChaosOptions.Replay"/> to reproduce the
+    /// failure.
+    /// </summary>
     public IReadOnlyList<string> Replay { get; init; } = [];
 }

@@ -1,23 +1,32 @@
+using RocketAspire.Testing.Chaos;
+
 namespace RocketAspire.Testing;
 
-/// <summary>What a service has survived.</summary>
-/// <param name="Seeds">How many runs with faults passed.</param>
-/// <param name="Fired">How often each fault had its effect. A fault that found no message is missing.</param>
+/// <summary>The result of a chaos test that passed: which faults the services survived, and which cases weren't tried.</summary>
+/// <param name="Seeds">How many seeds passed.</param>
+/// <param name="Fired">How many times each fault fired. A fault that never fired has no entry.</param>
 public sealed record RocketMQChaosReport(int Seeds, IReadOnlyDictionary<RocketMQFaults, int> Fired)
 {
     /// <summary>How many faults the seeds had planned, including those that didn't fire.</summary>
     public int Planned { get; init; }
 
-    /// <summary>Which faults reached which service and message type.</summary>
+    /// <summary>The faults that <see cref="RocketMQChaosOptions.Faults"/> excluded. With the default options, there are none.</summary>
+    public RocketMQFaults LeftOut { get; init; }
+
+    /// <summary>How often each fault hit each service and message type.</summary>
     public IReadOnlyList<RocketMQChaosReach> Reached { get; init; } = [];
 
-    /// <summary>One sentence for each case about which the test says nothing.</summary>
+    /// <summary>The gaps in the test's coverage, with one sentence for each case that no run tried.</summary>
     public IReadOnlyList<string> NeverTried { get; init; } = [];
 
+    /// <summary>Formats the report as several lines for the test's output.</summary>
     public override string ToString() => string.Join(
         Environment.NewLine,
         [
             $"{Seeds} seeds passed with these faults: {string.Join(", ", Fired.Select(static pair => $"{pair.Key} {pair.Value}"))}",
+            .. LeftOut == RocketMQFaults.None
+                ? []
+                : (string[])[$"NOT TESTED, because Faults leaves them out: {string.Join(", ", FaultSelection.Split(LeftOut))}"],
             .. Reached.Count == 0 ? [] : (string[])[$"{Fired.Values.Sum()} of {Planned} planned faults fired:"],
             .. Reached.GroupBy(static one => (one.Service, one.MessageType)).Select(static flow =>
                 $"  {flow.Key.Service}, {flow.Key.MessageType}: "
@@ -27,7 +36,15 @@ public sealed record RocketMQChaosReport(int Seeds, IReadOnlyDictionary<RocketMQ
         ]);
 }
 
-/// <summary>How often one fault hit one type of message in one service.</summary>
-/// <param name="Service">The service that sent or received the messages. Others are named by their group, or as "the test".</param>
-/// <param name="MessageType">The topic with its tag, as in <c>Orders:paid</c>, or a call of the test, as in <c>POST /orders</c>.</param>
+/// <summary>Counts how often one fault hit one type of message in one service.</summary>
+/// <param name="Service">
+/// The service that sent or received the messages. Any other consumer appears as "group" and its group's name, and any other sender as
+/// "the test" or "another client".
+/// </param>
+/// <param name="MessageType">
+/// The topic and tag, such as <c>Orders:paid</c>, or a call of the test, such as <c>POST /orders</c>. If a message property distinguishes
+/// several types, its value follows, as in <c>Events (OrderPaid)</c>.
+/// </param>
+/// <param name="Fault">The fault that fired.</param>
+/// <param name="Count">How many times it fired.</param>
 public sealed record RocketMQChaosReach(string Service, string MessageType, RocketMQFaults Fault, int Count);

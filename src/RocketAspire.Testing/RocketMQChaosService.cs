@@ -12,7 +12,7 @@ public sealed class RocketMQChaosService
         _calls = new TestCalls(run, instances);
         HttpClient = new HttpClient(new BalancedHttpHandler(_calls))
         {
-            BaseAddress = new Uri("http://localhost"),
+            BaseAddress = run.Addresses.Of(instances.Name),
             Timeout = Timeout.InfiniteTimeSpan,
         };
         run.OnCleanup(() =>
@@ -23,23 +23,37 @@ public sealed class RocketMQChaosService
     }
 
     /// <summary>
-    /// Sends each request to the next instance of a web service, as a load balancer does. It repeats a request after a crash or a status of
-    /// 500 and above. The run disposes of it.
+    /// An HTTP client that sends each request to the next instance of a web service, as a load balancer does. Its base address is set, so
+    /// you can pass relative URLs. The run disposes of it.
     /// </summary>
+    /// <remarks>
+    /// It retries a request after a crash or a status of 500 or above. That would hide a service's missing retries, so give other services
+    /// <see cref="RocketMQChaosRun.AddressOf"/> instead.
+    /// </remarks>
     public HttpClient HttpClient { get; }
 
     /// <summary>
-    /// Calls the instances in turn, in a scope of their services, as a load balancer passes requests to them. Like an HTTP client, it
-    /// repeats a call that failed with an error of RocketMQ, with a status of 500 and above, or because the instance crashed.
+    /// Runs a callback in a dependency injection scope of the next instance, as if a load balancer had sent it a request. In a run with
+    /// faults, it retries after a RocketMQ error, an HTTP status of 500 or above, a failed commit or a crash of the instance. Call
+    /// <c>SettleAsync</c> afterwards, or the run fails. To only read a result, use <see cref="QueryAsync"/>.
     /// </summary>
-    /// <param name="call">Its token is cancelled when the instance crashes.</param>
+    /// <param name="call">Receives the scope's services, and a token that is cancelled when the instance crashes.</param>
+    /// <exception cref="TimeoutException">
+    /// The callback kept failing for <see cref="RocketMQChaosOptions.RecoveryTime"/> or <see cref="RocketMQChaosOptions.Timeout"/>.
+    /// </exception>
     public Task CallAsync(Func<IServiceProvider, CancellationToken, Task> call)
     {
         ArgumentNullException.ThrowIfNull(call);
         return _calls.CallAsync(call);
     }
 
-    /// <summary>Reads a result in a scope of an instance's services, such as its database context. The run stays settled.</summary>
+    /// <summary>
+    /// Reads a result in a dependency injection scope of an instance, for example from its database context. Unlike
+    /// <see cref="CallAsync"/>, it needs no further <c>SettleAsync</c>, so the callback should change nothing.
+    /// </summary>
+    /// <exception cref="TimeoutException">
+    /// The callback kept failing for <see cref="RocketMQChaosOptions.RecoveryTime"/> or <see cref="RocketMQChaosOptions.Timeout"/>.
+    /// </exception>
     public Task<T> QueryAsync<T>(Func<IServiceProvider, CancellationToken, Task<T>> query)
     {
         ArgumentNullException.ThrowIfNull(query);

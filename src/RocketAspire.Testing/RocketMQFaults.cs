@@ -1,18 +1,19 @@
 namespace RocketAspire.Testing;
 
-/// <summary>What RocketMQ may do to a message. None of these faults loses a message whose send was acknowledged.</summary>
+/// <summary>The faults that a test can inject. None of them loses a message whose send was acknowledged.</summary>
 [Flags]
 public enum RocketMQFaults
 {
+    /// <summary>No fault.</summary>
     None = 0,
 
-    /// <summary>The broker stores a message, and its answer is lost. The producer sends the message again.</summary>
+    /// <summary>The broker stores a message, but its response is lost. The producer sends the message again.</summary>
     LostAnswer = 1,
 
-    /// <summary>The broker is busy, and refuses a message and two further attempts.</summary>
+    /// <summary>The broker reports that it is busy, and rejects a send and the next two attempts.</summary>
     RefusedSend = 2,
 
-    /// <summary>A group's progress or acknowledgement is lost, so the group gets a message again after it has consumed it.</summary>
+    /// <summary>A group's offset commit or acknowledgement is lost, so the group receives a message that it has already consumed.</summary>
     Redelivery = 4,
 
     /// <summary>A rebalance gives a message to two instances at the same time. Ordered consumers are exempt.</summary>
@@ -21,7 +22,7 @@ public enum RocketMQFaults
     /// <summary>Later messages overtake a message. An ordered queue keeps its order, and falls behind the other queues.</summary>
     Reordering = 16,
 
-    /// <summary>The commit or rollback of a transaction is lost, so the broker asks a producer's checker.</summary>
+    /// <summary>The commit or rollback of a transaction is lost, so the broker calls a producer's transaction checker.</summary>
     LostTransactionEnd = 32,
 
     /// <summary>
@@ -34,7 +35,10 @@ public enum RocketMQFaults
     /// </summary>
     InstanceStop = 128,
 
-    /// <summary>The eight faults above. <see cref="Default"/> also has those below.</summary>
+    /// <summary>
+    /// Despite its name, this omits <see cref="CrashAtSend"/>, <see cref="CrashAtCommit"/>, <see cref="LateDuplicate"/> and
+    /// <see cref="FailedCommit"/>, and a chaos test warns about that. Use <see cref="Default"/> for every fault.
+    /// </summary>
     All = LostAnswer | RefusedSend | Redelivery | TwoInstances | Reordering | LostTransactionEnd | Failover | InstanceStop,
 
     /// <summary>An instance crashes right before or right after a send, and is replaced. Only in <see cref="RocketMQChaos"/>.</summary>
@@ -52,6 +56,19 @@ public enum RocketMQFaults
     /// </summary>
     LateDuplicate = 1024,
 
-    /// <summary>Every fault. A chaos test uses these unless it names others.</summary>
+    /// <summary>
+    /// Every fault, including <see cref="FailedCommit"/>, which <see cref="CrashAtCommit"/> implies. Chaos tests use this by default.
+    /// </summary>
     Default = All | CrashAtSend | CrashAtCommit | LateDuplicate,
+
+    /// <summary>
+    /// An Entity Framework Core commit throws a transient database error, and the instance keeps running. The transaction rolls back,
+    /// except on SQLite, where it stays open. A <see cref="Client.RocketMQCrashPoint"/> whose name begins with "before commit" throws such
+    /// an error too. Only in <see cref="RocketMQChaos"/>.
+    /// </summary>
+    /// <remarks>
+    /// <see cref="CrashAtCommit"/> and <see cref="Default"/> imply this fault. To exclude it, use <c>~FailedCommit</c> on its own, without
+    /// <see cref="Default"/>.
+    /// </remarks>
+    FailedCommit = 2048,
 }

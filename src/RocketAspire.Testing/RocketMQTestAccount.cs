@@ -1,21 +1,21 @@
 namespace RocketAspire.Testing;
 
-/// <summary>An account that a client signs its requests with. It may use all topics and groups unless these are named.</summary>
-/// <param name="AccessKey">Its name. RocketMQ wants more than six characters.</param>
-/// <param name="SecretKey">What requests are signed with, of more than six characters too.</param>
+/// <summary>An account with which a client signs its requests to a test server. By default it may use all topics and groups.</summary>
+/// <param name="AccessKey">The account's name. It needs at least 7 characters, or the server doesn't start.</param>
+/// <param name="SecretKey">The key that signs requests. It also needs at least 7 characters.</param>
 public sealed record RocketMQTestAccount(string AccessKey, string SecretKey)
 {
     private static readonly IReadOnlyList<string> All = ["*"];
 
-    /// <summary>Topics that it may send to; <c>*</c> is all.</summary>
+    /// <summary>The topics that the account may send to. The default is <c>*</c>, which means all.</summary>
     public IReadOnlyList<string> SendsTo { get; init; } = All;
 
-    /// <summary>Topics that it may consume; <c>*</c> is all.</summary>
+    /// <summary>The topics that the account may consume. The default is <c>*</c>, which means all.</summary>
     public IReadOnlyList<string> Consumes { get; init; } = All;
 
-    /// <summary>Consumer groups that it may be in; <c>*</c> is all.</summary>
+    /// <summary>The consumer groups that the account may join. The default is <c>*</c>, which means all.</summary>
     public IReadOnlyList<string> Groups { get; init; } = All;
 
-    /// <summary>The name alone: secrets don't belong into logs.</summary>
+    /// <summary>Returns a text with the access key. It omits the secret key, so it is safe to log.</summary>
     public override string ToString() => $"account {AccessKey}";
 }

@@ -5,7 +5,9 @@ using RocketAspire.Testing.Nodes;
 
 namespace RocketAspire.Testing;
 
-/// <summary>One broker of a <see cref="RocketMQTestServer"/>.</summary>
+/// <summary>
+/// One broker of a <see cref="RocketMQTestServer"/>. A test can stop, kill or pause it, and make its disk or requests fail.
+/// </summary>
 public sealed class RocketMQTestBroker
 {
     private readonly TestCluster _cluster;
@@ -17,22 +19,27 @@ public sealed class RocketMQTestBroker
     internal RocketMQTestBroker(TestCluster cluster, InProcessNode node, BrokerNode plan) =>
         (_cluster, _node, _plan, _run) = (cluster, node, plan, new BrokerRun(cluster.Shifted));
 
-    /// <summary>Such as <c>broker-a</c>.</summary>
+    /// <summary>The broker's name, such as <c>broker-a</c>.</summary>
     public string Name => _plan.Name;
 
-    /// <summary>Where it listens, now or when it is started again: <c>127.0.0.1:PORT</c>.</summary>
+    /// <summary>The broker's address as <c>127.0.0.1:PORT</c>. It stays the same after a restart.</summary>
     public string Address => $"127.0.0.1:{_plan.ListenPort}";
 
-    /// <summary>True also while it is paused.</summary>
+    /// <summary>Whether the broker is running. A paused broker counts as running.</summary>
     public bool IsRunning => _node.Broker is not null && !_run.IsKilled;
 
+    /// <summary>Whether <see cref="Pause"/> has frozen the broker.</summary>
     public bool IsPaused => IsRunning && _run.IsPaused;
 
-    /// <summary>Whether it takes messages now: as a master, or as the leader that its group has elected.</summary>
+    /// <summary>
+    /// Whether the broker currently accepts messages, as a master or an elected leader. It is false while the broker is stopped or paused.
+    /// </summary>
     public bool IsMaster => Node?.Replication.Writes.AcceptsWrites(out _) is true;
 
+    /// <summary>Makes the broker's disk slow, full or broken.</summary>
     public RocketMQTestDisk Disk { get; } = new();
 
+    /// <summary>Makes the broker reject requests or drop its responses.</summary>
     public RocketMQTestRequests Requests { get; } = new();
 
     /// <summary>The name that it shares with its replicas.</summary>
@@ -48,9 +55,10 @@ public sealed class RocketMQTestBroker
     internal bool Knows(string topic) => Node?.Tables.Topics.Find(topic) is not null;
 
     /// <summary>
-    /// Starts it at its address with the messages that it had. Returns when the name server tells clients of it; does nothing when it runs.
+    /// Starts the broker with its previous address and data, and waits until it has registered with the name server. It does nothing if the
+    /// broker is running.
     /// </summary>
-    /// <exception cref="RocketMQTestServerException">It can't start; the message says what to do.</exception>
+    /// <exception cref="RocketMQTestServerException">The broker can't start or register. The message gives the reason.</exception>
     public Task StartAsync(CancellationToken cancellationToken = default) => InTurnAsync(
         () =>
         {
@@ -61,7 +69,8 @@ public sealed class RocketMQTestBroker
         cancellationToken);
 
     /// <summary>
-    /// Stops it as a restart does: it signs off at the name server, and connections to it end. Does nothing when it is stopped.
+    /// Shuts the broker down gracefully: it unregisters from the name server and closes its connections. It does nothing if the broker is
+    /// stopped.
     /// </summary>
     public Task StopAsync() => InTurnAsync(
         () =>
@@ -72,26 +81,29 @@ public sealed class RocketMQTestBroker
         CancellationToken.None);
 
     /// <summary>
-    /// Ends it as a crash does: it answers nothing more, hands over no leadership, and loses the consumers' progress since its last save.
-    /// Does nothing when it is stopped.
+    /// Simulates a crash: the broker stops answering, doesn't hand over its leadership, and loses the consumer offsets that it hasn't
+    /// saved. It does nothing if the broker is stopped.
     /// </summary>
     public Task KillAsync() => InTurnAsync(() => CrashAsync(losesPower: false), CancellationToken.None);
 
     /// <summary>
-    /// Like <see cref="KillAsync"/>, and the log loses what wasn't flushed. With the setting <c>flushDiskType=ASYNC_FLUSH</c>, which is
-    /// Apache's default, acknowledged messages are among that.
+    /// Simulates a power failure: the broker crashes as with <see cref="KillAsync"/>, and also loses the data that it hasn't flushed. With
+    /// Apache's default, <c>flushDiskType=ASYNC_FLUSH</c>, that includes acknowledged messages. A test server's default is
+    /// <c>SYNC_FLUSH</c>.
     /// </summary>
     public Task CutPowerAsync() => InTurnAsync(() => CrashAsync(losesPower: true), CancellationToken.None);
 
-    /// <summary>Freezes it: its connections stay open, but clients and other nodes get no answer until <see cref="Resume"/>.</summary>
-    /// <exception cref="RocketMQTestServerException">It is stopped.</exception>
+    /// <summary>
+    /// Freezes the broker until <see cref="Resume"/>. Its connections stay open, but clients and other nodes get no response.
+    /// </summary>
+    /// <exception cref="RocketMQTestServerException">The broker is stopped.</exception>
     public void Pause()
     {
         if (!IsRunning) throw new RocketMQTestServerException($"{Name} is stopped, so it can't be paused. Start it first.");
         _run.Pause();
     }
 
-    /// <summary>Lets a paused broker go on with the requests that have arrived meanwhile.</summary>
+    /// <summary>Resumes a paused broker, which then handles the requests that arrived during the pause.</summary>
     public void Resume() => _run.Resume();
 
     private async Task CrashAsync(bool losesPower)

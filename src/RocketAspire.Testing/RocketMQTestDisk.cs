@@ -3,7 +3,7 @@ using RocketAspire.Faults;
 namespace RocketAspire.Testing;
 
 /// <summary>
-/// The disk of one broker, which can be made slow, full or broken. Changes count at once, and stay when the broker restarts.
+/// Simulates a slow, full or broken disk for one broker. Changes take effect immediately and survive a restart of the broker.
 /// </summary>
 public sealed class RocketMQTestDisk
 {
@@ -11,7 +11,10 @@ public sealed class RocketMQTestDisk
     {
     }
 
-    /// <summary>How much longer the disk takes to make something durable. Each send waits for that.</summary>
+    /// <summary>
+    /// The time added to each flush. By default each send waits for a flush, so sends slow down too. The default is zero.
+    /// </summary>
+    /// <exception cref="ArgumentOutOfRangeException">The value is negative or more than 10 minutes.</exception>
     public TimeSpan Delay
     {
         get => TimeSpan.FromMilliseconds(Faults.SlowMs);
@@ -20,7 +23,7 @@ public sealed class RocketMQTestDisk
             : throw new ArgumentOutOfRangeException(nameof(value), value, "must be from nothing to ten minutes");
     }
 
-    /// <summary>The disk has no room: the broker refuses sends until this is false again.</summary>
+    /// <summary>Whether the disk is full. While it is, the broker rejects sends. The default is false.</summary>
     public bool IsFull
     {
         get => Faults.IsFull;
@@ -28,7 +31,8 @@ public sealed class RocketMQTestDisk
     }
 
     /// <summary>
-    /// The disk can't make anything durable. A broker that meets this refuses sends until it restarts with a disk that works.
+    /// Whether each flush fails. After a failed flush, the broker rejects sends until you set this to false and restart the broker. The
+    /// default is false.
     /// </summary>
     public bool IsBroken
     {
@@ -36,7 +40,7 @@ public sealed class RocketMQTestDisk
         set => Faults.FailsFlush = value;
     }
 
-    /// <summary>A disk without faults again.</summary>
+    /// <summary>Resets <see cref="Delay"/>, <see cref="IsFull"/> and <see cref="IsBroken"/> to their defaults.</summary>
     public void Heal()
     {
         Delay = TimeSpan.Zero;

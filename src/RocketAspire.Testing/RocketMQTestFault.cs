@@ -3,7 +3,7 @@ using RocketAspire.Testing.Views;
 
 namespace RocketAspire.Testing;
 
-/// <summary>A fault that waits for its message. See <see cref="RocketMQTestServer.AddFault"/>.</summary>
+/// <summary>A fault that <see cref="RocketMQTestServer.AddFault"/> has set up. It fires once, for the next matching message.</summary>
 public sealed class RocketMQTestFault
 {
     private readonly MessageFault _fault;
@@ -11,10 +11,12 @@ public sealed class RocketMQTestFault
 
     internal RocketMQTestFault(MessageFault fault, ServerView view) => (_fault, _view) = (fault, view);
 
+    /// <summary>Whether the fault has hit a message.</summary>
     public bool HasFired => _fault.Effect is not null;
 
-    /// <summary>Waits until the fault has had its effect. Without this call, a test can pass although the fault never happened.</summary>
-    /// <exception cref="TimeoutException">It didn't fire in time. The message says what the fault needs.</exception>
+    /// <summary>Waits until the fault has fired. Without this call, a test can pass although the fault never happened.</summary>
+    /// <param name="timeout">The default is <see cref="RocketMQTestServerOptions.WaitTimeout"/>, normally 10 seconds.</param>
+    /// <exception cref="TimeoutException">The fault didn't fire in time. The exception says what would trigger it.</exception>
     /// <exception cref="RocketMQTestServerException">The fault's predicate threw an exception.</exception>
     public Task WaitUntilFiredAsync(TimeSpan? timeout = null, CancellationToken cancellationToken = default) => _view.Waiter.UntilAsync(
         $"the fault {_fault.Kind.Family()} in topic {_fault.Topic}",

@@ -7,10 +7,12 @@ public sealed class RocketMQTestNameServer
 
     internal RocketMQTestNameServer(TestCluster cluster) => _cluster = cluster;
 
-    /// <summary>Stops it. Clients go on with the routes that they know, and new clients find no broker.</summary>
+    /// <summary>Stops the name server. Connected clients keep using their cached routes, and new clients find no broker.</summary>
     public Task StopAsync() => _cluster.StopNameServerAsync();
 
-    /// <summary>Starts it at its address. Returns when it knows each running broker; does nothing more when it runs.</summary>
-    /// <exception cref="RocketMQTestServerException">It can't start; the message says what to do.</exception>
+    /// <summary>
+    /// Starts the name server at its previous address, unless it is running, and waits until all running brokers have registered.
+    /// </summary>
+    /// <exception cref="RocketMQTestServerException">The name server can't start, or a broker didn't register in time.</exception>
     public Task StartAsync(CancellationToken cancellationToken = default) => _cluster.RestartNameServerAsync(cancellationToken);
 }

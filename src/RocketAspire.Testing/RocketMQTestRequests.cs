@@ -3,7 +3,9 @@ using RocketAspire.Remoting;
 
 namespace RocketAspire.Testing;
 
-/// <summary>The requests of clients to one broker, some of which can be made to fail. Rules stay when the broker restarts.</summary>
+/// <summary>
+/// Makes selected requests to one broker fail. The rules survive a restart of the broker. If several match a request, the oldest applies.
+/// </summary>
 public sealed class RocketMQTestRequests
 {
     private const string QueueIdOfV2 = "e";
@@ -20,22 +22,24 @@ public sealed class RocketMQTestRequests
     {
     }
 
-    /// <summary>Answers requests with an error instead of serving them.</summary>
-    /// <param name="responseCode">One of <see cref="ResponseCode"/>, such as <see cref="ResponseCode.SystemBusy"/>.</param>
-    /// <param name="times">How many requests; null: all until <see cref="Heal"/>.</param>
-    /// <param name="requestCodes">Of <see cref="RequestCode"/>; none: sends of messages.</param>
+    /// <summary>Makes the broker answer requests with an error instead of processing them.</summary>
+    /// <param name="responseCode">A <see cref="ResponseCode"/> value, such as <see cref="ResponseCode.SystemBusy"/>.</param>
+    /// <param name="times">How many requests to reject. The default, null, rejects all until <see cref="Heal"/>.</param>
+    /// <param name="requestCodes">The <see cref="RequestCode"/> values of the affected requests. The default is all sends.</param>
+    /// <exception cref="ArgumentOutOfRangeException"><paramref name="times"/> is less than 1.</exception>
     public void Refuse(int responseCode, int? times = null, params ReadOnlySpan<int> requestCodes) =>
         Add(responseCode, times, requestCodes);
 
     /// <summary>
-    /// Serves requests, but ends the connection instead of answering, as a network does that breaks at that moment: the client can't know
-    /// that its message was stored.
+    /// Makes the broker process requests but close the connection instead of responding. The client can't know whether its message was
+    /// stored.
     /// </summary>
-    /// <param name="times">How many answers; null: all until <see cref="Heal"/>.</param>
-    /// <param name="requestCodes">Of <see cref="RequestCode"/>; none: sends of messages.</param>
+    /// <param name="times">How many responses to drop. The default is 1, and null drops all until <see cref="Heal"/>.</param>
+    /// <param name="requestCodes">The <see cref="RequestCode"/> values of the affected requests. The default is all sends.</param>
+    /// <exception cref="ArgumentOutOfRangeException"><paramref name="times"/> is less than 1.</exception>
     public void DropAnswers(int? times = 1, params ReadOnlySpan<int> requestCodes) => Add(null, times, requestCodes);
 
-    /// <summary>Serves and answers all requests again.</summary>
+    /// <summary>Removes all rules, so the broker processes and answers every request again.</summary>
     public void Heal()
     {
         lock (_gate) _rules.Clear();

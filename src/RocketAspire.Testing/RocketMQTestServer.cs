@@ -2,11 +2,13 @@ using System.Runtime.CompilerServices;
 using Microsoft.Extensions.Logging;
 using RocketAspire.Client;
 using RocketAspire.Client.Messages;
+using RocketAspire.Client.Payloads;
 using RocketAspire.Clusters.Settings;
 using RocketAspire.Clusters.Topology;
 using RocketAspire.Hosting;
 using RocketAspire.Local;
 using RocketAspire.Protocol.Bodies;
+using RocketAspire.Protocol.Config;
 using RocketAspire.Protocol.Messages;
 using RocketAspire.Testing.Injection;
 using RocketAspire.Testing.Views;
@@ -14,9 +16,13 @@ using RocketAspire.Testing.Views;
 namespace RocketAspire.Testing;
 
 /// <summary>
-/// A RocketMQ cluster in the test's own process: a name server and brokers on free ports of 127.0.0.1, with a private folder that goes with
-/// it.
+/// Runs a RocketMQ cluster inside the test's process, by default on free ports of 127.0.0.1 and with a temporary data folder. Create one
+/// with <see cref="StartAsync"/>, and dispose of it to stop it.
 /// </summary>
+/// <remarks>
+/// After disposal, all members except <see cref="LogTail"/> and <see cref="DisposeAsync"/> throw <see cref="ObjectDisposedException"/>. A
+/// null or empty topic or group name causes an <see cref="ArgumentException"/>.
+/// </remarks>
 public sealed class RocketMQTestServer : IAsyncDisposable
 {
     private static readonly TimeSpan MostAdvance = TimeSpan.FromDays(36_500);
@@ -33,32 +39,37 @@ public sealed class RocketMQTestServer : IAsyncDisposable
         _view = new ServerView(cluster, options, _disposed.Token);
     }
 
-    /// <summary>The name server as <c>127.0.0.1:PORT</c>, which is what clients of RocketMQ connect to.</summary>
+    /// <summary>The name server's address as <c>127.0.0.1:PORT</c>. Give it to the clients under test.</summary>
     public string ConnectionString => Running.NameServer;
 
-    /// <summary>Where the brokers keep their data.</summary>
+    /// <summary>The folder in which the brokers store their data.</summary>
     public string Folder => Running.Folder;
 
     /// <summary>
-    /// With <see cref="RocketMQTestServerOptions.UseTls"/> the certificate that the nodes show, as a PEM file for clients to trust; else
-    /// null.
+    /// The path of a PEM file with the nodes' certificate, for clients to trust. It is null unless
+    /// <see cref="RocketMQTestServerOptions.UseTls"/> is set.
     /// </summary>
     public string? CertificatePath => Running.Certificate?.Path;
 
-    /// <summary>The first broker.</summary>
+    /// <summary>The first broker, which is the only one with the default options.</summary>
     public RocketMQTestBroker Broker => Brokers[0];
 
+    /// <summary>All brokers, including slaves and stopped ones. Use them to stop, pause or break a broker.</summary>
     public IReadOnlyList<RocketMQTestBroker> Brokers => Running.Brokers;
 
+    /// <summary>The name server, which a test can stop and start.</summary>
     public RocketMQTestNameServer NameServer => new(Running);
 
-    /// <summary>The brokers' clock, for code under test that has to agree with it after <see cref="Advance"/>.</summary>
+    /// <summary>
+    /// The brokers' clock. Give it to code under test that must see the same time as the brokers after <see cref="Advance"/>. Only its
+    /// date and time jump forward; its timers, delays and timestamps run in real time.
+    /// </summary>
     public TimeProvider Time => Running.Time;
 
-    /// <summary>Looks into the cluster and changes it.</summary>
+    /// <summary>An admin client that is connected to this cluster.</summary>
     public RocketMQAdmin Admin => new(Running.Clients.Connection);
 
-    /// <summary>The last lines that the nodes logged, oldest first; they stay readable after the end.</summary>
+    /// <summary>The last 40 log entries of the nodes, oldest first. You can still read them after the server is disposed of.</summary>
     public string LogTail => _cluster.Logs.Tail;
 
     /// <summary>For the proxy.</summary>
@@ -68,9 +79,12 @@ public sealed class RocketMQTestServer : IAsyncDisposable
 
     private TestCluster Running => Volatile.Read(ref _isDisposed) == 0 ? _cluster : throw Disposed();
 
-    /// <summary>Starts a server. When this returns, clients can send.</summary>
-    /// <param name="options">Null: one name server and one broker.</param>
-    /// <exception cref="RocketMQTestServerException">It can't start; the message says what to do.</exception>
+    /// <summary>Starts a test server, and returns when clients can send.</summary>
+    /// <param name="options">The default is one name server and one broker.</param>
+    /// <exception cref="RocketMQTestServerException">
+    /// The options are invalid, or a node can't start. The message says what to do.
+    /// </exception>
+    /// <exception cref="ArgumentOutOfRangeException"><c>WaitTimeout</c> or <c>PopHandlerTime</c> of the options is negative.</exception>
     public static async Task<RocketMQTestServer> StartAsync(
         RocketMQTestServerOptions? options = null, CancellationToken cancellationToken = default)
     {
@@ -94,10 +108,10 @@ public sealed class RocketMQTestServer : IAsyncDisposable
     }
 
     /// <summary>
-    /// Sets the brokers' clock ahead. They deliver the delayed and timed messages and the retries that are due by then, and ask producers
-    /// about open transactions. Each helper of this server waits for that. Only what a broker already has can become due: see
-    /// <see cref="WaitForDelayedAsync"/>.
+    /// Moves the brokers' clock forward. The brokers then deliver the delayed messages and retries that are due, and check open
+    /// transactions. This call doesn't wait for the deliveries, but the server's methods that read or wait for messages do.
     /// </summary>
+    /// <remarks>Only messages that a broker already has can become due, so call <see cref="WaitForDelayedAsync"/> first.</remarks>
     /// <exception cref="ArgumentOutOfRangeException">The time is negative, or the clock would be more than 100 years ahead.</exception>
     public void Advance(TimeSpan time)
     {
@@ -107,7 +121,13 @@ public sealed class RocketMQTestServer : IAsyncDisposable
         View.Clock.Advance(time + TimeSpan.FromMilliseconds(View.Delayed.RoundUp(target) - target));
     }
 
-    /// <summary>Like <see cref="Advance"/>, and returns when the messages are in their queues.</summary>
+    /// <summary>
+    /// Moves the brokers' clock forward like <see cref="Advance"/>, and waits until the due messages are in their queues.
+    /// </summary>
+    /// <exception cref="ArgumentOutOfRangeException">The time is negative, or the clock would be more than 100 years ahead.</exception>
+    /// <exception cref="TimeoutException">
+    /// The brokers didn't deliver within <see cref="RocketMQTestServerOptions.WaitTimeout"/>.
+    /// </exception>
     public Task AdvanceAsync(TimeSpan time, CancellationToken cancellationToken = default)
     {
         Advance(time);
@@ -115,20 +135,27 @@ public sealed class RocketMQTestServer : IAsyncDisposable
     }
 
     /// <summary>
-    /// Makes a topic on each master. Without it, a topic is made by its first message, unless
-    /// <see cref="RocketMQTestServerOptions.AutoCreation"/> is off.
+    /// Creates or updates a topic on each running master. Without this call, the first message creates the topic, unless
+    /// <see cref="RocketMQTestServerOptions.AutoCreation"/> is false.
     /// </summary>
-    public Task CreateTopicAsync(string topic, int queues = 4, CancellationToken cancellationToken = default)
+    /// <param name="queues">The number of queues on each master. The default is 4.</param>
+    /// <exception cref="ArgumentOutOfRangeException"><paramref name="queues"/> is less than 1.</exception>
+    /// <exception cref="RocketMQException">A node rejected the request or can't be reached.</exception>
+    public Task CreateTopicAsync(string topic, int queues = QueueCounts.RocketAspireDefault, CancellationToken cancellationToken = default)
     {
         ArgumentOutOfRangeException.ThrowIfLessThan(queues, 1);
         var config = new TopicConfig { TopicName = FullName(topic), ReadQueueNums = queues, WriteQueueNums = queues };
         return Admin.Topics.CreateOrUpdateAsync(config, cancellationToken: cancellationToken);
     }
 
-    /// <summary>Makes a topic that takes only messages of one type, as it does behind Apache's proxy and in the clouds.</summary>
-    /// <exception cref="ArgumentException">No topic can have this name, kind or number of queues.</exception>
-    /// <exception cref="RocketMQTestServerException">The server behaves like a release without this kind. 4.9 has none.</exception>
-    public async Task CreateTopicAsync(string topic, TopicKind kind, int queues = 4, CancellationToken cancellationToken = default)
+    /// <summary>Creates a topic that accepts only one type of message, as topics do behind Apache's proxy and in cloud services.</summary>
+    /// <param name="queues">The number of queues on each master, 1 to 1024. The default is 4.</param>
+    /// <exception cref="ArgumentException">The name, the kind or the number of queues is invalid.</exception>
+    /// <exception cref="RocketMQTestServerException">
+    /// The server imitates a release that doesn't have this kind. Release 4.9 has no kinds.
+    /// </exception>
+    public async Task CreateTopicAsync(
+        string topic, TopicKind kind, int queues = QueueCounts.RocketAspireDefault, CancellationToken cancellationToken = default)
     {
         var declared = new DeclaredTopic(FullName(topic)) { Kind = kind, Queues = queues };
         if (declared.Problem is { } problem) throw new ArgumentException(problem, nameof(topic));
@@ -137,9 +164,12 @@ public sealed class RocketMQTestServer : IAsyncDisposable
         await _cluster.DeclareAsync(new([declared], null, null), cancellationToken).ConfigureAwait(false);
     }
 
-    /// <summary>Makes a consumer group on each master. Both settings concern consumers that pop, such as those of gRPC.</summary>
-    /// <param name="maxRetries">Null: 16.</param>
-    /// <exception cref="ArgumentException">No group can have this name or number of retries.</exception>
+    /// <summary>
+    /// Creates a consumer group on each running master. Its two settings apply to consumers in pop mode, such as gRPC clients.
+    /// </summary>
+    /// <param name="isOrdered">True delivers the messages of each queue in order. The default is false.</param>
+    /// <param name="maxRetries">How many times a failed message is redelivered before it becomes a dead letter. The default is 16.</param>
+    /// <exception cref="ArgumentException">The name is invalid, or <paramref name="maxRetries"/> is negative.</exception>
     public Task CreateGroupAsync(
         string group, bool isOrdered = false, int? maxRetries = null, CancellationToken cancellationToken = default)
     {
@@ -149,27 +179,38 @@ public sealed class RocketMQTestServer : IAsyncDisposable
             : _cluster.DeclareAsync(new(null, [declared], null), cancellationToken);
     }
 
-    /// <summary>Sends a message with the server's own producer, which may send to all topics.</summary>
+    /// <summary>Sends a message with the server's own producer, which has permission for all topics.</summary>
     /// <exception cref="RocketMQException">The send failed.</exception>
-    /// <exception cref="RocketMQTestServerException">The broker has the message, but didn't acknowledge it as safe.</exception>
+    /// <exception cref="RocketMQTestServerException">
+    /// The broker has the message, but didn't confirm that it is flushed or replicated.
+    /// </exception>
     public async Task<SendResult> SendAsync(RocketMQMessage message, CancellationToken cancellationToken = default)
     {
         ArgumentNullException.ThrowIfNull(message);
         var producer = await Running.Clients.Producer.WaitAsync(cancellationToken).ConfigureAwait(false);
+        if (_options.LoggerFactory is { } logs) PayloadWarnings.Of(logs).Report(message.Body);
         var sent = await producer.SendAsync(message, cancellationToken).ConfigureAwait(false);
         return sent.IsAcknowledged ? sent : throw new RocketMQTestServerException($"The send to {message.Topic} ended with {sent.Status}.");
     }
 
-    /// <summary>Lets one message meet a fault: the next one of the topic that matches. The fault works for clients of all kinds.</summary>
-    /// <param name="fault">One value, and none that works only in <see cref="RocketMQChaos"/>.</param>
-    /// <param name="matches">Null: any message. It sees topic, body, tag, keys and properties.</param>
+    /// <summary>
+    /// Injects a fault once, for the next matching message of a topic. It works with any client. If the fault never fires, the server logs
+    /// a warning when it is disposed of.
+    /// </summary>
+    /// <param name="fault">A single fault that works outside <see cref="RocketMQChaos"/>.</param>
+    /// <param name="matches">Selects the message by its topic, body, tag, keys or properties. By default any message matches.</param>
+    /// <returns>A handle with which the test can wait until the fault has fired.</returns>
+    /// <exception cref="ArgumentOutOfRangeException">
+    /// <paramref name="fault"/> isn't a single fault, or works only in <see cref="RocketMQChaos"/>.
+    /// </exception>
     public RocketMQTestFault AddFault(RocketMQFaults fault, string topic, Func<RocketMQReceivedMessage, bool>? matches = null)
     {
         var kinds = Enum.GetValues<FaultKind>().Where(kind => kind.Family() == fault && !kind.NeedsChaosRun()).ToList();
         if (kinds.Count == 0)
         {
             throw new ArgumentOutOfRangeException(
-                nameof(fault), fault, "Name one fault. InstanceStop needs the services of RocketMQChaos, like crashes and LateDuplicate.");
+                nameof(fault), fault,
+                "Name one fault. InstanceStop needs the services of RocketMQChaos, like crashes, FailedCommit and LateDuplicate.");
         }
 
         var armed = new MessageFault(
@@ -185,22 +226,30 @@ public sealed class RocketMQTestServer : IAsyncDisposable
     }
 
     /// <summary>
-    /// All messages of a topic that consumers can have now, in the order in which they were stored. Delayed ones are not among them yet.
+    /// Returns all messages of a topic in the order in which they were stored, without consuming them. Delayed messages appear only once
+    /// they are due.
     /// </summary>
-    /// <exception cref="RocketMQTestServerException">The topic is unknown, or no node of a broker group runs.</exception>
+    /// <exception cref="RocketMQTestServerException">
+    /// The topic is unknown, or all brokers of a broker group are stopped or paused.
+    /// </exception>
     public Task<IReadOnlyList<RocketMQReceivedMessage>> GetMessagesAsync(string topic, CancellationToken cancellationToken = default) =>
         _view.GetAsync(FullName(topic), cancellationToken);
 
     /// <summary>
-    /// Waits until a topic has at least so many messages, and returns all of its messages in the order in which they were stored.
+    /// Waits until a topic has at least <paramref name="count"/> messages, and returns all its messages in the order in which they were
+    /// stored. It doesn't consume them.
     /// </summary>
-    /// <exception cref="TimeoutException">They did not come in time. The message says how many came, and what waits where.</exception>
+    /// <param name="timeout">The default is <see cref="RocketMQTestServerOptions.WaitTimeout"/>, normally 10 seconds.</param>
+    /// <exception cref="TimeoutException">
+    /// Too few messages arrived in time. The exception says how many did, and which are pending.
+    /// </exception>
     public Task<IReadOnlyList<RocketMQReceivedMessage>> WaitForMessagesAsync(
         string topic, int count = 1, TimeSpan? timeout = null, CancellationToken cancellationToken = default) =>
         _view.WaitForAsync(FullName(topic), count, timeout, cancellationToken);
 
-    /// <summary>Waits until a topic has a message that matches, and returns the first one.</summary>
-    /// <exception cref="TimeoutException">None came in time.</exception>
+    /// <summary>Waits until a topic has a matching message, and returns the first one without consuming it.</summary>
+    /// <param name="timeout">The default is <see cref="RocketMQTestServerOptions.WaitTimeout"/>, normally 10 seconds.</param>
+    /// <exception cref="TimeoutException">No matching message arrived in time.</exception>
     public Task<RocketMQReceivedMessage> WaitForMessageAsync(
         string topic, Func<RocketMQReceivedMessage, bool> matches, TimeSpan? timeout = null, CancellationToken cancellationToken = default)
     {
@@ -208,9 +257,15 @@ public sealed class RocketMQTestServer : IAsyncDisposable
         return _view.WaitForAsync(FullName(topic), matches, timeout, cancellationToken);
     }
 
-    /// <summary>Watches an existing topic for some time, and fails as soon as it has a message.</summary>
-    /// <param name="matches">Which messages count; null: all.</param>
-    /// <exception cref="RocketMQTestServerException">It has one, the topic is unknown, or no node of a broker group runs.</exception>
+    /// <summary>
+    /// Watches an existing topic, and throws as soon as it has a matching message, including one stored before this call.
+    /// </summary>
+    /// <param name="during">How long to watch, in real time.</param>
+    /// <param name="matches">Selects the messages that count. By default all do.</param>
+    /// <exception cref="RocketMQTestServerException">
+    /// The topic has a matching message or is unknown, or all brokers of a broker group are stopped or paused.
+    /// </exception>
+    /// <exception cref="ArgumentOutOfRangeException"><paramref name="during"/> is negative.</exception>
     public Task ExpectNoMessagesAsync(
         string topic, TimeSpan during, Func<RocketMQReceivedMessage, bool>? matches = null, CancellationToken cancellationToken = default)
     {
@@ -218,38 +273,50 @@ public sealed class RocketMQTestServer : IAsyncDisposable
         return _view.ExpectNoneAsync(FullName(topic), during, matches ?? (static _ => true), cancellationToken);
     }
 
-    /// <summary>Messages that a consumer group gave up, in the order in which it did.</summary>
-    /// <exception cref="RocketMQTestServerException">The group is unknown, or no node of a broker group runs.</exception>
+    /// <summary>Returns the messages in a consumer group's dead-letter queue, oldest first.</summary>
+    /// <exception cref="RocketMQTestServerException">
+    /// The group is unknown, or all brokers of a broker group are stopped or paused.
+    /// </exception>
     public Task<IReadOnlyList<RocketMQReceivedMessage>> GetDeadLettersAsync(string group, CancellationToken cancellationToken = default) =>
         _view.GetAsync(TopicNames.Dlq(FullName(group)), cancellationToken);
 
-    /// <summary>Waits until a consumer group has given up so many messages, and returns them.</summary>
-    /// <exception cref="TimeoutException">It did not in time.</exception>
+    /// <summary>Waits until a consumer group has at least <paramref name="count"/> dead letters, and returns all of them.</summary>
+    /// <param name="timeout">The default is <see cref="RocketMQTestServerOptions.WaitTimeout"/>, normally 10 seconds.</param>
+    /// <exception cref="TimeoutException">Too few dead letters arrived in time.</exception>
     public Task<IReadOnlyList<RocketMQReceivedMessage>> WaitForDeadLettersAsync(
         string group, int count = 1, TimeSpan? timeout = null, CancellationToken cancellationToken = default) =>
         _view.WaitForAsync(TopicNames.Dlq(FullName(group)), count, timeout, cancellationToken);
 
     /// <summary>
-    /// Waits until a consumer group has at least so many members. Brokers hear of a consumer when its topic is there: see
-    /// <see cref="CreateTopicAsync(string, int, CancellationToken)"/>.
+    /// Waits until a consumer group has at least <paramref name="count"/> members. Brokers learn of a consumer only once its topic exists,
+    /// so call <see cref="CreateTopicAsync(string, int, CancellationToken)"/> first.
     /// </summary>
-    /// <exception cref="TimeoutException">They did not come in time.</exception>
+    /// <param name="timeout">The default is <see cref="RocketMQTestServerOptions.WaitTimeout"/>, normally 10 seconds.</param>
+    /// <exception cref="TimeoutException">Too few consumers joined in time.</exception>
     public Task WaitForConsumersAsync(
         string group, int count = 1, TimeSpan? timeout = null, CancellationToken cancellationToken = default) =>
         _view.WaitForConsumersAsync(FullName(group), count, timeout, cancellationToken);
 
     /// <summary>
-    /// Waits until a topic has a message and a consumer group is done with all its messages, those that it retries among them.
+    /// Waits until a topic has at least one message and a consumer group has finished all its messages, including retries. A dead letter
+    /// counts as finished, and the call doesn't wait for delayed messages that aren't due. It doesn't move the clock;
+    /// <see cref="RunRetriesAsync"/> does.
     /// </summary>
-    /// <exception cref="TimeoutException">It was not in time. The message names what waits, and the group's members.</exception>
+    /// <param name="timeout">The default is <see cref="RocketMQTestServerOptions.WaitTimeout"/>, normally 10 seconds.</param>
+    /// <exception cref="TimeoutException">
+    /// The group didn't finish in time. The exception lists the pending messages and the group's members.
+    /// </exception>
     public Task WaitUntilConsumedAsync(
         string topic, string group, TimeSpan? timeout = null, CancellationToken cancellationToken = default) =>
         _view.WaitUntilConsumedAsync(FullName(topic), FullName(group), runsRetries: false, timeout, cancellationToken);
 
     /// <summary>
-    /// Like <see cref="WaitUntilConsumedAsync"/>, and moves the brokers' clock to each retry. Returns the group's dead letters.
+    /// Waits until a consumer group has finished all messages of a topic, and moves the brokers' clock forward to each retry so that the
+    /// test doesn't wait for retry delays. An ordered consumer that times its own retries still waits in real time.
     /// </summary>
-    /// <exception cref="TimeoutException">The group was not done in time.</exception>
+    /// <param name="timeout">The default is <see cref="RocketMQTestServerOptions.WaitTimeout"/>, normally 10 seconds.</param>
+    /// <returns>The group's dead letters.</returns>
+    /// <exception cref="TimeoutException">The group didn't finish in time, or the topic has no message.</exception>
     public async Task<IReadOnlyList<RocketMQReceivedMessage>> RunRetriesAsync(
         string topic, string group, TimeSpan? timeout = null, CancellationToken cancellationToken = default)
     {
@@ -259,16 +326,25 @@ public sealed class RocketMQTestServer : IAsyncDisposable
     }
 
     /// <summary>
-    /// Waits until so many messages of a topic wait at the brokers for their time: delayed and timed ones, and retries of any group. A
-    /// popped message counts when its consumer has given it back, or after <see cref="RocketMQTestServerOptions.PopHandlerTime"/>.
+    /// Waits until the brokers hold at least <paramref name="count"/> messages of a topic for later delivery: delayed and timed messages,
+    /// and retries of any group. Call it before <see cref="Advance"/>.
     /// </summary>
-    /// <exception cref="TimeoutException">They did not come in time.</exception>
+    /// <remarks>
+    /// A message received in pop mode counts once its consumer has returned it, or after
+    /// <see cref="RocketMQTestServerOptions.PopHandlerTime"/>.
+    /// </remarks>
+    /// <param name="timeout">The default is <see cref="RocketMQTestServerOptions.WaitTimeout"/>, normally 10 seconds.</param>
+    /// <exception cref="TimeoutException">The brokers held too few such messages when the time ran out.</exception>
     public Task WaitForDelayedAsync(string topic, int count = 1, TimeSpan? timeout = null, CancellationToken cancellationToken = default) =>
         _view.WaitForDelayedAsync(FullName(topic), count, timeout, cancellationToken);
 
-    /// <summary>Waits until a broker takes messages and the name server sends clients to it, and returns that broker.</summary>
-    /// <param name="otherThan">A broker that doesn't count, such as the leader that the test has killed.</param>
-    /// <exception cref="TimeoutException">No broker did in time. The message has the state of each.</exception>
+    /// <summary>Waits until a broker accepts messages and the name server routes clients to it, and returns that broker.</summary>
+    /// <param name="otherThan">
+    /// A former leader, such as one that the test has killed. The call then waits for another broker of its group. By default any leader
+    /// counts.
+    /// </param>
+    /// <param name="timeout">The default is <see cref="RocketMQTestServerOptions.WaitTimeout"/>, normally 10 seconds.</param>
+    /// <exception cref="TimeoutException">There was no such leader in time. The exception lists the state of each broker.</exception>
     public async Task<RocketMQTestBroker> WaitForLeaderAsync(
         RocketMQTestBroker? otherThan = null, TimeSpan? timeout = null, CancellationToken cancellationToken = default)
     {
@@ -290,7 +366,9 @@ public sealed class RocketMQTestServer : IAsyncDisposable
             !broker.IsRunning ? "is stopped" : broker.IsPaused ? "is paused" : broker.IsMaster ? "takes messages" : "follows";
     }
 
-    /// <summary>Stops all nodes. A private folder goes with them.</summary>
+    /// <summary>
+    /// Stops all nodes and deletes the temporary data folder. A folder named in <see cref="RocketMQTestServerOptions.Folder"/> is kept.
+    /// </summary>
     public async ValueTask DisposeAsync()
     {
         if (Interlocked.Exchange(ref _isDisposed, 1) != 0) return;

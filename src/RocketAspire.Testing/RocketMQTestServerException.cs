@@ -1,4 +1,6 @@
 namespace RocketAspire.Testing;
 
-/// <summary>The test server can't do what it was asked for; the message says why, and what to do.</summary>
+/// <summary>
+/// Thrown when a test server can't start or carry out a call, or when one of its checks fails. The message gives the reason.
+/// </summary>
 public sealed class RocketMQTestServerException(string message, Exception? inner = null) : Exception(message, inner);

@@ -19,8 +19,8 @@ internal static class TestPlan
         new(null, "maxIndexNum", "4000"),
         // Each send then feels a slow or broken disk. A sound disk costs nothing: see UnsyncedDevice.
         new(null, "flushDiskType", "SYNC_FLUSH"),
-        // Apache's default. Tests that ask for up to 8 queues of a new topic get them.
-        new(null, "defaultTopicQueueNums", "8"),
+        // Tests that ask for up to 8 queues of a new topic get them.
+        new(null, "defaultTopicQueueNums", $"{QueueCounts.ApacheBrokerDefault}"),
     ];
 
     // The server decides these, whatever the test's settings say.

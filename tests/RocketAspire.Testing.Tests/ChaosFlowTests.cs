@@ -65,7 +65,10 @@ public sealed class ChaosFlowTests
 
         await RocketMQChaos.RunAsync(new() { Replay = [fault] }, run => (shop = new Shop()).RunAsync(run));
 
-        Assert.InRange(shop.Handled.Count(static one => one == "placed 2"), copies, copies + 1);
+        // A crash and its replacement each move queues, so several instances may handle a copy, but each of them only once.
+        var deliveries = shop.Deliveries.Where(static one => one.Payload.Id == 2).ToList();
+        Assert.Distinct(deliveries);
+        Assert.Equal(copies, deliveries.DistinctBy(static one => one.Payload).Count());
         Assert.Equal(copies, shop.Stored.Count(static id => id == 2));
     }
 
@@ -157,6 +160,9 @@ public sealed class ChaosFlowTests
 
         public ConcurrentQueue<string> Handled { get; } = new();
 
+        /// <summary>The handled orders, each with the producer of the instance that handled it.</summary>
+        public ConcurrentQueue<(Placed Payload, IRocketMQProducer Instance)> Deliveries { get; } = new();
+
         /// <summary>The ids of the orders in the topic.</summary>
         public List<int> Stored { get; private set; } = [];
 
@@ -208,6 +214,7 @@ public sealed class ChaosFlowTests
             if (!shop.Handled.Contains($"placed {payload.Id}"))
                 await producer.SendAsync(new Paid(payload.Id, Guid.NewGuid()), cancellationToken);
             shop.Handled.Enqueue($"placed {payload.Id}");
+            shop.Deliveries.Enqueue((payload, producer));
             return ConsumeResult.Success;
         }
 

@@ -19,7 +19,8 @@ internal static class CommitWatch
     private static readonly Lazy<IDisposable> Subscription = new(static () => LibraryEvents.Find(Library, static listener =>
         LibraryEvents.Listen(listener, static name => name is Committing or Committed or Executing or Executed or Saved, OnEvent)));
 
-    // By context, the crash point behind the commit that is under way.
+    // The crash point behind each commit that is under way. The key is its transaction, or the context of a statement without one. They
+    // differ because an interceptor can run statements between the two events of a transaction's commit.
     private static readonly ConditionalWeakTable<object, Action> Open = [];
 
     /// <summary>It listens until the process ends, and ignores all work outside of an instance.</summary>
@@ -28,16 +29,22 @@ internal static class CommitWatch
     private static void OnEvent(string name, object data)
     {
         if (ClientScope.Current is not ServiceInstance instance || LibraryEvents.Read(data, "Context") is not { } context) return;
+        var transaction = name is Committing or Committed ? LibraryEvents.Read(data, "Transaction") as DbTransaction : null;
+        var key = transaction ?? context;
         if (name is Committing or Executing)
         {
             instance.Points.ThrowIfDead();
-            Open.Remove(context);
-            if ((name == Committing || CommitsByItself(data)) && instance.Points.BeforeCommit() is { } after) Open.Add(context, after);
+            Open.Remove(key);
+            if (name == Executing && !CommitsByItself(data)) return;
+            var connection = transaction?.Connection ?? LibraryEvents.Read(data, "Connection") as DbConnection;
+            var after = instance.Points.BeforeCommit(connection, transaction);
+            if (after is not null) Open.Add(key, after);
         }
         // A save reads its results after the command, and SQLite commits only then.
-        else if ((name != Executed || IsNonQuery(data)) && Open.Remove(context, out var after))
+        else if (name != Executed || IsNonQuery(data))
         {
-            after();
+            Open.Remove(key, out var after);
+            after?.Invoke();
         }
     }
 

@@ -1,3 +1,4 @@
+using System.Data.Common;
 using RocketAspire.Client;
 using RocketAspire.Client.Messages;
 using RocketAspire.Testing.Injection;
@@ -5,12 +6,16 @@ using RocketAspire.Testing.Injection;
 namespace RocketAspire.Testing.Chaos;
 
 /// <summary>
-/// The sends, commits and marks of one instance. The run without faults records them, and a seed crashes the instance at some of them.
+/// The sends, commits and marks of one instance. The run without faults records them. A seed crashes the instance at some of them,
+/// or fails a commit.
 /// </summary>
 internal sealed class CrashPoints(ServiceInstance instance, ServiceInstances service, FaultPlan plan)
 {
     // A loop that polls passes its points any number of times, and only the first few occur in each run.
     private const int MaxBackgroundPoints = 10;
+
+    // Other marks can be anywhere, also where no database can fail.
+    private const string CommitMark = "before commit";
 
     public static void Publishing(MessageLedger ledger, string id, RocketMQMessage message)
     {
@@ -44,7 +49,7 @@ internal sealed class CrashPoints(ServiceInstance instance, ServiceInstances ser
         }
         finally
         {
-            if (mayBeFault && cause is not null) cause.HasFailedSend = true;
+            if (mayBeFault && cause is not null) cause.HasMetFault = true;
         }
 
         messages.ForEach(message => Pass(FaultKind.CrashAfterSend, message, null, null, "right after the broker has stored the message"));
@@ -52,10 +57,12 @@ internal sealed class CrashPoints(ServiceInstance instance, ServiceInstances ser
     }
 
     /// <summary>Returns the crash point behind the commit; null when this commit has none.</summary>
-    public Action? BeforeCommit()
+    /// <param name="transaction">Null for a statement that commits by itself.</param>
+    public Action? BeforeCommit(DbConnection? connection, DbTransaction? transaction)
     {
         if (NextPoint("commit") is not var (cause, point)) return null;
         Pass(FaultKind.CrashBeforeCommit, cause.Subject!, cause.Receiver, point, $"right before {point}");
+        FailIfPlanned(cause, point, connection, transaction);
         return () =>
         {
             if (cause != service.Background) plan.Ledger.Note(cause.Subject!, $"{instance.Name}: {point} succeeds");
@@ -66,7 +73,9 @@ internal sealed class CrashPoints(ServiceInstance instance, ServiceInstances ser
     public void Mark(string name)
     {
         ThrowIfDead();
-        if (NextPoint(name) is var (cause, point)) Pass(FaultKind.CrashAtMark, cause.Subject!, cause.Receiver, point, $"at '{point}'");
+        if (NextPoint(name) is not var (cause, point)) return;
+        Pass(FaultKind.CrashAtMark, cause.Subject!, cause.Receiver, point, $"at '{point}'");
+        if (point.StartsWith(CommitMark, StringComparison.OrdinalIgnoreCase)) FailIfPlanned(cause, point, null, null);
     }
 
     private static string? NameOf(RocketMQMessage message) =>
@@ -87,6 +96,19 @@ internal sealed class CrashPoints(ServiceInstance instance, ServiceInstances ser
         if ((MessageCause.Current ?? service.Background) is not { Subject: not null } cause || !instance.IsStarted) return null;
         var number = cause.Next("point " + name);
         return cause == service.Background && number > MaxBackgroundPoints ? null : (cause, $"{name} {number}");
+    }
+
+    private void FailIfPlanned(MessageCause cause, string point, DbConnection? connection, DbTransaction? transaction)
+    {
+        if (!instance.CanCrash) return;
+        cause.Subject!.Spots.TryAdd(new(FaultKind.FailedCommit, cause.Receiver, point), service.Name);
+        var fault = plan.Take(FaultKind.FailedCommit, cause.Subject, null, cause.Receiver, point);
+        if (fault is null) return;
+        // A server ends the transaction whose commit fails. A busy SQLite leaves it open, for the service to roll back.
+        if (!CommitFailure.IsSqlite(connection)) transaction?.Rollback();
+        cause.HasMetFault = true;
+        plan.Fire(fault, $"{instance.Name} gets a transient error of its database at '{point}', and keeps running");
+        throw CommitFailure.For(connection);
     }
 
     private void Pass(FaultKind kind, TrackedMessage subject, string? receiver, string? point, string moment)

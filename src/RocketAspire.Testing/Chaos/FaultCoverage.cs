@@ -3,7 +3,7 @@ using RocketAspire.Testing.Injection;
 namespace RocketAspire.Testing.Chaos;
 
 /// <summary>Adds up the faults of the seeds that passed, and compares them with all that was possible.</summary>
-internal sealed class FaultCoverage(ReferenceRun reference, SeededFaults possible, RocketMQFaults allowed)
+internal sealed class FaultCoverage(ReferenceRun reference, SeedPlans possible, FaultSelection selection)
 {
     private readonly List<PlannedFault> _fired = [];
     private int _seeds;
@@ -11,9 +11,11 @@ internal sealed class FaultCoverage(ReferenceRun reference, SeededFaults possibl
 
     public bool IsEmpty => _fired.Count == 0;
 
-    public void Add(int planned, RunOutcome outcome)
+    public void AddSeed() => _seeds++;
+
+    public void AddRun(int planned, RunOutcome outcome)
     {
-        (_seeds, _planned) = (_seeds + 1, _planned + planned);
+        _planned += planned;
         _fired.AddRange(outcome.Fired.Where(static one => one.Armed.Effect is not null).Select(static one => one.Planned));
     }
 
@@ -23,13 +25,15 @@ internal sealed class FaultCoverage(ReferenceRun reference, SeededFaults possibl
         return new(_seeds, new SortedDictionary<RocketMQFaults, int>(byFamily))
         {
             Planned = _planned,
+            LeftOut = selection.LeftOut,
             Reached = [.. Count(_fired)],
             NeverTried = [.. Missed(), .. Spared(), .. Unused(), .. Impossible()],
         };
     }
 
     private IEnumerable<RocketMQChaosReach> Count(IEnumerable<PlannedFault> faults) => faults
-        .SelectMany(ServicesOf, static (fault, service) => (Service: service, fault.Known.Type, Family: fault.Kind.MainFamily()))
+        .SelectMany(
+            ServicesOf, static (fault, service) => (Service: service, Type: fault.Known.ReportedType, Family: fault.Kind.MainFamily()))
         .CountBy(static key => key)
         .Select(static pair => new RocketMQChaosReach(pair.Key.Service, pair.Key.Type, pair.Key.Family, pair.Value))
         .OrderBy(static one => one.Service, StringComparer.Ordinal).ThenBy(static one => one.MessageType, StringComparer.Ordinal)
@@ -54,9 +58,9 @@ internal sealed class FaultCoverage(ReferenceRun reference, SeededFaults possibl
             message => message.Receivers.ContainsKey(wanted.Group) && (wanted.Tag is null ? message.Topic : message.Type) == type)
         select $"{reference.ServiceOf(wanted.Group)}, {type}: group {wanted.Group} subscribes to it, but the test causes no such message.";
 
-    private IEnumerable<string> Impossible() => Enum.GetValues<FaultKind>().DistinctBy(FaultKinds.MainFamily)
-        .ExceptBy(possible.All.Concat(possible.Spared).Select(static fault => fault.Kind.MainFamily()), FaultKinds.MainFamily)
-        .Select(kind => allowed.HasFlag(kind.MainFamily())
-            ? $"{kind.MainFamily()} needs {kind.Needs()}."
-            : $"{kind.MainFamily()} is not among the Faults of the options.");
+    private IEnumerable<string> Impossible()
+    {
+        var places = possible.All.Concat(possible.Spared).SelectMany(ServicesOf, static (fault, service) => (service, fault));
+        return new CoverageGaps(reference, selection.Allowed, [.. places]).Describe();
+    }
 }

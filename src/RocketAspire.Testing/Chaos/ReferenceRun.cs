@@ -24,6 +24,9 @@ internal sealed class ReferenceRun
 
     public HashSet<string> Ordered { get; } = new(StringComparer.Ordinal);
 
+    /// <summary>In the order of their start.</summary>
+    public List<string> ServiceNames { get; } = [];
+
     /// <summary>The service of each group whose consumers the run has started.</summary>
     public Dictionary<string, string> Services { get; } = new(StringComparer.Ordinal);
 

@@ -1,6 +1,5 @@
 using System.Collections.Concurrent;
 using System.Diagnostics;
-using System.Net;
 using RocketAspire.Client;
 using RocketAspire.Client.Consuming;
 using RocketAspire.Client.Messages;
@@ -26,11 +25,14 @@ internal sealed class RunState : IAsyncDisposable
     private int _compared;
     private int _settles;
 
-    public RunState(RocketMQTestServer server, RocketMQChaosOptions options, ReferenceRun reference, int? seed)
+    public RunState(RocketMQTestServer server, RocketMQChaosOptions options, ReferenceRun reference, RunPlan plan)
     {
-        (Server, Options, Reference, Seed) = (server, options, reference, seed);
+        (Server, Options, Reference, Seed) = (server, options, reference, plan.Seed);
         _topics = new SubscribedTopics(server);
         _settling = new Settling(server, _services, options.QuietTime);
+        Repetition = new Repetition(_settling, options, hasFaults: plan.Seed is not null, plan.Suspect);
+        Addresses = new ServiceAddresses(_services);
+        OutboxSettings = OutboxTimers.For(plan.Faults.Exists(static fault => fault.Kind.CrashesInstance()));
     }
 
     public RocketMQTestServer Server { get; }
@@ -40,6 +42,12 @@ internal sealed class RunState : IAsyncDisposable
     public ReferenceRun Reference { get; }
 
     public int? Seed { get; }
+
+    public Repetition Repetition { get; }
+
+    public ServiceAddresses Addresses { get; }
+
+    public Dictionary<string, string?> OutboxSettings { get; }
 
     /// <summary>The caller is the test's <c>isIdle</c>. Its calls only read, or the run would never be quiet.</summary>
     public bool AsksForIdle => _asksForIdle.Value;
@@ -83,7 +91,7 @@ internal sealed class RunState : IAsyncDisposable
         var (topic, name) = (Server.FullName(message.Topic), _test.NextName(TrackedMessage.TypeOf(message.Topic, message.Tag)));
         _settling.Inputs[topic] = true;
         BeginWork();
-        return RepeatAsync($"a send to topic {message.Topic}", async () =>
+        return Repetition.SendAsync($"a send to topic {message.Topic}", async () =>
         {
             var attempt = message with { MessageId = message.MessageId ?? _ids.Next() };
             Ledger.Announce(topic, attempt.MessageId, attempt, name);
@@ -101,35 +109,6 @@ internal sealed class RunState : IAsyncDisposable
     }
 
     public void Note(TrackedMessage call, string what) => Ledger.Note(call, what);
-
-    /// <summary>Repeats work that returns false or meets a fault. Without faults, each exception ends it at once.</summary>
-    public async Task RepeatAsync(string what, Func<Task<bool>> attempt)
-    {
-        for (var started = Stopwatch.GetTimestamp(); ; await Task.Delay(10, Options.CancellationToken).ConfigureAwait(false))
-        {
-            Exception? failure = null;
-            try
-            {
-                if (await attempt().ConfigureAwait(false)) return;
-            }
-            catch (Exception e) when (Seed is not null && MayComeFromFault(e))
-            {
-                failure = e;
-            }
-
-            await _settling.ThrowIfBrokenAsync().ConfigureAwait(false);
-            if (Stopwatch.GetElapsedTime(started) > Options.Timeout)
-            {
-                throw new TimeoutException(
-                    $"Repeated {what} for {Options.Timeout.TotalSeconds:0.###} s in vain. {failure?.Message}", failure);
-            }
-        }
-
-        static bool MayComeFromFault(Exception? e) =>
-            e is RocketMQException or RocketMQTestServerException
-                or HttpRequestException { StatusCode: null or >= HttpStatusCode.InternalServerError }
-            || (e is not null && MayComeFromFault(e.InnerException));
-    }
 
     public async Task SettleAsync(Func<Task<bool>>? isIdle)
     {
@@ -157,6 +136,7 @@ internal sealed class RunState : IAsyncDisposable
     /// <param name="faults">How many faults have fired.</param>
     public void Complete(int faults)
     {
+        Addresses.ThrowIfUnserved();
         if (!_isSettled)
             throw new InvalidOperationException("Call SettleAsync after the last send, or the test ends before its faults do.");
         if (_compared < Reference.Values.Count)
@@ -169,6 +149,7 @@ internal sealed class RunState : IAsyncDisposable
     public async ValueTask DisposeAsync()
     {
         await Task.WhenAll(_services.Select(static service => service.StopAsync())).ConfigureAwait(false);
+        await Addresses.DisposeAsync().ConfigureAwait(false);
         List<Exception> failures = [];
         while (_cleanups.TryPop(out var cleanup))
         {
@@ -198,6 +179,8 @@ internal sealed class RunState : IAsyncDisposable
         Reference.Settles = _settles;
         Reference.Consumers.AddRange(_services.Select(static service => service.All.Min(static instance => instance.Sessions.Count)));
         Reference.Messages.AddRange(Ledger.All().OrderBy(static message => message.Name, StringComparer.Ordinal));
+        HeaderTypes.Assign(Reference.Messages, Options.TypeProperty);
+        Reference.ServiceNames.AddRange(_services.Select(static service => service.Name));
         Reference.DeadLetters.AddRange(DeadLetterCheck.Read(Server));
         foreach (var service in _services)
         {

@@ -5,7 +5,7 @@ namespace RocketAspire.Testing.Chaos;
 /// <summary>A fault for the message or the call that has the same name as this one of the run without faults.</summary>
 /// <param name="Number">The place of the message among those of its type, in the order of their names.</param>
 /// <param name="Group">Null for a fault of a send or a call.</param>
-/// <param name="Point">The commit or the mark at which an instance crashes.</param>
+/// <param name="Point">The commit or the mark at which an instance crashes or a commit fails.</param>
 /// <param name="Service">The sender or the receiver that meets the fault.</param>
 internal sealed record PlannedFault(FaultKind Kind, TrackedMessage Known, int Number, string? Group, string? Point, string Service)
 {
@@ -22,6 +22,9 @@ internal sealed class SeededFaults
 {
     private const int MaxFlows = 3;
     private const int MaxOthers = 2;
+
+    // More failures in a row would use up the retries of a correct service.
+    private const int MaxFailedCommits = 2;
 
     // For each kind that can fire, the flows that can meet it: the messages of one type, for one group and at one crash point.
     private readonly List<(FaultKind Kind, List<PlannedFault[]> Flows)> _kinds = [];
@@ -45,6 +48,9 @@ internal sealed class SeededFaults
 
     public bool IsEmpty => _kinds.Count == 0;
 
+    /// <summary>How many variants can fire.</summary>
+    public int Variants => _kinds.Count;
+
     /// <summary>All faults that a seed could draw.</summary>
     public IEnumerable<PlannedFault> All => _kinds.SelectMany(static kind => kind.Flows).SelectMany(static flow => flow);
 
@@ -53,6 +59,7 @@ internal sealed class SeededFaults
     {
         var state = (ulong)seed;
         var (kind, flows) = _kinds[(int)((seed + _kinds.Count - 1L) % _kinds.Count)];
+        if (kind == FaultKind.FailedCommit) return OneOfEachFlow(Some([.. flows.SelectMany(static flow => flow)], int.MaxValue));
         // Clients pause after a crash or a refusal, and one such fault shows as much as three.
         var each = kind is FaultKind.Failover or FaultKind.UncertainSend or FaultKind.RefusedSend ? 1
             : kind.IsCrashPoint() ? (flows.Count == 1 ? 2 : 1)
@@ -78,17 +85,38 @@ internal sealed class SeededFaults
         }
     }
 
+    /// <summary>Few runs fail commits, so each of them reaches all commits, with different messages where it can.</summary>
+    private static List<PlannedFault> OneOfEachFlow(List<PlannedFault> shuffled)
+    {
+        List<PlannedFault> chosen = [];
+        foreach (var flow in shuffled.GroupBy(FlowOf))
+        {
+            var fault = flow.MinBy(Earlier)!;
+            if (Earlier(fault) < MaxFailedCommits) chosen.Add(fault);
+        }
+
+        return chosen;
+
+        int Earlier(PlannedFault fault) => chosen.Count(other => (other.Known, other.Group) == (fault.Known, fault.Group));
+    }
+
+    private static string FlowOf(PlannedFault fault)
+    {
+        var type = fault.Kind == FaultKind.FailedCommit ? fault.Known.ReportedType : fault.Known.Type;
+        return $"{type} {fault.Group} {fault.Point} {(fault.Known.IsCall ? fault.Service : "")}";
+    }
+
     private static List<PlannedFault[]> Flows(ReferenceRun reference, FaultKind kind) =>
     [
         // The name of a call begins with its service.
         .. reference.Messages.GroupBy(static one => (one.Type, one.IsCall ? one.Name.Split('>')[0] : ""))
             .SelectMany(type => type.SelectMany((message, index) => Candidates(reference, kind, message, index + 1)))
-            .GroupBy(static fault => $"{fault.Known.Type} {fault.Group} {fault.Point} {(fault.Known.IsCall ? fault.Service : "")}")
+            .GroupBy(FlowOf)
             .OrderBy(static flow => flow.Key, StringComparer.Ordinal).Select(static flow => flow.ToArray()),
     ];
 
     private static IEnumerable<PlannedFault> Candidates(ReferenceRun reference, FaultKind kind, TrackedMessage message, int number) =>
-        kind.IsCrashPoint()
+        kind.IsCrashPoint() || kind == FaultKind.FailedCommit
             ? message.Spots.Where(spot => spot.Key.Kind == kind)
                 .Select(spot => new PlannedFault(kind, message, number, spot.Key.Receiver, spot.Key.Point, spot.Value))
             : Receivers(reference, kind, message).Select(group => new PlannedFault(

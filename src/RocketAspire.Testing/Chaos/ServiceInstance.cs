@@ -19,9 +19,6 @@ internal sealed class ServiceInstance : ClientScope
     /// <summary>How long a handler runs on after its instance has lost the brokers.</summary>
     private static readonly TimeSpan LastMoment = TimeSpan.FromMilliseconds(200);
 
-    // Runs can share a database, and so its leases.
-    private static readonly ConcurrentDictionary<string, ServiceInstance> LeaseOwners = new(StringComparer.Ordinal);
-
     private readonly ServiceInstances _service;
     private readonly SubscribedTopics _topics;
     private readonly FaultPlan _plan;
@@ -99,10 +96,6 @@ internal sealed class ServiceInstance : ClientScope
 
     public override void WatchOutbox(Func<CancellationToken, Task<string?>> describeBacklog) => Outboxes.Enqueue(describeBacklog);
 
-    public override void AddLeaseOwner(string owner) => LeaseOwners[owner] = this;
-
-    public override bool IsLeaseOwnerGone(string owner) => !LeaseOwners.TryGetValue(owner, out var instance) || instance.IsDead;
-
     public override void BeginHousekeeping() => MessageCause.Current = MessageCause.None;
 
     public override void ExpectConsumer() => Interlocked.Increment(ref _expected);
@@ -154,7 +147,7 @@ internal sealed class ServiceInstance : ClientScope
         {
             if (IsStopped) return ConsumeResult.Unfinished;
             var result = await RunHandlerAsync(group, tracked, handle, cancellationToken).ConfigureAwait(false);
-            if (result.Action != ConsumeAction.Success && (!cause.HasFailedSend || result.Action == ConsumeAction.DeadLetter))
+            if (result.Action != ConsumeAction.Success && (!cause.HasMetFault || result.Action == ConsumeAction.DeadLetter))
                 CountFailure(tracked, group);
             return result;
         }
@@ -162,7 +155,7 @@ internal sealed class ServiceInstance : ClientScope
         {
             Note(tracked, IsStopped ? "ends with its instance" : $"throws {e.GetType().Name}: {MessageLine.Shorten(e.Message, 200)}");
             if (IsStopped) return ConsumeResult.Unfinished;
-            if (!cause.HasFailedSend) CountFailure(tracked, group);
+            if (!cause.HasMetFault) CountFailure(tracked, group);
             throw;
         }
         finally
@@ -270,7 +263,6 @@ internal sealed class ServiceInstance : ClientScope
         await Host.StopAsync(grace).ConfigureAwait(false);
         await ServiceHost.Within(cancelled, ServiceHost.StopTime);
         _isDead = true;
-        foreach (var own in LeaseOwners.Where(one => one.Value == this)) LeaseOwners.TryRemove(own);
         _network.Cut();
         await Host.DisposeHostAsync().ConfigureAwait(false);
     }

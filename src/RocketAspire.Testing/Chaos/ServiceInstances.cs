@@ -20,6 +20,7 @@ internal sealed class ServiceInstances(
     private readonly List<Task> _replacements = [];
     private bool _hasEnded;
     private int _turn;
+    private int _connections;
 
     public string Name => name;
 
@@ -95,6 +96,14 @@ internal sealed class ServiceInstances(
     public Task<bool> CallAsync(Func<ServiceInstance, Task> call) => Running is { Count: > 0 } running
         ? running[(Interlocked.Increment(ref _turn) - 1) % running.Count].CallAsync(call)
         : Task.FromResult(false);
+
+    /// <summary>Returns the instance for a connection of another service; null when none runs.</summary>
+    public ServiceInstance? NextStarted()
+    {
+        var started = All.FindAll(static instance => instance.CanCrash);
+        var turn = Interlocked.Increment(ref _connections) - 1;
+        return started.Count == 0 ? null : started[turn % started.Count];
+    }
 
     /// <summary>Null when the service's outboxes are empty.</summary>
     public async Task<string?> DescribeOutboxesAsync(CancellationToken cancellationToken)

@@ -20,6 +20,9 @@ internal sealed class Settling(RocketMQTestServer server, IReadOnlyCollection<Se
     /// <summary>The topics that the test has sent to; each needs a consumer.</summary>
     public ConcurrentDictionary<string, bool> Inputs { get; } = new(StringComparer.Ordinal);
 
+    /// <summary>Whether an instance or a broker that has crashed isn't back yet.</summary>
+    public bool IsRestarting => !_faults.Failovers.IsCompleted || services.Any(static service => !service.Replacements.IsCompleted);
+
     private IEnumerable<ServiceInstance> Instances => services.SelectMany(static service => service.All);
 
     /// <summary>Null when the run has settled, else what is left.</summary>

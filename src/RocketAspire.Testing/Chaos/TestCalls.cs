@@ -14,12 +14,12 @@ internal sealed partial class TestCalls(RunState run, ServiceInstances service)
     {
         if (run.AsksForIdle)
         {
-            return run.RepeatAsync(
+            return run.Repetition.CallAsync(
                 $"a call of {service.Name}", () => service.CallAsync(instance => instance.CallInScopeAsync(call, MessageCause.None)));
         }
 
         var tracked = run.BeginCall(service, "call", service.Name, isRead: false);
-        return run.RepeatAsync($"a call of {service.Name}", () => service.CallAsync(instance =>
+        return run.Repetition.CallAsync($"a call of {service.Name}", () => service.CallAsync(instance =>
         {
             run.Note(tracked, $"{instance.Name}: the call begins");
             return instance.CallInScopeAsync(call, MessageCause.Of(tracked));
@@ -29,7 +29,7 @@ internal sealed partial class TestCalls(RunState run, ServiceInstances service)
     public async Task<T> QueryAsync<T>(Func<IServiceProvider, CancellationToken, Task<T>> query)
     {
         T result = default!;
-        await run.RepeatAsync($"a query of {service.Name}", () => service.CallAsync(instance => instance.CallInScopeAsync(
+        await run.Repetition.CallAsync($"a query of {service.Name}", () => service.CallAsync(instance => instance.CallInScopeAsync(
             async (services, token) => result = await query(services, token).ConfigureAwait(false), MessageCause.None)))
             .ConfigureAwait(false);
         return result;
@@ -43,7 +43,7 @@ internal sealed partial class TestCalls(RunState run, ServiceInstances service)
         var tracked = run.BeginCall(service, $"{method} {Id().Replace(target.AbsolutePath, "*")}", $"{what} to {service.Name}", isRead);
         var (mayFail, failures) = (run.Seed is null || run.Reference.FailedCalls.ContainsKey(tracked.Name), 0);
         HttpResponseMessage? response = null;
-        await run.RepeatAsync($"{what} to {service.Name}", async () =>
+        await run.Repetition.CallAsync($"{what} to {service.Name}", async () =>
         {
             token.ThrowIfCancellationRequested();
             response?.Dispose();

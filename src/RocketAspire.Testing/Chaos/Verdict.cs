@@ -35,6 +35,8 @@ internal static class Verdict
             "For a regression test with only these faults, add this to the options:",
             $"  Replay = [{string.Join(", ", replay.Select(Literal))}],",
         ]);
+        if (faults.Exists(static one => one.Planned.Kind == FaultKind.FailedCommit))
+            lines.Add("Any commit can fail, as in a deadlock. To test without this fault, set Faults = ~RocketMQFaults.FailedCommit.");
         if (!isReliable)
             lines.Add("These faults fail only in some runs, so the bug also needs a race in the service. Run that test several times.");
         return new(string.Join(Environment.NewLine, lines), failure)
@@ -48,8 +50,8 @@ internal static class Verdict
     public static RocketMQChaosException NotRepeatable(int seed, Exception failure) => new(
         $"The run without faults isn't repeatable. Seed {seed} has failed. It also fails when no fault fires, although the first run "
         + $"passed, and either result can be the wrong one: {failure.Message}{Environment.NewLine}{Environment.NewLine}"
-        + "So the result depends on a race in the service, on chance, or on state that the runs share. Create the state inside the test, "
-        + "and compare sorted values without times or generated ids.",
+        + "So the result depends on a race in the service, on chance, or on state that the runs or the instances share, such as a static "
+        + "field. Create the state inside the test, and compare sorted values without times or generated ids.",
         failure)
     { Seed = seed };
 
@@ -67,7 +69,7 @@ internal static class Verdict
             .Select(static kind => $"{Environment.NewLine}  {kind.MainFamily()} needs {kind.Needs()}.");
         var count = reference.Messages.Count(static message => message.IsSent);
         return new($"No fault fired, so the test proves nothing. The run without faults had {count} messages, "
-            + $"and the options allow these faults: {allowed}.{string.Concat(needs)}");
+            + $"and the options allow these faults: {string.Join(", ", FaultSelection.Split(allowed))}.{string.Concat(needs)}");
     }
 
     private static string Describe((PlannedFault Planned, MessageFault Armed) fault) => fault.Armed.Message!.Describe(fault.Planned.Number);

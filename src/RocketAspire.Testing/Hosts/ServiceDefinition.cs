@@ -7,16 +7,15 @@ namespace RocketAspire.Testing.Hosts;
 /// <summary>What makes a host of a service: a function of the test, or the entry point of a program.</summary>
 internal sealed record ServiceDefinition(Func<string, IHost>? Create, MethodInfo? EntryPoint, RocketMQChaosServiceOptions? Options)
 {
-    // From bin/Debug/net10.0 of a test project up to its solution, and from there down to a project.
-    private const int MaxLevelsUp = 6;
-    private const int MaxLevelsDown = 3;
+    private static readonly ConcurrentDictionary<Type, string> ProjectFolders = new();
 
-    private static readonly ConcurrentDictionary<string, string> ProjectFolders = new(StringComparer.Ordinal);
+    /// <summary>For a host of the test's function. A program gets them among its options.</summary>
+    public Dictionary<string, string?> OutboxSettings { get; private init; } = [];
 
-    public static ServiceDefinition Of(Func<string, IHost> create)
+    public static ServiceDefinition Of(Func<string, IHost> create, Dictionary<string, string?> outboxSettings)
     {
         ArgumentNullException.ThrowIfNull(create);
-        return new(create, null, null);
+        return new(create, null, null) { OutboxSettings = outboxSettings };
     }
 
     /// <exception cref="ArgumentException">The type's assembly is no program, or is the running test.</exception>
@@ -33,27 +32,13 @@ internal sealed record ServiceDefinition(Func<string, IHost>? Create, MethodInfo
         var name = EntryPoint!.Module.Assembly.GetName().Name!;
         if (Options!.ContentRoot is { } root && !Directory.Exists(root))
             throw new DirectoryNotFoundException($"The ContentRoot {Path.GetFullPath(root)} doesn't exist.");
+        var folder = Options.ContentRoot
+            ?? ProjectFolders.GetOrAdd(EntryPoint.DeclaringType!, static program => ProjectFolder.Of(program, AppContext.BaseDirectory));
         string[] arguments =
         [
-            $"--applicationName={name}", $"--contentRoot={Path.GetFullPath(Options.ContentRoot ?? ProjectFolders.GetOrAdd(name, Find))}",
+            $"--applicationName={name}", $"--contentRoot={Path.GetFullPath(folder)}",
             .. Options.Settings.Select(static setting => $"--{setting.Key}={setting.Value}"),
         ];
         EntryPoint.Invoke(null, BindingFlags.DoNotWrapExceptions, null, EntryPoint.GetParameters().Length == 0 ? [] : [arguments], null);
-    }
-
-    /// <summary>The test's output folder has only one appsettings.json, however many programs the test references.</summary>
-    private static string Find(string project)
-    {
-        var search = new EnumerationOptions { RecurseSubdirectories = true, MaxRecursionDepth = MaxLevelsDown };
-        var folder = new DirectoryInfo(AppContext.BaseDirectory);
-        for (var level = 0; level <= MaxLevelsUp && folder?.Parent is not null; level++, folder = folder.Parent)
-        {
-            if (folder.EnumerateFiles(project + ".*proj", search).FirstOrDefault(IsProject) is { } file) return file.DirectoryName!;
-            if (Path.Exists(Path.Combine(folder.FullName, ".git"))) break;
-        }
-
-        return AppContext.BaseDirectory;
-
-        bool IsProject(FileInfo file) => Path.GetFileNameWithoutExtension(file.Name) == project;
     }
 }

@@ -20,6 +20,11 @@ internal sealed class ServiceHost(ServiceDefinition definition, RocketMQTestServ
         if (Building.Value is { _host: null } own) LibraryEvents.Listen(found, static _ => true, own.OnBuild);
     }));
 
+    // Programs share their static fields here, unlike in production. Serilog's bootstrap logger, for one, lives in such a field from the
+    // first line of a program until its host is built, so only one program of the process is in that part at a time.
+    private static readonly SemaphoreSlim BuildTurn = new(1);
+
+    private readonly TaskCompletionSource _built = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly TaskCompletionSource _started = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private volatile IHost? _host;
     private volatile IHostApplicationLifetime? _lifetime;
@@ -55,6 +60,7 @@ internal sealed class ServiceHost(ServiceDefinition definition, RocketMQTestServ
             _host = host;
             if (host.Services.GetRequiredService<IHostApplicationLifetime>().ApplicationStarted.IsCancellationRequested)
                 throw new InvalidOperationException("The service's factory returned a started host. Return a new host in each call.");
+            OutboxTimers.Apply(definition.OutboxSettings, host.Services.GetService<IConfiguration>());
             Watch(host);
             await host.StartAsync(cancellationToken).ConfigureAwait(false);
             // A host of the test's own making may have other services after its start, and announce nothing.
@@ -63,11 +69,8 @@ internal sealed class ServiceHost(ServiceDefinition definition, RocketMQTestServ
             return;
         }
 
-        // The program blocks its thread until the host ends.
-        _program = Task.Factory.StartNew(
-            definition.RunProgram, CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default);
-        await ((Task)Task.WhenAny(_started.Task, _program)).WaitAsync(timeout, cancellationToken)
-            .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        var isBuilt = await BuildProgramAsync(timeout, cancellationToken).ConfigureAwait(false);
+        if (isBuilt) await WaitForProgramAsync(_started.Task, timeout, cancellationToken);
         cancellationToken.ThrowIfCancellationRequested();
         if (IsStarted) return;
         var failure = Failure ?? _started.Task.Exception?.InnerException;
@@ -97,11 +100,33 @@ internal sealed class ServiceHost(ServiceDefinition definition, RocketMQTestServ
         }
     }
 
+    /// <summary>False: the program has ended before it built a host, or its time is over.</summary>
+    private async Task<bool> BuildProgramAsync(TimeSpan timeout, CancellationToken cancellationToken)
+    {
+        await BuildTurn.WaitAsync(cancellationToken).ConfigureAwait(false);
+        try
+        {
+            // The program blocks its thread until the host ends.
+            _program = Task.Factory.StartNew(
+                definition.RunProgram, CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default);
+            await WaitForProgramAsync(_built.Task, timeout, cancellationToken);
+            return _built.Task.IsCompleted;
+        }
+        finally
+        {
+            BuildTurn.Release();
+        }
+    }
+
+    private ConfiguredTaskAwaitable WaitForProgramAsync(Task step, TimeSpan timeout, CancellationToken cancellationToken) =>
+        ((Task)Task.WhenAny(step, _program)).WaitAsync(timeout, cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+
     private void OnBuild(string name, object payload)
     {
         if (name == "HostBuilding") Configure((IHostBuilder)payload);
         if (name != "HostBuilt" || definition.Create is not null) return;
         _host = (IHost)payload;
+        _built.TrySetResult();
         if (_isEnding) throw new OperationCanceledException("The chaos run has ended.");
         Watch(_host);
     }

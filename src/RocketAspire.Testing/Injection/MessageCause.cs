@@ -32,8 +32,8 @@ internal sealed class MessageCause(string path, TrackedMessage? subject = null, 
 
     public string? Receiver => receiver;
 
-    /// <summary>Whether a send of this call has failed.</summary>
-    public bool HasFailedSend { get; set; }
+    /// <summary>Whether a send or a commit of this call has failed, so that its own failure may be no bug.</summary>
+    public bool HasMetFault { get; set; }
 
     public static MessageCause Of(TrackedMessage subject, string? receiver = null) => new($"{subject.Name}>{receiver}>", subject, receiver);
 

@@ -2,7 +2,7 @@ using RocketAspire.Protocol.Messages;
 
 namespace RocketAspire.Testing.Injection;
 
-/// <summary>The variants of <see cref="RocketMQFaults"/>. Seeds take them in this order.</summary>
+/// <summary>The variants of <see cref="RocketMQFaults"/>. Seeds take them in this order, so it must not change.</summary>
 internal enum FaultKind
 {
     Redelivery,
@@ -33,6 +33,7 @@ internal enum FaultKind
     CrashAfterCommit,
     CrashAtMark,
     LateDuplicate,
+    FailedCommit,
 }
 
 internal static class FaultKinds
@@ -51,6 +52,7 @@ internal static class FaultKinds
         FaultKind.CrashBeforeSend or FaultKind.CrashAfterSend => RocketMQFaults.CrashAtSend,
         FaultKind.CrashBeforeCommit or FaultKind.CrashAfterCommit or FaultKind.CrashAtMark => RocketMQFaults.CrashAtCommit,
         FaultKind.LateDuplicate => RocketMQFaults.LateDuplicate,
+        FaultKind.FailedCommit => RocketMQFaults.FailedCommit,
         _ => RocketMQFaults.InstanceStop,
     };
 
@@ -60,8 +62,10 @@ internal static class FaultKinds
 
     public static bool IsCrashPoint(this FaultKind kind) => kind.Family() is RocketMQFaults.CrashAtSend or RocketMQFaults.CrashAtCommit;
 
+    public static bool CrashesInstance(this FaultKind kind) => kind.IsCrashPoint() || kind.Family().HasFlag(RocketMQFaults.InstanceStop);
+
     public static bool NeedsChaosRun(this FaultKind kind) =>
-        kind.IsCrashPoint() || kind == FaultKind.LateDuplicate || kind.Family().HasFlag(RocketMQFaults.InstanceStop);
+        kind.CrashesInstance() || kind is FaultKind.LateDuplicate or FaultKind.FailedCommit;
 
     public static string Needs(this FaultKind kind) => kind.Family() switch
     {
@@ -73,6 +77,8 @@ internal static class FaultKinds
         RocketMQFaults.RefusedSend => "a matching message that a producer sends; in a chaos test, a producer of the service",
         RocketMQFaults.CrashAtSend => "a send with RocketAspire.Client in a service that the run started",
         RocketMQFaults.CrashAtCommit => "a commit of EF Core or a call of RocketMQCrashPoint.Mark in a service that the run started",
+        RocketMQFaults.FailedCommit =>
+            "a commit of EF Core or a call of RocketMQCrashPoint.Mark(\"before commit\") in a service that the run started",
         RocketMQFaults.LateDuplicate => "a message that a consumer gets and that isn't sent in a transaction",
         _ => "a matching message that a producer sends",
     };

@@ -70,6 +70,7 @@ internal sealed class MessageLedger(string? ns)
                 topic, id, content, null, Get(record, MessageProperties.Tags),
                 () => MessageLine.Of(new RocketMQReceivedMessage(record, "", ns)));
             message.IsSent = true;
+            message.Properties ??= MessageProperties.Parse(record.Properties.Span);
             if (Get(record, MessageProperties.TransactionPrepared) != "true") return message;
             message.IsInTransaction = true;
             _transactions.TryAdd(id, (message, record));

@@ -20,6 +20,16 @@ internal sealed class TrackedMessage(string name, string topic, string type, str
 
     public string Type => type;
 
+    /// <summary>Also has the type that a property names. Seeds of 0.2.0 and the texts of Replay use <see cref="Type"/>.</summary>
+    public string ReportedType
+    {
+        get => field ?? type;
+        set;
+    }
+
+    /// <summary>Those of the first copy that a broker has seen; null before that.</summary>
+    public IReadOnlyDictionary<string, string>? Properties { get; set; }
+
     public bool IsCall => topic.Length == 0;
 
     /// <summary>The service whose client sends it; null for the test and for clients of other makers.</summary>

@@ -37,7 +37,7 @@ internal sealed class Diagnosis(TopicView topics, GroupView groups, DelayedView 
         var (members, subscriptions) = (groups.Members(group), groups.Subscriptions(group));
         var subscribed = string.Join(", ", subscriptions.Select(static one => $"{one.Topic} ({one.SubString})"));
         lines.Add(members.Count == 0
-            ? $"Group {group} has no member."
+            ? $"Group {group} has no member. Brokers hear of a consumer when one of its topics exists."
             : $"Group {group} has the members {List(members)}, and subscribes to {(subscribed.Length > 0 ? subscribed : "no topic")}.");
         return lines.Concat(Waiting(topic, group));
     }

@@ -1,0 +1,29 @@
+namespace RocketAspire.Testing.Chaos;
+
+/// <summary>Decides which runs a seed has. A fault that joined the first run would change the plans of all seeds.</summary>
+internal sealed class SeedPlans(ReferenceRun reference, FaultSelection selection, bool isReplay = false)
+{
+    // In each round of seeds, each variant of the second runs gets one seed. The first round is 8 to 25, so the default seeds pay once.
+    private const int FirstRoundSeed = 8;
+    private const int RoundSeeds = 18;
+
+    private readonly SeededFaults _first = new(reference, selection.First, !isReplay && selection.First == RocketMQFaults.Default);
+    private readonly SeededFaults _second = new(reference, selection.Second, sparesOrder: true);
+
+    public bool IsEmpty => _first.IsEmpty && _second.IsEmpty;
+
+    /// <inheritdoc cref="SeededFaults.All"/>
+    public IEnumerable<PlannedFault> All => _first.All.Concat(_second.All);
+
+    /// <inheritdoc cref="SeededFaults.Spared"/>
+    public IEnumerable<PlannedFault> Spared => _first.Spared.Concat(_second.Spared);
+
+    /// <summary>Returns the faults of each run of the seed.</summary>
+    public List<List<PlannedFault>> Of(int seed)
+    {
+        if (_first.IsEmpty) return [_second.Of(seed)];
+        var (round, place) = Math.DivRem(seed - FirstRoundSeed, RoundSeeds);
+        var hasSecondRun = seed >= FirstRoundSeed && place < _second.Variants;
+        return hasSecondRun ? [_first.Of(seed), _second.Of((round * _second.Variants) + place + 1)] : [_first.Of(seed)];
+    }
+}
