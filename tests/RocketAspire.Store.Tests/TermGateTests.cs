@@ -108,26 +108,39 @@ public sealed class TermGateTests
         Assert.Equal(AppendStatus.Ok, store.OpenAppends(1).Status);
     }
 
+    /// <summary>Each writer has a limit, so that a late closing on a busy machine can't make the log arbitrarily long.</summary>
     [Fact]
     public async Task Appends_that_race_with_the_closing_are_in_the_log_or_refused()
     {
+        const int Terms = 20, Writers = 4, MostAppends = 500;
         await using var store = await OpenAsync(new PowerLossDevice(), Elected);
-        store.OpenAppends(1);
-        using var go = new ManualResetEventSlim();
         var stored = 0;
-        var writers = Enumerable.Range(0, 4).Select(w => Task.Run(() =>
+        for (var term = 1; term <= Terms; term++)
         {
-            go.Wait(Eventually.LongestHold);
-            while (store.Append(Message($"{w}")).IsOk) Interlocked.Increment(ref stored);
-        })).ToArray();
-        go.Set();
-        await Eventually.TrueAsync("some appends", () => Volatile.Read(ref stored) > 100);
-        store.CloseAppends();
-        var end = store.MaxPhysicalOffset;
-        await Task.WhenAll(writers);
-        Assert.Equal(end, store.MaxPhysicalOffset);
-        store.SetConfirmOffset(end);
+            store.OpenAppends(term);
+            var before = stored;
+            var writers = Enumerable.Range(0, Writers)
+                .Select(_ => Task.Factory.StartNew(Write, CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default))
+                .ToArray();
+            Assert.True(SpinWait.SpinUntil(() => Volatile.Read(ref stored) > before + 100, Eventually.Limit));
+            store.CloseAppends();
+            var end = store.MaxPhysicalOffset;
+            await Task.WhenAll(writers);
+            Assert.Equal(end, store.MaxPhysicalOffset);
+        }
+
+        store.SetConfirmOffset(store.MaxPhysicalOffset);
         await store.SeesAsync(stored);
+
+        void Write()
+        {
+            for (var i = 0; i < MostAppends; i++)
+            {
+                var result = store.Append(Message("a"));
+                if (!result.IsOk) return;
+                Interlocked.Increment(ref stored);
+            }
+        }
     }
 
     [Fact]
