@@ -150,7 +150,7 @@ start_wine() {
 
 succeeded=0 failed=0 skipped=0
 run() {
-  local name=${1##*/} started=$SECONDS chosen=() class classes left code total errors failures skips unrun
+  local name=${1##*/} started=$SECONDS chosen=() class classes folders left='' code total errors failures skips unrun
   local log=$work/logs/$name
   if $sample; then
     read -rd '' -a classes <<<"${sampled[$name]:-*}"
@@ -162,9 +162,16 @@ run() {
   wait $!
   code=$?
   # On Linux the assembly checks this itself. All clusters of a machine share the folder of ports.
-  left=$(find "$WINEPREFIX/drive_c/$temporary" -mindepth 1 -maxdepth 1 -name 'rocket*' ! -name rocketaspire-ports \
-    -printf '%f ' -exec rm -rf {} +)
-  [ -z "$left" ] || echo "The tests left behind: $left" >>"$log"
+  mapfile -t folders < <(find "$WINEPREFIX/drive_c/$temporary" -mindepth 1 -maxdepth 1 -name 'rocket*' ! -name rocketaspire-ports)
+  if [ ${#folders[@]} != 0 ]; then
+    left=${folders[*]##*/}
+    {
+      echo "The tests left behind: $left"
+      # The files and their times show which test it was. A broker keeps its folder after a failed invariant, with the reason.
+      find "${folders[@]}" -printf '%TT %p\n' -name failure.txt -exec cat {} \; | head -n 100
+    } >>"$log"
+    rm -rf "${folders[@]}"
+  fi
   read -r total errors failures skips unrun < <(sed -nE \
     's/.*Total: ([0-9]+), Errors: ([0-9]+), Failed: ([0-9]+), Skipped: ([0-9]+), Not Run: ([0-9]+).*/\1 \2 \3 \4 \5/p' "$log")
   local passes=$((total - failures - skips - unrun))
