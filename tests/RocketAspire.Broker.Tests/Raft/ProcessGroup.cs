@@ -38,6 +38,15 @@ internal sealed class ProcessGroup : IAsyncDisposable
 
     public Task StartAsync() => _cluster.StartAsync(TimeSpan.FromMinutes(1), Ct);
 
+    /// <summary>
+    /// Kills the nodes at once. The client then connects again, because Wine can keep the connection of a killed process open.
+    /// </summary>
+    public async Task KillAsync(params IEnumerable<NodeProcess> nodes)
+    {
+        await Task.WhenAll(nodes.Select(static node => Task.Run(node.Kill)));
+        foreach (var address in _client.ConnectedAddresses) _client.CloseConnection(address);
+    }
+
     /// <summary>The node that takes writes by its own address.</summary>
     public async Task<NodeProcess> LeaderAsync()
     {

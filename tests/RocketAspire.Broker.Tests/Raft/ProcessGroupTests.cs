@@ -22,7 +22,7 @@ public sealed class ProcessGroupTests
         for (var round = 0; round < 3; round++)
         {
             var leader = await group.LeaderAsync();
-            leader.Kill();
+            await group.KillAsync(leader);
             var watch = Stopwatch.StartNew();
             sent.Add(await group.SentAsync($"after kill {round}"));
             Assert.InRange(watch.Elapsed, TimeSpan.Zero, FailoverLimit);
@@ -31,7 +31,7 @@ public sealed class ProcessGroupTests
         }
 
         await group.AgreedAsync(sent);
-        await Task.WhenAll(group.Nodes.Select(static node => Task.Run(node.Kill)));
+        await group.KillAsync(group.Nodes);
         foreach (var node in group.Nodes) node.Start();
         sent.Add(await group.SentAsync("last"));
         await group.AgreedAsync(sent);
