@@ -33,6 +33,46 @@ public sealed class PowerLossTests
         }
     }
 
+    /// <summary>On Windows, a file that stays open can keep its folder from being deleted.</summary>
+    [Fact]
+    public async Task No_file_stays_open_after_the_disk_has_failed_at_any_operation_of_a_run_or_of_its_recovery()
+    {
+        var whole = new PowerLossDevice();
+        await LiveAsync(whole, new Random(1), 24);
+        for (var at = 1; at <= whole.Operations; at++)
+        {
+            var device = new PowerLossDevice(at) { PowerOffAt = at };
+            await LiveAsync(device, new Random(1), 24);
+            Assert.Empty(device.OpenPaths());
+            device.PowerOff();
+            for (var recoveryAt = 1; recoveryAt <= 4; recoveryAt++)
+            {
+                var again = device.PowerCycle();
+                again.PowerOffAt = recoveryAt;
+                await LiveAsync(again, new Random(1), 0, "boot-1");
+                Assert.Empty(again.OpenPaths());
+            }
+        }
+    }
+
+    [Fact]
+    public async Task No_file_stays_open_after_the_disk_has_failed_while_a_message_entered_its_queue_and_the_index()
+    {
+        for (var at = 1; at <= 12; at++)
+        {
+            var device = new PowerLossDevice();
+            await using (var store = await OpenAsync(device, Options with { Confirm = ConfirmMode.Manual }))
+            {
+                var stored = await store.StoreAsync(Message("a", uniqKey: "u"));
+                device.PowerOffAt = device.Operations + at;
+                store.SetConfirmOffset(stored.EndOffset);
+                store.CatchUp();
+            }
+
+            Assert.Empty(device.OpenPaths());
+        }
+    }
+
     /// <summary>Longer lives with several losses in a row, also during recovery.</summary>
     [Fact]
     [Trait("Run", "Long")]

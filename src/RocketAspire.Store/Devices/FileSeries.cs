@@ -45,9 +45,7 @@ internal sealed class FileSeries(IStorageDevice device, string directory, long f
         names.Sort((a, b) => string.CompareOrdinal(a.Name, b.Name));
         var taken = Contiguous(names);
         for (var i = taken; i < names.Count; i++) behindGap.Add(names[i].Name);
-        var segments = new SeriesFile[taken];
-        for (var i = 0; i < taken; i++) segments[i] = OpenSegment(names[i]);
-        _segments = segments;
+        OpenSegments(names[..taken]);
     }
 
     /// <summary>Counts the files that follow each other without a gap. Validates all of them before any is changed.</summary>
@@ -74,18 +72,26 @@ internal sealed class FileSeries(IStorageDevice device, string directory, long f
 
     private static long StartOf(StorageEntry entry) => long.Parse(entry.Name, CultureInfo.InvariantCulture);
 
-    private SeriesFile OpenSegment(StorageEntry entry)
+    private void OpenSegments(List<StorageEntry> entries)
     {
-        var path = Path.Combine(directory, entry.Name);
-        var segment = new SeriesFile(device, path, StartOf(entry), create: false, openFiles);
-        if (entry.Length < fileSize)
+        var segments = new List<SeriesFile>(entries.Count);
+        try
         {
-            // The file system has no sparse files, or power went between the file's creation or cut and the sync. The rest is zeros.
-            segment.SetLength(fileSize);
-            segment.Dirty = true;
+            foreach (var entry in entries)
+            {
+                var segment = new SeriesFile(device, Path.Combine(directory, entry.Name), StartOf(entry), create: false, openFiles);
+                segments.Add(segment);
+                if (entry.Length >= fileSize) continue;
+                // The file system has no sparse files, or power went between the file's creation or cut and the sync. The rest is zeros.
+                segment.SetLength(fileSize);
+                segment.Dirty = true;
+            }
         }
-
-        return segment;
+        finally
+        {
+            // After a failure too, so that Dispose closes them.
+            _segments = [.. segments];
+        }
     }
 
     /// <summary>Reads what one file holds from the offset on; 0 where there is no file.</summary>

@@ -81,14 +81,7 @@ internal sealed class MessageIndex(IStorageDevice device, string directory, Stor
             {
                 continue;
             }
-            _files.Add(
-                new IndexFile(
-                    device.Open(Path.Combine(directory, entry.Name), create: false),
-                    entry.Name,
-                    options.IndexSlots,
-                    options.IndexEntries
-                )
-            );
+            _files.Add(OpenFile(entry.Name, create: false));
         }
 
         for (var i = 0; i < _files.Count - 1; i++) FullTimestamp = Math.Max(FullTimestamp, _files[i].EndTimestamp);
@@ -291,8 +284,22 @@ internal sealed class MessageIndex(IStorageDevice device, string directory, Stor
                 .ToString(NameFormat, CultureInfo.InvariantCulture);
         }
 
-        _files.Add(new IndexFile(device.Open(Path.Combine(directory, name), create: true), name, options.IndexSlots, options.IndexEntries));
+        _files.Add(OpenFile(name, create: true));
         _namesDirty = true;
+    }
+
+    private IndexFile OpenFile(string name, bool create)
+    {
+        var file = device.Open(Path.Combine(directory, name), create);
+        try
+        {
+            return new IndexFile(file, name, options.IndexSlots, options.IndexEntries);
+        }
+        catch
+        {
+            file.Dispose();
+            throw;
+        }
     }
 
     private void DropLast()

@@ -68,25 +68,28 @@ internal sealed class QueueTable(IStorageDevice device, string root, int fileSiz
     public void Open(long cutPhysical, bool cutAlways)
     {
         var all = new List<ConsumeQueue>();
-        foreach (var (topic, folder) in _folders.Load())
+        try
         {
-            foreach (var id in device.List(folder))
+            foreach (var (topic, folder) in _folders.Load())
             {
-                if (!id.IsDirectory || !int.TryParse(id.Name, NumberStyles.None, CultureInfo.InvariantCulture, out var queueId)) continue;
-                var queue = new ConsumeQueue(device, folder, topic, queueId, fileSize, _openFiles);
-                if (!Load(queue, cutPhysical, cutAlways))
+                foreach (var id in device.List(folder).Where(static entry => entry.IsDirectory))
                 {
+                    if (!int.TryParse(id.Name, NumberStyles.None, CultureInfo.InvariantCulture, out var queueId)) continue;
+                    var queue = new ConsumeQueue(device, folder, topic, queueId, fileSize, _openFiles);
+                    all.Add(queue);
+                    if (Load(queue, cutPhysical, cutAlways)) continue;
                     // A file has the wrong length or is missing. The queue is rebuilt from the log.
+                    all.Remove(queue);
                     queue.Dispose();
                     device.DeleteDirectory(queue.Files.Directory);
-                    continue;
                 }
-
-                all.Add(queue);
             }
         }
-
-        Publish([.. all]);
+        finally
+        {
+            // After a failure too, so that Dispose closes them.
+            Publish([.. all]);
+        }
     }
 
     public ConsumeQueue GetOrCreate(string topic, int queueId)

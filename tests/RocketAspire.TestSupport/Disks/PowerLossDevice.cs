@@ -14,6 +14,7 @@ public sealed class PowerLossDevice(int seed = 0) : IStorageDevice
 {
     private readonly Lock _gate = new();
     private readonly HashSet<string> _locks = [];
+    private readonly HashSet<PowerLossFile> _open = [];
     private NameSpace _live = new();
     private NameSpace _durable = new();
 
@@ -150,6 +151,12 @@ public sealed class PowerLossDevice(int seed = 0) : IStorageDevice
         lock (_gate) return [.. _live.Files.Keys.Order(StringComparer.Ordinal)];
     }
 
+    /// <summary>The files that were opened and not closed.</summary>
+    public IReadOnlyList<string> OpenPaths()
+    {
+        lock (_gate) return [.. _open.Select(static file => file.Path)];
+    }
+
     public bool FileExists(string path)
     {
         path = DevicePath.Of(path);
@@ -205,7 +212,9 @@ public sealed class PowerLossDevice(int seed = 0) : IStorageDevice
                 Change(new NameChange(path, names => names.Files[path] = made));
             }
 
-            return new PowerLossFile(this, node);
+            var file = new PowerLossFile(this, node);
+            _open.Add(file);
+            return file;
         }
     }
 
@@ -337,6 +346,11 @@ public sealed class PowerLossDevice(int seed = 0) : IStorageDevice
 
             node.Flush();
         }
+    }
+
+    internal void Close(PowerLossFile file)
+    {
+        lock (_gate) _open.Remove(file);
     }
 
     internal void Unlock(string path)

@@ -7,6 +7,8 @@ internal sealed class PowerLossFile(PowerLossDevice device, Node node) : IStorag
 {
     private bool _disposed;
 
+    public string Path => node.Path;
+
     public long Length => device.LengthOf(node);
 
     public void SetLength(long length)
@@ -33,7 +35,11 @@ internal sealed class PowerLossFile(PowerLossDevice device, Node node) : IStorag
         device.Flush(node);
     }
 
-    public void Dispose() => _disposed = true;
+    public void Dispose()
+    {
+        _disposed = true;
+        device.Close(this);
+    }
 }
 
 /// <summary>A lock taken on a <see cref="PowerLossDevice"/>.</summary>
