@@ -35,7 +35,7 @@ public sealed class PowerLossTests
 
     /// <summary>On Windows, a file that stays open can keep its folder from being deleted.</summary>
     [Fact]
-    public async Task No_file_stays_open_after_the_disk_has_failed_at_any_operation_of_a_run_or_of_its_recovery()
+    public async Task No_file_stays_open_after_the_disk_has_failed_during_a_run_or_early_in_its_recovery()
     {
         var whole = new PowerLossDevice();
         await LiveAsync(whole, new Random(1), 24);
