@@ -92,9 +92,19 @@ public sealed class FirstVersion() : ReleasedPackageTests.Release("b95f2ab5", "0
 
 public sealed class SecondVersion() : ReleasedPackageTests.Release("d818bd3d", "0.2.0", "RocketAspire.EntityFrameworkCore");
 
+public sealed class ThirdVersion() : ReleasedPackageTests.Release("1f595c5a", "0.3.0", "RocketAspire.EntityFrameworkCore");
+
 public sealed class FirstVersionPackageTests(FirstVersion release) : ReleasedPackageTests(release), IClassFixture<FirstVersion>;
 
 public sealed class SecondVersionPackageTests(SecondVersion release) : ReleasedPackageTests(release), IClassFixture<SecondVersion>
+{
+    [Fact]
+    [Trait("Run", "Full")]
+    public Task The_outbox_package_replaces_the_released_one() =>
+        A_package_replaces_the_released_one("RocketAspire.EntityFrameworkCore");
+}
+
+public sealed class ThirdVersionPackageTests(ThirdVersion release) : ReleasedPackageTests(release), IClassFixture<ThirdVersion>
 {
     [Fact]
     [Trait("Run", "Full")]

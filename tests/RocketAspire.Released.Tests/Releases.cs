@@ -10,13 +10,14 @@ internal static class Releases
     public const string Second = "98caff37";
     public const string Third = "b95f2ab5";
     public const string Fourth = "d818bd3d";
+    public const string Fifth = "1f595c5a";
 
     /// <summary>The full path of a built checkout of a release; only recording needs it.</summary>
     private const string Variable = "RELEASE_CHECKOUT";
 
     private static readonly Lazy<string> CommitOfCheckout = new(FindCommit);
 
-    public static IReadOnlyList<string> All { get; } = [First, Second, Third, Fourth];
+    public static IReadOnlyList<string> All { get; } = [First, Second, Third, Fourth, Fifth];
 
     /// <summary>The folder of the release that is recorded.</summary>
     /// <exception cref="InvalidOperationException">There is no checkout of a release.</exception>

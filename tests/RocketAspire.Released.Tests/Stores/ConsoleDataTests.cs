@@ -131,6 +131,7 @@ public sealed partial class ConsoleDataTests : IDisposable
     [Theory]
     [InlineData(Releases.Third)]
     [InlineData(Releases.Fourth)]
+    [InlineData(Releases.Fifth)]
     public async Task A_mute_and_a_trusted_certificate_are_kept(string release)
     {
         var options = await ExtractAsync(release);
@@ -140,10 +141,12 @@ public sealed partial class ConsoleDataTests : IDisposable
         Assert.Equal([new AlertMute("test", "batch-*", Contents.Far)], AlertState.Read(options.AlertStateFile, out _).Mutes);
     }
 
-    [Fact]
-    public async Task The_choice_of_one_cluster_on_shared_name_servers_is_kept()
+    [Theory]
+    [InlineData(Releases.Fourth)]
+    [InlineData(Releases.Fifth)]
+    public async Task The_choice_of_one_cluster_on_shared_name_servers_is_kept(string release)
     {
-        var options = await ExtractAsync(Releases.Fourth);
+        var options = await ExtractAsync(release);
         await using var store = SettingsStore.Open(options.SettingsFile, TimeProvider.System, NullLogger.Instance);
 
         Assert.Equal(SelectedCluster, Assert.Single(store.Current.Clusters).Cluster);

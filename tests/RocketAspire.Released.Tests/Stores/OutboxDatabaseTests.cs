@@ -15,12 +15,15 @@ public sealed class OutboxDatabaseTests : IDisposable
 
     private readonly TemporaryFolder _folder = new();
 
+    public static TheoryData<string> ReleasesWithOutbox => [Releases.Fourth, Releases.Fifth];
+
     private static CancellationToken Ct => TestContext.Current.CancellationToken;
 
-    [Fact]
-    public async Task The_tables_need_no_migration()
+    [Theory]
+    [MemberData(nameof(ReleasesWithOutbox))]
+    public async Task The_tables_need_no_migration(string release)
     {
-        await ReleasedStore.ExtractAsync(Releases.Fourth, Name, _folder["released"]);
+        await ReleasedStore.ExtractAsync(release, Name, _folder["released"]);
         Directory.CreateDirectory(_folder["today"]);
         using var released = Shop(_folder["released"]);
         using var today = Shop(_folder["today"]);
@@ -32,11 +35,12 @@ public sealed class OutboxDatabaseTests : IDisposable
         Assert.Equal(schema, await SchemaAsync(today));
     }
 
-    [Fact]
+    [Theory]
+    [MemberData(nameof(ReleasesWithOutbox))]
     [Trait("Run", "Long")]
-    public async Task The_relay_sends_the_message_that_the_release_saved()
+    public async Task The_relay_sends_the_message_that_the_release_saved(string release)
     {
-        await ReleasedStore.ExtractAsync(Releases.Fourth, Name, _folder["released"]);
+        await ReleasedStore.ExtractAsync(release, Name, _folder["released"]);
         await using var cluster = new ClusterNodes(Programs.Today, "single", _folder["cluster"], Contents.Settings);
         await cluster.StartAsync();
         var master = new BrokerReader(cluster.Connection, Assert.Single(await cluster.MastersAsync()));

@@ -103,3 +103,14 @@ public sealed class LmqMasterSlaveStoreTests(LmqMasterSlaveStore store) : RetryS
 
 [Trait("Run", "Long")]
 public sealed class FourthDLedgerStoreTests(FourthDLedgerStore store) : RetryStoreTests(store), IClassFixture<FourthDLedgerStore>;
+
+/// <summary>Ran with <c>enableLmq</c>, and has its offsets in <c>lmqConsumerOffset.json</c> too.</summary>
+public sealed class FifthMasterSlaveStore() : ReleasedStore(Releases.Fifth, "master-slave", "2m-2s-sync", hasLmq: true);
+
+public sealed class FifthDLedgerStore() : ReleasedStore(Releases.Fifth, "dledger", "dledger");
+
+[Trait("Run", "Long")]
+public sealed class FifthMasterSlaveStoreTests(FifthMasterSlaveStore store) : RetryStoreTests(store), IClassFixture<FifthMasterSlaveStore>;
+
+[Trait("Run", "Long")]
+public sealed class FifthDLedgerStoreTests(FifthDLedgerStore store) : RetryStoreTests(store), IClassFixture<FifthDLedgerStore>;
