@@ -30,7 +30,7 @@ public sealed partial class LineTests
     }
 
     /// <summary>All rows but those of texts that have rows themselves.</summary>
-    public static IEnumerable<(int Number, string Line)> Code(string[] lines)
+    private static IEnumerable<(int Number, string Line)> Code(string[] lines)
     {
         var isText = false;
         for (var i = 0; i < lines.Length; i++)
