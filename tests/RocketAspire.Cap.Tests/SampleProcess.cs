@@ -7,12 +7,12 @@ namespace RocketAspire.Cap.Tests;
 /// <summary>An instance of the sample CapOrders in a process of its own.</summary>
 internal sealed class SampleProcess : IAsyncDisposable
 {
-    private readonly Process _process;
+    private readonly RunningProgram _program;
     private readonly HttpClient _http;
 
-    private SampleProcess(Process process, string address)
+    private SampleProcess(RunningProgram program, string address)
     {
-        _process = process;
+        _program = program;
         _http = new HttpClient { BaseAddress = new Uri(address) };
     }
 
@@ -28,7 +28,7 @@ internal sealed class SampleProcess : IAsyncDisposable
                 ["ConnectionStrings__shop"] = database,
             },
         };
-        var sample = new SampleProcess(Process.Start(start)!, address);
+        var sample = new SampleProcess(new RunningProgram(start), address);
         try
         {
             await Eventually.TrueAsync("the sample to answer", async () => await sample.CountAsync() is not null, TimeSpan.FromSeconds(40));
@@ -55,21 +55,20 @@ internal sealed class SampleProcess : IAsyncDisposable
         {
             return await _http.GetFromJsonAsync<Parcels>("/parcels", TestContext.Current.CancellationToken);
         }
-        catch (HttpRequestException) when (!_process.HasExited)
+        catch (HttpRequestException) when (!_program.HasExited)
         {
             return null;
         }
     }
 
     /// <summary>Ends the process without a chance to finish anything.</summary>
-    public void Kill() => _process.Kill();
+    public void Kill() => _program.Process.Kill();
 
-    public async ValueTask DisposeAsync()
+    public ValueTask DisposeAsync()
     {
         _http.Dispose();
-        if (!_process.HasExited) _process.Kill();
-        await _process.EndedAsync();
-        _process.Dispose();
+        _program.Dispose();
+        return ValueTask.CompletedTask;
     }
 
     internal sealed record Parcels(long Packed, long Repeated);

@@ -81,23 +81,13 @@ public sealed class AxeTests
             var start = new ProcessStartInfo(
                 "npm",
                 ["install", "--prefix", folder, "--no-audit", "--no-fund", "--ignore-scripts", "--no-save", $"axe-core@{Version}"]
-            )
-            {
-                RedirectStandardError = true,
-                RedirectStandardOutput = true,
-            };
+            );
             var problem = "";
             try
             {
-                using var npm = Process.Start(start)!;
-                using var limit = CancellationTokenSource.CreateLinkedTokenSource(Ct);
-                limit.CancelAfter(TimeSpan.FromMinutes(2));
-                var output = npm.StandardOutput.ReadToEndAsync(limit.Token);
-                problem = await npm.StandardError.ReadToEndAsync(limit.Token);
-                await output;
-                await npm.WaitForExitAsync(limit.Token);
+                problem = (await RunningProgram.RunAsync(start, TimeSpan.FromMinutes(2), Ct)).Errors;
             }
-            catch (Exception e) when (e is System.ComponentModel.Win32Exception or OperationCanceledException)
+            catch (Exception e) when (e is System.ComponentModel.Win32Exception or TimeoutException)
             {
                 problem = e.Message;
             }

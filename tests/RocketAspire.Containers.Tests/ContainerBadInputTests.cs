@@ -126,20 +126,10 @@ public sealed class ContainerBadInputTests : IDisposable
         var start = new ProcessStartInfo(
             Path.Combine(Projects.RocketAspire_AppHost.ProjectPath, "bin", here.Parent!.Name, here.Name, "RocketAspire.AppHost"),
             ["--engine", "container", "--topology", "single", "--port-offset", "auto", .. args]
-        )
-        {
-            RedirectStandardOutput = true,
-            RedirectStandardError = true,
-        };
+        );
         if (!all) start.Environment["PATH"] = _programs.Path;
-        using var process = Process.Start(start)!;
-        var output = process.StandardOutput.ReadToEndAsync(TestContext.Current.CancellationToken);
-        var errors = await process
-            .StandardError.ReadToEndAsync(TestContext.Current.CancellationToken)
-            .WaitAsync(Limit, TestContext.Current.CancellationToken);
-        await process.WaitForExitAsync(TestContext.Current.CancellationToken).WaitAsync(Limit, TestContext.Current.CancellationToken);
-        await output;
-        return (process.ExitCode, errors);
+        var (code, _, errors) = await RunningProgram.RunAsync(start, Limit, TestContext.Current.CancellationToken);
+        return (code, errors);
     }
 
     private void Program(string name, string error, int code) => Program(name, $"echo \"{error}\" >&2\nexit {code}");

@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using RocketAspire.Hosting;
 using RocketAspire.Hosting.Engines.Containers;
+using RocketAspire.TestSupport;
 
 namespace RocketAspire.Containers.Tests;
 
@@ -59,28 +60,17 @@ internal static class OurImage
         var here = new DirectoryInfo(AppContext.BaseDirectory);
         var root = Path.GetFullPath(Path.Combine(Projects.RocketAspire_AppHost.ProjectPath, ".."));
         var server = Path.Combine(root, "src/RocketAspire.Server/bin", here.Parent!.Name, here.Name);
-        using var build = Process.Start(
-            new ProcessStartInfo(Path.Combine(root, "docker/build.sh"), ["--engine", program.Name, "--tag", Name, "--server", server])
-            {
-                RedirectStandardOutput = true,
-                RedirectStandardError = true,
-            }
-        )!;
-        var errors = build.StandardError.ReadToEndAsync();
-        var output = build.StandardOutput.ReadToEndAsync();
-        if (!build.WaitForExit(Limit))
-        {
-            build.Kill(entireProcessTree: true);
-            throw new TimeoutException("docker/build.sh took longer than five minutes");
-        }
+        var start = new ProcessStartInfo(
+            Path.Combine(root, "docker/build.sh"), ["--engine", program.Name, "--tag", Name, "--server", server]);
+        var (code, output, errors) = RunningProgram.RunAsync(start, Limit, CancellationToken.None).GetAwaiter().GetResult();
         // 2: something is missing on this machine, and it says what.
-        return build.ExitCode switch
+        return code switch
         {
             0 => program.Run("run", "--rm", "--no-healthcheck", Name, "true") is { IsGood: false } run
                 ? (null, $"{program.Name} can't run a container here: {run.Reason}")
                 : (program, null),
-            2 => (null, errors.Result.Trim()),
-            var code => throw new InvalidOperationException($"docker/build.sh ended with {code}: {output.Result}{errors.Result}"),
+            2 => (null, errors.Trim()),
+            _ => throw new InvalidOperationException($"docker/build.sh ended with {code}: {output}{errors}"),
         };
     }
 }

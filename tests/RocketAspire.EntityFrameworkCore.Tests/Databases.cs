@@ -1,5 +1,4 @@
 using Microsoft.EntityFrameworkCore;
-using RocketAspire.Cap.Tests;
 using RocketAspire.Client;
 using RocketAspire.EntityFrameworkCore.Tests.Support;
 using RocketAspire.TestSupport;

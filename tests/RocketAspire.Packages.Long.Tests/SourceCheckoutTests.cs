@@ -28,15 +28,17 @@ public sealed class SourceCheckoutTests
         Write(folder["Shop.AppHost/Properties/launchSettings.json"], Regex.Replace(
             Block("apphost.md", "{"), @"(?<=127\.0\.0\.1:)\d+", static _ => $"{FreePorts.Next()}"));
 
-        await using var host = new ShellCommand(
-            "bash", "exec dotnet run --project Shop.AppHost", folder.Path, new(Variables) { ["RocketMQ__PortOffset"] = "auto" });
+        using var host = RunningProgram.WithClosedInput(Programs.Command(
+            folder.Path,
+            new Dictionary<string, string>(Variables) { ["RocketMQ__PortOffset"] = "auto" },
+            "dotnet", "run", "--project", "Shop.AppHost"));
 
         await Eventually.TrueAsync(
             "cluster, console and dashboard",
             () => host.HasExited || ((string[])["rocketmq is ready in", "console: http", "Login to the dashboard"])
-                .All(line => host.Output.Contains(line, StringComparison.Ordinal)),
+                .All(line => host.OutputAndErrors.Contains(line, StringComparison.Ordinal)),
             BuildLimit);
-        Assert.False(host.HasExited, host.Output);
+        Assert.False(host.HasExited, host.OutputAndErrors);
         Signals.Send(host.Id, Signals.Terminate);
         Assert.Equal(0, await host.ExitAsync(Eventually.Limit));
     }

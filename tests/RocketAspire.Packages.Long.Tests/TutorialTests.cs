@@ -9,7 +9,7 @@ namespace RocketAspire.Packages.Long.Tests;
 /// Follows docs/tutorial.md block by block. It runs commands in a shell, finds C# in the new solution, applies a diff, and compares a text
 /// with the output of the command before it. It differs from a reader in two ways: it packs what is built, and it takes free ports.
 /// </summary>
-public sealed partial class TutorialTests : IAsyncDisposable
+public sealed partial class TutorialTests : IDisposable
 {
     private const string Pack = "dotnet pack RocketAspire/src -c Release -o packages";
 
@@ -20,11 +20,11 @@ public sealed partial class TutorialTests : IAsyncDisposable
         .ToDictionary(static port => port, static _ => $"{FreePorts.Next()}");
 
     private string _current = "";
-    private ShellCommand? _appHost;
+    private RunningProgram? _appHost;
 
-    public async ValueTask DisposeAsync()
+    public void Dispose()
     {
-        if (_appHost is not null) await _appHost.DisposeAsync();
+        _appHost?.Dispose();
         _folder.Dispose();
     }
 
@@ -70,16 +70,16 @@ public sealed partial class TutorialTests : IAsyncDisposable
         else if (command.StartsWith("dotnet run ", StringComparison.Ordinal))
         {
             var host = _appHost = Start(shell, command);
-            await Eventually.TrueAsync("the AppHost is ready", () => host.HasExited || Shows(host.Output, expected), Limit);
-            Assert.False(host.HasExited, host.Output);
+            await Eventually.TrueAsync("the AppHost is ready", () => host.HasExited || Shows(host.OutputAndErrors, expected), Limit);
+            Assert.False(host.HasExited, host.OutputAndErrors);
         }
         else
         {
-            await using var run = Start(shell, command);
+            using var run = Start(shell, command);
             var mustFail = expected.Any(static line => line.StartsWith("failed ", StringComparison.Ordinal));
-            Assert.True(await run.ExitAsync(Limit) != 0 == mustFail, $"{command}\n{run.Output}");
+            Assert.True(await run.ExitAsync(Limit) != 0 == mustFail, $"{command}\n{run.OutputAndErrors}");
             // The AppHost's terminal shows the drill's verdict.
-            var output = command.Contains(" drill ", StringComparison.Ordinal) ? _appHost!.Output : run.Output;
+            var output = command.Contains(" drill ", StringComparison.Ordinal) ? _appHost!.OutputAndErrors : run.OutputAndErrors;
             Assert.True(Shows(output, expected), $"{command}\n{output}");
         }
 
@@ -92,23 +92,29 @@ public sealed partial class TutorialTests : IAsyncDisposable
         var since = Stopwatch.StartNew();
         while (true)
         {
-            await using var run = Start(shell, command);
-            if (await run.ExitAsync(Limit) == 0 && run.Output.Contains(expected.Single(), StringComparison.Ordinal)) break;
-            var isAccepted = run.Output.Contains("\"state\":\"accepted\"", StringComparison.Ordinal);
-            Assert.True(isAccepted && since.Elapsed < TimeSpan.FromMinutes(1), $"{command}\n{run.Output}\n{_appHost?.Output}");
+            using var run = Start(shell, command);
+            if (await run.ExitAsync(Limit) == 0 && run.OutputAndErrors.Contains(expected.Single(), StringComparison.Ordinal)) break;
+            var isAccepted = run.OutputAndErrors.Contains("\"state\":\"accepted\"", StringComparison.Ordinal);
+            Assert.True(
+                isAccepted && since.Elapsed < TimeSpan.FromMinutes(1), $"{command}\n{run.OutputAndErrors}\n{_appHost?.OutputAndErrors}");
             await Task.Delay(200, TestContext.Current.CancellationToken);
         }
 
         TestContext.Current.TestOutputHelper!.WriteLine($"{since.Elapsed.TotalSeconds,6:0.0} s  {command}");
     }
 
-    private ShellCommand Start(string shell, string command) => new(shell, command, _current, new(NewUser.Variables(_folder))
+    private RunningProgram Start(string shell, string command)
     {
-        ["DOTNET_CLI_HOME"] = _folder["home"],
-        ["DOTNET_ADD_GLOBAL_TOOLS_TO_PATH"] = "false",
-        ["ASPIRE_HOME"] = _folder["aspire"],
-        ["RocketMQ__PortOffset"] = "auto",
-    });
+        var variables = new Dictionary<string, string>(NewUser.Variables(_folder))
+        {
+            ["DOTNET_CLI_HOME"] = _folder["home"],
+            ["DOTNET_ADD_GLOBAL_TOOLS_TO_PATH"] = "false",
+            ["ASPIRE_HOME"] = _folder["aspire"],
+            ["RocketMQ__PortOffset"] = "auto",
+        };
+        string[] arguments = shell == "pwsh" ? ["-NoProfile", "-Command", command] : ["-c", command];
+        return RunningProgram.WithClosedInput(Programs.Command(_current, variables, shell, arguments));
+    }
 
     private void Apply(string[] diff)
     {

@@ -13,35 +13,27 @@ public sealed class SystemProcessesTests
     public async Task A_process_that_was_paused_twice_is_silent_until_one_resume()
     {
         using var shell = StartShell();
-        try
-        {
-            await AskAsync(shell, "first").WaitAsync(Eventually.Limit, Ct);
-            Processes.Pause(shell.Id);
-            Processes.Pause(shell.Id);
+        await AskAsync(shell, "first");
+        Processes.Pause(shell.Id);
+        Processes.Pause(shell.Id);
 
-            var answer = AskAsync(shell, "second");
-            await Assert.ThrowsAsync<TimeoutException>(() => answer.WaitAsync(TimeSpan.FromMilliseconds(300), Ct));
-            Processes.Resume(shell.Id);
+        var answer = AskAsync(shell, "second");
+        await Assert.ThrowsAsync<TimeoutException>(() => answer.WaitAsync(TimeSpan.FromMilliseconds(300), Ct));
+        Processes.Resume(shell.Id);
 
-            await answer.WaitAsync(Eventually.Limit, Ct);
-        }
-        finally
-        {
-            shell.Kill();
-        }
+        await answer;
     }
 
     [Fact]
     public async Task A_paused_process_can_be_killed()
     {
         using var shell = StartShell();
-        await AskAsync(shell, "first").WaitAsync(Eventually.Limit, Ct);
+        await AskAsync(shell, "first");
         Processes.Pause(shell.Id);
 
         Processes.Kill(shell.Id);
 
-        Assert.True(shell.WaitForExit(Eventually.Limit));
-        Assert.Equal(137, shell.ExitCode);
+        Assert.Equal(137, await shell.ExitAsync(Eventually.Limit));
     }
 
     [Fact]
@@ -64,18 +56,12 @@ public sealed class SystemProcessesTests
         Assert.InRange(Stopwatch.GetElapsedTime(since), TimeSpan.FromMilliseconds(10), Eventually.Limit);
     }
 
-    private static Process StartShell() => Process.Start(
-        new ProcessStartInfo(Processes.HasShell ? "sh" : "cmd.exe") { RedirectStandardInput = true, RedirectStandardOutput = true })!;
+    private static RunningProgram StartShell() => new(new ProcessStartInfo(Processes.HasShell ? "sh" : "cmd.exe"));
 
     /// <summary>Ends when the shell has printed the word.</summary>
-    private static async Task AskAsync(Process shell, string word)
+    private static async Task AskAsync(RunningProgram shell, string word)
     {
-        await shell.StandardInput.WriteLineAsync($"echo {word}");
-        while (await shell.StandardOutput.ReadLineAsync(Ct) is { } line)
-        {
-            if (line.EndsWith(word, StringComparison.Ordinal)) return;
-        }
-
-        Assert.Fail("the shell has ended");
+        await shell.Input.WriteLineAsync($"echo {word}");
+        await shell.SaysAsync(word, Eventually.Limit);
     }
 }

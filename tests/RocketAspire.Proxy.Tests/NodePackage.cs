@@ -1,5 +1,4 @@
 using System.ComponentModel;
-using System.Diagnostics;
 using System.Runtime.CompilerServices;
 using RocketAspire.TestSupport;
 
@@ -25,32 +24,8 @@ public sealed class NodePackage : IDisposable
     }
 
     /// <summary>Runs a program to its end; where that doesn't come in time, what it said until then is the failure's message.</summary>
-    public static async Task<(int Code, string Output, string Errors)> RunAsync(string folder, string file, params string[] arguments)
-    {
-        using var limit = CancellationTokenSource.CreateLinkedTokenSource(TestContext.Current.CancellationToken);
-        limit.CancelAfter(Limit);
-        using var process = Process.Start(
-            new ProcessStartInfo(file, arguments)
-            {
-                WorkingDirectory = folder,
-                RedirectStandardOutput = true,
-                RedirectStandardError = true,
-            }
-        )!;
-        var output = process.StandardOutput.ReadToEndAsync(CancellationToken.None);
-        var errors = process.StandardError.ReadToEndAsync(CancellationToken.None);
-        try
-        {
-            await process.WaitForExitAsync(limit.Token);
-        }
-        catch (OperationCanceledException)
-        {
-            process.Kill(entireProcessTree: true);
-            Assert.Fail($"{file} {arguments[0]} didn't end within {Limit}: {await errors}{await output}");
-        }
-
-        return (process.ExitCode, await output, await errors);
-    }
+    public static Task<(int Code, string Output, string Errors)> RunAsync(string folder, string file, params string[] arguments) =>
+        RunningProgram.RunAsync(new(file, arguments) { WorkingDirectory = folder }, Limit, TestContext.Current.CancellationToken);
 
     public void Dispose() => _folder.Dispose();
 

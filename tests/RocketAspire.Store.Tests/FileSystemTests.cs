@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using RocketAspire.Store.Devices;
 using RocketAspire.TestSupport;
 using RocketAspire.TestSupport.Disks;
@@ -142,9 +141,7 @@ public sealed class FileSystemTests
 
     private static async Task<long> DiskKilobytesAsync(string path)
     {
-        using var du = Process.Start(new ProcessStartInfo("du", ["-sk", path]) { RedirectStandardOutput = true })!;
-        await du.EndedAsync();
-        var line = du.StandardOutput.ReadToEnd();
+        var (_, line) = await Programs.RunAsync("/", null, "du", "-sk", path);
         return long.Parse(line.Split('\t')[0], System.Globalization.CultureInfo.InvariantCulture);
     }
 }

@@ -47,16 +47,17 @@ public abstract class SystemTests(OtherSystem system, PackedPrograms packed)
         var tool = await packed.ToolAsync();
         using var folder = new TemporaryFolder();
         string[] up = ["up", "--data-path", system.PathOf(folder["我的 数据"]), "--port-offset", "auto", "--output", "json"];
-        await using (var killed = system.Start(tool, up))
+        using (var killed = system.Start(tool, up))
         {
             var nameServers = await NameServersAsync(killed);
             await RunAsync(tool, nameServers, ["topic", "create", Topic]);
             await RunAsync(tool, nameServers, ["message", "send", Topic, "--key", "台灯"], input: Body);
-            await killed.KillAsync();
+            killed.Kill();
+            await killed.ExitAsync(OtherSystem.Limit);
         }
 
         Assert.NotEmpty(Directory.GetFileSystemEntries(folder["我的 数据"]));
-        await using var restarted = system.Start(tool, [.. up, "--console", "false"]);
+        using var restarted = system.Start(tool, [.. up, "--console", "false"]);
         string[] find = ["message", "find", Topic, "--key", "台灯", "--output", "json"];
         var found = await RunAsync(tool, await NameServersAsync(restarted), find);
         Assert.Contains("一盏台灯", found, StringComparison.Ordinal);
@@ -68,10 +69,10 @@ public abstract class SystemTests(OtherSystem system, PackedPrograms packed)
     public async Task A_program_on_the_packed_test_server_reads_its_messages_after_a_restart_of_the_broker()
     {
         system.SkipUnlessInstalled();
-        await using var program = system.Start(await packed.TestServerAsync());
+        using var program = system.Start(await packed.TestServerAsync());
         Assert.Equal(
             [system.RuntimeIdentifier, "Orders: sent to Orders", "orders: sent to orders", "a|b: sent to a|b"],
-            (await program.SucceedAsync()).Split('\n'));
+            (await SucceedAsync(program)).Split('\n'));
     }
 
     private static Task MoreAsync(DLedgerCluster cluster, Producers producers)
@@ -84,15 +85,26 @@ public abstract class SystemTests(OtherSystem system, PackedPrograms packed)
 
     private static async Task<string> NameServersAsync(RunningProgram up)
     {
-        await up.PrintsAsync("the end of the JSON object that describes the cluster", static line => line == "}");
+        await up.PrintsAsync("the end of the cluster's JSON object", () => up.OutputLines.Contains("}"), OtherSystem.Limit);
+        Assert.False(up.HasExited, $"the cluster ended: {up}");
         using var answer = JsonDocument.Parse(up.Output);
         return answer.RootElement.GetProperty("nameServers").GetString()!;
     }
 
     private async Task<string> RunAsync(string tool, string nameServers, string[] command, string input = "")
     {
-        await using var program = system.Start(tool, [.. command, "--name-servers", nameServers, "--timeout", "120"]);
-        return await program.SucceedAsync(input);
+        using var program = system.Start(tool, [.. command, "--name-servers", nameServers, "--timeout", "120"]);
+        return await SucceedAsync(program, input);
+    }
+
+    /// <summary>Sends the input, waits for the exit code 0 and returns the output.</summary>
+    private static async Task<string> SucceedAsync(RunningProgram program, string input = "")
+    {
+        await program.Input.WriteAsync(input);
+        program.Input.Close();
+        var code = await program.ExitAsync(OtherSystem.Limit);
+        Assert.True(code == 0, program.ToString());
+        return string.Join('\n', program.OutputLines);
     }
 
     public sealed class OnWindows(Wine wine, PackedPrograms programs) : SystemTests(wine, programs), IClassFixture<Wine>;

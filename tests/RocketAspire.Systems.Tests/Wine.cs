@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using RocketAspire.TestSupport;
 
 namespace RocketAspire.Systems.Tests;
 
@@ -29,8 +30,8 @@ public sealed class Wine : OtherSystem
 
     private async Task RunAsync(string script)
     {
-        await using var shell = new RunningProgram(InPrefix("sh", ["-c", $"exec >wine.log 2>&1 </dev/null; {script}"]));
-        Assert.True(await shell.ExitAsync() == 0, $"{script} failed: {File.ReadAllText(Folder["wine.log"])}");
+        using var shell = new RunningProgram(InPrefix("sh", ["-c", $"exec >wine.log 2>&1 </dev/null; {script}"]));
+        Assert.True(await shell.ExitAsync(Limit) == 0, $"{script} failed: {File.ReadAllText(Folder["wine.log"])}");
     }
 
     private ProcessStartInfo InPrefix(string program, string[] arguments)

@@ -1,5 +1,4 @@
 using System.Diagnostics;
-using System.Text;
 
 namespace RocketAspire.TestSupport;
 
@@ -24,31 +23,17 @@ public static class Programs
     public static async Task<(int Code, string Output)> RunAsync(
         TimeSpan time, string folder, IReadOnlyDictionary<string, string>? environment, string program, params string[] args)
     {
-        var start = new ProcessStartInfo(program, args)
-        {
-            WorkingDirectory = folder,
-            RedirectStandardOutput = true,
-            RedirectStandardError = true,
-            RedirectStandardInput = true,
-            StandardOutputEncoding = Encoding.UTF8,
-            StandardErrorEncoding = Encoding.UTF8,
-        };
+        var start = Command(folder, environment, program, args);
+        var (code, output, errors) = await RunningProgram.RunAsync(start, time, TestContext.Current.CancellationToken);
+        return (code, output + errors);
+    }
+
+    /// <param name="environment">Variables in addition to those of this process.</param>
+    public static ProcessStartInfo Command(
+        string folder, IReadOnlyDictionary<string, string>? environment, string program, params string[] args)
+    {
+        var start = new ProcessStartInfo(program, args) { WorkingDirectory = folder };
         foreach (var (key, value) in environment ?? new Dictionary<string, string>()) start.Environment[key] = value;
-        using var process = Process.Start(start)!;
-        process.StandardInput.Close();
-        using var limit = CancellationTokenSource.CreateLinkedTokenSource(TestContext.Current.CancellationToken);
-        limit.CancelAfter(time);
-        var output = process.StandardOutput.ReadToEndAsync(limit.Token);
-        var errors = process.StandardError.ReadToEndAsync(limit.Token);
-        try
-        {
-            await process.WaitForExitAsync(limit.Token);
-            return (process.ExitCode, await output + await errors);
-        }
-        catch (OperationCanceledException) when (!TestContext.Current.CancellationToken.IsCancellationRequested)
-        {
-            process.Kill(entireProcessTree: true);
-            throw new TimeoutException($"{program} {string.Join(' ', args)} didn't end within {time.TotalSeconds} s");
-        }
+        return start;
     }
 }

@@ -50,10 +50,8 @@ public sealed class CompletionTests
                 """,
             Ct);
 
-        var start = new ProcessStartInfo("bash", ["complete.sh"]) { WorkingDirectory = folder.Path, RedirectStandardOutput = true };
-        using var bash = Process.Start(start)!;
-        await bash.EndedAsync();
-        var arguments = await bash.StandardOutput.ReadToEndAsync(Ct);
+        var start = new ProcessStartInfo("bash", ["complete.sh"]) { WorkingDirectory = folder.Path };
+        var (_, arguments, _) = await RunningProgram.RunAsync(start, TimeSpan.FromMinutes(1), Ct);
         Assert.False(File.Exists(folder["ran"]), "bash ran a name");
         Assert.Equal("b$(touch ran)\nb|touch ran\nb*\nbroker-a\n", arguments);
     }

@@ -17,10 +17,8 @@ public sealed class ProcessTests(SharedCluster cluster)
     public async Task It_answers_with_its_exit_code()
     {
         using var tool = Start("topic", "show", "Nothing", "-n", cluster.Server.ConnectionString, "--timeout", "20");
-        var errors = await tool.StandardError.ReadToEndAsync(Ct).WaitAsync(Limit, Ct);
-        await tool.EndedAsync();
-        Assert.Equal(4, tool.ExitCode);
-        Assert.StartsWith("rocketmq: there is no topic Nothing", errors, StringComparison.Ordinal);
+        Assert.Equal(4, await tool.ExitAsync(Limit));
+        Assert.StartsWith("rocketmq: there is no topic Nothing", tool.Errors, StringComparison.Ordinal);
     }
 
     [Fact]
@@ -28,7 +26,8 @@ public sealed class ProcessTests(SharedCluster cluster)
     {
         await cluster.Server.CreateTopicAsync("Headed", cancellationToken: Ct);
         await ToolRun.DoneAsync(cluster.Server, "message", "send", "Headed", "x");
-        using var tool = Start("message", "tail", "Headed", "--since", "1h", "-n", cluster.Server.ConnectionString, "--timeout", "20");
+        using var tool = StartUnread(
+            "message", "tail", "Headed", "--since", "1h", "-n", cluster.Server.ConnectionString, "--timeout", "20");
         await tool.StandardOutput.ReadLineAsync(Ct).AsTask().WaitAsync(Limit, Ct);
         tool.StandardOutput.Close();
         await tool.EndedAsync();
@@ -40,7 +39,7 @@ public sealed class ProcessTests(SharedCluster cluster)
     {
         await cluster.Server.CreateTopicAsync("Long", cancellationToken: Ct);
         await ToolRun.DoneAsync(cluster.Server, "message", "send", "Long", new string('x', 20_000), "--count", "20");
-        using var tool = Start("message", "find", "Long", "-n", cluster.Server.ConnectionString);
+        using var tool = StartUnread("message", "find", "Long", "-n", cluster.Server.ConnectionString);
         await tool.StandardOutput.ReadLineAsync(Ct).AsTask().WaitAsync(Limit, Ct);
         tool.StandardOutput.Close();
         Assert.Equal("", await tool.StandardError.ReadToEndAsync(Ct).WaitAsync(Limit, Ct));
@@ -55,15 +54,15 @@ public sealed class ProcessTests(SharedCluster cluster)
         await cluster.Server.CreateTopicAsync("Letters", cancellationToken: Ct);
         using (var sender = Start("message", "send", "Letters", "-n", cluster.Server.ConnectionString))
         {
-            await sender.StandardInput.BaseStream.WriteAsync(Encoding.UTF8.GetBytes(body), Ct);
-            sender.StandardInput.Close();
-            await sender.WaitForExitAsync(Ct).WaitAsync(Eventually.Limit, Ct);
+            await sender.Input.BaseStream.WriteAsync(Encoding.UTF8.GetBytes(body), Ct);
+            sender.Input.Close();
+            await sender.ExitAsync(Eventually.Limit);
         }
 
         Assert.Equal(body, Encoding.UTF8.GetString(Assert.Single(await cluster.Server.GetMessagesAsync("Letters", Ct)).Body.Span));
         using var finder = Start("message", "find", "Letters", "-n", cluster.Server.ConnectionString);
-        Assert.Contains(body, await finder.StandardOutput.ReadToEndAsync(Ct).WaitAsync(Eventually.Limit, Ct), StringComparison.Ordinal);
-        await finder.WaitForExitAsync(Ct).WaitAsync(Eventually.Limit, Ct);
+        await finder.ExitAsync(Eventually.Limit);
+        Assert.Contains(body, finder.Output, StringComparison.Ordinal);
     }
 
     [Theory]
@@ -76,18 +75,10 @@ public sealed class ProcessTests(SharedCluster cluster)
         Assert.SkipWhen(OperatingSystem.IsWindows() && signal != ChildProcesses.Quit, "of these Windows can send only Ctrl+Break");
         Assert.SkipWhen(IgnoredSignals.Has(signal), "the tool inherits that this signal is ignored, as under nohup or in a background job");
         using var tool = Start(Up);
-        try
-        {
-            var folder = await DataFolderAsync(tool);
-            tool.AskToStop(signal);
-            await tool.EndedAsync();
-            Assert.Equal(0, tool.ExitCode);
-            Assert.False(Directory.Exists(folder));
-        }
-        finally
-        {
-            tool.Kill();
-        }
+        var folder = await DataFolderAsync(tool);
+        tool.Process.AskToStop(signal);
+        Assert.Equal(0, await tool.ExitAsync(Limit));
+        Assert.False(Directory.Exists(folder));
     }
 
     [Fact]
@@ -96,53 +87,36 @@ public sealed class ProcessTests(SharedCluster cluster)
     {
         // Other tests start clusters too, which must not be the ones that remove it.
         using var temporary = new TemporaryFolder();
-        var tools = new List<Process>();
-        try
-        {
-            var (killed, running) = (await UpAsync(), await UpAsync());
-            tools[0].Kill();
-            await tools[0].EndedAsync();
-            tools[0].Dispose();
-            tools.RemoveAt(0);
-            Assert.True(Directory.Exists(killed));
+        var start = StartOf(Up);
+        start.Environment["TMPDIR"] = start.Environment["TMP"] = temporary.Path;
+        using var first = new RunningProgram(start);
+        var killed = await DataFolderAsync(first);
+        using var second = new RunningProgram(start);
+        var running = await DataFolderAsync(second);
+        first.Process.KillAndWait();
+        // Windows keeps a process while a handle to it is open.
+        first.Dispose();
+        Assert.True(Directory.Exists(killed));
 
-            await UpAsync();
+        using var third = new RunningProgram(start);
+        await DataFolderAsync(third);
 
-            Assert.False(Directory.Exists(killed));
-            Assert.NotEmpty(Directory.GetDirectories(running));
-        }
-        finally
-        {
-            foreach (var tool in tools)
-            {
-                tool.Kill();
-                await tool.EndedAsync();
-                tool.Dispose();
-            }
-        }
-
-        Task<string> UpAsync()
-        {
-            var start = StartOf(Up);
-            start.Environment["TMPDIR"] = start.Environment["TMP"] = temporary.Path;
-            tools.Add(Process.Start(start)!);
-            return DataFolderAsync(tools[^1]);
-        }
+        Assert.False(Directory.Exists(killed));
+        Assert.NotEmpty(Directory.GetDirectories(running));
     }
 
-    private static async Task<string> DataFolderAsync(Process tool)
+    private static async Task<string> DataFolderAsync(RunningProgram tool)
     {
-        var folder = "";
-        while (await tool.StandardOutput.ReadLineAsync(Ct).AsTask().WaitAsync(Limit, Ct) is { } line && line != "}")
-        {
-            if (line.Contains("\"data\"", StringComparison.Ordinal)) folder = JsonElement.Parse($"\"{line.Split('"')[3]}\"").GetString();
-        }
-
+        await tool.PrintsAsync("the end of the cluster's JSON object", () => tool.OutputLines.Contains("}"), Limit);
+        var folder = JsonElement.Parse(tool.Output).GetProperty("data").GetString();
         Assert.True(Directory.Exists(folder));
         return folder;
     }
 
-    private static Process Start(params string[] args) => Process.Start(StartOf(args).Stoppable())!;
+    private static RunningProgram Start(params string[] args) => new(StartOf(args).Stoppable());
+
+    /// <summary>For a test that closes the tool's output itself.</summary>
+    private static Process StartUnread(params string[] args) => Process.Start(StartOf(args).Stoppable())!;
 
     private static ProcessStartInfo StartOf(string[] args) => new("dotnet", [typeof(ToolHost).Assembly.Location, .. args])
     {

@@ -31,10 +31,9 @@ public sealed class RunTests : IDisposable
         using var with = Start("--topics", topics["topics.yml"], "--", "dotnet", Tool, "topic", "show", "Orders", "--timeout", "20");
         using var without = Start("--", "dotnet", Tool, "topic", "show", "Orders", "--timeout", "20");
 
-        Assert.Contains("broker-a", await with.StandardOutput.ReadToEndAsync(Ct).WaitAsync(Limit, Ct), StringComparison.Ordinal);
-        Assert.Equal("", await without.StandardOutput.ReadToEndAsync(Ct).WaitAsync(Limit, Ct));
-        await Task.WhenAll(with.EndedAsync(), without.EndedAsync());
-        Assert.Equal((0, 4), (with.ExitCode, without.ExitCode));
+        Assert.Equal((0, 4), (await with.ExitAsync(Limit), await without.ExitAsync(Limit)));
+        Assert.Contains("broker-a", with.Output, StringComparison.Ordinal);
+        Assert.Equal("", without.Output);
         Assert.Empty(Directory.GetDirectories(_folder.Path, "rocketmq-up-*"));
     }
 
@@ -47,9 +46,9 @@ public sealed class RunTests : IDisposable
             ? ["--", "cmd", "/c", "start", "/b", "dotnet", Tool, "message", "tail", "TBW102", "&", "set"]
             : ["--", "sh", "-c", "(trap '' TERM; sleep 600) & env"]);
 
-        var variables = (await run.StandardOutput.ReadToEndAsync(Ct).WaitAsync(Limit, Ct)).Split('\n', StringSplitOptions.TrimEntries)
+        await run.ExitAsync(Limit);
+        var variables = run.Output.Split('\n', StringSplitOptions.TrimEntries)
             .Select(static line => line.Split('=', 2)).ToLookup(static pair => pair[0], static pair => pair[^1]);
-        await run.EndedAsync();
 
         var address = $"{variables["ROCKETMQ_HOST"].Single()}:{variables["ROCKETMQ_PORT"].Single()}";
         Assert.NotEqual("127.0.0.1:9876", address);
@@ -66,13 +65,11 @@ public sealed class RunTests : IDisposable
         using var run = Start(
             "--", "sh", "-c", """trap 'dotnet "$0" topic create Last --timeout 20 && exit 7' TERM; echo ready; while :; do sleep 1; done""",
                 Tool);
-        Assert.Equal("ready", await run.StandardOutput.ReadLineAsync(Ct).AsTask().WaitAsync(Limit, Ct));
+        Assert.Equal("ready", await run.NextLineAsync(Limit));
 
-        run.AskToStop();
+        run.Process.AskToStop();
 
-        await run.StandardOutput.ReadToEndAsync(Ct).WaitAsync(Limit, Ct);
-        await run.EndedAsync();
-        Assert.Equal(7, run.ExitCode);
+        Assert.Equal(7, await run.ExitAsync(Limit));
         Assert.Empty(Directory.GetDirectories(_folder.Path, "rocketmq-up-*"));
     }
 
@@ -83,9 +80,8 @@ public sealed class RunTests : IDisposable
         Assert.SkipWhen(OperatingSystem.IsWindows(), "Windows has no SIGPIPE");
         using var run = Start("--", "sh", "-c", "while :; do echo tick; done 2>/dev/null | head -n 1");
 
-        Assert.Equal("tick\n", await run.StandardOutput.ReadToEndAsync(Ct).WaitAsync(Limit, Ct));
-        await run.EndedAsync();
-        Assert.Equal(0, run.ExitCode);
+        Assert.Equal(0, await run.ExitAsync(Limit));
+        Assert.Equal("tick\n", run.Output);
     }
 
     [Fact]
@@ -100,15 +96,13 @@ public sealed class RunTests : IDisposable
 
         using var run = Start(["--", _folder["show"], .. words]);
 
-        var lines = (await run.StandardOutput.ReadToEndAsync(Ct).WaitAsync(Limit, Ct)).TrimEnd().Split('\n');
-        await run.EndedAsync();
+        await run.ExitAsync(Limit);
+        var lines = run.Output.TrimEnd().Split('\n');
         Assert.Equal(words, lines.Select(static line => line.Trim('\r', '"')));
     }
 
-    private Process Start(params string[] args) => Process.Start(new ProcessStartInfo("dotnet", [Tool, "run", .. args])
+    private RunningProgram Start(params string[] args) => new(new ProcessStartInfo("dotnet", [Tool, "run", .. args])
     {
-        RedirectStandardOutput = true,
-        RedirectStandardError = true,
         Environment = { ["TMPDIR"] = _folder.Path, ["TMP"] = _folder.Path, ["NAMESRV_ADDR"] = "127.0.0.1:1" },
-    }.Stoppable())!;
+    }.Stoppable());
 }

@@ -1,5 +1,4 @@
 using RocketAspire.Client;
-using RocketAspire.Scenarios.Tests.Harness;
 using RocketAspire.TestSupport;
 
 namespace RocketAspire.EntityFrameworkCore.Tests.Proof;

@@ -2,7 +2,6 @@ using System.Collections.Concurrent;
 using System.Diagnostics;
 using Microsoft.EntityFrameworkCore;
 using Npgsql;
-using RocketAspire.Cap.Tests;
 using RocketAspire.Client;
 using RocketAspire.EntityFrameworkCore.Tables;
 using RocketAspire.ProofShop;

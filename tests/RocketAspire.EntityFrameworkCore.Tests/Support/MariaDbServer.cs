@@ -14,7 +14,7 @@ public sealed class MariaDbServer : IAsyncLifetime
         : null;
 
     private TemporaryFolder? _folder;
-    private Process? _process;
+    private RunningProgram? _program;
     private string _server = "";
     private int _databases;
 
@@ -42,21 +42,20 @@ public sealed class MariaDbServer : IAsyncLifetime
         var port = FreePorts.Next();
         _server = $"Server=127.0.0.1;Port={port};User=root;SslMode=None;MaximumPoolSize=30";
         string[] own = ["--bind-address=127.0.0.1", $"--port={port}", "--socket=" + _folder["socket"], "--log-error=" + _folder["log"]];
-        _process = Process.Start(new ProcessStartInfo(Server, [.. settings, .. own]) { RedirectStandardError = true })!;
+        _program = new(new ProcessStartInfo(Server, [.. settings, .. own]));
         await Eventually.TrueAsync("the start of MariaDB", AnswersAsync, TimeSpan.FromMinutes(1));
     }
 
     public ValueTask DisposeAsync()
     {
-        _process?.KillAndWait();
-        _process?.Dispose();
+        _program?.Dispose();
         _folder?.Dispose();
         return default;
     }
 
     private async Task<bool> AnswersAsync()
     {
-        if (_process!.HasExited) Assert.Fail(await _process.StandardError.ReadToEndAsync() + await File.ReadAllTextAsync(_folder!["log"]));
+        if (_program!.HasExited) Assert.Fail(_program.Errors + await File.ReadAllTextAsync(_folder!["log"]));
         try
         {
             await ExecuteAsync("select 1");

@@ -1,4 +1,3 @@
-using System.Diagnostics;
 using RocketAspire.Hosting.Engines.Distribution;
 using RocketAspire.Protocol.Config;
 using RocketAspire.TestSupport;
@@ -65,11 +64,7 @@ public sealed class JvmOptionsTests
             "a b:*",
             "",
         ];
-        using var process = Process.Start(
-            new ProcessStartInfo(Path.Combine(JavaShim.BinIn(folder.Path), "java"), given) { RedirectStandardOutput = true }
-        )!;
-        var said = await process.StandardOutput.ReadToEndAsync(TestContext.Current.CancellationToken);
-        await process.EndedAsync();
+        var (_, said) = await Programs.RunAsync(folder.Path, null, Path.Combine(JavaShim.BinIn(folder.Path), "java"), given);
         Assert.Equal("-Xms8g\n-Xlog:gc*:file=/mine.log\n-cp\na b:*\n\n", said);
     }
 }

@@ -35,10 +35,9 @@ public sealed class ContainerDoctorTests
         }, ct);
         var reached = $"{listener.LocalEndpoint}";
         var missed = $"127.0.0.1:{FreePorts.Next()}";
-        using var process = Process.Start(
-            new ProcessStartInfo("sh", ["-c", ContainerDoctor.ReachScript, "sh", reached, missed]) { RedirectStandardOutput = true }
-        )!;
-        Assert.Equal(missed, (await process.StandardOutput.ReadToEndAsync(ct)).Trim());
+        var start = new ProcessStartInfo("sh", ["-c", ContainerDoctor.ReachScript, "sh", reached, missed]);
+        var (_, output, _) = await RunningProgram.RunAsync(start, TimeSpan.FromMinutes(1), ct);
+        Assert.Equal(missed, output.Trim());
         await serving.WaitAsync(TimeSpan.FromSeconds(10), ct);
     }
 }

@@ -1,7 +1,7 @@
 using System.ComponentModel;
-using System.Diagnostics;
 using System.Runtime.CompilerServices;
 using System.Text.Json;
+using RocketAspire.TestSupport;
 
 namespace RocketAspire.NodeProcesses.Tests.ForeignClients;
 
@@ -64,27 +64,8 @@ public sealed class AliOns : IAsyncLifetime
         }
     }
 
-    private async Task<(int Code, string Output, string Errors)> RunAsync(string file, string[] arguments, CancellationToken ct)
-    {
-        var start = new ProcessStartInfo(file, arguments)
-        {
-            WorkingDirectory = _folder.FullName,
-            RedirectStandardOutput = true,
-            RedirectStandardError = true,
-        };
-        using var process = Process.Start(start)!;
-        try
-        {
-            var output = process.StandardOutput.ReadToEndAsync(ct);
-            var errors = process.StandardError.ReadToEndAsync(ct);
-            await process.WaitForExitAsync(ct);
-            return (process.ExitCode, await output, await errors);
-        }
-        finally
-        {
-            if (!process.HasExited) process.Kill(entireProcessTree: true);
-        }
-    }
+    private Task<(int Code, string Output, string Errors)> RunAsync(string file, string[] arguments, CancellationToken ct) =>
+        RunningProgram.RunAsync(new(file, arguments) { WorkingDirectory = _folder.FullName }, Timeout.InfiniteTimeSpan, ct);
 
     private static string Sources([CallerFilePath] string path = "") =>
         Path.GetFullPath(Path.Combine(Path.GetDirectoryName(path)!, "..", "..", "clients", "ali-ons"));

@@ -22,27 +22,18 @@ internal static class McpTools
     public static async Task<PublicApi> ListAsync(Programs programs)
     {
         string[] arguments = ["mcp", "--allow-changes", "--name-servers", $"127.0.0.1:{FreePorts.Next()}"];
-        using var server = Process.Start(RunningProgram.Prepare(programs[Package], arguments))!;
-        try
-        {
-            await AskAsync(server, Initialize.ReplaceLineEndings(""));
-            await server.StandardInput.WriteLineAsync(Initialized);
-            using var answer = JsonDocument.Parse(await AskAsync(server, List));
-            var tools = answer.RootElement.GetProperty("result").GetProperty("tools").EnumerateArray();
-            return new PublicApi(tools.ToDictionary(static tool => $"tool {tool.GetProperty("name")}", Members, StringComparer.Ordinal));
-        }
-        finally
-        {
-            server.Kill();
-            await server.EndedAsync();
-        }
+        using var server = new RunningProgram(new ProcessStartInfo(programs[Package], arguments));
+        await AskAsync(server, Initialize.ReplaceLineEndings(""));
+        await server.Input.WriteLineAsync(Initialized);
+        using var answer = JsonDocument.Parse(await AskAsync(server, List));
+        var tools = answer.RootElement.GetProperty("result").GetProperty("tools").EnumerateArray();
+        return new PublicApi(tools.ToDictionary(static tool => $"tool {tool.GetProperty("name")}", Members, StringComparer.Ordinal));
     }
 
-    private static async Task<string> AskAsync(Process server, string request)
+    private static async Task<string> AskAsync(RunningProgram server, string request)
     {
-        await server.StandardInput.WriteLineAsync(request);
-        return await server.StandardOutput.ReadLineAsync().WaitAsync(Limit)
-            ?? throw new InvalidOperationException($"the server ended: {await server.StandardError.ReadToEndAsync()}");
+        await server.Input.WriteLineAsync(request);
+        return await server.NextLineAsync(Limit);
     }
 
     private static IReadOnlyList<string> Members(JsonElement tool)

@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using System.Diagnostics;
 using System.Globalization;
 using System.Net.Sockets;
 using System.Text;
@@ -77,7 +78,7 @@ internal sealed partial class CommandRunner(Programs programs, Transcript transc
         // Of a server only the line that was waited for counts: the others are its log.
         var text = command.Remark[Until.Length..];
         await program.SaysAsync(text, Limit);
-        program.Terminate();
+        program.Process.AskToStop();
         var end = await EndAsync(program);
         var said = Lines("> ", program.Output, folder).Where(line => line.Contains(text, StringComparison.Ordinal));
         return [.. said, .. Lines("! ", program.Errors, folder), end];
@@ -116,14 +117,14 @@ internal sealed partial class CommandRunner(Programs programs, Transcript transc
         var variables = words.TakeWhile(static word => word.Contains('=', StringComparison.Ordinal)).ToList();
         var input = words.IndexOf("<<<");
         var arguments = words[(variables.Count + 1)..(input < 0 ? words.Count : input)];
-        var start = RunningProgram.Prepare(programs[words[variables.Count]], arguments);
+        var start = new ProcessStartInfo(programs[words[variables.Count]], arguments);
         start.WorkingDirectory = folder;
         foreach (var name in start.Environment.Keys.Except(Needed, StringComparer.OrdinalIgnoreCase).ToList())
             start.Environment.Remove(name);
         // Whatever a program keeps for its user stays in the folder.
         foreach (var name in (string[])["HOME", "PWD", "TMPDIR", "USERPROFILE", "TMP"]) start.Environment[name] = folder;
         foreach (var variable in variables.Select(static word => word.Split('=', 2))) start.Environment[variable[0]] = variable[1];
-        return new RunningProgram(start, input < 0 ? null : words[input + 1]);
+        return RunningProgram.WithClosedInput(start.Stoppable(), input < 0 ? null : words[input + 1]);
     }
 
     private string MakeFolder()

@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using RocketAspire.Client;
 using RocketAspire.Hosting.Topology;
 using RocketAspire.Remoting;
@@ -99,7 +100,7 @@ internal sealed class ClusterNodes : IAsyncDisposable
     /// <summary>Ends all nodes that run, and insists on clean ends.</summary>
     public async Task StopAsync()
     {
-        foreach (var node in _running.Values) node.Terminate();
+        foreach (var node in _running.Values) node.Process.AskToStop();
         foreach (var (name, node) in _running)
         {
             var code = await node.ExitAsync(Limit);
@@ -119,7 +120,7 @@ internal sealed class ClusterNodes : IAsyncDisposable
     private async Task<bool> IsReadyAsync(string group)
     {
         foreach (var (name, node) in _running)
-            if (node.HasEnded) throw new InvalidOperationException($"{name} ended: {node.Output}{node.Errors}");
+            if (node.HasExited) throw new InvalidOperationException($"{name} ended: {node.Output}{node.Errors}");
         try
         {
             var masters = (await Admin.Brokers.ListAsync()).Where(static broker => broker.IsMaster);
@@ -137,9 +138,9 @@ internal sealed class ClusterNodes : IAsyncDisposable
     private void Start(string name, string[] arguments)
     {
         if (_running.ContainsKey(name)) return;
-        var start = RunningProgram.Prepare(_programs["RocketAspire.Server"], arguments);
+        var start = new ProcessStartInfo(_programs["RocketAspire.Server"], arguments);
         start.Environment.Remove("OTEL_EXPORTER_OTLP_ENDPOINT");
-        _running[name] = new RunningProgram(start);
+        _running[name] = RunningProgram.WithClosedInput(start.Stoppable());
     }
 
     private string Write(string node, string file, string text)

@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using System.Reflection;
 using Microsoft.Extensions.Logging.Abstractions;
 using RocketAspire.Released.Tests.Api;
@@ -52,7 +53,7 @@ public sealed class ConsoleRecorder
             await new ContentsWriter(cluster).WriteAsync();
             if (hasAlerts) await Eventually.TrueAsync("a notification has failed", () => StateHas(data, "\"failures\":1"), Limit);
             if (hasAlerts) await Eventually.TrueAsync("the dead letter is counted", () => StateHas(data, "\"count\":1"), Limit);
-            console.Terminate();
+            console.Process.AskToStop();
             await console.ExitAsync(Limit);
         }
 
@@ -108,5 +109,5 @@ public sealed class ConsoleRecorder
     private static T Same<T>(T value) => value;
 
     private static RunningProgram Run(string[] arguments, string? input = null) =>
-        new(RunningProgram.Prepare(Programs.Released["RocketAspire.Console"], arguments), input);
+        RunningProgram.WithClosedInput(new ProcessStartInfo(Programs.Released["RocketAspire.Console"], arguments).Stoppable(), input);
 }

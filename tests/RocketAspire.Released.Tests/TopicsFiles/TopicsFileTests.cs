@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using RocketAspire.Clusters.Settings;
 using RocketAspire.Hosting;
 using RocketAspire.Released.Tests.Published;
@@ -75,11 +76,11 @@ public sealed class TopicsFileTests
 
     private static async Task<string> RunToolAsync(ClusterNodes cluster, params string[] arguments)
     {
-        var start = RunningProgram.Prepare(
+        var start = new ProcessStartInfo(
             Programs.Released["RocketAspire.Tool"], [.. arguments, "-n", cluster.Topology.NameServerList, "--timeout", "30"]);
         foreach (var account in (string[])["OPERATOR", "VISITOR", "SHOP_SERVICE"])
             start.Environment["ROCKETMQ_SECRET_OF_" + account] = "dummy-secret";
-        using var tool = new RunningProgram(start);
+        using var tool = RunningProgram.WithClosedInput(start);
         var code = await tool.ExitAsync(TimeSpan.FromSeconds(60));
         Assert.True(code == 0, tool.Errors);
         return tool.Output;

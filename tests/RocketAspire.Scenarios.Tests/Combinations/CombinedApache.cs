@@ -9,6 +9,7 @@ using RocketAspire.Hosting.Settings;
 using RocketAspire.Hosting.Topology;
 using RocketAspire.Protocol.Config;
 using RocketAspire.Scenarios.Tests.Harness;
+using RocketAspire.TestSupport;
 
 namespace RocketAspire.Scenarios.Tests.Combinations;
 
@@ -59,7 +60,7 @@ internal sealed class CombinedApache(Combination combination, string distributio
         var script = Path.Combine(Folder, SetupScript.Name);
         await File.WriteAllTextAsync(script, SetupScript.Of(_combination.Plan(), Topology, _combination.UsesProxy), Ct);
         await File.WriteAllTextAsync(Path.Combine(Folder, Publication.AccessScript), Publication.AccessText, Ct);
-        var start = new ProcessStartInfo("sh", [script]) { RedirectStandardOutput = true, RedirectStandardError = true };
+        var start = new ProcessStartInfo("sh", [script]);
         start.Environment["ROCKETMQ_HOME"] = distribution;
         if (Topology.Access is { } access)
         {
@@ -68,10 +69,8 @@ internal sealed class CombinedApache(Combination combination, string distributio
             foreach (var declared in access.Accounts) start.Environment[declared.Variable] = declared.Secret;
         }
 
-        using var setup = Process.Start(start)!;
-        var output = await Task.WhenAll(setup.StandardOutput.ReadToEndAsync(Ct), setup.StandardError.ReadToEndAsync(Ct));
-        await setup.WaitForExitAsync(Ct);
-        Assert.True(setup.ExitCode == 0, string.Concat(output));
+        var (code, output, errors) = await RunningProgram.RunAsync(start, Timeout.InfiniteTimeSpan, Ct);
+        Assert.True(code == 0, output + errors);
     }
 
     protected override async Task<(string Remoting, string Grpc)> StartProxyAsync()

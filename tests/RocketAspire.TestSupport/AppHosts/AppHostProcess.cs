@@ -1,5 +1,4 @@
 using System.Diagnostics;
-using System.Text;
 
 namespace RocketAspire.TestSupport.AppHosts;
 
@@ -8,24 +7,15 @@ public sealed class AppHostProcess : IAsyncDisposable
 {
     private static readonly TimeSpan ReadyLimit = TimeSpan.FromSeconds(60);
 
-    private readonly Process _process;
-    private readonly StringBuilder _output = new();
-    private readonly StringBuilder _errors = new();
+    private readonly RunningProgram _program;
 
-    private AppHostProcess(Process process)
-    {
-        _process = process;
-        process.OutputDataReceived += (_, e) => Append(_output, e.Data);
-        process.ErrorDataReceived += (_, e) => Append(_errors, e.Data);
-        process.BeginOutputReadLine();
-        process.BeginErrorReadLine();
-    }
+    private AppHostProcess(RunningProgram program) => _program = program;
 
-    public string Output => Read(_output);
+    public string Output => WithLineFeeds(_program.OutputLines);
 
-    public string Errors => Read(_errors);
+    public string Errors => WithLineFeeds(_program.ErrorLines);
 
-    public int Id => _process.Id;
+    public int Id => _program.Id;
 
     /// <summary>What the ready line says between <c>store: </c> and its end.</summary>
     public string Store => Between("store: ", " (");
@@ -40,20 +30,13 @@ public sealed class AppHostProcess : IAsyncDisposable
 
     public static AppHostProcess StartProgram(string executable, params string[] args)
     {
-        var start = new ProcessStartInfo(executable, args)
-        {
-            RedirectStandardOutput = true,
-            RedirectStandardError = true,
-            RedirectStandardInput = true,
-            StandardOutputEncoding = Encoding.UTF8,
-            StandardErrorEncoding = Encoding.UTF8,
-        };
+        var start = new ProcessStartInfo(executable, args);
         // As the launch profile of an AppHost does that has no developer certificate.
         start.Environment["ASPIRE_ALLOW_UNSECURED_TRANSPORT"] = "true";
         // The AppHost would read all authorities of the machine at each start. Only that of a fresh clone needs them, to restore packages.
         if (OperatingSystem.IsLinux() && executable.StartsWith(Checkout.Root, StringComparison.Ordinal))
             start.Environment["SSL_CERT_FILE"] = start.Environment["SSL_CERT_DIR"] = "/dev/null";
-        return new AppHostProcess(Process.Start(start.Stoppable())!);
+        return new AppHostProcess(new RunningProgram(start.Stoppable()));
     }
 
     /// <summary>Runs it to its end.</summary>
@@ -66,47 +49,25 @@ public sealed class AppHostProcess : IAsyncDisposable
 
     public Task ReadyAsync() => SaidAsync("rocketmq is ready in ");
 
-    public async Task SaidAsync(string text)
-    {
-        try
-        {
-            await Eventually.TrueAsync(
-                $"the AppHost says '{text}'",
-                () => Output.Contains(text, StringComparison.Ordinal)
-                    || (_process.HasExited
-                        ? throw new InvalidOperationException($"the AppHost ended with {_process.ExitCode} and said: {Output}{Errors}")
-                        : false),
-                ReadyLimit);
-        }
-        catch (TimeoutException e)
-        {
-            throw new TimeoutException($"{e.Message}; it said: {Output}{Errors}", e);
-        }
-    }
+    public Task SaidAsync(string text) =>
+        _program.PrintsAsync($"'{text}'", () => Output.Contains(text, StringComparison.Ordinal), ReadyLimit);
 
     /// <summary>As Ctrl+C does; as a service manager does where interrupts are ignored.</summary>
     public Task<int> InterruptAsync()
     {
-        _process.AskToStop(IgnoredSignals.Has(ChildProcesses.Interrupt) ? ChildProcesses.Terminate : ChildProcesses.Interrupt);
+        _program.Process.AskToStop(IgnoredSignals.Has(ChildProcesses.Interrupt) ? ChildProcesses.Terminate : ChildProcesses.Interrupt);
         return ExitAsync();
     }
 
-    public async Task<int> ExitAsync()
-    {
-        using var limit = CancellationTokenSource.CreateLinkedTokenSource(TestContext.Current.CancellationToken);
-        limit.CancelAfter(ReadyLimit);
-        await _process.WaitForExitAsync(limit.Token);
-        return _process.ExitCode;
-    }
+    public Task<int> ExitAsync() => _program.ExitAsync(ReadyLimit).WaitAsync(TestContext.Current.CancellationToken);
 
     public async ValueTask DisposeAsync()
     {
-        if (!_process.HasExited)
-        {
-            _process.Kill();
-            await _process.EndedAsync();
-        }
-        _process.Dispose();
+        using var program = _program;
+        if (program.HasExited) return;
+        // Its children live on, because they stop the nodes and remove the store.
+        program.Process.Kill();
+        await program.ExitAsync(ReadyLimit);
     }
 
     private string Between(string before, string after)
@@ -117,14 +78,5 @@ public sealed class AppHostProcess : IAsyncDisposable
         return text[from..to];
     }
 
-    private static void Append(StringBuilder text, string? line)
-    {
-        if (line is null) return;
-        lock (text) text.Append(line).Append('\n');
-    }
-
-    private static string Read(StringBuilder text)
-    {
-        lock (text) return text.ToString();
-    }
+    private static string WithLineFeeds(IEnumerable<string> lines) => string.Concat(lines.Select(static line => line + '\n'));
 }

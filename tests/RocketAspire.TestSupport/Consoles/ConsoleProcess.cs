@@ -1,17 +1,17 @@
 using System.Diagnostics;
-using System.Text;
 
 namespace RocketAspire.TestSupport.Consoles;
 
 /// <summary>Runs the console as a process at a free port.</summary>
 public sealed class ConsoleProcess : IAsyncDisposable
 {
+    private const string AddressLabel = "console: ";
+
     private static readonly TimeSpan StartLimit = TimeSpan.FromSeconds(30);
 
-    private readonly Process _process;
-    private readonly StringBuilder _output = new();
+    private readonly RunningProgram _program;
 
-    private ConsoleProcess(Process process) => _process = process;
+    private ConsoleProcess(ProcessStartInfo start) => _program = new(start);
 
     public Uri Url { get; private set; } = new("http://127.0.0.1");
 
@@ -21,8 +21,8 @@ public sealed class ConsoleProcess : IAsyncDisposable
     {
         get
         {
-            _process.Refresh();
-            return _process.WorkingSet64;
+            _program.Process.Refresh();
+            return _program.Process.WorkingSet64;
         }
     }
 
@@ -34,7 +34,7 @@ public sealed class ConsoleProcess : IAsyncDisposable
     public static async Task<ConsoleProcess> StartAsync(string nameServers, params string[] more)
     {
         var console = new ConsoleProcess(
-            Launch([
+            Command([
                 "--namesrv",
                 nameServers,
                 "--urls",
@@ -42,58 +42,43 @@ public sealed class ConsoleProcess : IAsyncDisposable
                 .. more.Contains("--data") ? more : [.. more, "--data", "off"],
             ])
         );
-        using var limit = new CancellationTokenSource(StartLimit);
         try
         {
-            while (await console._process.StandardOutput.ReadLineAsync(limit.Token) is { } line)
-            {
-                console._output.AppendLine(line);
-                if (!line.StartsWith("console: ", StringComparison.Ordinal)) continue;
-                console.Url = new Uri(line["console: ".Length..]);
-                console.Http.BaseAddress = console.Url;
-                // Reads the output, because a full pipe would block the console.
-                _ = console._process.StandardOutput.BaseStream.CopyToAsync(Stream.Null, CancellationToken.None);
-                _ = console._process.StandardError.BaseStream.CopyToAsync(Stream.Null, CancellationToken.None);
-                return console;
-            }
+            await console._program.PrintsAsync("its address", () => console.AddressLine() is not null, StartLimit);
+            console.Url = new Uri(console.AddressLine()![AddressLabel.Length..]);
+            console.Http.BaseAddress = console.Url;
+            return console;
         }
-        catch (OperationCanceledException)
+        catch
         {
-            // The exception below reports the timeout.
+            await console.DisposeAsync();
+            throw;
         }
-
-        await console.DisposeAsync();
-        throw new InvalidOperationException($"the console printed no address within {StartLimit.TotalSeconds} s:\n{console._output}");
     }
 
     /// <summary>Runs the console until it exits.</summary>
     public static async Task<(int Code, string Error)> RunAsync(params string[] args)
     {
-        using var process = Launch(args);
-        using var limit = new CancellationTokenSource(StartLimit);
-        var error = await process.StandardError.ReadToEndAsync(limit.Token);
-        await process.WaitForExitAsync(limit.Token);
-        return (process.ExitCode, error);
+        var (code, _, errors) = await RunningProgram.RunAsync(Command(args), StartLimit, TestContext.Current.CancellationToken);
+        return (code, errors);
     }
 
-    public async ValueTask DisposeAsync()
+    public ValueTask DisposeAsync()
     {
         Http.Dispose();
-        if (!_process.HasExited) _process.Kill(entireProcessTree: true);
-        await _process.EndedAsync();
-        _process.Dispose();
+        _program.Dispose();
+        return ValueTask.CompletedTask;
     }
 
-    private static Process Launch(IEnumerable<string> args)
+    private static ProcessStartInfo Command(IEnumerable<string> args)
     {
-        var start = new ProcessStartInfo("dotnet") { RedirectStandardOutput = true, RedirectStandardError = true };
-        start.StandardOutputEncoding = start.StandardErrorEncoding = Encoding.UTF8;
         // Long runs test a copy, so that builds don't replace the running files.
-        start.ArgumentList.Add(
-            Environment.GetEnvironmentVariable("CONSOLE_UNDER_TEST") ?? Checkout.Program("src/RocketAspire.Console", ".dll"));
-        foreach (var arg in args) start.ArgumentList.Add(arg);
+        var assembly = Environment.GetEnvironmentVariable("CONSOLE_UNDER_TEST") ?? Checkout.Program("src/RocketAspire.Console", ".dll");
+        var start = new ProcessStartInfo("dotnet", [assembly, .. args]);
         start.Environment.Remove("NAMESRV_ADDR");
-        var process = Process.Start(start) ?? throw new InvalidOperationException("dotnet could not be started");
-        return process;
+        return start;
     }
+
+    private string? AddressLine() =>
+        _program.OutputLines.FirstOrDefault(static line => line.StartsWith(AddressLabel, StringComparison.Ordinal));
 }

@@ -13,7 +13,7 @@ namespace RocketAspire.Tool.Tests.Deployments;
 public sealed class ApiServerTests : IDisposable
 {
     private readonly TemporaryFolder _folder = new();
-    private readonly List<Process> _servers = [];
+    private readonly List<RunningProgram> _servers = [];
 
     private static string Programs => Environment.GetEnvironmentVariable("ROCKETASPIRE_TEST_KUBERNETES")
         ?? Path.Combine(Checkout.Root, "artifacts/kubernetes/bin");
@@ -64,13 +64,7 @@ public sealed class ApiServerTests : IDisposable
 
     public void Dispose()
     {
-        foreach (var server in _servers.AsEnumerable().Reverse())
-        {
-            server.Kill();
-            server.WaitForExit();
-            server.Dispose();
-        }
-
+        foreach (var server in _servers.AsEnumerable().Reverse()) server.Dispose();
         _folder.Dispose();
     }
 
@@ -138,6 +132,6 @@ public sealed class ApiServerTests : IDisposable
     private void Start(string program, string arguments)
     {
         var script = $"exec '{Programs}/{program}' {arguments} >{program}.log 2>&1";
-        _servers.Add(Process.Start(new ProcessStartInfo("sh", ["-c", script]) { WorkingDirectory = _folder.Path })!);
+        _servers.Add(new(new ProcessStartInfo("sh", ["-c", script]) { WorkingDirectory = _folder.Path }));
     }
 }

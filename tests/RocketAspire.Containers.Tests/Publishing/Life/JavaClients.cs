@@ -12,13 +12,17 @@ internal sealed class JavaClients : IClients
     private readonly ConcurrentDictionary<string, bool> _done = [];
     private readonly Ledger _ledger;
     private readonly ProgressLog _log;
-    private readonly WatchedProgram _java;
+    private readonly RunningProgram _java;
 
     private JavaClients(string classPath, string nameServers, Ledger ledger, ProgressLog log)
     {
         (_ledger, _log) = (ledger, log);
-        _java = new(Read, "java", "-Xmx256m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", $"-Duser.home={log.Folder}",
-            "-cp", classPath, "LifeClient", nameServers, Catalogue.Orders);
+        string[] arguments =
+        [
+            "-Xmx256m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", $"-Duser.home={log.Folder}",
+            "-cp", classPath, "LifeClient", nameServers, Catalogue.Orders,
+        ];
+        _java = new(new("java", arguments) { WorkingDirectory = "/" }, Read);
     }
 
     /// <param name="distribution">The unpacked release whose client runs.</param>
@@ -35,13 +39,19 @@ internal sealed class JavaClients : IClients
 
     public Task StopAsync(string group) => TellAsync("stop " + group);
 
-    public ValueTask DisposeAsync() => _java.DisposeAsync();
+    public async ValueTask DisposeAsync()
+    {
+        using var java = _java;
+        java.Kill();
+        // Its last lines still reach the ledger and the log.
+        await java.ExitAsync(Eventually.Limit);
+    }
 
     private static int Number(string text) => int.Parse(text, CultureInfo.InvariantCulture);
 
     private async Task TellAsync(string command)
     {
-        await _java.WriteAsync(command);
+        await _java.Input.WriteLineAsync(command);
         await Eventually.TrueAsync($"the Java client's {command}", () => _done.TryRemove(command, out _), TimeSpan.FromMinutes(2));
     }
 

@@ -50,8 +50,8 @@ internal abstract class Site(ProgressLog log) : IAsyncDisposable
     {
         log.Write("$ rocketmq " + string.Join(' ', arguments));
         var lines = new ConcurrentQueue<string>();
-        await using var tool = new WatchedProgram(Read, Checkout.Program("src/RocketAspire.Tool"), arguments);
-        var code = await tool.EndAsync(ToolLimit);
+        using var tool = new RunningProgram(new(Checkout.Program("src/RocketAspire.Tool"), arguments) { WorkingDirectory = "/" }, Read);
+        var code = await tool.ExitAsync(ToolLimit).WaitAsync(TestContext.Current.CancellationToken);
         log.Write($"  exit code {code}");
         return (code, string.Join('\n', lines));
 

@@ -14,7 +14,7 @@ internal sealed class SystemdHosts(ProgressLog log, string root, ReleasePair rel
 
     private static readonly TimeSpan BootLimit = TimeSpan.FromMinutes(4);
 
-    private readonly Dictionary<string, WatchedProgram> _machines = [];
+    private readonly Dictionary<string, RunningProgram> _machines = [];
 
     public override string[] RestartOptions => ["--with", $"ssh -F {SshConfig} root@{{host}}"];
 
@@ -71,8 +71,8 @@ internal sealed class SystemdHosts(ProgressLog log, string root, ReleasePair rel
     {
         // The delay lets this call end before sshd does.
         await OnAsync(host, "systemd-run --quiet --on-active=1 --timer-property=AccuracySec=1ms systemctl reboot");
-        Assert.Equal(Reboot, await _machines[host].EndAsync(BootLimit));
-        await _machines[host].DisposeAsync();
+        Assert.Equal(Reboot, await _machines[host].ExitAsync(BootLimit));
+        _machines[host].Dispose();
         await BootAsync(host);
     }
 
@@ -87,7 +87,9 @@ internal sealed class SystemdHosts(ProgressLog log, string root, ReleasePair rel
     {
         foreach (var (host, machine) in _machines)
         {
-            await machine.DisposeAsync();
+            machine.Kill();
+            await machine.ExitAsync(BootLimit);
+            machine.Dispose();
             await Eventually.TrueAsync($"the end of the processes of {host}", async () =>
                 (await Programs.RunAsync("/", null, "sh", "-ec", RemoveCgroups(host))).Code == 0);
         }
@@ -110,7 +112,7 @@ internal sealed class SystemdHosts(ProgressLog log, string root, ReleasePair rel
     private async Task BootAsync(string host)
     {
         var (name, folder) = (Hosts.NameOf(host), Hosts[host]);
-        _machines[host] = new(line => Log.Write($"{host}: {line}"), "unshare", "--mount", "sh", "-ec", $"""
+        var script = $"""
             umask 022
             {RemoveCgroups(host)}
             for tree in {Hierarchies}; do
@@ -123,7 +125,9 @@ internal sealed class SystemdHosts(ProgressLog log, string root, ReleasePair rel
             exec systemd-nspawn --quiet --directory {folder}/root --machine {name.Replace('.', '-')} --boot --register=no --keep-unit \
               --console=passive --resolv-conf=off --link-journal=no --network-namespace-path /run/netns/{name} \
               --bind-ro '{releases.Old}:/opt/rocketmq-old' --bind-ro '{releases.New}:/opt/rocketmq-new'
-            """);
+            """;
+        _machines[host] = new(
+            new("unshare", ["--mount", "sh", "-ec", script]) { WorkingDirectory = "/" }, line => Log.Write($"{host}: {line}"));
         await Eventually.TrueAsync($"sshd on {host}", async () =>
             await Programs.RunAsync("/", null, "ssh", "-F", SshConfig, "root@" + host, "umask") is (0, "0027\n"), BootLimit);
     }

@@ -1,16 +1,13 @@
-using System.Collections.Concurrent;
 using System.Diagnostics;
-using RocketAspire.TestSupport;
 
-namespace RocketAspire.Scenarios.Tests.Harness;
+namespace RocketAspire.TestSupport;
 
 /// <summary>A node of Apache RocketMQ in a Java process with a small heap.</summary>
-internal sealed class JavaNode : IAsyncDisposable
+public sealed class JavaNode : IAsyncDisposable
 {
     private static readonly string[] Packages = ["java.lang", "java.nio", "sun.nio.ch", "jdk.internal.ref", "jdk.internal.misc"];
 
-    private readonly ConcurrentQueue<string> _output = [];
-    private readonly Process _process;
+    private readonly RunningProgram _java;
 
     /// <param name="distribution">The unpacked release, which the node only reads.</param>
     /// <param name="home">The node's folder for settings, logs and data.</param>
@@ -31,32 +28,20 @@ internal sealed class JavaNode : IAsyncDisposable
             .. arguments,
         ];
         var java = Environment.GetEnvironmentVariable("JAVA_HOME") is { Length: > 0 } jdk ? Path.Combine(jdk, "bin", "java") : "java";
-        var start = new ProcessStartInfo(java, all)
-        {
-            RedirectStandardOutput = true,
-            RedirectStandardError = true,
-            WorkingDirectory = home,
-        };
-        start.Environment["ROCKETMQ_HOME"] = home;
-        _process = Process.Start(start)!;
-        _process.OutputDataReceived += (_, line) => _output.Enqueue(line.Data ?? "");
-        _process.ErrorDataReceived += (_, line) => _output.Enqueue(line.Data ?? "");
-        _process.BeginOutputReadLine();
-        _process.BeginErrorReadLine();
+        _java = new(new ProcessStartInfo(java, all) { WorkingDirectory = home, Environment = { ["ROCKETMQ_HOME"] = home } });
     }
 
     /// <summary>Waits until the node prints that it has started.</summary>
-    public Task StartedAsync() => Eventually.TrueAsync($"the start of {_process.StartInfo.WorkingDirectory}", () =>
+    public async Task StartedAsync()
     {
-        Assert.False(_process.HasExited, $"{_process.StartInfo.WorkingDirectory} ended:\n{string.Join('\n', _output)}");
-        return _output.Any(static line => line.Contains("boot success", StringComparison.Ordinal)
-            || line.Contains("startup successfully", StringComparison.Ordinal));
-    }, TimeSpan.FromMinutes(3));
+        string[] successes = ["boot success", "startup successfully"];
+        await _java.PrintsAsync("a successful start", () => successes.Any(_java.OutputAndErrors.Contains), TimeSpan.FromMinutes(3));
+        Assert.False(_java.HasExited, $"the node ended: {_java}");
+    }
 
-    public async ValueTask DisposeAsync()
+    public ValueTask DisposeAsync()
     {
-        _process.Kill(entireProcessTree: true);
-        await _process.EndedAsync();
-        _process.Dispose();
+        _java.Dispose();
+        return ValueTask.CompletedTask;
     }
 }

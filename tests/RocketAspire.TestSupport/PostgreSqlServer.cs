@@ -1,8 +1,6 @@
 using System.Diagnostics;
-using Npgsql;
-using RocketAspire.TestSupport;
 
-namespace RocketAspire.Cap.Tests;
+namespace RocketAspire.TestSupport;
 
 /// <summary>A PostgreSQL server for the tests of a class, with a temporary folder and a port of 127.0.0.1.</summary>
 public sealed class PostgreSqlServer : IAsyncLifetime
@@ -30,11 +28,8 @@ public sealed class PostgreSqlServer : IAsyncLifetime
         Assert.SkipWhen(OperatingSystem.IsWindows(), "the tests start PostgreSQL's server only on Linux and macOS");
         Assert.SkipWhen(Programs is null, "PostgreSQL's server isn't installed (apt-get install postgresql)");
         var name = $"test{Interlocked.Increment(ref _databases)}";
-        var server = $"Host=127.0.0.1;Port={_port};Username=postgres;Maximum Pool Size=40;Database=";
-        await using var source = NpgsqlDataSource.Create(server + "postgres");
-        await using var command = source.CreateCommand($"create database {name}");
-        await command.ExecuteNonQueryAsync(TestContext.Current.CancellationToken);
-        return server + name;
+        await RunAsync(Path.Combine(Programs!, "createdb"), null, "--host=127.0.0.1", $"--port={_port}", "--username=postgres", name);
+        return $"Host=127.0.0.1;Port={_port};Username=postgres;Maximum Pool Size=40;Database={name}";
     }
 
     public async ValueTask InitializeAsync()
@@ -77,17 +72,10 @@ public sealed class PostgreSqlServer : IAsyncLifetime
 
     private static async Task RunAsync(string program, string? user, params string[] args)
     {
-        var start = new ProcessStartInfo(program, args)
-        {
-            WorkingDirectory = "/",
-            RedirectStandardOutput = true,
-            RedirectStandardError = true,
-        };
+        var start = new ProcessStartInfo(program, args) { WorkingDirectory = "/" };
         if (user is not null) start.UserName = user;
-        using var process = Process.Start(start)!;
-        var output = process.StandardOutput.ReadToEndAsync();
-        var errors = process.StandardError.ReadToEndAsync();
-        await process.WaitForExitAsync().WaitAsync(TimeSpan.FromSeconds(60));
-        Assert.True(process.ExitCode == 0, $"{program} {string.Join(' ', args)}: {await output}{await errors}");
+        // The server must also stop after a cancelled test.
+        var (code, output, errors) = await RunningProgram.RunAsync(start, TimeSpan.FromSeconds(60), CancellationToken.None);
+        Assert.True(code == 0, $"{program} {string.Join(' ', args)}: {output}{errors}");
     }
 }
