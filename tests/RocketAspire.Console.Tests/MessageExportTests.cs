@@ -4,6 +4,7 @@ using System.Text;
 using System.Text.Json;
 using RocketAspire.Console.Messages;
 using RocketAspire.Protocol.Messages;
+using RocketAspire.TestSupport;
 
 namespace RocketAspire.Console.Tests;
 
@@ -88,7 +89,7 @@ public sealed class MessageExportTests
     [Fact]
     public void An_export_can_be_fetched_once_and_expires()
     {
-        var time = new ManualClock();
+        var time = new ManualTimeProvider();
         var exports = new PendingExports(time);
         var export = new PendingExport("a.csv", ExportFormat.Csv, static _ => AsyncEnumerable.Empty<MessageRecord>(), new BackgroundWork());
 
@@ -96,7 +97,7 @@ public sealed class MessageExportTests
         Assert.Same(export, exports.Take(address.Split('/')[^1]));
         Assert.Null(exports.Take(address.Split('/')[^1]));
         var late = exports.Add(export);
-        time.Now += TimeSpan.FromMinutes(3);
+        time.Advance(TimeSpan.FromMinutes(3));
         Assert.Null(exports.Take(late.Split('/')[^1]));
     }
 
@@ -171,11 +172,4 @@ public sealed class MessageExportTests
         Body = Encoding.UTF8.GetBytes(body),
         Properties = MessageProperties.Encode([new(MessageProperties.Keys, key), new(MessageProperties.RetryTopic, "orders")]),
     };
-
-    private sealed class ManualClock : TimeProvider
-    {
-        public DateTimeOffset Now { get; set; } = DateTimeOffset.UnixEpoch.AddYears(50);
-
-        public override DateTimeOffset GetUtcNow() => Now;
-    }
 }

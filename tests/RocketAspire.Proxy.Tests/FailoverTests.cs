@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using Google.Protobuf.WellKnownTypes;
 using Grpc.Core;
+using RocketAspire.Faults;
 using RocketAspire.Proxy.V2;
 using RocketAspire.TestSupport;
 
@@ -57,7 +58,8 @@ public sealed class FailoverTests
     public async Task Without_any_broker_the_answer_is_a_status_in_time()
     {
         await using var cluster = await ProxyCluster.StartAsync(brokers: 1);
-        await using var proxy = await cluster.StartProxyAsync(static options => options with { Time = new ClockAhead() });
+        var ahead = new ShiftedTimeProvider(TimeProvider.System) { Offset = TimeSpan.FromSeconds(27) };
+        await using var proxy = await cluster.StartProxyAsync(options => options with { Time = ahead });
         using var caller = new Caller(proxy);
         var topic = await cluster.TopicAsync();
         var first = new SendMessageRequest { Messages = { Caller.Text(topic, "one") } };
@@ -97,10 +99,5 @@ public sealed class FailoverTests
         var took = watch.Elapsed;
         Assert.Equal(StatusCode.Unavailable, (await Assert.ThrowsAsync<RpcException>(() => poll)).StatusCode);
         return took;
-    }
-
-    private sealed class ClockAhead : TimeProvider
-    {
-        public override DateTimeOffset GetUtcNow() => base.GetUtcNow().AddSeconds(27);
     }
 }

@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using RocketAspire.Faults;
 using RocketAspire.TestSupport;
 using static RocketAspire.Client.Tests.Popping.PopSetup;
 
@@ -244,7 +245,8 @@ public sealed class PopConsumerTests
     {
         await using var cluster = await EmbeddedCluster.StartAsync();
         var (topic, received) = (await cluster.TopicAsync(1), new Received());
-        await cluster.JoinAsync(cluster.Popping(topic) with { Time = new WrongClock(TimeSpan.FromSeconds(seconds)) }, received.HandleAsync);
+        var wrong = new ShiftedTimeProvider(TimeProvider.System) { Offset = TimeSpan.FromSeconds(seconds) };
+        await cluster.JoinAsync(cluster.Popping(topic) with { Time = wrong }, received.HandleAsync);
 
         foreach (var count in (int[])[1, 2, 3])
         {
@@ -264,10 +266,5 @@ public sealed class PopConsumerTests
         var broadcasting = options with { MessageModel = MessageModel.Broadcasting };
         foreach (var wrong in new[] { broadcasting, options with { QueuesRevoked = (_, _) => default } })
             await Assert.ThrowsAsync<ArgumentException>(() => RocketMQConsumer.StartAsync(wrong, new Received().HandleAsync, Ct).AsTask());
-    }
-
-    private sealed class WrongClock(TimeSpan offset) : TimeProvider
-    {
-        public override DateTimeOffset GetUtcNow() => base.GetUtcNow() + offset;
     }
 }

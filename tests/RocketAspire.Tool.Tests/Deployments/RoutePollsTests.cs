@@ -1,3 +1,4 @@
+using RocketAspire.TestSupport;
 using RocketAspire.Tool.Deployments;
 
 namespace RocketAspire.Tool.Tests.Deployments;
@@ -5,7 +6,7 @@ namespace RocketAspire.Tool.Tests.Deployments;
 /// <summary>When a group may pause, for clients that poll their routes every 30 s.</summary>
 public sealed class RoutePollsTests
 {
-    private readonly SkippingTime _time = new();
+    private readonly ManualTimeProvider _time = new();
     private readonly RoutePolls _polls;
 
     public RoutePollsTests()
@@ -18,7 +19,7 @@ public sealed class RoutePollsTests
     public void The_first_group_waits_too_because_an_earlier_command_may_have_restarted_another()
     {
         AssertWaits("a");
-        _time.Skip(TimeSpan.FromSeconds(35));
+        _time.Advance(TimeSpan.FromSeconds(35));
         See();
         Assert.Equal(TimeSpan.Zero, _polls.RemainingFor("a"));
     }
@@ -27,7 +28,7 @@ public sealed class RoutePollsTests
     public void The_time_counts_from_a_group_s_return_and_only_for_the_other_groups()
     {
         _polls.Forget("a");
-        _time.Skip(TimeSpan.FromMinutes(5));
+        _time.Advance(TimeSpan.FromMinutes(5));
         See();
 
         AssertWaits("b");
@@ -37,16 +38,16 @@ public sealed class RoutePollsTests
     [Fact]
     public void A_name_server_s_restart_an_election_and_a_closing_each_begin_the_time_again()
     {
-        _time.Skip(TimeSpan.FromMinutes(5));
+        _time.Advance(TimeSpan.FromMinutes(5));
         _polls.Forget(null);
         See();
         AssertWaits("a");
 
-        _time.Skip(TimeSpan.FromMinutes(5));
+        _time.Advance(TimeSpan.FromMinutes(5));
         _polls.See("b", "another");
         AssertWaits("a");
 
-        _time.Skip(TimeSpan.FromMinutes(5));
+        _time.Advance(TimeSpan.FromMinutes(5));
         _polls.NoteClosing("a");
         AssertWaits("a");
     }
