@@ -15,8 +15,8 @@ public sealed class KilledBrokerTests(ITestOutputHelper output)
     public async Task A_killed_master_stops_no_client_and_loses_no_message()
     {
         await using var cluster = await KillableCluster.TwoMastersTwoSlavesAsync();
-        var (topic, group) = (await cluster.TopicAsync(), await cluster.GroupAsync());
-        await using var load = new Load(cluster.Proxies);
+        var (topic, group) = (await cluster.TopicAsync(queues: 2), await cluster.GroupAsync());
+        await using var load = new Load([cluster.Proxy]);
         for (var i = 0; i < 4; i++) load.StartSender(topic, $"s{i}");
         for (var i = 0; i < 3; i++) load.StartReceiver(topic, group);
         await SentAsync(load, 200);
@@ -33,7 +33,7 @@ public sealed class KilledBrokerTests(ITestOutputHelper output)
     public async Task A_topic_for_ordered_messages_is_made_while_one_master_is_away()
     {
         await using var cluster = await KillableCluster.TwoMastersTwoSlavesAsync();
-        using var caller = new Caller(cluster.Proxies[0]);
+        using var caller = new Caller(cluster.Proxy);
         await cluster.KillAsync("broker-a");
         await Eventually.TrueAsync("the name server to miss it", async () =>
             (await cluster.Admin.GetClusterInfoAsync(ProxyCluster.Ct)).BrokerAddrTable["broker-a"].MasterAddress is null);
@@ -50,8 +50,9 @@ public sealed class KilledBrokerTests(ITestOutputHelper output)
     public async Task A_killed_leader_is_a_short_pause_and_order_is_kept()
     {
         await using var cluster = await KillableCluster.DLedgerAsync();
-        var (topic, group) = (await cluster.TopicAsync("FIFO"), await cluster.GroupAsync(isOrdered: true));
-        await using var load = new Load(cluster.Proxies);
+        var topic = await cluster.TopicAsync("FIFO", queues: 2);
+        var group = await cluster.GroupAsync(static group => group with { ConsumeMessageOrderly = true });
+        await using var load = new Load([cluster.Proxy]);
         for (var i = 0; i < 3; i++) load.StartSender(topic, $"g{i}", group: $"g{i}");
         for (var i = 0; i < 2; i++) load.StartReceiver(topic, group);
         await SentAsync(load, 150);
@@ -70,8 +71,8 @@ public sealed class KilledBrokerTests(ITestOutputHelper output)
     public async Task What_was_invisible_when_its_leader_died_comes_back_after_its_time_and_not_before()
     {
         await using var cluster = await KillableCluster.DLedgerAsync();
-        var (topic, group) = (await cluster.TopicAsync(), await cluster.GroupAsync());
-        using var caller = new Caller(cluster.Proxies[0]);
+        var (topic, group) = (await cluster.TopicAsync(queues: 2), await cluster.GroupAsync());
+        using var caller = new Caller(cluster.Proxy);
         for (var i = 0; i < 6; i++) await caller.SentAsync(Caller.Text(topic, $"{i}"));
         var popped = Stopwatch.GetTimestamp();
         var got = await caller.ReceivedAsync(topic, group, 6, static request =>
@@ -107,15 +108,15 @@ public sealed class KilledBrokerTests(ITestOutputHelper output)
     public async Task Proxies_die_one_by_one_and_the_last_one_serves_all()
     {
         await using var cluster = await KillableCluster.TwoMastersTwoSlavesAsync();
-        var proxies = new List<EmbeddedProxy> { cluster.Proxies[0], await cluster.StartProxyAsync(), await cluster.StartProxyAsync() };
-        var (topic, group) = (await cluster.TopicAsync(), await cluster.GroupAsync());
+        var proxies = new List<EmbeddedProxy> { cluster.Proxy, await cluster.StartProxyAsync(), await cluster.StartProxyAsync() };
+        var (topic, group) = (await cluster.TopicAsync(queues: 2), await cluster.GroupAsync());
         await using var load = new Load(proxies);
         for (var i = 0; i < 4; i++) load.StartSender(topic, $"s{i}");
         for (var i = 0; i < 3; i++) load.StartReceiver(topic, group);
         foreach (var proxy in proxies.Take(2))
         {
             await SentAsync(load, 200);
-            await cluster.StopProxyAsync(proxy);
+            await proxy.DisposeAsync();
         }
 
         await SentAsync(load, 200);

@@ -19,8 +19,8 @@ public sealed class NodeFailoverTests(NodePackage package, ITestOutputHelper out
             "failover.js",
             new
             {
-                endpoints = cluster.Proxies[0].Endpoint.ToString(),
-                topic = await cluster.TopicAsync(),
+                endpoints = cluster.Proxy.Endpoint.ToString(),
+                topic = await cluster.TopicAsync(queues: 2),
                 group = await cluster.GroupAsync(),
             }
         );
@@ -46,9 +46,9 @@ public sealed class NodeFailoverTests(NodePackage package, ITestOutputHelper out
             "failover.js",
             new
             {
-                endpoints = cluster.Proxies[0].Endpoint.ToString(),
-                topic = await cluster.TopicAsync("FIFO"),
-                group = await cluster.GroupAsync(isOrdered: true),
+                endpoints = cluster.Proxy.Endpoint.ToString(),
+                topic = await cluster.TopicAsync("FIFO", queues: 2),
+                group = await cluster.GroupAsync(static group => group with { ConsumeMessageOrderly = true }),
                 messageGroups = groups,
             }
         );
@@ -66,8 +66,8 @@ public sealed class NodeFailoverTests(NodePackage package, ITestOutputHelper out
         using var node = new NodeClient(folder);
         string[] liteTopics = ["anna", "ben", "carl"];
         // The consumer makes its group, as in the client's examples.
-        var (topic, group) = (await cluster.TopicAsync("LITE"), $"Kill-{Guid.NewGuid():N}");
-        node.Start("failover.js", new { endpoints = cluster.Proxies[0].Endpoint.ToString(), topic, group, liteTopics });
+        var (topic, group) = (await cluster.TopicAsync("LITE", queues: 2), $"Kill-{Guid.NewGuid():N}");
+        node.Start("failover.js", new { endpoints = cluster.Proxy.Endpoint.ToString(), topic, group, liteTopics });
         var result = await KillLeaderAsync(cluster, node);
         CheckOrder(result, liteTopics);
     }
