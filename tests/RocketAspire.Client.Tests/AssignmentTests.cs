@@ -130,8 +130,10 @@ public sealed class AssignmentTests
         }
     }
 
-    [Fact]
-    public async Task An_application_that_hangs_or_fails_in_an_event_stops_nothing()
+    [Theory]
+    [InlineData(true, "QueuesAssigned did not end within 100 ms")]
+    [InlineData(false, "QueuesRevoked failed")]
+    public async Task An_application_that_hangs_or_fails_in_an_event_stops_nothing(bool hangs, string logged)
     {
         await using var cluster = await EmbeddedCluster.StartAsync();
         var topic = await cluster.TopicAsync();
@@ -142,8 +144,8 @@ public sealed class AssignmentTests
             cluster.Consumer(topic) with
             {
                 LoggerFactory = logs,
-                AssignmentTimeout = TimeSpan.FromMilliseconds(100),
-                QueuesAssigned = static (_, _) => new(new TaskCompletionSource().Task),
+                AssignmentTimeout = hangs ? TimeSpan.FromMilliseconds(100) : Eventually.Limit,
+                QueuesAssigned = (_, _) => hangs ? new(new TaskCompletionSource().Task) : ValueTask.CompletedTask,
                 QueuesRevoked = static (_, _) => throw new InvalidOperationException("a defect"),
             },
             received.HandleAsync, Ct))
@@ -152,7 +154,6 @@ public sealed class AssignmentTests
             await received.HasAsync(1);
         }
 
-        Assert.True(logs.Contains("QueuesAssigned did not end within 100 ms"));
-        Assert.True(logs.Contains("QueuesRevoked failed"));
+        Assert.True(logs.Contains(logged));
     }
 }

@@ -55,7 +55,7 @@ public sealed class InterceptorTests
             {
                 Interceptors = [new Recorder("a", calls), new Recorder("b", calls)],
                 MaxRetries = 0,
-                RequestTimeout = TimeSpan.FromSeconds(1),
+                RequestTimeout = Eventually.Limit,
             },
             Ct);
         var consumer = await RocketMQConsumer.StartAsync(

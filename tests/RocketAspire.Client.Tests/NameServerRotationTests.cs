@@ -59,13 +59,23 @@ public sealed class NameServerRotationTests
     public async Task A_name_server_that_never_answers_is_passed_over_after_the_timeout()
     {
         await using var cluster = new StubCluster();
-        var silent = await cluster.ServeAsync((RequestCode.GetRouteinfoByTopic, static _ => null));
+        var (clock, asked) = (new ManualTimeProvider(), new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously));
+        var silent = await cluster.ServeAsync((RequestCode.GetRouteinfoByTopic, Ignore));
         var alive = await cluster.ServeRouteAsync("T");
-        var admin = new RocketMQAdmin(
-            cluster.Connect(new RocketMQClientOptions { NameServers = [silent, alive], RequestTimeout = TimeSpan.FromMilliseconds(500) })
-        );
+        var timeout = TimeSpan.FromMilliseconds(500);
+        var options = new RocketMQClientOptions { NameServers = [silent, alive], RequestTimeout = timeout, Time = clock };
+        var route = new RocketMQAdmin(cluster.Connect(options)).GetRouteAsync("T", Ct);
+        await asked.Task.WaitAsync(Eventually.Limit, Ct);
 
-        Assert.NotNull(await admin.GetRouteAsync("T", Ct));
+        clock.Advance(timeout);
+
+        Assert.NotNull(await route.WaitAsync(Eventually.Limit, Ct));
+
+        RemotingCommand? Ignore(RemotingCommand request)
+        {
+            asked.TrySetResult();
+            return null;
+        }
     }
 
     [Fact]

@@ -62,7 +62,7 @@ public sealed class TransientFailureTests
         await using var cluster = await EmbeddedCluster.StartAsync();
         var topic = await cluster.TopicAsync();
         await using var producer = await RocketMQProducer.StartAsync(
-            cluster.Producer() with { MaxRetries = 0, RequestTimeout = TimeSpan.FromSeconds(1) }, Ct);
+            cluster.Producer() with { MaxRetries = 0, RequestTimeout = Eventually.Limit }, Ct);
         await producer.SendAsync(new RocketMQMessage(topic, "1"u8.ToArray()), Ct);
         await cluster.StopBrokerAsync("broker-a");
 

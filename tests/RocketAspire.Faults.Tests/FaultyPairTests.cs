@@ -16,8 +16,6 @@ namespace RocketAspire.Faults.Tests;
 /// <summary>A synchronous master and its slave, whole brokers, each with faults of its own.</summary>
 public sealed class FaultyPairTests : IAsyncDisposable
 {
-    private static readonly TimeSpan SlaveTimeout = TimeSpan.FromSeconds(1);
-
     private readonly TemporaryFolder _folder = new();
     private readonly FaultSeams _atMaster = new(new FileSystemDevice(), TimeProvider.System);
     private readonly FaultSeams _atSlave = new(new FileSystemDevice(), TimeProvider.System);
@@ -64,7 +62,7 @@ public sealed class FaultyPairTests : IAsyncDisposable
     [Fact]
     public async Task A_delay_shows_in_each_answer()
     {
-        await StartPairAsync();
+        await StartPairAsync(slaveTimeout: Eventually.Limit);
         _atMaster.Network.Change("1", faults => faults with { DelayMs = 100 });
         var watch = Stopwatch.StartNew();
         Assert.Equal(ResponseCode.Success, await SendAsync());
@@ -106,7 +104,7 @@ public sealed class FaultyPairTests : IAsyncDisposable
     [Fact]
     public async Task A_slow_disk_shows_in_each_answer()
     {
-        await StartPairAsync();
+        await StartPairAsync(slaveTimeout: Eventually.Limit);
         _atMaster.Disk.SlowMs = 150;
         var watch = Stopwatch.StartNew();
         Assert.Equal(ResponseCode.Success, await SendAsync());
@@ -155,15 +153,15 @@ public sealed class FaultyPairTests : IAsyncDisposable
         return (await _client.InvokeAsync(Master.Address.Text, request, TimeSpan.FromSeconds(10), Ct)).Code;
     }
 
-    private async Task StartPairAsync()
+    private async Task StartPairAsync(TimeSpan? slaveTimeout = null)
     {
-        await StartAsync(BrokerRole.SyncMaster, _atMaster);
-        await StartAsync(BrokerRole.Slave, _atSlave);
+        await StartAsync(BrokerRole.SyncMaster, _atMaster, slaveTimeout);
+        await StartAsync(BrokerRole.Slave, _atSlave, slaveTimeout);
         _nodes[1].MasterSlave!.OnRegistered(Master.Address.Text, Master.MasterSlave!.HaServerAddress);
         await AcknowledgesAsync();
     }
 
-    private async Task StartAsync(BrokerRole role, FaultSeams seams)
+    private async Task StartAsync(BrokerRole role, FaultSeams seams, TimeSpan? slaveTimeout)
     {
         var isSlave = role == BrokerRole.Slave;
         var port = FreePorts.Next();
@@ -176,7 +174,7 @@ public sealed class FaultyPairTests : IAsyncDisposable
             HaListenPort = port + 1,
             TotalReplicas = 2,
             InSyncReplicas = 2,
-            SlaveTimeout = SlaveTimeout,
+            SlaveTimeout = slaveTimeout ?? TimeSpan.FromSeconds(1),
             PeerNetwork = seams.Network,
             Store = new StoreOptions
             {

@@ -1,4 +1,5 @@
 using RocketAspire.Client;
+using RocketAspire.TestSupport;
 using static RocketAspire.Testing.Tests.Clients;
 
 namespace RocketAspire.Testing.Tests;
@@ -92,15 +93,14 @@ public sealed class CrashTests
         await server.NameServer.StopAsync();
 
         await SendAsync(server, "without");
-        await Assert.ThrowsAnyAsync<RocketMQException>(() => SendOnceAsync("new client"));
+        await Assert.ThrowsAnyAsync<RocketMQException>(() => SendOnceAsync("new client", TimeSpan.FromSeconds(2)));
         await server.NameServer.StartAsync(Ct);
-        await SendOnceAsync("after");
+        await SendOnceAsync("after", Eventually.Limit);
         Assert.Equal(["before", "without", "after"], (await server.GetMessagesAsync("orders", Ct)).Select(Text));
 
-        async Task SendOnceAsync(string text)
+        async Task SendOnceAsync(string text, TimeSpan timeout)
         {
-            await using var producer = await RocketMQProducer.StartAsync(
-                Producer(server) with { SendTimeout = TimeSpan.FromSeconds(2) }, Ct);
+            await using var producer = await RocketMQProducer.StartAsync(Producer(server) with { SendTimeout = timeout }, Ct);
             await producer.SendAsync(Message("orders", text), Ct);
         }
     }

@@ -69,7 +69,7 @@ public sealed class FaultTests
     {
         await using var server = await RocketMQTestServer.StartAsync(cancellationToken: Ct);
         await server.CreateTopicAsync("orders", cancellationToken: Ct);
-        await using var producer = await ProducerWithShortTimeout(server);
+        await using var producer = await ProducerWithoutRetries(server);
         server.Broker.Disk.IsFull = true;
         await Assert.ThrowsAnyAsync<RocketMQException>(() => producer.SendAsync(Clients.Message("orders", "no room"), Ct).AsTask());
 
@@ -84,7 +84,7 @@ public sealed class FaultTests
     {
         await using var server = await RocketMQTestServer.StartAsync(cancellationToken: Ct);
         await server.CreateTopicAsync("orders", cancellationToken: Ct);
-        await using var producer = await ProducerWithShortTimeout(server);
+        await using var producer = await ProducerWithoutRetries(server);
         server.Broker.Disk.IsBroken = true;
         await NotStoredAsync(producer, "lost");
         server.Broker.Disk.IsBroken = false;
@@ -101,7 +101,7 @@ public sealed class FaultTests
     {
         await using var server = await RocketMQTestServer.StartAsync(cancellationToken: Ct);
         await server.CreateTopicAsync("orders", cancellationToken: Ct);
-        await using var producer = await ProducerWithShortTimeout(server);
+        await using var producer = await ProducerWithoutRetries(server);
         server.Broker.Requests.Refuse(ResponseCode.NoPermission);
 
         var refused = await Assert.ThrowsAnyAsync<RocketMQException>(
@@ -136,9 +136,8 @@ public sealed class FaultTests
         Assert.Equal([sent.MessageId, sent.MessageId], stored.Select(static message => message.MessageId));
     }
 
-    /// <summary>It gives up soon: where the broker stays as it is, waiting is for nothing.</summary>
-    private static ValueTask<RocketMQProducer> ProducerWithShortTimeout(RocketMQTestServer server) =>
-        RocketMQProducer.StartAsync(Clients.Producer(server) with { SendTimeout = TimeSpan.FromSeconds(1), MaxRetries = 0 }, Ct);
+    private static ValueTask<RocketMQProducer> ProducerWithoutRetries(RocketMQTestServer server) =>
+        RocketMQProducer.StartAsync(Clients.Producer(server) with { MaxRetries = 0 }, Ct);
 
     private static async Task NotStoredAsync(RocketMQProducer producer, string text)
     {

@@ -5,28 +5,27 @@ namespace RocketAspire.Tool.Tests;
 
 public sealed class ClusterTests(SharedCluster cluster)
 {
-    private RocketMQTestServer Server => cluster.Server;
-
     [Fact]
     public async Task Brokers_are_listed_and_their_settings_changed()
     {
-        var brokers = (await ToolRun.DoneAsync(Server, "broker", "list", "-o", "json")).Json;
+        await using var own = await RocketMQTestServer.StartAsync(new() { Masters = 2 }, TestContext.Current.CancellationToken);
+        var brokers = (await ToolRun.DoneAsync(own, "broker", "list", "-o", "json")).Json;
         Assert.Equal(["broker-a", "broker-b"], brokers.EnumerateArray().Select(static one => one.GetProperty("broker").GetString()));
-        var effect = (await ToolRun.DoneAsync(Server, "broker", "set", "broker-b", "fileReservedTime=48", "--dry-run", "-o", "json")).Json;
+        var effect = (await ToolRun.DoneAsync(own, "broker", "set", "broker-b", "fileReservedTime=48", "--dry-run", "-o", "json")).Json;
         Assert.Equal("72", effect.GetProperty("settings")[0].GetProperty("now").GetString());
-        await ToolRun.DoneAsync(Server, "broker", "set", "broker-b", "fileReservedTime=48");
-        var setting = (await ToolRun.DoneAsync(Server, "broker", "config", "broker-b", "--filter", "fileReserved", "-o", "json")).Json;
+        await ToolRun.DoneAsync(own, "broker", "set", "broker-b", "fileReservedTime=48");
+        var setting = (await ToolRun.DoneAsync(own, "broker", "config", "broker-b", "--filter", "fileReserved", "-o", "json")).Json;
         Assert.Equal("48", setting[0].GetProperty("value").GetString());
-        Assert.Contains("commitLogMaxOffset", (await ToolRun.DoneAsync(Server, "broker", "show", "broker-a")).Output, StringComparison.Ordinal);
-        await ToolRun.DoneAsync(Server, "broker", "clean", "queues");
-        await ToolRun.DoneAsync(Server, "broker", "producers");
-        await ToolRun.DoneAsync(Server, "broker", "stats");
-        (await ToolRun.OfAsync(Server, "broker", "show", "broker-c")).Failed(4, "did you mean broker-");
-        (await ToolRun.OfAsync(Server, "broker", "set", "broker-a", "fileReservdTime=1")).Failed(4, "did you mean fileReservedTime?");
-        (await ToolRun.OfAsync(Server, "broker", "set", "broker-a", "fileReservedTime")).Failed(2, "name=value");
-        (await ToolRun.OfAsync(Server, "broker", "set", "broker-a", "enableLmq=true")).Failed(2, "lmqConsumerOffset.json");
-        (await ToolRun.OfAsync(Server, "broker", "set", "broker-a", "reviveQueueNum=1")).Failed(2, "drain this one");
-        (await ToolRun.OfAsync(Server, "broker", "writable", "broker-a", "maybe")).Failed(2, "on, off");
+        Assert.Contains("commitLogMaxOffset", (await ToolRun.DoneAsync(own, "broker", "show", "broker-a")).Output, StringComparison.Ordinal);
+        await ToolRun.DoneAsync(own, "broker", "clean", "queues");
+        await ToolRun.DoneAsync(own, "broker", "producers");
+        await ToolRun.DoneAsync(own, "broker", "stats");
+        (await ToolRun.OfAsync(own, "broker", "show", "broker-c")).Failed(4, "did you mean broker-");
+        (await ToolRun.OfAsync(own, "broker", "set", "broker-a", "fileReservdTime=1")).Failed(4, "did you mean fileReservedTime?");
+        (await ToolRun.OfAsync(own, "broker", "set", "broker-a", "fileReservedTime")).Failed(2, "name=value");
+        (await ToolRun.OfAsync(own, "broker", "set", "broker-a", "enableLmq=true")).Failed(2, "lmqConsumerOffset.json");
+        (await ToolRun.OfAsync(own, "broker", "set", "broker-a", "reviveQueueNum=1")).Failed(2, "drain this one");
+        (await ToolRun.OfAsync(own, "broker", "writable", "broker-a", "maybe")).Failed(2, "on, off");
     }
 
     [Fact]
@@ -43,13 +42,14 @@ public sealed class ClusterTests(SharedCluster cluster)
     [Fact]
     public async Task Name_servers_keep_settings_and_values()
     {
-        Assert.Equal(2, (await ToolRun.DoneAsync(Server, "name-server", "list", "-o", "json")).Json[0].GetProperty("brokers").GetInt32());
-        Assert.Contains("listenPort", (await ToolRun.DoneAsync(Server, "name-server", "config")).Output, StringComparison.Ordinal);
-        await ToolRun.DoneAsync(Server, "name-server", "put-value", "ORDER_TOPIC_CONFIG", "Orders", "broker-a:4");
-        await ToolRun.DoneAsync(Server, "name-server", "delete-value", "ORDER_TOPIC_CONFIG", "Orders", "--dry-run");
-        Assert.Contains("broker-a:4", (await ToolRun.DoneAsync(Server, "name-server", "values", "ORDER_TOPIC_CONFIG")).Output, StringComparison.Ordinal);
-        await ToolRun.DoneAsync(Server, "name-server", "delete-value", "ORDER_TOPIC_CONFIG", "Orders");
-        (await ToolRun.OfAsync(Server, "name-server", "delete-value", "ORDER_TOPIC_CONFIG", "Orders")).Failed(4, "no value Orders");
+        await using var own = await RocketMQTestServer.StartAsync(new() { Masters = 2 }, TestContext.Current.CancellationToken);
+        Assert.Equal(2, (await ToolRun.DoneAsync(own, "name-server", "list", "-o", "json")).Json[0].GetProperty("brokers").GetInt32());
+        Assert.Contains("listenPort", (await ToolRun.DoneAsync(own, "name-server", "config")).Output, StringComparison.Ordinal);
+        await ToolRun.DoneAsync(own, "name-server", "put-value", "ORDER_TOPIC_CONFIG", "Orders", "broker-a:4");
+        await ToolRun.DoneAsync(own, "name-server", "delete-value", "ORDER_TOPIC_CONFIG", "Orders", "--dry-run");
+        Assert.Contains("broker-a:4", (await ToolRun.DoneAsync(own, "name-server", "values", "ORDER_TOPIC_CONFIG")).Output, StringComparison.Ordinal);
+        await ToolRun.DoneAsync(own, "name-server", "delete-value", "ORDER_TOPIC_CONFIG", "Orders");
+        (await ToolRun.OfAsync(own, "name-server", "delete-value", "ORDER_TOPIC_CONFIG", "Orders")).Failed(4, "no value Orders");
     }
 
     [Theory]
@@ -94,5 +94,5 @@ public sealed class ClusterTests(SharedCluster cluster)
 
     [Fact]
     public async Task A_cluster_without_accounts_says_so() =>
-        (await ToolRun.OfAsync(Server, "account", "list")).Failed(1, "all clients may do everything");
+        (await ToolRun.OfAsync(cluster.Server, "account", "list")).Failed(1, "all clients may do everything");
 }

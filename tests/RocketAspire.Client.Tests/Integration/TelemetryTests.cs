@@ -65,7 +65,7 @@ public sealed class TelemetryTests
                 NameServers = cluster.NameServers,
                 Group = "p",
                 MaxRetries = 0,
-                RequestTimeout = TimeSpan.FromSeconds(1),
+                RequestTimeout = Eventually.Limit,
             },
             Ct
         );
