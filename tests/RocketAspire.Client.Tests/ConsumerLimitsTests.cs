@@ -11,43 +11,6 @@ public sealed class ConsumerLimitsTests
     private static RocketMQMessage Message(string topic, object text) => new(topic, Encoding.UTF8.GetBytes(text.ToString()!));
 
     [Fact]
-    [Trait("Run", "Long")]
-    public async Task A_handler_that_never_ends_neither_stops_the_others_nor_the_dispose()
-    {
-        await using var cluster = await EmbeddedCluster.StartAsync();
-        var topic = await cluster.TopicAsync(queues: 1);
-        await using var producer = await RocketMQProducer.StartAsync(cluster.Producer(), Ct);
-        var received = new Received();
-        var never = new TaskCompletionSource();
-        var stuck = 0;
-        var options = cluster.Consumer(topic) with
-        {
-            ConsumeTimeout = TimeSpan.FromMilliseconds(500),
-            StopGrace = TimeSpan.FromMilliseconds(300),
-        };
-        var consumer = await RocketMQConsumer.StartAsync(
-            options,
-            async (message, _) =>
-            {
-                if (Received.Text(message) == "stuck" && Interlocked.Increment(ref stuck) <= 2) await never.Task;
-                return received.Add(message);
-            },
-            Ct
-        );
-
-        await producer.SendAsync(Message(topic, "stuck"), Ct);
-        for (var i = 0; i < 20; i++) await producer.SendAsync(Message(topic, i), Ct);
-
-        // It comes again, twice, and the queue's progress goes past it.
-        await received.HasAsync(21);
-        var watch = Stopwatch.StartNew();
-        await consumer.DisposeAsync();
-        Assert.InRange(watch.Elapsed.TotalSeconds, 0, 8);
-        Assert.Equal(21, await cluster.ProgressAsync(options.Group, new(topic, "broker-a", 0)));
-        never.SetResult();
-    }
-
-    [Fact]
     public async Task What_is_not_finished_bounds_what_is_fetched()
     {
         await using var cluster = await EmbeddedCluster.StartAsync();
@@ -142,5 +105,46 @@ public sealed class ConsumerLimitsTests
                 await producer.SendAsync(new RocketMQMessage(topic, new byte[bytes]), new(topic, "broker-a", queue), Ct);
         }
         await cluster.ReadAsync(topic, queues * messages);
+    }
+
+    [Collection<AloneInTheProcess>]
+    public sealed class InRealTime
+    {
+        [Fact]
+        [Trait("Run", "Long")]
+        public async Task A_handler_that_never_ends_neither_stops_the_others_nor_the_dispose()
+        {
+            await using var cluster = await EmbeddedCluster.StartAsync();
+            var topic = await cluster.TopicAsync(queues: 1);
+            await using var producer = await RocketMQProducer.StartAsync(cluster.Producer(), Ct);
+            var received = new Received();
+            var never = new TaskCompletionSource();
+            var stuck = 0;
+            var options = cluster.Consumer(topic) with
+            {
+                ConsumeTimeout = TimeSpan.FromMilliseconds(500),
+                StopGrace = TimeSpan.FromMilliseconds(300),
+            };
+            var consumer = await RocketMQConsumer.StartAsync(
+                options,
+                async (message, _) =>
+                {
+                    if (Received.Text(message) == "stuck" && Interlocked.Increment(ref stuck) <= 2) await never.Task;
+                    return received.Add(message);
+                },
+                Ct
+            );
+
+            await producer.SendAsync(Message(topic, "stuck"), Ct);
+            for (var i = 0; i < 20; i++) await producer.SendAsync(Message(topic, i), Ct);
+
+            // It comes again, twice, and the queue's progress goes past it.
+            await received.HasAsync(21);
+            var watch = Stopwatch.StartNew();
+            await consumer.DisposeAsync();
+            Assert.InRange(watch.Elapsed.TotalSeconds, 0, 8);
+            Assert.Equal(21, await cluster.ProgressAsync(options.Group, new(topic, "broker-a", 0)));
+            never.SetResult();
+        }
     }
 }

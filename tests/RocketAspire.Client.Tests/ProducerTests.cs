@@ -166,24 +166,6 @@ public sealed class ProducerTests
     }
 
     [Fact]
-    [Trait("Run", "Long")]
-    public async Task Delayed_messages_come_when_they_are_due()
-    {
-        await using var cluster = await EmbeddedCluster.StartAsync();
-        var topic = await cluster.TopicAsync();
-        await using var producer = await RocketMQProducer.StartAsync(cluster.Producer(), Ct);
-        var now = DateTimeOffset.UtcNow;
-
-        await producer.SendAsync(new RocketMQMessage(topic, Bytes("level")) { DelayLevel = 1 }, Ct);
-        await producer.SendAsync(new RocketMQMessage(topic, Bytes("at")) { DeliverAt = now.AddSeconds(2) }, Ct);
-        await producer.SendAsync(new RocketMQMessage(topic, Bytes("after")) { DeliverAfter = TimeSpan.FromSeconds(2) }, Ct);
-
-        Assert.Empty(await cluster.ReadAsync(topic));
-        await Eventually.TrueAsync("all three", async () => (await cluster.ReadAsync(topic)).Count == 3);
-        Assert.All(await cluster.ReadAsync(topic), message => Assert.InRange((message.StoredAt - now).TotalSeconds, 0.9, 15));
-    }
-
-    [Fact]
     public async Task Namespaces_stand_before_topics_on_the_wire_only()
     {
         await using var cluster = await EmbeddedCluster.StartAsync();
@@ -360,5 +342,27 @@ public sealed class ProducerTests
         Assert.Equal(Environment.ProcessId & 0xFFFF, Convert.ToInt32(made[0].Substring(8, 4), 16));
         clock.Advance(TimeSpan.FromDays(30));
         Assert.Equal(TimeSpan.FromDays(13.5), TimeSpan.FromMilliseconds(Convert.ToInt32(ids.Next().Substring(20, 8), 16)));
+    }
+
+    [Collection<AloneInTheProcess>]
+    public sealed class InRealTime
+    {
+        [Fact]
+        [Trait("Run", "Long")]
+        public async Task Delayed_messages_come_when_they_are_due()
+        {
+            await using var cluster = await EmbeddedCluster.StartAsync();
+            var topic = await cluster.TopicAsync();
+            await using var producer = await RocketMQProducer.StartAsync(cluster.Producer(), Ct);
+            var now = DateTimeOffset.UtcNow;
+
+            await producer.SendAsync(new RocketMQMessage(topic, Bytes("level")) { DelayLevel = 1 }, Ct);
+            await producer.SendAsync(new RocketMQMessage(topic, Bytes("at")) { DeliverAt = now.AddSeconds(2) }, Ct);
+            await producer.SendAsync(new RocketMQMessage(topic, Bytes("after")) { DeliverAfter = TimeSpan.FromSeconds(2) }, Ct);
+
+            Assert.Empty(await cluster.ReadAsync(topic));
+            await Eventually.TrueAsync("all three", async () => (await cluster.ReadAsync(topic)).Count == 3);
+            Assert.All(await cluster.ReadAsync(topic), message => Assert.InRange((message.StoredAt - now).TotalSeconds, 0.9, 15));
+        }
     }
 }

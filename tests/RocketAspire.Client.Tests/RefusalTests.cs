@@ -83,38 +83,6 @@ public sealed class RefusalTests
 
     [Fact]
     [Trait("Run", "Long")]
-    public async Task A_name_server_that_accepts_and_never_answers_is_passed_over()
-    {
-        await using var cluster = await EmbeddedCluster.StartAsync();
-        var topic = await cluster.TopicAsync();
-        using var silent = new TcpListener(IPAddress.Loopback, 0);
-        silent.Start();
-        var both = $"{silent.LocalEndpoint};{cluster.NameServers}";
-        var received = new Received();
-        await using var producer = await RocketMQProducer.StartAsync(
-            cluster.Producer() with
-            {
-                NameServers = both,
-                RequestTimeout = TimeSpan.FromSeconds(1),
-            },
-            Ct
-        );
-        await using var consumer = await RocketMQConsumer.StartAsync(
-            cluster.Consumer(topic) with
-            {
-                NameServers = both,
-                RequestTimeout = TimeSpan.FromSeconds(1),
-            },
-            received.HandleAsync,
-            Ct
-        );
-
-        Assert.True((await producer.SendAsync(Message(topic, "m"), Ct)).IsAcknowledged);
-        await received.HasAsync(1);
-    }
-
-    [Fact]
-    [Trait("Run", "Long")]
     public async Task With_silent_name_servers_only_each_call_ends_in_time_with_the_reason_and_so_does_the_dispose()
     {
         using var silent = new TcpListener(IPAddress.Loopback, 0);
@@ -170,5 +138,41 @@ public sealed class RefusalTests
         Assert.Contains("MaxMessageBytes", e.Advice);
         Assert.Contains(e.Address, new[] { cluster.Address(), cluster.Address("broker-b") });
         Assert.True((await producer.SendAsync(new RocketMQMessage(topic, new byte[1000]), Ct)).IsAcknowledged);
+    }
+
+    [Collection<AloneInTheProcess>]
+    public sealed class InRealTime
+    {
+        [Fact]
+        [Trait("Run", "Long")]
+        public async Task A_name_server_that_accepts_and_never_answers_is_passed_over()
+        {
+            await using var cluster = await EmbeddedCluster.StartAsync();
+            var topic = await cluster.TopicAsync();
+            using var silent = new TcpListener(IPAddress.Loopback, 0);
+            silent.Start();
+            var both = $"{silent.LocalEndpoint};{cluster.NameServers}";
+            var received = new Received();
+            await using var producer = await RocketMQProducer.StartAsync(
+                cluster.Producer() with
+                {
+                    NameServers = both,
+                    RequestTimeout = TimeSpan.FromSeconds(1),
+                },
+                Ct
+            );
+            await using var consumer = await RocketMQConsumer.StartAsync(
+                cluster.Consumer(topic) with
+                {
+                    NameServers = both,
+                    RequestTimeout = TimeSpan.FromSeconds(1),
+                },
+                received.HandleAsync,
+                Ct
+            );
+
+            Assert.True((await producer.SendAsync(Message(topic, "m"), Ct)).IsAcknowledged);
+            await received.HasAsync(1);
+        }
     }
 }

@@ -7,6 +7,7 @@ using RocketAspire.TestSupport;
 namespace RocketAspire.Faults.Tests;
 
 /// <summary>One side of a real connection passes through the faulty network, the other is a plain socket.</summary>
+[Collection<AloneInTheProcess>]
 public sealed class FaultyNetworkTests : IAsyncDisposable
 {
     // Long enough for bytes to come if they were going to.

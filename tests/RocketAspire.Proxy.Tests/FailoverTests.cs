@@ -7,6 +7,7 @@ using RocketAspire.TestSupport;
 
 namespace RocketAspire.Proxy.Tests;
 
+[Collection<AloneInTheProcess>]
 public sealed class FailoverTests
 {
     [Fact]

@@ -11,25 +11,6 @@ public sealed class ReceiveMessageTests(SharedCluster shared)
     private readonly ProxyCluster _cluster = shared.Cluster;
 
     [Fact]
-    public async Task A_waiting_consumer_gets_a_new_message_at_once()
-    {
-        using var caller = new Caller(_cluster.Proxy);
-        var topic = await _cluster.TopicAsync();
-        var waiting = caller.ReceiveAsync(
-            Caller.Receive(topic, await _cluster.GroupAsync(), static request =>
-                request.LongPollingTimeout = Duration.FromTimeSpan(TimeSpan.FromSeconds(15))
-            )
-        );
-        await Task.WhenAny(waiting, Task.Delay(300, ProxyCluster.Ct));
-        Assert.False(waiting.IsCompleted);
-        var sentAt = DateTime.UtcNow;
-        await caller.SentAsync(Caller.Text(topic, "now"));
-        var (status, messages, hasTime) = await waiting;
-        Assert.Equal((Code.Ok, true, "now"), (status.Code, hasTime, Assert.Single(messages).Body.ToStringUtf8()));
-        Assert.True(DateTime.UtcNow - sentAt < TimeSpan.FromSeconds(5), $"took {DateTime.UtcNow - sentAt}");
-    }
-
-    [Fact]
     [Trait("Run", "Long")]
     public async Task Where_nothing_comes_that_is_the_answer()
     {
@@ -322,4 +303,27 @@ public sealed class ReceiveMessageTests(SharedCluster shared)
                 InvisibleDuration = Duration.FromTimeSpan(TimeSpan.FromSeconds(seconds)),
             },
             caller.Options());
+
+    [Collection<AloneInTheProcess>]
+    public sealed class InRealTime(SharedCluster shared)
+    {
+        [Fact]
+        public async Task A_waiting_consumer_gets_a_new_message_at_once()
+        {
+            using var caller = new Caller(shared.Cluster.Proxy);
+            var topic = await shared.Cluster.TopicAsync();
+            var waiting = caller.ReceiveAsync(
+                Caller.Receive(topic, await shared.Cluster.GroupAsync(), static request =>
+                    request.LongPollingTimeout = Duration.FromTimeSpan(TimeSpan.FromSeconds(15))
+                )
+            );
+            await Task.WhenAny(waiting, Task.Delay(300, ProxyCluster.Ct));
+            Assert.False(waiting.IsCompleted);
+            var sentAt = DateTime.UtcNow;
+            await caller.SentAsync(Caller.Text(topic, "now"));
+            var (status, messages, hasTime) = await waiting;
+            Assert.Equal((Code.Ok, true, "now"), (status.Code, hasTime, Assert.Single(messages).Body.ToStringUtf8()));
+            Assert.True(DateTime.UtcNow - sentAt < TimeSpan.FromSeconds(5), $"took {DateTime.UtcNow - sentAt}");
+        }
+    }
 }

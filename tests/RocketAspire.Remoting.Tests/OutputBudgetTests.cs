@@ -6,12 +6,8 @@ using RocketAspire.TestSupport;
 
 namespace RocketAspire.Remoting.Tests;
 
-/// <summary>For tests that take or measure the process's memory: nothing runs beside them.</summary>
-[CollectionDefinition(nameof(AloneInTheProcess), DisableParallelization = true)]
-public sealed class AloneInTheProcess;
-
 /// <summary>Peers that send requests and don't read the answers share one limit of memory, and don't delay other peers.</summary>
-[Collection(nameof(AloneInTheProcess))]
+[Collection<AloneInTheProcess>]
 public sealed class OutputBudgetTests
 {
     private const int Big = 9002;

@@ -5,7 +5,7 @@ using RocketAspire.TestSupport;
 namespace RocketAspire.Testing.Tests;
 
 /// <summary>A server that was disposed of leaves nothing in its process or on its machine.</summary>
-[Collection(nameof(Alone))]
+[Collection<AloneInTheProcess>]
 public sealed class LeftoverTests
 {
     private static CancellationToken Ct => TestContext.Current.CancellationToken;

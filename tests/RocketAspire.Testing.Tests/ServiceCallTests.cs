@@ -66,21 +66,6 @@ public sealed class ServiceCallTests
 
     [Fact]
     [Trait("Run", "Long")]
-    public Task A_request_that_keeps_getting_500_is_reported_within_20_s() =>
-        Promptly.WithinAsync("The verdict", TimeSpan.FromSeconds(20), static async () =>
-        {
-            var started = Stopwatch.GetTimestamp();
-
-            var verdict = await Assert.ThrowsAsync<RocketMQChaosException>(
-                () => RocketMQChaos.RunAsync(new() { Faults = RocketMQFaults.CrashAtCommit }, InsertAsync));
-
-            Assert.StartsWith("CrashAtMark of POST /orders/* #", Assert.Single(verdict.Replay), StringComparison.Ordinal);
-            Assert.Contains("although all instances and brokers run. The status is 500", verdict.Message, StringComparison.Ordinal);
-            return Stopwatch.GetElapsedTime(started);
-        });
-
-    [Fact]
-    [Trait("Run", "Long")]
     public async Task A_service_may_answer_500_for_a_second_after_a_fault()
     {
         var options = new RocketMQChaosOptions { Replay = ["FailedCommit of POST /orders/* #1 in shop at before commit 1"] };
@@ -113,5 +98,24 @@ public sealed class ServiceCallTests
         }));
         for (var id = 1; id <= 3; id++) (await shop.HttpClient.PostAsync($"/orders/{id}", null)).EnsureSuccessStatusCode();
         await run.SettleAsync();
+    }
+
+    [Collection<AloneInTheProcess>]
+    public sealed class InRealTime
+    {
+        [Fact]
+        [Trait("Run", "Long")]
+        public Task A_request_that_keeps_getting_500_is_reported_within_20_s() =>
+            Promptly.WithinAsync("The verdict", TimeSpan.FromSeconds(20), static async () =>
+            {
+                var started = Stopwatch.GetTimestamp();
+
+                var verdict = await Assert.ThrowsAsync<RocketMQChaosException>(
+                    () => RocketMQChaos.RunAsync(new() { Faults = RocketMQFaults.CrashAtCommit }, InsertAsync));
+
+                Assert.StartsWith("CrashAtMark of POST /orders/* #", Assert.Single(verdict.Replay), StringComparison.Ordinal);
+                Assert.Contains("although all instances and brokers run. The status is 500", verdict.Message, StringComparison.Ordinal);
+                return Stopwatch.GetElapsedTime(started);
+            });
     }
 }

@@ -8,7 +8,7 @@ using RocketAspire.TestSupport;
 namespace RocketAspire.Tool.Tests;
 
 /// <summary>What goes wrong between the tool and a cluster is one line within five seconds.</summary>
-[Collection(nameof(AloneInTheProcess))]
+[Collection<AloneInTheProcess>]
 public sealed class FailureTests(SharedCluster cluster)
 {
     private static readonly TimeSpan Limit = TimeSpan.FromSeconds(5);

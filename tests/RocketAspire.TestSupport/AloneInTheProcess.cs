@@ -1,0 +1,8 @@
+namespace RocketAspire.TestSupport;
+
+/// <summary>
+/// For tests that need real time, or that measure or change the whole process. They run one by one after their assembly's other tests.
+/// A class with only a few such tests keeps them in a nested class.
+/// </summary>
+[CollectionDefinition(DisableParallelization = true)]
+public sealed class AloneInTheProcess;
