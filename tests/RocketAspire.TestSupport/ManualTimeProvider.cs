@@ -3,6 +3,10 @@ namespace RocketAspire.TestSupport;
 /// <summary>
 /// A clock that stands still until a test moves it; timers fire inside <see cref="Advance"/>, in order of their due times.
 /// </summary>
+/// <remarks>
+/// Microsoft's FakeTimeProvider doesn't suit servers with threads of their own. Any thread that reads it may run its due timers, so its
+/// Advance can return before they have fired. Its timers also see the end of a step instead of their due times.
+/// </remarks>
 public sealed class ManualTimeProvider(DateTimeOffset? start = null) : TimeProvider
 {
     private readonly Lock _gate = new();
@@ -13,15 +17,6 @@ public sealed class ManualTimeProvider(DateTimeOffset? start = null) : TimeProvi
     public override long TimestampFrequency => TimeSpan.TicksPerSecond;
 
     public override TimeZoneInfo LocalTimeZone => TimeZoneInfo.Utc;
-
-    /// <summary>Timers that wait to fire.</summary>
-    public int ArmedTimers
-    {
-        get
-        {
-            lock (_gate) return _timers.Count(static timer => timer.Due is not null);
-        }
-    }
 
     public override long GetTimestamp()
     {
