@@ -4,5 +4,6 @@ namespace RocketAspire.TestSupport;
 /// For tests that need real time, or that measure or change the whole process. They run one by one after their assembly's other tests.
 /// A class with only a few such tests keeps them in a nested class.
 /// </summary>
+/// <remarks>Each test project compiles this file, because xunit ignores the definition of a collection in another assembly.</remarks>
 [CollectionDefinition(DisableParallelization = true)]
 public sealed class AloneInTheProcess;
