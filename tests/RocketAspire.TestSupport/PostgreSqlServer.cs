@@ -5,13 +5,15 @@ namespace RocketAspire.TestSupport;
 /// <summary>A PostgreSQL server for the tests of a class, with a temporary folder and a port of 127.0.0.1.</summary>
 public sealed class PostgreSqlServer : IAsyncLifetime
 {
+    private static readonly string[] Needed = ["pg_ctl", "initdb", "createdb"];
+
     /// <summary>Debian keeps the server's programs out of PATH.</summary>
     private static readonly string? Programs = OperatingSystem.IsWindows() ? null : (Environment.GetEnvironmentVariable("PATH") ?? "")
         .Split(Path.PathSeparator)
         .Concat(Directory.Exists("/usr/lib/postgresql")
             ? Directory.GetDirectories("/usr/lib/postgresql").Select(static version => Path.Combine(version, "bin"))
             : [])
-        .FirstOrDefault(static folder => File.Exists(Path.Combine(folder, "pg_ctl")) && File.Exists(Path.Combine(folder, "initdb")));
+        .FirstOrDefault(static folder => Needed.All(program => File.Exists(Path.Combine(folder, program))));
 
     // The server refuses to run as root.
     private static readonly string? User = Environment.UserName == "root" ? "postgres" : null;
