@@ -56,7 +56,10 @@ if [ ! -f "$lib/libcoreclr.so" ]; then
   dotnet=$(dirname "$(readlink -f "$(command -v dotnet)")")
   # A script that stands before the real one is asked where that is.
   [ -d "$dotnet/shared" ] || dotnet=$(dotnet --info | sed -n 's/.*Microsoft\.NETCore\.App .*\[\(.*\)\/shared\/.*/\1/p' | tail -n 1)
-  runtime=$(dotnet --list-runtimes | sed -n 's/^Microsoft\.NETCore\.App \(10\.[^ ]*\).*/\1/p' | tail -n 1)
+  # As the server chooses: the last patch of .NET 10, or else of the next newer one. The list is in ascending order.
+  runtime=$(dotnet --list-runtimes | awk '
+    $1 == "Microsoft.AspNetCore.App" && int($2) >= 10 && (!found || int($2) == int(found)) { found = $2 }
+    END { print found }')
   into=$root/usr/share/dotnet
   mkdir -p "$into/shared/Microsoft.NETCore.App" "$into/shared/Microsoft.AspNetCore.App" "$root/usr/bin"
   cp "$dotnet/dotnet" "$into"

@@ -40,7 +40,14 @@ public sealed class Aspire17Tests : IDisposable
         await Feed.FillAsync(_folder, [.. Feed.Client, "RocketAspire.Clusters", "RocketAspire.Hosting"]);
         new OutsideProject("shop/Shop.csproj", "RocketAspire.Hosting")
         {
-            More = $"""<ItemGroup><PackageReference Include="Aspire.Hosting.AppHost" Version="{Version}" /></ItemGroup>""",
+            More = $"""
+                <PropertyGroup>
+                  <!-- Our package must bring nothing into the project that Aspire 17 calls obsolete. -->
+                  <WarningsAsErrors>ASPIRE012;CS0618</WarningsAsErrors>
+                  <MSBuildWarningsAsErrors>ASPIRE012</MSBuildWarningsAsErrors>
+                </PropertyGroup>
+                <ItemGroup><PackageReference Include="Aspire.Hosting.AppHost" Version="{Version}" /></ItemGroup>
+                """,
             UsesMachineSources = true,
         }.Write(_folder, Program, "AppHost.cs");
         var environment = new Dictionary<string, string>
