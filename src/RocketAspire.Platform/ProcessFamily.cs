@@ -41,7 +41,7 @@ internal abstract class ProcessFamily(Process first)
         }
     }
 
-    /// <summary>Passes on a signal that this process has received, unless the terminal has sent it to the family too.</summary>
+    /// <summary>Passes on a signal that this process has received, unless the family has received it too.</summary>
     protected abstract void Pass(PosixSignal signal);
 
     /// <summary>Ends the members that still run.</summary>
