@@ -4,6 +4,7 @@ using RocketAspire.Clusters.Settings;
 using RocketAspire.Hosting.Access;
 using RocketAspire.Hosting.Settings;
 using RocketAspire.Hosting.Topology;
+using RocketAspire.Platform;
 using RocketAspire.Protocol.Config;
 
 namespace RocketAspire.Hosting;
@@ -36,6 +37,9 @@ public static class RocketMQBuilderExtensions
     )
     {
         ArgumentNullException.ThrowIfNull(builder);
+        OpenFileWarning.WriteTo(Terminal.Out);
+        // Aspire calls its control plane and health checks over HTTP. The dashboard and the services inherit the variables.
+        LoopbackBypass.Apply();
         var cluster = ClusterBuilder.Add(builder, name);
         return ClusterBuilder.Of(cluster).TopicsPath is { } path
             ? RocketMQTopicsFileExtensions.Load(cluster, DataFolder.Resolve(path, builder.AppHostAssembly), path)

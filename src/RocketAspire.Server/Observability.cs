@@ -52,6 +52,8 @@ internal static class Observability
         CancellationToken cancellationToken
     )
     {
+        // For a collector on this machine.
+        LoopbackBypass.Apply();
         var host = options.HealthPort is null && options.Prometheus is null ? CreateHost(options) : CreateWeb(options, whyNot);
         try
         {

@@ -7,6 +7,7 @@ using RocketAspire.Clusters.Settings;
 using RocketAspire.Clusters.Topology;
 using RocketAspire.Hosting;
 using RocketAspire.Local;
+using RocketAspire.Platform;
 using RocketAspire.Protocol.Bodies;
 using RocketAspire.Protocol.Config;
 using RocketAspire.Protocol.Messages;
@@ -92,6 +93,8 @@ public sealed class RocketMQTestServer : IAsyncDisposable
         if (options.WaitTimeout != Timeout.InfiniteTimeSpan)
             ArgumentOutOfRangeException.ThrowIfLessThan(options.WaitTimeout, TimeSpan.Zero);
         ArgumentOutOfRangeException.ThrowIfLessThan(options.PopHandlerTime, TimeSpan.Zero);
+        // For the test's gRPC clients, and for services that call each other.
+        LoopbackBypass.Apply();
         var server = new RocketMQTestServer(
             await TestCluster.StartAsync(options, PortRange.Default, cancellationToken).ConfigureAwait(false), options);
         try

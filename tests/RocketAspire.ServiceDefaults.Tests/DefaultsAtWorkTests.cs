@@ -94,7 +94,9 @@ public sealed class DefaultsAtWorkTests
         builder.WebHost.UseUrls("http://127.0.0.1:0");
         builder.Configuration.AddInMemoryCollection(settings);
         builder.AddServiceDefaults();
-        builder.Services.AddHttpClient();
+        // An HTTP proxy of the machine would answer for a name that service discovery has left unresolved.
+        builder.Services.ConfigureHttpClientDefaults(
+            static http => http.UseSocketsHttpHandler(static (handler, _) => handler.UseProxy = false));
         configure?.Invoke(builder);
         var app = builder.Build();
         app.MapDefaultEndpoints();

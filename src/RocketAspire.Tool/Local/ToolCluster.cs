@@ -5,6 +5,7 @@ using RocketAspire.Clusters.Topology;
 using RocketAspire.Hosting.Settings;
 using RocketAspire.Hosting.Topology;
 using RocketAspire.Local;
+using RocketAspire.Platform;
 using RocketAspire.Protocol.Config;
 using RocketAspire.Remoting;
 using RocketAspire.Store;
@@ -24,6 +25,9 @@ internal sealed record ToolCluster(InProcessCluster Nodes, LocalFolder Folder, i
     public static async Task<int> UseAsync(
         ToolHost host, RocketMQSettings settings, bool isVerbose, Func<ToolCluster, Task<int>> use, CancellationToken cancellationToken)
     {
+        OpenFileWarning.WriteTo(host.Errors);
+        // For the gRPC clients of the command that `rocketmq run` starts.
+        LoopbackBypass.Apply();
         var topics = LocalPlan.TopicsOf(settings);
         if (host.Variable(TlsConf.ServerMode.Name) == "enforcing")
             host.Errors.WriteLine($"rocketmq: the nodes of a local cluster ignore {TlsConf.ServerMode.Name} and serve plain clients");
