@@ -157,12 +157,8 @@ public sealed class ServerProcessTests
         Assert.Equal(1, code);
         Assert.Contains("in use by another broker", error, StringComparison.Ordinal);
 
-        process.AskToStop(signal);
-        await process
-            .WaitForExitAsync(TestContext.Current.CancellationToken)
-            .WaitAsync(TestBroker.Long, TestContext.Current.CancellationToken);
-        Assert.Equal(0, process.ExitCode);
-        Assert.Equal("", await process.StandardError.ReadToEndAsync(TestContext.Current.CancellationToken));
+        await StopAsync(process, signal);
+        Assert.Equal("", process.Errors);
         Assert.False(File.Exists(folder["store/abort"]));
     }
 
