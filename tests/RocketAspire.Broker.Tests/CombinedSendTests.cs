@@ -88,7 +88,7 @@ public sealed class CombinedSendTests
 
         device.FailWrites = false;
         Assert.Equal(0, (await broker.SentAsync("orders", "next")).QueueOffset);
-        Assert.Equal(["next"], (await broker.ArrivedAsync("orders", 1)).Select(TestBroker.Text));
+        Assert.Equal(["next"], (await broker.PulledAsync("orders")).Select(TestBroker.Text));
     }
 
     [Fact]

@@ -15,29 +15,12 @@ public sealed class DelayTests
         };
 
     [Fact]
-    public Task A_delayed_message_comes_in_its_own_topic_and_queue_when_it_is_due() =>
-        Promptly.WithinAsync("a delay of 300 ms", TimeSpan.FromMilliseconds(300 + 1000), DelayOneAsync);
-
-    private static async Task<TimeSpan> DelayOneAsync()
-    {
-        await using var broker = await TestBroker.StartAsync(static o => With(o, 300));
-        var watch = Stopwatch.StartNew();
-        await broker.SentAsync("orders", "later", queueId: 1, properties: TestBroker.Properties(("DELAY", "1"), ("TAGS", "a")));
-        var record = Assert.Single(await broker.ArrivedAsync("orders", 1, queueId: 1));
-        var took = watch.Elapsed;
-        Assert.True(took.TotalMilliseconds >= 299, $"it came after {took.TotalMilliseconds:0} ms");
-        Assert.Equal("later", TestBroker.Text(record));
-        Assert.Equal(["later"], (await broker.PulledAsync("orders", 1, subscription: "a")).Select(TestBroker.Text));
-        Assert.Equal("1", MessageProperties.Get(record.Properties.Span, "DELAY"));
-        return took;
-    }
-
-    [Fact]
     public async Task Levels_do_not_wait_for_each_other()
     {
         await using var broker = await TestBroker.StartAsync(static o => With(o, 60_000, 50));
         await broker.SentAsync("orders", "slow", properties: TestBroker.Properties(("DELAY", "1")));
         await broker.SentAsync("orders", "quick", properties: TestBroker.Properties(("DELAY", "2")));
+        await broker.AdvanceAsync(ms: 50);
         Assert.Equal("quick", TestBroker.Text(Assert.Single(await broker.ArrivedAsync("orders", 1))));
     }
 
@@ -46,8 +29,11 @@ public sealed class DelayTests
     {
         await using var broker = await TestBroker.StartAsync(static o => With(o, 10, 20));
         await broker.SentAsync("orders", "x", properties: TestBroker.Properties(("DELAY", "99")));
-        await broker.ArrivedAsync("orders", 1);
-        Assert.Equal(1, broker.Node.Store.QueueBounds(TopicNames.Schedule, 1).Max);
+        await broker.AdvanceAsync(ms: 19);
+        Assert.Equal(0, broker.Store.QueueBounds("orders", 0).Max);
+        await broker.AdvanceAsync(ms: 1);
+        Assert.Single(await broker.PulledAsync("orders"));
+        Assert.Equal(1, broker.Store.QueueBounds(TopicNames.Schedule, 1).Max);
     }
 
     [Fact]
@@ -68,12 +54,15 @@ public sealed class DelayTests
         await using (var broker = await TestBroker.StartAsync(static o => With(o, 1, 1500), folder))
         {
             await broker.SentAsync("orders", "before", properties: TestBroker.Properties(("DELAY", "1")));
-            await broker.ArrivedAsync("orders", 1);
+            await broker.AdvanceAsync(ms: 1);
             await broker.SentAsync("orders", "across", properties: TestBroker.Properties(("DELAY", "2")));
         }
 
+        MessageClock.OfTest.Advance(ms: 1500);
         await using var again = await TestBroker.StartAsync(static o => With(o, 1, 1500), folder);
         Assert.Equal(["before", "across"], (await again.ArrivedAsync("orders", 2)).Select(TestBroker.Text));
+        // The broker notes its progress after the delivery.
+        await again.AdvanceAsync(ms: 0);
         Assert.Equal((1L, 1L), (again.Node.Tables.DelayOffsets.Get(1), again.Node.Tables.DelayOffsets.Get(2)));
     }
 
@@ -82,7 +71,7 @@ public sealed class DelayTests
     {
         await using var broker = await TestBroker.StartAsync(static o => With(o, 50));
         for (var i = 0; i < 100; i++) await broker.SentAsync("orders", $"m{i}", properties: TestBroker.Properties(("DELAY", "1")));
-        await broker.ArrivedAsync("orders", 100);
+        await broker.AdvanceAsync(ms: 50);
         var seen = new List<string>();
         while (seen.Count < 100) seen.AddRange((await broker.PulledAsync("orders", offset: seen.Count)).Select(TestBroker.Text));
         Assert.Equal(Enumerable.Range(0, 100).Select(static i => $"m{i}"), seen);
@@ -96,4 +85,26 @@ public sealed class DelayTests
     [InlineData("1.5s", null)]
     [InlineData("-1s", null)]
     public void Levels_are_read_from_their_setting(string text, long[]? expected) => Assert.Equal(expected, DelayLevels.Parse(text));
+
+    [Collection<AloneInTheProcess>]
+    public sealed class InRealTime
+    {
+        [Fact]
+        public Task A_delayed_message_comes_in_its_own_topic_and_queue_when_it_is_due() =>
+            Promptly.WithinAsync("a delay of 300 ms", TimeSpan.FromMilliseconds(300 + 1000), DelayOneAsync);
+
+        private static async Task<TimeSpan> DelayOneAsync()
+        {
+            await using var broker = await TestBroker.StartAsync(static o => With(o, 300), time: TimeProvider.System);
+            var watch = Stopwatch.StartNew();
+            await broker.SentAsync("orders", "later", queueId: 1, properties: TestBroker.Properties(("DELAY", "1"), ("TAGS", "a")));
+            var record = Assert.Single(await broker.ArrivedAsync("orders", 1, queueId: 1));
+            var took = watch.Elapsed;
+            Assert.True(took.TotalMilliseconds >= 299, $"it came after {took.TotalMilliseconds:0} ms");
+            Assert.Equal("later", TestBroker.Text(record));
+            Assert.Equal(["later"], (await broker.PulledAsync("orders", 1, subscription: "a")).Select(TestBroker.Text));
+            Assert.Equal("1", MessageProperties.Get(record.Properties.Span, "DELAY"));
+            return took;
+        }
+    }
 }

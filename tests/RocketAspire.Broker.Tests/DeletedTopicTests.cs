@@ -25,7 +25,6 @@ public sealed class DeletedTopicTests
 
         await broker.CreateTopicAsync("orders");
         await broker.SentAsync("orders", "new");
-        await broker.ArrivedAsync("orders", 1);
         var offset = await broker.InvokeAsync(
             RequestCode.QueryConsumerOffset,
             new QueryConsumerOffsetRequestHeader("consumers", "orders", 0).ToExtFields()
@@ -40,7 +39,7 @@ public sealed class DeletedTopicTests
         await broker.SentAsync("orders", "old");
         await DeleteAsync(broker, "orders");
         await broker.SentAsync("orders", "new");
-        await broker.ArrivedAsync("orders", 1);
+        await broker.PulledAsync("orders");
         var pull = TestBroker.PullHeader("orders") with { QueueOffset = 40, CommitOffset = 40 };
 
         var (code, _) = await CommitAsync(broker, pull.ConsumerGroup, "orders", 40);
@@ -109,12 +108,13 @@ public sealed class DeletedTopicTests
         await broker.SentAsync("orders", "old");
         await broker.PoppedAsync(PopHeader("orders", invisibleMs: Soon), 1);
         var retry = PopTopics.Retry("orders", Group, v2);
-        await broker.ArrivedAsync(retry, 1);
+        await broker.PassInvisibleTimeAsync();
+        Assert.Single(await broker.PulledAsync(retry));
 
         await DeleteAsync(broker, "orders");
 
         Assert.Null(broker.Node.Tables.Topics.Find(retry));
-        Assert.DoesNotContain(broker.Node.Store.Queues, queue => queue.Topic == retry);
+        Assert.DoesNotContain(broker.Store.Queues, queue => queue.Topic == retry);
         await broker.CreateTopicAsync("orders");
         await broker.SentAsync("orders", "new");
         Assert.Equal(["new"], (await broker.PoppedAsync(PopHeader("orders"), 1)).Select(static message => message.Text));

@@ -37,7 +37,7 @@ public sealed class ForeignClientTests
         var response = await broker.InvokeAsync(RequestCode.EndTransaction, fields);
 
         Assert.Equal((0, null), (response.Code, response.Remark));
-        Assert.Equal("a", TestBroker.Text(Assert.Single(await broker.ArrivedAsync("orders", 1))));
+        Assert.Equal("a", TestBroker.Text(Assert.Single(await broker.PulledAsync("orders"))));
     }
 
     [Fact]
@@ -69,7 +69,7 @@ public sealed class ForeignClientTests
         var response = await broker.InvokeAsync(RequestCode.SendMessage, fields, "x"u8.ToArray());
 
         Assert.Equal((0, null), (response.Code, response.Remark));
-        Assert.Equal("x", TestBroker.Text(Assert.Single(await broker.ArrivedAsync("orders", 1))));
+        Assert.Equal("x", TestBroker.Text(Assert.Single(await broker.PulledAsync("orders"))));
     }
 
     [Fact]
@@ -78,7 +78,6 @@ public sealed class ForeignClientTests
         await using var broker = await TestBroker.StartAsync();
         await broker.CreateTopicAsync("orders");
         await broker.SentAsync("orders", "x");
-        await broker.ArrivedAsync("orders", 1);
         await broker.InvokeAsync(
             RequestCode.UpdateAndCreateSubscriptiongroup,
             null,

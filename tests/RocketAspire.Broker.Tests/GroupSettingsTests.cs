@@ -68,7 +68,6 @@ public sealed class GroupSettingsTests
     {
         await using var broker = await TestBroker.StartAsync();
         await broker.SentAsync("orders", "x");
-        await broker.ArrivedAsync("orders", 1);
         foreach (var group in new[] { "consumers", PopClient.Group })
             await PutAsync(broker, new SubscriptionGroupConfig { GroupName = group, ConsumeEnable = false }.Encode());
         var pull = await broker.PullAsync(TestBroker.PullHeader("orders"));
@@ -87,7 +86,6 @@ public sealed class GroupSettingsTests
     {
         await using var broker = await TestBroker.StartAsync();
         await broker.SentAsync("orders", "x");
-        await broker.ArrivedAsync("orders", 1);
         await PutAsync(broker, new SubscriptionGroupConfig { GroupName = "consumers", ConsumeBroadcastEnable = false }.Encode());
         var byHeartbeat = TestBroker.PullHeader("orders") with { SysFlag = 0, Subscription = null };
         foreach (var (model, code) in new[] { ("BROADCASTING", ResponseCode.NoPermission), ("CLUSTERING", ResponseCode.Success) })
@@ -116,10 +114,10 @@ public sealed class GroupSettingsTests
         await using var broker = await TestBroker.StartAsync();
         await PutAsync(broker, new SubscriptionGroupConfig { GroupName = "consumers", RetryMaxTimes = 0 }.Encode());
         await broker.SentAsync("orders", "hopeless");
-        var record = Assert.Single(await broker.ArrivedAsync("orders", 1));
+        var record = Assert.Single(await broker.PulledAsync("orders"));
         var back = new ConsumerSendMsgBackRequestHeader { Offset = record.PhysicalOffset, Group = "consumers" };
         Assert.Equal(0, (await broker.InvokeAsync(RequestCode.ConsumerSendMsgBack, back.ToExtFields())).Code);
-        Assert.Equal("hopeless", TestBroker.Text(Assert.Single(await broker.ArrivedAsync("%DLQ%consumers", 1))));
+        Assert.Equal("hopeless", TestBroker.Text(Assert.Single(await broker.PulledAsync("%DLQ%consumers"))));
     }
 
     private static async Task PutAsync(TestBroker broker, byte[] settings)

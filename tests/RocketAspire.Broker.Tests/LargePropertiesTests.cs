@@ -1,6 +1,5 @@
 using System.Net;
 using System.Text;
-using RocketAspire.Broker.Settings;
 using RocketAspire.Broker.Tests.Lite;
 using RocketAspire.Broker.Tests.Popping;
 using RocketAspire.Broker.Tests.Transactions;
@@ -13,20 +12,17 @@ namespace RocketAspire.Broker.Tests;
 /// <summary>The broker adds properties to stored messages, and a record holds at most 32,767 bytes of them.</summary>
 public sealed class LargePropertiesTests
 {
-    private readonly ManualTimeProvider _time = new();
-
-    private long Now => _time.GetUtcNow().ToUnixTimeMilliseconds();
-
     [Fact]
     [Trait("Run", "Long")]
     public async Task A_popped_message_with_the_largest_properties_comes_again_whole_with_its_batch()
     {
-        await using var broker = await StartPoppingAsync();
+        await using var broker = await PopTests.StartAsync();
         var length = await SendLargestAsync(broker, "orders");
         await broker.SentAsync("orders", "small");
-        await broker.PoppedAsync(PopClient.PopHeader("orders", invisibleMs: 1000), 2);
+        await broker.PoppedAsync(PopClient.PopHeader("orders", invisibleMs: PopClient.Soon), 2);
+        await broker.PassInvisibleTimeAsync();
 
-        var again = await PoppedAgainAsync(broker, 2);
+        var again = await broker.PoppedAsync(PopClient.PopHeader("orders"));
 
         Assert.Equal(["large", "small"], again.Select(static message => message.Text));
         Assert.Equal((length, 1), (Property(again[0].Record, "trace")?.Length, again[0].Record.ReconsumeTimes));
@@ -39,11 +35,12 @@ public sealed class LargePropertiesTests
     [Trait("Run", "Long")]
     public async Task The_largest_accepted_message_is_sent_back_whole(int delayLevel, string to)
     {
-        await using var broker = await TestBroker.StartAsync(SendBackTests.WithShortDelays);
+        await using var broker = await TestBroker.StartAsync();
         var topic = new string('t', 90);
         var length = await SendLargestAsync(broker, topic);
 
         await SendBackTests.SentBackAsync(broker, (await broker.ArrivedAsync(topic, 1))[0], delayLevel);
+        await broker.AdvanceAsync(ms: 1000);
 
         var record = Assert.Single(await broker.ArrivedAsync(to, 1));
         Assert.Equal((length, "DefaultCluster"), (Property(record, "trace")?.Length, Property(record, MessageProperties.Cluster)));
@@ -54,11 +51,12 @@ public sealed class LargePropertiesTests
     [InlineData(-1, "%DLQ%consumers")]
     public async Task A_stored_message_without_room_is_sent_back_without_its_largest_property(int delayLevel, string to)
     {
-        await using var broker = await TestBroker.StartAsync(SendBackTests.WithShortDelays);
+        await using var broker = await TestBroker.StartAsync();
         await broker.CreateTopicAsync("orders");
         Store(broker, "orders", ("colour", "red"));
 
         await SendBackTests.SentBackAsync(broker, (await broker.ArrivedAsync("orders", 1))[0], delayLevel);
+        await broker.AdvanceAsync(ms: 1000);
 
         var record = Assert.Single(await broker.ArrivedAsync(to, 1));
         Assert.Equal(("orders", "red", null), (Property(record, "RETRY_TOPIC"), Property(record, "colour"), Property(record, "trace")));
@@ -68,32 +66,29 @@ public sealed class LargePropertiesTests
     public async Task A_popped_message_above_a_lowered_maxMessageSize_comes_again_and_frees_its_offset()
     {
         using var folder = new TemporaryFolder();
-        await using (var before = await StartPoppingAsync(folder))
+        await using (var before = await PopTests.StartAsync(folder: folder))
         {
             await before.SentAsync("orders", new string('x', 5000));
             await before.SentAsync("orders", "small");
         }
 
-        await using var broker = await StartPoppingAsync(
-            folder, static o => o with { Store = o.Store with { MaxMessageSizeBytes = 10 } });
-        await broker.PoppedAsync(PopClient.PopHeader("orders", invisibleMs: 1000), 2);
+        await using var broker = await PopTests.StartAsync(
+            folder: folder, options: static o => o with { Store = o.Store with { MaxMessageSizeBytes = 10 } });
+        await broker.PoppedAsync(PopClient.PopHeader("orders", invisibleMs: PopClient.Soon), 2);
+        await broker.PassInvisibleTimeAsync();
 
-        Assert.Equal([5000, 5], (await PoppedAgainAsync(broker, 2)).Select(static message => message.Text.Length));
-        await Eventually.TrueAsync("the offset to pass both", () =>
-        {
-            _time.Advance(TimeSpan.FromMilliseconds(200));
-            return broker.OffsetOf("orders") == 2;
-        });
+        var again = await broker.PoppedAsync(PopClient.PopHeader("orders"));
+        Assert.Equal([5000, 5], again.Select(static message => message.Text.Length));
+        Assert.Equal(2, broker.OffsetOf("orders"));
     }
 
     [Fact]
     [Trait("Run", "Long")]
     public async Task The_largest_accepted_message_of_a_lite_topic_arrives_whole()
     {
-        await using var broker = await LiteClock.StartAsync(_time);
+        await using var broker = await LiteConsumer.StartBrokerAsync();
         var name = new string('n', LiteTopics.MaxLength);
         var length = await SendLargestAsync(broker, LiteConsumer.Topic, (MessageProperties.LiteTopic, name));
-        await broker.DispatchedAsync();
         var client = new LiteConsumer(broker);
         await client.SubscribeAsync(name);
 
@@ -105,10 +100,9 @@ public sealed class LargePropertiesTests
     [Fact]
     public async Task A_stored_message_of_a_lite_topic_without_room_arrives_without_its_largest_property()
     {
-        await using var broker = await LiteClock.StartAsync(_time);
+        await using var broker = await LiteConsumer.StartBrokerAsync();
         Store(broker, LiteConsumer.Topic, (MessageProperties.LiteTopic, "anna"), ("colour", "red"));
         await LiteConsumer.SendAsync(broker, "ben", "small");
-        await broker.DispatchedAsync();
         var client = new LiteConsumer(broker);
         await client.SubscribeAsync("anna", "ben");
 
@@ -124,7 +118,7 @@ public sealed class LargePropertiesTests
     [Trait("Run", "Long")]
     public async Task The_largest_accepted_half_message_is_checked_and_arrives_whole()
     {
-        await using var broker = await TestBroker.StartAsync(time: _time);
+        await using var broker = await TestBroker.StartAsync();
         var length = await SendLargestAsync(broker, "orders", ("TRAN_MSG", "true"), ("PGROUP", "producers"));
 
         var record = await CommittedByCheckAsync(broker);
@@ -137,7 +131,7 @@ public sealed class LargePropertiesTests
     {
         using var folder = new TemporaryFolder();
         int length;
-        await using (var before = await TestBroker.StartAsync(folder: folder, time: _time))
+        await using (var before = await TestBroker.StartAsync(folder: folder))
         {
             await before.CreateTopicAsync("orders");
             length = Store(
@@ -145,7 +139,7 @@ public sealed class LargePropertiesTests
                 ("REAL_QID", "0"), ("CLUSTER", "DefaultCluster"), ("MSG_REGION", "DefaultRegion"), ("TRACE_ON", "true"));
         }
 
-        await using var broker = await TestBroker.StartAsync(folder: folder, time: _time);
+        await using var broker = await TestBroker.StartAsync(folder: folder);
         var record = await CommittedByCheckAsync(broker);
 
         Assert.Equal((length, null), (Property(record, "trace")?.Length, Property(record, MessageProperties.Cluster)));
@@ -154,12 +148,12 @@ public sealed class LargePropertiesTests
     private static string? Property(MessageRecord record, string name) => MessageProperties.Get(record.Properties.Span, name);
 
     /// <summary>Returns the length of the longest property that the broker accepts.</summary>
-    private async Task<int> SendLargestAsync(TestBroker broker, string topic, params (string, string)[] more)
+    private static async Task<int> SendLargestAsync(TestBroker broker, string topic, params (string, string)[] more)
     {
         for (var length = MessageRecordCodec.MaxPropertiesBytes; ; length--)
         {
             var header = TestBroker.Header(topic, 0, TestBroker.Properties([.. more, ("trace", new string('x', length))]));
-            var response = await broker.SendAsync(header with { BornTimestamp = Now }, "large"u8.ToArray());
+            var response = await broker.SendAsync(header with { BornTimestamp = broker.NowMs }, "large"u8.ToArray());
             if (response.Code == ResponseCode.Success) return length;
             Assert.Equal(ResponseCode.MessageIllegal, response.Code);
             Assert.InRange(length, 32_200, MessageRecordCodec.MaxPropertiesBytes);
@@ -167,14 +161,14 @@ public sealed class LargePropertiesTests
     }
 
     /// <summary>Appends a record whose properties are full, as earlier releases did. Returns the length of the filling property.</summary>
-    private int Store(TestBroker broker, string topic, params (string, string)[] more)
+    private static int Store(TestBroker broker, string topic, params (string, string)[] more)
     {
         var start = TestBroker.Properties(more) + "trace\u0001";
         var host = new IPEndPoint(IPAddress.Loopback, 1);
         var record = new MessageRecord
         {
             Topic = topic,
-            BornTimestamp = Now,
+            BornTimestamp = broker.NowMs,
             BornHost = host,
             StoreHost = host,
             Body = "large"u8.ToArray(),
@@ -184,36 +178,11 @@ public sealed class LargePropertiesTests
         return MessageRecordCodec.MaxPropertiesBytes - start.Length;
     }
 
-    private async Task<TestBroker> StartPoppingAsync(TemporaryFolder? folder = null, Func<BrokerOptions, BrokerOptions>? change = null)
-    {
-        var broker = await TestBroker.StartAsync(change, folder, time: _time);
-        await broker.CreateGroupAsync();
-        await broker.CreateTopicAsync("orders");
-        return broker;
-    }
-
-    private async Task<List<Popped>> PoppedAgainAsync(TestBroker broker, int count)
-    {
-        var retry = PopTopics.Retry("orders", PopClient.Group, v2: false);
-        await Eventually.TrueAsync($"{count} messages in the retry topic", () =>
-        {
-            _time.Advance(TimeSpan.FromMilliseconds(500));
-            return broker.Node.Store.QueueBounds(retry, 0).Max >= count;
-        });
-        // The broker closes idle connections when the clock moves.
-        return PopClient.Read(await broker.PopAsync(PopClient.PopHeader("orders"), broker.NewClient()));
-    }
-
-    private async Task<MessageRecord> CommittedByCheckAsync(TestBroker broker)
+    private static async Task<MessageRecord> CommittedByCheckAsync(TestBroker broker)
     {
         var producer = await TestProducer.ConnectAsync(broker);
         producer.Answer = MessageSysFlag.TransactionCommit;
-        await broker.PassAsync(_time, 30);
-        await Eventually.TrueAsync("the check", () =>
-        {
-            _time.Advance(TimeSpan.FromMilliseconds(20));
-            return !producer.Asked.IsEmpty;
-        });
+        await broker.CheckTransactionsAsync();
         return (await broker.ArrivedAsync("orders", 1))[0];
     }
 }

@@ -74,7 +74,7 @@ public sealed class LimitTests
         await broker.SentAsync("Orders", "the retry topic took no place");
         var dead = TestBroker.Header(TopicNames.Retry("other")) with { ReconsumeTimes = 99 };
         Assert.Equal(ResponseCode.Success, (await broker.SendAsync(dead, [1])).Code);
-        await Eventually.TrueAsync("the dead letter", () => broker.Node.Store.QueueBounds(TopicNames.Dlq("other"), 0).Max == 1);
+        Assert.Equal(1, broker.Store.QueueBounds(TopicNames.Dlq("other"), 0).Max);
     }
 
     [Fact]
@@ -96,7 +96,7 @@ public sealed class LimitTests
         slave.Node.MasterSlave!.OnRegistered(master.Address, master.Node.MasterSlave!.HaServerAddress);
         var copy = slave.Node.Tables;
         await Eventually.TrueAsync("the slave to have everything", () => names.All(name =>
-            copy.Topics.Find(name) is not null && copy.Groups.Peek(name) is not null && slave.Node.Store.QueueBounds(name, 0).Max == 1));
+            copy.Topics.Find(name) is not null && copy.Groups.Peek(name) is not null && slave.Store.QueueBounds(name, 0).Max == 1));
     }
 
     [Fact]

@@ -173,7 +173,7 @@ public sealed class OffsetFilesTests : IDisposable
     /// <summary>Starts and stops a broker, and returns the offset with which it started.</summary>
     private async Task<long> RunAsync(string? release, bool enableLmq, long? commit = null)
     {
-        await using var broker = await ReleaseBroker.StartAsync(release, _folder, _logs, null, [$"enableLmq={enableLmq}"]);
+        await using var broker = await ReleaseBroker.StartAsync(release, _folder, _logs, [$"enableLmq={enableLmq}"]);
         var offset = broker.Node.Tables.ConsumerOffsets.Query("consumers", "orders", 0);
         if (commit is { } next) await broker.CommittedAsync("consumers", "orders", 0, next);
         return offset;

@@ -36,7 +36,6 @@ public sealed class OffsetTests
     {
         await using var broker = await TestBroker.StartAsync(static o => o with { AccessMessageInMemoryMaxRatio = 0 });
         await broker.SentAsync("orders", "x");
-        await broker.ArrivedAsync("orders", 1);
         Assert.Equal(ResponseCode.QueryNotFound, (await broker.InvokeAsync(RequestCode.QueryConsumerOffset, Query())).Code);
 
         // Nothing can be skipped in a queue without messages, and one may come before the consumer has asked for its end.
@@ -71,7 +70,7 @@ public sealed class OffsetTests
     {
         await using var broker = await TestBroker.StartAsync();
         for (var i = 0; i < 3; i++) await broker.SentAsync("orders", $"m{i}");
-        var records = await broker.ArrivedAsync("orders", 3);
+        var records = await broker.PulledAsync("orders");
         var queue = new TopicQueueRequestHeader("orders", 0).ToExtFields();
         Assert.Equal("3", (await broker.InvokeAsync(RequestCode.GetMaxOffset, queue)).ExtFields["offset"]);
         Assert.Equal("0", (await broker.InvokeAsync(RequestCode.GetMinOffset, queue)).ExtFields["offset"]);
@@ -140,7 +139,6 @@ public sealed class OffsetTests
         var sent = await broker.SentAsync("orders", "look");
         Assert.True(MessageId.TryParse(sent.MsgId, out var host, out var offset));
         Assert.Equal(broker.Node.Endpoint, host);
-        await broker.ArrivedAsync("orders", 1);
         var response = await broker.InvokeAsync(RequestCode.ViewMessageById, new ViewMessageRequestHeader(offset).ToExtFields());
         Assert.Equal(0, response.Code);
         Assert.Equal("look", TestBroker.Text(Assert.Single(MessageRecordCodec.DecodeAll(response.Body))));

@@ -19,7 +19,6 @@ public sealed class PullTests
         await using var broker = await TestBroker.StartAsync();
         foreach (var tag in (string[])["a", "b", "c", "a"])
             await broker.SentAsync("orders", tag, properties: TestBroker.Properties(("TAGS", tag)));
-        await broker.ArrivedAsync("orders", 4);
         Assert.Equal(["a", "c", "a"], (await broker.PulledAsync("orders", subscription: "a || c")).Select(TestBroker.Text));
 
         var none = await broker.PullAsync(TestBroker.PullHeader("orders", subscription: "z"));
@@ -56,7 +55,6 @@ public sealed class PullTests
     {
         await using var broker = await TestBroker.StartAsync();
         foreach (var tag in (string[])["a", "b"]) await broker.SentAsync("orders", tag, properties: TestBroker.Properties(("TAGS", tag)));
-        await broker.ArrivedAsync("orders", 2);
         var pull = TestBroker.PullHeader("orders") with { SysFlag = 0, Subscription = null, SubVersion = 5 };
         Assert.Equal(ResponseCode.SubscriptionNotExist, (await broker.PullAsync(pull)).Code);
 
@@ -98,7 +96,6 @@ public sealed class PullTests
     {
         await using var broker = await TestBroker.StartAsync();
         await broker.SentAsync("orders", "x");
-        await broker.ArrivedAsync("orders", 1);
         var response = await broker.PullAsync(TestBroker.PullHeader("orders", offset: 100));
         Assert.Equal(
             (ResponseCode.PullOffsetMoved, "1", "0", "1"),
@@ -131,7 +128,7 @@ public sealed class PullTests
         var held = broker.PullAsync(TestBroker.PullHeader("orders", subscription: "a", suspendMs: 15_000), broker.NewClient());
         await HeldAsync(broker, 1);
         await broker.SentAsync("orders", "b", properties: TestBroker.Properties(("TAGS", "b")));
-        await broker.ArrivedAsync("orders", 1);
+        await broker.PulledAsync("orders");
         Assert.False(held.IsCompleted);
         await broker.SentAsync("orders", "a", properties: TestBroker.Properties(("TAGS", "a")));
         Assert.Equal("a", TestBroker.Text(Assert.Single(Protocol.Messages.MessageRecordCodec.DecodeAll((await held).Body))));
@@ -172,7 +169,6 @@ public sealed class PullTests
     {
         await using var broker = await TestBroker.StartAsync();
         await broker.SentAsync("orders", "x");
-        await broker.ArrivedAsync("orders", 1);
         var header = TestBroker.PullHeader("orders") with
         {
             SysFlag = PullSysFlag.Subscription | PullSysFlag.CommitOffset,
@@ -187,7 +183,6 @@ public sealed class PullTests
     {
         await using var broker = await TestBroker.StartAsync();
         await broker.SentAsync("orders", "x");
-        await broker.ArrivedAsync("orders", 1);
         Assert.Equal(0, (await broker.InvokeAsync(RequestCode.LitePullMessage, TestBroker.PullHeader("orders").ToExtFields())).Code);
     }
 

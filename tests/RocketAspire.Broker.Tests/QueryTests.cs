@@ -2,7 +2,6 @@ using RocketAspire.Protocol.Bodies;
 using RocketAspire.Protocol.Headers;
 using RocketAspire.Protocol.Messages;
 using RocketAspire.Protocol.Remoting;
-using RocketAspire.TestSupport;
 
 namespace RocketAspire.Broker.Tests;
 
@@ -25,7 +24,6 @@ public sealed class QueryTests
         await broker.SentAsync("orders", "a", properties: TestBroker.Properties(("KEYS", "k1 k2"), ("UNIQ_KEY", "u1")));
         await broker.SentAsync("orders", "b", queueId: 1, properties: TestBroker.Properties(("KEYS", "k2"), ("UNIQ_KEY", "u2")));
         await broker.SentAsync("others", "c", properties: TestBroker.Properties(("KEYS", "k2")));
-        await broker.ArrivedAsync("others", 1);
         Assert.Equal(["a"], await FoundAsync(broker, Query("k1")));
         Assert.Equal(["a", "b"], await FoundAsync(broker, Query("k2")));
         Assert.Equal(["b"], await FoundAsync(broker, Query("u2") with { IsUniqueKey = true, MaxNum = 0 }));
@@ -39,7 +37,6 @@ public sealed class QueryTests
         await using var broker = await TestBroker.StartAsync();
         await broker.SentAsync("AaTopic", "mine", properties: TestBroker.Properties(("KEYS", "BB")));
         for (var i = 0; i < 70; i++) await broker.SentAsync("BBTopic", "foreign", properties: TestBroker.Properties(("KEYS", "Aa")));
-        await broker.ArrivedAsync("BBTopic", 70);
         Assert.Equal(["mine"], await FoundAsync(broker, Query("BB") with { Topic = "AaTopic" }));
         Assert.Equal(64, (await FoundAsync(broker, Query("Aa") with { Topic = "BBTopic" })).Count());
     }
@@ -49,12 +46,11 @@ public sealed class QueryTests
     {
         await using var broker = await TestBroker.StartAsync(static o => o with { DefaultQueryMaxNum = 2 });
         for (var i = 0; i < 70; i++) await broker.SentAsync("orders", $"m{i}", properties: TestBroker.Properties(("KEYS", "k")));
-        await broker.ArrivedAsync("orders", 70);
         Assert.Equal(Enumerable.Range(6, 64).Select(static i => $"m{i}"), await FoundAsync(broker, Query("k") with { MaxNum = 1000 }));
         Assert.Equal(["m67", "m68", "m69"], await FoundAsync(broker, Query("k") with { MaxNum = 3 }));
         Assert.Equal(["m68", "m69"], await FoundAsync(broker, Query("k") with { IsUniqueKey = true }));
         var response = await AskAsync(broker, Query("k"));
-        var last = broker.Node.Store.ReadRecord(broker.Node.Store.Queries.IndexEnd.PhysicalOffset)!;
+        var last = broker.Node.Store.ReadRecord(broker.Store.Queries.IndexEnd.PhysicalOffset)!;
         Assert.Equal("m69", TestBroker.Text(last));
         Assert.Equal(
             ($"{last.StoreTimestamp}", $"{last.PhysicalOffset}"),
@@ -67,7 +63,7 @@ public sealed class QueryTests
     {
         await using var broker = await TestBroker.StartAsync();
         await broker.SentAsync("orders", "a", properties: TestBroker.Properties(("KEYS", "k")));
-        var stored = Assert.Single(await broker.ArrivedAsync("orders", 1)).StoreTimestamp;
+        var stored = Assert.Single(await broker.PulledAsync("orders")).StoreTimestamp;
         Assert.Equal(["a"], await FoundAsync(broker, Query("k") with { BeginTimestamp = stored, EndTimestamp = stored }));
         foreach (
             var header in new[]
@@ -97,7 +93,6 @@ public sealed class QueryTests
     {
         await using var broker = await TestBroker.StartAsync();
         var sent = await broker.SentAsync("orders", "a", properties: TestBroker.Properties(("KEYS", "k")));
-        await broker.ArrivedAsync("orders", 1);
         Assert.True(MessageId.TryParse(sent.MsgId, out _, out var offset));
         var response = await broker.InvokeAsync(RequestCode.ViewMessageById, new ViewMessageRequestHeader(offset).ToExtFields());
         Assert.Equal("a", TestBroker.Text(Assert.Single(MessageRecordCodec.DecodeAll(response.Body))));
@@ -110,7 +105,7 @@ public sealed class QueryTests
     {
         await using var broker = await TestBroker.StartAsync(static o => o with { EnablePropertyFilter = true });
         for (var i = 0; i < 3; i++) await broker.SentAsync("orders", $"m{i}", properties: TestBroker.Properties(("TAGS", "a")));
-        var records = await broker.ArrivedAsync("orders", 3);
+        var records = await broker.PulledAsync("orders");
         var body = await EntriesAsync(broker, new("orders", 0, 1, 10, null));
         Assert.Equal((0L, 3L, null, null), (body.MinQueueIndex, body.MaxQueueIndex, body.Subscription, body.FilterData));
         Assert.Equal(records.Skip(1).Select(static r => new ConsumeQueueData(r.PhysicalOffset, r.TotalSize, 97)), body.Entries);
@@ -144,7 +139,6 @@ public sealed class QueryTests
         );
         Assert.Equal((ResponseCode.SystemError, "0@orders is not exist!"), (response.Code, response.Remark));
         await broker.SentAsync("orders", "a");
-        await broker.ArrivedAsync("orders", 1);
         response = await broker.InvokeAsync(
             RequestCode.QueryConsumeQueue,
             new QueryConsumeQueueRequestHeader("orders", 0, 1, 1, null).ToExtFields()
@@ -173,16 +167,14 @@ public sealed class QueryTests
     [Trait("Run", "Long")]
     public async Task A_time_is_found_by_the_boundary_that_is_asked_for(int ms, string? boundary, long expected)
     {
-        var clock = new ManualTimeProvider();
-        await using var broker = await TestBroker.StartAsync(null, null, null, clock);
-        var start = clock.GetUtcNow().ToUnixTimeMilliseconds();
+        await using var broker = await TestBroker.StartAsync();
+        var start = broker.NowMs;
         foreach (var at in new[] { 100, 100, 200, 300 })
         {
-            clock.Advance(TimeSpan.FromMilliseconds(start + at - clock.GetUtcNow().ToUnixTimeMilliseconds()));
+            await broker.AdvanceAsync(ms: start + at - broker.NowMs);
             await broker.SentAsync("orders", $"{at}");
         }
 
-        await broker.ArrivedAsync("orders", 4);
         var response = await broker.InvokeAsync(
             RequestCode.SearchOffsetByTimestamp,
             new SearchOffsetRequestHeader("orders", 0, start + ms, boundary).ToExtFields()

@@ -1,5 +1,6 @@
 using RocketAspire.Protocol.Bodies;
 using RocketAspire.Protocol.Headers;
+using RocketAspire.Protocol.Messages;
 using RocketAspire.Protocol.Remoting;
 using RocketAspire.TestSupport;
 
@@ -36,14 +37,14 @@ public sealed class ReadAfterSendTests : IAsyncLifetime
     [Fact]
     public async Task The_end_of_a_queue_is_behind_an_acknowledged_message()
     {
-        var answer = await _broker.InvokeAsync(RequestCode.GetMaxOffset, new() { { "topic", "orders" }, { "queueId", 0 } });
+        var answer = await AskAsync(RequestCode.GetMaxOffset, new() { { "topic", "orders" }, { "queueId", 0 } });
         Assert.Equal("2", answer.ExtFields["offset"]);
     }
 
     [Fact]
     public async Task The_statistics_of_a_topic_count_an_acknowledged_message()
     {
-        var answer = await _broker.InvokeAsync(RequestCode.GetTopicStatsInfo, new() { { "topic", "orders" } });
+        var answer = await AskAsync(RequestCode.GetTopicStatsInfo, new() { { "topic", "orders" } });
         Assert.Equal(2, TopicStatsTable.Decode(answer.Body.Span).Queues.Sum(static queue => queue.Value.MaxOffset));
     }
 
@@ -58,18 +59,26 @@ public sealed class ReadAfterSendTests : IAsyncLifetime
             BeginTimestamp = 0,
             EndTimestamp = long.MaxValue,
         };
-        Assert.Equal(ResponseCode.Success, (await _broker.InvokeAsync(RequestCode.QueryMessage, query.ToExtFields())).Code);
+        Assert.Equal(ResponseCode.Success, (await AskAsync(RequestCode.QueryMessage, query.ToExtFields())).Code);
     }
 
     [Fact]
-    public async Task A_pull_behind_an_acknowledged_message_keeps_its_offset() =>
-        Assert.Equal(ResponseCode.PullNotFound, (await _broker.PullAsync(TestBroker.PullHeader("orders", offset: 2, suspendMs: 1))).Code);
+    public async Task A_pull_behind_an_acknowledged_message_keeps_its_offset()
+    {
+        var answer = await AskAsync(RequestCode.PullMessage, TestBroker.PullHeader("orders", offset: 2, suspendMs: 1).ToExtFields());
+        Assert.Equal(ResponseCode.PullNotFound, answer.Code);
+    }
 
     [Fact]
     public async Task A_pull_gets_an_acknowledged_message_and_waiting_consumers_still_hear_of_it()
     {
-        Assert.Equal(["first", "second"], (await _broker.PulledAsync("orders")).Select(TestBroker.Text));
+        var answer = await AskAsync(RequestCode.PullMessage, TestBroker.PullHeader("orders").ToExtFields());
+        Assert.Equal(["first", "second"], MessageRecordCodec.DecodeAll(answer.Body).Select(TestBroker.Text));
         _goOn.Set();
         await Eventually.TrueAsync("the second announcement", () => Volatile.Read(ref _announced) == 2);
     }
+
+    /// <summary>Bypasses the harness, which would fill the queues itself.</summary>
+    private ValueTask<RemotingCommand> AskAsync(int code, ExtFields fields) => _broker.Client.InvokeAsync(
+        _broker.Address, RemotingCommand.CreateRequest(code, fields), TestBroker.Long, TestContext.Current.CancellationToken);
 }

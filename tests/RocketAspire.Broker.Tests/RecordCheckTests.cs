@@ -61,18 +61,19 @@ public sealed class RecordCheckTests
         var answer = await broker.SendBatchAsync("orders", null, properties, properties);
 
         Assert.Equal((0, "2"), (answer.Code, answer.ExtFields["queueId"]));
-        await broker.ArrivedAsync("orders", 2, queueId: 2);
+        Assert.Equal(2, (await broker.PulledAsync("orders", queueId: 2)).Count);
     }
 
     [Fact]
     public async Task A_retry_with_the_property_and_the_flag_of_its_transaction_arrives()
     {
-        await using var broker = await TestBroker.StartAsync(SendBackTests.WithShortDelays);
+        await using var broker = await TestBroker.StartAsync();
         var header = TestBroker.Header("%RETRY%consumers", 0, TestBroker.Properties(("TRAN_MSG", "true"), ("DELAY", "1")));
 
         var answer = await broker.SendAsync(header with { ReconsumeTimes = 1, SysFlag = MessageSysFlag.TransactionPrepared }, [1]);
 
         Assert.Equal(0, answer.Code);
-        await broker.ArrivedAsync("%RETRY%consumers", 1);
+        await broker.AdvanceAsync(ms: 1000);
+        Assert.Single(await broker.PulledAsync("%RETRY%consumers"));
     }
 }

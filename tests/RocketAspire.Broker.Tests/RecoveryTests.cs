@@ -39,8 +39,8 @@ public sealed class RecoveryTests
     [Fact]
     public async Task Pops_in_a_deleted_topic_hide_nothing_in_the_new_one_after_a_kill()
     {
-        // The clock stands still, so no background round notes the deletion.
-        var time = new ManualTimeProvider(DateTimeOffset.UtcNow);
+        // The timers stand still, so no background round notes the deletion.
+        var time = new ManualTimeProvider(MessageClock.OfTest.GetUtcNow());
         await using (var first = await StartAsync(_device, time: time))
         {
             await PopTests.FillAsync(first, 2);
@@ -67,7 +67,7 @@ public sealed class RecoveryTests
         _device.IsFullFor = null;
         Assert.Equal(0, (await broker.InvokeAsync(RequestCode.DeleteTopicInBroker, new() { ["topic"] = "orders" })).Code);
 
-        Assert.Equal((-1, 0), (broker.OffsetOf("orders", group: "consumers"), broker.Node.Store.QueueBounds("orders", 0).Max));
+        Assert.Equal((-1, 0), (broker.OffsetOf("orders", group: "consumers"), broker.Store.QueueBounds("orders", 0).Max));
     }
 
     [Fact]
@@ -104,7 +104,8 @@ public sealed class RecoveryTests
             await first.CreateTopicAsync("orders");
             _device.IsFullFor = static path => path.Contains("topics.json", StringComparison.Ordinal);
             await first.PoppedAsync(PopClient.PopHeader("orders", invisibleMs: 1), 1);
-            await Eventually.TrueAsync("the retry to be stored", () => first.OffsetOf("orders") == 1);
+            await first.PassInvisibleTimeAsync();
+            Assert.Equal(1, first.OffsetOf("orders"));
         }
 
         _device.IsFullFor = null;
@@ -146,14 +147,13 @@ public sealed class RecoveryTests
     [Fact]
     public async Task A_timed_message_keeps_its_time_when_its_queue_entry_is_damaged()
     {
-        var time = new ManualTimeProvider();
-        await using (var first = await StartAsync(_device, time: time))
+        await using (var first = await StartAsync(_device))
             await first.SentAsync("orders", "timed", properties: TestBroker.Properties(("TIMER_DELAY_SEC", "60")));
 
         // It would wait for centuries.
         Flip($"/store/consumequeue/{TopicNames.Timer}/0/00000000000000000000", 13);
-        time.Advance(TimeSpan.FromSeconds(61));
-        await using var broker = await StartAsync(_device, time: time);
+        MessageClock.OfTest.Advance(ms: 61_000);
+        await using var broker = await StartAsync(_device);
 
         Assert.Equal(["timed"], (await broker.ArrivedAsync("orders", 1)).Select(TestBroker.Text));
     }

@@ -34,7 +34,7 @@ public sealed class ReplyTests
         Assert.Equal("c-1", MessageProperties.Get(properties, "CORRELATION_ID"));
         Assert.NotNull(MessageProperties.Get(properties, "PUSH_REPLY_TIME"));
 
-        var copy = Assert.Single(await broker.ArrivedAsync(ReplyTopic, 1));
+        var copy = Assert.Single(await broker.PulledAsync(ReplyTopic));
         Assert.Equal("hello", TestBroker.Text(copy));
         Assert.Null(MessageProperties.Get(copy.Properties.Span, "PUSH_REPLY_TIME"));
         Assert.Equal(MessageId.Create(broker.Node.Address.Host, copy.PhysicalOffset), response.ExtFields["msgId"]);
@@ -51,7 +51,7 @@ public sealed class ReplyTests
         await new Asker(static request => request.CreateResponse(1)).ConnectAsync(broker);
         response = await ReplyAsync(broker, RequestCode.SendReplyMessageV2, Properties);
         Assert.Equal((1, "push reply message to askerfail."), (response.Code, response.Remark));
-        Assert.Equal(0, broker.Node.Store.QueueBounds(ReplyTopic, 0).Max);
+        Assert.Equal(0, broker.Store.QueueBounds(ReplyTopic, 0).Max);
     }
 
     private static Task<RemotingCommand> ReplyAsync(TestBroker broker, int code, string properties)

@@ -1,4 +1,3 @@
-using RocketAspire.Broker.Settings;
 using RocketAspire.Protocol.Bodies;
 using RocketAspire.Protocol.Headers;
 using RocketAspire.Protocol.Messages;
@@ -8,18 +7,11 @@ namespace RocketAspire.Broker.Tests;
 
 public sealed class SendBackTests
 {
-    internal static BrokerOptions WithShortDelays(BrokerOptions options) => options with
-    {
-        Store = options.Store with { DelayLevelsMs = [10, 20, 30, 40, 50, 60, 70, 80, 90, 100, 110, 120, 130, 140, 150, 160, 170, 180] },
-    };
-
     internal static async Task SentBackAsync(TestBroker broker, MessageRecord record, int delayLevel, string group = "consumers")
     {
         var response = await broker.InvokeAsync(RequestCode.ConsumerSendMsgBack, Back(record, delayLevel, group: group));
         Assert.Equal((ResponseCode.Success, null), (response.Code, response.Remark));
     }
-
-    private static Task<TestBroker> StartAsync() => TestBroker.StartAsync(WithShortDelays);
 
     private static ExtFields Back(MessageRecord record, int delayLevel = 0, int? maximum = null, string group = "consumers") =>
         new ConsumerSendMsgBackRequestHeader
@@ -33,29 +25,31 @@ public sealed class SendBackTests
     [Fact]
     public async Task A_group_with_a_long_name_has_dead_letters_and_one_with_too_long_a_name_holds_up_no_delay()
     {
-        await using var broker = await StartAsync();
+        await using var broker = await TestBroker.StartAsync();
         await broker.SentAsync("orders", "poison");
-        var record = Assert.Single(await broker.ArrivedAsync("orders", 1));
+        var record = Assert.Single(await broker.PulledAsync("orders"));
         var group = new string('g', 200);
 
         var refused = await broker.InvokeAsync(RequestCode.ConsumerSendMsgBack, Back(record, 1, group: new('g', 255)));
         await SentBackAsync(broker, record, 1, group);
         await SentBackAsync(broker, record, -1, group);
+        await broker.AdvanceAsync(ms: 1000);
 
         Assert.Equal(ResponseCode.SystemError, refused.Code);
-        Assert.Single(await broker.ArrivedAsync(TopicNames.Retry(group), 1));
-        Assert.Single(await broker.ArrivedAsync(TopicNames.Dlq(group), 1));
+        Assert.Single(await broker.PulledAsync(TopicNames.Retry(group)));
+        Assert.Single(await broker.PulledAsync(TopicNames.Dlq(group)));
     }
 
     [Fact]
     public async Task A_message_sent_back_comes_again_in_the_retry_topic_with_its_origin()
     {
-        await using var broker = await StartAsync();
+        await using var broker = await TestBroker.StartAsync();
         var sent = await broker.SentAsync("orders", "again", properties: TestBroker.Properties(("TAGS", "a")));
-        var original = Assert.Single(await broker.ArrivedAsync("orders", 1));
+        var original = Assert.Single(await broker.PulledAsync("orders"));
         Assert.Equal(0, (await broker.InvokeAsync(RequestCode.ConsumerSendMsgBack, Back(original))).Code);
 
-        var retried = Assert.Single(await broker.ArrivedAsync("%RETRY%consumers", 1));
+        await broker.AdvanceAsync(ms: 10_000);
+        var retried = Assert.Single(await broker.PulledAsync("%RETRY%consumers"));
         var properties = MessageProperties.Parse(retried.Properties.Span);
         Assert.Equal(("again", 1), (TestBroker.Text(retried), retried.ReconsumeTimes));
         Assert.Equal(("orders", sent.MsgId, "a"), (properties["RETRY_TOPIC"], properties["ORIGIN_MESSAGE_ID"], properties["TAGS"]));
@@ -63,7 +57,8 @@ public sealed class SendBackTests
 
         // Its second failure keeps the first origin and waits one level longer.
         Assert.Equal(0, (await broker.InvokeAsync(RequestCode.ConsumerSendMsgBack, Back(retried))).Code);
-        var twice = (await broker.ArrivedAsync("%RETRY%consumers", 2))[1];
+        await broker.AdvanceAsync(ms: 30_000);
+        var twice = (await broker.PulledAsync("%RETRY%consumers"))[1];
         Assert.Equal(2, twice.ReconsumeTimes);
         Assert.Equal("orders", MessageProperties.Get(twice.Properties.Span, "RETRY_TOPIC"));
         Assert.Equal(sent.MsgId, MessageProperties.Get(twice.Properties.Span, "ORIGIN_MESSAGE_ID"));
@@ -74,9 +69,9 @@ public sealed class SendBackTests
     {
         await using var broker = await TestBroker.StartAsync();
         await broker.SentAsync("orders", "x");
-        var original = Assert.Single(await broker.ArrivedAsync("orders", 1));
+        var original = Assert.Single(await broker.PulledAsync("orders"));
         await broker.InvokeAsync(RequestCode.ConsumerSendMsgBack, Back(original));
-        var waiting = Assert.Single(await broker.ArrivedAsync("SCHEDULE_TOPIC_XXXX", 1, queueId: 2));
+        var waiting = Assert.Single(await broker.PulledAsync("SCHEDULE_TOPIC_XXXX", queueId: 2));
         Assert.Equal("%RETRY%consumers", MessageProperties.Get(waiting.Properties.Span, "REAL_TOPIC"));
         Assert.Equal("3", MessageProperties.Get(waiting.Properties.Span, "DELAY"));
     }
@@ -84,13 +79,14 @@ public sealed class SendBackTests
     [Fact]
     public async Task After_its_last_try_a_message_goes_to_the_dead_letters()
     {
-        await using var broker = await StartAsync();
+        await using var broker = await TestBroker.StartAsync();
         await broker.SentAsync("orders", "hopeless");
-        var record = Assert.Single(await broker.ArrivedAsync("orders", 1));
+        var record = Assert.Single(await broker.PulledAsync("orders"));
         await broker.InvokeAsync(RequestCode.ConsumerSendMsgBack, Back(record, maximum: 1));
-        record = Assert.Single(await broker.ArrivedAsync("%RETRY%consumers", 1));
+        await broker.AdvanceAsync(ms: 10_000);
+        record = Assert.Single(await broker.PulledAsync("%RETRY%consumers"));
         await broker.InvokeAsync(RequestCode.ConsumerSendMsgBack, Back(record, maximum: 1));
-        var dead = Assert.Single(await broker.ArrivedAsync("%DLQ%consumers", 1));
+        var dead = Assert.Single(await broker.PulledAsync("%DLQ%consumers"));
         Assert.Equal(("hopeless", 2), (TestBroker.Text(dead), dead.ReconsumeTimes));
         Assert.Equal("orders", MessageProperties.Get(dead.Properties.Span, "RETRY_TOPIC"));
         Assert.Equal("0", MessageProperties.Get(dead.Properties.Span, "DELAY"));
@@ -99,24 +95,24 @@ public sealed class SendBackTests
     [Fact]
     public async Task A_negative_level_goes_straight_to_the_dead_letters()
     {
-        await using var broker = await StartAsync();
+        await using var broker = await TestBroker.StartAsync();
         await broker.SentAsync("orders", "no");
-        var record = Assert.Single(await broker.ArrivedAsync("orders", 1));
+        var record = Assert.Single(await broker.PulledAsync("orders"));
         Assert.Equal(0, (await broker.InvokeAsync(RequestCode.ConsumerSendMsgBack, Back(record, delayLevel: -1))).Code);
-        Assert.Equal("no", TestBroker.Text(Assert.Single(await broker.ArrivedAsync("%DLQ%consumers", 1))));
+        Assert.Equal("no", TestBroker.Text(Assert.Single(await broker.PulledAsync("%DLQ%consumers"))));
     }
 
     [Fact]
     public async Task A_group_without_retry_queues_drops_what_is_sent_back()
     {
-        await using var broker = await StartAsync();
+        await using var broker = await TestBroker.StartAsync();
         await broker.InvokeAsync(
             RequestCode.UpdateAndCreateSubscriptiongroup,
             null,
             new SubscriptionGroupConfig { GroupName = "consumers", RetryQueueNums = 0 }.Encode()
         );
         await broker.SentAsync("orders", "x");
-        var record = Assert.Single(await broker.ArrivedAsync("orders", 1));
+        var record = Assert.Single(await broker.PulledAsync("orders"));
         Assert.Equal(0, (await broker.InvokeAsync(RequestCode.ConsumerSendMsgBack, Back(record))).Code);
         Assert.Null(broker.Node.Tables.Topics.Find("%RETRY%consumers"));
     }
@@ -126,7 +122,7 @@ public sealed class SendBackTests
     {
         await using var broker = await TestBroker.StartAsync(o => o with { AutoCreateSubscriptionGroup = false });
         await broker.SentAsync("orders", "x");
-        var record = Assert.Single((await broker.Node.Store.ReadAllAsync("orders")));
+        var record = Assert.Single(broker.Store.ReadAll("orders"));
         Assert.Equal(
             ResponseCode.SubscriptionGroupNotExist,
             (await broker.InvokeAsync(RequestCode.ConsumerSendMsgBack, Back(record))).Code

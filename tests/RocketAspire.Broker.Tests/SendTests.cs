@@ -14,7 +14,7 @@ public sealed class SendTests
         var sent = await broker.SentAsync("orders", "hello", queueId: 2, properties: TestBroker.Properties(("TAGS", "a"), ("KEYS", "k1")));
         Assert.Equal((2, 0L), (sent.QueueId, sent.QueueOffset));
 
-        var record = Assert.Single(await broker.ArrivedAsync("orders", 1, queueId: 2));
+        var record = Assert.Single(await broker.PulledAsync("orders", queueId: 2));
         Assert.Equal("hello", TestBroker.Text(record));
         Assert.Equal("a", MessageProperties.Get(record.Properties.Span, "TAGS"));
         Assert.Equal("k1", MessageProperties.Get(record.Properties.Span, "KEYS"));
@@ -31,7 +31,7 @@ public sealed class SendTests
         var properties = TestBroker.Properties(("MSG_REGION", "elsewhere"), ("TAGS", "a"), ("UNIQ_KEY", "7F01"));
         await broker.SentAsync("orders", "hello", properties: properties);
         await broker.SentAsync("orders", "bare");
-        var stored = (await broker.ArrivedAsync("orders", 2))
+        var stored = (await broker.PulledAsync("orders"))
             .Select(static record => MessageProperties.Parse(record.Properties.Span))
             .ToList();
         var marks = new Dictionary<string, string>
@@ -51,7 +51,7 @@ public sealed class SendTests
         var header = TestBroker.Header("orders");
         Assert.Equal(0, (await broker.InvokeAsync(RequestCode.SendMessage, header.ToExtFields(), "one"u8.ToArray())).Code);
         Assert.Equal(0, (await broker.InvokeAsync(RequestCode.SendMessageV2, header.ToExtFieldsV2(), "two"u8.ToArray())).Code);
-        Assert.Equal(["one", "two"], (await broker.ArrivedAsync("orders", 2)).Select(TestBroker.Text));
+        Assert.Equal(["one", "two"], (await broker.PulledAsync("orders")).Select(TestBroker.Text));
     }
 
     [Fact]
@@ -92,7 +92,7 @@ public sealed class SendTests
         var response = await broker.SendAsync(TestBroker.Header("orders") with { Batch = true }, BatchMessageCodec.Encode(batch));
         Assert.Equal(0, response.Code);
 
-        var records = await broker.ArrivedAsync("orders", 3);
+        var records = await broker.PulledAsync("orders");
         Assert.Equal(["m0", "m1", "m2"], records.Select(TestBroker.Text));
         Assert.Equal(records.Select(r => MessageId.Create(r.StoreHost, r.PhysicalOffset)), response.ExtFields["msgId"]!.Split(','));
     }
@@ -133,7 +133,7 @@ public sealed class SendTests
             "quiet"u8.ToArray()
         );
         await broker.Client.SendOnewayAsync(broker.Address, request, TestBroker.Long, TestContext.Current.CancellationToken);
-        Assert.Equal("quiet", TestBroker.Text(Assert.Single(await broker.ArrivedAsync("orders", 1))));
+        Assert.Equal("quiet", TestBroker.Text(Assert.Single(await broker.PulledAsync("orders"))));
     }
 
     [Fact]
@@ -245,9 +245,9 @@ public sealed class SendTests
         // The number of the try to come: what failed 16 times may still be tried a 16th time after its first.
         var header = TestBroker.Header("%RETRY%consumers") with { ReconsumeTimes = 16, MaxReconsumeTimes = 16 };
         Assert.Equal(0, (await broker.SendAsync(header, "last"u8.ToArray())).Code);
-        Assert.Equal("last", TestBroker.Text(Assert.Single(await broker.ArrivedAsync("%RETRY%consumers", 1))));
+        Assert.Equal("last", TestBroker.Text(Assert.Single(await broker.PulledAsync("%RETRY%consumers"))));
         Assert.Equal(0, (await broker.SendAsync(header with { ReconsumeTimes = 17 }, "dead"u8.ToArray())).Code);
-        Assert.Equal("dead", TestBroker.Text(Assert.Single(await broker.ArrivedAsync("%DLQ%consumers", 1))));
+        Assert.Equal("dead", TestBroker.Text(Assert.Single(await broker.PulledAsync("%DLQ%consumers"))));
     }
 
     /// <summary>An orderly consumer sends such a message itself, when it has given it up; its count is that of the tries made.</summary>
@@ -259,6 +259,6 @@ public sealed class SendTests
         await broker.InvokeAsync(RequestCode.LockBatchMq, null, locks.Encode());
         var header = TestBroker.Header("%RETRY%consumers") with { ReconsumeTimes = 16, MaxReconsumeTimes = 16 };
         Assert.Equal(0, (await broker.SendAsync(header, "dead"u8.ToArray())).Code);
-        Assert.Equal("dead", TestBroker.Text(Assert.Single(await broker.ArrivedAsync("%DLQ%consumers", 1))));
+        Assert.Equal("dead", TestBroker.Text(Assert.Single(await broker.PulledAsync("%DLQ%consumers"))));
     }
 }

@@ -4,11 +4,7 @@ using RocketAspire.TestSupport;
 
 namespace RocketAspire.Broker.Tests;
 
-/// <summary>For tests that measure the memory of the process: nothing runs beside them.</summary>
-[CollectionDefinition(nameof(AloneInTheProcess), DisableParallelization = true)]
-public sealed class AloneInTheProcess;
-
-[Collection(nameof(AloneInTheProcess))]
+[Collection<AloneInTheProcess>]
 public sealed class SlowConsumerTests
 {
     private const int Pulls = 2000;
@@ -23,7 +19,6 @@ public sealed class SlowConsumerTests
     {
         await using var broker = await TestBroker.StartAsync();
         for (var i = 0; i < 32; i++) await broker.SentAsync("orders", new string('x', AnswerBytes / 32));
-        await broker.ArrivedAsync("orders", 30);
         using var slow = new TcpClient();
         await slow.ConnectAsync(broker.Node.Endpoint, Ct);
         var before = GC.GetTotalMemory(forceFullCollection: true);

@@ -6,10 +6,23 @@ namespace RocketAspire.Broker.Tests;
 
 internal static class StoreReading
 {
-    /// <summary>The first queue's messages, once there is one.</summary>
-    public static async Task<List<MessageRecord>> ReadAllAsync(this MessageStore store, string topic)
+    /// <summary>Waits until the queues and the index have all confirmed messages.</summary>
+    /// <remarks>It blocks, so that requests leave in the order of their calls. Dispatch needs no thread of the pool.</remarks>
+    public static void WaitForDispatch(this MessageStore store)
     {
-        await Eventually.TrueAsync($"a message in {topic}", () => store.QueueBounds(topic, 0).Max > 0);
-        return MessageRecordCodec.DecodeAll(store.ReadQueue(topic, 0, 0, 32, 1 << 20, null).Body);
+        var end = store.ConfirmOffset;
+        if (!SpinWait.SpinUntil(IsDispatched, Eventually.Limit))
+            throw new TimeoutException($"The queues stay at {store.DispatchedOffset}, and the log is confirmed up to {end}.");
+
+        bool IsDispatched()
+        {
+            store.CatchUp();
+            // Replication may cut the log meanwhile.
+            return store.DispatchedOffset >= Math.Min(end, store.ConfirmOffset);
+        }
     }
+
+    /// <summary>The first queue's messages.</summary>
+    public static List<MessageRecord> ReadAll(this MessageStore store, string topic) =>
+        MessageRecordCodec.DecodeAll(store.ReadQueue(topic, 0, 0, 32, 1 << 20, null).Body);
 }

@@ -36,7 +36,7 @@ public sealed class StoredPropertiesTests
             await broker.SentAsync("orders", "c", properties: TestBroker.Properties(("UNIQ_KEY", "mine"))),
         };
 
-        var ids = (await broker.ArrivedAsync("orders", 3)).ConvertAll(static record =>
+        var ids = (await broker.PulledAsync("orders")).ConvertAll(static record =>
             MessageProperties.Get(record.Properties.Span, MessageProperties.UniqKey)
         );
 

@@ -11,21 +11,26 @@ using RocketAspire.Remoting;
 using RocketAspire.Store;
 using RocketAspire.Store.Devices;
 using RocketAspire.TestSupport;
+using Xunit.v3;
 
 namespace RocketAspire.Broker.Tests;
 
 /// <summary>A broker on a free port with its own folder, and a client that speaks to it in raw requests.</summary>
+/// <remarks>It belongs to the test that starts it, and runs on that test's <see cref="MessageClock"/>.</remarks>
 internal sealed class TestBroker : IAsyncDisposable
 {
     public static readonly TimeSpan Long = TimeSpan.FromSeconds(20);
 
     private readonly TemporaryFolder? _ownFolder;
     private readonly List<RemotingClient> _clients = [];
+    private readonly MessageClock _clock = MessageClock.OfTest;
+    private readonly TimeProvider _time;
 
-    private TestBroker(EmbeddedBroker node, TemporaryFolder? ownFolder)
+    private TestBroker(EmbeddedBroker node, TemporaryFolder? ownFolder, TimeProvider time)
     {
         Node = node;
         _ownFolder = ownFolder;
+        _time = time;
         Client = NewClient();
     }
 
@@ -35,12 +40,30 @@ internal sealed class TestBroker : IAsyncDisposable
 
     public string Address => Node.Address.Text;
 
+    public long NowMs => _time.GetUtcNow().ToUnixTimeMilliseconds();
+
+    /// <summary>The store, once its queues and its index have all confirmed messages.</summary>
+    public MessageStore Store
+    {
+        get
+        {
+            Node.Store.WaitForDispatch();
+            return Node.Store;
+        }
+    }
+
     private static CancellationToken Ct => TestContext.Current.CancellationToken;
 
+    /// <param name="time">
+    /// A <see cref="ManualTimeProvider"/> also holds the timers. Any other clock is real time, which needs <see cref="AloneInTheProcess"/>.
+    /// </param>
     public static async Task<TestBroker> StartAsync(
         Func<BrokerOptions, BrokerOptions>? change = null, TemporaryFolder? folder = null, IStorageDevice? device = null,
             TimeProvider? time = null, ILoggerFactory? loggerFactory = null)
     {
+        var clock = MessageClock.OfTest;
+        if (time is not (null or ManualTimeProvider)) RequireAlone();
+        time ??= clock;
         var own = folder is null ? new TemporaryFolder() : null;
         var port = FreePorts.Next();
         var options = new BrokerOptions
@@ -53,10 +76,9 @@ internal sealed class TestBroker : IAsyncDisposable
         options = change?.Invoke(options) ?? options;
         try
         {
-            var node =
-                await EmbeddedBroker.StartAsync(
-                options, loggerFactory ?? NullLoggerFactory.Instance, time ?? TimeProvider.System, device ?? new FileSystemDevice(), Ct);
-            return new TestBroker(node, own);
+            var node = await EmbeddedBroker.StartAsync(
+                options, loggerFactory ?? NullLoggerFactory.Instance, time, device ?? new FileSystemDevice(), Ct);
+            return new TestBroker(node, own, time);
         }
         catch
         {
@@ -73,6 +95,23 @@ internal sealed class TestBroker : IAsyncDisposable
             IndexSlots = 1000,
             IndexEntries = 4000,
         };
+
+    /// <summary>Moves the clock, and returns when the broker has delivered the delayed, timed and popped messages that are due.</summary>
+    public async Task AdvanceAsync(long ms)
+    {
+        RequireOwner();
+        Node.Store.WaitForDispatch();
+        if (_time is ManualTimeProvider manual) manual.Advance(TimeSpan.FromMilliseconds(ms));
+        else Assert.IsType<MessageClock>(_time).Advance(ms);
+        await Node.Pending.DeliverDueAsync().WaitAsync(Long, Ct);
+    }
+
+    /// <summary>Lets the transaction timeout pass, runs one round of checks, and says whether it asked a producer.</summary>
+    public async Task<bool> CheckTransactionsAsync()
+    {
+        await AdvanceAsync((long)Node.Pending.TransactionTimeout.TotalMilliseconds);
+        return await Node.Pending.CheckTransactionsAsync().WaitAsync(Long, Ct);
+    }
 
     /// <summary>Starts a slave of this master, and waits until it has a message and the topic that came with it.</summary>
     public async Task IsFollowedAsync(Func<BrokerOptions, BrokerOptions> change, RemotingClient client)
@@ -107,6 +146,8 @@ internal sealed class TestBroker : IAsyncDisposable
         int? version = null
     )
     {
+        RequireOwner();
+        if (!IsWrite(code)) Node.Store.WaitForDispatch();
         var request = version is { } v
             ? new RemotingCommand { Code = code, ExtFields = fields ?? new(), Body = body, Version = v }
             : RemotingCommand.CreateRequest(code, fields, body);
@@ -169,7 +210,7 @@ internal sealed class TestBroker : IAsyncDisposable
         return MessageRecordCodec.DecodeAll(response.Body);
     }
 
-    /// <summary>Waits until a queue holds so many messages and gives them.</summary>
+    /// <summary>Waits for messages that no answer has confirmed, such as a commit by a checker, and gives the queue.</summary>
     public async Task<List<MessageRecord>> ArrivedAsync(string topic, int count, int queueId = 0)
     {
         await Eventually.TrueAsync($"{count} messages in {topic}:{queueId}", () => Node.Store.QueueBounds(topic, queueId).Max >= count);
@@ -221,5 +262,21 @@ internal sealed class TestBroker : IAsyncDisposable
         foreach (var client in _clients) await client.DisposeAsync();
         await Node.DisposeAsync();
         _ownFolder?.Dispose();
+    }
+
+    /// <summary>These requests don't wait for dispatch, because they must work while the queues lag behind the log.</summary>
+    private static bool IsWrite(int code) => code
+        is RequestCode.SendMessage or RequestCode.SendMessageV2 or RequestCode.SendBatchMessage or RequestCode.ConsumerSendMsgBack
+        or RequestCode.EndTransaction or RequestCode.RecallMessage or RequestCode.DeleteTopicInBroker;
+
+    private static void RequireAlone()
+    {
+        if (TestContext.Current.TestCollection is IXunitTestCollection { DisableParallelization: true }) return;
+        throw new InvalidOperationException("A test on real time must run alone. Give its class [Collection<AloneInTheProcess>].");
+    }
+
+    private void RequireOwner()
+    {
+        if (MessageClock.OfTest != _clock) throw new InvalidOperationException("A broker belongs to one test. Start another one here.");
     }
 }

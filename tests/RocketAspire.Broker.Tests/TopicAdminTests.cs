@@ -29,12 +29,12 @@ public sealed class TopicAdminTests
     {
         await using var broker = await TestBroker.StartAsync();
         for (var i = 0; i < 3; i++) await broker.SentAsync("orders", $"old {i}");
-        await Eventually.TrueAsync("the messages to be in the queue", () => broker.Node.Store.QueueBounds("orders", 0).Max == 3);
+        Assert.Equal(3, broker.Store.QueueBounds("orders", 0).Max);
         Assert.Equal(0, (await broker.InvokeAsync(RequestCode.DeleteTopicInBroker, new TopicRequestHeader("orders").ToExtFields())).Code);
-        Assert.DoesNotContain(broker.Node.Store.Queues, static queue => queue.Topic == "orders");
+        Assert.DoesNotContain(broker.Store.Queues, static queue => queue.Topic == "orders");
 
         await broker.SentAsync("orders", "new");
-        await Eventually.TrueAsync("the new message to be in the queue", () => broker.Node.Store.QueueBounds("orders", 0).Max == 1);
+        Assert.Equal(1, broker.Store.QueueBounds("orders", 0).Max);
         var pulled = Assert.Single(await broker.PulledAsync("orders"));
         Assert.Equal((0, "new"), (pulled.QueueOffset, System.Text.Encoding.UTF8.GetString(pulled.Body.Span)));
     }
@@ -230,7 +230,7 @@ public sealed class TopicAdminTests
         await using var broker = await TestBroker.StartAsync();
         await broker.CreateTopicAsync("orders", queues: 2);
         for (var i = 0; i < 3; i++) await broker.SentAsync("orders", "x", queueId: 1);
-        var records = await broker.ArrivedAsync("orders", 3, queueId: 1);
+        var records = await broker.PulledAsync("orders", queueId: 1);
         var stats = TopicStatsTable.Decode(
             (await broker.InvokeAsync(RequestCode.GetTopicStatsInfo, new TopicRequestHeader("orders").ToExtFields())).Body.Span
         );
@@ -281,7 +281,7 @@ public sealed class TopicAdminTests
     {
         await using var broker = await TestBroker.StartAsync();
         await broker.SentAsync("orders", "x");
-        await broker.ArrivedAsync("orders", 1);
+        await broker.PulledAsync("orders");
         var info = KvTable.Decode((await broker.InvokeAsync(RequestCode.GetBrokerRuntimeInfo)).Body.Span).Table;
         string[] read =
         [

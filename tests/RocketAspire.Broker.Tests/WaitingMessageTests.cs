@@ -1,5 +1,4 @@
 using RocketAspire.Broker.Settings;
-using RocketAspire.Broker.Tests.Lite;
 using RocketAspire.Broker.Tests.Transactions;
 using RocketAspire.Protocol.Headers;
 using RocketAspire.Protocol.Messages;
@@ -11,8 +10,6 @@ namespace RocketAspire.Broker.Tests;
 /// <summary>Topics and settings change while delayed, timed and half messages wait.</summary>
 public sealed class WaitingMessageTests
 {
-    private readonly ManualTimeProvider _time = new();
-
     [Theory]
     [InlineData("DELAY", "2", false)]
     [InlineData("DELAY", "2", true)]
@@ -57,19 +54,14 @@ public sealed class WaitingMessageTests
     [Fact]
     public async Task No_producer_is_asked_about_a_half_message_of_a_deleted_topic()
     {
-        await using var broker = await TestBroker.StartAsync(time: _time);
+        await using var broker = await TestBroker.StartAsync();
         var producer = await TestProducer.ConnectAsync(broker);
         producer.Answer = MessageSysFlag.TransactionCommit;
         await SendHalfAsync(broker, "old");
         await DeleteAsync(broker);
         await SendHalfAsync(broker, "new");
 
-        await broker.PassAsync(_time, 30);
-        await Eventually.TrueAsync("the check", () =>
-        {
-            _time.Advance(TimeSpan.FromMilliseconds(20));
-            return !producer.Asked.IsEmpty;
-        });
+        await broker.CheckTransactionsAsync();
 
         Assert.Equal("new", TestBroker.Text(Assert.Single(await broker.ArrivedAsync("orders", 1))));
         Assert.Equal("new", Assert.Single(producer.Asked).Header.MsgId);
@@ -98,32 +90,27 @@ public sealed class WaitingMessageTests
         foreach (var topic in new[] { "delayed", "timed", "%DLQ%consumers" }) Assert.Equal([body], await DeliveredAsync(broker, topic));
     }
 
-    private async Task<TestBroker> AfterAsync(
+    private static async Task<TestBroker> AfterAsync(
         TemporaryFolder folder, bool restarts, Func<TestBroker, Task> act, Func<BrokerOptions, BrokerOptions>? change = null)
     {
-        var broker = await TestBroker.StartAsync(folder: folder, time: _time);
+        var broker = await TestBroker.StartAsync(folder: folder);
         await act(broker);
         if (!restarts) return broker;
         await broker.DisposeAsync();
-        return await TestBroker.StartAsync(change, folder, time: _time);
+        return await TestBroker.StartAsync(change, folder);
     }
 
-    /// <summary>Moves the clock until the topic has a message. Messages that wait equally long arrive in the order of sending.</summary>
-    private async Task<IEnumerable<string>> DeliveredAsync(TestBroker broker, string topic)
+    /// <summary>Lets the delay of five seconds pass. Messages that wait equally long arrive in the order of sending.</summary>
+    private static async Task<IEnumerable<string>> DeliveredAsync(TestBroker broker, string topic)
     {
-        await Eventually.TrueAsync($"a message in {topic}", () =>
-        {
-            if (broker.Node.Store.QueueBounds(topic, 0).Max > 0) return true;
-            _time.Advance(TimeSpan.FromMilliseconds(500));
-            return false;
-        });
-        return MessageRecordCodec.DecodeAll(broker.Node.Store.ReadQueue(topic, 0, 0, 32, int.MaxValue, null).Body).Select(TestBroker.Text);
+        await broker.AdvanceAsync(ms: 5000);
+        return broker.Store.ReadAll(topic).Select(TestBroker.Text);
     }
 
-    private async Task SendHalfAsync(TestBroker broker, string id)
+    private static async Task SendHalfAsync(TestBroker broker, string id)
     {
         var header = TestBroker.Header("orders", 0, TestBroker.Properties(("TRAN_MSG", "true"), ("PGROUP", "producers"), ("UNIQ_KEY", id)));
-        var born = header with { BornTimestamp = _time.GetUtcNow().ToUnixTimeMilliseconds() };
+        var born = header with { BornTimestamp = broker.NowMs };
         Assert.Equal(0, (await broker.SendAsync(born, System.Text.Encoding.UTF8.GetBytes(id))).Code);
     }
 

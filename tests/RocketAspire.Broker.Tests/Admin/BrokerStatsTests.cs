@@ -38,7 +38,7 @@ public sealed class BrokerStatsTests
         await using var broker = await TestBroker.StartAsync(static o => o with { ClusterName = "cluster" }, null, null, clock);
         Assert.Null(await AskAsync(broker, "TOPIC_PUT_NUMS", "orders"));
         for (var i = 0; i < 3; i++) await broker.SentAsync("orders", $"m{i}");
-        var records = await broker.ArrivedAsync("orders", 3);
+        var records = await broker.PulledAsync("orders");
         // Not due before the test ends: its delivery counts as one more.
         var back = new ConsumerSendMsgBackRequestHeader { Offset = records[0].PhysicalOffset, Group = "consumers", DelayLevel = 5 };
         Assert.Equal(0, (await broker.InvokeAsync(RequestCode.ConsumerSendMsgBack, back.ToExtFields())).Code);

@@ -45,7 +45,6 @@ public sealed class ConsumerCallTests
         });
         await JoinAsync(broker, consumer, "c1");
         var sent = await broker.SentAsync("orders", "a");
-        await broker.ArrivedAsync("orders", 1);
         var response = await broker.InvokeAsync(
             RequestCode.ConsumeMessageDirectly,
             new ConsumeMessageDirectlyRequestHeader(Group, "c1", sent.MsgId, null).ToExtFields()
@@ -105,7 +104,6 @@ public sealed class ConsumerCallTests
         }), "c1");
         await broker.CreateTopicAsync("orders", queues: 2);
         for (var i = 0; i < 20; i++) await broker.SentAsync("orders", $"m{i}", queueId: i % 2);
-        await broker.ArrivedAsync("orders", 10, queueId: 1);
         broker.Node.Tables.ConsumerOffsets.Commit(Group, "orders", 0, 4);
         broker.Node.Tables.ConsumerOffsets.Commit(Group, "orders", 1, 0);
         var response = await broker.InvokeAsync(
@@ -187,7 +185,6 @@ public sealed class ConsumerCallTests
     {
         await using var broker = await TestBroker.StartAsync();
         foreach (var tag in (string[])["a", "b"]) await broker.SentAsync("orders", tag, properties: TestBroker.Properties(("TAGS", tag)));
-        await broker.ArrivedAsync("orders", 2);
         Assert.True(SubscriptionData.TryBuild("orders", "b", null, out var wanted));
         var asked = 0;
         var client = broker.NewClient(new AnsweringProcessor(RequestCode.GetConsumerRunningInfo, request =>
@@ -228,7 +225,6 @@ public sealed class ConsumerCallTests
     {
         await using var broker = await TestBroker.StartAsync();
         foreach (var tag in (string[])["a", "b"]) await broker.SentAsync("orders", tag, properties: TestBroker.Properties(("TAGS", tag)));
-        await broker.ArrivedAsync("orders", 2);
         Assert.True(SubscriptionData.TryBuild("orders", "b", null, out var wanted));
         var client = await JoinAsync(
             broker,

@@ -1,7 +1,6 @@
 using RocketAspire.Protocol.Bodies;
 using RocketAspire.Protocol.Headers;
 using RocketAspire.Protocol.Remoting;
-using RocketAspire.TestSupport;
 
 namespace RocketAspire.Broker.Tests.Admin;
 
@@ -36,17 +35,15 @@ public sealed class ConsumptionTests
     [Fact]
     public async Task A_time_span_tells_how_late_a_group_is()
     {
-        var clock = new ManualTimeProvider();
-        await using var broker = await TestBroker.StartAsync(null, null, null, clock);
-        var start = clock.GetUtcNow().ToUnixTimeMilliseconds();
+        await using var broker = await TestBroker.StartAsync();
+        var start = broker.NowMs;
         await broker.CreateTopicAsync("orders", queues: 2);
         for (var i = 0; i < 3; i++)
         {
             await broker.SentAsync("orders", $"m{i}");
-            clock.Advance(TimeSpan.FromMilliseconds(100));
+            await broker.AdvanceAsync(ms: 100);
         }
 
-        await broker.ArrivedAsync("orders", 3);
         broker.Node.Tables.ConsumerOffsets.Commit("consumers", "orders", 0, 1);
         var response = await broker.InvokeAsync(
             RequestCode.QueryConsumeTimeSpan,
@@ -119,8 +116,7 @@ public sealed class ConsumptionTests
         await using var broker = await TestBroker.StartAsync();
         await broker.CreateTopicAsync("orders", queues: 1);
         for (var i = 0; i < 3; i++) await broker.SentAsync("orders", $"m{i}");
-        await broker.ArrivedAsync("orders", 3);
-        broker.Node.Tables.ConsumerOffsets.Commit("consumers", "orders", 0, 1);
+        await broker.CommittedAsync("consumers", "orders", 0, 1);
         var response = await broker.InvokeAsync(
             RequestCode.GetBrokerConsumeStats,
             new GetConsumeStatsInBrokerRequestHeader(false).ToExtFields()
@@ -145,7 +141,7 @@ public sealed class ConsumptionTests
         var (group, producers) = Assert.Single(ProducerTableInfo.Decode(response.Body.Span).Groups);
         var producer = Assert.Single(producers);
         Assert.Equal(("producers", "c1", "127.0.0.1", "DOTNET"), (group, producer.ClientId, producer.RemoteIp, producer.Language));
-        Assert.InRange(DateTimeOffset.UtcNow.ToUnixTimeMilliseconds() - producer.LastUpdateTimestamp, 0, 20_000);
+        Assert.InRange(broker.NowMs - producer.LastUpdateTimestamp, 0, 20_000);
         response = await broker.InvokeAsync(RequestCode.GetSystemTopicListFromBroker);
         var topics = TopicList.Decode(response.Body.Span).Topics;
         foreach (var name in new[] { "TBW102", "RMQ_SYS_TRANS_HALF_TOPIC", "DefaultCluster", "broker-a" }) Assert.Contains(name, topics);

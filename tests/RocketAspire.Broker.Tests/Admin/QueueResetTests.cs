@@ -66,7 +66,7 @@ public sealed class QueueResetTests
         for (var i = 0; i < 6; i++) await broker.SentAsync("orders", $"m{i}", queueId: i % 2);
         for (var queueId = 0; queueId < 2; queueId++)
         {
-            await broker.ArrivedAsync("orders", 3, queueId);
+            await broker.PulledAsync("orders", queueId);
             broker.Node.Tables.ConsumerOffsets.Commit(Group, "orders", queueId, 3);
         }
 

@@ -1,7 +1,5 @@
-using RocketAspire.Broker.Tests.Lite;
 using RocketAspire.Broker.Tests.Releases;
 using RocketAspire.Protocol.Remoting;
-using RocketAspire.TestSupport;
 
 namespace RocketAspire.Broker.Tests.Admin;
 
@@ -10,13 +8,12 @@ public sealed class TimeResetTests
     [Fact]
     public async Task A_reset_to_the_time_of_a_batch_repeats_all_of_it_and_one_to_a_later_time_nothing()
     {
-        var time = new ManualTimeProvider();
-        await using var broker = await TestBroker.StartAsync(time: time);
+        await using var broker = await TestBroker.StartAsync();
         await broker.SentAsync("orders", "before");
-        await broker.PassAsync(time, 1);
+        await broker.AdvanceAsync(ms: 1000);
         Assert.Equal(0, (await broker.SendBatchAsync("orders", null, [.. Enumerable.Repeat("", 50)])).Code);
         await broker.CommittedAsync("consumers", "orders", 0, 20);
-        var stored = time.GetUtcNow().ToUnixTimeMilliseconds();
+        var stored = broker.NowMs;
 
         foreach (var (at, offset) in new[] { (stored, 1L), (stored + 60_000, 51L) })
         {

@@ -55,7 +55,7 @@ public sealed class ToolsOfApacheTests
         await broker.CommittedAsync("consumers", "orders", 0, 1);
         Assert.Equal((1, 1), await ProgressAsync(broker));
 
-        await broker.ArrivedAsync("orders", 3);
+        await broker.PulledAsync("orders");
         await broker.CommittedAsync("consumers", "orders", 0, 2);
         Assert.Equal((2, 3), await ProgressAsync(broker));
 

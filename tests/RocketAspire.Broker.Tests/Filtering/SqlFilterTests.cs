@@ -28,7 +28,6 @@ public sealed class SqlFilterTests
     {
         await using var broker = await TestBroker.StartAsync(Enabled);
         for (var i = 0; i < 10; i++) await broker.SentAsync("orders", $"m{i}", properties: TestBroker.Properties(("n", $"{i}")));
-        await broker.ArrivedAsync("orders", 10);
         var response = await broker.PullAsync(Pull("n BETWEEN 3 AND 5"));
         Assert.Equal(["m3", "m4", "m5"], MessageRecordCodec.DecodeAll(response.Body).Select(TestBroker.Text));
         Assert.Equal("10", response.ExtFields["nextBeginOffset"]);
@@ -42,7 +41,6 @@ public sealed class SqlFilterTests
         await using var broker = await TestBroker.StartAsync(Enabled);
         await broker.SentAsync("orders", "no", properties: TestBroker.Properties(("n", "1")));
         await broker.SentAsync("orders", "yes", properties: TestBroker.Properties(("n", "2")));
-        await broker.ArrivedAsync("orders", 2);
         Assert.Equal(0, (await broker.HeartbeatAsync(broker.Client, "c1", "consumers", Sql("n = 2"))).Code);
         var response = await broker.PullAsync(TestBroker.PullHeader("orders") with { SysFlag = 0, SubVersion = 1 });
         Assert.Equal(["yes"], MessageRecordCodec.DecodeAll(response.Body).Select(TestBroker.Text));
@@ -51,7 +49,7 @@ public sealed class SqlFilterTests
     [Fact]
     public async Task A_held_pull_waits_on_while_only_unwanted_messages_come()
     {
-        await using var broker = await TestBroker.StartAsync(Enabled);
+        await using var broker = await TestBroker.StartAsync(Enabled, time: new ManualTimeProvider());
         await broker.CreateTopicAsync("orders");
         var waiting = broker.PullAsync(Pull("n = 9", suspendMs: 15_000));
         for (var i = 0; i < 9; i++) await broker.SentAsync("orders", $"m{i}", properties: TestBroker.Properties(("n", $"{i}")));
@@ -61,7 +59,13 @@ public sealed class SqlFilterTests
 
         // At the end of its time it is told how far it has seen.
         var ended = broker.PullAsync(Pull("n = 99", offset: 10, suspendMs: 400));
+        await Eventually.TrueAsync("the pull to be held", async () => await broker.TroubleAsync("heldPulls") == "1");
         await broker.SentAsync("orders", "m10", properties: TestBroker.Properties(("n", "10")));
+        await Eventually.TrueAsync("the pull to end", async () =>
+        {
+            await broker.AdvanceAsync(ms: 100);
+            return ended.IsCompleted;
+        });
         var response = await ended;
         Assert.Equal((ResponseCode.PullNotFound, "11"), (response.Code, response.ExtFields["nextBeginOffset"]));
     }
@@ -139,7 +143,6 @@ public sealed class SqlFilterTests
         await broker.SentAsync("%RETRY%consumers", "wanted", properties: TestBroker.Properties(("RETRY_TOPIC", "orders"), ("n", "1")));
         await broker.SentAsync("%RETRY%consumers", "unwanted", properties: TestBroker.Properties(("RETRY_TOPIC", "orders"), ("n", "2")));
         await broker.SentAsync("%RETRY%consumers", "other", properties: TestBroker.Properties(("RETRY_TOPIC", "others"), ("n", "2")));
-        await Eventually.TrueAsync("three retries", () => broker.Node.Store.QueueBounds("%RETRY%consumers", 0).Max == 3);
         var response = await broker.PullAsync(TestBroker.PullHeader("%RETRY%consumers") with { SysFlag = 0, SubVersion = 1 });
         Assert.Equal(expected, MessageRecordCodec.DecodeAll(response.Body).Select(TestBroker.Text));
     }

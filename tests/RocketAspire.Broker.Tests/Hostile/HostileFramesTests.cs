@@ -17,7 +17,7 @@ namespace RocketAspire.Broker.Tests.Hostile;
 /// <summary>
 /// 100,000 damaged and misleading frames at a broker and a name server that go on serving. ROCKETASPIRE_FUZZ_SEED repeats a run.
 /// </summary>
-[Collection(nameof(AloneInTheProcess))]
+[Collection<AloneInTheProcess>]
 public sealed class HostileFramesTests
 {
     private const int Frames = 100_000;
@@ -92,7 +92,7 @@ public sealed class HostileFramesTests
         Assert.True(grown < MemoryGrowthLimit, $"{grown} bytes more than before");
 
         await broker.SentAsync("Sound", "after");
-        Assert.Equal(["before", "after"], (await broker.ArrivedAsync("Sound", 2)).Select(TestBroker.Text));
+        Assert.Equal(["before", "after"], (await broker.PulledAsync("Sound")).Select(TestBroker.Text));
         await using var client = new RemotingClient(new RemotingClientOptions(), NullLoggerFactory.Instance);
         var route = await client.InvokeAsync(
             nameServer.Endpoint.ToString(),

@@ -11,6 +11,8 @@ public sealed class RetentionTests
 {
     private const int FileSize = 4096;
 
+    private static readonly TimeSpan CleanInterval = new RetentionOptions().CleanResourceInterval;
+
     private readonly ManualTimeProvider _clock = new();
     private double _used = 0.1;
     private TestBroker? _broker;
@@ -22,10 +24,10 @@ public sealed class RetentionTests
         await using var broker = await StartAsync();
         await FillAsync(broker, 40);
         var end = broker.Node.Store.MaxPhysicalOffset;
-        _clock.Advance(TimeSpan.FromMinutes(90));
+        Pass(TimeSpan.FromMinutes(90));
         Assert.Equal(0, broker.Node.Store.MinPhysicalOffset);
 
-        _clock.Advance(TimeSpan.FromMinutes(31));
+        Pass(TimeSpan.FromMinutes(31));
         await OnlyLastFileIsLeftAsync(broker);
 
         var store = broker.Node.Store;
@@ -50,12 +52,12 @@ public sealed class RetentionTests
         await using var broker = await StartAsync(static o => o with { DeleteWhen = "" });
         await FillAsync(broker, 20);
         var boundary = broker.Node.Store.MaxPhysicalOffset / FileSize * FileSize;
-        _clock.Advance(TimeSpan.FromMinutes(61));
+        Pass(TimeSpan.FromMinutes(61));
         await FillAsync(broker, 20);
         _used = 0.8;
-        _clock.Advance(TimeSpan.FromSeconds(11));
+        Pass(TimeSpan.FromSeconds(11));
         await Eventually.TrueAsync("the expired files are gone", () => broker.Node.Store.MinPhysicalOffset == boundary);
-        _clock.Advance(TimeSpan.FromSeconds(11));
+        Pass(TimeSpan.FromSeconds(11));
         Assert.Equal(boundary, broker.Node.Store.MinPhysicalOffset);
 
         _used = 0.87;
@@ -69,7 +71,7 @@ public sealed class RetentionTests
         await using var broker = await StartAsync();
         await broker.SentAsync("orders", "before");
         _used = 0.91;
-        _clock.Advance(TimeSpan.FromSeconds(11));
+        Pass(TimeSpan.FromSeconds(11));
         var refused = await broker.SendAsync("orders", "x");
         var problem = await broker.TroubleAsync("storeProblem");
         Assert.Matches(
@@ -78,10 +80,10 @@ public sealed class RetentionTests
             problem
         );
         Assert.Equal((ResponseCode.ServiceNotAvailable, "service not available now: " + problem), (refused.Code, refused.Remark));
-        Assert.Equal(["before"], (await broker.ArrivedAsync("orders", 1)).Select(TestBroker.Text));
+        Assert.Equal(["before"], (await broker.PulledAsync("orders")).Select(TestBroker.Text));
 
         _used = 0.9;
-        _clock.Advance(TimeSpan.FromSeconds(11));
+        Pass(TimeSpan.FromSeconds(11));
         await broker.SentAsync("orders", "after");
         Assert.Null(await broker.TroubleAsync("storeProblem"));
     }
@@ -93,7 +95,7 @@ public sealed class RetentionTests
         await using var broker = await StartAsync(static o => o with { DeleteWhen = "" });
         await FillAsync(broker, 40);
         Assert.Equal(0, (await broker.InvokeAsync(RequestCode.DeleteExpiredCommitlog)).Code);
-        _clock.Advance(TimeSpan.FromMinutes(61));
+        Pass(TimeSpan.FromMinutes(61));
         Assert.Equal(0, (await broker.InvokeAsync(RequestCode.DeleteExpiredCommitlog)).Code);
         await OnlyLastFileIsLeftAsync(broker);
     }
@@ -106,7 +108,7 @@ public sealed class RetentionTests
         await FillAsync(broker, 40);
         var update = Encoding.UTF8.GetBytes("fileReservedTime=1\ndeleteWhen=01;02\n");
         Assert.Equal(0, (await broker.InvokeAsync(RequestCode.UpdateBrokerConfig, null, update)).Code);
-        _clock.Advance(TimeSpan.FromMinutes(61));
+        Pass(TimeSpan.FromMinutes(61));
         await OnlyLastFileIsLeftAsync(broker);
     }
 
@@ -119,7 +121,7 @@ public sealed class RetentionTests
         var rarely = await broker.InvokeAsync(RequestCode.UpdateBrokerConfig, null, "cleanResourceInterval=3600000\n"u8.ToArray());
         Assert.Equal((0, null), (rarely.Code, rarely.Remark));
         _used = 0.87;
-        _clock.Advance(TimeSpan.FromMinutes(59));
+        Pass(TimeSpan.FromMinutes(59));
         Assert.Equal(0, broker.Node.Store.MinPhysicalOffset);
 
         Assert.Equal(0, (await broker.InvokeAsync(RequestCode.UpdateBrokerConfig, null, "cleanResourceInterval=10000\n"u8.ToArray())).Code);
@@ -132,10 +134,10 @@ public sealed class RetentionTests
         await using var broker = await StartAsync();
         await FillAsync(broker, 40);
         long needed = FileSize + 10;
-        broker.Node.Store.Retention.AddBound("a test", () => needed);
+        broker.Store.Retention.AddBound("a test", () => needed);
         _used = 0.95;
         await TickUntilAsync("the file before it is gone", () => broker.Node.Store.MinPhysicalOffset == FileSize);
-        _clock.Advance(TimeSpan.FromMinutes(1));
+        Pass(TimeSpan.FromMinutes(1));
         Assert.Equal(FileSize, broker.Node.Store.MinPhysicalOffset);
 
         needed = long.MaxValue;
@@ -148,16 +150,15 @@ public sealed class RetentionTests
     {
         await using var broker = await StartAsync(change: static o => o with { Store = o.Store with { DelayLevelsMs = [7_200_000] } });
         await broker.SentAsync("orders", "later", queueId: 3, properties: TestBroker.Properties(("DELAY", "1")));
-        await Eventually.TrueAsync("it is in its level's queue", () => broker.Node.Store.QueueBounds(TopicNames.Schedule, 0).Max == 1);
         await FillAsync(broker, 40);
         _used = 0.87;
-        for (var i = 0; i < 6; i++) _clock.Advance(TimeSpan.FromSeconds(20));
+        for (var i = 0; i < 6; i++) Pass(TimeSpan.FromSeconds(20));
         Assert.Equal(0, broker.Node.Store.MinPhysicalOffset);
 
-        _clock.Advance(TimeSpan.FromHours(2));
+        Pass(TimeSpan.FromHours(2));
         // The clock goes on: the delivery may have been about to set its timer when it jumped.
-        await TickUntilAsync("it is delivered", () => broker.Node.Store.QueueBounds("orders", 3).Max == 1);
-        Assert.Equal("later", TestBroker.Text(Assert.Single(await broker.ArrivedAsync("orders", 1, queueId: 3))));
+        await TickUntilAsync("it is delivered", () => broker.Store.QueueBounds("orders", 3).Max == 1);
+        Assert.Equal("later", TestBroker.Text(Assert.Single(await broker.PulledAsync("orders", queueId: 3))));
         await TickUntilAsync("all files but the last are gone", () => IsLastFile(broker));
     }
 
@@ -177,14 +178,14 @@ public sealed class RetentionTests
 
             Assert.Equal(0, (await broker.InvokeAsync(RequestCode.CleanExpiredConsumequeue)).Code);
             Assert.False(Directory.Exists(folder["store/consumequeue/dropped"]));
-            Assert.Equal((1, 1), broker.Node.Store.QueueBounds("known", 0));
+            Assert.Equal((1, 1), broker.Store.QueueBounds("known", 0));
             Assert.Equal(1, (await broker.SentAsync("known", "y")).QueueOffset);
             Assert.Equal(0, (await broker.SentAsync("dropped", "y")).QueueOffset);
         }
 
         await using var again = await StartAsync(folder: folder);
         Assert.Equal(2, (await again.SentAsync("known", "z")).QueueOffset);
-        Assert.Equal(["y", "z"], (await AtLeastAsync(again, "known", 3, 1)).Select(TestBroker.Text));
+        Assert.Equal(["y", "z"], (await again.PulledAsync("known", offset: 1)).Select(TestBroker.Text));
     }
 
     [Fact]
@@ -221,9 +222,8 @@ public sealed class RetentionTests
 
     private static async Task FillAsync(TestBroker broker, int messages)
     {
-        var before = broker.Node.Store.QueueBounds("orders", 0).Max;
         for (var i = 0; i < messages; i++) await broker.SentAsync("orders", new string('x', 300));
-        await Eventually.TrueAsync("the messages can be read", () => broker.Node.Store.QueueBounds("orders", 0).Max == before + messages);
+        broker.Node.Store.WaitForDispatch();
     }
 
     private static bool IsLastFile(TestBroker broker) =>
@@ -231,20 +231,16 @@ public sealed class RetentionTests
 
     private Task OnlyLastFileIsLeftAsync(TestBroker broker) => TickUntilAsync("only the last file is left", () => IsLastFile(broker));
 
-    private async Task TickUntilAsync(string what, Func<bool> condition)
+    private Task TickUntilAsync(string what, Func<bool> condition) => Eventually.TrueAsync(what, () =>
     {
-        await Eventually.TrueAsync(what, () =>
-        {
-            _clock.Advance(TimeSpan.FromSeconds(10));
-            return condition();
-        });
+        Pass(CleanInterval);
+        return condition();
+    });
+
+    private void Pass(TimeSpan time)
+    {
+        _clock.AdvanceInSteps(time, CleanInterval);
         // The broker may be closing the idle connection just now, and the next request would be lost on it.
         _broker?.Client.CloseConnection(_broker.Address);
-    }
-
-    private static async Task<List<MessageRecord>> AtLeastAsync(TestBroker broker, string topic, long max, long from)
-    {
-        await Eventually.TrueAsync($"{topic} reaches {max}", () => broker.Node.Store.QueueBounds(topic, 0).Max == max);
-        return await broker.PulledAsync(topic, offset: from);
     }
 }

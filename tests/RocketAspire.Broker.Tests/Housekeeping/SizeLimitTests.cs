@@ -12,6 +12,8 @@ public sealed class SizeLimitTests : IDisposable
     private const int FileSize = 4096;
     private const int Limit = 4 * FileSize;
 
+    private static readonly TimeSpan CleanInterval = new RetentionOptions().CleanResourceInterval;
+
     private readonly ManualTimeProvider _clock = new();
     private readonly CollectedLogs _logs = new();
 
@@ -40,7 +42,7 @@ public sealed class SizeLimitTests : IDisposable
         await broker.AckedAsync(first);
         while (broker.Node.Store.MaxPhysicalOffset <= 3 * Limit) await broker.SentAsync("other", new string('x', 300));
         await broker.ChangedAsync(first, 86_400_000);
-        _clock.Advance(TimeSpan.FromHours(2));
+        _clock.AdvanceInSteps(TimeSpan.FromHours(2), CleanInterval);
 
         await TickUntilAsync("the broker warns", () => _logs.Warnings.Any(static line => line.Contains("pop", StringComparison.Ordinal)));
 
@@ -55,7 +57,7 @@ public sealed class SizeLimitTests : IDisposable
         var sent = await FillAsync(broker, Limit + (3 * FileSize));
         await broker.CommittedAsync("billing", "orders", 0, sent);
         await broker.CommittedAsync("shipping", "orders", 0, 12);
-        _clock.Advance(TimeSpan.FromHours(2));
+        _clock.AdvanceInSteps(TimeSpan.FromHours(2), CleanInterval);
 
         await TickUntilAsync("the broker warns", () => _logs.Contains("unconsumed messages of topic orders for group shipping"));
 
@@ -75,7 +77,7 @@ public sealed class SizeLimitTests : IDisposable
         await TickUntilAsync("the broker warns", () => _logs.Contains($"unconsumed messages of {whose}"), TimeSpan.FromSeconds(2));
         Assert.Equal(0, store.MinPhysicalOffset);
 
-        _clock.Advance(TimeSpan.FromHours(1));
+        _clock.AdvanceInSteps(TimeSpan.FromHours(1), CleanInterval);
         await TickUntilAsync("the round has ended", () => _logs.Contains("old log files deleted") && SizeOf(store) <= 2 * Limit);
 
         Assert.InRange(SizeOf(store), (2 * Limit) - FileSize, 2 * Limit);
@@ -89,10 +91,10 @@ public sealed class SizeLimitTests : IDisposable
         var store = broker.Node.Store;
         await FillAsync(broker, 2 * FileSize);
         await broker.CommittedAsync("shipping", "orders", 0, 3);
-        _clock.Advance(TimeSpan.FromHours(2));
+        _clock.AdvanceInSteps(TimeSpan.FromHours(2), CleanInterval);
         Assert.Equal(0, store.MinPhysicalOffset);
 
-        _clock.Advance(TimeSpan.FromHours(2));
+        _clock.AdvanceInSteps(TimeSpan.FromHours(2), CleanInterval);
         await TickUntilAsync("two files have expired", () => _logs.Contains("2 old log files deleted"));
 
         Assert.Equal(store.QueueBounds("orders", 0).Min - 3, Counted("topic orders for group shipping"));
@@ -106,7 +108,7 @@ public sealed class SizeLimitTests : IDisposable
     {
         var sent = 0;
         for (; broker.Node.Store.MaxPhysicalOffset <= bytes; sent++) await broker.SentAsync("orders", new string('x', 300));
-        await Eventually.TrueAsync("the messages can be read", () => broker.Node.Store.QueueBounds("orders", 0).Max == sent);
+        broker.Node.Store.WaitForDispatch();
         return sent;
     }
 
@@ -131,7 +133,7 @@ public sealed class SizeLimitTests : IDisposable
 
     private Task TickUntilAsync(string what, Func<bool> condition, TimeSpan? step = null) => Eventually.TrueAsync(what, () =>
     {
-        _clock.Advance(step ?? TimeSpan.FromSeconds(10));
+        _clock.Advance(step ?? CleanInterval);
         return condition();
     });
 }

@@ -1,6 +1,4 @@
-using RocketAspire.Protocol.Headers;
 using RocketAspire.Protocol.Messages;
-using RocketAspire.Protocol.Remoting;
 using RocketAspire.TestSupport;
 
 namespace RocketAspire.Broker.Tests.Lite;
@@ -20,23 +18,8 @@ internal static class LiteClock
             await LiteConsumer.CreateGroupAsync(broker);
         }
 
-        await Eventually.TrueAsync("pops are served", async () =>
-            (await broker.InvokeAsync(
-                RequestCode.PollingInfo,
-                new PollingInfoRequestHeader(LiteConsumer.Group, LiteConsumer.Topic, -1).ToExtFields())).Code
-            == ResponseCode.Success);
         return broker;
     }
-
-    /// <summary>Moves the clock after the queues have all messages.</summary>
-    public static async Task PassAsync(this TestBroker broker, ManualTimeProvider time, int seconds)
-    {
-        await broker.DispatchedAsync();
-        time.Advance(TimeSpan.FromSeconds(seconds));
-    }
-
-    public static Task DispatchedAsync(this TestBroker broker) => Eventually.TrueAsync(
-        "the queues to follow the log", () => broker.Node.Store.DispatchedOffset >= broker.Node.Store.MaxPhysicalOffset);
 
     public static long ProgressIn(this TestBroker broker, string liteTopic) =>
         broker.Node.Tables.ConsumerOffsets.Query(LiteConsumer.Group, LiteTopics.Queue(LiteConsumer.Topic, liteTopic), 0);

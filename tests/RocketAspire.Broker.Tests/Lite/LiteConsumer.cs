@@ -92,7 +92,7 @@ internal sealed class LiteConsumer(TestBroker broker, string clientId = "client-
             MaxMsgNum = max,
             PollTime = pollMs,
             InvisibleTime = invisibleMs,
-            BornTime = DateTimeOffset.UtcNow.ToUnixTimeMilliseconds(),
+            BornTime = broker.NowMs,
         }.ToExtFields(),
         null,
         Client);
@@ -100,10 +100,7 @@ internal sealed class LiteConsumer(TestBroker broker, string clientId = "client-
     /// <summary>Pops, waiting for a moment, and insists on messages.</summary>
     public async Task<List<LiteMessage>> PoppedAsync(int max = 32, long invisibleMs = 60_000)
     {
-        RemotingCommand response;
-        // A broker that has just started refuses pops until it has read its check points.
-        do response = await PopAsync(max, pollMs: 10_000, invisibleMs);
-        while (response.Code == ResponseCode.SystemBusy);
+        var response = await PopAsync(max, pollMs: 10_000, invisibleMs);
         Assert.Equal((ResponseCode.Success, "FOUND"), (response.Code, response.Remark));
         return Read(response);
     }

@@ -14,15 +14,13 @@ public sealed class LiteExpiryTests
         await using var broker = await LiteClock.StartAsync(_time);
         var client = new LiteConsumer(broker);
         await SendAsync(broker, "anna", "0");
-        await broker.DispatchedAsync();
         await client.SubscribeAsync("anna");
         for (var i = 1; i <= 5; i++)
         {
-            await broker.PassAsync(_time, 20);
+            await broker.AdvanceAsync(ms: 20_000);
             await SendAsync(broker, "anna", $"{i}");
         }
 
-        await broker.DispatchedAsync();
         Assert.Equal(["0", "1", "2", "3", "4", "5"], await client.TextsAsync());
     }
 
@@ -34,7 +32,7 @@ public sealed class LiteExpiryTests
 
         await using var again = await LiteClock.StartAsync(_time, folder);
         Assert.NotEqual(-1, again.ProgressIn("anna"));
-        await again.PassAsync(_time, 95);
+        await again.AdvanceAsync(ms: 95_000);
         Assert.Equal(-1, again.ProgressIn("anna"));
     }
 
@@ -47,7 +45,7 @@ public sealed class LiteExpiryTests
         await using var again = await LiteClock.StartAsync(_time, folder);
         var deleted = await again.InvokeAsync(RequestCode.DeleteTopicInBroker, new() { ["topic"] = Topic });
         Assert.Equal(ResponseCode.Success, deleted.Code);
-        await again.PassAsync(_time, 30);
+        await again.AdvanceAsync(ms: 30_000);
         Assert.Equal(-1, again.ProgressIn("anna"));
     }
 
@@ -58,7 +56,7 @@ public sealed class LiteExpiryTests
         await using (var broker = await LiteClock.StartAsync(_time, folder))
         {
             await ReadOneAsync(broker, "anna");
-            await broker.PassAsync(_time, 95);
+            await broker.AdvanceAsync(ms: 95_000);
             Assert.Equal(-1, broker.ProgressIn("anna"));
             await SendAsync(broker, "ben", "living");
         }
@@ -73,7 +71,6 @@ public sealed class LiteExpiryTests
     {
         var client = new LiteConsumer(broker);
         await SendAsync(broker, liteTopic, "read");
-        await broker.DispatchedAsync();
         await client.SubscribeAsync(liteTopic);
         await client.AckedAsync(Assert.Single(await client.PoppedAsync()));
     }

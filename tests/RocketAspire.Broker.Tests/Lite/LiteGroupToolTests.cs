@@ -1,7 +1,6 @@
 using RocketAspire.Protocol.Bodies;
 using RocketAspire.Protocol.Headers;
 using RocketAspire.Protocol.Remoting;
-using RocketAspire.TestSupport;
 using static RocketAspire.Broker.Tests.Lite.LiteConsumer;
 
 namespace RocketAspire.Broker.Tests.Lite;
@@ -12,7 +11,7 @@ public sealed class LiteGroupToolTests
     [Fact]
     public async Task Statistics_count_the_messages_that_are_not_acknowledged_in_each_queue()
     {
-        await using var broker = await LiteClock.StartAsync(new ManualTimeProvider());
+        await using var broker = await StartBrokerAsync();
         await SendToAsync(broker, "a", step: 1, "in queue 0", "in queue 1");
         await SendAsync(broker, "b", "one", "two", "three");
         Assert.Equal([4, 1, 0, 0], await BacklogAsync(broker));
@@ -38,8 +37,8 @@ public sealed class LiteGroupToolTests
         await using var broker = await StartBrokerAsync();
         await SendAsync(broker, "a", "old a");
         await SendAsync(broker, "b", "old b");
-        var between = DateTimeOffset.UtcNow.ToUnixTimeMilliseconds() + 1;
-        await Eventually.TrueAsync("a later millisecond", () => DateTimeOffset.UtcNow.ToUnixTimeMilliseconds() > between);
+        var between = broker.NowMs + 1;
+        await broker.AdvanceAsync(ms: 2);
         await SendAsync(broker, "a", "new a");
         await SendAsync(broker, "b", "new b");
         var client = new LiteConsumer(broker);

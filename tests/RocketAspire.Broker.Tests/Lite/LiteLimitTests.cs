@@ -54,9 +54,9 @@ public sealed class LiteLimitTests
     {
         await using var broker = await LiteClock.StartAsync(_time, maxLiteTopics: 1);
         await SendAsync(broker, "anna", "1");
-        await broker.PassAsync(_time, 50);
+        await broker.AdvanceAsync(ms: 50_000);
         Assert.Equal(ResponseCode.LmqQuotaExceeded, await CodeAsync(broker, "ben"));
-        await broker.PassAsync(_time, 45);
+        await broker.AdvanceAsync(ms: 45_000);
         Assert.Equal(ResponseCode.Success, await CodeAsync(broker, "ben"));
     }
 
@@ -66,7 +66,7 @@ public sealed class LiteLimitTests
         await using var broker = await LiteClock.StartAsync(_time, maxLiteTopics: 1);
         var tooLarge = await broker.SendAsync(Topic, new string('x', 5_000_000), properties: Naming("anna"));
         Assert.Equal(ResponseCode.MessageIllegal, tooLarge.Code);
-        await broker.PassAsync(_time, 65);
+        await broker.AdvanceAsync(ms: 65_000);
         Assert.Equal(ResponseCode.Success, await CodeAsync(broker, "ben"));
     }
 

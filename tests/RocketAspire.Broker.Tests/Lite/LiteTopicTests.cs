@@ -1,4 +1,3 @@
-using RocketAspire.Faults;
 using RocketAspire.Protocol.Bodies;
 using RocketAspire.Protocol.Messages;
 using RocketAspire.Protocol.Remoting;
@@ -49,7 +48,6 @@ public sealed class LiteTopicTests
         var client = new LiteConsumer(broker);
         await client.SubscribeAsync("anna");
         await SendAsync(broker, "anna", "1", "2", "3");
-        await broker.ArrivedAsync(Topic, 3);
 
         var first = await client.PoppedAsync(max: 2);
         Assert.Equal(["1", "2"], first.Select(static message => message.Text));
@@ -83,12 +81,17 @@ public sealed class LiteTopicTests
         await client.SubscribeAsync("anna");
         await SendAsync(broker, "anna", "1");
         Assert.Equal(0, Assert.Single(await client.PoppedAsync(invisibleMs: 300)).Tries);
-        var second = Assert.Single(await client.PoppedAsync());
+        var waiting = client.PoppedAsync();
+        Assert.Equal(ResponseCode.PollingTimeout, (await client.PopAsync()).Code);
+        MessageClock.OfTest.Advance(ms: 301);
+        var second = Assert.Single(await waiting);
         Assert.Equal(1, second.Tries);
         await client.ChangedAsync(second, 300, suspend: true);
+        await broker.AdvanceAsync(ms: 301);
         var third = Assert.Single(await client.PoppedAsync());
         Assert.Equal(1, third.Tries);
         await client.ChangedAsync(third, 300, suspend: false);
+        await broker.AdvanceAsync(ms: 301);
         Assert.Equal(2, Assert.Single(await client.PoppedAsync()).Tries);
     }
 
@@ -97,7 +100,6 @@ public sealed class LiteTopicTests
     {
         await using var broker = await StartBrokerAsync();
         await SendAsync(broker, "anna", "1", "2", "3");
-        await broker.ArrivedAsync(Topic, 3);
         var client = new LiteConsumer(broker);
         await client.TellAsync(LiteAction.PartialAdd, new LiteStart(LiteStartKind.TailN, 2), "anna");
         var last = await client.PoppedAsync();
@@ -119,7 +121,6 @@ public sealed class LiteTopicTests
             var client = new LiteConsumer(broker);
             await client.SubscribeAsync("anna");
             await SendAsync(broker, "anna", "1", "2");
-            await broker.ArrivedAsync(Topic, 2);
             await client.AckedAsync((await client.PoppedAsync())[0]);
         }
 
@@ -182,23 +183,19 @@ public sealed class LiteTopicTests
         var client = new LiteConsumer(broker);
         await client.SubscribeAsync("anna");
         await SendAsync(broker, "anna", [.. Enumerable.Range(0, 5).Select(static i => $"{i}" + new string('x', 400))]);
-        await broker.ArrivedAsync(Topic, 5);
         Assert.Equal(["0", "1"], (await client.PoppedAsync()).Select(static message => message.Text[..1]));
     }
 
     [Fact]
     public async Task A_lite_topic_expires_some_time_after_its_last_message()
     {
-        var time = new ShiftedTimeProvider(TimeProvider.System);
-        await using var broker = await TestBroker.StartAsync(time: time);
+        await using var broker = await TestBroker.StartAsync();
         await CreateTopicAsync(broker, "+message.type=LITE,+lite.topic.expiration=30");
         await CreateGroupAsync(broker);
         var client = new LiteConsumer(broker);
         await SendAsync(broker, "anna", "old");
-        await broker.ArrivedAsync(Topic, 1);
-        time.Offset = TimeSpan.FromMinutes(31);
+        await broker.AdvanceAsync(ms: 31 * 60_000);
         await SendAsync(broker, "anna", "new");
-        await broker.ArrivedAsync(Topic, 2);
         await client.SubscribeAsync("anna");
         Assert.Equal(["new"], (await client.PoppedAsync()).ConvertAll(static message => message.Text));
     }

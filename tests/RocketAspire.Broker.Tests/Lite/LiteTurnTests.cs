@@ -1,6 +1,5 @@
 using RocketAspire.Protocol.Bodies;
 using RocketAspire.Protocol.Remoting;
-using RocketAspire.TestSupport;
 using static RocketAspire.Broker.Tests.Lite.LiteConsumer;
 
 namespace RocketAspire.Broker.Tests.Lite;
@@ -12,11 +11,10 @@ public sealed class LiteTurnTests
     [InlineData(true)]
     public async Task A_pop_continues_behind_the_lite_topics_that_the_pop_before_it_has_read(bool takesAll)
     {
-        await using var broker = await LiteClock.StartAsync(new ManualTimeProvider());
+        await using var broker = await StartBrokerAsync();
         if (takesAll) await CreateGroupAsync(broker, ("lite.sub.wildcard", "true"));
         string[] names = ["a", "b", "c", "d", "e", "f"];
         foreach (var name in names) await SendAsync(broker, name, name);
-        await broker.DispatchedAsync();
         var client = new LiteConsumer(broker);
         await client.SubscribeAsync(takesAll ? [] : names);
         var first = await client.PoppedAsync(max: 3);
@@ -26,7 +24,6 @@ public sealed class LiteTurnTests
             await SendAsync(broker, message.LiteTopic, "later");
         }
 
-        await broker.DispatchedAsync();
         await client.TellAsync(LiteAction.CompleteAdd, null, takesAll ? [] : names);
         var second = await client.PoppedAsync(max: 3);
         Assert.Equal(names, first.Concat(second).Select(static message => message.Text).Order(StringComparer.Ordinal));
@@ -36,8 +33,7 @@ public sealed class LiteTurnTests
     [Fact]
     public async Task A_lite_topic_that_pops_found_empty_is_read_again_after_whatever_gives_it_messages()
     {
-        var time = new ManualTimeProvider();
-        await using var broker = await LiteClock.StartAsync(time);
+        await using var broker = await StartBrokerAsync();
         var (client, other) = (new LiteConsumer(broker), new LiteConsumer(broker, "client-2"));
         await SendAsync(broker, "a", "one", "two");
         await client.SubscribeAsync("quiet");
@@ -48,7 +44,7 @@ public sealed class LiteTurnTests
 
         await other.AckedAsync(first);
         await FindsAsync("another client's acknowledgement", "two", acknowledge: false);
-        await broker.PassAsync(time, 2);
+        await broker.AdvanceAsync(ms: 2000);
         await FindsAsync("the end of the invisible time", "two");
         await SendAsync(broker, "b", "unwanted so far");
         await FindsNothingAsync();
@@ -76,7 +72,7 @@ public sealed class LiteTurnTests
     [Fact]
     public async Task A_repeated_attempt_gets_the_same_messages_and_a_new_one_waits_for_them()
     {
-        await using var broker = await LiteClock.StartAsync(new ManualTimeProvider());
+        await using var broker = await StartBrokerAsync();
         await SendAsync(broker, "a", "one");
         var client = new LiteConsumer(broker) { AttemptId = "first" };
         await client.SubscribeAsync("a");
@@ -90,15 +86,14 @@ public sealed class LiteTurnTests
     [Fact]
     public async Task A_message_comes_again_at_its_own_time_when_a_later_one_is_acknowledged()
     {
-        var time = new ManualTimeProvider();
-        await using var broker = await LiteClock.StartAsync(time);
+        await using var broker = await StartBrokerAsync();
         await SendAsync(broker, "a", "one", "two");
         var client = new LiteConsumer(broker);
         await client.SubscribeAsync("a");
         var both = await client.PoppedAsync();
         await client.ChangedAsync(both[0], 1000, suspend: false);
         await client.AckedAsync(both[1]);
-        await broker.PassAsync(time, 2);
+        await broker.AdvanceAsync(ms: 2000);
         Assert.Equal("one", (await client.TextsAsync())[0]);
     }
 }

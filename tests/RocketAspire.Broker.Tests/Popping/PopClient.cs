@@ -1,4 +1,5 @@
 using System.Globalization;
+using RocketAspire.Broker.Settings;
 using RocketAspire.Protocol.Bodies;
 using RocketAspire.Protocol.Headers;
 using RocketAspire.Protocol.Messages;
@@ -22,6 +23,9 @@ internal static class PopClient
     public const string Group = "poppers";
     public const long Soon = 300;
 
+    /// <summary>The broker's wait for late acknowledgements, and the millisecond by which a changed receipt follows its pop.</summary>
+    public static readonly long GraceMs = (long)new PopOptions().ReviveGrace.TotalMilliseconds + 1;
+
     public static Task CreateGroupAsync(this TestBroker broker, string group = Group) =>
         broker.InvokeAsync(RequestCode.UpdateAndCreateSubscriptiongroup, null, new SubscriptionGroupConfig { GroupName = group }.Encode());
 
@@ -41,17 +45,21 @@ internal static class PopClient
             MaxMsgNums = max,
             InvisibleTime = invisibleMs,
             PollTime = pollMs,
-            BornTime = DateTimeOffset.UtcNow.ToUnixTimeMilliseconds(),
         };
 
-    public static Task<RemotingCommand> PopAsync(this TestBroker broker, PopMessageRequestHeader header, RemotingClient? client = null) =>
-        broker.InvokeAsync(RequestCode.PopMessage, header.ToExtFields(), null, client);
+    public static Task<RemotingCommand> PopAsync(this TestBroker broker, PopMessageRequestHeader header, RemotingClient? client = null)
+    {
+        if (header.BornTime == 0) header = header with { BornTime = broker.NowMs };
+        return broker.InvokeAsync(RequestCode.PopMessage, header.ToExtFields(), null, client);
+    }
+
+    /// <summary>Brings back the messages that are invisible for <see cref="Soon"/> or less.</summary>
+    public static Task PassInvisibleTimeAsync(this TestBroker broker) => broker.AdvanceAsync(Soon + GraceMs);
 
     /// <summary>Pops and insists on messages.</summary>
     public static async Task<List<Popped>> PoppedAsync(this TestBroker broker, PopMessageRequestHeader header)
     {
-        // The broker refuses a header that is older than half a second, as a reused one can be on a busy machine.
-        var response = await broker.PopAsync(header with { BornTime = DateTimeOffset.UtcNow.ToUnixTimeMilliseconds() });
+        var response = await broker.PopAsync(header);
         Assert.Equal((ResponseCode.Success, "FOUND"), (response.Code, response.Remark));
         return Read(response);
     }
@@ -62,13 +70,7 @@ internal static class PopClient
         var all = new List<Popped>();
         await RocketAspire.TestSupport.Eventually.TrueAsync($"{count} messages are popped", async () =>
         {
-            var response = await broker.PopAsync(
-                header with
-                {
-                    MaxMsgNums = Math.Min(32, count - all.Count),
-                    BornTime = DateTimeOffset.UtcNow.ToUnixTimeMilliseconds(),
-                }
-            );
+            var response = await broker.PopAsync(header with { MaxMsgNums = Math.Min(32, count - all.Count) });
             if (response.Code == ResponseCode.Success) all.AddRange(Read(response));
             return all.Count >= count;
         });

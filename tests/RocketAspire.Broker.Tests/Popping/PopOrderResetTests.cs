@@ -9,8 +9,6 @@ public sealed class PopOrderResetTests
 {
     private static readonly PopMessageRequestHeader Ordered = PopHeader("orders", queueId: 0, max: 2) with { Order = true };
 
-    private readonly ManualTimeProvider _time = new();
-
     [Theory]
     [InlineData(0, "m0")]
     [InlineData(2, "m2")]
@@ -24,7 +22,7 @@ public sealed class PopOrderResetTests
         Assert.Equal(["m2", "m3"], held.Select(static message => message.Text));
 
         await broker.CommittedAsync(Group, "orders", 0, offset);
-        _time.Advance(TimeSpan.FromMilliseconds(1));
+        await broker.AdvanceAsync(ms: 1);
 
         Assert.Equal(next, (await broker.PoppedAsync(Ordered))[0].Text);
         foreach (var message in held) await broker.AckedAsync(message);
@@ -59,9 +57,9 @@ public sealed class PopOrderResetTests
         Assert.Equal("m5", Assert.Single(await waiting).Text);
     }
 
-    private async Task<TestBroker> StartAsync()
+    private static async Task<TestBroker> StartAsync()
     {
-        var broker = await TestBroker.StartAsync(time: _time);
+        var broker = await TestBroker.StartAsync();
         await broker.CreateGroupAsync();
         await PopTests.FillAsync(broker, 6);
         return broker;

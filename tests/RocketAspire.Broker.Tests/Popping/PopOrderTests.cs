@@ -41,7 +41,9 @@ public sealed class PopOrderTests
         await broker.AckedAsync(first[0]);
 
         // A waiting pop is woken when the time of the message in hand is over.
-        var again = await broker.PopAsync(Ordered(pollMs: 20_000));
+        var waiting = await PopWaitTests.WaitingAsync(broker, Ordered(pollMs: 20_000));
+        MessageClock.OfTest.Advance(Soon + 1);
+        var again = await waiting;
         Assert.Equal(["m1", "m2"], Read(again).Select(static m => m.Text));
         Assert.Equal("0 qo0%1 1;0 0 0", again.ExtFields["orderCountInfo"]);
         // Of the earlier pop: too late to count.
@@ -69,8 +71,9 @@ public sealed class PopOrderTests
         var first = Assert.Single(await broker.PoppedAsync(Ordered(max: 1, invisibleMs: 1500)));
         var changed = await broker.ChangedAsync(first, 60_000);
         Assert.Equal(first.Receipt.PopTime, changed.Receipt.PopTime);
-        Assert.InRange(changed.Receipt.InvisibleTime, 60_000, 80_000);
-        Assert.Equal(ResponseCode.PollingTimeout, (await broker.PopAsync(Ordered(pollMs: 2500))).Code);
+        Assert.Equal(60_000, changed.Receipt.InvisibleTime);
+        await broker.AdvanceAsync(ms: 59_999);
+        Assert.Equal(ResponseCode.PollingTimeout, (await broker.PopAsync(Ordered())).Code);
         await broker.AckedAsync(changed);
         Assert.Equal("m1", Assert.Single(await broker.PoppedAsync(Ordered())).Text);
     }

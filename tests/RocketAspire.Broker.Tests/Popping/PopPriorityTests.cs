@@ -3,7 +3,6 @@ using RocketAspire.Protocol.Bodies;
 using RocketAspire.Protocol.Headers;
 using RocketAspire.Protocol.Messages;
 using RocketAspire.Protocol.Remoting;
-using RocketAspire.TestSupport;
 using static RocketAspire.Broker.Tests.Popping.PopClient;
 
 namespace RocketAspire.Broker.Tests.Popping;
@@ -20,7 +19,7 @@ public sealed class PopPriorityTests
         var queues = new List<int>();
         foreach (var priority in new[] { 0, 2, 3, 10 }) queues.Add(await SentAsync(broker, priority));
         Assert.Equal([0, 2, 3, 3], queues);
-        Assert.Equal("10", MessageProperties.Get((await broker.ArrivedAsync(Topic, 2, 3))[1].Properties.Span, MessageProperties.Priority));
+        Assert.Equal("10", MessageProperties.Get((await broker.PulledAsync(Topic, 3))[1].Properties.Span, MessageProperties.Priority));
     }
 
     [Fact]
@@ -34,7 +33,7 @@ public sealed class PopPriorityTests
             TestBroker.Properties((MessageProperties.Priority, "3"), (MessageProperties.ShardingKey, "a"))
         );
         Assert.Equal(1, sent.QueueId);
-        Assert.Null(MessageProperties.Get((await broker.ArrivedAsync(Topic, 1, 1))[0].Properties.Span, MessageProperties.Priority));
+        Assert.Null(MessageProperties.Get((await broker.PulledAsync(Topic, 1))[0].Properties.Span, MessageProperties.Priority));
     }
 
     [Theory]
@@ -76,7 +75,7 @@ public sealed class PopPriorityTests
         await using var broker = await StartAsync(pop => pop with { PopFromRetryProbabilityForPriority = probability });
         await FillAsync(broker, each: 1);
         Assert.Equal("3", Assert.Single(await broker.PoppedAsync(PopHeader(Topic, max: 1, invisibleMs: Soon))).Text);
-        await Eventually.TrueAsync("the retry", () => broker.Node.Store.QueueBounds(PopTopics.Retry(Topic, Group, false), 0).Max == 1);
+        await broker.PassInvisibleTimeAsync();
         var popped = new List<string>();
         for (var i = 0; i < Queues; i++) popped.Add(Assert.Single(await broker.PoppedAsync(PopHeader(Topic, max: 1))).Text);
         Assert.Equal(order.Split(' '), popped);
@@ -89,18 +88,14 @@ public sealed class PopPriorityTests
         await FillAsync(broker, each: 1);
         Assert.Equal(["3", "2", "1", "0"], (await broker.PoppedAsync(PopHeader(Topic, invisibleMs: Soon))).Select(static m => m.Text));
         var retries = PopTopics.Retry(Topic, Group, false);
-        await Eventually.TrueAsync(
-            "all retries",
-            () => Enumerable.Range(0, Queues).All(queueId => broker.Node.Store.QueueBounds(retries, queueId).Max == 1)
-        );
+        await broker.PassInvisibleTimeAsync();
+        Assert.All(Enumerable.Range(0, Queues), queueId => Assert.Equal(1, broker.Store.QueueBounds(retries, queueId).Max));
         Assert.Equal(["3", "2", "1", "0"], (await broker.PoppedAsync(PopHeader(Topic))).Select(static m => m.Text));
     }
 
     private static async Task<TestBroker> StartAsync(Func<PopOptions, PopOptions>? change = null)
     {
-        var broker = await TestBroker.StartAsync(
-            options => options with { Pop = (change?.Invoke(options.Pop) ?? options.Pop) with { ReviveGrace = TimeSpan.Zero } }
-        );
+        var broker = await TestBroker.StartAsync(options => options with { Pop = change?.Invoke(options.Pop) ?? options.Pop });
         await broker.CreateGroupAsync();
         var created = await broker.InvokeAsync(
             RequestCode.UpdateAndCreateTopic,
@@ -125,7 +120,6 @@ public sealed class PopPriorityTests
         for (var priority = 0; priority < Queues; priority++)
         {
             for (var i = 0; i < each; i++) await SentAsync(broker, priority);
-            await broker.ArrivedAsync(Topic, each, priority);
         }
     }
 }

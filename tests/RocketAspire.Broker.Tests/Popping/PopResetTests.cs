@@ -19,7 +19,6 @@ public sealed class PopResetTests
         for (var queue = 0; queue < 3; queue++)
         {
             for (var i = 0; i < 3; i++) await broker.SentAsync("orders", $"m{i}", queueId: queue);
-            await broker.ArrivedAsync("orders", 3, queue);
             first.AddRange(await broker.PoppedAsync(PopHeader("orders", queue, max: 1)));
             await broker.PoppedAsync(PopHeader("orders", queue, max: 1));
         }

@@ -1,3 +1,4 @@
+using System.Text;
 using RocketAspire.Protocol.Messages;
 using RocketAspire.Protocol.Remoting;
 using RocketAspire.Store;
@@ -19,7 +20,7 @@ public sealed class PopRestartTests
         await using (var broker = await PopTests.StartAsync(folder: folder))
         {
             await PopTests.FillAsync(broker, 6);
-            popped = await broker.PoppedAsync(PopHeader("orders", max: 4, invisibleMs: 3_000));
+            popped = await broker.PoppedAsync(PopHeader("orders", max: 4, invisibleMs: Soon));
             await broker.AckedAsync(popped[1]);
         }
 
@@ -27,6 +28,7 @@ public sealed class PopRestartTests
         Assert.Equal(["m4", "m5"], (await again.PoppedAsync(PopHeader("orders"))).Select(static m => m.Text));
         await again.AckedAsync(popped[0]);
         await again.AckedAsync(popped[2]);
+        await again.PassInvisibleTimeAsync();
         var back = Assert.Single(await again.PoppedAsync(PopHeader("orders"), 1));
         Assert.Equal(("m3", 1), (back.Text, back.Record.ReconsumeTimes));
         Assert.Equal(ResponseCode.PollingTimeout, (await again.PopAsync(PopHeader("orders"))).Code);
@@ -56,9 +58,10 @@ public sealed class PopRestartTests
         await using (var broker = await PopTests.StartAsync(folder: folder))
         {
             await PopTests.FillAsync(broker, 2);
-            await broker.PoppedAsync(PopHeader("orders", invisibleMs: 1), 2);
+            await broker.PoppedAsync(PopHeader("orders", invisibleMs: Soon), 2);
         }
 
+        MessageClock.OfTest.Advance(Soon + GraceMs);
         await using var again = await PopTests.StartAsync(folder: folder);
         Assert.Equal(["m0", "m1"], (await again.PoppedAsync(PopHeader("orders"), 2)).Select(static m => m.Text));
     }
@@ -76,9 +79,9 @@ public sealed class PopRestartTests
         await using var again = await PopTests.StartAsync(folder: folder);
         Assert.Equal(10, again.OffsetOf("orders"));
         var revive = PopTopics.ReviveLog("DefaultCluster");
-        var (topic, queue) = Assert.Single(again.Node.Store.Queues, q => q.Topic == revive);
+        var (topic, queue) = Assert.Single(again.Store.Queues, q => q.Topic == revive);
         Assert.Equal(
-            again.Node.Store.QueueBounds(topic, queue).Max,
+            again.Store.QueueBounds(topic, queue).Max,
             again.Node.Tables.ConsumerOffsets.Query(PopTopics.ReviveGroup, topic, queue)
         );
     }
@@ -102,16 +105,21 @@ public sealed class PopRestartTests
             {
                 await using var broker = await StartAsync(device, folder, flush, $"boot-{life}");
                 for (var i = 0; i < 10; i++) await broker.SentAsync("orders", $"m{life}-{i}");
-                await broker.ArrivedAsync("orders", 1);
-                for (var i = 0; i < 4; i++) await ConsumeAsync(broker, random, consumed);
+                for (var i = 0; i < 4; i++)
+                {
+                    await ConsumeAsync(broker, random, consumed);
+                    if (random.Next(2) == 0) await broker.AdvanceAsync(GraceMs);
+                }
+
                 device.PowerOff();
                 device = device.PowerCycle();
             }
 
             await using var last = await StartAsync(device, folder, flush, "boot-last");
-            var (min, max) = last.Node.Store.QueueBounds("orders", 0);
+            var (min, max) = last.Store.QueueBounds("orders", 0);
             var stored = Enumerable.Range((int)min, (int)(max - min)).Select(offset => TestBroker.Text(
-                MessageRecordCodec.DecodeAll(last.Node.Store.ReadQueue("orders", 0, offset, 1, int.MaxValue, null).Body)[0])).ToHashSet();
+                MessageRecordCodec.DecodeAll(last.Store.ReadQueue("orders", 0, offset, 1, int.MaxValue, null).Body)[0])).ToHashSet();
+            await last.PassInvisibleTimeAsync();
             await Eventually.TrueAsync($"all messages came, seed {seed}", async () =>
             {
                 await ConsumeAsync(last, null, consumed);
@@ -125,41 +133,37 @@ public sealed class PopRestartTests
     {
         var device = new PowerLossDevice(5);
         using var folder = new TemporaryFolder();
-        await using (var broker = await StartAsync(device, folder, FlushMode.Async, "boot-1")) await FillAsync(broker);
-        await using (var broker = await StartAsync(device, folder, FlushMode.Async, "boot-2", flushIntervalMs: 3_600_000))
+        await using (var broker = await StartAsync(device, folder, FlushMode.Async, "boot-1")) await PopTests.FillAsync(broker, 5);
+        // The timers stand still, because each save of the offsets syncs the log.
+        var timers = new ManualTimeProvider(MessageClock.OfTest.GetUtcNow());
+        await using (var broker = await StartAsync(device, folder, FlushMode.Async, "boot-2", flushIntervalMs: 3_600_000, timers))
         {
             await broker.CreateGroupAsync("others");
-            await broker.PoppedAsync(PopHeader("orders"));
             foreach (var message in await broker.PoppedAsync(PopHeader("orders", group: "others")))
                 await broker.AckedAsync(message, "others");
-            // The others' offset is on disk; so would this group's be, if it moved.
+            await broker.AdvanceAsync(ms: 0);
+            await broker.AdvanceAsync(ms: 20);
             await Eventually.TrueAsync("the offsets are written", () =>
-                System.Text.Encoding.UTF8.GetString(device.Content(folder["store/config/consumerOffset.json"]) ?? []) is var json
+                Encoding.UTF8.GetString(device.PowerCycle().Content(folder["store/config/consumerOffset.json"]) ?? []) is var json
                 && System.Text.RegularExpressions.Regex.IsMatch(json, @"orders@others"":\{""?0""?:5\}")
             );
+            await broker.PoppedAsync(PopHeader("orders"));
+            await broker.AdvanceAsync(ms: 0);
+            Assert.Equal(0, broker.OffsetOf("orders"));
             device.PowerOff();
         }
 
         await using var again = await StartAsync(device.PowerCycle(), folder, FlushMode.Async, "boot-3");
         Assert.Equal(5, again.OffsetOf("orders", group: "others"));
-        await Eventually.TrueAsync("the check points are read", async () =>
-            (await again.PopAsync(PopHeader("orders", group: "others"))).Code != ResponseCode.SystemBusy
-        );
         Assert.Equal(5, (await again.PoppedAsync(PopHeader("orders"))).Count);
         Assert.Equal(ResponseCode.PollingTimeout, (await again.PopAsync(PopHeader("orders", group: "others"))).Code);
-    }
-
-    private static async Task FillAsync(TestBroker broker)
-    {
-        for (var i = 0; i < 5; i++) await broker.SentAsync("orders", $"m{i}");
-        await broker.ArrivedAsync("orders", 5);
     }
 
     /// <summary>Pops some and acknowledges every other one, or all.</summary>
     private static async Task ConsumeAsync(TestBroker broker, Random? random, HashSet<string> consumed)
     {
         var response = await broker.PopAsync(
-            PopHeader("orders", max: 1 + (random?.Next(5) ?? 9), invisibleMs: random?.Next(2) == 0 ? 400 : 1)
+            PopHeader("orders", max: 1 + (random?.Next(5) ?? 9), invisibleMs: random?.Next(2) == 0 ? Soon : 1)
         );
         if (response.Code != ResponseCode.Success) return;
         foreach (var message in Read(response))
@@ -175,19 +179,20 @@ public sealed class PopRestartTests
         TemporaryFolder folder,
         FlushMode flush,
         string boot,
-        int flushIntervalMs = 30
+        int flushIntervalMs = 30,
+        TimeProvider? time = null
     )
     {
         var broker = await TestBroker.StartAsync(
             o =>
                 o with
                 {
-                    Pop = PopTests.QuickPop,
                     FlushConsumerOffsetInterval = TimeSpan.FromMilliseconds(20),
                     Store = o.Store with { Flush = flush, FlushIntervalMs = flushIntervalMs, BootId = () => boot },
                 },
             folder,
-            device
+            device,
+            time
         );
         await broker.CreateGroupAsync();
         await broker.CreateTopicAsync("orders", queues: 1);

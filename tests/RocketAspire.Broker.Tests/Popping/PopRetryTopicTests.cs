@@ -1,7 +1,6 @@
 using RocketAspire.Protocol.Headers;
 using RocketAspire.Protocol.Messages;
 using RocketAspire.Protocol.Remoting;
-using RocketAspire.TestSupport;
 using static RocketAspire.Broker.Tests.Popping.PopClient;
 
 namespace RocketAspire.Broker.Tests.Popping;
@@ -35,7 +34,8 @@ public sealed class PopRetryTopicTests
         await broker.CommittedAsync("billing_eu", Shared, 0, 1);
 
         await broker.PoppedAsync(PopHeader("eu_Invoices", invisibleMs: 1, group: "billing"), 1);
-        await broker.ArrivedAsync("%RETRY%billing+eu_Invoices", 1);
+        await broker.PassInvisibleTimeAsync();
+        Assert.Single(await broker.PulledAsync("%RETRY%billing+eu_Invoices"));
 
         await GetsNothingAsync(broker, "billing_eu", "Invoices");
         await GetsOnlyAsync(broker, "billing", "eu_Invoices");
@@ -62,7 +62,7 @@ public sealed class PopRetryTopicTests
 
         Assert.Equal(0, (await broker.InvokeAsync(RequestCode.DeleteTopicInBroker, new TopicRequestHeader("Invoices").ToExtFields())).Code);
 
-        Assert.Equal(1, broker.Node.Store.QueueBounds(Shared, 0).Max);
+        Assert.Equal(1, broker.Store.QueueBounds(Shared, 0).Max);
     }
 
     [Theory]
@@ -74,7 +74,7 @@ public sealed class PopRetryTopicTests
         await using var broker = await StartAsync();
         var group = new string('g', nameLength);
         await FailAsync(broker, group, "Invoices", PopTopics.StoredRetry("Invoices", group, v2: false));
-        await Eventually.TrueAsync("no message is invisible", () => !broker.Node.Pending.Invisible.Any());
+        Assert.Empty(broker.Node.Pending.Invisible);
         var withOffsets = new DeleteSubscriptionGroupRequestHeader(group, true);
         Assert.Equal(0, (await broker.InvokeAsync(RequestCode.DeleteSubscriptiongroup, withOffsets.ToExtFields())).Code);
         if (isBack) await broker.CreateGroupAsync(group);
@@ -94,7 +94,6 @@ public sealed class PopRetryTopicTests
         if (!pullerComesLater) await broker.CreateGroupAsync(Puller);
         await FailAsync(broker, "billing", "eu_Invoices", pullerComesLater ? Shared : "%RETRY%billing+eu_Invoices");
         await broker.SentAsync(Shared, "sent back", properties: TestBroker.Properties((MessageProperties.RetryTopic, "other")));
-        await broker.ArrivedAsync(Shared, pullerComesLater ? 2 : 1);
 
         await GetsOnlyAsync(broker, "billing", "eu_Invoices");
     }
@@ -108,14 +107,15 @@ public sealed class PopRetryTopicTests
         foreach (var group in groups)
         {
             await broker.PoppedAsync(PopHeader("Invoices", invisibleMs: 1, group: group), 1);
+            await broker.PassInvisibleTimeAsync();
             var retry = Assert.Single(await broker.PoppedAsync(PopHeader("Invoices", group: group), 1));
             Assert.Equal(("Invoices", 1), (retry.Record.Topic, retry.Record.ReconsumeTimes));
             await broker.AckedAsync(retry, group);
         }
 
-        await Eventually.TrueAsync("no message is invisible", () => !broker.Node.Pending.Invisible.Any());
+        Assert.Empty(broker.Node.Pending.Invisible);
         Assert.Equal(0, (await broker.InvokeAsync(RequestCode.DeleteTopicInBroker, new TopicRequestHeader("Invoices").ToExtFields())).Code);
-        Assert.DoesNotContain(broker.Node.Store.Queues, static queue => PopTopics.IsRetry(queue.Topic));
+        Assert.DoesNotContain(broker.Store.Queues, static queue => PopTopics.IsRetry(queue.Topic));
     }
 
     private static async Task<TestBroker> StartAsync()
@@ -130,7 +130,8 @@ public sealed class PopRetryTopicTests
     {
         await broker.SentAsync(topic, "for " + group);
         await broker.PoppedAsync(PopHeader(topic, invisibleMs: 1, group: group), 1);
-        await Eventually.TrueAsync($"a message in {retry}", () => broker.Node.Store.QueueBounds(retry, 0).Max == 1);
+        await broker.PassInvisibleTimeAsync();
+        Assert.Equal(1, broker.Store.QueueBounds(retry, 0).Max);
     }
 
     private static async Task GetsOnlyAsync(TestBroker broker, string group, string topic)
@@ -141,10 +142,9 @@ public sealed class PopRetryTopicTests
         await GetsNothingAsync(broker, group, topic);
     }
 
-    private static Task GetsNothingAsync(TestBroker broker, string group, string topic) => Eventually.TrueAsync("an empty pop", async () =>
+    private static async Task GetsNothingAsync(TestBroker broker, string group, string topic)
     {
         var response = await broker.PopAsync(PopHeader(topic, group: group));
-        Assert.NotEqual(ResponseCode.Success, response.Code);
-        return response.Remark == "NO_MESSAGE_IN_QUEUE";
-    });
+        Assert.Equal((ResponseCode.PollingTimeout, "NO_MESSAGE_IN_QUEUE"), (response.Code, response.Remark));
+    }
 }

@@ -10,14 +10,11 @@ namespace RocketAspire.Broker.Tests.Popping;
 
 public sealed class PopTests
 {
-    private readonly StoppableClock _clock = new();
-
     [Fact]
     public async Task Popped_messages_are_invisible_to_others_and_the_answer_tells_their_receipts()
     {
         await using var broker = await StartAsync();
         for (var i = 0; i < 5; i++) await broker.SentAsync("orders", $"m{i}", queueId: 1);
-        await broker.ArrivedAsync("orders", 5, queueId: 1);
 
         var response = await broker.PopAsync(PopHeader("orders", max: 3));
         Assert.Equal((ResponseCode.Success, "FOUND"), (response.Code, response.Remark));
@@ -30,11 +27,7 @@ public sealed class PopTests
                 response.ExtFields["restNum"]
             )
         );
-        Assert.InRange(
-            long.Parse(response.ExtFields["popTime"]!, null),
-            DateTimeOffset.UtcNow.AddMinutes(-1).ToUnixTimeMilliseconds(),
-            DateTimeOffset.UtcNow.ToUnixTimeMilliseconds()
-        );
+        Assert.Equal($"{broker.NowMs}", response.ExtFields["popTime"]);
         Assert.InRange(int.Parse(response.ExtFields["reviveQid"]!, null), 0, 7);
         Assert.Null(response.ExtFields["orderCountInfo"]);
         Assert.Equal(["m0", "m1", "m2"], Read(response).Select(static m => m.Text));
@@ -47,13 +40,12 @@ public sealed class PopTests
     [Fact]
     public async Task Acknowledged_messages_move_the_groups_offset_and_never_come_again()
     {
-        await using var broker = await StartAsync(time: _clock);
+        await using var broker = await StartAsync();
         await FillAsync(broker, 3);
-        _clock.Stop();
         var popped = await broker.PoppedAsync(PopHeader("orders", invisibleMs: Soon), 3);
         await broker.AckedAsync(popped[0]);
         await broker.AckedAsync(popped[2]);
-        _clock.Resume();
+        await broker.PassInvisibleTimeAsync();
 
         var again = Assert.Single(await broker.PoppedAsync(PopHeader("orders"), 1));
         Assert.Equal("m1", again.Text);
@@ -72,6 +64,7 @@ public sealed class PopTests
         var first = Assert.Single(await broker.PoppedAsync(PopHeader("orders", invisibleMs: Soon), 1));
         Assert.Equal(0, first.Record.ReconsumeTimes);
 
+        await broker.PassInvisibleTimeAsync();
         var second = Assert.Single(await broker.PoppedAsync(PopHeader("orders", invisibleMs: Soon), 1));
         Assert.Equal(("orders", "m", 1, 1), (second.Record.Topic, second.Text, second.Record.ReconsumeTimes, second.Receipt.Retry));
         var properties = MessageProperties.Parse(second.Record.Properties.Span);
@@ -81,6 +74,7 @@ public sealed class PopTests
         );
         Assert.True(broker.Node.Tables.Topics.Find("%RETRY%poppers_orders") is { ReadQueueNums: 1 });
 
+        await broker.PassInvisibleTimeAsync();
         var third = Assert.Single(await broker.PoppedAsync(PopHeader("orders"), 1));
         Assert.Equal(
             (2, $"{first.Receipt.PopTime}"),
@@ -97,9 +91,8 @@ public sealed class PopTests
         {
             await before.SentAsync("orders", "old");
             await before.PoppedAsync(PopHeader("orders", invisibleMs: 1), 1);
-            await Eventually.TrueAsync("it is in the older retry topic", () =>
-                before.Node.Store.QueueBounds("%RETRY%poppers_orders", 0).Max == 1
-            );
+            await before.PassInvisibleTimeAsync();
+            Assert.Equal(1, before.Store.QueueBounds("%RETRY%poppers_orders", 0).Max);
         }
 
         await using var after = await StartAsync(static o => o with { EnableRetryTopicV2 = true }, folder);
@@ -109,6 +102,7 @@ public sealed class PopTests
 
         await after.SentAsync("orders", "new");
         await after.PoppedAsync(PopHeader("orders", invisibleMs: 1), 1);
+        await after.PassInvisibleTimeAsync();
         var again = Assert.Single(await after.PoppedAsync(PopHeader("orders"), 1));
         Assert.Equal(("new", 2), (again.Text, again.Receipt.Retry));
         Assert.True(after.Node.Tables.Topics.Find("%RETRY%poppers+orders") is not null);
@@ -118,12 +112,11 @@ public sealed class PopTests
     [Fact]
     public async Task A_longer_invisible_time_counts_and_the_old_receipt_no_more()
     {
-        await using var broker = await StartAsync(time: _clock);
+        await using var broker = await StartAsync();
         await FillAsync(broker, 2);
-        _clock.Stop();
         var popped = await broker.PoppedAsync(PopHeader("orders", invisibleMs: Soon), 2);
         var longer = await broker.ChangedAsync(popped[0], 60_000);
-        _clock.Resume();
+        await broker.PassInvisibleTimeAsync();
         Assert.Equal((0L, 60_000L), (longer.Receipt.StartOffset, longer.Receipt.InvisibleTime));
         // The other one comes again, this one doesn't.
         Assert.Equal("m1", Assert.Single(await broker.PoppedAsync(PopHeader("orders"), 1)).Text);
@@ -142,15 +135,15 @@ public sealed class PopTests
         await using var broker = await StartAsync();
         await FillAsync(broker, 1);
         await broker.ChangedAsync(Assert.Single(await broker.PoppedAsync(PopHeader("orders"), 1)), 1);
+        await broker.PassInvisibleTimeAsync();
         Assert.Equal("m0", Assert.Single(await broker.PoppedAsync(PopHeader("orders"), 1)).Text);
     }
 
     [Fact]
     public async Task Several_are_acknowledged_at_once()
     {
-        await using var broker = await StartAsync(time: _clock);
+        await using var broker = await StartAsync();
         await FillAsync(broker, 5);
-        _clock.Stop();
         var popped = await broker.PoppedAsync(PopHeader("orders", invisibleMs: Soon), 5);
         var receipt = popped[0].Receipt;
         var body = new BatchAckBody(
@@ -158,7 +151,7 @@ public sealed class PopTests
             [new(Group, "orders", "0", receipt.StartOffset, 0, receipt.ReviveQid, receipt.PopTime, receipt.InvisibleTime, [0, 1, 2, 4, 77])]
         );
         Assert.Equal(0, (await broker.InvokeAsync(RequestCode.BatchAckMessage, null, body.Encode())).Code);
-        _clock.Resume();
+        await broker.PassInvisibleTimeAsync();
 
         Assert.Equal("m3", Assert.Single(await broker.PoppedAsync(PopHeader("orders"), 1)).Text);
         Assert.Equal(
@@ -173,7 +166,6 @@ public sealed class PopTests
         await using var broker = await StartAsync();
         for (var i = 0; i < 10; i++)
             await broker.SentAsync("orders", $"m{i}", properties: TestBroker.Properties(("TAGS", i % 5 == 3 ? "wanted" : "other")));
-        await broker.ArrivedAsync("orders", 10);
 
         var popped = await broker.PoppedAsync(PopHeader("orders") with { Exp = "wanted", ExpType = "TAG" });
         Assert.Equal(["m3", "m8"], popped.Select(static m => m.Text));
@@ -214,7 +206,6 @@ public sealed class PopTests
     {
         await using var broker = await StartAsync();
         for (var i = 0; i < 400; i++) await broker.SentAsync("orders", $"m{i}", queueId: i % 4);
-        for (var queue = 0; queue < 4; queue++) await broker.ArrivedAsync("orders", 100, queue);
         var popped = new System.Collections.Concurrent.ConcurrentBag<Popped>();
         await Task.WhenAll(Enumerable.Range(0, 8).Select(_ => Task.Run(async () =>
         {
@@ -278,6 +269,7 @@ public sealed class PopTests
         var popped = await broker.PoppedAsync(PopHeader("orders"));
         await broker.ChangedAsync(popped[0], Soon, suspend: true);
         await broker.ChangedAsync(popped[1], Soon);
+        await broker.PassInvisibleTimeAsync();
         var again = await broker.PoppedAsync(PopHeader("orders"), 2);
         Assert.Equal([("m0", 0), ("m1", 1)], again.Select(static m => (m.Text, m.Record.ReconsumeTimes)).Order());
     }
@@ -294,32 +286,17 @@ public sealed class PopTests
         Assert.Equal(["new"], (await broker.PoppedAsync(PopHeader("orders"), 1)).Select(static m => m.Text));
     }
 
-    internal static PopOptions QuickPop { get; } = new() { ReviveGrace = TimeSpan.FromMilliseconds(50) };
-
-    internal static Task<TestBroker> StartAsync(
-        Func<PopOptions, PopOptions>? change = null,
-        TemporaryFolder? folder = null,
-        Func<BrokerOptions, BrokerOptions>? options = null,
-        TimeProvider? time = null
-    ) => StartedAsync(
-        TestBroker.StartAsync(o => (options?.Invoke(o) ?? o) with { Pop = change?.Invoke(QuickPop) ?? QuickPop }, folder, time: time));
+    internal static async Task<TestBroker> StartAsync(
+        Func<PopOptions, PopOptions>? change = null, TemporaryFolder? folder = null, Func<BrokerOptions, BrokerOptions>? options = null)
+    {
+        var broker = await TestBroker.StartAsync(o => (options?.Invoke(o) ?? o) with { Pop = change?.Invoke(o.Pop) ?? o.Pop }, folder);
+        await broker.CreateGroupAsync();
+        await broker.CreateTopicAsync("orders");
+        return broker;
+    }
 
     internal static async Task FillAsync(TestBroker broker, int messages)
     {
         for (var i = 0; i < messages; i++) await broker.SentAsync("orders", $"m{i}");
-        await broker.ArrivedAsync("orders", messages);
-    }
-
-    private static async Task<TestBroker> StartedAsync(Task<TestBroker> starting)
-    {
-        var broker = await starting;
-        await broker.CreateGroupAsync();
-        await broker.CreateTopicAsync("orders");
-        // A broker that has just started refuses pops until it has read the check points; clients ask again then.
-        var question = new PollingInfoRequestHeader(Group, "orders", -1).ToExtFields();
-        await Eventually.TrueAsync("pops are served", async () =>
-            (await broker.InvokeAsync(RequestCode.PollingInfo, question)).Code == ResponseCode.Success
-        );
-        return broker;
     }
 }

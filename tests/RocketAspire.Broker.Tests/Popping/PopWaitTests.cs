@@ -26,15 +26,12 @@ public sealed class PopWaitTests
     public async Task A_pop_whose_time_is_over_says_so()
     {
         await using var broker = await PopTests.StartAsync();
-        var response = await broker.PopAsync(PopHeader("orders", pollMs: 200));
+        var waiting = await WaitingAsync(broker, PopHeader("orders", pollMs: 200));
+        await broker.AdvanceAsync(ms: 200);
+        var response = await waiting;
         Assert.Equal((ResponseCode.PollingTimeout, "NO_MESSAGE_IN_QUEUE"), (response.Code, response.Remark));
         Assert.Equal("60000", response.ExtFields["invisibleTime"]);
-        var late = await broker.PopAsync(
-            PopHeader("orders", pollMs: 1000) with
-            {
-                BornTime = DateTimeOffset.UtcNow.AddSeconds(-2).ToUnixTimeMilliseconds(),
-            }
-        );
+        var late = await broker.PopAsync(PopHeader("orders", pollMs: 1000) with { BornTime = broker.NowMs - 2000 });
         Assert.Equal((ResponseCode.PollingTimeout, "the broker[127.0.0.1] pop message is timeout too much"), (late.Code, late.Remark));
     }
 
@@ -44,7 +41,6 @@ public sealed class PopWaitTests
         await using var broker = await PopTests.StartAsync();
         var waiting = await WaitingAsync(broker, PopHeader("orders", pollMs: 60_000) with { Exp = "wanted", ExpType = "TAG" });
         await broker.SentAsync("orders", "no", properties: TestBroker.Properties(("TAGS", "other")));
-        await broker.ArrivedAsync("orders", 1);
         Assert.Equal("1", await PollingAsync(broker, -1));
         await broker.SentAsync("orders", "yes", properties: TestBroker.Properties(("TAGS", "wanted")));
         Assert.Equal("yes", Assert.Single(Read(await waiting)).Text);
@@ -56,7 +52,9 @@ public sealed class PopWaitTests
         await using var broker = await PopTests.StartAsync();
         await PopTests.FillAsync(broker, 1);
         await broker.PoppedAsync(PopHeader("orders", invisibleMs: Soon), 1);
-        var again = Assert.Single(Read(await broker.PopAsync(PopHeader("orders", pollMs: 20_000))));
+        var waiting = await WaitingAsync(broker, PopHeader("orders", pollMs: 20_000));
+        MessageClock.OfTest.Advance(Soon + GraceMs);
+        var again = Assert.Single(Read(await waiting));
         Assert.Equal(("m0", 1), (again.Text, again.Record.ReconsumeTimes));
     }
 
@@ -88,9 +86,13 @@ public sealed class PopWaitTests
         await broker.SentAsync("orders", "m", queueId: 1);
         Assert.Equal("true", (await waiting).ExtFields["hasMsg"]);
         Assert.Equal("m", Assert.Single(await broker.PoppedAsync(PopHeader("orders", invisibleMs: Soon), 1)).Text);
-        Assert.Equal("false", (await NotifyAsync(broker, pollMs: 100)).ExtFields["hasMsg"]);
+        waiting = NotifyAsync(broker, pollMs: 100);
+        await broker.AdvanceAsync(ms: 100);
+        Assert.Equal("false", (await waiting).ExtFields["hasMsg"]);
         // It comes back, and that is told too.
-        Assert.Equal("true", (await NotifyAsync(broker, pollMs: 20_000)).ExtFields["hasMsg"]);
+        waiting = NotifyAsync(broker, pollMs: 20_000);
+        MessageClock.OfTest.Advance(Soon + GraceMs);
+        Assert.Equal("true", (await waiting).ExtFields["hasMsg"]);
     }
 
     [Fact]
@@ -98,7 +100,6 @@ public sealed class PopWaitTests
     {
         await using var broker = await PopTests.StartAsync();
         await broker.SentAsync("orders", "other", properties: TestBroker.Properties(("TAGS", "b")));
-        await broker.ArrivedAsync("orders", 1);
         Assert.Equal("true", (await NotifyAsync(broker, 0)).ExtFields["hasMsg"]);
         Assert.Equal("false", (await NotifyAsync(broker, 0, "a")).ExtFields["hasMsg"]);
         var waiting = NotifyAsync(broker, 15_000, "a");
@@ -135,20 +136,17 @@ public sealed class PopWaitTests
                 ConsumerGroup = Group,
                 Topic = "orders",
                 PollTime = pollMs,
+                BornTime = broker.NowMs,
                 Exp = tags,
             }.ToExtFields()
         );
 
-    /// <summary>A pop that the broker holds. When the broker answers at once, the test repeats the pop, as clients do.</summary>
-    private static async Task<Task<RemotingCommand>> WaitingAsync(TestBroker broker, PopMessageRequestHeader header)
+    /// <summary>A pop that the broker holds.</summary>
+    internal static async Task<Task<RemotingCommand>> WaitingAsync(TestBroker broker, PopMessageRequestHeader header)
     {
-        while (true)
-        {
-            var pop = broker.PopAsync(header with { BornTime = DateTimeOffset.UtcNow.ToUnixTimeMilliseconds() });
-            await Eventually.TrueAsync("it waits", async () => pop.IsCompleted || await PollingAsync(broker, -1) == "1");
-            if (!pop.IsCompleted) return pop;
-            Assert.Equal((ResponseCode.PollingTimeout, "NO_MESSAGE_IN_QUEUE"), ((await pop).Code, (await pop).Remark));
-        }
+        var pop = broker.PopAsync(header);
+        await Eventually.TrueAsync("it waits", async () => await PollingAsync(broker, header.QueueId) == "1");
+        return pop;
     }
 
     private static async Task<string?> PollingAsync(TestBroker broker, int queueId) =>

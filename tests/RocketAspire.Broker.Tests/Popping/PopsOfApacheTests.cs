@@ -28,9 +28,10 @@ public sealed class PopsOfApacheTests
             // The ledger is loaded, and has a record of its own, before Apache's records are due.
             await broker.AckedAsync(Assert.Single(await broker.PoppedAsync(PopHeader("orders", max: 1))));
 
-            StorePopOfApache(broker, DateTimeOffset.UtcNow.ToUnixTimeMilliseconds() + dueInMs);
+            StorePopOfApache(broker, broker.NowMs + dueInMs);
 
-            await Eventually.TrueAsync("the retries", () => broker.Node.Store.QueueBounds(Retries, 0).Max > 1);
+            for (var second = 0; second < 4; second++) await broker.AdvanceAsync(ms: 1000);
+            Assert.Equal(2, broker.Store.QueueBounds(Retries, 0).Max);
             var popped = await broker.PoppedAsync(PopHeader("orders"), 3);
             Assert.Equal(["m0", "m2", "m4"], popped.Select(static one => one.Text).Order());
             foreach (var message in popped) await broker.AckedAsync(message);
@@ -38,9 +39,8 @@ public sealed class PopsOfApacheTests
         }
 
         await using var again = await TestBroker.StartAsync(folder: folder);
-        await Eventually.TrueAsync("an empty pop", async () =>
-            (await again.PopAsync(PopHeader("orders"))).Code == ResponseCode.PollingTimeout);
-        Assert.Equal(2, again.Node.Store.QueueBounds(Retries, 0).Max);
+        Assert.Equal(ResponseCode.PollingTimeout, (await again.PopAsync(PopHeader("orders"))).Code);
+        Assert.Equal(2, again.Store.QueueBounds(Retries, 0).Max);
     }
 
     /// <summary>The first three messages were popped, and the second one acknowledged.</summary>

@@ -81,10 +81,10 @@ public sealed class StaleReceiptTests
             await broker.PoppedAsync(PopHeader("orders"), 3);
         }
 
-        // The clock stands still, so no timer loads the check points.
-        await using var again = await TestBroker.StartAsync(folder: folder, time: new ManualTimeProvider());
+        // The timers stand still, so none loads the check points.
+        await using var again = await TestBroker.StartAsync(folder: folder, time: new ManualTimeProvider(MessageClock.OfTest.GetUtcNow()));
         await OperateAsync(again, RequestCode.UpdateConsumerOffset);
-        var response = await again.PopAsync(PopHeader("orders") with { BornTime = long.MaxValue / 2 });
+        var response = await again.PopAsync(PopHeader("orders"));
         Assert.Equal((ResponseCode.Success, "0 0 0,1,2"), (response.Code, response.ExtFields["msgOffsetInfo"]));
     }
 
@@ -98,7 +98,8 @@ public sealed class StaleReceiptTests
 
         await broker.ChangedAsync(held, 1);
         var retry = PopTopics.Retry("orders", Group, v2: false);
-        await Eventually.TrueAsync("the retry is stored", () => broker.Node.Store.QueueBounds(retry, 0).Max == 1);
+        await broker.PassInvisibleTimeAsync();
+        Assert.Equal(1, broker.Store.QueueBounds(retry, 0).Max);
 
         Assert.Null(broker.Node.Tables.Groups.Peek(Group));
         Assert.Equal("m0", Assert.Single(await broker.PoppedAsync(PopHeader("orders"), 1)).Text);

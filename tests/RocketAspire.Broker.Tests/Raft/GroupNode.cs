@@ -70,6 +70,7 @@ internal sealed class GroupNode(InProcessNode node, RaftPeer peer, GroupLog log)
     public List<string> Bodies(string topic, int queueId)
     {
         var store = Broker!.Store;
+        store.WaitForDispatch();
         var bodies = new List<string>();
         var at = store.QueueBounds(topic, queueId).Min;
         while (store.ReadQueue(topic, queueId, at, 1000, 1 << 20, null) is { Status: QueueReadStatus.Found } read)

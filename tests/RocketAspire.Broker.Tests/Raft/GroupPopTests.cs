@@ -20,7 +20,7 @@ public sealed class GroupPopTests
     [Trait("Run", "Long")]
     public async Task The_next_leader_knows_who_has_which_message()
     {
-        await using var group = await TestGroup.StartAsync(change: static o => o with { Pop = PopTests.QuickPop });
+        await using var group = await TestGroup.StartAsync();
         await using var client = new RemotingClient(new RemotingClientOptions(), NullLoggerFactory.Instance);
         var leader = await LedAsync(group, client);
         await group.SentAsync("m", 6);
@@ -37,6 +37,7 @@ public sealed class GroupPopTests
         );
         Assert.Equal(0, (await AckAsync(client, next, popped[1])).Code);
         Assert.Equal(0, (await AckAsync(client, next, popped[3])).Code);
+        await group.AdvanceAsync(6_000 + PopClient.GraceMs);
         var again = Assert.Single(PopClient.Read(await PoppedAsync(client, next, max: 32, invisibleMs: 60_000)));
         Assert.Equal(("m2", 1), (again.Text, again.Record.ReconsumeTimes));
     }
@@ -45,7 +46,7 @@ public sealed class GroupPopTests
     [Trait("Run", "Long")]
     public async Task What_no_majority_knows_is_not_handed_out()
     {
-        await using var group = await TestGroup.StartAsync(change: static o => o with { Pop = PopTests.QuickPop });
+        await using var group = await TestGroup.StartAsync();
         await using var client = new RemotingClient(new RemotingClientOptions(), NullLoggerFactory.Instance);
         var leader = await LedAsync(group, client);
         await group.SentAsync("m", 3);

@@ -8,21 +8,6 @@ namespace RocketAspire.Broker.Tests.Raft;
 /// <summary>Whole brokers as a DLedger group.</summary>
 public sealed class GroupTests
 {
-    [Fact]
-    public async Task A_new_group_elects_a_leader_soon_and_only_that_one_takes_writes()
-    {
-        await using var group = await TestGroup.StartAsync(start: false);
-        var watch = Stopwatch.StartNew();
-        await group.StartAllAsync();
-        var leader = await group.LedAsync();
-        // Five times what is aimed at.
-        Assert.InRange(watch.Elapsed, TimeSpan.Zero, TimeSpan.FromSeconds(7.5));
-        Assert.Equal(ResponseCode.Success, await group.SendAsync(leader, "a"));
-        foreach (var node in group.Nodes.Where(node => node != leader))
-            Assert.Equal(ResponseCode.ServiceNotAvailable, await group.SendAsync(node, "b"));
-        await group.AgreedAsync(["a"]);
-    }
-
     [Theory]
     [InlineData(3)]
     [InlineData(5)]
@@ -60,19 +45,6 @@ public sealed class GroupTests
         sent.AddRange(await group.SentAsync("b", 5));
         await leader.StartAsync();
         await group.AgreedAsync(sent);
-    }
-
-    [Fact]
-    [Trait("Run", "Long")]
-    public async Task The_name_server_learns_of_each_leader_at_once()
-    {
-        await using var group = await TestGroup.StartAsync();
-        var leader = await group.LedAsync();
-        await KnowsAsync(group, leader);
-        var term = leader.Broker!.RaftStatus!.Term;
-        await leader.KillAsync();
-        leader = await group.LedAsync(term);
-        await KnowsAsync(group, leader);
     }
 
     [Fact]
@@ -210,4 +182,36 @@ public sealed class GroupTests
                     && route.Count == group.Running.Count();
             },
             TimeSpan.FromSeconds(5));
+
+    [Collection<AloneInTheProcess>]
+    public sealed class InRealTime
+    {
+        [Fact]
+        public async Task A_new_group_elects_a_leader_soon_and_only_that_one_takes_writes()
+        {
+            await using var group = await TestGroup.StartAsync(start: false);
+            var watch = Stopwatch.StartNew();
+            await group.StartAllAsync();
+            var leader = await group.LedAsync();
+            // Five times what is aimed at.
+            Assert.InRange(watch.Elapsed, TimeSpan.Zero, TimeSpan.FromSeconds(7.5));
+            Assert.Equal(ResponseCode.Success, await group.SendAsync(leader, "a"));
+            foreach (var node in group.Nodes.Where(node => node != leader))
+                Assert.Equal(ResponseCode.ServiceNotAvailable, await group.SendAsync(node, "b"));
+            await group.AgreedAsync(["a"]);
+        }
+
+        [Fact]
+        [Trait("Run", "Long")]
+        public async Task The_name_server_learns_of_each_leader_at_once()
+        {
+            await using var group = await TestGroup.StartAsync();
+            var leader = await group.LedAsync();
+            await KnowsAsync(group, leader);
+            var term = leader.Broker!.RaftStatus!.Term;
+            await leader.KillAsync();
+            leader = await group.LedAsync(term);
+            await KnowsAsync(group, leader);
+        }
+    }
 }

@@ -40,10 +40,11 @@ public sealed class GroupTransactionTests
         ) with
         {
             SysFlag = MessageSysFlag.TransactionPrepared,
-            BornTimestamp = DateTimeOffset.UtcNow.ToUnixTimeMilliseconds(),
+            BornTimestamp = MessageClock.OfTest.NowMs,
         };
         var request = RemotingCommand.CreateRequest(RequestCode.SendMessageV2, half.ToExtFieldsV2(), "a"u8.ToArray());
         Assert.Equal(0, (await client.InvokeAsync(leader.Address, request, TestBroker.Long, TestContext.Current.CancellationToken)).Code);
+        await group.AdvanceAsync(ms: 50);
         await group.TrueAsync("the producer to be asked", () => Task.FromResult(!producer.Found.IsEmpty));
         Assert.All(producer.Found, Assert.True);
     }

@@ -28,7 +28,7 @@ public sealed class LeaderDutiesTests
                 var route = await group.RouteAsync();
                 return route.GetValueOrDefault(0) == shared.ToString() && route.Count == 3 - (round == 0 ? 0 : 1);
             });
-            leader.Broker!.Store.CatchUp();
+            leader.Broker!.Store.WaitForDispatch();
             var record = leader.Broker.Store.ReadQueue("T", 0, 0, 1, 1000, null);
             Assert.Equal(shared, Assert.Single(Protocol.Messages.MessageRecordCodec.DecodeAll(record.Body)).StoreHost);
             if (round > 0) await group.Nodes.First(static node => node.Broker is null).StartAsync();
@@ -88,38 +88,11 @@ public sealed class LeaderDutiesTests
 
     [Fact]
     [Trait("Run", "Long")]
-    public async Task Locks_are_the_leaders_and_a_new_one_grants_none_until_old_ones_have_ended()
-    {
-        await using var group = await TestGroup.StartAsync(change: static o =>
-            o with
-            {
-                Raft = o.Raft! with { QueueLockGrace = TimeSpan.FromSeconds(3) },
-            }
-        );
-        var leader = await group.LedAsync();
-        Assert.Equal(1, await LockedAsync(group, leader, "c1"));
-        // Not an answer without queues: the client would give up those that it has.
-        foreach (var node in group.Nodes.Where(node => node != leader))
-        {
-            Assert.Equal(
-                ResponseCode.ServiceNotAvailable,
-                (await group.InvokeAsync(node, RemotingCommand.CreateRequest(RequestCode.LockBatchMq, null, LockBody("c1")))).Code
-            );
-        }
-        var term = leader.Broker!.RaftStatus!.Term;
-        await leader.KillAsync();
-        leader = await group.LedAsync(term);
-        Assert.Equal(0, await LockedAsync(group, leader, "c2"));
-        await Eventually.TrueAsync("the lock to be granted", async () => await LockedAsync(group, leader, "c2") == 1);
-    }
-
-    [Fact]
-    [Trait("Run", "Long")]
     public async Task Who_holds_a_lock_keeps_it_when_the_leader_changes_and_nobody_else_gets_it()
     {
         await using var group = await TestGroup.StartAsync();
         var leader = await group.LedAsync();
-        var lockedAt = DateTimeOffset.UtcNow;
+        var lockedAt = MessageClock.OfTest.GetUtcNow();
         Assert.Equal(1, await LockedAsync(group, leader, "c1"));
         var term = leader.Broker!.RaftStatus!.Term;
         await leader.KillAsync();
@@ -147,7 +120,7 @@ public sealed class LeaderDutiesTests
         leader = await group.LedAsync(term);
 
         var isBusy = true;
-        await using var holder = Consumer(DateTimeOffset.UtcNow, () => !isBusy);
+        await using var holder = Consumer(MessageClock.OfTest.GetUtcNow(), () => !isBusy);
         Assert.Equal(ResponseCode.SystemBusy, (await LockAsync(holder, leader, "c1")).Code);
         isBusy = false;
         Assert.Equal(1, await LockedAsync(holder, leader, "c1"));
@@ -179,5 +152,36 @@ public sealed class LeaderDutiesTests
     {
         var answer = await group.InvokeAsync(node, RemotingCommand.CreateRequest(RequestCode.LockBatchMq, null, LockBody(client)));
         return LockedQueuesBody.Decode(answer.Body.Span).Queues.Count;
+    }
+
+    [Collection<AloneInTheProcess>]
+    public sealed class InRealTime
+    {
+        [Fact]
+        [Trait("Run", "Long")]
+        public async Task Locks_are_the_leaders_and_a_new_one_grants_none_until_old_ones_have_ended()
+        {
+            await using var group = await TestGroup.StartAsync(change: static o =>
+                o with
+                {
+                    Raft = o.Raft! with { QueueLockGrace = TimeSpan.FromSeconds(3) },
+                }
+            );
+            var leader = await group.LedAsync();
+            Assert.Equal(1, await LockedAsync(group, leader, "c1"));
+            // Not an answer without queues: the client would give up those that it has.
+            foreach (var node in group.Nodes.Where(node => node != leader))
+            {
+                Assert.Equal(
+                    ResponseCode.ServiceNotAvailable,
+                    (await group.InvokeAsync(node, RemotingCommand.CreateRequest(RequestCode.LockBatchMq, null, LockBody("c1")))).Code
+                );
+            }
+            var term = leader.Broker!.RaftStatus!.Term;
+            await leader.KillAsync();
+            leader = await group.LedAsync(term);
+            Assert.Equal(0, await LockedAsync(group, leader, "c2"));
+            await Eventually.TrueAsync("the lock to be granted", async () => await LockedAsync(group, leader, "c2") == 1);
+        }
     }
 }

@@ -1,10 +1,11 @@
 using System.Diagnostics;
 using RocketAspire.Protocol.Remoting;
+using RocketAspire.TestSupport;
 
 namespace RocketAspire.Broker.Tests.Raft;
 
 /// <summary>The built server as a DLedger group, killed and stopped by the system's signals.</summary>
-[Collection(nameof(ServerProcessTests))]
+[Collection<AloneInTheProcess>]
 [Trait("Run", "Long")]
 public sealed class ProcessGroupTests
 {

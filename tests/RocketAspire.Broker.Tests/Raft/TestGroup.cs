@@ -17,10 +17,7 @@ internal sealed class TestGroup : IAsyncDisposable
     private readonly TemporaryFolder _folder = new();
     private readonly InProcessCluster _cluster;
     private readonly GroupLog _log = new();
-    private readonly RemotingClient _client = new(
-        new RemotingClientOptions { ConnectTimeout = TimeSpan.FromMilliseconds(500) },
-        NullLoggerFactory.Instance
-    );
+    private readonly RemotingClient _client = new(new RemotingClientOptions(), NullLoggerFactory.Instance);
 
     private TestGroup(BrokerGroup group, Func<BrokerOptions, BrokerOptions> change)
     {
@@ -29,6 +26,7 @@ internal sealed class TestGroup : IAsyncDisposable
         _cluster = new InProcessCluster(PlacedCluster.InFreeBlock(plan, _folder.Path).WithoutLeaderAddress(), new()
         {
             Logs = name => name.StartsWith(group.Name, StringComparison.Ordinal) ? _log : NullLoggerFactory.Instance,
+            Time = MessageClock.OfTest,
             Device = name => Named(name).Device,
             ConfigureBroker = (name, options) => change(Named(name).Configure(options)),
         });
@@ -77,6 +75,15 @@ internal sealed class TestGroup : IAsyncDisposable
             Task.FromResult((leader = Leader) is not null && leader.Broker!.RaftStatus!.Term > aboveTerm)
         );
         return leader!;
+    }
+
+    /// <summary>Moves the nodes' clock, and returns when the leader has appended what is due. The commit follows.</summary>
+    public async Task AdvanceAsync(long ms)
+    {
+        var leader = (await LedAsync()).Broker!;
+        leader.Store.WaitForDispatch();
+        MessageClock.OfTest.Advance(ms);
+        await leader.Pending.DeliverDueAsync().WaitAsync(TestBroker.Long, Ct);
     }
 
     /// <summary>Waits for what must happen soon; a failure tells what each node is.</summary>

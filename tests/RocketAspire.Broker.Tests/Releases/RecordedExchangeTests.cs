@@ -74,18 +74,19 @@ public sealed class RecordedExchangeTests
     public async Task A_batch_with_a_delivery_time_never_arrives()
     {
         var logs = new CollectedLogs();
-        await using var broker = await ReleaseBroker.StartAsync("5.5", logs, null);
+        await using var broker = await ReleaseBroker.StartAsync("5.5", logs);
 
         await new Replay(broker).RunAsync("send-batch-with-delay");
 
-        await Eventually.TrueAsync("the warning", () => logs.Contains("never reaches Tdad04n014"));
-        Assert.Equal(0, broker.Node.Store.QueueBounds("Tdad04n014", 0).Max);
+        await broker.AdvanceAsync(ms: 3000);
+        Assert.True(logs.Contains("never reaches Tdad04n014"), logs.ToString());
+        Assert.Equal(0, broker.Store.QueueBounds("Tdad04n014", 0).Max);
     }
 
     /// <summary>Creates what the recordings had before they began.</summary>
     private static async Task<TestBroker> StartWithLiteGroupsAsync(CollectedLogs logs, string[] settings)
     {
-        var broker = await ReleaseBroker.StartAsync("5.5", logs, null, settings);
+        var broker = await ReleaseBroker.StartAsync("5.5", logs, settings);
         var topic = new CreateTopicRequestHeader
         {
             Topic = "Chats",

@@ -14,11 +14,10 @@ internal static class ReleaseBroker
     /// <param name="lines">Further settings.</param>
     public static Task<TestBroker> StartAsync(string? release, params string[] lines) => StartAsync(release, null, null, lines);
 
-    public static Task<TestBroker> StartAsync(string? release, CollectedLogs? logs, TimeProvider? time, params string[] lines) =>
-        StartAsync(release, null, logs, time, lines);
+    public static Task<TestBroker> StartAsync(string? release, CollectedLogs? logs, params string[] lines) =>
+        StartAsync(release, null, logs, lines);
 
-    public static Task<TestBroker> StartAsync(
-        string? release, TemporaryFolder? folder, CollectedLogs? logs, TimeProvider? time, string[] lines) =>
+    public static Task<TestBroker> StartAsync(string? release, TemporaryFolder? folder, CollectedLogs? logs, string[] lines) =>
         TestBroker.StartAsync(
             defaults =>
             {
@@ -27,7 +26,7 @@ internal static class ReleaseBroker
                 var store = defaults.Store with { DelayLevelsMs = options.Store.DelayLevelsMs };
                 return options with { ListenPort = defaults.ListenPort, HaListenPort = defaults.HaListenPort, Store = store };
             },
-            folder, time: time, loggerFactory: logs);
+            folder, loggerFactory: logs);
 
     public static BrokerOptions? Read(string? release, out string? problem, params string[] lines)
     {
@@ -40,10 +39,6 @@ internal static class ReleaseBroker
         broker.SendAsync(
             TestBroker.Header(topic, 0, outer) with { Batch = true },
             BatchMessageCodec.Encode([.. inner.Select(static text => new BatchMessage(0, new byte[1], Encoding.UTF8.GetBytes(text)))]));
-
-    /// <summary>Waits until queue 0 of the topic holds exactly so many messages.</summary>
-    public static Task HoldsAsync(this TestBroker broker, string topic, int count) =>
-        Eventually.TrueAsync($"{count} messages in {topic}", () => broker.Node.Store.QueueBounds(topic, 0).Max == count);
 
     public static string? Property(this MessageRecord record, string name) => MessageProperties.Get(record.Properties.Span, name);
 }

@@ -179,8 +179,7 @@ public sealed class ReleaseConsumerTests
             QueueId = 0,
             MaxMsgNums = 1,
             InvisibleTime = 60_000,
-            // The broker refuses a pop that is older than half a second.
-            BornTime = DateTimeOffset.UtcNow.AddHours(1).ToUnixTimeMilliseconds(),
+            BornTime = broker.NowMs,
             Order = inOrder,
         };
         await broker.InvokeAsync(RequestCode.PopMessage, pop.ToExtFields());
@@ -224,7 +223,7 @@ public sealed class ReleaseConsumerTests
     public async Task The_log_names_the_end_of_a_filter_that_a_release_ignores(string release, string filter, string ignored)
     {
         var logs = new CollectedLogs();
-        await using var broker = await ReleaseBroker.StartAsync(release, logs, null, "enablePropertyFilter=true");
+        await using var broker = await ReleaseBroker.StartAsync(release, logs, "enablePropertyFilter=true");
         Assert.True(SubscriptionData.TryBuild("orders", filter, "SQL92", out var subscription));
 
         await broker.HeartbeatAsync(broker.Client, "one", Group, subscription);
@@ -237,7 +236,6 @@ public sealed class ReleaseConsumerTests
         var broker = await ReleaseBroker.StartAsync(release, lines);
         await broker.CreateTopicAsync("orders", queues: 1);
         await broker.SentAsync("orders", "m");
-        await broker.HoldsAsync("orders", 1);
         return broker;
     }
 

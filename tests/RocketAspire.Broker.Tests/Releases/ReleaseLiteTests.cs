@@ -109,13 +109,14 @@ public sealed class ReleaseLiteTests
         await SendAsync(broker, "a", "1");
 
         await consumer.ChangedAsync(Assert.Single(await consumer.PoppedAsync()), invisibleMs: 1, suspend: true);
+        await broker.AdvanceAsync(ms: 2);
 
         Assert.Equal(tries, Assert.Single(await consumer.PoppedAsync()).Tries);
     }
 
     private static async Task<TestBroker> StartAsync(string? release, string[] settings, TemporaryFolder? folder = null)
     {
-        var broker = await ReleaseBroker.StartAsync(release, folder, null, null, settings);
+        var broker = await ReleaseBroker.StartAsync(release, folder, null, settings);
         await CreateTopicAsync(broker);
         await CreateGroupAsync(broker);
         return broker;

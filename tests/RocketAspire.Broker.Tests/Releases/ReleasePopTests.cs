@@ -14,7 +14,6 @@ namespace RocketAspire.Broker.Tests.Releases;
 public sealed class ReleasePopTests : IDisposable
 {
     private readonly CollectedLogs _logs = new();
-    private readonly ManualTimeProvider _time = new();
     private readonly TemporaryFolder _folder = new();
 
     public void Dispose()
@@ -121,13 +120,13 @@ public sealed class ReleasePopTests : IDisposable
         await using (var broker = await StartAsync(release))
         {
             for (var i = 0; i < 3; i++) await broker.SentAsync("orders", $"{i}", properties: Properties(("TIMER_DELAY_SEC", "5")));
-            await PassAsync(broker);
+            await broker.AdvanceAsync(ms: 65_000);
             Assert.Equal(release is not null, _logs.Contains("out of order"));
         }
 
         await using var again = await StartAsync(release);
-        await PassAsync(again);
-        Assert.Equal(arrived, string.Join(' ', (await again.ArrivedAsync("orders", 3)).Select(Text)));
+        await again.AdvanceAsync(ms: 65_000);
+        Assert.Equal(arrived, string.Join(' ', (await again.PulledAsync("orders")).Select(Text)));
     }
 
     [Fact]
@@ -178,8 +177,7 @@ public sealed class ReleasePopTests : IDisposable
         Assert.Equal(withoutTimers, (await again.PopAsync(Pop)).Code);
     }
 
-    // Without a born time, the broker takes that of its own clock.
-    private static PopMessageRequestHeader Pop => PopHeader("orders") with { BornTime = 0 };
+    private static PopMessageRequestHeader Pop => PopHeader("orders");
 
     private static async Task<List<Popped>> TakeAsync(TestBroker broker, PopMessageRequestHeader header)
     {
@@ -191,21 +189,15 @@ public sealed class ReleasePopTests : IDisposable
 
     private async Task<TestBroker> StartAsync(string? release, params string[] lines)
     {
-        var broker = await ReleaseBroker.StartAsync(release, _folder, _logs, _time, lines);
+        var broker = await ReleaseBroker.StartAsync(release, _folder, _logs, lines);
         await broker.CreateGroupAsync();
         await broker.CreateTopicAsync("orders", queues: 1);
         return broker;
     }
 
-    private Task PassAsync(TestBroker broker)
+    private static async Task<string> ReturnedAsync(TestBroker broker, PopMessageRequestHeader header)
     {
-        _time.AdvanceInSteps(TimeSpan.FromSeconds(65), TimeSpan.FromSeconds(32));
-        return broker.Node.Pending.DeliverDueAsync();
-    }
-
-    private async Task<string> ReturnedAsync(TestBroker broker, PopMessageRequestHeader header)
-    {
-        await PassAsync(broker);
+        await broker.AdvanceAsync(ms: 65_000);
         return string.Join(' ', (await TakeAsync(broker, header)).Select(static message => message.Text).Order());
     }
 }

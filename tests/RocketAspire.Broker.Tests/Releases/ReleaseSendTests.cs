@@ -19,7 +19,7 @@ public sealed class ReleaseSendTests
         var response = await broker.SendBatchAsync(
             "orders", Properties(("UNIQ_KEY", "outer")), Properties(("UNIQ_KEY", "a"), ("own", "1")), Properties(("UNIQ_KEY", "b")));
 
-        var stored = await broker.ArrivedAsync("orders", 2);
+        var stored = await broker.PulledAsync("orders");
         Assert.Equal(ids, string.Join(' ', stored.Select(static record => record.Property("UNIQ_KEY"))));
         Assert.Equal("1", stored[0].Property("own"));
         Assert.Equal(transactionId, response.ExtFields["transactionId"]);
@@ -35,7 +35,7 @@ public sealed class ReleaseSendTests
 
         await broker.SentAsync("orders", "m", properties: Properties(("WAIT", "true"), ("POP_CK", "receipt")));
 
-        var stored = Assert.Single(await broker.ArrivedAsync("orders", 1));
+        var stored = Assert.Single(await broker.PulledAsync("orders"));
         Assert.Equal(names, string.Join(' ', MessageProperties.Parse(stored.Properties.Span).Keys.Order(StringComparer.Ordinal)));
     }
 
@@ -49,7 +49,7 @@ public sealed class ReleaseSendTests
 
         await broker.SentAsync("orders", "m", properties: Properties(("TIMER_DELAY_SEC", "3600")));
 
-        await broker.HoldsAsync(storedIn, 1);
+        Assert.Equal(1, broker.Store.QueueBounds(storedIn, 0).Max);
     }
 
     [Theory]
@@ -75,7 +75,7 @@ public sealed class ReleaseSendTests
         Assert.Equal(inner, (await broker.SendBatchAsync("orders", null, Properties(("DELAY", "18")))).Code);
         Assert.Equal(outer, (await broker.SendBatchAsync("orders", Properties(("DELAY", "18")), "")).Code);
 
-        await broker.HoldsAsync("orders", 1);
+        Assert.Equal(1, broker.Store.QueueBounds("orders", 0).Max);
     }
 
     [Fact]
@@ -84,8 +84,9 @@ public sealed class ReleaseSendTests
         await using var broker = await ReleaseBroker.StartAsync("5.3");
 
         await broker.SendBatchAsync("orders", Properties(("TIMER_DELAY_SEC", "1")), "", "");
+        await broker.AdvanceAsync(ms: 1000);
 
-        Assert.All(await broker.ArrivedAsync("orders", 2), static record => Assert.Equal("orders", record.Property("REAL_TOPIC")));
+        Assert.Equal(["orders", "orders"], (await broker.PulledAsync("orders")).Select(static record => record.Property("REAL_TOPIC")));
     }
 
     [Theory]
@@ -127,8 +128,9 @@ public sealed class ReleaseSendTests
         await using var broker = await ReleaseBroker.StartAsync(release);
 
         await broker.SentAsync("orders", "m", properties: Properties(("DELAY", "1"), ("TIMER_DELAY_SEC", "3600")));
+        await broker.AdvanceAsync(ms: 1000);
 
-        Assert.Equal(left, Assert.Single(await broker.ArrivedAsync("orders", 1)).Property("TIMER_DELAY_SEC"));
+        Assert.Equal(left, Assert.Single(await broker.PulledAsync("orders")).Property("TIMER_DELAY_SEC"));
     }
 
     [Theory]
@@ -144,8 +146,9 @@ public sealed class ReleaseSendTests
         var header = Header("%RETRY%workers", 0, Properties(("DELAY", "1"))) with { ReconsumeTimes = retries, MaxReconsumeTimes = 2 };
 
         await broker.SendAsync(header, [1]);
+        await broker.AdvanceAsync(ms: 1000);
 
-        Assert.Equal(delay, Assert.Single(await broker.ArrivedAsync(topic, 1)).Property("DELAY"));
+        Assert.Equal(delay, Assert.Single(await broker.PulledAsync(topic)).Property("DELAY"));
     }
 
     [Theory]
@@ -156,7 +159,7 @@ public sealed class ReleaseSendTests
     {
         await using var broker = await ReleaseBroker.StartAsync(release);
         await broker.SentAsync("orders", "m");
-        var offset = Assert.Single(await broker.ArrivedAsync("orders", 1)).PhysicalOffset;
+        var offset = Assert.Single(await broker.PulledAsync("orders")).PhysicalOffset;
         var back = new ConsumerSendMsgBackRequestHeader { Group = "workers", Offset = offset, DelayLevel = -1 };
 
         Assert.Equal(code, (await broker.InvokeAsync(RequestCode.ConsumerSendMsgBack, back.ToExtFields())).Code);

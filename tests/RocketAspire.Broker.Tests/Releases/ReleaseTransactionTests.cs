@@ -22,7 +22,7 @@ public sealed class ReleaseTransactionTests
 
         await CommitAsync(broker, await BeginAsync(broker, ("WAIT", "true")));
 
-        var message = Assert.Single(await broker.ArrivedAsync("orders", 1));
+        var message = Assert.Single(await broker.PulledAsync("orders"));
         Assert.Equal((transactionId, wait), (message.Property("__transactionId__"), message.Property("WAIT")));
     }
 
@@ -37,7 +37,7 @@ public sealed class ReleaseTransactionTests
 
         Assert.Equal((0, 0), (await CommitAsync(broker, end), await CommitAsync(broker, end)));
 
-        Assert.Equal(count, await StoredAsync(broker, "orders"));
+        Assert.Equal(count, Stored(broker, "orders"));
     }
 
     [Theory]
@@ -53,7 +53,7 @@ public sealed class ReleaseTransactionTests
 
         Assert.Equal(ResponseCode.Success, await CommitAsync(broker, await BeginAsync(broker, (delay, "3600"))));
 
-        Assert.Equal(count, await StoredAsync(broker, "orders", TopicNames.Schedule, TopicNames.Timer));
+        Assert.Equal(count, Stored(broker, "orders", TopicNames.Schedule, TopicNames.Timer));
     }
 
     [Theory]
@@ -80,7 +80,7 @@ public sealed class ReleaseTransactionTests
 
         await broker.SendAsync(Header("%RETRY%workers", 0, Transactional + Properties(("DELAY", "1"))) with { ReconsumeTimes = 1 }, [1]);
 
-        Assert.Equal(1, await StoredAsync(broker, storedIn));
+        Assert.Equal(1, Stored(broker, storedIn));
     }
 
     [Theory]
@@ -89,20 +89,20 @@ public sealed class ReleaseTransactionTests
     [InlineData("5.3", 2)]
     public async Task A_release_checks_a_transaction_again_that_committed_after_its_first_check(string? release, int count)
     {
-        var (logs, time) = (new CollectedLogs(), new ManualTimeProvider(DateTimeOffset.UtcNow.AddMinutes(5)));
-        await using var broker = await ReleaseBroker.StartAsync(release, logs, time, "transactionCheckInterval=86400000");
+        var logs = new CollectedLogs();
+        await using var broker = await ReleaseBroker.StartAsync(release, logs, "transactionCheckInterval=86400000");
         var producer = await TestProducer.ConnectAsync(broker);
         var sent = await producer.SendHalfAsync("a");
-        Assert.True(await CheckAsync(broker, time));
+        Assert.True(await broker.CheckTransactionsAsync());
         await Eventually.TrueAsync("the first check", () => !producer.Asked.IsEmpty);
 
         await CommitAsync(broker, TestProducer.EndOf(sent, MessageSysFlag.TransactionCommit));
         producer.Answer = MessageSysFlag.TransactionCommit;
 
-        Assert.Equal(count == 2, await CheckAsync(broker, time));
-        await broker.HoldsAsync(TopicNames.TransOpHalf, count);
-        Assert.False(await CheckAsync(broker, time));
-        Assert.Equal((count, count == 2), (await StoredAsync(broker, "orders"), logs.Contains("is checked again")));
+        Assert.Equal(count == 2, await broker.CheckTransactionsAsync());
+        await Eventually.TrueAsync("the answer to the check", () => Stored(broker, TopicNames.TransOpHalf) == count);
+        Assert.False(await broker.CheckTransactionsAsync());
+        Assert.Equal((count, count == 2), (Stored(broker, "orders"), logs.Contains("is checked again")));
     }
 
     [Theory]
@@ -112,16 +112,16 @@ public sealed class ReleaseTransactionTests
     [Trait("Run", "Long")]
     public async Task A_release_never_checks_a_transaction_whose_immunity_outlasts_all_rounds(string? release, bool isChecked)
     {
-        var (logs, time) = (new CollectedLogs(), new ManualTimeProvider(DateTimeOffset.UtcNow.AddMinutes(5)));
+        var logs = new CollectedLogs();
         await using var broker = await ReleaseBroker.StartAsync(
-            release, logs, time, "transactionCheckInterval=86400000", "transactionCheckMax=3");
+            release, logs, "transactionCheckInterval=86400000", "transactionCheckMax=3");
         await TestProducer.SendHalfAsync(broker, "a", 0, (MessageProperties.CheckImmunityTimeInSeconds, "3600"));
-        for (var round = 0; round < 3; round++) Assert.False(await CheckAsync(broker, time));
+        for (var round = 0; round < 3; round++) Assert.False(await broker.CheckTransactionsAsync());
 
-        time.Advance(TimeSpan.FromHours(1));
+        await broker.AdvanceAsync(ms: 3_600_000);
 
-        Assert.Equal((isChecked, !isChecked), (await CheckAsync(broker, time), logs.Contains("is never checked")));
-        Assert.Equal(isChecked ? 0 : 1, await StoredAsync(broker, TopicNames.TransCheckMaxTime));
+        Assert.Equal((isChecked, !isChecked), (await broker.CheckTransactionsAsync(), logs.Contains("is never checked")));
+        Assert.Equal(isChecked ? 0 : 1, Stored(broker, TopicNames.TransCheckMaxTime));
     }
 
     [Theory]
@@ -130,27 +130,18 @@ public sealed class ReleaseTransactionTests
     [InlineData("5.3", false)]
     public async Task A_release_gives_up_a_transaction_that_is_older_than_its_files(string? release, bool isChecked)
     {
-        var time = new ManualTimeProvider(DateTimeOffset.UtcNow.AddMinutes(5));
-        await using var broker = await ReleaseBroker.StartAsync(release, null, time, "transactionCheckInterval=86400000");
-        var born = time.GetUtcNow().AddDays(-4).ToUnixTimeMilliseconds();
+        await using var broker = await ReleaseBroker.StartAsync(release, "transactionCheckInterval=86400000");
+        var born = MessageClock.OfTest.GetUtcNow().AddDays(-4).ToUnixTimeMilliseconds();
         await broker.SendAsync(Header("orders") with { Properties = Transactional, BornTimestamp = born }, "m"u8.ToArray());
-        await broker.ArrivedAsync(TopicNames.TransHalf, 1);
 
-        Assert.Equal(isChecked, await CheckAsync(broker, time));
-        Assert.Equal(isChecked ? 0 : 1, await StoredAsync(broker, TopicNames.TransCheckMaxTime));
-    }
-
-    /// <summary>Runs one round, and says whether it asked. A round leaves out what was stored in its own millisecond.</summary>
-    private static Task<bool> CheckAsync(TestBroker broker, ManualTimeProvider time)
-    {
-        time.Advance(TimeSpan.FromMilliseconds(1));
-        return broker.Node.Pending.CheckTransactionsAsync();
+        Assert.Equal(isChecked, await broker.CheckTransactionsAsync());
+        Assert.Equal(isChecked ? 0 : 1, Stored(broker, TopicNames.TransCheckMaxTime));
     }
 
     private static async Task<EndTransactionRequestHeader> BeginAsync(TestBroker broker, params (string, string)[] further)
     {
         await broker.SentAsync("orders", "m", properties: Transactional + Properties(further));
-        var half = Assert.Single(await broker.ArrivedAsync(TopicNames.TransHalf, 1));
+        var half = Assert.Single(await broker.PulledAsync(TopicNames.TransHalf));
         return new()
         {
             ProducerGroup = "producers",
@@ -163,11 +154,6 @@ public sealed class ReleaseTransactionTests
     private static async Task<int> CommitAsync(TestBroker broker, EndTransactionRequestHeader end) =>
         (await broker.InvokeAsync(RequestCode.EndTransaction, end.ToExtFields())).Code;
 
-    /// <summary>Counts the messages in queue 0 of the topics, after a later message has shown that the queues are up to date.</summary>
-    private static async Task<long> StoredAsync(TestBroker broker, params string[] topics)
-    {
-        await broker.SentAsync("later", "m");
-        await broker.HoldsAsync("later", 1);
-        return topics.Sum(topic => broker.Node.Store.QueueBounds(topic, 0).Max);
-    }
+    /// <summary>Counts the messages in queue 0 of the topics.</summary>
+    private static long Stored(TestBroker broker, params string[] topics) => topics.Sum(topic => broker.Store.QueueBounds(topic, 0).Max);
 }

@@ -3,7 +3,6 @@ using System.Text;
 using System.Text.Json;
 using RocketAspire.Protocol.Messages;
 using RocketAspire.Protocol.Remoting;
-using RocketAspire.TestSupport;
 
 namespace RocketAspire.Broker.Tests.Releases;
 
@@ -37,17 +36,17 @@ internal sealed class Replay(TestBroker broker)
         Encoding.UTF8.GetString(record.Properties.Span).Split('\u0002', StringSplitOptions.RemoveEmptyEntries)
             .Select(static pair => pair.Split('\u0001')[0]).Order(StringComparer.Ordinal));
 
-    /// <summary>Repeats a read that found messages on Apache, because the recording waited for them too.</summary>
+    /// <summary>Lets time pass until a read finds messages, if the recording has waited for some.</summary>
     private async Task<RemotingCommand> AskAsync(Exchange exchange)
     {
         var body = exchange.Body is { } text ? Encoding.UTF8.GetBytes(text) : exchange.BodyBase64;
-        RemotingCommand? answer = null;
-        await Eventually.TrueAsync($"an answer to request {exchange.Code}", async () =>
+        var deadline = broker.NowMs + (long)TestBroker.Long.TotalMilliseconds;
+        while (true)
         {
-            answer = await broker.InvokeAsync(exchange.Code, FieldsOf(exchange), body);
-            return answer.Code != ResponseCode.SystemBusy && (exchange.Messages is null || !answer.Body.IsEmpty);
-        });
-        return answer!;
+            var answer = await broker.InvokeAsync(exchange.Code, FieldsOf(exchange), body);
+            if (exchange.Messages is null || !answer.Body.IsEmpty || broker.NowMs > deadline) return answer;
+            await broker.AdvanceAsync(ms: 500);
+        }
     }
 
     private ExtFields FieldsOf(Exchange exchange)
@@ -55,7 +54,7 @@ internal sealed class Replay(TestBroker broker)
         var fields = (exchange.Fields ?? []).ToDictionary(
             static pair => pair.Key, pair => string.Join(' ', pair.Value.Split(' ').Select(word => _own.GetValueOrDefault(word, word))));
         if (exchange.Code is RequestCode.PopMessage or RequestCode.PopLiteMessage)
-            (fields["pollTime"], fields["bornTime"]) = ("0", Text(DateTimeOffset.UtcNow.ToUnixTimeMilliseconds()));
+            (fields["pollTime"], fields["bornTime"]) = ("0", Text(broker.NowMs));
         if (exchange.Code == RequestCode.EndTransaction) fields["tranStateTableOffset"] = _halfOffset!;
         // The engine's offsets in a lite topic are positions in the log, which the recorded receipts have too.
         if (fields.ContainsKey("liteTopic")) fields["offset"] = fields["extraInfo"].Split(' ')[8];

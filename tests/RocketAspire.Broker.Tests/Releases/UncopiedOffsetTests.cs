@@ -22,7 +22,7 @@ public sealed class UncopiedOffsetTests
     {
         var logs = new CollectedLogs();
         await using var master = await ReleaseBroker.StartAsync(release);
-        await using var slave = await ReleaseBroker.StartAsync(release, logs, null, "brokerRole=SLAVE", "brokerId=1");
+        await using var slave = await ReleaseBroker.StartAsync(release, logs, "brokerRole=SLAVE", "brokerId=1");
         slave.Node.MasterSlave!.OnRegistered(master.Address, master.Node.MasterSlave!.HaServerAddress);
         await master.SentAsync(Topic, "a");
         await master.SentAsync(Topic, "b");

@@ -42,11 +42,11 @@ public sealed class BrokerPairTests : IAsyncDisposable
         await SentAsync(master);
         await master.SentAsync("Orders", "one");
         await Eventually.TrueAsync("the slave to know the topic", () => slave.Node.Tables.Topics.Find("Orders") is not null);
-        await Eventually.TrueAsync("the slave to hold the message", () => slave.Node.Store.QueueBounds("Orders", 0).Max == 1);
+        await Eventually.TrueAsync("the slave to hold the message", () => slave.Store.QueueBounds("Orders", 0).Max == 1);
         var info = KvTable.Decode((await slave.InvokeAsync(RequestCode.GetBrokerRuntimeInfo)).Body.Span).Table;
         var stored = slave
-            .Node.Store.Queues.Where(static queue => queue.Topic is "T" or "Orders")
-            .Sum(queue => slave.Node.Store.QueueBounds(queue.Topic, queue.QueueId).Max);
+            .Store.Queues.Where(static queue => queue.Topic is "T" or "Orders")
+            .Sum(queue => slave.Store.QueueBounds(queue.Topic, queue.QueueId).Max);
         Assert.Equal(stored.ToString(CultureInfo.InvariantCulture), info["msgPutTotalTodayNow"]);
         await master.DisposeAsync();
         Assert.Equal(
@@ -62,13 +62,13 @@ public sealed class BrokerPairTests : IAsyncDisposable
         var (master, slave) = await StartPairAsync(FlushMode.Async);
         await SentAsync(master);
         for (var i = 0; i < 3; i++) await master.SentAsync("Orders", $"old {i}");
-        await Eventually.TrueAsync("the slave to hold the messages", () => slave.Node.Store.QueueBounds("Orders", 0).Max == 3);
+        await Eventually.TrueAsync("the slave to hold the messages", () => slave.Store.QueueBounds("Orders", 0).Max == 3);
         Assert.Equal(
             ResponseCode.Success,
             (await master.InvokeAsync(RequestCode.DeleteTopicInBroker, new TopicRequestHeader("Orders").ToExtFields())).Code
         );
         await Eventually.TrueAsync("the slave to drop the queue", () =>
-            slave.Node.Store.Queues.All(static queue => queue.Topic != "Orders")
+            slave.Store.Queues.All(static queue => queue.Topic != "Orders")
         );
         Assert.Equal(
             ResponseCode.Success,
@@ -76,7 +76,7 @@ public sealed class BrokerPairTests : IAsyncDisposable
         );
 
         await master.SentAsync("Orders", "new");
-        await Eventually.TrueAsync("the slave to hold the new message", () => slave.Node.Store.QueueBounds("Orders", 0).Max == 1);
+        await Eventually.TrueAsync("the slave to hold the new message", () => slave.Store.QueueBounds("Orders", 0).Max == 1);
     }
 
     [Fact]
@@ -157,8 +157,8 @@ public sealed class BrokerPairTests : IAsyncDisposable
         );
         Assert.InRange(
             client["lastReadTimestamp"].AsInt64(),
-            DateTimeOffset.UtcNow.ToUnixTimeMilliseconds() - 60_000,
-            DateTimeOffset.UtcNow.ToUnixTimeMilliseconds() + 1000
+            slave.NowMs - 60_000,
+            slave.NowMs + 1000
         );
 
         static async Task<FastJsonElement> StatusAsync(TestBroker broker) =>

@@ -231,19 +231,6 @@ public sealed class MasterSlaveTests : IAsyncDisposable
     }
 
     [Fact]
-    public async Task Tables_arrive_at_once()
-    {
-        var (master, slave) = await StartPairAsync();
-        for (var i = 0; i < 20; i++)
-        {
-            master.Topics.Text = $"topics {i}";
-            await Eventually.TrueAsync("the topics", () => slave.Topics.Text == $"topics {i}", TimeSpan.FromSeconds(2));
-            master.Offsets.Text = $"offsets {i}";
-            await Eventually.TrueAsync("the offsets", () => slave.Offsets.Text == $"offsets {i}", TimeSpan.FromSeconds(2));
-        }
-    }
-
-    [Fact]
     public async Task Nodes_that_do_not_belong_together_are_kept_apart()
     {
         var (master, slave) = Pair();
@@ -320,5 +307,22 @@ public sealed class MasterSlaveTests : IAsyncDisposable
     public async ValueTask DisposeAsync()
     {
         foreach (var node in _nodes) await node.DisposeAsync();
+    }
+
+    [Collection<AloneInTheProcess>]
+    public sealed class InRealTime : PairOfNodes
+    {
+        [Fact]
+        public async Task Tables_arrive_at_once()
+        {
+            var (master, slave) = await StartPairAsync(seed: 1, syncFlush: false);
+            for (var i = 0; i < 20; i++)
+            {
+                master.Topics.Text = $"topics {i}";
+                await Eventually.TrueAsync("the topics", () => slave.Topics.Text == $"topics {i}", TimeSpan.FromSeconds(2));
+                master.Offsets.Text = $"offsets {i}";
+                await Eventually.TrueAsync("the offsets", () => slave.Offsets.Text == $"offsets {i}", TimeSpan.FromSeconds(2));
+            }
+        }
     }
 }

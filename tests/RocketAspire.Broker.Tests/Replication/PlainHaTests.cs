@@ -38,7 +38,7 @@ public sealed class PlainHaTests : IAsyncDisposable
     [Fact]
     public async Task Zeros_from_a_stranger_dont_open_a_master_that_may_lack_confirmed_bytes()
     {
-        var master = await StartMasterAsync(options => options with { SyncMaster = true, EmptySlaveStays = TimeSpan.FromSeconds(3) });
+        var master = await StartMasterAsync(options => options with { SyncMaster = true, EmptySlaveStays = TimeSpan.FromHours(1) });
         using var stranger = await HaStub.ConnectAsync(master.HaPort);
         await stranger.WriteAsync(new byte[HaWire.ReportSize * 100]);
         stranger.Finish();
@@ -108,25 +108,6 @@ public sealed class PlainHaTests : IAsyncDisposable
         using var stranger = await HaStub.ConnectAsync(master.HaPort);
         await stranger.ReportAsync(-5);
         Assert.True(await stranger.IsClosedAsync());
-    }
-
-    [Fact]
-    [Trait("Run", "Long")]
-    public async Task A_slave_that_reads_but_does_not_report_means_12_and_is_closed_when_it_stays_silent()
-    {
-        var master = await StartMasterAsync(options => options with
-        {
-            SyncMaster = true,
-            SlaveTimeout = TimeSpan.FromMilliseconds(100),
-            HaHousekeepingInterval = TimeSpan.FromSeconds(2),
-        });
-        using var slave = await HaStub.ConnectAsync(master.HaPort);
-        await slave.ReportAsync(0);
-        await Eventually.TrueAsync("the master to write", () => master.Replication.Writes.AcceptsWrites(out _));
-        await Eventually.TrueAsync("12", async () => await master.SendAsync("hello") == ReplicationAck.SlaveTimeout);
-        await Eventually.TrueAsync("11, since the silent one was closed", async () =>
-            await master.SendAsync("hello") == ReplicationAck.SlaveNotAvailable
-        );
     }
 
     [Fact]
@@ -278,5 +259,33 @@ public sealed class PlainHaTests : IAsyncDisposable
             RemotingCommand request,
             CancellationToken cancellationToken
         ) => new(request.CreateResponse(ResponseCode.Success, body: Encoding.UTF8.GetBytes(text)));
+    }
+
+    [Collection<AloneInTheProcess>]
+    public sealed class InRealTime
+    {
+        [Fact]
+        [Trait("Run", "Long")]
+        public async Task A_slave_that_reads_but_does_not_report_means_12_and_is_closed_when_it_stays_silent()
+        {
+            await using var master = new ReplicaNode
+            {
+                Role = ReplicationRole.Master,
+                Configure = static options => options with
+                {
+                    SyncMaster = true,
+                    SlaveTimeout = TimeSpan.FromMilliseconds(100),
+                    HaHousekeepingInterval = TimeSpan.FromSeconds(2),
+                },
+            };
+            await master.StartAsync();
+            using var slave = await HaStub.ConnectAsync(master.HaPort);
+            await slave.ReportAsync(0);
+            await Eventually.TrueAsync("the master to write", () => master.Replication.Writes.AcceptsWrites(out _));
+            await Eventually.TrueAsync("12", async () => await master.SendAsync("hello") == ReplicationAck.SlaveTimeout);
+            await Eventually.TrueAsync("11, since the silent one was closed", async () =>
+                await master.SendAsync("hello") == ReplicationAck.SlaveNotAvailable
+            );
+        }
     }
 }

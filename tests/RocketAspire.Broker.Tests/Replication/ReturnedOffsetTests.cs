@@ -21,7 +21,7 @@ public sealed class ReturnedOffsetTests
             foreach (var topic in (string[])["Orders", "Again"]) await FillAsync(first, topic);
             foreach (var group in Groups) await first.CommittedAsync(group, TopicOf(group), 0, 2);
             await Eventually.TrueAsync("the slave to have all", () =>
-                OffsetsAt(slave).All(static offset => offset == 2) && slave.Node.Store.QueueBounds("Again", 0).Max == 5);
+                OffsetsAt(slave).All(static offset => offset == 2) && slave.Store.QueueBounds("Again", 0).Max == 5);
         }
 
         foreach (var (group, offset) in Groups.Zip([5, 1, 9, 5, 5])) await slave.CommittedAsync(group, TopicOf(group), 0, offset);

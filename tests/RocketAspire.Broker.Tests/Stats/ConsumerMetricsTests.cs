@@ -10,7 +10,7 @@ namespace RocketAspire.Broker.Tests.Stats;
 /// <summary>Metrics of what consumer groups have before them.</summary>
 public sealed class ConsumerMetricsTests
 {
-    private static long Now => DateTimeOffset.UtcNow.ToUnixTimeMilliseconds();
+    private static long Now => MessageClock.OfTest.NowMs;
 
     [Fact]
     public async Task A_group_that_pulls_has_messages_in_flight_and_others_ready()
@@ -20,19 +20,18 @@ public sealed class ConsumerMetricsTests
         await broker.HeartbeatAsync(broker.Client, "c1", "consumers", new SubscriptionData { Topic = "orders", SubVersion = 1 });
         for (var i = 0; i < 6; i++)
         {
-            var last = Now;
             await broker.SentAsync("orders", $"m{i}");
-            await Eventually.TrueAsync("the next message to be younger", () => Now > last + 5);
+            await broker.AdvanceAsync(ms: 5);
         }
 
-        var stored = (await broker.ArrivedAsync("orders", 6)).ConvertAll(static message => message.StoreTimestamp);
+        var stored = (await broker.PulledAsync("orders")).ConvertAll(static message => message.StoreTimestamp);
         await broker.CommittedAsync("consumers", "orders", 0, 1);
         await broker.PullAsync(TestBroker.PullHeader("orders", offset: 1) with { MaxMsgNums = 2 });
 
         Assert.Equal((5, 2, 3), Backlog(metrics, "consumers"));
         Assert.Equal("consumer_group=consumers is_retry=False is_system=False topic=orders", metrics.Labels("consumer_ready_messages"));
-        AssertAge(stored[1], () => metrics.Read("consumer_lag_latency"));
-        AssertAge(stored[3], () => metrics.Read("consumer_queueing_latency"));
+        Assert.Equal(Now - stored[1], metrics.Read("consumer_lag_latency"));
+        Assert.Equal(Now - stored[3], metrics.Read("consumer_queueing_latency"));
 
         await broker.CommittedAsync("consumers", "orders", 0, 6);
         Assert.Equal((0, 0, 0), Backlog(metrics, "consumers"));
@@ -45,11 +44,12 @@ public sealed class ConsumerMetricsTests
         await using var broker = await LiteConsumer.StartBrokerAsync();
         using var metrics = new MetricsListener(broker);
         await LiteConsumer.SendAsync(broker, "a", "one", "two", "three");
+        await broker.AdvanceAsync(ms: 5);
         var client = new LiteConsumer(broker);
         await client.SubscribeAsync("a");
         var first = Assert.Single(await client.PoppedAsync(max: 1));
         Assert.Equal((3, 1, 2), Backlog(metrics, LiteConsumer.Group, LiteConsumer.Topic));
-        AssertAge(first.Record.StoreTimestamp, () => metrics.Read("consumer_lag_latency"));
+        Assert.Equal(Now - first.Record.StoreTimestamp, metrics.Read("consumer_lag_latency"));
         await client.AckedAsync(first);
         Assert.Equal((2, 0, 2), Backlog(metrics, LiteConsumer.Group, LiteConsumer.Topic));
     }
@@ -60,7 +60,7 @@ public sealed class ConsumerMetricsTests
         await using var broker = await TestBroker.StartAsync();
         using var metrics = new MetricsListener(broker);
         for (var i = 0; i < 3; i++) await broker.SentAsync("orders", $"m{i}");
-        await broker.ArrivedAsync("orders", 3);
+        await broker.PulledAsync("orders");
         await broker.CommittedAsync("consumers", "orders", 0, 1);
         Assert.Equal((2, 0, 2), Backlog(metrics, "consumers"));
     }
@@ -71,12 +71,12 @@ public sealed class ConsumerMetricsTests
         await using var broker = await StartAsync();
         using var metrics = new MetricsListener(broker);
         for (var i = 0; i < 6; i++) await broker.SentAsync("orders", $"m{i}");
-        await broker.ArrivedAsync("orders", 6);
+        await broker.AdvanceAsync(ms: 5);
         var popped = await broker.PoppedAsync(PopHeader("orders", max: 4), 4);
         await broker.AckedAsync(popped[1]);
 
         Assert.Equal((5, 3, 2), Backlog(metrics, Group));
-        AssertAge(popped[0].Record.StoreTimestamp, () => metrics.Read("consumer_lag_latency"));
+        Assert.Equal(Now - popped[0].Record.StoreTimestamp, metrics.Read("consumer_lag_latency"));
         foreach (var message in popped) await broker.AckedAsync(message);
         Assert.Equal((2, 0, 2), Backlog(metrics, Group));
     }
@@ -87,7 +87,6 @@ public sealed class ConsumerMetricsTests
         await using var broker = await StartAsync();
         using var metrics = new MetricsListener(broker);
         for (var i = 0; i < 5; i++) await broker.SentAsync("orders", $"m{i}");
-        await broker.ArrivedAsync("orders", 5);
         var popped = await broker.PoppedAsync(PopHeader("orders", max: 3) with { Order = true }, 3);
         Assert.Equal((5, 3, 2), Backlog(metrics, Group));
         await broker.AckedAsync(popped[0]);
@@ -105,9 +104,9 @@ public sealed class ConsumerMetricsTests
         Assert.Equal(
             "consumer_group=poppers put_status=PUT_OK revive_message_type=CK topic=orders", metrics.Labels("pop_revive_in_message_total"));
 
-        await Eventually.TrueAsync(
-            "the message to be ready again", () => metrics.Read("consumer_ready_messages", ("topic", "orders"), ("is_retry", true)) == 1);
-        await Eventually.TrueAsync("the revive log to be done with it", () => Revive("out", "CK") == 1);
+        await broker.PassInvisibleTimeAsync();
+        Assert.Equal(1, metrics.Read("consumer_ready_messages", ("topic", "orders"), ("is_retry", true)));
+        Assert.Equal(1, Revive("out", "CK"));
         Assert.Equal((1, 1, 1), (Revive("in", "CK"), Revive("in", "ACK"), Revive("out", "ACK")));
         Assert.Equal(1, metrics.Sum("pop_revive_retry_messages_total"));
         Assert.Equal("consumer_group=poppers put_status=PUT_OK topic=orders", metrics.Labels("pop_revive_retry_messages_total"));
@@ -127,13 +126,18 @@ public sealed class ConsumerMetricsTests
         await using var broker = await StartAsync(new Faults.FaultyDevice(new FileSystemDevice(), faults));
         using var metrics = new MetricsListener(broker);
         await broker.SentAsync("orders", "m");
-        // The disk must be full before this time ends, also on a busy machine.
-        await broker.PoppedAsync(PopHeader("orders", invisibleMs: 5000), 1);
+        await broker.PoppedAsync(PopHeader("orders", invisibleMs: Soon), 1);
+        // A full disk would also stop the dispatch of the check point.
+        broker.Node.Store.WaitForDispatch();
         faults.IsFull = true;
-        await Eventually.TrueAsync("the message to be overdue", () => Lag() == 1);
-        await Eventually.TrueAsync("its delay to grow", () => metrics.Collect("pop_revive_latency").Max(static queue => queue.Value) > 50);
+        await broker.AdvanceAsync(Soon + GraceMs);
+        await broker.AdvanceAsync(ms: 50);
+        Assert.Equal(1, Lag());
+        Assert.Equal(51, metrics.Collect("pop_revive_latency").Max(static queue => queue.Value));
         Assert.Equal(Enumerable.Range(0, 8), metrics.Collect("pop_revive_lag").Select(static queue => (int)queue.Labels["queue_id"]!));
         faults.IsFull = false;
+        // A failed attempt is repeated one second later.
+        await broker.AdvanceAsync(ms: 1000);
         await Eventually.TrueAsync("the reviver to catch up", () => Lag() == 0);
 
         long Lag() => metrics.Collect("pop_revive_lag").Sum(static queue => queue.Value);
@@ -145,16 +149,9 @@ public sealed class ConsumerMetricsTests
         return (Read("consumer_lag_messages"), Read("consumer_inflight_messages"), Read("consumer_ready_messages"));
     }
 
-    private static void AssertAge(long storedAt, Func<long?> read)
-    {
-        var before = Now - storedAt;
-        var age = read();
-        Assert.InRange(age ?? -1, before, Now - storedAt);
-    }
-
     private static async Task<TestBroker> StartAsync(IStorageDevice? device = null)
     {
-        var broker = await TestBroker.StartAsync(static options => options with { Pop = PopTests.QuickPop }, device: device);
+        var broker = await TestBroker.StartAsync(device: device);
         await broker.CreateGroupAsync();
         await broker.CreateTopicAsync("orders", queues: 1);
         return broker;

@@ -17,7 +17,7 @@ public sealed class MessageMetricsTests
         await broker.SentAsync("orders", "12345");
         await broker.SentAsync("orders", "in order", properties: TestBroker.Properties(("__SHARDINGKEY", "a")));
         await broker.SentAsync("orders", "later", properties: TestBroker.Properties(("TIMER_DELIVER_MS", "1"), ("TAGS", "x")));
-        await broker.ArrivedAsync("orders", 3);
+        await broker.PulledAsync("orders");
 
         Assert.Equal((1, 1, 1), (Count("normal"), Count("fifo"), Count("delay")));
         Assert.Equal(3, metrics.Values("message_size", ("topic", "orders")).Count());

@@ -11,6 +11,7 @@ internal sealed class MetricsListener : IDisposable
     private readonly List<Measured> _heard = [];
     private readonly Dictionary<string, string> _units = new(StringComparer.Ordinal);
     private readonly IDisposable _gauges;
+    private readonly TestBroker _broker;
     private readonly MeterListener _listener = new();
 
     public MetricsListener(TestBroker broker)
@@ -27,6 +28,7 @@ internal sealed class MetricsListener : IDisposable
             lock (_gate) _heard.Add(new(instrument.Name, value, named));
         });
         _listener.Start();
+        _broker = broker;
         _gauges = broker.Node.Measure();
     }
 
@@ -50,6 +52,7 @@ internal sealed class MetricsListener : IDisposable
     /// <summary>What a gauge says now, one for each set of labels.</summary>
     public List<Measured> Collect(string name, params (string Name, object Value)[] labels)
     {
+        _broker.Node.Store.WaitForDispatch();
         int before;
         lock (_gate) before = _heard.Count;
         _listener.RecordObservableInstruments();

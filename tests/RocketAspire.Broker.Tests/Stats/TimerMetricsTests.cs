@@ -7,7 +7,7 @@ namespace RocketAspire.Broker.Tests.Stats;
 /// <summary>Metrics of timed messages.</summary>
 public sealed class TimerMetricsTests
 {
-    private static long Now => DateTimeOffset.UtcNow.ToUnixTimeMilliseconds();
+    private static long Now => MessageClock.OfTest.NowMs;
 
     private static string After(int seconds) => TestBroker.Properties(("TIMER_DELAY_SEC", $"{seconds}"));
 
@@ -47,9 +47,9 @@ public sealed class TimerMetricsTests
         await using var broker = await TestBroker.StartAsync();
         using var metrics = new MetricsListener(broker);
         await broker.SentAsync("orders", "x", properties: TestBroker.Properties(("TIMER_DELAY_MS", "50")));
-        await broker.ArrivedAsync("orders", 1);
-        await Eventually.TrueAsync("the count", () => metrics.Sum("timer_dequeue_total", ("topic", "orders")) == 1);
-        await Eventually.TrueAsync("none to wait", () => metrics.Read("timer_dequeue_lag") == 0);
+        await broker.AdvanceAsync(ms: 1000);
+        Assert.Single(await broker.PulledAsync("orders"));
+        Assert.Equal((1, 0), (metrics.Sum("timer_dequeue_total", ("topic", "orders")), metrics.Read("timer_dequeue_lag")));
     }
 
     [Fact]
@@ -67,11 +67,9 @@ public sealed class TimerMetricsTests
             Properties = MessageProperties.Encode([new(MessageProperties.TimerOutMs, "1000")]),
         });
         await Eventually.TrueAsync("the timer to be held up", () => log.IsBlocking);
-        var before = Now;
         await broker.SentAsync("orders", "x", properties: After(100));
-        await Eventually.TrueAsync("the message to wait for the timer", () => metrics.Read("timer_enqueue_lag") == 1);
-        await Eventually.TrueAsync("its wait to grow", () => metrics.Read("timer_enqueue_latency") > 30);
-        Assert.InRange(metrics.Read("timer_enqueue_latency") ?? -1, 30, Now - before);
+        MessageClock.OfTest.Advance(ms: 30);
+        Assert.Equal((1, 30), (metrics.Read("timer_enqueue_lag"), metrics.Read("timer_enqueue_latency")));
         log.Release();
         await Eventually.TrueAsync("the timer to take it", () => metrics.Read("timer_enqueue_latency") == 0);
     }

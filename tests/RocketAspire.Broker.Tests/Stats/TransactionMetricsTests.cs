@@ -1,4 +1,3 @@
-using RocketAspire.Broker.Settings;
 using RocketAspire.Broker.Tests.Transactions;
 using RocketAspire.Protocol.Headers;
 using RocketAspire.Protocol.Messages;
@@ -10,7 +9,7 @@ namespace RocketAspire.Broker.Tests.Stats;
 /// <summary>Metrics of half messages and their ends.</summary>
 public sealed class TransactionMetricsTests
 {
-    private static long Now => DateTimeOffset.UtcNow.ToUnixTimeMilliseconds();
+    private static long Now => MessageClock.OfTest.NowMs;
 
     [Fact]
     public async Task Open_transactions_are_told_by_topic_and_their_ends_are_counted()
@@ -25,10 +24,9 @@ public sealed class TransactionMetricsTests
         await TestProducer.SendHalfAsync(broker, "c");
         Assert.Equal(3, metrics.Read("half_messages", ("topic", "orders")));
 
-        var before = (Now - bornAt) / 1000;
         response = await TestProducer.EndAsync(broker, TestProducer.EndOf(first, MessageSysFlag.TransactionCommit));
         Assert.Equal(ResponseCode.Success, response.Code);
-        Assert.InRange(Assert.Single(metrics.Values("finish_message_latency", ("topic", "orders"))), before, (Now - bornAt) / 1000);
+        Assert.Equal(7, Assert.Single(metrics.Values("finish_message_latency", ("topic", "orders"))));
         await TestProducer.EndAsync(broker, TestProducer.EndOf(second, MessageSysFlag.TransactionRollback));
         Assert.Equal((1, 1), (metrics.Sum("commit_messages_total"), metrics.Sum("rollback_messages_total")));
         Assert.Equal("topic=orders", metrics.Labels("rollback_messages_total"));
@@ -39,35 +37,31 @@ public sealed class TransactionMetricsTests
     public async Task Open_transactions_count_once_however_often_their_producers_were_asked_and_after_a_restart()
     {
         using var folder = new TemporaryFolder();
-        await using (var broker = await TestBroker.StartAsync(AskOften, folder))
+        await using (var broker = await TestBroker.StartAsync(folder: folder))
         {
             using var metrics = new MetricsListener(broker);
             await TestProducer.SendHalfAsync(broker, "open");
             var ended = await TestProducer.SendHalfAsync(broker, "ended");
             await TestProducer.EndAsync(broker, TestProducer.EndOf(ended, MessageSysFlag.TransactionCommit));
-            await Eventually.TrueAsync("copies in the queue", () => broker.Node.Store.QueueBounds(TopicNames.TransHalf, 0).Max > 4);
+            for (var round = 0; round < 3; round++) await broker.CheckTransactionsAsync();
+            Assert.Equal(5, broker.Store.QueueBounds(TopicNames.TransHalf, 0).Max);
             Assert.Equal(1, metrics.Read("half_messages"));
         }
 
-        await using var again = await TestBroker.StartAsync(AskOften, folder);
+        await using var again = await TestBroker.StartAsync(folder: folder);
         using var later = new MetricsListener(again);
-        await Eventually.TrueAsync("the first look at the queue", () => later.Read("half_messages", ("topic", "orders")) == 1);
+        await again.CheckTransactionsAsync();
+        Assert.Equal(1, later.Read("half_messages", ("topic", "orders")));
     }
 
     [Fact]
     public async Task A_transaction_that_is_given_up_is_open_no_more()
     {
-        await using var broker = await TestBroker.StartAsync(static options => AskOften(options) with { TransactionCheckMax = 1 });
+        await using var broker = await TestBroker.StartAsync(static options => options with { TransactionCheckMax = 1 });
         using var metrics = new MetricsListener(broker);
         await TestProducer.SendHalfAsync(broker, "a");
-        await Eventually.TrueAsync("it to be given up", () => broker.Node.Store.QueueBounds(TopicNames.TransCheckMaxTime, 0).Max == 1);
-        await Eventually.TrueAsync("none to be open", () => metrics.Read("half_messages", ("topic", "orders")) == 0);
+        for (var round = 0; round < 2; round++) await broker.CheckTransactionsAsync();
+        Assert.Equal(1, broker.Store.QueueBounds(TopicNames.TransCheckMaxTime, 0).Max);
+        Assert.Equal(0, metrics.Read("half_messages", ("topic", "orders")));
     }
-
-    private static BrokerOptions AskOften(BrokerOptions options) => options with
-    {
-        TransactionTimeOut = TimeSpan.FromMilliseconds(50),
-        TransactionCheckInterval = TimeSpan.FromMilliseconds(40),
-        TransactionCheckMax = 1000,
-    };
 }

@@ -7,7 +7,7 @@ namespace RocketAspire.Broker.Tests.Timers;
 
 public sealed class RecallTests
 {
-    private static long Now => DateTimeOffset.UtcNow.ToUnixTimeMilliseconds();
+    private static long Now => MessageClock.OfTest.NowMs;
 
     private static BrokerOptions Enabled(BrokerOptions options) => options with { RecallMessageEnable = true };
 
@@ -15,10 +15,8 @@ public sealed class RecallTests
     [Trait("Run", "Long")]
     public async Task A_message_that_is_taken_back_never_comes()
     {
-        var clock = new StoppableClock();
-        await using var broker = await TestBroker.StartAsync(Enabled, time: clock);
-        clock.Stop();
-        var due = $"{clock.GetUtcNow().ToUnixTimeMilliseconds() + 2500}";
+        await using var broker = await TestBroker.StartAsync(Enabled);
+        var due = $"{Now + 2500}";
         var gone = await broker.SentAsync(
             "orders",
             "gone",
@@ -26,11 +24,12 @@ public sealed class RecallTests
         );
         await broker.SentAsync("orders", "stays", properties: TestBroker.Properties(("UNIQ_KEY", "u2"), ("TIMER_DELIVER_MS", due)));
         var response = await RecallAsync(broker, "orders", gone.RecallHandle!);
-        clock.Resume();
+        await broker.AdvanceAsync(ms: 3000);
         Assert.Equal((0, null, "u1"), (response.Code, response.Remark, response.ExtFields["msgId"]));
-        Assert.Equal(["stays"], (await broker.ArrivedAsync("orders", 1)).Select(TestBroker.Text));
+        Assert.Equal(["stays"], (await broker.PulledAsync("orders")).Select(TestBroker.Text));
         await broker.SentAsync("orders", "after", properties: TestBroker.Properties(("TIMER_DELAY_MS", "1")));
-        Assert.Equal(["stays", "after"], (await broker.ArrivedAsync("orders", 2)).Select(TestBroker.Text));
+        await broker.AdvanceAsync(ms: 1000);
+        Assert.Equal(["stays", "after"], (await broker.PulledAsync("orders")).Select(TestBroker.Text));
         Assert.Equal(0, broker.Node.Timers.Waiting);
     }
 
@@ -46,7 +45,7 @@ public sealed class RecallTests
         );
         Assert.True(RecallHandle.TryParse(sent.RecallHandle!, out var handle));
         Assert.Equal(("orders", "broker-a", "u"), (handle.Topic, handle.BrokerName, handle.MessageId));
-        Assert.InRange(handle.Timestamp, Now + 57_000, Now + 60_001);
+        Assert.Equal(Now + 59_001, handle.Timestamp);
     }
 
     [Fact]

@@ -14,26 +14,21 @@ namespace RocketAspire.Broker.Tests.Timers;
 
 public sealed class TimerCheckpointTests
 {
-    private static long Now => DateTimeOffset.UtcNow.ToUnixTimeMilliseconds();
+    private static long Now => MessageClock.OfTest.NowMs;
 
     /// <summary>A slave of Apache RocketMQ 5.3.3 asks each 3 s, and delivers from there on when it takes over.</summary>
     [Fact]
     public async Task A_slave_is_told_how_far_delivery_of_timed_messages_has_come()
     {
         await using var broker = await TestBroker.StartAsync();
-        var before = Now;
         await broker.SentAsync("orders", "soon", properties: TestBroker.Properties(("TIMER_DELAY_MS", "100")));
         await broker.SentAsync("orders", "later", properties: TestBroker.Properties(("TIMER_DELAY_SEC", "3600")));
-        await broker.ArrivedAsync("orders", 1);
+        await broker.AdvanceAsync(ms: 1000);
+        Assert.Single(await broker.PulledAsync("orders"));
 
-        await Eventually.TrueAsync(
-            "the delivery to be told",
-            () => broker.Node.Timers.Checkpoint is { QueueOffset: 2 } told && told.DeliveredUntilMs + 1000 > before,
-            TestBroker.Long
-        );
         var body = (await broker.InvokeAsync(RequestCode.GetTimerCheckPoint)).Body;
         Assert.Equal(56, body.Length);
-        Assert.InRange(Long(body, 0), before - 1000, Now);
+        Assert.Equal(Now, Long(body, 0));
         Assert.Equal((0, 2, 2), (Long(body, 1), Long(body, 2), Long(body, 3)));
     }
 
@@ -90,8 +85,8 @@ public sealed class TimerCheckpointTests
         await Eventually.TrueAsync("both to be looked at", () => broker.Node.Timers.Checkpoint?.QueueOffset == 2, TestBroker.Long);
         Assert.Equal(1, broker.Node.Timers.Waiting);
         Assert.False(logs.Contains("damaged"), logs.ToString());
-        if (delivered) Assert.Equal(0, broker.Node.Store.QueueBounds("orders", 0).Max);
-        else Assert.Equal(["past"], (await broker.Node.Store.ReadAllAsync("orders")).Select(TestBroker.Text));
+        if (delivered) Assert.Equal(0, broker.Store.QueueBounds("orders", 0).Max);
+        else Assert.Equal(["past"], broker.Store.ReadAll("orders").Select(TestBroker.Text));
     }
 
     private static async Task WriteAsync(TemporaryFolder folder, params MessageRecord[] records)
@@ -99,12 +94,12 @@ public sealed class TimerCheckpointTests
         await using var store = await MessageStore.OpenAsync(
             TestBroker.StoreIn(folder["store"]),
             new FileSystemDevice(),
-            TimeProvider.System,
+            MessageClock.OfTest,
             NullLoggerFactory.Instance,
             TestContext.Current.CancellationToken
         );
         foreach (var record in records) Assert.True(store.Append(record).IsOk);
-        await Eventually.TrueAsync("the queue", () => store.QueueBounds(TopicNames.Timer, 0).Max == records.Length, TestBroker.Long);
+        store.WaitForDispatch();
     }
 
     private static MessageRecord Timed(string body, long deliverMs) =>

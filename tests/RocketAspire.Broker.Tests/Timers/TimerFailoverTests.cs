@@ -15,7 +15,7 @@ namespace RocketAspire.Broker.Tests.Timers;
 [Trait("Run", "Long")]
 public sealed class TimerFailoverTests
 {
-    private static long Now => DateTimeOffset.UtcNow.ToUnixTimeMilliseconds();
+    private static long Now => MessageClock.OfTest.NowMs;
 
     private static string At(long due, string id) => TestBroker.Properties(("UNIQ_KEY", id), ("TIMER_DELIVER_MS", $"{due}"));
 
@@ -30,11 +30,11 @@ public sealed class TimerFailoverTests
         await using (var broker = await TestBroker.StartAsync(On, device: device))
         {
             await broker.SentAsync("orders", "before", properties: TestBroker.Properties(("TIMER_DELAY_MS", "1")));
-            await broker.ArrivedAsync("orders", 1);
+            await broker.AdvanceAsync(ms: 1000);
             await Eventually.TrueAsync("the note of the delivery", () =>
-                broker.Node.Store.QueueBounds(TopicNames.TimerProgress, 0).Max == 1
+                broker.Store.QueueBounds(TopicNames.TimerProgress, 0).Max == 1
             );
-            due = ((Now / 1000) + 6) * 1000;
+            due = Now + 6000;
             for (var i = 0; i < 20; i++)
             {
                 var sent = await broker.SentAsync("orders", $"m{i}", properties: At(due, $"u{i}"));
@@ -47,6 +47,8 @@ public sealed class TimerFailoverTests
         }
 
         await using var again = await TestBroker.StartAsync(On, device: device);
+        await again.AdvanceAsync(ms: 5999);
+        await again.AdvanceAsync(ms: 1);
         var arrived = await again.ArrivedAsync("orders", 20);
         Assert.All(arrived.Skip(1), record => Assert.True(record.StoreTimestamp >= due));
         Assert.Equal(
@@ -69,8 +71,9 @@ public sealed class TimerFailoverTests
         await using var group = await TestGroup.StartAsync(change: static o => o with { RecallMessageEnable = true });
         var leader = await group.LedAsync();
         await SentAsync(group, leader, "early", Now + 1);
+        await group.AdvanceAsync(ms: 1000);
         await Eventually.TrueAsync("the first one", () => leader.Bodies("T", 0).Count == 1);
-        var due = ((Now / 1000) + 6) * 1000;
+        var due = Now + 6000;
         for (var i = 0; i < 10; i++) await SentAsync(group, leader, $"m{i}", due);
         var recall = await SentAsync(group, leader, "taken back", due);
         Assert.Equal(0, (await group.InvokeAsync(leader, RecallTests.Request("T", recall))).Code);
@@ -79,9 +82,12 @@ public sealed class TimerFailoverTests
         await leader.KillAsync();
 
         leader = await group.LedAsync(term);
+        await group.AdvanceAsync(ms: 5999);
+        Assert.Equal(["early"], leader.Bodies("T", 0));
+        await group.AdvanceAsync(ms: 1);
         await Eventually.TrueAsync("the new leader to deliver", () => leader.Bodies("T", 0).Count >= 11);
-        Assert.True(Now >= due);
         await SentAsync(group, leader, "late", Now + 1);
+        await group.AdvanceAsync(ms: 1000);
         await Eventually.TrueAsync("the last one", () => leader.Bodies("T", 0)[^1] == "late");
         Assert.Equal(["early", .. Enumerable.Range(0, 10).Select(static i => $"m{i}"), "late"], leader.Bodies("T", 0));
     }
@@ -100,6 +106,7 @@ public sealed class TimerFailoverTests
 
         leader = await group.LedAsync(term);
 
+        await group.AdvanceAsync(ms: 3000);
         await Eventually.TrueAsync("the new leader to deliver", () => leader.Bodies("T", 0).Contains("new"));
         Assert.DoesNotContain("old", leader.Bodies("T", 0));
     }
@@ -130,13 +137,13 @@ public sealed class TimerFailoverTests
 
         await using var again = await MasterAsync(new PowerLossDevice());
         slave.Node.MasterSlave!.OnRegistered(again.Address, again.Node.MasterSlave!.HaServerAddress);
-        // Twice where the first master was still there at its time, and its record of it didn't get through.
-        await Eventually.TrueAsync("the message", () => again.Node.Store.QueueBounds("T", 0).Max > begin);
+        await again.AdvanceAsync(ms: 2000);
+        await Eventually.TrueAsync("the message", () => again.Store.QueueBounds("T", 0).Max > begin);
         await Eventually.TrueAsync("its slave's topics", async () =>
             (await again.PullAsync(TestBroker.PullHeader("T", 0, begin))).Code == ResponseCode.Success
         );
         Assert.Equal("waits", TestBroker.Text((await again.PulledAsync("T", 0, begin))[0]));
-        await Eventually.TrueAsync("the slave to hold it", () => slave.Node.Store.QueueBounds("T", 0).Max > begin);
+        await Eventually.TrueAsync("the slave to hold it", () => slave.Store.QueueBounds("T", 0).Max > begin);
 
         Task<TestBroker> MasterAsync(PowerLossDevice device) =>
             TestBroker.StartAsync(

@@ -7,6 +7,7 @@ using RocketAspire.TestSupport;
 namespace RocketAspire.Broker.Tests.Timers;
 
 /// <summary>Not tests of a limit: they print what timed messages cost. Run by name, with <c>-explicit only</c>.</summary>
+[Collection<AloneInTheProcess>]
 public sealed class TimerMeasureTests
 {
     private const int Count = 1_000_000;
@@ -17,7 +18,7 @@ public sealed class TimerMeasureTests
         using var folder = new TemporaryFolder();
         var empty = Used();
         var due = ((DateTimeOffset.UtcNow.ToUnixTimeMilliseconds() / 1000) + 60) * 1000;
-        await using (var broker = await TestBroker.StartAsync(Large, folder))
+        await using (var broker = await TestBroker.StartAsync(Large, folder, time: TimeProvider.System))
         {
             var watch = Stopwatch.StartNew();
             for (var i = 0; i < Count; i++) Assert.True(broker.Node.Store.Append(Waiting(i, due)).IsOk);
@@ -26,7 +27,7 @@ public sealed class TimerMeasureTests
         }
 
         var start = Stopwatch.StartNew();
-        await using var again = await TestBroker.StartAsync(Large, folder);
+        await using var again = await TestBroker.StartAsync(Large, folder, time: TimeProvider.System);
         Say($"{start.ElapsedMilliseconds} ms to start again");
         await Eventually.TrueAsync("all to wait", () => again.Node.Timers.Waiting > Count - 1000, TimeSpan.FromMinutes(2));
         Say($"{start.ElapsedMilliseconds} ms until all were known again; {(Used() - empty) / 1e6:0.0} MB more on the heap");

@@ -6,33 +6,10 @@ namespace RocketAspire.Broker.Tests.Timers;
 
 public sealed class TimerMessageTests
 {
-    private static long Now => DateTimeOffset.UtcNow.ToUnixTimeMilliseconds();
+    private static long Now => MessageClock.OfTest.NowMs;
 
     private static string Timed(string name, long value, params (string, string)[] more) =>
         TestBroker.Properties([(name, $"{value}"), .. more]);
-
-    [Theory]
-    [InlineData("TIMER_DELAY_SEC", 1, 1000)]
-    [InlineData("TIMER_DELAY_MS", 700, 700)]
-    [Trait("Run", "Long")]
-    public async Task A_message_comes_within_the_second_after_its_delay(string name, long value, long delayMs)
-    {
-        await using var broker = await TestBroker.StartAsync();
-        var sentAt = Now;
-        var sent = await broker.SentAsync("orders", "later", queueId: 2, properties: Timed(name, value, ("TAGS", "a")));
-        Assert.Equal(2, sent.QueueId);
-        var answeredAt = Now;
-        Assert.Equal(0, broker.Node.Store.QueueBounds("orders", 2).Max);
-        var record = Assert.Single(await broker.ArrivedAsync("orders", 1, queueId: 2));
-        Assert.True(record.StoreTimestamp >= sentAt + delayMs, $"it came {record.StoreTimestamp - sentAt} ms after it was sent");
-        Assert.True(
-            record.StoreTimestamp < answeredAt + delayMs + 1000 + 500,
-            $"it came {record.StoreTimestamp - answeredAt} ms after it was answered"
-        );
-        Assert.Equal(["later"], (await broker.PulledAsync("orders", 2, subscription: "a")).Select(TestBroker.Text));
-        Assert.Null(MessageProperties.Get(record.Properties.Span, "REAL_TOPIC"));
-        Assert.NotNull(MessageProperties.Get(record.Properties.Span, "TIMER_OUT_MS"));
-    }
 
     [Fact]
     public async Task A_moment_that_has_passed_is_now_and_a_delay_level_goes_before_it()
@@ -40,8 +17,9 @@ public sealed class TimerMessageTests
         await using var broker = await TestBroker.StartAsync(static o => o with { Store = o.Store with { DelayLevelsMs = [10] } });
         await broker.SentAsync("orders", "past", properties: Timed("TIMER_DELIVER_MS", Now - 5000));
         await broker.SentAsync("orders", "level", properties: Timed("TIMER_DELIVER_MS", Now + 60_000, ("DELAY", "1")));
-        Assert.Equal(["past", "level"], (await broker.ArrivedAsync("orders", 2)).Select(TestBroker.Text));
-        Assert.Equal(0, broker.Node.Store.QueueBounds(TopicNames.Timer, 0).Max);
+        await broker.AdvanceAsync(ms: 10);
+        Assert.Equal(["past", "level"], (await broker.PulledAsync("orders")).Select(TestBroker.Text));
+        Assert.Equal(0, broker.Store.QueueBounds(TopicNames.Timer, 0).Max);
     }
 
     [Fact]
@@ -67,7 +45,7 @@ public sealed class TimerMessageTests
         }
 
         await broker.SentAsync("orders", "x", properties: Timed("TIMER_DELAY_SEC", 259_200));
-        Assert.Equal(0, broker.Node.Store.QueueBounds("orders", 0).Max);
+        Assert.Equal(0, broker.Store.QueueBounds("orders", 0).Max);
     }
 
     [Fact]
@@ -93,7 +71,8 @@ public sealed class TimerMessageTests
             await broker.SentAsync("orders", "before", properties: Timed("TIMER_DELAY_MS", 1));
             await broker.SentAsync("orders", "across", properties: Timed("TIMER_DELIVER_MS", due));
             await broker.SentAsync("orders", "far", properties: Timed("TIMER_DELAY_SEC", 7000));
-            await broker.ArrivedAsync("orders", 1);
+            await broker.AdvanceAsync(ms: 1000);
+            Assert.Single(await broker.PulledAsync("orders"));
         }
 
         // The broker's own tables may go: the log says it all.
@@ -101,35 +80,29 @@ public sealed class TimerMessageTests
         await using (var again = await TestBroker.StartAsync(null, folder))
         {
             await again.CreateTopicAsync("orders");
-            Assert.Equal(["before", "across"], (await again.ArrivedAsync("orders", 2)).Select(TestBroker.Text));
-            Assert.True(Now >= due);
-            await Eventually.TrueAsync("only the far one to wait", () =>
-                again.Node.Store.QueueBounds(TopicNames.TimerProgress, 0).Max == 2
-            );
+            await again.AdvanceAsync(ms: 1499);
+            Assert.Single(await again.PulledAsync("orders"));
+            await again.AdvanceAsync(ms: 501);
+            Assert.Equal(["before", "across"], (await again.PulledAsync("orders")).Select(TestBroker.Text));
+            Assert.Equal(2, again.Store.QueueBounds(TopicNames.TimerProgress, 0).Max);
         }
 
         await using var last = await TestBroker.StartAsync(null, folder);
         await last.SentAsync("orders", "after", properties: Timed("TIMER_DELAY_MS", 1));
-        Assert.Equal(["before", "across", "after"], (await last.ArrivedAsync("orders", 3)).Select(TestBroker.Text));
+        await last.AdvanceAsync(ms: 1000);
+        Assert.Equal(["before", "across", "after"], (await last.PulledAsync("orders")).Select(TestBroker.Text));
     }
 
     [Fact]
     [Trait("Run", "Long")]
     public async Task Thousands_of_one_second_all_come_once()
     {
-        // The clock stands while the messages are sent: one that arrived after its time would overtake the waiting ones.
-        var clock = new ManualTimeProvider();
-        await using var broker = await TestBroker.StartAsync(
-            static o => o with { ClientExpiry = TimeSpan.FromDays(30) }, null, null, clock);
-        var due = clock.GetUtcNow().ToUnixTimeMilliseconds() + 3000;
+        await using var broker = await TestBroker.StartAsync();
+        var due = Now + 3000;
         for (var i = 0; i < 2500; i++)
             await broker.SentAsync("orders", $"m{i}", queueId: i % 4, properties: Timed("TIMER_DELIVER_MS", due));
-        await Eventually.TrueAsync("all messages", () =>
-        {
-            clock.Advance(TimeSpan.FromMilliseconds(100));
-            return Enumerable.Range(0, 4).Sum(queue => broker.Node.Store.QueueBounds("orders", queue).Max) == 2500;
-        });
-        Assert.Equal(625, broker.Node.Store.QueueBounds("orders", 3).Max);
+        await broker.AdvanceAsync(ms: 3000);
+        Assert.All(Enumerable.Range(0, 4), queue => Assert.Equal(625, broker.Store.QueueBounds("orders", queue).Max));
         Assert.Equal("m3", TestBroker.Text((await broker.PulledAsync("orders", 3))[0]));
     }
 
@@ -137,32 +110,19 @@ public sealed class TimerMessageTests
     [Trait("Run", "Long")]
     public async Task Days_pass_and_each_message_comes_at_its_second()
     {
-        var clock = new ManualTimeProvider();
-        await using var broker = await TestBroker.StartAsync(
-            static o => o with { ClientExpiry = TimeSpan.FromDays(30) },
-            null,
-            null,
-            clock
-        );
-        var start = clock.GetUtcNow();
+        await using var broker = await TestBroker.StartAsync();
+        var start = Now;
         foreach (var hours in new[] { 70, 1, 25, 2 })
             await broker.SentAsync("orders", $"{hours}h", properties: Timed("TIMER_DELAY_SEC", hours * 3600));
-        await Eventually.TrueAsync("all to wait", () => broker.Node.Store.QueueBounds(TopicNames.Timer, 0).Max == 4);
         var expected = new List<string>();
         foreach (var hours in new[] { 1, 2, 25, 70 })
         {
-            clock.AdvanceInSteps(start + TimeSpan.FromHours(hours) - TimeSpan.FromSeconds(1) - clock.GetUtcNow(), TimeSpan.FromMinutes(1));
-            Assert.Equal(expected.Count, broker.Node.Store.QueueBounds("orders", 0).Max);
-            clock.Advance(TimeSpan.FromSeconds(3));
+            var justBefore = start + (hours * 3_600_000L) - 1;
+            while (Now < justBefore) await broker.AdvanceAsync(Math.Min(60_000, justBefore - Now));
+            Assert.Equal(expected.Count, broker.Store.QueueBounds("orders", 0).Max);
+            await broker.AdvanceAsync(ms: 1);
             expected.Add($"{hours}h");
-            await Eventually.TrueAsync($"the message of {hours} h", () =>
-            {
-                // A jump of the clock while it computes its sleep costs it at most the longest sleep, of the same clock.
-                clock.Advance(TimeSpan.FromSeconds(1));
-                return broker.Node.Store.QueueBounds("orders", 0).Max == expected.Count;
-            });
-            var read = MessageRecordCodec.DecodeAll(broker.Node.Store.ReadQueue("orders", 0, 0, 32, 10_000, null).Body);
-            Assert.Equal(expected, read.Select(TestBroker.Text));
+            Assert.Equal(expected, (await broker.PulledAsync("orders")).Select(TestBroker.Text));
         }
     }
 
@@ -171,14 +131,16 @@ public sealed class TimerMessageTests
     {
         await using var broker = await TestBroker.StartAsync();
         var sent = await Transactions.TestProducer.SendHalfAsync(broker, "a", 1, ("TIMER_DELAY_MS", "300"));
-        Assert.Equal(0, broker.Node.Store.QueueBounds(TopicNames.Timer, 0).Max);
-        var committedAt = Now;
+        Assert.Equal(0, broker.Store.QueueBounds(TopicNames.Timer, 0).Max);
+        await broker.AdvanceAsync(ms: 5000);
         Assert.Equal(
             0,
             (await Transactions.TestProducer.EndAsync(broker, Transactions.TestProducer.EndOf(sent, MessageSysFlag.TransactionCommit))).Code
         );
-        var record = Assert.Single(await broker.ArrivedAsync("orders", 1, queueId: 1));
-        Assert.True(record.StoreTimestamp >= committedAt + 300);
+        await broker.AdvanceAsync(ms: 299);
+        Assert.Equal(0, broker.Store.QueueBounds("orders", 1).Max);
+        await broker.AdvanceAsync(ms: 701);
+        var record = Assert.Single(await broker.PulledAsync("orders", queueId: 1));
         Assert.Equal(MessageSysFlag.TransactionCommit, MessageSysFlag.TransactionOf(record.SysFlag));
     }
 
@@ -187,13 +149,40 @@ public sealed class TimerMessageTests
     {
         await using var broker = await TestBroker.StartAsync();
         await broker.SentAsync("orders", "plain");
-        Assert.Equal((long.MaxValue, null), broker.Node.Store.Retention.LowestNeeded());
+        Assert.Equal((long.MaxValue, null), broker.Store.Retention.LowestNeeded());
         await broker.SentAsync("orders", "soon", properties: Timed("TIMER_DELAY_MS", 400));
-        var waiting = (await broker.Node.Store.ReadAllAsync(TopicNames.Timer))[0];
-        await Eventually.TrueAsync("the bound", () =>
-            broker.Node.Store.Retention.LowestNeeded() == (waiting.PhysicalOffset, "timed messages")
-        );
-        await broker.ArrivedAsync("orders", 2);
-        await Eventually.TrueAsync("no bound", () => broker.Node.Store.Retention.LowestNeeded().Offset == long.MaxValue);
+        var waiting = broker.Store.ReadAll(TopicNames.Timer)[0];
+        await broker.AdvanceAsync(ms: 399);
+        Assert.Equal((waiting.PhysicalOffset, "timed messages"), broker.Store.Retention.LowestNeeded());
+        await broker.AdvanceAsync(ms: 601);
+        Assert.Equal(2, broker.Store.QueueBounds("orders", 0).Max);
+        Assert.Equal(long.MaxValue, broker.Store.Retention.LowestNeeded().Offset);
+    }
+
+    [Collection<AloneInTheProcess>]
+    public sealed class InRealTime
+    {
+        [Theory]
+        [InlineData("TIMER_DELAY_SEC", 1, 1000)]
+        [InlineData("TIMER_DELAY_MS", 700, 700)]
+        [Trait("Run", "Long")]
+        public async Task A_message_comes_within_the_second_after_its_delay(string name, long value, long delayMs)
+        {
+            await using var broker = await TestBroker.StartAsync(time: TimeProvider.System);
+            var sentAt = broker.NowMs;
+            var sent = await broker.SentAsync("orders", "later", queueId: 2, properties: Timed(name, value, ("TAGS", "a")));
+            Assert.Equal(2, sent.QueueId);
+            var answeredAt = broker.NowMs;
+            Assert.Equal(0, broker.Store.QueueBounds("orders", 2).Max);
+            var record = Assert.Single(await broker.ArrivedAsync("orders", 1, queueId: 2));
+            Assert.True(record.StoreTimestamp >= sentAt + delayMs, $"it came {record.StoreTimestamp - sentAt} ms after it was sent");
+            Assert.True(
+                record.StoreTimestamp < answeredAt + delayMs + 1000 + 500,
+                $"it came {record.StoreTimestamp - answeredAt} ms after it was answered"
+            );
+            Assert.Equal(["later"], (await broker.PulledAsync("orders", 2, subscription: "a")).Select(TestBroker.Text));
+            Assert.Null(MessageProperties.Get(record.Properties.Span, "REAL_TOPIC"));
+            Assert.NotNull(MessageProperties.Get(record.Properties.Span, "TIMER_OUT_MS"));
+        }
     }
 }

@@ -1,8 +1,9 @@
 using RocketAspire.Broker.Timers;
+using RocketAspire.TestSupport;
 
 namespace RocketAspire.Broker.Tests.Timers;
 
-[Collection(nameof(AloneInTheProcess))]
+[Collection<AloneInTheProcess>]
 public sealed class TimerWheelTests
 {
     private const long Hour = TimerWheel.WindowMs;

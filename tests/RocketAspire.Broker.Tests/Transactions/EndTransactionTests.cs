@@ -16,17 +16,17 @@ public sealed class EndTransactionTests
         await using var broker = await TestBroker.StartAsync();
         var sent = await TestProducer.SendHalfAsync(broker, "a", queueId: 2);
         Assert.Equal((2, 0L), (sent.QueueId, sent.QueueOffset));
-        Assert.Equal(0, broker.Node.Store.QueueBounds("orders", 2).Max);
-        var half = Assert.Single(await broker.ArrivedAsync(TopicNames.TransHalf, 1));
+        Assert.Equal(0, broker.Store.QueueBounds("orders", 2).Max);
+        var half = Assert.Single(await broker.PulledAsync(TopicNames.TransHalf));
         Assert.Equal(MessageSysFlag.TransactionNot, MessageSysFlag.TransactionOf(half.SysFlag));
 
         Assert.Equal((0, null), Code(await TestProducer.EndAsync(broker, TestProducer.EndOf(sent, Commit))));
-        var message = Assert.Single(await broker.ArrivedAsync("orders", 1, queueId: 2));
+        var message = Assert.Single(await broker.PulledAsync("orders", queueId: 2));
         Assert.Equal("a", TestBroker.Text(message));
         Assert.Equal((Commit, half.PhysicalOffset), (MessageSysFlag.TransactionOf(message.SysFlag), message.PreparedTransactionOffset));
         Assert.Equal("true", MessageProperties.Get(message.Properties.Span, "TRAN_MSG"));
         Assert.Equal("uniq-a", MessageProperties.Get(message.Properties.Span, "UNIQ_KEY"));
-        var mark = Assert.Single(await broker.Node.Store.ReadAllAsync(TopicNames.TransOpHalf));
+        var mark = Assert.Single(broker.Store.ReadAll(TopicNames.TransOpHalf));
         Assert.Equal(("0", "d"), (TestBroker.Text(mark), MessageProperties.Get(mark.Properties.Span, "TAGS")));
     }
 
@@ -36,8 +36,8 @@ public sealed class EndTransactionTests
         await using var broker = await TestBroker.StartAsync();
         var sent = await TestProducer.SendHalfAsync(broker, "a");
         Assert.Equal((0, null), Code(await TestProducer.EndAsync(broker, TestProducer.EndOf(sent, Rollback))));
-        Assert.Single(await broker.Node.Store.ReadAllAsync(TopicNames.TransOpHalf));
-        Assert.Equal(0, broker.Node.Store.QueueBounds("orders", 0).Max);
+        Assert.Single(broker.Store.ReadAll(TopicNames.TransOpHalf));
+        Assert.Equal(0, broker.Store.QueueBounds("orders", 0).Max);
     }
 
     [Fact]
@@ -49,8 +49,8 @@ public sealed class EndTransactionTests
             Assert.Equal((0, null), Code(await TestProducer.EndAsync(broker, TestProducer.EndOf(sent, end))));
 
         await broker.SentAsync("orders", "b");
-        Assert.Equal(["a", "b"], (await broker.ArrivedAsync("orders", 2)).Select(TestBroker.Text));
-        Assert.Equal(1, broker.Node.Store.QueueBounds(TopicNames.TransOpHalf, 0).Max);
+        Assert.Equal(["a", "b"], (await broker.PulledAsync("orders")).Select(TestBroker.Text));
+        Assert.Equal(1, broker.Store.QueueBounds(TopicNames.TransOpHalf, 0).Max);
     }
 
     [Theory]
@@ -69,7 +69,7 @@ public sealed class EndTransactionTests
 
         Assert.All(commits, static commit => Assert.Equal((0, null), Code(commit)));
         await same.SentAsync("orders", "b");
-        Assert.Equal(["a", "b"], (await same.ArrivedAsync("orders", 2)).Select(TestBroker.Text));
+        Assert.Equal(["a", "b"], (await same.PulledAsync("orders")).Select(TestBroker.Text));
     }
 
     [Fact]
@@ -81,7 +81,7 @@ public sealed class EndTransactionTests
         var next = await TestProducer.SendHalfAsync(broker, "b", 0, (MessageProperties.TransactionPreparedQueueOffset, "0"));
         await TestProducer.EndAsync(broker, TestProducer.EndOf(next, Commit));
 
-        Assert.Equal(["a", "b"], (await broker.ArrivedAsync("orders", 2)).Select(TestBroker.Text));
+        Assert.Equal(["a", "b"], (await broker.PulledAsync("orders")).Select(TestBroker.Text));
     }
 
     [Fact]
@@ -105,8 +105,7 @@ public sealed class EndTransactionTests
             Code(await TestProducer.EndAsync(broker, TestProducer.EndOf(plain, Commit)))
         );
         Assert.Equal((1, "commitOrRollback field wrong"), Code(await TestProducer.EndAsync(broker, right with { CommitOrRollback = 4 })));
-        await broker.ArrivedAsync("orders", 1);
-        Assert.Equal(1, broker.Node.Store.QueueBounds("orders", 0).Max);
+        Assert.Equal(1, broker.Store.QueueBounds("orders", 0).Max);
     }
 
     [Fact]
@@ -127,8 +126,9 @@ public sealed class EndTransactionTests
         await using var broker = await TestBroker.StartAsync(static o => o with { Store = o.Store with { DelayLevelsMs = [50] } });
         var sent = await TestProducer.SendHalfAsync(broker, "a", 1, ("DELAY", "1"));
         await TestProducer.EndAsync(broker, TestProducer.EndOf(sent, Commit));
-        Assert.Equal("a", TestBroker.Text(Assert.Single(await broker.ArrivedAsync("orders", 1, queueId: 1))));
-        Assert.Equal(1, broker.Node.Store.QueueBounds(TopicNames.Schedule, 0).Max);
+        await broker.AdvanceAsync(ms: 50);
+        Assert.Equal("a", TestBroker.Text(Assert.Single(await broker.PulledAsync("orders", queueId: 1))));
+        Assert.Equal(1, broker.Store.QueueBounds(TopicNames.Schedule, 0).Max);
     }
 
     [Fact]
@@ -144,8 +144,9 @@ public sealed class EndTransactionTests
             ReconsumeTimes = 1,
         };
         Assert.Equal(0, (await broker.SendAsync(header, [1])).Code);
-        await Eventually.TrueAsync("the retry", () => broker.Node.Store.QueueBounds("%RETRY%consumers", 0).Max == 1);
-        Assert.Equal(0, broker.Node.Store.QueueBounds(TopicNames.TransHalf, 0).Max);
+        await broker.AdvanceAsync(ms: 1);
+        Assert.Equal(1, broker.Store.QueueBounds("%RETRY%consumers", 0).Max);
+        Assert.Equal(0, broker.Store.QueueBounds(TopicNames.TransHalf, 0).Max);
     }
 
     [Fact]

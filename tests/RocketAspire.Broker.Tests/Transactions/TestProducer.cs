@@ -53,7 +53,7 @@ internal sealed class TestProducer : IRequestProcessor
         ) with
         {
             SysFlag = MessageSysFlag.TransactionPrepared,
-            BornTimestamp = DateTimeOffset.UtcNow.ToUnixTimeMilliseconds(),
+            BornTimestamp = broker.NowMs,
         };
         var response = await broker.SendAsync(header, System.Text.Encoding.UTF8.GetBytes(body));
         Assert.Equal((ResponseCode.Success, null), (response.Code, response.Remark));
@@ -84,7 +84,10 @@ internal sealed class TestProducer : IRequestProcessor
     {
         Assert.True(RequestHeader.TryRead<CheckTransactionStateRequestHeader>(request.ExtFields, out var header, out var problem), problem);
         Assert.True(MessageRecordCodec.TryDecode(request.Body.Span, out var half));
-        if (Answer is { } answer)
+        var decision = Answer;
+        // A test that sees the effect of the answer also sees the question.
+        Asked.Enqueue((header, half!));
+        if (decision is { } answer)
         {
             var end = new EndTransactionRequestHeader
             {
@@ -97,7 +100,6 @@ internal sealed class TestProducer : IRequestProcessor
             connection.SendOneway(RemotingCommand.CreateRequest(RequestCode.EndTransaction, end.ToExtFields()));
         }
 
-        Asked.Enqueue((header, half!));
         return default;
     }
 }

@@ -1,4 +1,3 @@
-using RocketAspire.Broker.Settings;
 using RocketAspire.Protocol.Headers;
 using RocketAspire.Protocol.Messages;
 using RocketAspire.Protocol.Remoting;
@@ -12,25 +11,16 @@ public sealed class TransactionCheckTests
     private const int Commit = MessageSysFlag.TransactionCommit;
     private const int Rollback = MessageSysFlag.TransactionRollback;
 
-    /// <summary>It is ahead of the clock that stamps the messages, so that each message is five minutes old.</summary>
-    private readonly ManualTimeProvider _time = new(DateTimeOffset.UtcNow.AddMinutes(5));
-
-    /// <summary>Only <see cref="StartRound"/> starts a round of checks, so no second check overtakes a producer's answer.</summary>
-    private static BrokerOptions ByHand(BrokerOptions options) => options with { TransactionCheckInterval = TimeSpan.FromDays(1) };
-
-    private static BrokerOptions Quick(BrokerOptions options) => options with
-    {
-        TransactionTimeOut = TimeSpan.FromMilliseconds(50),
-        TransactionCheckInterval = TimeSpan.FromMilliseconds(40),
-    };
-
     [Fact]
     public async Task A_producer_is_asked_about_an_open_transaction_and_its_answer_counts()
     {
-        await using var broker = await TestBroker.StartAsync(Quick);
+        await using var broker = await TestBroker.StartAsync(
+            static o => o with { TransactionCheckInterval = TimeSpan.FromMilliseconds(40) });
         var producer = await TestProducer.ConnectAsync(broker);
         producer.Answer = Commit;
         var sent = await producer.SendHalfAsync("a", queueId: 3);
+        // The broker's own timer starts this round.
+        await broker.AdvanceAsync(ms: 6000);
         var message = Assert.Single(await broker.ArrivedAsync("orders", 1, queueId: 3));
         Assert.Equal("a", TestBroker.Text(message));
         Assert.True(producer.Asked.TryPeek(out var asked));
@@ -44,7 +34,7 @@ public sealed class TransactionCheckTests
         // The producer's own commit of the first half message crosses with its answer: it comes once all the same.
         await TestProducer.EndAsync(broker, TestProducer.EndOf(sent, Commit));
         await SettledAsync(broker);
-        Assert.Equal(1, broker.Node.Store.QueueBounds("orders", 3).Max);
+        Assert.Equal(1, broker.Store.QueueBounds("orders", 3).Max);
     }
 
     [Fact]
@@ -52,14 +42,13 @@ public sealed class TransactionCheckTests
     {
         var device = new GatedDevice();
         await using var broker = await TestBroker.StartAsync(
-            static o => ByHand(o) with { Store = o.Store with { Flush = FlushMode.Sync } }, device: device, time: _time);
+            static o => o with { Store = o.Store with { Flush = FlushMode.Sync } }, device: device);
         await broker.CreateTopicAsync("orders");
         await TestProducer.SendHalfAsync(broker, "a");
-        await QueuedAsync(broker, TopicNames.TransHalf, 1);
         device.Block();
         var producer = await TestProducer.ConnectAsync(broker);
         producer.Answer = Commit;
-        StartRound(broker);
+        var round = broker.CheckTransactionsAsync();
         await Eventually.TrueAsync("the half message's copy to be flushed", () => device.Waiting > 0);
         await broker.InvokeAsync(
             RequestCode.HeartBeat,
@@ -69,31 +58,33 @@ public sealed class TransactionCheckTests
         );
         Assert.Empty(producer.Asked);
         device.Release();
+        Assert.True(await round);
         Assert.Equal("a", TestBroker.Text(Assert.Single(await broker.ArrivedAsync("orders", 1))));
     }
 
     [Fact]
     public async Task A_rollback_as_answer_ends_the_asking()
     {
-        await using var broker = await TestBroker.StartAsync(ByHand, time: _time);
+        await using var broker = await TestBroker.StartAsync();
         var producer = await TestProducer.ConnectAsync(broker);
         producer.Answer = Rollback;
         await producer.SendHalfAsync("a");
-        await QueuedAsync(broker, TopicNames.TransHalf, 1);
-        StartRound(broker);
-        await QueuedAsync(broker, TopicNames.TransOpHalf, 1);
+        await broker.CheckTransactionsAsync();
+        await EndedAsync(broker, 1);
         await SettledAsync(broker);
-        Assert.Equal(0, broker.Node.Store.QueueBounds("orders", 0).Max);
+        Assert.Equal(0, broker.Store.QueueBounds("orders", 0).Max);
         // Each check stores the half message again.
-        Assert.Equal((1, 2), (producer.Asked.Count, broker.Node.Store.QueueBounds(TopicNames.TransHalf, 0).Max));
+        Assert.Equal((1, 2), (producer.Asked.Count, broker.Store.QueueBounds(TopicNames.TransHalf, 0).Max));
     }
 
     [Fact]
     public async Task A_transaction_without_an_answer_is_given_up_and_can_be_resumed()
     {
-        await using var broker = await TestBroker.StartAsync(static o => Quick(o) with { TransactionCheckMax = 3 });
+        await using var broker = await TestBroker.StartAsync(static o => o with { TransactionCheckMax = 3 });
         var producer = await TestProducer.ConnectAsync(broker);
         await producer.SendHalfAsync("a", queueId: 1);
+        for (var round = 0; round < 4; round++) await broker.CheckTransactionsAsync();
+        await Eventually.TrueAsync("three checks", () => producer.Asked.Count >= 3);
         var given = Assert.Single(await broker.ArrivedAsync(TopicNames.TransCheckMaxTime, 1));
         Assert.Equal(
             ("3", "orders", "1"),
@@ -108,6 +99,7 @@ public sealed class TransactionCheckTests
             new ResumeCheckHalfMessageRequestHeader(id).ToExtFields()
         );
         Assert.Equal((ResponseCode.Success, null), (response.Code, response.Remark));
+        await broker.CheckTransactionsAsync();
         Assert.Equal("a", TestBroker.Text(Assert.Single(await broker.ArrivedAsync("orders", 1, queueId: 1))));
     }
 
@@ -136,52 +128,54 @@ public sealed class TransactionCheckTests
     [Fact]
     public async Task An_immune_transaction_is_not_asked_about_and_its_end_counts_though_its_half_message_was_moved()
     {
-        await using var broker = await TestBroker.StartAsync(ByHand, time: _time);
+        await using var broker = await TestBroker.StartAsync();
         var producer = await TestProducer.ConnectAsync(broker);
         producer.Answer = Commit;
         var immune = await producer.SendHalfAsync("immune", 0, ("CHECK_IMMUNITY_TIME_IN_SECONDS", "3600"));
         await CopyAsync(broker, times: 2);
         Assert.Equal(0, (await TestProducer.EndAsync(broker, TestProducer.EndOf(immune, Commit))).Code);
-        await QueuedAsync(broker, TopicNames.TransOpHalf, 1);
+        await EndedAsync(broker, 1);
         await SettledAsync(broker);
         Assert.Equal(["immune"], (await broker.ArrivedAsync("orders", 1)).Select(TestBroker.Text));
 
         // Had its end not counted, it would be copied on in each round: another message's whole way shows that rounds ran.
-        var copies = broker.Node.Store.QueueBounds(TopicNames.TransHalf, 0).Max;
+        var copies = broker.Store.QueueBounds(TopicNames.TransHalf, 0).Max;
         await producer.SendHalfAsync("after");
-        await QueuedAsync(broker, TopicNames.TransHalf, copies + 1);
-        StartRound(broker);
+        await broker.CheckTransactionsAsync();
         await broker.ArrivedAsync("orders", 2);
-        await QueuedAsync(broker, TopicNames.TransOpHalf, 2);
+        await EndedAsync(broker, 2);
         await SettledAsync(broker);
-        Assert.Equal(copies + 2, broker.Node.Store.QueueBounds(TopicNames.TransHalf, 0).Max);
+        Assert.Equal(copies + 2, broker.Store.QueueBounds(TopicNames.TransHalf, 0).Max);
         Assert.Equal(["after"], producer.Asked.Select(static a => TestBroker.Text(a.Half)).Distinct());
     }
 
     [Fact]
     public async Task Waiting_for_an_immune_transaction_does_not_use_up_its_checks()
     {
-        await using var broker = await TestBroker.StartAsync(static o => ByHand(o) with { TransactionCheckMax = 10 }, time: _time);
+        await using var broker = await TestBroker.StartAsync(static o => o with { TransactionCheckMax = 10 });
         var producer = await TestProducer.ConnectAsync(broker);
         producer.Answer = Commit;
         await producer.SendHalfAsync("a", 0, ("CHECK_IMMUNITY_TIME_IN_SECONDS", "330"));
         await CopyAsync(broker, times: 11);
         Assert.Empty(producer.Asked);
-        _time.Advance(TimeSpan.FromSeconds(90));
-        StartRound(broker);
+        await broker.AdvanceAsync(ms: 330_000);
+        await broker.CheckTransactionsAsync();
         await broker.ArrivedAsync("orders", 1);
-        Assert.Equal(0, broker.Node.Store.QueueBounds(TopicNames.TransCheckMaxTime, 0).Max);
+        Assert.Equal(0, broker.Store.QueueBounds(TopicNames.TransCheckMaxTime, 0).Max);
     }
 
     [Fact]
     public async Task Another_producer_of_the_group_is_asked_when_the_sender_is_gone()
     {
-        await using var broker = await TestBroker.StartAsync(Quick);
+        await using var broker = await TestBroker.StartAsync();
+        using var metrics = new Stats.MetricsListener(broker);
         var first = await TestProducer.ConnectAsync(broker, "p1");
         await first.SendHalfAsync("a");
         first.Client.CloseConnection(broker.Address);
+        await Eventually.TrueAsync("the broker to lose the sender", () => metrics.Read("producer_connections") is null or 0);
         var second = await TestProducer.ConnectAsync(broker, "p2");
         second.Answer = Commit;
+        await broker.CheckTransactionsAsync();
         Assert.Equal("a", TestBroker.Text(Assert.Single(await broker.ArrivedAsync("orders", 1))));
     }
 
@@ -202,11 +196,11 @@ public sealed class TransactionCheckTests
         }
 
         if (!keepOffsets) File.Delete(folder["store/config/consumerOffset.json"]);
-        // Checks without a producer count too, and the usual fifteen may be over before this one has connected.
-        await using var again = await TestBroker.StartAsync(static o => Quick(o) with { TransactionCheckMax = 10_000 }, folder);
+        await using var again = await TestBroker.StartAsync(folder: folder);
         var producer = await TestProducer.ConnectAsync(again);
         producer.Answer = Commit;
-        await again.ArrivedAsync("orders", 2);
+        await again.CheckTransactionsAsync();
+        await EndedAsync(again, 3);
         await SettledAsync(again);
         Assert.Equal(["done", "open"], (await again.PulledAsync("orders")).Select(TestBroker.Text));
         Assert.Equal(["open"], producer.Asked.Select(static a => TestBroker.Text(a.Half)).Distinct());
@@ -222,44 +216,34 @@ public sealed class TransactionCheckTests
             broker.Node.Tables.ConsumerOffsets.Commit("CID_RMQ_SYS_TRANS", TopicNames.TransOpHalf, 0, 100);
         }
 
-        await using var again = await TestBroker.StartAsync(Quick, folder);
+        await using var again = await TestBroker.StartAsync(folder: folder);
         var producer = await TestProducer.ConnectAsync(again);
         producer.Answer = Commit;
         await producer.SendHalfAsync("a");
-        await again.ArrivedAsync("orders", 1);
-    }
-
-    /// <summary>A round leaves out what was stored in its own millisecond.</summary>
-    private void StartRound(TestBroker broker)
-    {
-        _time.Advance(TimeSpan.FromMilliseconds(1));
-        broker.Node.OnClockJumped();
+        await again.CheckTransactionsAsync();
+        Assert.Single(await again.ArrivedAsync("orders", 1));
     }
 
     /// <summary>Runs rounds that each copy the only half message.</summary>
-    private async Task CopyAsync(TestBroker broker, int times)
+    private static async Task CopyAsync(TestBroker broker, int times)
     {
-        await QueuedAsync(broker, TopicNames.TransHalf, 1);
-        for (var copy = 1; copy <= times; copy++)
-        {
-            StartRound(broker);
-            await QueuedAsync(broker, TopicNames.TransHalf, copy + 1);
-        }
+        for (var round = 0; round < times; round++) await broker.CheckTransactionsAsync();
+        Assert.Equal(times + 1, broker.Store.QueueBounds(TopicNames.TransHalf, 0).Max);
     }
 
-    /// <summary>A round reads the queues, which get a message a moment after the broker has answered its request.</summary>
-    private static Task QueuedAsync(TestBroker broker, string topic, long count) =>
-        Eventually.TrueAsync($"{count} messages in {topic}", () => broker.Node.Store.QueueBounds(topic, 0).Max >= count);
+    /// <summary>A producer answers a check with a one-way request.</summary>
+    private static Task EndedAsync(TestBroker broker, long count) =>
+        Eventually.TrueAsync($"{count} ended transactions", () => broker.Store.QueueBounds(TopicNames.TransOpHalf, 0).Max >= count);
 
     /// <summary>Waits until the service has seen the end of everything: both its offsets stand at the queues' ends.</summary>
-    private Task SettledAsync(TestBroker broker) =>
-        Eventually.TrueAsync("all transactions to be settled", () =>
+    private static Task SettledAsync(TestBroker broker) =>
+        Eventually.TrueAsync("all transactions to be settled", async () =>
         {
-            StartRound(broker);
+            await broker.CheckTransactionsAsync();
             var offsets = broker.Node.Tables.ConsumerOffsets;
-            return offsets.Query("CID_RMQ_SYS_TRANS", TopicNames.TransHalf, 0) == broker.Node.Store.QueueBounds(TopicNames.TransHalf, 0).Max
+            return offsets.Query("CID_RMQ_SYS_TRANS", TopicNames.TransHalf, 0) == broker.Store.QueueBounds(TopicNames.TransHalf, 0).Max
                 && offsets.Query("CID_RMQ_SYS_TRANS", TopicNames.TransOpHalf, 0)
-                    == broker.Node.Store.QueueBounds(TopicNames.TransOpHalf, 0).Max;
+                    == broker.Store.QueueBounds(TopicNames.TransOpHalf, 0).Max;
         });
 
     private static string? Property(MessageRecord record, string name) => MessageProperties.Get(record.Properties.Span, name);

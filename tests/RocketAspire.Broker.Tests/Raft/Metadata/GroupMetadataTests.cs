@@ -100,38 +100,6 @@ public sealed partial class GroupMetadataTests
     }
 
     [Fact]
-    [Trait("Run", "Long")]
-    public async Task Consumer_offsets_go_on_where_they_were_a_moment_before_the_leader_died()
-    {
-        await using var group = await TestGroup.StartAsync();
-        var leader = await group.LedAsync();
-        Assert.Equal(ResponseCode.Success, await group.SendAsync(leader, "x"));
-        var term = leader.Broker!.RaftStatus!.Term;
-        var followers = group.Nodes.Where(node => node != leader).ToList();
-        var committedAt = new List<long>();
-        var copied = 0L;
-        // 200 ms is the aim, and five times that for a busy machine.
-        await Promptly.WithinAsync("copying an offset to the followers", TimeSpan.FromSeconds(1), async () =>
-        {
-            var worst = TimeSpan.Zero;
-            for (var watch = Stopwatch.StartNew(); watch.Elapsed < TimeSpan.FromSeconds(1.5);)
-            {
-                Assert.Equal(ResponseCode.Success, await CommitAsync(group, leader, committedAt.Count + 1));
-                committedAt.Add(Stopwatch.GetTimestamp());
-                copied = followers.Min(node => Math.Max(0, node.Broker!.Tables.ConsumerOffsets.Query(Group, "T", 0)));
-                if (copied < committedAt.Count) worst = Max(worst, Stopwatch.GetElapsedTime(committedAt[(int)copied]));
-            }
-
-            return worst;
-        });
-
-        // The leader dies once. Only offsets of the last second, which the followers didn't have yet, may be lost.
-        await leader.KillAsync();
-        var next = await group.LedAsync(term);
-        Assert.InRange(next.Broker!.Tables.ConsumerOffsets.Query(Group, "T", 0), Math.Max(1, copied), committedAt.Count);
-    }
-
-    [Fact]
     public async Task A_leader_that_stops_in_order_takes_no_offset_with_it()
     {
         await using var group = await TestGroup.StartAsync();
@@ -179,11 +147,14 @@ public sealed partial class GroupMetadataTests
                 var body = $"r{round}-{i}";
                 Assert.Equal(ResponseCode.Success, await SendDelayedAsync(group, leader, body));
                 sent.Add(body);
+                MessageClock.OfTest.Advance(ms: 10);
             }
 
-            // The others become due while the group has no leader, or after the election.
+            // Half of them become due now, and the others while the group has no leader.
+            await group.AdvanceAsync(ms: 890);
             await Eventually.TrueAsync("the first is delivered", () => leader.Bodies("later", 0).Contains($"r{round}-0"));
             await leader.KillAsync();
+            MessageClock.OfTest.Advance(ms: 1000);
             var next = await group.LedAsync(term);
             await Eventually.TrueAsync($"all {sent.Count} messages to be delivered", () =>
                 next.Bodies("later", 0).ToHashSet(StringComparer.Ordinal).IsSupersetOf(sent)
@@ -324,4 +295,40 @@ public sealed partial class GroupMetadataTests
     private static partial Regex Unchanged();
 
     private static TimeSpan Max(TimeSpan one, TimeSpan other) => one > other ? one : other;
+
+    [Collection<AloneInTheProcess>]
+    public sealed class InRealTime
+    {
+        [Fact]
+        [Trait("Run", "Long")]
+        public async Task Consumer_offsets_go_on_where_they_were_a_moment_before_the_leader_died()
+        {
+            await using var group = await TestGroup.StartAsync();
+            var leader = await group.LedAsync();
+            Assert.Equal(ResponseCode.Success, await group.SendAsync(leader, "x"));
+            var term = leader.Broker!.RaftStatus!.Term;
+            var followers = group.Nodes.Where(node => node != leader).ToList();
+            var committedAt = new List<long>();
+            var copied = 0L;
+            // 200 ms is the aim, and five times that for a busy machine.
+            await Promptly.WithinAsync("copying an offset to the followers", TimeSpan.FromSeconds(1), async () =>
+            {
+                var worst = TimeSpan.Zero;
+                for (var watch = Stopwatch.StartNew(); watch.Elapsed < TimeSpan.FromSeconds(1.5);)
+                {
+                    Assert.Equal(ResponseCode.Success, await CommitAsync(group, leader, committedAt.Count + 1));
+                    committedAt.Add(Stopwatch.GetTimestamp());
+                    copied = followers.Min(node => Math.Max(0, node.Broker!.Tables.ConsumerOffsets.Query(Group, "T", 0)));
+                    if (copied < committedAt.Count) worst = Max(worst, Stopwatch.GetElapsedTime(committedAt[(int)copied]));
+                }
+
+                return worst;
+            });
+
+            // The leader dies once. Only offsets of the last second, which the followers didn't have yet, may be lost.
+            await leader.KillAsync();
+            var next = await group.LedAsync(term);
+            Assert.InRange(next.Broker!.Tables.ConsumerOffsets.Query(Group, "T", 0), Math.Max(1, copied), committedAt.Count);
+        }
+    }
 }

@@ -5,6 +5,7 @@ using RocketAspire.TestSupport;
 
 namespace RocketAspire.Broker.Tests.Raft.Metadata;
 
+[Collection<AloneInTheProcess>]
 public sealed class ScaleTests
 {
     /// <summary>On the real disk, each answered before the next is asked for, with the tables saved in between.</summary>
