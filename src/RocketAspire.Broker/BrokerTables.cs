@@ -44,7 +44,7 @@ internal sealed record BrokerTables(ReplicatedTables Live, ReplicatedTables Comm
             return new(live, group.Committed, group.Commits, group);
         }
 
-        var files = new TableFiles(live, options, device, time, loggerFactory.CreateLogger<TableFiles>());
+        var files = new TableFiles(live, options, device, time, loggerFactory.CreateLogger<TableFiles>(), store);
         started.Push(files);
         await files.LoadAsync(cancellationToken).ConfigureAwait(false);
         return new(live, live, files.Commits, null);

@@ -11,6 +11,8 @@ namespace RocketAspire.Broker.Tables;
 /// <remarks>Waiters are combined into one write, which covers every change made before it began.</remarks>
 public sealed class TableFile : ITableCommit, IDisposable
 {
+    private static readonly TimeSpan LogSyncTimeout = TimeSpan.FromSeconds(5);
+
     private readonly IReplicatedTable _table;
     private readonly ITableStorage _file;
     private readonly ILogger _logger;
@@ -42,6 +44,9 @@ public sealed class TableFile : ITableCommit, IDisposable
     }
 
     public bool IsDirty => Volatile.Read(ref _saved) != Volatile.Read(ref _changes);
+
+    /// <summary>The store whose messages the table's progress counts. Its log is synced before each write.</summary>
+    internal MessageStore? Store { get; init; }
 
     /// <summary>Reads the newest intact copy into the table; a file that is not there leaves the table as it is.</summary>
     /// <exception cref="StoreException">No copy can be read, and the broker needs what it held.</exception>
@@ -141,12 +146,28 @@ public sealed class TableFile : ITableCommit, IDisposable
         {
             if (_saved >= wanted) return;
             var covered = Volatile.Read(ref _changes);
-            await _file.WriteAsync(_table.ToJson()).ConfigureAwait(false);
+            var json = _table.ToJson();
+            await SyncLogAsync().ConfigureAwait(false);
+            await _file.WriteAsync(json).ConfigureAwait(false);
             Volatile.Write(ref _saved, covered);
         }
         finally
         {
             _writing.Release();
+        }
+    }
+
+    /// <summary>After a power loss, progress that is ahead of the log would skip the messages that take the lost places.</summary>
+    private async Task SyncLogAsync()
+    {
+        if (Store is null) return;
+        try
+        {
+            await Store.WaitFlushedAsync(Store.MaxPhysicalOffset, LogSyncTimeout, CancellationToken.None).ConfigureAwait(false);
+        }
+        catch (StoreException)
+        {
+            // The store reports its failure. Consumers still read from a failed or stalled log, so their progress is saved.
         }
     }
 

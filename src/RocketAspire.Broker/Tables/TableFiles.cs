@@ -1,5 +1,6 @@
 using Microsoft.Extensions.Logging;
 using RocketAspire.Broker.Settings;
+using RocketAspire.Store;
 using RocketAspire.Store.Devices;
 
 namespace RocketAspire.Broker.Tables;
@@ -16,7 +17,10 @@ public sealed class TableFiles : IAsyncDisposable
     private readonly GroupChangesFile _groupChanges;
     private TablePacer[] _pacers = [];
 
-    public TableFiles(ReplicatedTables tables, BrokerOptions options, IStorageDevice device, TimeProvider time, ILogger logger)
+    /// <param name="store">Its log reaches the disk before the offsets do.</param>
+    public TableFiles(
+        ReplicatedTables tables, BrokerOptions options, IStorageDevice device, TimeProvider time, ILogger logger,
+        MessageStore? store = null)
     {
         _tables = tables;
         _time = time;
@@ -26,8 +30,8 @@ public sealed class TableFiles : IAsyncDisposable
         Groups = new TableFile(tables.Groups, directory, device, logger);
         _groupChanges = new(tables.Groups, Groups, directory, device, logger);
         var offsets = new OffsetStorage(directory, options.EnableLmq, options.Rules.UsesOneOffsetFile, device, logger);
-        ConsumerOffsets = new TableFile(tables.ConsumerOffsets, offsets, logger, isProgress: true);
-        DelayOffsets = new TableFile(tables.DelayOffsets, directory, device, logger, isProgress: true);
+        ConsumerOffsets = new TableFile(tables.ConsumerOffsets, offsets, logger, isProgress: true) { Store = store };
+        DelayOffsets = new TableFile(tables.DelayOffsets, directory, device, logger, isProgress: true) { Store = store };
         _offsetTimer = time.CreateTimer(
             static state => _ = ((TableFile)state!).TrySaveAsync(),
             ConsumerOffsets,
