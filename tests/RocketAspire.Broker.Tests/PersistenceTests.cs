@@ -66,7 +66,8 @@ public sealed class PersistenceTests
     public async Task Apaches_files_with_bare_keys_are_read()
     {
         using var folder = new TemporaryFolder();
-        Directory.CreateDirectory(folder["store/config"]);
+        await using (var first = await TestBroker.StartAsync(folder: folder))
+            await first.SentAsync("orders", "later", properties: TestBroker.Properties(("DELAY", "3")));
         File.WriteAllText(
             Config(folder, "consumerOffset.json"),
             "{\n\t\"offsetTable\":{\n\t\t\"orders@consumers\":{0:12,1:7\n\t\t}\n\t}\n}"
@@ -81,6 +82,29 @@ public sealed class PersistenceTests
             )
         );
         Assert.Equal(1, broker.Node.Tables.DelayOffsets.Get(3));
+    }
+
+    /// <summary>A slave copies its master's progress, and may become a master without the last messages.</summary>
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task Delay_progress_beyond_the_log_neither_skips_nor_repeats_a_message(bool rebuildsQueues)
+    {
+        using var folder = new TemporaryFolder();
+        await using (var first = await TestBroker.StartAsync(folder: folder))
+        {
+            await first.SentAsync("orders", "old", properties: TestBroker.Properties(("DELAY", "1")));
+            await first.AdvanceAsync(ms: 1000);
+        }
+
+        File.WriteAllText(Config(folder, "delayOffset.json"), """{"offsetTable":{"1":10}}""");
+        if (rebuildsQueues) Directory.Delete(folder["store/consumequeue"], recursive: true);
+        await using var broker = await TestBroker.StartAsync(folder: folder);
+
+        await broker.SentAsync("orders", "new", properties: TestBroker.Properties(("DELAY", "1")));
+        await broker.AdvanceAsync(ms: 1000);
+
+        Assert.Equal(["old", "new"], (await broker.PulledAsync("orders")).Select(TestBroker.Text));
     }
 
     [Fact]
