@@ -80,7 +80,7 @@ public sealed class PopWaitTests
     [Fact]
     public async Task A_notification_tells_that_there_is_something_and_takes_nothing()
     {
-        await using var broker = await PopTests.StartAsync();
+        await using var broker = await PopTests.StartAsync(static o => o with { PopPollingSize = 1 });
         Assert.Equal("false", (await NotifyAsync(broker, pollMs: 0)).ExtFields["hasMsg"]);
         var waiting = NotifyAsync(broker, pollMs: 20_000);
         await broker.SentAsync("orders", "m", queueId: 1);
@@ -89,10 +89,11 @@ public sealed class PopWaitTests
         waiting = NotifyAsync(broker, pollMs: 100);
         await broker.AdvanceAsync(ms: 100);
         Assert.Equal("false", (await waiting).ExtFields["hasMsg"]);
-        // It comes back, and that is told too.
-        waiting = NotifyAsync(broker, pollMs: 20_000);
+        // It comes back, and that is told too. Only one request may wait, so the first answer shows that the other one is held.
+        Task<RemotingCommand>[] two = [NotifyAsync(broker, pollMs: 20_000), NotifyAsync(broker, pollMs: 20_000)];
+        await Task.WhenAny(two);
         MessageClock.OfTest.Advance(Soon + GraceMs);
-        Assert.Equal("true", (await waiting).ExtFields["hasMsg"]);
+        Assert.Equal(["false", "true"], (await Task.WhenAll(two)).Select(static answer => answer.ExtFields["hasMsg"]).Order());
     }
 
     [Fact]
