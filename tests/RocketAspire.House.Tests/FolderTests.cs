@@ -121,6 +121,7 @@ public sealed partial class FolderTests
     private sealed class Source(string path)
     {
         private readonly string[] _lines = Repository.Lines(path);
+        private readonly string[] _types = [.. Repository.Lines(path).Select(NameTests.TypeOf).OfType<string>()];
         private HashSet<string>? _mentioned;
         private HashSet<string>? _usings;
 
@@ -138,7 +139,7 @@ public sealed partial class FolderTests
         /// <summary>Whether this file imports the other one's namespace and names one of its types.</summary>
         public bool Uses(Source other) =>
             other.Namespace is { } name && Usings.Any(used => used == name || used.StartsWith(name + '.', StringComparison.Ordinal))
-            && other._lines.Select(NameTests.TypeOf).Any(type => type is not null && Mentioned.Contains(type));
+            && Mentioned.Overlaps(other._types);
 
         private static IEnumerable<string> Names(string line) => Name().Matches(line).Select(static match => match.Value);
     }

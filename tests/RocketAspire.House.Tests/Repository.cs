@@ -1,3 +1,5 @@
+using System.Collections.Concurrent;
+using System.IO.Enumeration;
 using System.Runtime.CompilerServices;
 
 namespace RocketAspire.House.Tests;
@@ -5,18 +7,26 @@ namespace RocketAspire.House.Tests;
 /// <summary>The checkout these tests were built from.</summary>
 internal static class Repository
 {
+    private static readonly ConcurrentDictionary<string, string[]> Contents = new(StringComparer.Ordinal);
+
     public static string Root { get; } = Find(Here());
+
+    private static string[] AllFiles { get; } =
+        [.. FilesBelow(Root).Select(static path => Path.GetRelativePath(Root, path).Replace('\\', '/')).Order(StringComparer.Ordinal)];
 
     /// <summary>C# files that people wrote, as paths relative to the root with forward slashes.</summary>
     public static IEnumerable<string> SourceFiles() => Files("*.cs");
 
     public static IEnumerable<string> Files(string pattern) =>
-        Directory.EnumerateFiles(Root, pattern, SearchOption.AllDirectories)
-            .Select(static path => Path.GetRelativePath(Root, path).Replace('\\', '/'))
-            .Where(static path => !path.Split('/').Any(static part => part is "bin" or "obj" or "node_modules" or ".git" or "artifacts"))
-            .Order(StringComparer.Ordinal);
+        AllFiles.Where(path => FileSystemName.MatchesSimpleExpression(pattern, Path.GetFileName(path)));
 
-    public static string[] Lines(string relativePath) => File.ReadAllLines(Path.Combine(Root, relativePath));
+    public static string[] Lines(string relativePath) =>
+        Contents.GetOrAdd(relativePath, static path => File.ReadAllLines(Path.Combine(Root, path)));
+
+    private static IEnumerable<string> FilesBelow(string folder) => Directory.EnumerateDirectories(folder)
+        .Where(static path => Path.GetFileName(path) is not ("bin" or "obj" or "node_modules" or ".git" or "artifacts"))
+        .SelectMany(FilesBelow)
+        .Concat(Directory.EnumerateFiles(folder));
 
     private static string Find(string start)
     {
