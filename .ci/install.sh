@@ -1,25 +1,42 @@
 #!/usr/bin/env bash
-# Installs what the tests need beside .NET. A test whose program is missing skips and says so.
+# Installs what the tests need beside .NET. A test whose program is missing skips and says so, which fails .ci/run in CI.
+#
+#   .ci/install.sh [--all | --checkers]
+#
+#   --all       Also what only `.ci/run --all` needs.
+#   --checkers  Only Node.js and the small programs that check scripts and alert rules.
 set -uo pipefail
 cd "$(dirname "$0")/.." || exit
 export DEBIAN_FRONTEND=noninteractive
 
 # A developer's machine gets no container engine, browser, database, emulator or certificate without being asked.
 if [ "${CI:-}" = true ] || [ ! -t 0 ]; then takes_all=true; else takes_all=false; fi
+[ "${1:-}" != --checkers ] || takes_all=false
 
 if [ "$(id -u)" = 0 ] && command -v apt-get >/dev/null; then
   packages=()
   # Clients of other makers run on Node.js (ali-ons, rocketmq-client-nodejs); shellcheck reads the published scripts.
-  command -v npm >/dev/null || packages+=(nodejs npm)
+  command -v npm >/dev/null || packages+=('nodejs npm')
   command -v shellcheck >/dev/null || packages+=(shellcheck)
+  command -v busybox >/dev/null || packages+=(busybox-static)
   if $takes_all; then
     # Tests open the console in a browser, in Chinese too, and CAP and the outbox store their messages in databases.
-    command -v chromium-headless-shell >/dev/null || packages+=(chromium-headless-shell fonts-wqy-zenhei)
+    # Ubuntu has no such package; there the tests take the machine's Chromium or Chrome.
+    command -v chromium-headless-shell >/dev/null || packages+=(chromium-headless-shell)
+    [ -d /usr/share/fonts/truetype/wqy ] || packages+=(fonts-wqy-zenhei)
     ls /usr/lib/postgresql/*/bin/initdb >/dev/null 2>&1 || packages+=(postgresql)
     # Only the programs, without a service that starts.
-    command -v mariadb-install-db >/dev/null || packages+=(mariadb-server-core mariadb-client-core)
+    command -v mariadb-install-db >/dev/null || packages+=('mariadb-server-core mariadb-client-core')
+    # They link a native program and verify the published units.
+    command -v gcc >/dev/null || packages+=('gcc libc6-dev')
+    command -v systemd-analyze >/dev/null || packages+=(systemd)
   fi
-  [ ${#packages[@]} = 0 ] || { apt-get update -qq && apt-get install -y -qq --no-install-recommends "${packages[@]}"; }
+  [ ${#packages[@]} = 0 ] || apt-get update -qq
+  # One call for each program, because apt-get installs nothing when it doesn't know one of the names.
+  for names in "${packages[@]}"; do
+    # shellcheck disable=SC2086 # A program may have several packages.
+    apt-get install -y -qq --no-install-recommends $names || echo "$names can't be installed"
+  done
   # promtool checks the published alert rules. Older releases have it only in the package prometheus, which would start a server.
   if ! command -v promtool >/dev/null; then
     (
@@ -33,7 +50,11 @@ fi
 
 $takes_all || exit 0
 .ci/podman.sh || echo "containers: Podman can't be installed"
-.ci/systems.sh || echo "systems: Wine and qemu can't be installed"
+if [ "${1:-}" = --all ]; then systems=(); else systems=(--no-qemu); fi
+.ci/systems.sh "${systems[@]}" || echo "systems: Wine and qemu can't be installed"
+if ! command -v kubectl >/dev/null; then
+  micromamba create -q -y -p "$PWD/artifacts/kubectl" -c conda-forge kubernetes-client=1.34 || echo "kubectl can't be installed"
+fi
 # Only a test of the whole set starts Kubernetes' API server.
 if [ "${1:-}" = --all ] && [ ! -x artifacts/kubernetes/bin/kube-apiserver ]; then
   micromamba create -q -y -p "$PWD/artifacts/kubernetes" -c conda-forge kubernetes-server=1.34 kubernetes-client=1.34 etcd ||

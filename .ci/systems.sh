@@ -2,6 +2,8 @@
 # Installs what runs the product as a Windows program (Wine) and as an arm64 program (qemu) on Linux x64, and actionlint, which checks
 # the workflow. The runtimes go to artifacts/systems. Wine and qemu change the machine, so the script installs them only as root with
 # apt-get. It keeps what is already there, and says what it can't install: the tests that need that part skip.
+#
+#   .ci/systems.sh [--no-qemu]
 set -uo pipefail
 cd "$(dirname "$0")/.." || exit
 
@@ -100,5 +102,5 @@ report() {
 }
 
 report "Wine with .NET for Windows" install_wine
-report "qemu with .NET for arm64" install_qemu
+[ "${1:-}" = --no-qemu ] || report "qemu with .NET for arm64" install_qemu
 report actionlint lay_out lint "$actionlint"

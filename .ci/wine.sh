@@ -4,7 +4,7 @@
 #   .ci/wine.sh [--sample] [--keep FOLDER] [--no-build] [PROJECT...] [-- ARGUMENT...]
 #
 #   PROJECT        Store, RocketAspire.Store.Tests or the project's folder. Default: each assembly of a component that Wine can run.
-#   --sample       Tests of files, the store, the broker and the client that take a few minutes with their build.
+#   --sample       Tests of files and the store, which take a minute or two with their build.
 #   --keep FOLDER  Keeps the copy, its build and the logs there, so that the next run compiles only what changed.
 #   --no-build     Runs what the last run with the same --keep has built.
 #   ARGUMENT       Goes to each assembly, as in: -- -class '*ReadTests'
@@ -22,12 +22,10 @@ export LC_ALL=C.UTF-8
 
 # They start Aspire's control plane, and a restore on Linux brings only the one for Linux.
 needs_control_plane=(RocketAspire.AppHost.Tests)
-# What --sample runs: the tests that use files, processes and sockets most.
+# What --sample runs: the tests that use files most.
 declare -A sampled=(
   [RocketAspire.Platform.Tests]='SystemFilesTests'
   [RocketAspire.Store.Tests]='*'
-  [RocketAspire.Broker.Tests]='PersistenceTests SendTests AclV1.AclFileTests NameServerProcessTests Raft.ProcessGroupTests'
-  [RocketAspire.Client.Tests]='ConsumerTests OffsetFileTests RestartedBrokerTests'
 )
 # Seconds for one assembly. Wine itself can hang, and then the assembly's own limit doesn't end it.
 limit=1200
@@ -48,7 +46,7 @@ $builds || [ -n "$keep" ] || { echo "--no-build needs --keep with the folder of 
 
 cd "$root" || exit
 if [ ${#names[@]} = 0 ] && $sample; then
-  names=(Platform Store Broker Client)
+  names=(Platform Store)
 elif [ ${#names[@]} = 0 ]; then
   mapfile -t names < <(grep -L '<LongTests>true</LongTests>' {tests,samples}/*.Tests/*.csproj | cut -d / -f 2 |
     grep -vxF "${needs_control_plane[@]/#/-e}")
@@ -116,7 +114,7 @@ TARGETS
   } >"$copy/wine.slnx"
   # Precompiled code would be for Linux. The build of the checkout runs the analyzers.
   (cd "$copy" && DOTNET_GCgen0size=4000000 dotnet build wine.slnx -v q -p:DefaultAppHostRuntimeIdentifier=win-x64 \
-    -p:ShouldUnsetParentConfigurationAndPlatform=false -p:ReadyToRunOnBuild=false -p:RunAnalyzers=false \
+    -p:ShouldUnsetParentConfigurationAndPlatform=false -p:ReadyToRunOnBuild=false -p:RunAnalyzers=false -p:Tests=Long \
     "-p:CustomAfterMicrosoftCommonTargets=$work/wine.targets")
 }
 
@@ -150,14 +148,14 @@ start_wine() {
 
 succeeded=0 failed=0 skipped=0
 run() {
-  local name=${1##*/} started=$SECONDS chosen=() class classes folders left='' code total errors failures skips unrun
-  local log=$work/logs/$name
+  local name=${1##*/} started=$SECONDS class classes folders left='' code total errors failures skips unrun
+  local log=$work/logs/$name chosen=(-noLogo -noColor -trait- Run=Manual)
   if $sample; then
     read -rd '' -a classes <<<"${sampled[$name]:-*}"
     for class in "${classes[@]}"; do chosen+=(-class "$name.$class"); done
   fi
   # In the background, because bash runs a trap only between commands and during `wait`.
-  (cd "$copy/$1/bin/Debug/net10.0" && exec timeout -k 10 "$limit" wine "$name.exe" -noLogo -noColor "${chosen[@]}" "${arguments[@]}") \
+  (cd "$copy/$1/bin/Debug/net10.0" && exec timeout -k 10 "$limit" wine "$name.exe" "${chosen[@]}" "${arguments[@]}") \
     </dev/null >"$log" 2>&1 &
   wait $!
   code=$?

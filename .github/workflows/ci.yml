@@ -17,6 +17,7 @@ env:
   DOTNET_CLI_TELEMETRY_OPTOUT: 1
   DOTNET_NOLOGO: 1
   ASPIRE_CLI_TELEMETRY_OPTOUT: true
+  RocketAspireStrict: true
 
 jobs:
   readme:
@@ -33,14 +34,20 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-dotnet@a98b56852c35b8e3190ac28c8c2271da59106c68 # v6.0.0
         with:
-          global-json-file: global.json
+          dotnet-version: 10.0.x
       - name: Start the AppHost, wait until its cluster is ready, and stop it
         timeout-minutes: 20
         shell: bash
         run: .ci/apphost.sh
-      - name: Run the tests
+      - name: Install the programs that the tests need
+        if: ${{ !cancelled() && runner.os == 'Linux' }}
+        run: sudo env "PATH=$PATH" .ci/install.sh --checkers
+      - name: Run the short and medium tests
         if: ${{ !cancelled() }}
-        run: dotnet test
+        shell: bash
+        run: |
+          dotnet test -p:Tests=Medium --max-parallel-test-modules 1 | tee "$RUNNER_TEMP/tests.log"
+          [ "$RUNNER_OS" != Linux ] || .ci/skips.sh "$RUNNER_TEMP/tests.log"
       - name: Run the long tests of files, processes and sockets
         if: ${{ !cancelled() }}
         shell: bash
@@ -48,6 +55,23 @@ jobs:
           for name in Store Broker Client Hosting Tool Released; do
             dotnet test -p:Tests=Long --project "tests/RocketAspire.$name.Tests" --filter-not-trait Run=Full
           done
+
+  analyzers:
+    name: Format and analyzers
+    runs-on: ubuntu-24.04
+    timeout-minutes: 45
+    steps:
+      - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
+        with:
+          persist-credentials: false
+      - uses: actions/setup-dotnet@a98b56852c35b8e3190ac28c8c2271da59106c68 # v6.0.0
+        with:
+          dotnet-version: 10.0.x
+      # The analyzers need the code that the build generates.
+      - name: Build
+        run: dotnet build
+      - name: Check the format and run the analyzers
+        run: RunAnalyzers=true dotnet format --no-restore --verify-no-changes
 
   apache:
     name: Scenarios on Apache RocketMQ ${{ matrix.release }}
@@ -65,7 +89,7 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-dotnet@a98b56852c35b8e3190ac28c8c2271da59106c68 # v6.0.0
         with:
-          global-json-file: global.json
+          dotnet-version: 10.0.x
       # The scenarios start the nodes themselves, with their own settings, accounts and certificates.
       - name: Copy the release out of Apache's image
         run: |
@@ -73,7 +97,7 @@ jobs:
           docker cp "$container:/home/rocketmq/rocketmq-$RELEASE" "$RUNNER_TEMP/rocketmq"
           docker rm "$container"
       - name: Run the scenarios
-        run: dotnet test --project tests/RocketAspire.Scenarios.Tests -e "ROCKETMQ_HOME=$RUNNER_TEMP/rocketmq" --explicit only --filter-class '*OtherClusterTests'
+        run: dotnet test -p:Tests=Manual --project tests/RocketAspire.Scenarios.Tests -e "ROCKETMQ_HOME=$RUNNER_TEMP/rocketmq" --explicit only --filter-class '*OtherClusterTests'
       - name: Compare the results with the recorded ones
         if: ${{ !cancelled() }}
         run: git diff --exit-code -- tests/RocketAspire.Scenarios.Tests/results.md

@@ -10,13 +10,17 @@ permissions:
 
 jobs:
   all:
-    name: All tests, part ${{ matrix.part }}
+    name: All tests, part ${{ matrix.part }} with ${{ matrix.engine }}
     runs-on: ubuntu-24.04
     timeout-minutes: 180
     strategy:
       fail-fast: false
       matrix:
         part: [wine, short, containers, clusters, apphosts, components, systems]
+        engine: [docker]
+        include:
+          - part: containers
+            engine: podman
     env:
       PART: ${{ matrix.part }}
     steps:
@@ -26,11 +30,17 @@ jobs:
           fetch-depth: 0
       - uses: actions/setup-dotnet@a98b56852c35b8e3190ac28c8c2271da59106c68 # v6.0.0
         with:
-          global-json-file: global.json
+          dotnet-version: 10.0.x
       - name: Install micromamba, which brings .NET for Windows
         run: |
           conda create -y -q -p "$RUNNER_TEMP/mamba" --override-channels -c conda-forge micromamba
           sudo ln -s "$RUNNER_TEMP/mamba/bin/micromamba" /usr/local/bin/micromamba
+      # The tests take the first engine that answers, and only Podman runs pods.
+      - name: Stop Docker
+        if: ${{ matrix.engine == 'podman' }}
+        run: |
+          sudo systemctl stop docker.socket docker.service
+          sudo iptables --policy FORWARD ACCEPT
       # Root installs the programs that the tests need, and creates their network namespaces.
       - name: Run the tests
         run: sudo --preserve-env env "PATH=$PATH" .ci/run --all "$PART"

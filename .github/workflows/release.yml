@@ -11,6 +11,7 @@ env:
   DOTNET_CLI_TELEMETRY_OPTOUT: 1
   DOTNET_NOLOGO: 1
   ASPIRE_CLI_TELEMETRY_OPTOUT: true
+  RocketAspireStrict: true
 
 jobs:
   packages:
@@ -27,7 +28,7 @@ jobs:
           fetch-depth: 0
       - uses: actions/setup-dotnet@a98b56852c35b8e3190ac28c8c2271da59106c68 # v6.0.0
         with:
-          global-json-file: global.json
+          dotnet-version: 10.0.x
       - name: Check the tag against the version
         run: |
           version=$(dotnet msbuild src/RocketAspire.Client -getProperty:Version)
@@ -41,13 +42,18 @@ jobs:
           fi
       - name: Pack
         run: dotnet pack src -c Release -o "$RUNNER_TEMP/packages"
-      - name: Run the tests
-        run: dotnet test
-      - name: Run the tests of the packages
+      - name: Install the programs that the tests need
+        run: sudo env "PATH=$PATH" .ci/install.sh --checkers
+      - name: Run the short and medium tests, and those of the packages
+        shell: bash
         run: |
           dotnet tool restore
-          dotnet test -p:Tests=Long --project tests/RocketAspire.Packages.Long.Tests
-          dotnet test -p:Tests=Long --project tests/RocketAspire.Released.Tests
+          {
+            dotnet test -p:Tests=Medium --max-parallel-test-modules 1
+            dotnet test -p:Tests=Long --project tests/RocketAspire.Packages.Long.Tests
+            dotnet test -p:Tests=Long --project tests/RocketAspire.Released.Tests
+          } | tee "$RUNNER_TEMP/tests.log"
+          .ci/skips.sh "$RUNNER_TEMP/tests.log"
       - name: Attach the packages to a draft release
         env:
           GH_TOKEN: ${{ github.token }}

@@ -31,6 +31,7 @@ public sealed partial class FirstRunTests
     }
 
     [Fact]
+    [Trait("Run", "Full")]
     public async Task A_fresh_clone_tells_of_its_build_and_builds_console_and_sample_only_when_they_start()
     {
         using var folder = new TemporaryFolder();

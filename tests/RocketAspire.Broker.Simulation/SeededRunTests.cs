@@ -8,8 +8,10 @@ public sealed class SeededRunTests
 {
     [Theory]
     [InlineData("Alone", 24, Traits = ["Run", "Full"])]
-    [InlineData("Slave", 12)]
-    [InlineData("DLedger", 12)]
+    [InlineData("Slave", 12, Traits = ["Run", "Full"])]
+    [InlineData("DLedger", 12, Traits = ["Run", "Full"])]
+    [InlineData("Slave", 3)]
+    [InlineData("DLedger", 3)]
     [Trait("Run", "Long")]
     public async Task Brokers_keep_their_promises_under_faults(string topology, int episodes)
     {

@@ -9,6 +9,7 @@ using RocketAspire.TestSupport.Disks;
 namespace RocketAspire.Broker.Tests;
 
 /// <summary>Apache's broker keeps offsets in one of two files, depending on <c>enableLmq</c>.</summary>
+[Trait("Run", "Medium")]
 public sealed class OffsetFilesTests : IDisposable
 {
     private const string Plain = "consumerOffset.json";

@@ -7,6 +7,7 @@ namespace RocketAspire.Broker.Tests;
 
 /// <summary>The built executable: what a user sees when something is wrong, and a clean stop.</summary>
 [Collection(nameof(ServerProcessTests))]
+[Trait("Run", "Medium")]
 public sealed class ServerProcessTests
 {
     [Theory]

@@ -4,6 +4,7 @@ using RocketAspire.TestSupport;
 namespace RocketAspire.Client.Tests;
 
 /// <summary>Consumers that the application pauses, such as during an outage of its database.</summary>
+[Trait("Run", "Medium")]
 public sealed class ConsumerPauseTests
 {
     private static CancellationToken Ct => TestContext.Current.CancellationToken;

@@ -4,6 +4,7 @@ using RocketAspire.TestSupport;
 namespace RocketAspire.Client.Tests;
 
 /// <summary>Handlers that never end, as many as may run at once and more.</summary>
+[Trait("Run", "Medium")]
 public sealed class HungHandlerTests
 {
     private static CancellationToken Ct => TestContext.Current.CancellationToken;

@@ -6,6 +6,7 @@ using RocketAspire.TestSupport;
 namespace RocketAspire.Client.Tests;
 
 /// <summary>Topics that their first message makes, in a cluster of two masters.</summary>
+[Trait("Run", "Medium")]
 public sealed class NewTopicTests
 {
     private static CancellationToken Ct => TestContext.Current.CancellationToken;

@@ -4,6 +4,7 @@ using RocketAspire.TestSupport;
 namespace RocketAspire.Client.Tests;
 
 /// <summary>Brokers that come back after seconds, and others that never do.</summary>
+[Trait("Run", "Medium")]
 public sealed class RestartedBrokerTests
 {
     // Far more than a test may take: what happens sooner was not left to the usual rounds.

@@ -56,7 +56,7 @@ public sealed class ScaleTests
 
     /// <summary>Twenty minutes and more with two open pages and a poll each half second; run with -explicit only.</summary>
     [Fact(Explicit = true)]
-    [Trait("Run", "Full")]
+    [Trait("Run", "Manual")]
     public async Task Memory_is_steady_over_thousands_of_polls()
     {
         var minutes = int.Parse(

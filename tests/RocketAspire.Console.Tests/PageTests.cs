@@ -5,6 +5,7 @@ using RocketAspire.TestSupport.Consoles;
 namespace RocketAspire.Console.Tests;
 
 /// <summary>The HTML that the console sends first, before scripts run.</summary>
+[Trait("Run", "Medium")]
 public sealed class PageTests
 {
     private static CancellationToken Ct => TestContext.Current.CancellationToken;

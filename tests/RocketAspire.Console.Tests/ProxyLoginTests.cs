@@ -6,6 +6,7 @@ using RocketAspire.TestSupport.Consoles;
 namespace RocketAspire.Console.Tests;
 
 /// <summary>Login through a reverse proxy with TLS, and over restarts of the console.</summary>
+[Trait("Run", "Medium")]
 public sealed class ProxyLoginTests
 {
     private const string Password = ConsoleUsers.Password;

@@ -116,6 +116,7 @@ public sealed partial class SettingsTests
     }
 
     [Fact]
+    [Trait("Run", "Medium")]
     public void Each_Chinese_text_belongs_to_a_text_of_the_console()
     {
         var folder = ConsoleProcess.Sources;

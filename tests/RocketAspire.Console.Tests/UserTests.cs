@@ -43,6 +43,7 @@ public sealed class UserTests
     }
 
     [Fact]
+    [Trait("Run", "Medium")]
     public void A_created_line_accepts_only_the_password_of_its_user()
     {
         Assert.SkipWhen(Wine.IsInUse, Wine.NoPasswordHashes);

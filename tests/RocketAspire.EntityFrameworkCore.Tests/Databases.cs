@@ -5,6 +5,7 @@ using RocketAspire.TestSupport;
 
 namespace RocketAspire.EntityFrameworkCore.Tests;
 
+[Trait("Run", "Medium")]
 public sealed class SqliteTests : DatabaseTests, IDisposable
 {
     private readonly TemporaryFolder _folder = new();

@@ -30,6 +30,7 @@ public sealed class FaultyPairTests : IAsyncDisposable
     [InlineData(PeerDirection.In)]
     [InlineData(PeerDirection.Out)]
     [InlineData(PeerDirection.Both)]
+    [Trait("Run", "Medium")]
     public async Task A_master_cut_off_from_its_slave_acknowledges_nothing_and_goes_on_when_it_is_healed(PeerDirection direction)
     {
         await StartPairAsync();
@@ -70,6 +71,7 @@ public sealed class FaultyPairTests : IAsyncDisposable
     }
 
     [Fact]
+    [Trait("Run", "Medium")]
     public async Task Lost_and_repeated_pieces_break_the_connection_at_worst()
     {
         await StartPairAsync();

@@ -21,9 +21,17 @@ public sealed class TestRunTests
     [Fact]
     public void A_project_with_a_long_test_says_so() => Assert.Empty(
         from path in Repository.SourceFiles()
-        where Repository.Lines(path).Any(static line => Regex.IsMatch(line, @"""Run"", ""(Long|Full)"""))
+        where Repository.Lines(path).Any(static line => Regex.IsMatch(line, @"""Run"", ""(Medium|Long|Full|Manual)""|^ *\[Collection<Alone"))
         let project = string.Join('/', path.Split('/')[..2]) + $"/{path.Split('/')[1]}.csproj"
         where !Repository.Lines(project).Any(static line => line.Contains("<LongTests>", StringComparison.Ordinal))
+        select path);
+
+    /// <summary>Without the trait, each run would list the test as skipped.</summary>
+    [Fact]
+    public void An_explicit_test_is_a_manual_one() => Assert.Empty(
+        from path in Repository.SourceFiles()
+        where Repository.Lines(path).Any(static line => Regex.IsMatch(line, @"\(Explicit = true\)"))
+        where !Repository.Lines(path).Any(static line => Regex.IsMatch(line, @"""Run"", ""Manual"""))
         select path);
 
     /// <summary>The test runner ignores a class that doesn't exist, so a renamed class would leave the sample without a failure.</summary>

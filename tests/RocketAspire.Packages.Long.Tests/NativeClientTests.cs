@@ -90,6 +90,7 @@ public sealed class NativeClientTests : IDisposable
     public void Dispose() => _folder.Dispose();
 
     [Fact]
+    [Trait("Run", "Full")]
     public async Task A_native_program_sends_and_receives()
     {
         Assert.SkipUnless(Programs.Has("clang") || Programs.Has("gcc"), "native programs need clang or gcc, which isn't installed");
@@ -106,6 +107,7 @@ public sealed class NativeClientTests : IDisposable
     }
 
     [Fact]
+    [Trait("Run", "Full")]
     public async Task The_manuals_command_packs_everything_and_a_program_for_NET_8_sends_and_receives()
     {
         await Feed.CopySourcesAsync(_folder["source"]);

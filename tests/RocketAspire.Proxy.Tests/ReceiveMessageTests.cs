@@ -160,6 +160,7 @@ public sealed class ReceiveMessageTests(SharedCluster shared)
     }
 
     [Fact]
+    [Trait("Run", "Medium")]
     public async Task After_the_last_attempt_a_message_goes_to_the_dead_letters()
     {
         using var caller = new Caller(_cluster.Proxy);

@@ -7,6 +7,7 @@ using YamlDotNet.Serialization;
 namespace RocketAspire.Publishing.Tests;
 
 /// <summary>The published rules of Prometheus, checked with promtool and against what Apache RocketMQ 5.3.3 has served.</summary>
+[Trait("Run", "Medium")]
 public sealed partial class AlertRulesTests : IDisposable
 {
     private const string Cluster = "cluster=\"shop\"";

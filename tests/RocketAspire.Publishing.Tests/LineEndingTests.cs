@@ -13,6 +13,7 @@ public sealed class LineEndingTests : IDisposable
     [InlineData("compose")]
     [InlineData("kubernetes")]
     [InlineData("hosts", "--hosts", "10.0.0.1,10.0.0.2")]
+    [Trait("Run", "Medium")]
     public async Task A_checkout_with_the_settings_of_Windows_changes_no_file(params string[] kind)
     {
         Programs.Need("git", "it checks the files out");

@@ -9,6 +9,7 @@ using RocketAspire.TestSupport;
 namespace RocketAspire.Publishing.Tests;
 
 /// <summary>Each way to start Apache's broker gives it the offsets of its last run, in the file that <c>enableLmq</c> selects.</summary>
+[Trait("Run", "Medium")]
 public sealed class OffsetFileTests : IDisposable
 {
     private const string Plain = "consumerOffset.json";

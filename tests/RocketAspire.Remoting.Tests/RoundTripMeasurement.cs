@@ -15,6 +15,7 @@ public sealed class RoundTripMeasurement
     [InlineData(64, 0, SerializeType.RocketMQ)]
     [InlineData(64, 1024, SerializeType.Json)]
     [InlineData(512, 0, SerializeType.Json)]
+    [Trait("Run", "Manual")]
     public async Task Round_trips_a_second(int inFlight, int bodyBytes, SerializeType type)
     {
         await using var loop = await Loopback.StartAsync();

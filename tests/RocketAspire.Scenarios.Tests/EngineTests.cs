@@ -50,6 +50,6 @@ public abstract class EngineTests(string? behaveLike, string release, bool throu
     [Trait("Run", "Long")]
     public sealed class Like55() : EngineTests("5.5", UnrecordedRelease.Name);
 
-    [Trait("Run", "Long")]
+    [Trait("Run", "Full")]
     public sealed class Like55ThroughProxy() : EngineTests("5.5", UnrecordedRelease.Name, throughProxy: true);
 }

@@ -3,6 +3,7 @@ using RocketAspire.Scenarios.Tests.Harness;
 namespace RocketAspire.Scenarios.Tests;
 
 /// <summary>Runs the scenarios on clusters outside this process.</summary>
+[Trait("Run", "Manual")]
 public sealed class OtherClusterTests
 {
     private static CancellationToken Ct => TestContext.Current.CancellationToken;

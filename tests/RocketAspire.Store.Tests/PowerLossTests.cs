@@ -9,6 +9,7 @@ public sealed class PowerLossTests
 {
     /// <summary>Power goes at every single operation of a short life, three ways each.</summary>
     [Fact]
+    [Trait("Run", "Medium")]
     public async Task Every_message_that_was_acknowledged_is_there_after_power_went_at_any_operation()
     {
         long operations;

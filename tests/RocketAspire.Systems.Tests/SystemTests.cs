@@ -12,7 +12,7 @@ public abstract class SystemTests(OtherSystem system, PackedPrograms packed)
     private const int MessagesPerStep = 50;
 
     [Fact]
-    public virtual async Task A_DLedger_cluster_of_the_packed_server_loses_no_acknowledged_message_when_leaders_are_killed()
+    public async Task A_DLedger_cluster_of_the_packed_server_loses_no_acknowledged_message_when_leaders_are_killed()
     {
         system.SkipUnlessInstalled();
         await using var cluster = new DLedgerCluster(system, await packed.ServerAsync());
@@ -40,7 +40,7 @@ public abstract class SystemTests(OtherSystem system, PackedPrograms packed)
     }
 
     [Fact]
-    public virtual async Task The_packed_tool_keeps_Chinese_text_from_a_pipe_through_a_kill_of_its_cluster()
+    public async Task The_packed_tool_keeps_Chinese_text_from_a_pipe_through_a_kill_of_its_cluster()
     {
         const string Body = "订单 4711：一盏台灯 🏮";
         system.SkipUnlessInstalled();
@@ -107,18 +107,9 @@ public abstract class SystemTests(OtherSystem system, PackedPrograms packed)
         return string.Join('\n', program.OutputLines);
     }
 
+    [Trait("Run", "Full")]
     public sealed class OnWindows(Wine wine, PackedPrograms programs) : SystemTests(wine, programs), IClassFixture<Wine>;
 
-    public sealed class OnArm64(Qemu qemu, PackedPrograms programs) : SystemTests(qemu, programs), IClassFixture<Qemu>
-    {
-        [Fact]
-        [Trait("Run", "Full")]
-        public override Task A_DLedger_cluster_of_the_packed_server_loses_no_acknowledged_message_when_leaders_are_killed() =>
-            base.A_DLedger_cluster_of_the_packed_server_loses_no_acknowledged_message_when_leaders_are_killed();
-
-        [Fact]
-        [Trait("Run", "Full")]
-        public override Task The_packed_tool_keeps_Chinese_text_from_a_pipe_through_a_kill_of_its_cluster() =>
-            base.The_packed_tool_keeps_Chinese_text_from_a_pipe_through_a_kill_of_its_cluster();
-    }
+    [Trait("Run", "Full")]
+    public sealed class OnArm64(Qemu qemu, PackedPrograms programs) : SystemTests(qemu, programs), IClassFixture<Qemu>;
 }

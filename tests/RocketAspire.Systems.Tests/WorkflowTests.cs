@@ -21,6 +21,22 @@ public sealed class WorkflowTests
         Assert.Equal((0, ""), await Programs.RunAsync(Checkout.Root, null, "shellcheck", FilesIn(".ci")));
     }
 
+    [Theory]
+    [InlineData("MariaDB's server isn't installed", 1)]
+    [InlineData("a reason that is new", 1)]
+    [InlineData("the published controller is Apache's: set ROCKETMQ_HOME", 0)]
+    public async Task CI_fails_when_a_test_skips_for_a_reason_that_it_does_not_allow(string reason, int expected)
+    {
+        Assert.SkipUnless(OperatingSystem.IsLinux(), "the scripts are for Linux");
+        using var folder = new TemporaryFolder();
+        File.WriteAllLines(folder["log"], ["\e[33mskipped\e[m Shop.Tests.An_order_ships", $"  {reason}", "  skipped: 1"]);
+
+        var (code, output) = await Programs.RunAsync(Checkout.Root, null, "bash", ".ci/skips.sh", folder["log"]);
+
+        Assert.Equal(expected, code);
+        Assert.Equal(expected != 0, output.Contains("Shop.Tests.An_order_ships", StringComparison.Ordinal));
+    }
+
     private static string[] FilesIn(string folder)
     {
         var files = Directory.GetFiles(Path.Combine(Checkout.Root, folder));

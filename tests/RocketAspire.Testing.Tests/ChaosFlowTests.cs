@@ -10,6 +10,7 @@ using RocketAspire.Client;
 namespace RocketAspire.Testing.Tests;
 
 /// <summary>Chaos tests of a web service whose handler sends a second type to its own topic, with generated ids in each body.</summary>
+[Trait("Run", "Medium")]
 public sealed class ChaosFlowTests
 {
     private static readonly RocketMQChaosOptions Duplicates = new() { Seeds = 1, Faults = RocketMQFaults.LostAnswer };

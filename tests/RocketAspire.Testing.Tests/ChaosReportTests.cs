@@ -3,6 +3,7 @@ using RocketAspire.Client;
 namespace RocketAspire.Testing.Tests;
 
 /// <summary>What the report of a test that passes says about its gaps.</summary>
+[Trait("Run", "Medium")]
 public sealed class ChaosReportTests
 {
     private static readonly RocketMQChaosOptions One = new() { Seeds = 1 };

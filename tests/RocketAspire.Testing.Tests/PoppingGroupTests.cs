@@ -6,6 +6,7 @@ using static RocketAspire.Testing.Tests.Clients;
 namespace RocketAspire.Testing.Tests;
 
 /// <summary>The waits and the clock with handlers that pop, and with receivers.</summary>
+[Trait("Run", "Medium")]
 public sealed class PoppingGroupTests
 {
     private static readonly TimeSpan Short = TimeSpan.FromMilliseconds(300);

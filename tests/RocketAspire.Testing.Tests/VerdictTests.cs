@@ -8,6 +8,7 @@ using RocketAspire.Testing.Chaos;
 namespace RocketAspire.Testing.Tests;
 
 /// <summary>What a chaos test reports. The sample CommonBugs.Tests shows which bugs it finds.</summary>
+[Trait("Run", "Medium")]
 public sealed class VerdictTests
 {
     private static readonly RocketMQChaosOptions Two = new() { Seeds = 2, Faults = RocketMQFaults.LostAnswer };

@@ -4,6 +4,7 @@ using static RocketAspire.Testing.Tests.Clients;
 namespace RocketAspire.Testing.Tests;
 
 /// <summary>Each helper fails when the service is wrong, and says why.</summary>
+[Trait("Run", "Medium")]
 public sealed class WrongServiceTests
 {
     private static readonly TimeSpan Short = TimeSpan.FromMilliseconds(200);

@@ -91,6 +91,7 @@ public sealed class CatalogueTests
 
     /// <summary>Needs a new cluster of Apache with the masters broker-a and broker-b. The test changes it, settings included.</summary>
     [Fact(Explicit = true)]
+    [Trait("Run", "Manual")]
     public Task Each_operation_reports_what_is_in_force_on_another_cluster()
     {
         var nameServers = Environment.GetEnvironmentVariable("ROCKETMQ_THROWAWAY_NAMESRV");

@@ -8,6 +8,7 @@ using RocketAspire.TestSupport;
 namespace RocketAspire.Tool.Tests;
 
 /// <summary><c>broker drain</c> ends with 0 only when no message would be lost with the group.</summary>
+[Trait("Run", "Medium")]
 public sealed class DrainTests
 {
     private static CancellationToken Ct => TestContext.Current.CancellationToken;

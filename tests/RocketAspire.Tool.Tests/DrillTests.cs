@@ -12,6 +12,7 @@ using RocketAspire.Tool.Tests.Deployments;
 namespace RocketAspire.Tool.Tests;
 
 /// <summary><c>rocketmq drill</c>.</summary>
+[Trait("Run", "Medium")]
 public sealed class DrillTests
 {
     private static CancellationToken Ct => TestContext.Current.CancellationToken;

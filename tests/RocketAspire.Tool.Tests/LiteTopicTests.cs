@@ -6,6 +6,7 @@ using RocketAspire.TestSupport;
 namespace RocketAspire.Tool.Tests;
 
 /// <summary>Lite topics and long group names on brokers that behave like RocketMQ 5.5.</summary>
+[Trait("Run", "Medium")]
 public sealed class LiteTopicTests : IDisposable
 {
     private const string Declarations = """

@@ -5,6 +5,7 @@ using RocketAspire.TestSupport;
 namespace RocketAspire.Tool.Tests;
 
 /// <summary><c>rocketmq up</c>.</summary>
+[Trait("Run", "Medium")]
 public sealed class LocalTests
 {
     [Theory]

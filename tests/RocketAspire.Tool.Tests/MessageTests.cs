@@ -181,6 +181,7 @@ public sealed class MessageTests(SharedCluster cluster)
     }
 
     [Fact]
+    [Trait("Run", "Medium")]
     public async Task A_copy_reaches_a_popping_group_whose_retry_topic_has_a_shortened_name()
     {
         var (group, topic) = (new string('g', 200), new string('T', 100));

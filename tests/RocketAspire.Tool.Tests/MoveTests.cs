@@ -6,6 +6,7 @@ using RocketAspire.Testing;
 
 namespace RocketAspire.Tool.Tests;
 
+[Trait("Run", "Medium")]
 public sealed class MoveTests(SharedCluster cluster)
 {
     private static CancellationToken Ct => TestContext.Current.CancellationToken;

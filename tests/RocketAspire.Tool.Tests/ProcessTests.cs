@@ -6,6 +6,7 @@ using RocketAspire.TestSupport;
 namespace RocketAspire.Tool.Tests;
 
 /// <summary>The built program, as a shell starts it.</summary>
+[Trait("Run", "Medium")]
 public sealed class ProcessTests(SharedCluster cluster)
 {
     private static readonly TimeSpan Limit = TimeSpan.FromMinutes(1);

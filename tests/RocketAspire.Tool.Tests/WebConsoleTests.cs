@@ -6,6 +6,7 @@ using RocketAspire.TestSupport;
 namespace RocketAspire.Tool.Tests;
 
 /// <summary>The tool starts the web console and takes it along when it ends.</summary>
+[Trait("Run", "Medium")]
 public sealed class WebConsoleTests(SharedCluster cluster)
 {
     private static CancellationToken Ct => TestContext.Current.CancellationToken;

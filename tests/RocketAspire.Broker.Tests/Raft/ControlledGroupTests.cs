@@ -5,6 +5,7 @@ using RocketAspire.Protocol.Remoting;
 namespace RocketAspire.Broker.Tests.Raft;
 
 /// <summary>What a controller tells of a group of our own engine, asked as <c>mqadmin</c> of 5.x asks.</summary>
+[Trait("Run", "Medium")]
 public sealed class ControlledGroupTests
 {
     private const string Name = "broker-a";

@@ -11,6 +11,7 @@ public sealed class GroupTests
     [Theory]
     [InlineData(3)]
     [InlineData(5)]
+    [Trait("Run", "Medium")]
     public async Task A_killed_leader_is_replaced_nothing_acknowledged_is_lost_and_it_catches_up_when_it_returns(int nodes)
     {
         await using var group = await TestGroup.StartAsync(nodes);

@@ -3,6 +3,7 @@ using RocketAspire.TestSupport;
 namespace RocketAspire.Broker.Tests.Raft;
 
 /// <summary>Disks of a group's nodes that change bytes which were committed.</summary>
+[Trait("Run", "Medium")]
 public sealed class LogDamageTests
 {
     private const int Messages = 40;

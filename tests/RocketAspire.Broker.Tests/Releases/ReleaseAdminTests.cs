@@ -5,6 +5,7 @@ using RocketAspire.Protocol.Remoting;
 namespace RocketAspire.Broker.Tests.Releases;
 
 /// <summary>What admin tools see of a broker with <c>behaveLike</c>.</summary>
+[Trait("Run", "Medium")]
 public sealed class ReleaseAdminTests
 {
     [Theory]

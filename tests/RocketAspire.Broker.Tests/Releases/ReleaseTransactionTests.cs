@@ -8,6 +8,7 @@ using static RocketAspire.Broker.Tests.TestBroker;
 namespace RocketAspire.Broker.Tests.Releases;
 
 /// <summary>Transactions on a broker with <c>behaveLike</c>.</summary>
+[Trait("Run", "Medium")]
 public sealed class ReleaseTransactionTests
 {
     private static readonly string Transactional = Properties(("TRAN_MSG", "true"), ("PGROUP", "producers"), ("UNIQ_KEY", "id"));

@@ -9,6 +9,7 @@ using RocketAspire.TestSupport;
 namespace RocketAspire.Broker.Tests.Releases;
 
 /// <summary>The replicas of 5.5.0, which copy no consumer offsets once a consumer has pulled from their leader.</summary>
+[Trait("Run", "Medium")]
 public sealed class UncopiedOffsetTests
 {
     private const string Topic = "T";

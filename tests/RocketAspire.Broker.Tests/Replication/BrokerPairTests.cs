@@ -205,6 +205,7 @@ public sealed class BrokerPairTests : IAsyncDisposable
     [InlineData(BrokerRole.AsyncMaster, FlushMode.Sync)]
     [InlineData(BrokerRole.SyncMaster, FlushMode.Async)]
     [InlineData(BrokerRole.SyncMaster, FlushMode.Sync)]
+    [Trait("Run", "Manual")]
     public async Task Measure_sends_a_second_and_latency(BrokerRole role, FlushMode flush)
     {
         var master = await StartAsync(flush, role, null);

@@ -13,6 +13,7 @@ public sealed class TimerMeasureTests
     private const int Count = 1_000_000;
 
     [Fact(Explicit = true)]
+    [Trait("Run", "Manual")]
     public async Task Measure_a_million_that_wait()
     {
         using var folder = new TemporaryFolder();

@@ -9,6 +9,7 @@ public sealed class OrderedQueueHandlerTests() : HandlerContract(isOrdered: true
 
 public sealed class PopHandlerTests() : HandlerContract(isOrdered: false, pops: true);
 
+[Trait("Run", "Medium")]
 public sealed class OrderedPopHandlerTests() : HandlerContract(isOrdered: true, pops: true);
 
 public sealed class BatchHandlerTests() : HandlerContract(isOrdered: false, pops: false, hasBatches: true);
@@ -17,6 +18,7 @@ public sealed class OrderedBatchHandlerTests() : HandlerContract(isOrdered: true
 
 public sealed class PopBatchHandlerTests() : HandlerContract(isOrdered: false, pops: true, hasBatches: true);
 
+[Trait("Run", "Medium")]
 public sealed class OrderedPopBatchHandlerTests() : HandlerContract(isOrdered: true, pops: true, hasBatches: true);
 
 /// <summary>For a group with a handler for each type. With batches, one of them still takes single messages.</summary>

@@ -8,6 +8,7 @@ using RocketAspire.TestSupport;
 namespace RocketAspire.Client.Tests.Integration;
 
 /// <summary>How the handlers of an application become members of their groups.</summary>
+[Trait("Run", "Medium")]
 public sealed class SeveralHandlersTests
 {
     private static CancellationToken Ct => TestContext.Current.CancellationToken;

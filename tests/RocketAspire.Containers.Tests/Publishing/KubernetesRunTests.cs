@@ -22,10 +22,13 @@ public sealed class KubernetesRunTests : IAsyncDisposable
     private static CancellationToken Ct => TestContext.Current.CancellationToken;
 
     [Fact]
+    [Trait("Run", "Full")]
     public async Task Services_send_and_receive_on_declared_topics_while_a_pod_is_killed()
     {
         OurImage.Need();
-        Assert.SkipUnless(ContainerProgram.Find(null) is { Name: "podman", IsLocal: true }, "it needs Podman as root on Linux");
+        var engine = ContainerProgram.Find(null);
+        Assert.SkipUnless(engine.Name == "podman", "Docker answers first, and only Podman runs pods");
+        Assert.SkipUnless(engine.IsLocal, "it needs Podman as root on Linux");
         Programs.Need("catatonit", "Podman needs it for a pod");
         Publish(_folder["out"], "--publish", "kubernetes", "--image", ApacheImage ?? OurImage.Name);
         foreach (var file in Directory.GetFiles(_folder["out"], "*.yaml").Except([_folder["out/kustomization.yaml"]]))

@@ -41,6 +41,7 @@ public sealed class ProofTests(PostgreSqlServer server) : IClassFixture<PostgreS
     }
 
     [Fact(Explicit = true)]
+    [Trait("Run", "Manual")]
     public async Task Each_of_20000_committed_orders_takes_effect_once_on_Apache_RocketMQ()
     {
         var distribution = Environment.GetEnvironmentVariable("ROCKETMQ_HOME");

@@ -6,6 +6,7 @@ using RocketAspire.TestSupport;
 namespace RocketAspire.Hosting.Tests.Distribution;
 
 /// <summary>The process that Aspire's control plane takes for a node, under each shell that this machine has.</summary>
+[Trait("Run", "Medium")]
 public sealed class LauncherTests : IDisposable
 {
     /// <summary>A node takes a second for its end.</summary>

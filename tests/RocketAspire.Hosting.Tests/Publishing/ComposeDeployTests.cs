@@ -8,6 +8,7 @@ using static RocketAspire.Hosting.Tests.Publishing.TestDeployment;
 namespace RocketAspire.Hosting.Tests.Publishing;
 
 /// <summary>What <c>aspire deploy</c> asks of Docker, and when it stops. <c>DeployRunTests</c> runs it with containers.</summary>
+[Trait("Run", "Medium")]
 public sealed class ComposeDeployTests : IDisposable
 {
     private const string Compose = "docker compose -p rocketmq -f OUT/docker-compose.yml ";

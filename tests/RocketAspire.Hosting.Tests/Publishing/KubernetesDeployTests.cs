@@ -4,6 +4,7 @@ using static RocketAspire.Hosting.Tests.Publishing.TestDeployment;
 namespace RocketAspire.Hosting.Tests.Publishing;
 
 /// <summary>What <c>aspire deploy</c> asks of kubectl, and when it stops.</summary>
+[Trait("Run", "Medium")]
 public sealed class KubernetesDeployTests : IDisposable
 {
     private readonly TestDeployment _deployment;

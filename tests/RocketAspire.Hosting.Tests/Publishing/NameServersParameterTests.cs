@@ -3,6 +3,7 @@ using RocketAspire.TestSupport;
 namespace RocketAspire.Hosting.Tests.Publishing;
 
 /// <summary>The parameter that tells a published application its cluster.</summary>
+[Trait("Run", "Medium")]
 public sealed class NameServersParameterTests : IDisposable
 {
     private readonly TemporaryFolder _folder = new();

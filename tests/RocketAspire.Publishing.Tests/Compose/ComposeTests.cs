@@ -150,6 +150,7 @@ public sealed partial class ComposeTests : IDisposable
     }
 
     [Fact]
+    [Trait("Run", "Medium")]
     public async Task Compose_itself_takes_the_file()
     {
         Publish();

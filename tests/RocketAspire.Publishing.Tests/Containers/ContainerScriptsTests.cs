@@ -25,6 +25,7 @@ public sealed class ContainerScriptsTests : IDisposable
     public void Dispose() => _folder.Dispose();
 
     [Fact]
+    [Trait("Run", "Medium")]
     public async Task Scripts_are_clean()
     {
         Programs.Need("shellcheck", "scripts aren't checked");

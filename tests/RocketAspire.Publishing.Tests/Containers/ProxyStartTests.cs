@@ -6,6 +6,7 @@ using RocketAspire.TestSupport;
 namespace RocketAspire.Publishing.Tests.Containers;
 
 /// <summary>A proxy that starts before its cluster has a master.</summary>
+[Trait("Run", "Medium")]
 public sealed class ProxyStartTests : IDisposable
 {
     private readonly TemporaryFolder _folder = new();

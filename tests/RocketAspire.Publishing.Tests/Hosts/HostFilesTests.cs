@@ -216,6 +216,7 @@ public sealed class HostFilesTests : IDisposable
     }
 
     [Fact]
+    [Trait("Run", "Medium")]
     public async Task Units_are_what_systemd_takes()
     {
         Programs.Need("systemd-analyze", "units aren't verified");
@@ -228,6 +229,7 @@ public sealed class HostFilesTests : IDisposable
     }
 
     [Fact]
+    [Trait("Run", "Medium")]
     public async Task Scripts_are_clean()
     {
         Programs.Need("shellcheck", "scripts aren't checked");

@@ -11,6 +11,7 @@ using RocketAspire.TestSupport;
 namespace RocketAspire.Publishing.Tests.Hosts;
 
 /// <summary>The published scripts, run as a user without root: the distribution they find starts our own nodes.</summary>
+[Trait("Run", "Medium")]
 public sealed class HostScriptsTests : IDisposable
 {
     private readonly TemporaryFolder _folder = new();

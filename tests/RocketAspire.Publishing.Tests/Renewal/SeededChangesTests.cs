@@ -6,6 +6,7 @@ using RocketAspire.TestSupport;
 namespace RocketAspire.Publishing.Tests.Renewal;
 
 /// <summary>Random sequences of changes. Each publish is refused and changes no file, or keeps every node with its data.</summary>
+[Trait("Run", "Medium")]
 public sealed class SeededChangesTests : IDisposable
 {
     private readonly TemporaryFolder _folder = new();

@@ -67,6 +67,7 @@ public sealed class PublicApiTests
 
     /// <summary>Writes down what the release's packages offer.</summary>
     [Fact(Explicit = true)]
+    [Trait("Run", "Manual")]
     public async Task Record_public_api()
     {
         // An older release has fewer packages.

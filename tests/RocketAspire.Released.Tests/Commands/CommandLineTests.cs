@@ -56,6 +56,7 @@ public sealed class CommandLineTests
 
     /// <summary>Runs the commands of the release's transcripts with its programs, and writes down what they say.</summary>
     [Fact(Explicit = true)]
+    [Trait("Run", "Manual")]
     public async Task Record_commands()
     {
         var paths = Releases.Texts(nameof(Commands), Releases.Recorded).Select(static name => PathOf(Releases.Recorded, name)).ToList();

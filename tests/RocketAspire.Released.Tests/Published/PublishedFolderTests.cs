@@ -85,6 +85,7 @@ public sealed class PublishedFolderTests : IDisposable
     }
 
     [Fact(Explicit = true)]
+    [Trait("Run", "Manual")]
     public async Task Record_published_folders()
     {
         Releases.RequireBuildInCheckout();

@@ -36,6 +36,7 @@ public sealed class ConsoleRecorder
 
     /// <summary>The console's data folder, the names by which it knows its cluster, and a file of users.</summary>
     [Fact(Explicit = true)]
+    [Trait("Run", "Manual")]
     public async Task Record_console()
     {
         using var folder = new TemporaryFolder();

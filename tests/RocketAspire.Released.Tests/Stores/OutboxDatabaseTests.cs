@@ -57,6 +57,7 @@ public sealed class OutboxDatabaseTests : IDisposable
     }
 
     [Fact(Explicit = true)]
+    [Trait("Run", "Manual")]
     public async Task Record_outbox()
     {
         Releases.RequireBuildInCheckout();

@@ -18,6 +18,7 @@ public sealed class TopicsFileTests
         Assert.Equal(File.ReadAllText(PathOf(release, name + ".txt")), Describe(PathOf(release, name + ".yml")));
 
     [Fact(Explicit = true)]
+    [Trait("Run", "Manual")]
     public async Task Record_topics_files()
     {
         Releases.RequireBuildInCheckout();

@@ -64,10 +64,12 @@ public sealed class CombinationTests
 
     /// <summary>Explicit, because a row starts up to seven JVMs, and many machines have ROCKETMQ_HOME set.</summary>
     [Fact(Explicit = true)]
+    [Trait("Run", "Manual")]
     public Task The_rows_of_the_release_in_ROCKETMQ_HOME_carry_a_message() => RunOnApacheAsync(usesScript: false);
 
     /// <inheritdoc cref="The_rows_of_the_release_in_ROCKETMQ_HOME_carry_a_message"/>
     [Fact(Explicit = true)]
+    [Trait("Run", "Manual")]
     public Task The_published_setup_script_prepares_the_release_in_ROCKETMQ_HOME() => RunOnApacheAsync(usesScript: true);
 
     private static Task RunOnApacheAsync(bool usesScript)

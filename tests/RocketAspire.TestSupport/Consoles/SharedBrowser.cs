@@ -8,7 +8,7 @@ namespace RocketAspire.TestSupport.Consoles;
 public sealed class SharedBrowser : IAsyncDisposable
 {
     /// <summary>The headless shell shows pages as the whole browser does, but builds no toolbars and menus for each window.</summary>
-    private static readonly string? Chromium = Find("chromium-headless-shell") ?? Find("chromium");
+    private static readonly string? Chromium = Find("chromium-headless-shell") ?? Find("chromium") ?? Find("google-chrome");
 
     private IPlaywright? _playwright;
     private IBrowser? _browser;

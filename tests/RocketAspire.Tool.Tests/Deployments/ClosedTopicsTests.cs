@@ -7,6 +7,7 @@ using RocketAspire.Tool.Deployments;
 namespace RocketAspire.Tool.Tests.Deployments;
 
 /// <summary><c>restart --close-topics</c> on two masters of the engine.</summary>
+[Trait("Run", "Medium")]
 public sealed class ClosedTopicsTests : IAsyncLifetime
 {
     private readonly TemporaryFolder _folder = new();

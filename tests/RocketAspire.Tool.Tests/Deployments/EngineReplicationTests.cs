@@ -11,6 +11,7 @@ using RocketAspire.Tool.Deployments;
 namespace RocketAspire.Tool.Tests.Deployments;
 
 /// <summary><c>doctor</c>, <c>verify</c> and <c>restart</c> on replicas of the engine, which as 5.5 copy no offsets.</summary>
+[Trait("Run", "Medium")]
 public sealed class EngineReplicationTests
 {
     private static CancellationToken Token => TestContext.Current.CancellationToken;

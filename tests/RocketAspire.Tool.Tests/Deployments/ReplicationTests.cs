@@ -11,6 +11,7 @@ using RocketAspire.Tool.Deployments;
 namespace RocketAspire.Tool.Tests.Deployments;
 
 /// <summary>What <c>doctor</c> and <c>verify</c> find of a master and its slave.</summary>
+[Trait("Run", "Medium")]
 public sealed class ReplicationTests : IAsyncLifetime
 {
     private static readonly (string, string) Billing = ("Orders", "Billing");

@@ -9,6 +9,7 @@ using RocketAspire.Tool.Deployments;
 namespace RocketAspire.Tool.Tests.Deployments;
 
 /// <summary>The order of a rolling restart, where it stops, and how it continues.</summary>
+[Trait("Run", "Medium")]
 public sealed class RestartTests : IDisposable
 {
     private readonly TemporaryFolder _folder = new();

@@ -4,6 +4,7 @@ using RocketAspire.Testing;
 
 namespace RocketAspire.Tool.Tests.Laws;
 
+[Trait("Run", "Medium")]
 public sealed class DeclarationLaws(TwoClusters clusters) : IClassFixture<TwoClusters>
 {
     private static readonly string[] ShopBrokers = ["broker-a", "broker-b"];

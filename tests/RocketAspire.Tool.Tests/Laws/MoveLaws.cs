@@ -7,6 +7,7 @@ using RocketAspire.TestSupport;
 
 namespace RocketAspire.Tool.Tests.Laws;
 
+[Trait("Run", "Medium")]
 public sealed partial class MoveLaws(TwoClusters clusters) : IClassFixture<TwoClusters>
 {
     private const string Trace = "00-0af7651916cd43dd8448eb211c80319c-b7ad6b7169203331-01";

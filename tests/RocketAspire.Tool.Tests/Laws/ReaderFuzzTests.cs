@@ -7,6 +7,7 @@ using RocketAspire.Tool.Moving;
 namespace RocketAspire.Tool.Tests.Laws;
 
 /// <summary>Each input gives a result or one line about a mistake. A stack overflow would end the process of these tests.</summary>
+[Trait("Run", "Medium")]
 public sealed class ReaderFuzzTests
 {
     private const string Topics = """

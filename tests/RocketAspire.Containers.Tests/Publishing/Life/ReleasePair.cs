@@ -9,8 +9,9 @@ internal sealed record ReleasePair(string Old, string New)
     /// <summary>Skips the test without them.</summary>
     public static ReleasePair Need()
     {
+        ReleasePair pair = new(Variable("ROCKETASPIRE_LIFE_OLD", "RocketMQ 4.9.8"), Variable("ROCKETASPIRE_LIFE_NEW", "RocketMQ 5.3.3"));
         Programs.Need("javac", "it compiles the client");
-        return new(Variable("ROCKETASPIRE_LIFE_OLD", "RocketMQ 4.9.8"), Variable("ROCKETASPIRE_LIFE_NEW", "RocketMQ 5.3.3"));
+        return pair;
     }
 
     /// <summary>Skips the test when the variable has no value.</summary>
