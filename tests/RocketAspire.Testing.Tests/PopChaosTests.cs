@@ -46,7 +46,7 @@ public sealed class PopChaosTests
     }
 
     [Theory]
-    [Trait("Run", "Long")]
+    [Trait("Run", "Full")]
     [InlineData(Intake.Handlers, Bug.BooksDuplicates, RocketMQFaults.TwoInstances, "instance ")]
     [InlineData(Intake.InOrder, Bug.BooksDuplicates, RocketMQFaults.Redelivery, "the acknowledgement of group books is lost")]
     [InlineData(Intake.Receiver, Bug.CompletesFirst, RocketMQFaults.InstanceStop, "the receiver of group books")]

@@ -19,7 +19,7 @@ public sealed class SeededChangesTests : IDisposable
 
     [Theory]
     [MemberData(nameof(RenewalTests.Kinds), MemberType = typeof(RenewalTests))]
-    [Trait("Run", "Long")]
+    [Trait("Run", "Full")]
     public void Nor_do_many_longer_ones(string kind) =>
         Assert.InRange(Enumerable.Range(2, 8).Sum(seed => Run(kind, seed, steps: 25)), 60, 190);
 
