@@ -120,14 +120,14 @@ public sealed partial class ConsoleTests
         await using var host = AppHostProcess.Start("--port-offset", "auto");
         await host.ReadyAsync();
         var lines = host.Output.Split(Environment.NewLine, StringSplitOptions.RemoveEmptyEntries);
+        // A start of over ten seconds says so and prints the table early. A node that was late then gets a further line.
+        var wasSlow = lines.Any(static line => line.StartsWith("rocketmq is not ready: ", StringComparison.Ordinal));
         foreach (var node in (string[])["namesrv-1", "namesrv-2", "broker-a ", "broker-a-s", "broker-b ", "broker-b-s"])
         {
-            Assert.Equal(
-                ["Ready"],
-                lines
-                    .Where(l => l.StartsWith(node, StringComparison.Ordinal))
-                    .Select(l => l.Split(' ', StringSplitOptions.RemoveEmptyEntries)[^1])
-            );
+            var states = lines
+                .Where(line => line.StartsWith(node, StringComparison.Ordinal))
+                .Select(static line => line.Split(' ', StringSplitOptions.RemoveEmptyEntries)[^1]);
+            Assert.Equal(["Ready"], states.SkipWhile(state => wasSlow && state is "Starting" or "Running"));
         }
         Assert.Single(lines, static line => ReadyLine().IsMatch(line));
         Assert.True(Directory.Exists(host.Store));

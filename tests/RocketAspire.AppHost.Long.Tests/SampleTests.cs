@@ -17,6 +17,9 @@ public sealed class SampleTests
     // A transaction whose end was lost with its master is asked about once it is 6 s old, and brokers ask every 30 s.
     private static readonly TimeSpan UnansweredEnds = TimeSpan.FromSeconds(100);
 
+    // Three services compile their queries one after the other, and the notice has a delay of 5 s. A busy machine needs over 20 s.
+    private static readonly TimeSpan FirstOrder = TimeSpan.FromSeconds(60);
+
     [Fact]
     [Trait("Run", "Full")]
     public async Task No_order_is_lost_while_a_master_dies_and_comes_back()
@@ -79,7 +82,7 @@ public sealed class SampleTests
             Assert.Equal(System.Net.HttpStatusCode.Created, answer.StatusCode);
             await Eventually.TrueAsync("an order to pass all three services", async () =>
                 (await api.GetFromJsonAsync<JsonElement>("/summary")).GetProperty("notified") is { ValueKind: JsonValueKind.Number } count
-                && count.GetInt64() > 0);
+                && count.GetInt64() > 0, FirstOrder);
             Assert.Equal(
                 System.Net.HttpStatusCode.BadRequest,
                 (
