@@ -21,7 +21,8 @@ public sealed class TestRunTests
     [Fact]
     public void A_project_with_a_long_test_says_so() => Assert.Empty(
         from path in Repository.SourceFiles()
-        where Repository.Lines(path).Any(static line => Regex.IsMatch(line, @"""Run"", ""(Medium|Long|Full|Manual)""|^ *\[Collection<Alone"))
+        where Repository.Lines(path)
+            .Any(static line => Regex.IsMatch(line, @"""Run"", ""(Medium|Long|Full|Manual)""|^ *\[Collection<Alone"))
         let project = string.Join('/', path.Split('/')[..2]) + $"/{path.Split('/')[1]}.csproj"
         where !Repository.Lines(project).Any(static line => line.Contains("<LongTests>", StringComparison.Ordinal))
         select path);

@@ -16,7 +16,8 @@ public sealed class ClusterTests(SharedCluster cluster)
         await ToolRun.DoneAsync(own, "broker", "set", "broker-b", "fileReservedTime=48");
         var setting = (await ToolRun.DoneAsync(own, "broker", "config", "broker-b", "--filter", "fileReserved", "-o", "json")).Json;
         Assert.Equal("48", setting[0].GetProperty("value").GetString());
-        Assert.Contains("commitLogMaxOffset", (await ToolRun.DoneAsync(own, "broker", "show", "broker-a")).Output, StringComparison.Ordinal);
+        var details = await ToolRun.DoneAsync(own, "broker", "show", "broker-a");
+        Assert.Contains("commitLogMaxOffset", details.Output, StringComparison.Ordinal);
         await ToolRun.DoneAsync(own, "broker", "clean", "queues");
         await ToolRun.DoneAsync(own, "broker", "producers");
         await ToolRun.DoneAsync(own, "broker", "stats");
@@ -47,7 +48,8 @@ public sealed class ClusterTests(SharedCluster cluster)
         Assert.Contains("listenPort", (await ToolRun.DoneAsync(own, "name-server", "config")).Output, StringComparison.Ordinal);
         await ToolRun.DoneAsync(own, "name-server", "put-value", "ORDER_TOPIC_CONFIG", "Orders", "broker-a:4");
         await ToolRun.DoneAsync(own, "name-server", "delete-value", "ORDER_TOPIC_CONFIG", "Orders", "--dry-run");
-        Assert.Contains("broker-a:4", (await ToolRun.DoneAsync(own, "name-server", "values", "ORDER_TOPIC_CONFIG")).Output, StringComparison.Ordinal);
+        var orderValues = await ToolRun.DoneAsync(own, "name-server", "values", "ORDER_TOPIC_CONFIG");
+        Assert.Contains("broker-a:4", orderValues.Output, StringComparison.Ordinal);
         await ToolRun.DoneAsync(own, "name-server", "delete-value", "ORDER_TOPIC_CONFIG", "Orders");
         (await ToolRun.OfAsync(own, "name-server", "delete-value", "ORDER_TOPIC_CONFIG", "Orders")).Failed(4, "no value Orders");
     }
