@@ -1,5 +1,6 @@
 using RocketAspire.Clusters.Settings;
 using RocketAspire.Hosting.Topology;
+using RocketAspire.Local;
 
 namespace RocketAspire.Hosting.Tests;
 
@@ -38,10 +39,64 @@ public sealed class PortBlockTests
         using var three = PortBlock.Reserve(offset =>
         {
             asked.Add(offset);
-            return asked.Count > 2;
+            return asked.Distinct().Count() > 2;
         });
         Assert.DoesNotContain(one.Offset, asked);
         Assert.Equal(3, asked.Distinct().Count());
+    }
+
+    [Theory]
+    [InlineData("2m-2s-sync")]
+    [InlineData("dledger")]
+    public async Task Test_servers_avoid_the_ports_of_an_AppHost_whose_nodes_do_not_run(string topology)
+    {
+        await using var builder = DistributedApplicationTestingBuilder.Create("--port-offset", "auto");
+        var cluster = builder.AddRocketMQ("rocketmq").WithTopology(topology).WithNameServers(5).Resource;
+
+        // A process takes the blocks in turn.
+        for (var i = 0; i < PortRange.Default.Blocks; i++)
+        {
+            using var ofTestServer = ReserveForTestServer(_ => true);
+            AssertApart(cluster.Topology!, ofTestServer);
+        }
+    }
+
+    [Fact]
+    [Trait("Run", "Medium")]
+    public void AppHosts_avoid_the_ports_of_a_test_server_whose_nodes_do_not_run()
+    {
+        using var ofTestServer = ReserveForTestServer(first => first < 14_000);
+        var plan = ClusterPlan.Named("2m-2s-sync", "c")!;
+
+        for (var i = 0; i < PortBlock.Offsets(LinuxEphemeralStart).Count(); i++)
+        {
+            using var block = PortBlock.Reserve(_ => true);
+            AssertApart(TopologyPlanner.Place(plan, new LocalPlacement("127.0.0.1", block.Offset, "/data"), out _)!, ofTestServer);
+        }
+    }
+
+    [Fact]
+    public void A_test_server_takes_a_claimed_block_when_there_is_no_other()
+    {
+        var (folder, range) = (PortBlock.Folder(), PortRange.Default);
+        using var ofAppHost = PortBlock.Reserve(offset => offset < 10_000);
+
+        using var block = PortBlock.TryReserve(range.First, range.Blocks, first => PortClaims.IsClaimed(folder, first));
+
+        Assert.NotNull(block);
+    }
+
+    [Fact]
+    [Trait("Run", "Medium")]
+    public void An_application_that_never_starts_releases_its_ports()
+    {
+        // The list keeps the garbage collector from releasing them.
+        var clusters = new List<RocketMQClusterResource>();
+
+        while (clusters.Count <= PortBlock.Offsets(LinuxEphemeralStart).Count())
+            TestModel.Model(["--port-offset", "auto"], cluster => clusters.Add(cluster.Resource));
+
+        Assert.All(clusters, cluster => Assert.NotEmpty(cluster.Nodes));
     }
 
     [Fact]
@@ -51,4 +106,10 @@ public sealed class PortBlockTests
             Assert.Throws<RocketMQSettingException>(() => PortBlock.Reserve(_ => false)).Message,
             StringComparison.Ordinal
         );
+
+    private static PortBlock ReserveForTestServer(Func<int, bool> isFree) =>
+        PortBlock.TryReserve(PortRange.Default.First, PortRange.Default.Blocks, isFree)!;
+
+    private static void AssertApart(ClusterTopology topology, PortBlock block) =>
+        Assert.All(topology.Ports(), used => Assert.NotInRange(used.Port, block.Offset, block.Offset + PortBlock.Size - 1));
 }

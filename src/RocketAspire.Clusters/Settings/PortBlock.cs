@@ -2,6 +2,7 @@ using System.Globalization;
 using System.Net;
 using System.Net.Sockets;
 using RocketAspire.Hosting;
+using RocketAspire.Hosting.Topology;
 using RocketAspire.Platform;
 
 namespace RocketAspire.Clusters.Settings;
@@ -11,18 +12,27 @@ namespace RocketAspire.Clusters.Settings;
 /// </summary>
 /// <remarks>
 /// An AppHost and <c>rocketmq up</c> reserve an offset to RocketMQ's usual ports, by the lock on a file. Clusters of tests reserve
-/// <see cref="Size"/> consecutive ports, by listening on the last one, which needs no writable folder.
+/// <see cref="Size"/> consecutive ports, by listening on the last one, which needs no writable folder. The two kinds overlap, so an
+/// offset also holds <see cref="PortClaims"/>. Each kind reserves before it looks for the other, so at least one of them gives way. When
+/// dozens of clusters leave no such place, free ports are enough.
 /// </remarks>
 internal sealed class PortBlock : IDisposable
 {
     /// <summary>The number of ports in a block of consecutive ones.</summary>
     public const int Size = 50;
 
+    /// <summary>No such block starts at a lower port, and each starts at a multiple of <see cref="Size"/>.</summary>
+    public const int FirstConsecutivePort = 12_000;
+
     /// <summary>The distance between two brokers' ports in such a block.</summary>
     public const int BrokerStep = 5;
 
-    /// <summary>Wide enough for what a broker opens around its port (2 below to 20 above).</summary>
+    /// <summary>Wide enough for what a broker opens around its port.</summary>
     public const int Step = 40;
+
+    // A broker's VIP port lies below its main port, and the port for its peers above.
+    private const int PortsBelow = 2;
+    private const int PortsAbove = 20;
 
     /// <summary>Brokers are 1000 apart: the 25th step would meet the next broker's first.</summary>
     private const int StepsBetweenBrokers = 24;
@@ -32,19 +42,28 @@ internal sealed class PortBlock : IDisposable
 
     private const int HighestPort = 18_890;
 
+    /// <summary>An AppHost reserves before its plan is complete. Two DLedger groups and their leaders' addresses need this many.</summary>
+    private const int ClaimedBrokers = 8;
+
+    /// <summary>The first of the ports of proxy, console and sample.</summary>
+    private const int FirstServicePort = 8080;
+
     // Processes that start together try different blocks first, and a process doesn't soon return to a block that it has released.
     private static int _next = Environment.ProcessId;
 
-    private readonly IDisposable _lock;
+    private readonly List<IDisposable> _locks;
 
     private PortBlock(IDisposable held, int offset)
     {
-        _lock = held;
+        _locks = [held];
         Offset = offset;
     }
 
     /// <summary>The offset to the usual ports, or the first of consecutive ports.</summary>
     public int Offset { get; }
+
+    // One folder for all users of the machine, even if their TMPDIR names others.
+    private static string FolderPath => Path.Combine(SystemFiles.Current.SharedTemporaryFolder, "rocketaspire-ports");
 
     /// <summary>Takes the first block that no AppHost holds and whose ports are free.</summary>
     /// <param name="isFree">Whether all ports are free at that offset.</param>
@@ -53,14 +72,19 @@ internal sealed class PortBlock : IDisposable
     {
         var folder = Folder();
         var offsets = Offsets(SystemPorts.Current.FirstEphemeralPort).ToList();
-        return TryReserve(offsets, offset => TryLock(PathOf(folder, offset)), isFree) ?? throw new RocketMQSettingException(
-            $"--port-offset auto: all {offsets.Count} blocks of ports below the ephemeral range are taken",
-            RocketMQSettingException.Machine);
+        return TryReserve(offsets, offset => TryLock(PathOf(folder, offset)), static block => block.ClaimBlocks(), isFree)
+            ?? throw new RocketMQSettingException(
+                $"--port-offset auto: all {offsets.Count} blocks of ports below the ephemeral range are taken",
+                RocketMQSettingException.Machine);
     }
 
     /// <summary>Takes one of the blocks of consecutive ports that start at <paramref name="firstPort"/>; null when all are taken.</summary>
     public static PortBlock? TryReserve(int firstPort, int blocks, Func<int, bool> isFree) =>
-        TryReserve([.. Enumerable.Range(0, blocks).Select(i => firstPort + i * Size)], static port => TryListen(port + Size - 1), isFree);
+        TryReserve(
+            [.. Enumerable.Range(0, blocks).Select(i => firstPort + i * Size)],
+            static port => TryListen(port + Size - 1),
+            static block => !PortClaims.IsClaimed(FolderPath, block.Offset),
+            isFree);
 
     /// <summary>Takes the usual ports, which are no block; null when another AppHost has them.</summary>
     public static PortBlock? TryUsual() => TryLock(UsualPath()) is { } held ? new PortBlock(held, 0) : null;
@@ -72,26 +96,46 @@ internal sealed class PortBlock : IDisposable
         return held is null;
     }
 
-    public void Dispose() => _lock.Dispose();
+    public void Dispose() => _locks.ForEach(static held => held.Dispose());
 
-    private static PortBlock? TryReserve(List<int> offsets, Func<int, IDisposable?> hold, Func<int, bool> isFree)
+    /// <param name="keepApart">Returns whether no reservation of the other kind overlaps this one.</param>
+    private static PortBlock? TryReserve(
+        List<int> offsets, Func<int, IDisposable?> hold, Func<PortBlock, bool> keepApart, Func<int, bool> isFree)
     {
         var first = (Interlocked.Increment(ref _next) & int.MaxValue) % offsets.Count;
-        for (var i = 0; i < offsets.Count; i++)
+        for (var i = 0; i < 2 * offsets.Count; i++)
         {
             var offset = offsets[(first + i) % offsets.Count];
-            var held = hold(offset);
+            var block = hold(offset) is { } held ? new PortBlock(held, offset) : null;
+            if (block is null) continue;
             try
             {
-                if (held is not null && isFree(offset)) return new PortBlock(Interlocked.Exchange(ref held, null), offset);
+                var isApart = keepApart(block);
+                var isSecondRound = i >= offsets.Count;
+                if ((isApart || isSecondRound) && isFree(offset)) return Interlocked.Exchange(ref block, null);
             }
             finally
             {
-                held?.Dispose();
+                block?.Dispose();
             }
         }
 
         return null;
+    }
+
+    /// <summary>Claims the blocks that this offset reaches into. Returns false when a cluster of a test has one of them.</summary>
+    private bool ClaimBlocks()
+    {
+        var blocks = Enumerable.Range(0, ClaimedBrokers)
+            .Select(static broker => LocalPlacement.FirstBrokerPort + broker * LocalPlacement.BrokerPortStep)
+            .Concat([LocalPlacement.FirstNameServerPort, FirstServicePort])
+            .SelectMany(port => (int[])[port + Offset - PortsBelow, port + Offset + PortsAbove])
+            .Where(static port => port >= FirstConsecutivePort)
+            .Select(static port => port - port % Size)
+            .ToHashSet();
+        var claims = blocks.Select(static block => PortClaims.TryClaim(FolderPath, block)).OfType<FileStream>().ToList();
+        _locks.AddRange(claims);
+        return claims.Count == blocks.Count && blocks.All(static block => PortCheck.IsFree(block + Size - 1));
     }
 
     private static Socket? TryListen(int port)
@@ -121,10 +165,9 @@ internal sealed class PortBlock : IDisposable
             for (var step = 1; step <= StepsBetweenBrokers; step++) yield return row * Stride + step * Step;
     }
 
-    // One folder for all users of the machine, even if their TMPDIR names others.
     internal static string Folder()
     {
-        var folder = Path.Combine(SystemFiles.Current.SharedTemporaryFolder, "rocketaspire-ports");
+        var folder = FolderPath;
         try
         {
             if (!Directory.Exists(folder))

@@ -2,6 +2,7 @@ using Aspire.Hosting;
 using Aspire.Hosting.ApplicationModel;
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Hosting;
 using RocketAspire.Clusters.Settings;
 using RocketAspire.Hosting.Topology;
 
@@ -36,6 +37,8 @@ internal sealed class ClusterPorts(IDistributedApplicationBuilder app, RocketMQS
         var block = _block;
         app.Services.AddSingleton(_ => block);
         app.Eventing.Subscribe<BeforeStartEvent>((e, _) => Task.FromResult(e.Services.GetServices<PortBlock>().Count()));
+        // A usual host reads these options when it is built, so an application that never starts releases its ports too.
+        app.Services.AddOptions<ConsoleLifetimeOptions>().Configure<IEnumerable<PortBlock>>(static (_, _) => { });
     }
 
     private bool WantsBlock()
