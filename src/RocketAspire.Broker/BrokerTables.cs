@@ -1,9 +1,7 @@
 using Microsoft.Extensions.Logging;
 using RocketAspire.Broker.Raft.Metadata;
-using RocketAspire.Broker.Replication;
 using RocketAspire.Broker.Settings;
 using RocketAspire.Broker.Tables;
-using RocketAspire.Protocol.Messages;
 using RocketAspire.Store;
 using RocketAspire.Store.Devices;
 
@@ -18,6 +16,9 @@ namespace RocketAspire.Broker;
 /// <param name="Group">Null outside of DLedger mode.</param>
 internal sealed record BrokerTables(ReplicatedTables Live, ReplicatedTables Committed, TableCommits Commits, GroupMetadata? Group)
 {
+    /// <summary>Null in DLedger mode, where the progress is part of the log.</summary>
+    public DelayProgress? DelayProgress { get; private init; }
+
     /// <param name="liveOptions">Decides between files and the group's log.</param>
     /// <param name="store">Opened and recovered.</param>
     /// <param name="started">Takes what has to be stopped with the broker, before the store.</param>
@@ -49,29 +50,14 @@ internal sealed record BrokerTables(ReplicatedTables Live, ReplicatedTables Comm
         var files = new TableFiles(live, options, device, time, loggerFactory.CreateLogger<TableFiles>(), store);
         started.Push(files);
         await files.LoadAsync(cancellationToken).ConfigureAwait(false);
-        await LimitDelayProgressAsync(live.DelayOffsets, files.DelayOffsets, store, options, device).ConfigureAwait(false);
-        return new(live, live, files.Commits, null);
+        return new(live, live, files.Commits, null)
+        {
+            DelayProgress = new(live.DelayOffsets, files.DelayOffsets, store, options.Store.DelayLevelsMs.Count),
+        };
     }
 
     /// <summary>Changes the tables of a follower without the log. Returns false on each other node.</summary>
     public bool StoreAtFollower(TableDelta delta) => Group?.StoreAtFollower(delta) == true;
-
-    /// <summary>Progress beyond a queue's end would skip the next delayed messages and retries, which take those places.</summary>
-    private static async Task LimitDelayProgressAsync(
-        DelayOffsetTable offsets, TableFile file, MessageStore store, BrokerOptions options, IStorageDevice device)
-    {
-        // Recovery fills the queues, unless the disk is full. The ends of incomplete queues would repeat delivered messages.
-        if (store.DispatchedOffset < store.MaxPhysicalOffset) return;
-        for (var level = 1; level <= options.Store.DelayLevelsMs.Count; level++)
-        {
-            var end = store.QueueBounds(TopicNames.Schedule, level - 1).Max;
-            if ((offsets.Get(level) ?? 0) <= end) continue;
-            // With another copy, the missing end of the log can still arrive.
-            if (options.IsSlave || ReplicationStateFile.KnowsSlave(options.ConfigDirectory, device)) return;
-            offsets.Set(level, end);
-            await file.TrySaveAsync().ConfigureAwait(false);
-        }
-    }
 
     private static ReplicatedTables Create(LiveOptions liveOptions, TimeProvider time) =>
         new(

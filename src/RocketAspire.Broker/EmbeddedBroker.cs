@@ -78,7 +78,7 @@ public sealed class EmbeddedBroker : IAsyncDisposable
         Failed = FailureEvidence.KeepAsync(
             _raft is null ? store.Invariants.Broken : Task.WhenAny(store.Invariants.Broken, _raft.Failed).Unwrap(), context);
         MasterSlave = _raft is not null ? null : Started(ReplicationFactory.Create(
-            ReplicationSettings.From(options, client, new DeletedTopics(store, time).WasDeletedAfter),
+            ReplicationSettings.From(options, client, new DeletedTopics(store, time).WasDeletedAfter, tables.DelayProgress!),
             store, Tables, client, device, time, loggerFactory));
         Replication = _raft ?? (IReplication)MasterSlave!;
         var stats = Started(new BrokerStats(options.ClusterName, time));

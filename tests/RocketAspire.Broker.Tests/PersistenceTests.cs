@@ -1,6 +1,8 @@
+using RocketAspire.Broker.Replication;
 using RocketAspire.Protocol.Bodies;
 using RocketAspire.Protocol.Remoting;
 using RocketAspire.Store;
+using RocketAspire.Store.Devices;
 using RocketAspire.TestSupport;
 
 namespace RocketAspire.Broker.Tests;
@@ -86,9 +88,10 @@ public sealed class PersistenceTests
 
     /// <summary>A slave copies its master's progress, and may become a master without the last messages.</summary>
     [Theory]
-    [InlineData(false)]
-    [InlineData(true)]
-    public async Task Delay_progress_beyond_the_log_neither_skips_nor_repeats_a_message(bool rebuildsQueues)
+    [InlineData(false, false)]
+    [InlineData(true, false)]
+    [InlineData(false, true)]
+    public async Task Delay_progress_beyond_the_log_neither_skips_nor_repeats_a_message(bool rebuildsQueues, bool hadSlave)
     {
         using var folder = new TemporaryFolder();
         await using (var first = await TestBroker.StartAsync(folder: folder))
@@ -99,6 +102,12 @@ public sealed class PersistenceTests
 
         File.WriteAllText(Config(folder, "delayOffset.json"), """{"offsetTable":{"1":10}}""");
         if (rebuildsQueues) Directory.Delete(folder["store/consumequeue"], recursive: true);
+        if (hadSlave)
+        {
+            using var state = new ReplicationStateFile(ReplicationStateFile.In(folder["store/config"], new FileSystemDevice()));
+            await state.UpdateAsync(static now => now with { KnownSlaves = [1] }, TestContext.Current.CancellationToken);
+        }
+
         await using var broker = await TestBroker.StartAsync(folder: folder);
 
         await broker.SentAsync("orders", "new", properties: TestBroker.Properties(("DELAY", "1")));

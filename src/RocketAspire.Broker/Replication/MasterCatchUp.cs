@@ -272,6 +272,13 @@ internal sealed class MasterCatchUp(
         // An attempt that found no room has written no record of its term, so the next one uses the same.
         if (_term == 0) _term = state.Current.LastTerm + 1;
         var term = _term = Math.Max(_term, Math.Max(store.Terms.Last, heardTerm) + 1);
+        var obstacle = await options.PrepareWrites().ConfigureAwait(false);
+        if (obstacle is not null)
+        {
+            StayClosed(obstacle);
+            return;
+        }
+
         try
         {
             await state.UpdateAsync(now => now with { AwaitingSlave = false, LostLog = false, LastTerm = term }, _stopping.Token)

@@ -98,6 +98,9 @@ public sealed record ReplicationOptions
     /// </summary>
     public Func<CancellationToken, ValueTask<bool>>? SlaveIsRegistered { get; init; }
 
+    /// <summary>Runs when a master's log is complete, before its first write. Returns null, or why the master must try again.</summary>
+    internal Func<Task<string?>> PrepareWrites { get; init; } = static () => Task.FromResult<string?>(null);
+
     /// <summary>What HA connections pass through.</summary>
     public IPeerNetwork Network { get; init; } = PeerNetwork.Direct;
 

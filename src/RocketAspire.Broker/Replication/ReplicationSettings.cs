@@ -1,4 +1,5 @@
 using RocketAspire.Broker.Settings;
+using RocketAspire.Broker.Tables;
 using RocketAspire.Protocol.Bodies;
 using RocketAspire.Protocol.Config;
 using RocketAspire.Protocol.Remoting;
@@ -13,7 +14,8 @@ internal static class ReplicationSettings
     // A restarted master asks before it opens, and a name server that isn't up yet must not delay it for long.
     private static readonly TimeSpan AskTimeout = TimeSpan.FromMilliseconds(500);
 
-    public static ReplicationOptions From(BrokerOptions options, RemotingClient client, Func<string, long, bool> wasDeletedAfter) =>
+    public static ReplicationOptions From(
+        BrokerOptions options, RemotingClient client, Func<string, long, bool> wasDeletedAfter, DelayProgress delayProgress) =>
         new()
         {
             Role = options.IsSlave ? ReplicationRole.Slave : ReplicationRole.Master,
@@ -37,6 +39,7 @@ internal static class ReplicationSettings
             ConfigDirectory = options.ConfigDirectory,
             CommitLogFileSizeBytes = options.Store.CommitLogFileSizeBytes,
             Network = options.PeerNetwork,
+            PrepareWrites = delayProgress.LimitToLogAsync,
             SlaveIsRegistered = options.NameServers.Count == 0 ? null : ct => SlaveIsRegisteredAsync(options, client, ct),
         };
 
