@@ -1,5 +1,6 @@
 using System.Text;
 using System.Text.Json;
+using System.Text.RegularExpressions;
 using RocketAspire.Testing;
 using RocketAspire.TestSupport;
 using RocketAspire.Tool.Commands;
@@ -52,9 +53,10 @@ internal sealed record ToolRun(int ExitCode, string Output, string Errors)
     /// <summary>A failure is one line with the cause and the next step.</summary>
     public void Failed(int exitCode, params string[] words)
     {
-        Assert.Equal(exitCode, ExitCode);
-        Assert.Equal(1, Errors.Count(static letter => letter == '\n'));
-        Assert.StartsWith("rocketmq: ", Errors, StringComparison.Ordinal);
+        Assert.True(exitCode == ExitCode, $"the exit code is {ExitCode}, not {exitCode}: {Errors}");
+        // A command that takes over two seconds also reports its progress.
+        var failure = Regex.Replace(Errors, @"^[a-z ]+ \d+ .+, \d+ a second\r?\n", "", RegexOptions.Multiline);
+        Assert.Matches(@"\Arocketmq: [^\n]*\n\z", failure);
         foreach (var word in words) Assert.Contains(word, Errors, StringComparison.Ordinal);
     }
 }
