@@ -42,6 +42,7 @@ public sealed partial class ConsoleTests
     )]
     [InlineData("--RocketMQ:Topolgy=single", "RocketMQ:Topolgy: there is no such setting; did you mean Topology?")]
     [InlineData("--lint", "--lint: write --lint FILE… or --lint DIR, and nothing else")]
+    [Trait("Run", "Full")]
     public async Task A_wrong_setting_is_told_in_one_line(string args, string line)
     {
         var (code, output, errors) = await AppHostProcess.RunAsync(args.Split(' '));
@@ -49,6 +50,7 @@ public sealed partial class ConsoleTests
     }
 
     [Fact]
+    [Trait("Run", "Full")]
     public async Task Publishing_says_what_it_wrote_and_ends_with_0()
     {
         var folder = Directory.CreateTempSubdirectory("rocketaspire-test-").FullName;

@@ -41,7 +41,8 @@ public sealed class DistributionTests : IClassFixture<DistributionCluster>
 
     [Theory]
     [InlineData("the AppHost")]
-    [InlineData("the control plane", Traits = ["Run", "Full"])]
+    [InlineData("the control plane")]
+    [Trait("Run", "Full")]
     public async Task Nodes_end_in_order_and_leave_nothing_after_a_kill_of(string what)
     {
         using var distribution = new FakeDistribution { EndSeconds = LongEnd };

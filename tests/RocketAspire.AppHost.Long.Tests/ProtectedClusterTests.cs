@@ -24,6 +24,7 @@ public sealed class ProtectedClusterTests : IDisposable
     }
 
     [Fact]
+    [Trait("Run", "Full")]
     public async Task Brokers_that_ask_for_accounts_become_healthy_by_that_of_the_tools()
     {
         var ct = Limited();

@@ -15,7 +15,7 @@ public sealed class ClusterTests
     private static readonly TimeSpan Limit = TimeSpan.FromMinutes(1);
 
     [Fact]
-    [Trait("Run", "Long")]
+    [Trait("Run", "Full")]
     public async Task The_default_cluster_becomes_healthy_takes_messages_and_leaves_nothing_behind()
     {
         var ct = Limited();

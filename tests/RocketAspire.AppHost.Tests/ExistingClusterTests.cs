@@ -33,6 +33,7 @@ public sealed class ExistingClusterTests : IDisposable
     }
 
     [Fact]
+    [Trait("Run", "Full")]
     public async Task A_cluster_with_TLS_and_other_queues_is_named_with_the_difference_and_its_tables_are_seldom_read()
     {
         var placed = PlacedCluster.InFreeBlock(TestPlans.Of([TestPlans.Master("a")]), _folder.Path);

@@ -33,9 +33,10 @@ public sealed class AxeTests
     private static CancellationToken Ct => TestContext.Current.CancellationToken;
 
     [Theory]
-    [InlineData(1280, "light", "en", Traits = ["Run", "Full"])]
+    [InlineData(1280, "light", "en")]
     [InlineData(1280, "dark", "zh")]
-    [InlineData(390, "light", "zh", Traits = ["Run", "Full"])]
+    [InlineData(390, "light", "zh")]
+    [Trait("Run", "Full")]
     public async Task No_page_has_a_serious_accessibility_problem(int width, string theme, string language)
     {
         var axe = await AxeAsync();

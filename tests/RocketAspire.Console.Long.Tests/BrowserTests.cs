@@ -55,6 +55,7 @@ public sealed class BrowserTests
     }
 
     [Fact]
+    [Trait("Run", "Full")]
     public async Task A_topic_is_created_a_message_sent_and_found_by_its_key_and_the_topic_deleted()
     {
         SharedBrowser.SkipWithoutChromium();

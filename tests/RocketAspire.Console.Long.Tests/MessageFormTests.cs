@@ -59,6 +59,7 @@ public sealed class MessageFormTests
     }
 
     [Fact]
+    [Trait("Run", "Full")]
     public async Task A_body_of_ten_megabytes_is_shown_in_part_at_once_and_downloaded_whole()
     {
         BrowserSession.SkipWithoutChromium();

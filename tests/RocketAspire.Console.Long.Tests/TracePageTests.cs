@@ -11,6 +11,7 @@ public sealed class TracePageTests
     private static CancellationToken Ct => TestContext.Current.CancellationToken;
 
     [Fact]
+    [Trait("Run", "Full")]
     public async Task A_message_is_followed_from_its_send_through_a_retry_to_each_group()
     {
         BrowserSession.SkipWithoutChromium();

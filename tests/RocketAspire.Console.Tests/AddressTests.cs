@@ -9,6 +9,7 @@ namespace RocketAspire.Console.Tests;
 public sealed class AddressTests
 {
     [Fact]
+    [Trait("Run", "Full")]
     public async Task Filters_and_tabs_survive_a_reload_and_the_way_back()
     {
         SharedBrowser.SkipWithoutChromium();
@@ -45,6 +46,7 @@ public sealed class AddressTests
     }
 
     [Fact]
+    [Trait("Run", "Full")]
     public async Task A_link_to_a_later_page_of_messages_shows_that_page()
     {
         SharedBrowser.SkipWithoutChromium();

@@ -41,6 +41,7 @@ public sealed class FirstMomentTests
     }
 
     [Fact]
+    [Trait("Run", "Full")]
     public async Task Colours_follow_the_system_until_the_user_chooses_others()
     {
         SharedBrowser.SkipWithoutChromium();

@@ -37,7 +37,7 @@ public sealed class ProtectedClusterTests(ClusterPool pool) : ClusterTests(pool,
     }
 
     [Theory]
-    [InlineData("2m-2s-sync")]
+    [InlineData("2m-2s-sync", Traits = ["Run", "Full"])]
     [InlineData("dledger")]
     public async Task Brokers_that_keep_users_replicate_by_the_account_between_them_and_refuse_other_clients(string topology)
     {

@@ -14,7 +14,6 @@ public sealed class TemplateTests : IDisposable
 
     /// <summary>The tutorial also runs the solution's tests, but under a name that needs no replacement in C#.</summary>
     [Fact]
-    [Trait("Run", "Full")]
     public async Task A_solution_with_a_hyphen_in_its_name_passes_its_tests()
     {
         await CreateAndBuildAsync("my-shop");
@@ -23,8 +22,9 @@ public sealed class TemplateTests : IDisposable
 
     [Theory]
     [InlineData("24h shop")]
-    [InlineData("My.Shop", Traits = ["Run", "Full"])]
-    [InlineData("Order", Traits = ["Run", "Full"])]
+    [InlineData("My.Shop")]
+    [InlineData("Order")]
+    [Trait("Run", "Full")]
     public Task A_new_solution_builds_without_warnings(string name) => CreateAndBuildAsync(name, "-p:RocketAspirePrecompile=false");
 
     private async Task CreateAndBuildAsync(string name, params string[] options)

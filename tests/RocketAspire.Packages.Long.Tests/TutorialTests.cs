@@ -30,7 +30,8 @@ public sealed partial class TutorialTests : IDisposable
 
     [Theory]
     [InlineData("bash", "bash")]
-    [InlineData("pwsh", "powershell", Traits = ["Run", "Full"])]
+    [InlineData("pwsh", "powershell")]
+    [Trait("Run", "Full")]
     public async Task Each_step_does_what_the_page_says(string shell, string language)
     {
         Programs.Need(shell, "it runs the commands of the tutorial");

@@ -75,6 +75,7 @@ public sealed partial class SetupTests : IDisposable
     }
 
     [Fact]
+    [Trait("Run", "Full")]
     public async Task After_a_rotation_the_former_account_creates_the_new_one_and_stays_while_a_broker_may_need_it()
     {
         await using var server = await RocketMQTestServer.StartAsync(

@@ -173,6 +173,7 @@ public sealed class NodeCommandTests : IDisposable
     private static JsonObject Faults(JsonNode answer, string kind) => answer["inForce"]![kind]!.AsObject();
 
     [Fact]
+    [Trait("Run", "Full")]
     public async Task Consumers_get_messages_twice_and_late_until_the_remedy()
     {
         await using var cluster = await FailoverCluster.StartAsync(_limit.Token);

@@ -13,7 +13,8 @@ public sealed class PackedHostingTests : IDisposable
 
     [Theory]
     [InlineData(true)]
-    [InlineData(false, Traits = ["Run", "Full"])]
+    [InlineData(false)]
+    [Trait("Run", "Full")]
     public async Task An_AppHost_that_has_only_the_package_runs_a_cluster_and_leaves_nothing_behind(bool hasCompiler)
     {
         await OutsideAppHost.BuildAsync(_folder, """

@@ -59,7 +59,7 @@ public sealed class CombinationTests
     public Task A_quick_row_carries_a_message(string row) => RunAsync(row, static one => new CombinedEngine(one));
 
     [Fact]
-    [Trait("Run", "Long")]
+    [Trait("Run", "Full")]
     public Task Each_slow_row_carries_a_message() => RunAllAsync(Slow, RowsAtOnce, static one => new CombinedEngine(one));
 
     /// <summary>Explicit, because a row starts up to seven JVMs, and many machines have ROCKETMQ_HOME set.</summary>
