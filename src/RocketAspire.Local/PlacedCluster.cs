@@ -12,7 +12,7 @@ public sealed record PortRange(int First, int Blocks)
     /// <summary>The range of test servers. It lies below the ports that systems give to outgoing connections.</summary>
     public static PortRange Default { get; } = new(PortBlock.FirstConsecutivePort, 200);
 
-    /// <summary>A range that the nodes of an AppHost with <c>--port-offset auto</c> don't reach, for tests that run beside one.</summary>
+    /// <summary>A range for tests beside an AppHost: with <c>--port-offset auto</c>, its first five brokers don't reach it.</summary>
     public static PortRange BesideAppHosts { get; } = new(26_000, 58);
 }
 

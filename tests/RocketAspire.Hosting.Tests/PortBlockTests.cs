@@ -39,7 +39,7 @@ public sealed class PortBlockTests
         using var three = PortBlock.Reserve(offset =>
         {
             asked.Add(offset);
-            return asked.Distinct().Count() > 2;
+            return asked.Count > 2;
         });
         Assert.DoesNotContain(one.Offset, asked);
         Assert.Equal(3, asked.Distinct().Count());

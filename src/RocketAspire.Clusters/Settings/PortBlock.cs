@@ -186,11 +186,11 @@ internal sealed class PortBlock : IDisposable
         }
     }
 
-    internal static FileStream? TryLock(string path)
+    internal static FileStream? TryLock(string path, FileShare share = FileShare.None)
     {
         try
         {
-            return new FileStream(path, FileMode.OpenOrCreate, FileAccess.Read, FileShare.None);
+            return new FileStream(path, FileMode.OpenOrCreate, FileAccess.Read, share);
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {

@@ -9,17 +9,7 @@ namespace RocketAspire.Clusters.Settings;
 internal static class PortClaims
 {
     /// <summary>Returns null when the file can't be locked, as in the moment in which a test looks at it.</summary>
-    public static FileStream? TryClaim(string folder, int firstPort)
-    {
-        try
-        {
-            return new FileStream(PathOf(folder, firstPort), FileMode.OpenOrCreate, FileAccess.Read, FileShare.Read);
-        }
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
-        {
-            return null;
-        }
-    }
+    public static FileStream? TryClaim(string folder, int firstPort) => PortBlock.TryLock(PathOf(folder, firstPort), FileShare.Read);
 
     /// <summary>Writes nothing, and needs neither the folder nor the right to read it.</summary>
     public static bool IsClaimed(string folder, int firstPort)
