@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using Aspire.Hosting;
 using Aspire.Hosting.ApplicationModel;
 using Microsoft.Extensions.DependencyInjection;
@@ -10,13 +11,19 @@ namespace RocketAspire.Hosting;
 /// </summary>
 internal sealed class Notices
 {
+    private const int MostEvents = 30;
+
     private readonly Lock _gate = new();
 
     // What was said before the application had its services.
     private readonly List<Action> _waiting = [];
     private readonly Dictionary<string, CancellationTokenSource> _outages = [];
+    private readonly ConcurrentQueue<string> _timeline = [];
     private (RocketMQClusterResource Cluster, IServiceProvider Services)? _host;
     private string _owner = "";
+
+    /// <summary>The last lines of <see cref="SayInTimeline"/>, for the report of a failed test.</summary>
+    public IEnumerable<string> Timeline => _timeline;
 
     public void Start(RocketMQClusterResource cluster, IServiceProvider services)
     {
@@ -27,6 +34,13 @@ internal sealed class Notices
     }
 
     public void Say(string line) => Show(line, LogLevel.Information, default);
+
+    public void SayInTimeline(string line)
+    {
+        _timeline.Enqueue(line);
+        if (_timeline.Count > MostEvents) _timeline.TryDequeue(out _);
+        Say(line);
+    }
 
     public void Warn(string line) => Show(line, LogLevel.Warning, default);
 

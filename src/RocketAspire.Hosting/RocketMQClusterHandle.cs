@@ -1,16 +1,19 @@
-using System.Diagnostics;
-using System.Globalization;
+using System.Runtime.CompilerServices;
 using Aspire.Hosting.ApplicationModel;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
+using RocketAspire.Client;
+using RocketAspire.Clusters.Waits;
 using RocketAspire.Hosting.Lifetime;
+using RocketAspire.Hosting.Messages;
 using RocketAspire.Hosting.Readiness;
+using RocketAspire.Protocol.Messages;
 
 namespace RocketAspire.Hosting;
 
 /// <summary>
-/// Controls a cluster of a running application from a test: finds its leaders, and stops and starts its nodes. Get one with
-/// <c>app.GetRocketMQ(name)</c>.
+/// Controls a cluster of a running application from a test: holds outages, stops and starts nodes, and waits for messages. Get one with
+/// <c>app.GetRocketMQ()</c>.
 /// </summary>
 public sealed class RocketMQClusterHandle
 {
@@ -35,9 +38,12 @@ public sealed class RocketMQClusterHandle
     /// <summary>
     /// How long each wait of this handle and its nodes may take before it throws a <see cref="TimeoutException"/>. The default is 1 minute
     /// for the embedded engine and 3 minutes for the others, or twice <c>--ready-seconds</c> if that is set.
-    /// <see cref="Timeout.InfiniteTimeSpan"/> removes the limit.
+    /// <see cref="Timeout.InfiniteTimeSpan"/> removes the limit. No wait expires while a debugger is attached to the test.
     /// </summary>
     public TimeSpan WaitTimeout { get; set; }
+
+    /// <summary>Only a test's handle asks for a debugger. The dashboard's commands must end under one too.</summary>
+    internal Func<bool> IsDebugged { get; init; } = static () => false;
 
     /// <summary>The names of the broker groups.</summary>
     internal IReadOnlyList<string> Groups => [.. (Resource.Topology?.Brokers ?? []).Select(static b => b.BrokerName).Distinct()];
@@ -108,6 +114,109 @@ public sealed class RocketMQClusterHandle
         return Nodes.First(node => node.Name == leaders[0].Node);
     }
 
+    /// <summary>Kills the master or leader of each broker group, so that sends fail until you end the outage.</summary>
+    /// <inheritdoc cref="StartOutageAsync(string?, OutageKind, CancellationToken)"/>
+    public Task<RocketMQOutage> StartOutageAsync(CancellationToken cancellationToken) =>
+        StartOutageAsync(group: null, OutageKind.Kill, cancellationToken);
+
+    /// <summary>
+    /// Kills or silences a broker group's master or leader, and keeps the group without one until you end the outage. It pauses followers
+    /// to hold the election back.
+    /// </summary>
+    /// <param name="group">The group's <c>brokerName</c>, such as <c>broker-a</c>. The default is all groups, so that sends fail.</param>
+    /// <param name="kind">How the leader fails. By default it is killed.</param>
+    /// <returns>The outage. Declare it with <c>await using</c>, so that it also ends when the test throws.</returns>
+    /// <exception cref="ArgumentException">The cluster has no such group.</exception>
+    /// <exception cref="InvalidOperationException">
+    /// A group is already in an outage, the AppHost doesn't run the cluster's nodes, or a node's command failed.
+    /// </exception>
+    /// <exception cref="TimeoutException">A group had no leader within <see cref="WaitTimeout"/>.</exception>
+    public Task<RocketMQOutage> StartOutageAsync(
+        string? group = null, OutageKind kind = OutageKind.Kill, CancellationToken cancellationToken = default)
+    {
+        if (!Enum.IsDefined(kind)) throw new ArgumentOutOfRangeException(nameof(kind), kind, "use Kill or Silence");
+        ThrowIfBroken();
+        if (Resource.Existing is not null) throw new InvalidOperationException($"the AppHost doesn't run the nodes of {Resource.Name}");
+        return RocketMQOutage.StartAsync(this, group is null ? Groups : [group], kind, HostTask.StoppingOf(_services), cancellationToken);
+    }
+
+    /// <summary>Returns all messages of a topic in the order in which they were stored, without consuming them.</summary>
+    /// <exception cref="InvalidOperationException">The topic is unknown, or a broker group can't be read.</exception>
+    public Task<IReadOnlyList<RocketMQReceivedMessage>> GetMessagesAsync(string topic, CancellationToken cancellationToken = default) =>
+        AskAsync(waits => waits.Messages.GetAsync(Named(topic), cancellationToken), cancellationToken);
+
+    /// <summary>
+    /// Waits until a topic has at least <paramref name="count"/> messages. It returns all that running brokers have, in the order in which
+    /// they were stored, and doesn't consume them. A failover can store a message twice, so prefer the overload with ids there.
+    /// </summary>
+    /// <param name="timeout">The default is <see cref="WaitTimeout"/>.</param>
+    /// <exception cref="TimeoutException">Too few messages arrived in time. The exception describes groups, services and nodes.</exception>
+    public Task<IReadOnlyList<RocketMQReceivedMessage>> WaitForMessagesAsync(
+        string topic, int count = 1, TimeSpan? timeout = null, CancellationToken cancellationToken = default) =>
+        AskAsync(waits => waits.Messages.WaitForAsync(Named(topic), count, timeout, cancellationToken), cancellationToken);
+
+    /// <summary>Waits until a topic has a message for each id. It returns all that running brokers have, without consuming them.</summary>
+    /// <param name="ids">The expected values, such as order numbers.</param>
+    /// <param name="idOf">Reads that value from a message.</param>
+    /// <param name="timeout">The default is <see cref="WaitTimeout"/>.</param>
+    /// <exception cref="ArgumentException"><paramref name="ids"/> is empty.</exception>
+    /// <exception cref="TimeoutException">Some ids had no message in time. The exception names them.</exception>
+    public Task<IReadOnlyList<RocketMQReceivedMessage>> WaitForMessagesAsync<TId>(
+        string topic, IEnumerable<TId> ids, Func<RocketMQReceivedMessage, TId> idOf, TimeSpan? timeout = null,
+        CancellationToken cancellationToken = default) =>
+        AskAsync(waits => waits.Messages.WaitForAsync(Named(topic), ids, idOf, timeout, cancellationToken), cancellationToken);
+
+    /// <summary>Waits until a topic has a matching message, and returns the first one without consuming it.</summary>
+    /// <param name="timeout">The default is <see cref="WaitTimeout"/>.</param>
+    /// <exception cref="TimeoutException">No matching message arrived in time.</exception>
+    public Task<RocketMQReceivedMessage> WaitForMessageAsync(
+        string topic, Func<RocketMQReceivedMessage, bool> matches, TimeSpan? timeout = null, CancellationToken cancellationToken = default)
+    {
+        ArgumentNullException.ThrowIfNull(matches);
+        return AskAsync(waits => waits.Messages.WaitForAsync(Named(topic), matches, timeout, cancellationToken), cancellationToken);
+    }
+
+    /// <summary>Returns the messages in a consumer group's dead-letter queue, oldest first.</summary>
+    /// <exception cref="InvalidOperationException">The group is unknown, or a broker group can't be read.</exception>
+    public Task<IReadOnlyList<RocketMQReceivedMessage>> GetDeadLettersAsync(string group, CancellationToken cancellationToken = default) =>
+        GetMessagesAsync(TopicNames.Dlq(Named(group)), cancellationToken);
+
+    /// <summary>Waits until a consumer group has at least <paramref name="count"/> dead letters, and returns them.</summary>
+    /// <param name="timeout">The default is <see cref="WaitTimeout"/>.</param>
+    /// <exception cref="TimeoutException">Too few dead letters arrived in time.</exception>
+    public Task<IReadOnlyList<RocketMQReceivedMessage>> WaitForDeadLettersAsync(
+        string group, int count = 1, TimeSpan? timeout = null, CancellationToken cancellationToken = default) =>
+        WaitForMessagesAsync(TopicNames.Dlq(Named(group)), count, timeout, cancellationToken);
+
+    /// <summary>
+    /// Waits until a topic has at least one message and a consumer group has finished all its messages, including retries. A dead letter
+    /// counts as finished. The call doesn't wait for delayed messages that aren't due, or for messages in a service's outbox.
+    /// </summary>
+    /// <param name="timeout">The default is <see cref="WaitTimeout"/>.</param>
+    /// <exception cref="InvalidOperationException">A broker keeps its retries in RocksDB, where no request shows them.</exception>
+    /// <exception cref="TimeoutException">The group didn't finish in time. The exception describes group, services and nodes.</exception>
+    public async Task WaitUntilConsumedAsync(
+        string topic, string group, TimeSpan? timeout = null, CancellationToken cancellationToken = default)
+    {
+        var waits = await OpenAsync(cancellationToken).ConfigureAwait(false);
+        await using (waits.ConfigureAwait(false))
+            await waits.Messages.UntilConsumedAsync(Named(topic), Named(group), timeout, cancellationToken).ConfigureAwait(false);
+    }
+
+    /// <summary>
+    /// Waits until each master and replica has a consumer group's offsets at the end of a topic. The group then keeps its place whichever
+    /// node takes over, even if its consumers restart. Apache's slaves need up to a minute for that.
+    /// </summary>
+    /// <param name="timeout">The default is <see cref="WaitTimeout"/>.</param>
+    /// <exception cref="TimeoutException">A broker lacks the offsets or doesn't answer. The exception names it.</exception>
+    public async Task WaitUntilOffsetsReplicatedAsync(
+        string topic, string group, TimeSpan? timeout = null, CancellationToken cancellationToken = default)
+    {
+        var waits = await OpenAsync(cancellationToken).ConfigureAwait(false);
+        await using (waits.ConfigureAwait(false))
+            await waits.UntilOffsetsReplicatedAsync(Named(topic), Named(group), timeout, cancellationToken).ConfigureAwait(false);
+    }
+
     /// <summary>Shuts all nodes down gracefully, the brokers before the name servers. The nodes keep their data.</summary>
     /// <exception cref="InvalidOperationException">
     /// The cluster hasn't started, is an existing cluster that the AppHost doesn't run, or has a node whose stop command failed.
@@ -175,17 +284,50 @@ public sealed class RocketMQClusterHandle
     /// <param name="concerned">The nodes whose problems explain a timeout.</param>
     internal async Task WaitAsync(string what, IEnumerable<IRocketMQNode> concerned, Func<bool> isMet, CancellationToken cancellationToken)
     {
-        for (var since = Stopwatch.GetTimestamp(); !isMet(); await Task.Delay(Pause, cancellationToken).ConfigureAwait(false))
+        var limit = new WaitLimit(WaitTimeout, IsDebugged);
+        while (!isMet())
         {
             ThrowIfBroken();
-            if (WaitTimeout == Timeout.InfiniteTimeSpan || Stopwatch.GetElapsedTime(since) < WaitTimeout) continue;
-            var reason = _readiness.ProblemsOf(concerned) ?? Resource.Declared.SelectMany(child => StateOf(child)?.HealthReports ?? [])
-                .FirstOrDefault(static report => report.Status == HealthStatus.Unhealthy)?.Description ?? "its nodes are well";
-            throw new TimeoutException(
-                string.Create(CultureInfo.InvariantCulture, $"waited {WaitTimeout.TotalSeconds:0.#} s for {what}: {reason}"));
+            if (cancellationToken.IsCancellationRequested)
+                throw new TaskCanceledException($"cancelled while waiting for {what}: {Reason()}", null, cancellationToken);
+            if (limit.HasPassed())
+                throw new TimeoutException(FormattableString.Invariant($"waited {WaitTimeout.TotalSeconds:0.#} s for {what}: {Reason()}"));
+            await Task.Delay(Pause, CancellationToken.None).ConfigureAwait(false);
         }
 
         await IClusterDisplay.Of(Resource).ShowAsync(null, cancellationToken).ConfigureAwait(false);
+
+        string Reason() => _readiness.ProblemsOf(concerned) ?? Resource.Declared.SelectMany(child => StateOf(child)?.HealthReports ?? [])
+            .FirstOrDefault(static report => report.Status == HealthStatus.Unhealthy)?.Description ?? "its nodes are well";
+    }
+
+    /// <summary>Connects to the cluster for one call, once the cluster has started.</summary>
+    internal async Task<ClusterWaits> OpenAsync(CancellationToken cancellationToken)
+    {
+        ThrowIfBroken();
+        if (!_readiness.WasAnnounced)
+        {
+            await WaitAsync($"{Resource.Name} to start", Resource.Nodes,
+                () => _readiness.WasAnnounced || (_readiness.HasAllMasters && AreDeclarationsInPlace), cancellationToken)
+                .ConfigureAwait(false);
+        }
+
+        return new(Resource, _services, WaitTimeout, IsDebugged);
+    }
+
+    internal bool AreDeclarationsInPlace =>
+        Resource.Declared.TrueForAll(child => StateOf(child)?.HealthStatus is HealthStatus.Healthy or HealthStatus.Degraded);
+
+    private static string Named(string name, [CallerArgumentExpression(nameof(name))] string? parameter = null)
+    {
+        ArgumentException.ThrowIfNullOrEmpty(name, parameter);
+        return name;
+    }
+
+    private async Task<T> AskAsync<T>(Func<ClusterWaits, Task<T>> ask, CancellationToken cancellationToken)
+    {
+        var waits = await OpenAsync(cancellationToken).ConfigureAwait(false);
+        await using (waits.ConfigureAwait(false)) return await ask(waits).ConfigureAwait(false);
     }
 
     private ResourceNotificationService Notifications => _services.GetRequiredService<ResourceNotificationService>();

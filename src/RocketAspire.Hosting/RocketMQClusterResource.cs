@@ -45,6 +45,9 @@ public sealed class RocketMQClusterResource(string name) : Resource(name), IReso
     /// <summary>The names of the nodes that the command <c>kill</c> has ended since their last start.</summary>
     internal ConcurrentDictionary<string, bool> KilledByCommand { get; } = new(StringComparer.Ordinal);
 
+    /// <summary>The broker groups that a test keeps without a leader. It is its own lock.</summary>
+    internal HashSet<string> GroupsInOutage { get; } = new(StringComparer.Ordinal);
+
     /// <summary>The declared topics and consumer groups.</summary>
     internal List<IResource> Declared { get; } = [];
 

@@ -37,7 +37,7 @@ public sealed class RocketMQNodeHandle
     public async Task StopAsync(CancellationToken cancellationToken = default)
     {
         // A paused process can't end in order.
-        if (_cluster.StateOf(Resource)?.State?.Text == NodeStates.Paused) await ResumeAsync(cancellationToken).ConfigureAwait(false);
+        if (IsPaused) await ResumeAsync(cancellationToken).ConfigureAwait(false);
         if (!HasEnded) await RunAsync(KnownResourceCommands.StopCommand, cancellationToken).ConfigureAwait(false);
         await _cluster.WaitAsync($"{Name} to end", [Resource], () => HasEnded, cancellationToken).ConfigureAwait(false);
     }
@@ -78,7 +78,11 @@ public sealed class RocketMQNodeHandle
 
     public override string ToString() => Name;
 
-    private bool IsRunning => _cluster.StateOf(Resource) is { } shown && NodeStates.IsRunning(shown);
+    internal bool IsPaused => _cluster.StateOf(Resource)?.State?.Text == NodeStates.Paused;
+
+    internal bool IsIsolated => _cluster.StateOf(Resource)?.State?.Text == NodeStates.Isolated;
+
+    internal bool IsRunning => _cluster.StateOf(Resource) is { } shown && NodeStates.IsRunning(shown);
 
     private bool HasEnded => _cluster.StateOf(Resource) is { } shown
         && (NodeStates.HasEnded(shown) || shown.State?.Text == KnownResourceStates.NotStarted);

@@ -11,9 +11,10 @@ internal static class WaitingQueues
     private const int PullSize = 32;
 
     /// <summary>Returns the offsets of the waiting messages of each delay level that has some.</summary>
-    public static async Task<List<(int Level, long From, long To)>> DelayedAsync(OperationContext call, string master, int levels)
+    public static async Task<List<(int Level, long From, long To)>> DelayedAsync(
+        OperationContext call, string master, int levels, IReadOnlyDictionary<string, string>? runtime = null)
     {
-        var runtime = await BrokerRuntime.ReadAsync(call.Connection, master, call.Token).ConfigureAwait(false);
+        runtime ??= await BrokerRuntime.ReadAsync(call.Connection, master, call.Token).ConfigureAwait(false);
         List<(int, long, long)> ranges = [];
         for (var level = 1; level <= levels; level++)
         {

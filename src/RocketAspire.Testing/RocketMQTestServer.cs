@@ -236,7 +236,7 @@ public sealed class RocketMQTestServer : IAsyncDisposable
     /// The topic is unknown, or all brokers of a broker group are stopped or paused.
     /// </exception>
     public Task<IReadOnlyList<RocketMQReceivedMessage>> GetMessagesAsync(string topic, CancellationToken cancellationToken = default) =>
-        _view.GetAsync(FullName(topic), cancellationToken);
+        _view.Messages.GetAsync(FullName(topic), cancellationToken);
 
     /// <summary>
     /// Waits until a topic has at least <paramref name="count"/> messages, and returns all its messages in the order in which they were
@@ -248,7 +248,18 @@ public sealed class RocketMQTestServer : IAsyncDisposable
     /// </exception>
     public Task<IReadOnlyList<RocketMQReceivedMessage>> WaitForMessagesAsync(
         string topic, int count = 1, TimeSpan? timeout = null, CancellationToken cancellationToken = default) =>
-        _view.WaitForAsync(FullName(topic), count, timeout, cancellationToken);
+        _view.Messages.WaitForAsync(FullName(topic), count, timeout, cancellationToken);
+
+    /// <summary>Waits until a topic has a message for each id, and returns all its messages without consuming them.</summary>
+    /// <param name="ids">The expected values, such as order numbers.</param>
+    /// <param name="idOf">Reads that value from a message.</param>
+    /// <param name="timeout">The default is <see cref="RocketMQTestServerOptions.WaitTimeout"/>, normally 10 seconds.</param>
+    /// <exception cref="ArgumentException"><paramref name="ids"/> is empty.</exception>
+    /// <exception cref="TimeoutException">Some ids had no message in time. The exception names them.</exception>
+    public Task<IReadOnlyList<RocketMQReceivedMessage>> WaitForMessagesAsync<TId>(
+        string topic, IEnumerable<TId> ids, Func<RocketMQReceivedMessage, TId> idOf, TimeSpan? timeout = null,
+        CancellationToken cancellationToken = default) =>
+        _view.Messages.WaitForAsync(FullName(topic), ids, idOf, timeout, cancellationToken);
 
     /// <summary>Waits until a topic has a matching message, and returns the first one without consuming it.</summary>
     /// <param name="timeout">The default is <see cref="RocketMQTestServerOptions.WaitTimeout"/>, normally 10 seconds.</param>
@@ -257,7 +268,7 @@ public sealed class RocketMQTestServer : IAsyncDisposable
         string topic, Func<RocketMQReceivedMessage, bool> matches, TimeSpan? timeout = null, CancellationToken cancellationToken = default)
     {
         ArgumentNullException.ThrowIfNull(matches);
-        return _view.WaitForAsync(FullName(topic), matches, timeout, cancellationToken);
+        return _view.Messages.WaitForAsync(FullName(topic), matches, timeout, cancellationToken);
     }
 
     /// <summary>
@@ -281,14 +292,14 @@ public sealed class RocketMQTestServer : IAsyncDisposable
     /// The group is unknown, or all brokers of a broker group are stopped or paused.
     /// </exception>
     public Task<IReadOnlyList<RocketMQReceivedMessage>> GetDeadLettersAsync(string group, CancellationToken cancellationToken = default) =>
-        _view.GetAsync(TopicNames.Dlq(FullName(group)), cancellationToken);
+        _view.Messages.GetAsync(TopicNames.Dlq(FullName(group)), cancellationToken);
 
     /// <summary>Waits until a consumer group has at least <paramref name="count"/> dead letters, and returns all of them.</summary>
     /// <param name="timeout">The default is <see cref="RocketMQTestServerOptions.WaitTimeout"/>, normally 10 seconds.</param>
     /// <exception cref="TimeoutException">Too few dead letters arrived in time.</exception>
     public Task<IReadOnlyList<RocketMQReceivedMessage>> WaitForDeadLettersAsync(
         string group, int count = 1, TimeSpan? timeout = null, CancellationToken cancellationToken = default) =>
-        _view.WaitForAsync(TopicNames.Dlq(FullName(group)), count, timeout, cancellationToken);
+        _view.Messages.WaitForAsync(TopicNames.Dlq(FullName(group)), count, timeout, cancellationToken);
 
     /// <summary>
     /// Waits until a consumer group has at least <paramref name="count"/> members. Brokers learn of a consumer only once its topic exists,
@@ -311,7 +322,7 @@ public sealed class RocketMQTestServer : IAsyncDisposable
     /// </exception>
     public Task WaitUntilConsumedAsync(
         string topic, string group, TimeSpan? timeout = null, CancellationToken cancellationToken = default) =>
-        _view.WaitUntilConsumedAsync(FullName(topic), FullName(group), runsRetries: false, timeout, cancellationToken);
+        _view.Messages.UntilConsumedAsync(FullName(topic), FullName(group), timeout, cancellationToken);
 
     /// <summary>
     /// Waits until a consumer group has finished all messages of a topic, and moves the brokers' clock forward to each retry so that the
@@ -323,8 +334,7 @@ public sealed class RocketMQTestServer : IAsyncDisposable
     public async Task<IReadOnlyList<RocketMQReceivedMessage>> RunRetriesAsync(
         string topic, string group, TimeSpan? timeout = null, CancellationToken cancellationToken = default)
     {
-        await _view.WaitUntilConsumedAsync(FullName(topic), FullName(group), runsRetries: true, timeout, cancellationToken)
-            .ConfigureAwait(false);
+        await _view.RunRetriesAsync(FullName(topic), FullName(group), timeout, cancellationToken).ConfigureAwait(false);
         return await GetDeadLettersAsync(group, cancellationToken).ConfigureAwait(false);
     }
 

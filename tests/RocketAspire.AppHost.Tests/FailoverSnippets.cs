@@ -1,55 +1,42 @@
-using System.Collections.Concurrent;
-using System.Text;
-using RocketAspire.Client;
+using System.Net.Http.Json;
 using RocketAspire.Hosting;
 
 namespace RocketAspire.AppHost.Tests;
 
-/// <summary>The test of the page on failover, as it stands there.</summary>
+/// <summary>The test of the page on failover, as it stands there. <c>RocketMQ__Engine</c> runs it on Apache RocketMQ.</summary>
 [Trait("Run", "Long")]
 public sealed class FailoverSnippets
 {
-    [Fact]
-    public async Task No_acknowledged_order_is_lost_when_the_leader_dies()
+    [Theory(Timeout = 600_000)]
+    [InlineData("2m-2s-sync")]
+    [InlineData("dledger")]
+    public async Task Each_accepted_order_is_packed_despite_an_outage(string topology)
     {
-        using var limit = new CancellationTokenSource(TimeSpan.FromMinutes(3));
-        var ct = limit.Token;
-        await using var builder = await DistributedApplicationTestingBuilder
-            .CreateAsync<Projects.RocketAspire_AppHost>(["--topology", "dledger", "--temporary-data=true"], ct);
+        var ct = TestContext.Current.CancellationToken;
+        await using var builder = await DistributedApplicationTestingBuilder.CreateAsync<Projects.RocketAspire_AppHost>(
+            ["--topology", topology, "--temporary-data=true", "--sample", "--Orders:PerSecond=0"], ct);
         await using var app = await builder.BuildAsync(ct);
         await app.StartAsync(ct);
-        var rocketmq = app.GetRocketMQ("rocketmq");
-        var leader = await rocketmq.GetLeaderAsync("broker-a", ct);
-        var nameServers = (await app.GetConnectionStringAsync("rocketmq", ct))!;
+        await app.ResourceNotifications.WaitForResourceHealthyAsync("order-api", ct);
 
-        var missing = new ConcurrentDictionary<string, bool>();
-        await using var producer = await RocketMQProducer.StartAsync(new() { NameServers = nameServers, Group = "shop" }, ct);
-        for (var number = 1; number <= 100; number++)
-        {
-            if (number == 50)
-            {
-                await leader.KillAsync(ct);
-                await rocketmq.WaitForLeaderAsync("broker-a", otherThan: leader, ct);
-            }
+        using var api = app.CreateHttpClient("order-api");
+        var rocketmq = app.GetRocketMQ();
+        string[] before = ["1", "2", "3", "4"], during = ["5", "6", "7", "8"];
+        await Task.WhenAll(before.Select(PlaceAsync));
+        await PackedAsync(before);
+        await rocketmq.WaitUntilOffsetsReplicatedAsync("Orders", "order-worker", cancellationToken: ct);
 
-            var sent = await producer.SendAsync(new RocketMQMessage("Orders", Encoding.UTF8.GetBytes($"order {number}")), ct);
-            Assert.True(sent.IsAcknowledged);
-            missing[sent.MessageId] = true;
-        }
+        await using var outage = await rocketmq.StartOutageAsync(ct);
+        await Task.WhenAll(during.Select(PlaceAsync));
+        await Task.Delay(TimeSpan.FromSeconds(12), ct);
+        await outage.EndAsync(ct);
 
-        var options = new RocketMQConsumerOptions
-        {
-            NameServers = nameServers,
-            Group = "audit",
-            Subscriptions = [TopicSubscription.Tags("Orders")],
-            ConsumeFromWhere = ConsumeFromWhere.FirstOffset,
-        };
-        await using var consumer = await RocketMQConsumer.StartAsync(options, (message, token) =>
-        {
-            missing.TryRemove(message.MessageId, out _);
-            return ValueTask.FromResult(ConsumeResult.Success);
-        }, ct);
-        for (var waited = 0; !missing.IsEmpty && waited < 600; waited++) await Task.Delay(100, ct);
-        Assert.Empty(missing);
+        await PackedAsync([.. before, .. during]);
+        await rocketmq.WaitUntilConsumedAsync("Orders", "order-worker", cancellationToken: ct);
+        Assert.Empty(await rocketmq.GetDeadLettersAsync("order-worker", ct));
+
+        Task PackedAsync(string[] ids) => rocketmq.WaitForMessagesAsync("OrderNotices", ids, m => m.Keys[0], cancellationToken: ct);
+        async Task PlaceAsync(string id) =>
+            (await api.PostAsJsonAsync("/orders", new { id, customer = id, item = "lamp" }, ct)).EnsureSuccessStatusCode();
     }
 }

@@ -1,6 +1,3 @@
-using System.Collections.Concurrent;
-using System.Text;
-using RocketAspire.Client;
 using RocketAspire.Hosting;
 using RocketAspire.TestSupport;
 
@@ -10,6 +7,9 @@ namespace RocketAspire.AppHost.Tests;
 public sealed class FailoverTests
 {
     private static readonly TimeSpan Limit = TimeSpan.FromMinutes(2);
+    private static readonly int[] Packed = [.. Enumerable.Range(1, 20)];
+    private static readonly int[] Waiting = [.. Enumerable.Range(21, 20)];
+    private static readonly int[] Later = [.. Enumerable.Range(41, 20)];
 
     private static CancellationToken Ct => TestContext.Current.CancellationToken;
 
@@ -20,26 +20,45 @@ public sealed class FailoverTests
             await DistributedApplicationTestingBuilder.CreateAsync<Projects.RocketAspire_AppHost>(["--proxy", "false"], Ct);
         await using var app = await builder.BuildAsync(Ct);
         await app.StartAsync(Ct).WaitAsync(Limit, Ct);
-        var rocketmq = app.GetRocketMQ("rocketmq");
+        var rocketmq = app.GetRocketMQ();
         await rocketmq.WaitUntilHealthyAsync(Ct);
-        var nameServers = (await app.GetConnectionStringAsync("rocketmq", Ct))!;
-        await using var producer = await RocketMQProducer.StartAsync(new() { NameServers = nameServers, Group = "shop" }, Ct);
-        var before = await SendAsync(producer, "before");
-        var group = before.Values.First();
-        var master = await rocketmq.GetLeaderAsync(group, Ct);
+        await using var shop = new Shop(rocketmq, (await app.GetConnectionStringAsync("rocketmq", Ct))!);
+        await shop.PlaceAsync(Packed);
+        Assert.Equal(Packed, await shop.PackAsync());
+        await rocketmq.WaitUntilOffsetsReplicatedAsync("Orders", "parcels", cancellationToken: Ct);
+        var group = (await shop.PlaceAsync(Waiting)).First();
 
-        await master.KillAsync(Ct);
+        await using var outage = await rocketmq.StartOutageAsync(group, cancellationToken: Ct);
 
-        var after = await SendAsync(producer, "after");
-        Assert.DoesNotContain(group, after.Values);
-        // The master is still down, so its orders come from its slave.
-        await ReceivedAsync(nameServers, [.. before.Keys, .. after.Keys]);
-        await master.StartAsync(Ct);
+        Assert.DoesNotContain(group, await shop.PlaceAsync(Later));
+        // The master is still down, so its orders and the group's place come from its slave.
+        Assert.Equal([.. Waiting, .. Later], await shop.PackAsync());
+        await outage.EndAsync(Ct);
         await rocketmq.WaitUntilHealthyAsync(Ct);
     }
 
+    [Fact]
+    public async Task After_a_time_without_a_leader_another_node_leads_and_the_group_continues_at_its_place()
+    {
+        await using var app = await RunningApplication.StartAsync(static cluster =>
+            cluster.WithTopology("dledger").WithNameServers(1).AddTopic("orders", "Orders"));
+        await using var shop = await app.OpenShopAsync();
+        await shop.PlaceAsync(Packed);
+        Assert.Equal(Packed, await shop.PackAsync());
+        await app.RocketMQ.WaitUntilOffsetsReplicatedAsync("Orders", "parcels", cancellationToken: Ct);
+        await shop.PlaceAsync(Waiting);
+
+        await using var outage = await app.RocketMQ.StartOutageAsync(Ct);
+        await shop.AssertRefusedAsync(0);
+        await outage.EndAsync(Ct);
+
+        Assert.NotEqual(Assert.Single(outage.Leaders), await app.RocketMQ.GetLeaderAsync("broker-a", Ct));
+        await shop.PlaceAsync(Later);
+        Assert.Equal([.. Waiting, .. Later], await shop.PackAsync());
+    }
+
     [Theory]
-    [InlineData("dledger", null)]
+    [InlineData("dledger", null, Traits = ["Run", "Medium"])]
     [InlineData("controller", null, Traits = ["Run", "Full"])]
     [InlineData("dledger", "5.5", Traits = ["Run", "Full"])]
     [InlineData("controller", "5.5", Traits = ["Run", "Full"])]
@@ -56,9 +75,8 @@ public sealed class FailoverTests
                 .WithReference(parcels).WaitFor(parcels).WithExplicitStart();
         });
         var leader = await app.RocketMQ.GetLeaderAsync("broker-a", Ct);
-        var nameServers = await app.ConnectionStringAsync("orders");
-        await using var producer = await RocketMQProducer.StartAsync(new() { NameServers = nameServers, Group = "shop" }, Ct);
-        var before = await SendAsync(producer, "before");
+        await using var shop = new Shop(app.RocketMQ, await app.ConnectionStringAsync("orders"));
+        await shop.PlaceAsync(Waiting);
 
         await leader.KillAsync(Ct);
         Assert.Equal(KnownResourceStates.Exited, app.Shown(leader.Name).State?.Text);
@@ -71,7 +89,8 @@ public sealed class FailoverTests
 
         await app.RunAsync("late", KnownResourceCommands.StartCommand).WaitAsync(Limit, Ct);
         await Eventually.TrueAsync("a waiting service to start while a node is down", () => File.Exists(folder["env"]), Limit);
-        await ReceivedAsync(nameServers, [.. before.Keys, .. (await SendAsync(producer, "after")).Keys]);
+        await shop.PlaceAsync(Later);
+        Assert.Equal([.. Waiting, .. Later], await shop.PackAsync());
 
         await leader.StartAsync(Ct);
         await app.RocketMQ.WaitUntilHealthyAsync(Ct);
@@ -86,9 +105,8 @@ public sealed class FailoverTests
             cluster.WithTopology("single").WithExplicitStart().AddTopic("orders", "Orders"));
         await Eventually.TrueAsync("the cluster to wait", () => app.Shown("rocketmq").State?.Text == KnownResourceStates.NotStarted);
         await app.RunAsync("rocketmq", "start");
-        var nameServers = await app.ConnectionStringAsync("rocketmq");
-        await using var producer = await RocketMQProducer.StartAsync(new() { NameServers = nameServers, Group = "shop" }, Ct);
-        var acknowledged = await SendAsync(producer, "kept");
+        await using var shop = await app.OpenShopAsync();
+        await shop.PlaceAsync(Waiting);
 
         var master = await app.RocketMQ.GetLeaderAsync("broker-a", Ct);
         await Assert.ThrowsAsync<InvalidOperationException>(() => app.RocketMQ.WaitForLeaderAsync("broker-a", master, Ct));
@@ -107,7 +125,7 @@ public sealed class FailoverTests
 
         await app.RunAsync("rocketmq", "restart");
         Assert.Equal(["Healthy: ", "Healthy: "], [app.Health("rocketmq"), app.Health("orders")]);
-        await ReceivedAsync(nameServers, [.. acknowledged.Keys]);
+        Assert.Equal(Waiting, await shop.PackAsync());
         await app.RunAsync("rocketmq", "stop");
         Assert.All(["rocketmq", "orders", "broker-a", "namesrv-1"], name =>
             Assert.Contains(app.Shown(name).State?.Text, KnownResourceStates.TerminalStates));
@@ -130,36 +148,4 @@ public sealed class FailoverTests
 
     private static string? RoleInList(RunningApplication app, RocketMQNodeHandle node) =>
         app.Shown(node.Name).Urls.SingleOrDefault(static url => !url.IsInternal)?.DisplayProperties.DisplayName;
-
-    /// <returns>Each order with the broker group that has acknowledged it.</returns>
-    private static async Task<Dictionary<string, string>> SendAsync(RocketMQProducer producer, string prefix)
-    {
-        Dictionary<string, string> orders = [];
-        foreach (var order in Enumerable.Range(1, 20).Select(number => $"{prefix} {number}"))
-        {
-            var sent = await producer.SendAsync(new RocketMQMessage("Orders", Encoding.UTF8.GetBytes(order)), Ct);
-            Assert.True(sent.IsAcknowledged);
-            orders[order] = sent.Queue.BrokerName;
-        }
-
-        return orders;
-    }
-
-    private static async Task ReceivedAsync(string nameServers, List<string> orders)
-    {
-        var received = new ConcurrentDictionary<string, bool>();
-        var options = new RocketMQConsumerOptions
-        {
-            NameServers = nameServers,
-            Group = "parcels",
-            Subscriptions = [TopicSubscription.Tags("Orders")],
-            ConsumeFromWhere = ConsumeFromWhere.FirstOffset,
-        };
-        await using var consumer = await RocketMQConsumer.StartAsync(options, (message, _) =>
-        {
-            received[Encoding.UTF8.GetString(message.Body.Span)] = true;
-            return new ValueTask<ConsumeResult>(ConsumeResult.Success);
-        }, Ct);
-        await Eventually.TrueAsync("each acknowledged order", () => orders.TrueForAll(received.ContainsKey), Limit);
-    }
 }

@@ -21,6 +21,12 @@ internal sealed class RunningApplication(IDistributedApplicationTestingBuilder b
 
     public async Task<string> ConnectionStringAsync(string resource) => (await app.GetConnectionStringAsync(resource, Ct))!;
 
+    public async Task<Shop> OpenShopAsync()
+    {
+        await RocketMQ.WaitUntilHealthyAsync(Ct);
+        return new(RocketMQ, await ConnectionStringAsync("rocketmq"));
+    }
+
     public CustomResourceSnapshot Shown(string resource) =>
         app.ResourceNotifications.TryGetCurrentState(resource, out var e) ? e.Snapshot : throw new InvalidOperationException(resource);
 

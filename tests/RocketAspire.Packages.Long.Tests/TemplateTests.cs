@@ -27,6 +27,50 @@ public sealed class TemplateTests : IDisposable
     [Trait("Run", "Full")]
     public Task A_new_solution_builds_without_warnings(string name) => CreateAndBuildAsync(name, "-p:RocketAspirePrecompile=false");
 
+    [Fact]
+    [Trait("Run", "Full")]
+    public async Task The_failover_test_names_the_orders_of_an_API_that_ignores_failed_sends()
+    {
+        await CreateAndBuildAsync("Shop");
+        const string Api = "Shop.Api/Program.cs";
+        Replace(Api, "var app = ", """builder.AddRocketMQProducer("orders"); var app = """);
+        Replace(Api, "(OrderPlaced order,", "(OrderPlaced order, IRocketMQProducer producer,");
+        Replace(
+            Api, "db.Publish(order);",
+            "await db.SaveChangesAsync(token); try { await producer.SendAsync(order); } catch (RocketMQException) { }");
+
+        Assert.Contains("there is no message for 6, 7, 8, 9, 10.", await FailoverFailureAsync(), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    [Trait("Run", "Full")]
+    public async Task The_failover_test_names_the_order_and_the_error_of_a_handler_that_throws()
+    {
+        await CreateAndBuildAsync("Shop");
+        Replace("Shop.Worker/OrderHandler.cs", "var parcel = ", """if (order.Id == 7) throw new IOException("no lamp"); var parcel = """);
+
+        var output = await FailoverFailureAsync();
+
+        Assert.Matches("(?s)there is no message for 7\\..*The last errors of worker:.*IOException: no lamp.*The time line", output);
+    }
+
+    private void Replace(string file, string text, string replacement)
+    {
+        var path = Path.Combine(Solution, file);
+        var source = File.ReadAllText(path);
+        Assert.Contains(text, source, StringComparison.Ordinal);
+        File.WriteAllText(path, source.Replace(text, replacement, StringComparison.Ordinal));
+    }
+
+    private async Task<string> FailoverFailureAsync()
+    {
+        var (code, output) = await Programs.RunAsync(
+            Solution, NewUser.Variables(_folder), "dotnet", ["test", "--filter-class", "*FailoverTests"]);
+        TestContext.Current.TestOutputHelper?.WriteLine(output);
+        Assert.NotEqual(0, code);
+        return output;
+    }
+
     private async Task CreateAndBuildAsync(string name, params string[] options)
     {
         await Feed.FillAsync(_folder, Feed.Starter);

@@ -38,7 +38,10 @@ internal sealed class ClusterTimeline(RocketMQClusterResource cluster, IServiceP
             if (!_groups.TryGetValue(nodes.Key, out var timeline)) _groups[nodes.Key] = timeline = new(nodes.Key);
             var elects = _readiness.BrokerOf(nodes.First()) is { HasElectedMaster: true };
             foreach (var entry in timeline.Look(DateTimeOffset.Now, elects, [.. nodes.Select(See)]))
-                cluster.Notices.Say(entry.Describe(entry.At.ToString("HH:mm:ss", CultureInfo.InvariantCulture), static text => text));
+            {
+                var time = entry.At.ToString("HH:mm:ss", CultureInfo.InvariantCulture);
+                cluster.Notices.SayInTimeline(entry.Describe(time, static text => text));
+            }
         }
 
         return Task.CompletedTask;

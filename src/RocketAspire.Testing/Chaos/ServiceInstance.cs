@@ -4,6 +4,7 @@ using RocketAspire.Client;
 using RocketAspire.Client.Consuming;
 using RocketAspire.Client.Messages;
 using RocketAspire.Client.Popping;
+using RocketAspire.Clusters.Waits;
 using RocketAspire.Protocol.Messages;
 using RocketAspire.Remoting;
 using RocketAspire.Testing.Hosts;

@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using System.Diagnostics;
 using RocketAspire.Broker;
+using RocketAspire.Clusters.Waits;
 using RocketAspire.Testing.Injection;
 using RocketAspire.Testing.Views;
 

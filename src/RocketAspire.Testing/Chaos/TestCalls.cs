@@ -1,4 +1,5 @@
 using System.Text.RegularExpressions;
+using RocketAspire.Clusters.Waits;
 using RocketAspire.Testing.Hosts;
 using RocketAspire.Testing.Injection;
 

@@ -1,6 +1,7 @@
 using System.Diagnostics;
 using System.Security.Cryptography;
 using RocketAspire.Client;
+using RocketAspire.Clusters.Waits;
 using RocketAspire.Protocol.Messages;
 
 namespace RocketAspire.Testing.Injection;

@@ -1,14 +1,12 @@
 using System.Globalization;
-using RocketAspire.Protocol.Config;
 using RocketAspire.Protocol.Messages;
+using static RocketAspire.Clusters.Waits.Names;
 
 namespace RocketAspire.Testing.Views;
 
 /// <summary>Explains in sentences why a topic or a group is not as a test expects it.</summary>
 internal sealed class Diagnosis(TopicView topics, GroupView groups, DelayedView delayed, ServerClock clock)
 {
-    private const int MaxNames = 12;
-
     /// <summary>Null when the topic can be read completely. A group that exists has its retry and dead letter topics.</summary>
     public string? WhyUnreadable(string topic) =>
         topics.WhyIncomplete() ?? (GroupOf(topic) is { } group && !topics.Exists(topic) ? WhyUnknownGroup(group) : WhyUnknownTopic(topic));
@@ -39,29 +37,18 @@ internal sealed class Diagnosis(TopicView topics, GroupView groups, DelayedView 
         lines.Add(members.Count == 0
             ? $"Group {group} has no member. Brokers hear of a consumer when one of its topics exists."
             : $"Group {group} has the members {List(members)}, and subscribes to {(subscribed.Length > 0 ? subscribed : "no topic")}.");
+        if (topics.Count(TopicNames.Dlq(group)) is > 0 and var dead) lines.Add($"Dead letters of group {group}: {dead}.");
         return lines.Concat(Waiting(topic, group));
     }
 
-    private static string? GroupOf(string topic) =>
-        topic.StartsWith(TopicNames.DlqPrefix, StringComparison.Ordinal) ? topic[TopicNames.DlqPrefix.Length..]
-        : PopTopics.IsRetry(topic) ? topic[TopicNames.RetryPrefix.Length..]
-        : null;
-
     private static IEnumerable<string> Unknown(string kind, string name, List<string> names)
     {
-        var similar = names.FindAll(other => UnknownKeys.Nearest(Bare(name), [Bare(other)]) is not null);
-        if (similar.Count > 0) yield return $"There is no {kind} {name}. Similar names: {List(similar)}.";
-        else yield return $"There is no {kind} {name}. " + (names.Count > 0 ? $"The {kind}s are {List(names)}." : $"No {kind} exists.");
-        if (similar.Find(other => other != Bare(other) && Bare(other) == name) is { } other)
+        yield return NoSuch(kind, name, names);
+        if (names.Find(other => other.EndsWith('%' + name, StringComparison.Ordinal)) is { } other)
             yield return $"For the names of that namespace, set RocketMQTestServerOptions.Namespace to {other[..other.LastIndexOf('%')]}.";
-
-        static string Bare(string full) => full[(full.LastIndexOf('%') + 1)..];
     }
 
     private static string Unreadable(string lost) => $"Messages can't be read while {lost}.";
-
-    private static string List(List<string> names) =>
-        string.Join(", ", names.Take(MaxNames)) + (names.Count > MaxNames ? $" and {names.Count - MaxNames} more" : "");
 
     private static string Messages(long count, string verb) => count == 1 ? $"1 message {verb}s" : $"{count} messages {verb}";
 

@@ -1,17 +1,19 @@
 using System.Diagnostics;
 using RocketAspire.Client;
+using RocketAspire.Clusters.Waits;
 using RocketAspire.Testing.Injection;
 
 namespace RocketAspire.Testing.Views;
 
 /// <summary>The checks behind a test server's helpers. Names include their namespace. Each look first delivers what is due.</summary>
-internal sealed class ServerView
+internal sealed class ServerView : IMessageSource
 {
     private readonly ClusterFaults _faults;
 
     public ServerView(TestCluster cluster, RocketMQTestServerOptions options, CancellationToken disposed)
     {
-        Waiter = new Waiter(options.WaitTimeout, cluster.Logs, disposed);
+        Waiter = new Waiter(options.WaitTimeout, () => Task.FromResult(cluster.Logs.Excerpt()), RocketMQTestServer.Disposed, disposed);
+        Messages = new MessageWaits(this, Waiter);
         Topics = new TopicView(cluster.Brokers, options.Namespace);
         Clock = new ServerClock(cluster.Shifted, Topics);
         Delayed = new DelayedView(Topics, Clock, options.PopHandlerTime);
@@ -21,6 +23,8 @@ internal sealed class ServerView
     }
 
     public Waiter Waiter { get; }
+
+    public MessageWaits Messages { get; }
 
     public TopicView Topics { get; }
 
@@ -45,60 +49,26 @@ internal sealed class ServerView
         return null;
     }
 
-    /// <exception cref="RocketMQTestServerException">The topic is unknown, or a broker with a part of it doesn't run.</exception>
-    public async Task<IReadOnlyList<RocketMQReceivedMessage>> GetAsync(string topic, CancellationToken cancellationToken)
+    public async Task<string?> WhyLateAsync(CancellationToken cancellationToken) =>
+        await WhyDownAsync().ConfigureAwait(false) ?? await Clock.CatchUpAsync(cancellationToken).ConfigureAwait(false);
+
+    public async Task<long> CountAsync(string topic, CancellationToken cancellationToken)
     {
-        IReadOnlyList<RocketMQReceivedMessage> messages = [];
-        await Waiter.UntilAsync(
-            $"the brokers to show topic {topic}",
-            async token =>
-            {
-                if (await WhyDownAsync().ConfigureAwait(false) is { } down) return down;
-                if (await Clock.CatchUpAsync(token).ConfigureAwait(false) is { } late) return late;
-                messages = Topics.Read(topic);
-                // After the read, so that a broker that stops meanwhile counts.
-                return Diagnosis.WhyUnreadable(topic) is { } problem
-                    ? throw new RocketMQTestServerException(
-                        $"Topic {topic} can't be read: {problem}.{Waiter.Lines(() => Diagnosis.OfTopic(topic))}")
-                    : null;
-            },
-            () => Diagnosis.OfTopic(topic), null, cancellationToken).ConfigureAwait(false);
-        return messages;
+        await Clock.CatchUpAsync(cancellationToken).ConfigureAwait(false);
+        return Topics.Count(topic);
     }
 
-    public async Task<IReadOnlyList<RocketMQReceivedMessage>> WaitForAsync(
-        string topic, int count, TimeSpan? timeout, CancellationToken cancellationToken)
-    {
-        if (count == 0) return await GetAsync(topic, cancellationToken).ConfigureAwait(false);
-        IReadOnlyList<RocketMQReceivedMessage> messages = [];
-        await Waiter.UntilAsync(
-            $"{count} messages in topic {topic}",
-            async token =>
-            {
-                await Clock.CatchUpAsync(token).ConfigureAwait(false);
-                return Missing(Topics.Count(topic), count) ?? Missing((messages = Topics.Read(topic)).Count, count);
-            },
-            () => Diagnosis.OfTopic(topic), timeout, cancellationToken).ConfigureAwait(false);
-        return messages;
-    }
+    /// <summary>Looks for a gap after the read, so that a broker that stops meanwhile counts.</summary>
+    public Task<TopicContents> ReadAsync(string topic, CancellationToken cancellationToken) =>
+        Task.FromResult(new TopicContents(Topics.Read(topic), Diagnosis.WhyUnreadable(topic)));
 
-    public async Task<RocketMQReceivedMessage> WaitForAsync(
-        string topic, Func<RocketMQReceivedMessage, bool> matches, TimeSpan? timeout, CancellationToken cancellationToken)
-    {
-        var (found, seen) = (default(RocketMQReceivedMessage), 0L);
-        await Waiter.UntilAsync(
-            $"a matching message in topic {topic}",
-            async token =>
-            {
-                await Clock.CatchUpAsync(token).ConfigureAwait(false);
-                var messages = Topics.Count(topic) == seen ? null : Topics.Read(topic);
-                seen = messages?.Count ?? seen;
-                found = Waiter.CallTest(() => messages?.FirstOrDefault(matches));
-                return found is null ? $"there are {seen}, and none matches" : null;
-            },
-            () => Diagnosis.OfTopic(topic), timeout, cancellationToken).ConfigureAwait(false);
-        return found!;
-    }
+    public Task<GroupBacklog> BacklogAsync(string topic, string group, CancellationToken cancellationToken) =>
+        BacklogAsync(topic, group, runsRetries: false, cancellationToken);
+
+    public Task<IEnumerable<string>> ExplainAsync(string topic, string? group) =>
+        Task.FromResult(group is null ? Diagnosis.OfTopic(topic) : Diagnosis.OfGroup(group, topic));
+
+    public Exception Failure(string message) => new RocketMQTestServerException(message);
 
     /// <exception cref="RocketMQTestServerException">A message is there, or the topic can't be read.</exception>
     public async Task ExpectNoneAsync(
@@ -107,7 +77,7 @@ internal sealed class ServerView
         for (var started = Stopwatch.GetTimestamp(); ; await Task.Delay(10, cancellationToken).ConfigureAwait(false))
         {
             var isLast = Stopwatch.GetElapsedTime(started) >= during;
-            var found = (await GetAsync(topic, cancellationToken).ConfigureAwait(false)).Where(matches).ToList();
+            var found = (await Messages.GetAsync(topic, cancellationToken).ConfigureAwait(false)).Where(matches).ToList();
             if (found is [var first, ..])
             {
                 throw new RocketMQTestServerException(
@@ -120,37 +90,30 @@ internal sealed class ServerView
 
     public Task WaitForConsumersAsync(string group, int count, TimeSpan? timeout, CancellationToken cancellationToken) => Waiter.UntilAsync(
         $"{count} consumers in group {group}",
-        _ => Task.FromResult(Missing(Groups.Members(group).Count, count) ?? Diagnosis.WhyUnknownGroup(group)),
+        _ => Task.FromResult(MessageWaits.Missing(Groups.Members(group).Count, count) ?? Diagnosis.WhyUnknownGroup(group)),
         () => Diagnosis.OfGroup(group, null), timeout, cancellationToken);
 
     public Task WaitForDelayedAsync(string topic, int count, TimeSpan? timeout, CancellationToken cancellationToken) => Waiter.UntilAsync(
         $"{count} delayed messages of topic {topic}",
         async token => await Clock.CatchUpAsync(token).ConfigureAwait(false)
-            ?? Missing(Delayed.All().Where(some => some.Topic == topic && !some.IsInHand).Sum(static some => some.Count), count)
+            ?? MessageWaits.Missing(
+                Delayed.All().Where(some => some.Topic == topic && !some.IsInHand).Sum(static some => some.Count), count)
             ?? (count > 0 ? null : Diagnosis.WhyUnreadable(topic)),
         () => Diagnosis.OfTopic(topic), timeout, cancellationToken);
 
-    /// <param name="runsRetries">Whether the clock moves to each retry of the group.</param>
-    public Task WaitUntilConsumedAsync(
-        string topic, string group, bool runsRetries, TimeSpan? timeout, CancellationToken cancellationToken) => Waiter.UntilAsync(
-        $"group {group} to consume topic {topic}",
-        async token =>
-        {
-            if (await Clock.CatchUpAsync(token).ConfigureAwait(false) is { } late) return late;
-            var wasUnderWay = _faults.IsBusy;
-            var backlog = await Groups.BacklogAsync(group, topic).ConfigureAwait(false);
-            if ((Diagnosis.WhyUnreadable(topic) ?? Diagnosis.WhyUnknownGroup(group)) is { } problem) return problem;
-            if (runsRetries && backlog.NeedsTime) Clock.AdvanceTo(backlog.Waiting.Min(static some => some.DueMs));
-            return backlog.Count > 0 ? $"{backlog.Count} messages are left"
-                : Topics.Count(topic) == 0 ? $"topic {topic} has no message"
-                : wasUnderWay || _faults.IsBusy ? "a fault is delivering a message again"
-                : null;
-        },
-        () => Diagnosis.OfGroup(group, topic), timeout, cancellationToken);
+    /// <summary>Waits until the group has consumed the topic, and moves the clock to each of its retries.</summary>
+    public Task RunRetriesAsync(string topic, string group, TimeSpan? timeout, CancellationToken cancellationToken) =>
+        Messages.UntilConsumedAsync(
+            topic, group, token => BacklogAsync(topic, group, runsRetries: true, token), timeout, cancellationToken);
 
-    private static string? Missing(long there, int count)
+    private async Task<GroupBacklog> BacklogAsync(string topic, string group, bool runsRetries, CancellationToken cancellationToken)
     {
-        ArgumentOutOfRangeException.ThrowIfNegative(count);
-        return there >= count ? null : $"there are {there}";
+        if (await Clock.CatchUpAsync(cancellationToken).ConfigureAwait(false) is { } late) return new(0, late);
+        var wasUnderWay = _faults.IsBusy;
+        var backlog = await Groups.BacklogAsync(group, topic).ConfigureAwait(false);
+        if ((Diagnosis.WhyUnreadable(topic) ?? Diagnosis.WhyUnknownGroup(group)) is { } problem) return new(0, problem);
+        if (runsRetries && backlog.NeedsTime) Clock.AdvanceTo(backlog.Waiting.Min(static some => some.DueMs));
+        var isRepeating = backlog.Count == 0 && (wasUnderWay || _faults.IsBusy);
+        return new(backlog.Count, isRepeating ? "a fault is delivering a message again" : null);
     }
 }

@@ -1,6 +1,5 @@
 using System.Net;
 using System.Net.Http.Json;
-using System.Text.Json.Nodes;
 using Aspire.Hosting;
 using Aspire.Hosting.ApplicationModel;
 using Aspire.Hosting.Testing;
@@ -12,7 +11,8 @@ namespace My_Shop.App.Tests;
 /// <summary>Runs the whole AppHost on free ports and with temporary data, so the test never touches data that you keep.</summary>
 public sealed class FailoverTests
 {
-    [Fact(Timeout = 180_000)]
+    // Each wait of the cluster expires long before this timeout, and says what is missing.
+    [Fact(Timeout = 600_000)]
     public async Task Each_accepted_order_ships_although_the_leader_dies()
     {
         var token = TestContext.Current.CancellationToken;
@@ -26,27 +26,34 @@ public sealed class FailoverTests
         await app.StartAsync(token);
         await app.ResourceNotifications.WaitForResourceHealthyAsync("api", token);
         using var api = app.CreateHttpClient("api");
-        var rocketmq = app.GetRocketMQ("rocketmq");
+        var rocketmq = app.GetRocketMQ();
+        int[] before = [1, 2, 3, 4, 5], during = [6, 7, 8, 9, 10], all = [.. before, .. during];
 
-        for (var id = 1; id <= 20; id++)
+        await Task.WhenAll(before.Select(PlaceAsync));
+        await ShippedAsync(before);
+        // The group keeps its place only if the next leader has its offsets.
+        await rocketmq.WaitUntilOffsetsReplicatedAsync("Orders", "shipping", cancellationToken: token);
+
+        await using var outage = await rocketmq.StartOutageAsync(token);
+        await Task.WhenAll(during.Select(PlaceAsync));
+        await Task.Delay(TimeSpan.FromSeconds(12), token); // Longer than SendTimeout, so that sends in the background fail too.
+        await outage.EndAsync(token);
+
+        await ShippedAsync(all);
+
+        async Task PlaceAsync(int id)
         {
-            if (id == 10)
-            {
-                var leader = await rocketmq.GetLeaderAsync("broker-a", token);
-                await leader.KillAsync(token);
-                await rocketmq.WaitForLeaderAsync("broker-a", otherThan: leader, token);
-            }
-
             using var response = await api.PostAsJsonAsync("/orders", new OrderPlaced(id, "lamp"), token);
-            Assert.Equal(HttpStatusCode.Accepted, response.StatusCode);
+            Assert.True(response.StatusCode == HttpStatusCode.Accepted, $"The API answered order {id} with {response.StatusCode}.");
         }
 
-        // A lost order never ships, so the test fails at its timeout.
-        for (var id = 1; id <= 20; id++)
+        async Task ShippedAsync(int[] ids)
         {
-            while (await StateOfAsync(id) != "shipped") await Task.Delay(100, token);
+            var shipments = await rocketmq.WaitForMessagesAsync("Shipments", ids, m => m.Read<OrderShipped>().Id, cancellationToken: token);
+            // A message may be stored twice, but no order may get a second parcel.
+            Assert.Equal(ids, shipments.Select(m => m.Read<OrderShipped>()).Distinct().Select(shipped => shipped.Id).Order());
+            await rocketmq.WaitUntilConsumedAsync("Shipments", "tracking", cancellationToken: token);
+            await Assert.AllAsync(ids, async id => Assert.Contains("\"shipped\"", await api.GetStringAsync($"/orders/{id}", token)));
         }
-
-        async Task<string?> StateOfAsync(int id) => (string?)(await api.GetFromJsonAsync<JsonNode>($"/orders/{id}", token))?["state"];
     }
 }

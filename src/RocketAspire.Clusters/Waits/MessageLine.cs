@@ -2,7 +2,7 @@ using System.Text;
 using System.Text.Unicode;
 using RocketAspire.Client;
 
-namespace RocketAspire.Testing;
+namespace RocketAspire.Clusters.Waits;
 
 /// <summary>Describes a message in one line, so that the reader of a failure recognizes it.</summary>
 internal static class MessageLine

@@ -1,39 +1,52 @@
 using System.Diagnostics;
 using System.Runtime.ExceptionServices;
 
-namespace RocketAspire.Testing.Views;
+namespace RocketAspire.Clusters.Waits;
 
 /// <summary>Waits for what a test expects, and says what is missing when it does not come.</summary>
-internal sealed class Waiter(TimeSpan usual, NodeLogs logs, CancellationToken disposed)
+/// <param name="logs">Returns the end of a failure's message. It begins with a line break, or is empty.</param>
+/// <param name="whenDisposed">Creates the exception for a wait that outlives its cluster.</param>
+internal sealed class Waiter(TimeSpan usual, Func<Task<string>> logs, Func<Exception> whenDisposed, CancellationToken disposed)
 {
     private static readonly TimeSpan ShortestPause = TimeSpan.FromMilliseconds(1);
-    private static readonly TimeSpan LongestPause = TimeSpan.FromMilliseconds(10);
+
+    public TimeSpan LongestPause { get; init; } = TimeSpan.FromMilliseconds(10);
+
+    /// <inheritdoc cref="WaitLimit"/>
+    public Func<bool> IsDebugged { get; init; } = static () => Debugger.IsAttached;
+
+    /// <summary>For an explanation that needs no request.</summary>
+    public Task UntilAsync(
+        string what, Func<CancellationToken, Task<string?>> look, Func<IEnumerable<string>> explain, TimeSpan? timeout,
+        CancellationToken cancellationToken) =>
+        UntilAsync(what, look, () => Task.FromResult(explain()), timeout, cancellationToken);
 
     /// <param name="what">What is waited for, for the exception.</param>
     /// <param name="look">Null when it is there, else what there is instead.</param>
     /// <param name="explain">Sentences about the cause, for the exception.</param>
     /// <param name="timeout">Null takes the usual one.</param>
     /// <exception cref="TimeoutException">It did not come in time.</exception>
-    /// <exception cref="ObjectDisposedException">The server was disposed of meanwhile.</exception>
+    /// <exception cref="TaskCanceledException">The test cancelled the wait. The message is as detailed as a timeout's.</exception>
     public async Task UntilAsync(
-        string what, Func<CancellationToken, Task<string?>> look, Func<IEnumerable<string>> explain, TimeSpan? timeout,
+        string what, Func<CancellationToken, Task<string?>> look, Func<Task<IEnumerable<string>>> explain, TimeSpan? timeout,
         CancellationToken cancellationToken)
     {
-        if (disposed.IsCancellationRequested) throw RocketMQTestServer.Disposed();
-        var limit = timeout ?? usual;
-        if (limit != Timeout.InfiniteTimeSpan) ArgumentOutOfRangeException.ThrowIfLessThan(limit, TimeSpan.Zero, nameof(timeout));
-        var started = Stopwatch.GetTimestamp();
+        if (disposed.IsCancellationRequested) throw whenDisposed();
+        var time = timeout ?? usual;
+        if (time != Timeout.InfiniteTimeSpan) ArgumentOutOfRangeException.ThrowIfLessThan(time, TimeSpan.Zero, nameof(timeout));
+        var limit = new WaitLimit(time, IsDebugged);
         var pause = ShortestPause;
+        var last = "the first check hasn't finished";
         using var either = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, disposed);
         try
         {
             while (await LookAsync(look, either.Token).ConfigureAwait(false) is { } instead)
             {
-                if (limit != Timeout.InfiniteTimeSpan && Stopwatch.GetElapsedTime(started) >= limit)
+                last = instead;
+                if (limit.HasPassed())
                 {
-                    throw new TimeoutException(
-                        FormattableString.Invariant(
-                            $"Waited {limit.TotalSeconds:0.###} s for {what}: {instead}.{Lines(explain)}{logs.Excerpt()}"));
+                    var waited = FormattableString.Invariant($"Waited {time.TotalSeconds:0.###} s");
+                    throw new TimeoutException(await ReportAsync(waited).ConfigureAwait(false));
                 }
 
                 await Task.Delay(pause, either.Token).ConfigureAwait(false);
@@ -42,16 +55,24 @@ internal sealed class Waiter(TimeSpan usual, NodeLogs logs, CancellationToken di
         }
         catch (OperationCanceledException) when (disposed.IsCancellationRequested)
         {
-            throw RocketMQTestServer.Disposed();
+            throw whenDisposed();
         }
+        catch (OperationCanceledException) when (cancellationToken.IsCancellationRequested)
+        {
+            throw new TaskCanceledException(await ReportAsync("Cancelled while waiting").ConfigureAwait(false), null, cancellationToken);
+        }
+
+        async Task<string> ReportAsync(string end) =>
+            $"{end} for {what}: {last}.{await LinesAsync(explain).ConfigureAwait(false)}{await logs().ConfigureAwait(false)}";
     }
 
     /// <summary>Each sentence on a line of its own, as a part of an exception's message.</summary>
-    public static string Lines(Func<IEnumerable<string>> explain)
+    public static async Task<string> LinesAsync(Func<Task<IEnumerable<string>>> explain)
     {
         try
         {
-            return string.Concat(explain().Distinct().Select(static line => $"{Environment.NewLine}  {line}"));
+            var lines = await explain().ConfigureAwait(false);
+            return string.Concat(lines.Distinct().Select(static line => $"{Environment.NewLine}  {line}"));
         }
         catch (Exception e) when (e is ObjectDisposedException or IOException)
         {

@@ -1,0 +1,49 @@
+using Aspire.Hosting.ApplicationModel;
+using Microsoft.Extensions.DependencyInjection;
+using RocketAspire.Hosting.Readiness;
+
+namespace RocketAspire.Hosting.Messages;
+
+/// <summary>The end of a failed wait's message: the errors of the application's services, and what happened to the cluster.</summary>
+internal static class ApplicationReport
+{
+    private static readonly TimeSpan LongestRead = TimeSpan.FromSeconds(10);
+
+    public static async Task<string> ReadAsync(RocketMQClusterResource cluster, IServiceProvider services)
+    {
+        var programs = services.GetRequiredService<DistributedApplicationModel>().Resources
+            .Where(static resource => resource is (ProjectResource or ExecutableResource or ContainerResource) and not IRocketMQNode)
+            .Where(static resource => !resource.Annotations.OfType<ResourceRelationshipAnnotation>()
+                .Any(static relation => relation is { Type: "Parent", Resource: RocketMQClusterResource }));
+        var reports = await Task.WhenAll(programs.Select(program => DescribeAsync(program, services))).ConfigureAwait(false);
+        var problems = ClusterReadiness.Of(cluster).ProblemsOf(cluster.Nodes);
+        return string.Concat(reports)
+            + Section($"The time line of {cluster.Name}:", [.. cluster.Notices.Timeline, $"now: {problems ?? "all nodes are well"}"]);
+    }
+
+    private static async Task<string> DescribeAsync(IResource program, IServiceProvider services)
+    {
+        services.GetRequiredService<ResourceNotificationService>().TryGetCurrentState(program.Name, out var current);
+        if (current?.Snapshot.IsHidden == true) return "";
+        List<string> lines = [];
+        if (current?.Snapshot is { } shown && !NodeStates.IsRunning(shown))
+            lines.Add($"Its state is {shown.State?.Text}{(shown.ExitCode is { } code ? $", with exit code {code}" : "")}.");
+        try
+        {
+            // Aspire doesn't pass a token on to its control plane, so only the wait ends.
+            var log = await services.GetRequiredService<ResourceLoggerService>().GetAllAsync(program).ToListAsync().AsTask()
+                .WaitAsync(LongestRead).ConfigureAwait(false);
+            lines.AddRange(LogErrors.Last(log.SelectMany(static batch => batch, static (_, line) => line.Content)));
+        }
+        catch (Exception e)
+        {
+            // No failure of the control plane may replace the test's own.
+            lines.Add($"Its log can't be read: {e.Message}");
+        }
+
+        return Section($"The last errors of {program.Name}:", lines);
+    }
+
+    private static string Section(string title, List<string> lines) =>
+        lines.Count == 0 ? "" : Environment.NewLine + string.Join(Environment.NewLine + "  ", lines.Prepend(title));
+}

@@ -1,0 +1,75 @@
+using RocketAspire.Client;
+using RocketAspire.Clusters.Readiness;
+using RocketAspire.Clusters.Waits;
+using RocketAspire.Hosting.Readiness;
+using RocketAspire.Protocol.Messages;
+
+namespace RocketAspire.Hosting.Messages;
+
+/// <summary>The waits that send requests to an AppHost's cluster, with the connection that one call of its handle uses.</summary>
+internal sealed class ClusterWaits : IAsyncDisposable
+{
+    /// <summary>A broker on a busy machine needs longer for its tables than for a probe.</summary>
+    private static readonly TimeSpan RequestTimeout = TimeSpan.FromSeconds(5);
+
+    private static readonly TimeSpan LongestPause = TimeSpan.FromMilliseconds(200);
+
+    private readonly RocketMQClusterResource _cluster;
+    private readonly ClusterReadiness _readiness;
+    private readonly RocketMQConnection _connection;
+    private readonly RemoteMessages _source;
+    private readonly Waiter _waiter;
+
+    public ClusterWaits(RocketMQClusterResource cluster, IServiceProvider services, TimeSpan timeout, Func<bool> isDebugged)
+    {
+        (_cluster, _readiness) = (cluster, ClusterReadiness.Of(cluster));
+        _waiter = new(timeout, () => ApplicationReport.ReadAsync(cluster, services), Stopped, HostTask.StoppingOf(services))
+        {
+            LongestPause = LongestPause,
+            IsDebugged = isDebugged,
+        };
+        _connection = _readiness.Connect(RequestTimeout);
+        _source = new(cluster, _connection);
+        Messages = new(_source, _waiter);
+
+        static Exception Stopped() => new InvalidOperationException("the application has stopped");
+    }
+
+    public MessageWaits Messages { get; }
+
+    public Task UntilOffsetsReplicatedAsync(string topic, string group, TimeSpan? timeout, CancellationToken cancellationToken) =>
+        _waiter.UntilAsync(
+            $"each broker to have the offsets of group {group} in topic {topic}",
+            token => _source.WhyUnreplicatedAsync(topic, group, token), () => _source.ExplainAsync(topic, group), timeout,
+            cancellationToken);
+
+    /// <summary>Waits until each name server that runs sends clients to a broker of the group that acknowledges a message.</summary>
+    public Task UntilWritableAsync(string group, CancellationToken cancellationToken) => _waiter.UntilAsync(
+        $"{group} to accept messages", token => WhyUnwritableAsync(group, token), static () => [], null, cancellationToken);
+
+    public ValueTask DisposeAsync() => _connection.DisposeAsync();
+
+    private async Task<string?> WhyUnwritableAsync(string group, CancellationToken token)
+    {
+        if (_readiness.Masters.Count(master => master.Group == group) != 1) return "it has no leader";
+        try
+        {
+            HashSet<string> listed = [];
+            foreach (var nameServer in _readiness.NameServers)
+            {
+                var route = await new RocketMQAdmin(_connection).GetRouteAsync(nameServer, TopicNames.Probe, token).ConfigureAwait(false);
+                if (route?.BrokerDatas.FirstOrDefault(one => one.BrokerName == group)?.MasterAddress is not { } address)
+                    return $"the name server {nameServer} lists no master of it";
+                listed.Add(address);
+            }
+
+            return listed.Count == 0 ? $"no name server of {_cluster.Name} answers"
+                : listed.Count > 1 ? "the name servers list different masters"
+                : await new MessageCheck(_connection, group).WriteProblemAsync(listed.Single(), token).ConfigureAwait(false);
+        }
+        catch (Exception e) when (ClusterReading.IsFault(e))
+        {
+            return e.Message;
+        }
+    }
+}

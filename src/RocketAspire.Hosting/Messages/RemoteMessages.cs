@@ -1,0 +1,141 @@
+using RocketAspire.Client;
+using RocketAspire.Clusters.Waits;
+using RocketAspire.Protocol.Bodies;
+
+namespace RocketAspire.Hosting.Messages;
+
+/// <summary>Reads a cluster's messages and its groups' progress, with requests that Apache's brokers have. It changes no offset.</summary>
+internal sealed class RemoteMessages(RocketMQClusterResource cluster, RocketMQConnection connection) : IMessageSource
+{
+    /// <summary>With these settings Apache's brokers keep retries in RocksDB, where no request shows them.</summary>
+    private static readonly string[] HidingSettings = ["popConsumerKVServiceEnable", "timerRocksDBEnable"];
+
+    private static readonly TimeSpan LongestExplanation = TimeSpan.FromSeconds(20);
+
+    /// <summary>Apache's brokers acknowledge a message a moment before it is in its queue.</summary>
+    public async Task<string?> WhyLateAsync(CancellationToken cancellationToken)
+    {
+        var reading = await BeginAsync(cancellationToken).ConfigureAwait(false);
+        var late = await reading.AskEachGroupAsync(static async broker =>
+            broker.Leads && !(await broker.Setup.ConfigureAwait(false)).IsEngine && await broker.IsDispatchingAsync().ConfigureAwait(false))
+            .ConfigureAwait(false);
+        return late.Contains(true) ? "a broker has messages that aren't in their queues yet" : null;
+    }
+
+    public async Task<long> CountAsync(string topic, CancellationToken cancellationToken)
+    {
+        var reading = await BeginAsync(cancellationToken).ConfigureAwait(false);
+        var brokers = await reading.AskEachGroupAsync(broker => broker.QueuesAsync(topic)).ConfigureAwait(false);
+        return brokers.Sum(static queues => queues.Sum(static queue => queue.CountFrom(0)));
+    }
+
+    public async Task<TopicContents> ReadAsync(string topic, CancellationToken cancellationToken)
+    {
+        var reading = await BeginAsync(cancellationToken).ConfigureAwait(false);
+        var parts = await reading
+            .AskEachGroupAsync(broker => broker.ReadAsync(topic, record => new RocketMQReceivedMessage(record, broker.Group)))
+            .ConfigureAwait(false);
+        var unknown = await WhyUnknownAsync(reading, topic, group: null).ConfigureAwait(false);
+        var messages = parts.SelectMany(static part => part).OrderBy(static one => (one.Record.StoreTimestamp, one.Record.PhysicalOffset));
+        return new([.. messages], reading.Gap ?? unknown);
+    }
+
+    public async Task<GroupBacklog> BacklogAsync(string topic, string group, CancellationToken cancellationToken)
+    {
+        var reading = await BeginAsync(cancellationToken).ConfigureAwait(false);
+        if (await WhyUnknownAsync(reading, topic, group).ConfigureAwait(false) is { } unknown) return new(0, reading.Gap ?? unknown);
+        // All positions come first, because a consumer may send a failed message to another broker.
+        var positions = await reading.AskEachGroupAsync(broker => new GroupPosition(broker, topic, group).ReadAsync())
+            .ConfigureAwait(false);
+        var count = positions.Sum(static position => position.Ready);
+        // The rest is expensive for Apache's brokers.
+        if (count > 0 || reading.Gap is not null) return new(count, reading.Gap);
+        var left = await reading.AskEachGroupAsync(async broker =>
+        {
+            await ThrowIfRetriesAreHiddenAsync(broker).ConfigureAwait(false);
+            var (ready, later) = await positions.Single(one => one.Broker == broker).CountLeftAsync().ConfigureAwait(false);
+            var isArriving = ready + later == 0 && await broker.IsDispatchingAsync().ConfigureAwait(false);
+            return new GroupBacklog(ready + later, isArriving ? $"{broker.Name} has messages that aren't in their queues yet" : null);
+        }).ConfigureAwait(false);
+        return new(left.Sum(static one => one.Count), reading.Gap ?? left.Find(static one => one.Gap is not null)?.Gap);
+    }
+
+    /// <summary>Null when each node has the group's offsets at the ends of the topic's queues.</summary>
+    public async Task<string?> WhyUnreplicatedAsync(string topic, string group, CancellationToken cancellationToken)
+    {
+        var reading = await BeginAsync(cancellationToken).ConfigureAwait(false);
+        if (await WhyUnknownAsync(reading, topic, group).ConfigureAwait(false) is { } unknown) return reading.Gap ?? unknown;
+        var groups = await reading.AskEachGroupAsync(async leader =>
+        {
+            await ThrowIfWithoutOffsetsAsync(leader, group).ConfigureAwait(false);
+            var queues = await leader.QueuesAsync(topic).ConfigureAwait(false);
+            var nodes = reading.Brokers.Where(node => node.Group == leader.Group && queues.Count > 0);
+            return await Task.WhenAll(nodes.Select(node => WhyBehindAsync(node, queues, group))).ConfigureAwait(false);
+        }).ConfigureAwait(false);
+        var problems = groups.SelectMany(static nodes => nodes).ToList();
+        if (reading.Gap is null && problems.Count == 0) return $"topic {topic} has no message";
+        return string.Join("; ", problems.Append(reading.Gap).OfType<string>()) is { Length: > 0 } text ? text : null;
+    }
+
+    public async Task<IEnumerable<string>> ExplainAsync(string topic, string? group)
+    {
+        using var limit = new CancellationTokenSource(LongestExplanation);
+        List<string> lines = [];
+        try
+        {
+            var reading = await BeginAsync(limit.Token).ConfigureAwait(false);
+            await foreach (var line in new GroupReport(reading).LinesAsync(topic, group).ConfigureAwait(false)) lines.Add(line);
+        }
+        catch (OperationCanceledException)
+        {
+            lines.Add("The brokers answered too slowly for the rest of this report.");
+        }
+
+        return lines;
+    }
+
+    public Exception Failure(string message) => new InvalidOperationException(message);
+
+    private static async Task<string?> WhyUnknownAsync(ClusterReading reading, string topic, string? group)
+    {
+        var topics = await reading.AskEachGroupAsync(static broker => broker.Topics).ConfigureAwait(false);
+        if (!topics.Exists(table => table.ContainsKey(topic)))
+        {
+            // A group that exists has its retry and dead letter topics, even before their first message.
+            group = Names.GroupOf(topic);
+            if (group is null) return $"no broker knows topic {topic}";
+        }
+
+        if (group is null) return null;
+        var groups = await reading.AskEachGroupAsync(static broker => broker.Groups).ConfigureAwait(false);
+        return groups.Exists(table => table.ContainsKey(group)) ? null : $"no broker knows group {group}";
+    }
+
+    private static async Task<string?> WhyBehindAsync(BrokerReading node, List<QueueRange> queues, string group)
+    {
+        if (!node.Answers) return $"{node.Name} doesn't answer";
+        var behind = 0L;
+        foreach (var queue in queues) behind += queue.CountFrom(await node.OffsetAsync(group, queue).ConfigureAwait(false));
+        return behind == 0 ? null : $"the offsets on {node.Name} are {behind} messages behind";
+    }
+
+    private static async Task ThrowIfWithoutOffsetsAsync(BrokerReading broker, string group)
+    {
+        var settings = (await broker.Groups.ConfigureAwait(false)).GetValueOrDefault(group);
+        var members = await broker.Call.Admin.Groups.GetConnectionsAtAsync(broker.Address, group, broker.Call.Token).ConfigureAwait(false);
+        if (members?.MessageModel != GroupPosition.Broadcasting && (settings is null || GroupAttributes.LiteTopicOf(settings) is null))
+            return;
+        throw new InvalidOperationException(
+            $"Group {group} broadcasts or reads Lite topics, so it has no offsets in the topic's queues. Use WaitUntilConsumedAsync.");
+    }
+
+    private static async Task ThrowIfRetriesAreHiddenAsync(BrokerReading broker)
+    {
+        var setup = await broker.Setup.ConfigureAwait(false);
+        if (setup.IsEngine || Array.Find(HidingSettings, key => setup.Settings.GetValueOrDefault(key) == "true") is not { } setting) return;
+        throw new InvalidOperationException(
+            $"{broker.Name} has {setting}=true, so no request shows its retries. Turn that off, or wait for the handler's result.");
+    }
+
+    private Task<ClusterReading> BeginAsync(CancellationToken token) => ClusterReading.BeginAsync(cluster, connection, token);
+}
