@@ -36,7 +36,8 @@ public sealed class FailureTests
     [Fact]
     public async Task Sent_means_acknowledged()
     {
-        await using var rocketmq = await RocketMQTestServer.StartAsync(new() { SlavesPerMaster = 1 }, Ct);
+        await using var rocketmq = await RocketMQTestServer.StartAsync(
+            new() { SlavesPerMaster = 1, BrokerSettings = TestPlans.WithLongSlaveTimeout }, Ct);
         await using var shop = await Application.StartAsync(rocketmq.ConnectionString, null);
         var message = new TransportMessage(
             new Dictionary<string, string?> { [Headers.MessageId] = "1", [Headers.MessageName] = "order.created" }, "{}"u8.ToArray());

@@ -44,7 +44,7 @@ internal sealed class TestCluster : IAsyncDisposable
         var plan = ClusterPlan.Named(setup.Topology, "DefaultCluster")
             ?? throw new ArgumentException($"there is no topology {setup.Topology}", nameof(setup));
         _folder = new RunFolder("rocketaspire-cluster-");
-        var placed = PlacedCluster.InFreeBlock(plan with { Settings = setup.Settings }, _folder.Path);
+        var placed = PlacedCluster.InFreeBlock(plan with { Settings = [TestPlans.LongSlaveTimeout, .. setup.Settings] }, _folder.Path);
         _processes = new ProcessCluster(
             placed.WithNameServerSettings(setup.NameServerSettings),
             ProcessClusters.BuiltServer with { FaultControl = true, Credentials = setup.Credentials, Tls = setup.Tls });

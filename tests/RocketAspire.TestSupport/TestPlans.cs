@@ -9,6 +9,12 @@ public static class TestPlans
 {
     private const string SmallFiles = "mappedFileSizeCommitLog=16777216\nmaxHashSlotNum=1000\nmaxIndexNum=4000\n";
 
+    /// <summary>For tests that count on each acknowledgement: on a busy machine, a slave can need more than the default of 1 s.</summary>
+    public static BrokerSetting LongSlaveTimeout { get; } = new(null, "slaveTimeout", "3000");
+
+    /// <summary>The same for a test server.</summary>
+    public static Dictionary<string, string> WithLongSlaveTimeout => new() { [LongSlaveTimeout.Key] = LongSlaveTimeout.Value };
+
     /// <param name="settings">Further lines of each broker.conf.</param>
     public static ClusterPlan Of(IEnumerable<BrokerGroup> groups, string settings = "") => new()
     {

@@ -32,14 +32,16 @@ public sealed class ReleaseTests
     }
 
     [Theory]
-    [InlineData(null, "true")]
-    [InlineData("4.9", "false")]
-    [InlineData("5.3", "false")]
-    public async Task A_release_has_SQL92_off(string? release, string enabled)
+    [InlineData(null)]
+    [InlineData("4.9")]
+    [InlineData("5.3")]
+    public async Task Each_release_has_the_defaults_of_a_published_cluster(string? release)
     {
-        await using var server = await RocketMQTestServer.StartAsync(new() { BehaveLike = release }, Ct);
+        await using var server = await RocketMQTestServer.StartAsync(new() { BehaveLike = release, SlavesPerMaster = 1 }, Ct);
 
-        Assert.Equal(enabled, (await server.Admin.Brokers.GetConfigAsync(server.Broker.Address, Ct))["enablePropertyFilter"]);
+        var master = await server.Admin.Brokers.GetConfigAsync(server.Brokers[0].Address, Ct);
+        var slave = await server.Admin.Brokers.GetConfigAsync(server.Brokers[1].Address, Ct);
+        Assert.Equal(("true", "1000", "true"), (master["enablePropertyFilter"], master["slaveTimeout"], slave["slaveReadEnable"]));
     }
 
     [Theory]

@@ -108,7 +108,8 @@ public sealed class SecurityTests : IDisposable
     public async Task With_TLS_clients_check_the_servers_certificate_and_plain_ones_are_refused()
     {
         Assert.SkipWhen(Wine.IsInUse, Wine.NoCertificates);
-        await using var server = await RocketMQTestServer.StartAsync(new() { UseTls = true, SlavesPerMaster = 1 }, Ct);
+        await using var server = await RocketMQTestServer.StartAsync(
+            new() { UseTls = true, SlavesPerMaster = 1, BrokerSettings = TestPlans.WithLongSlaveTimeout }, Ct);
         var options = Clients.Producer(server) with { SendTimeout = TimeSpan.FromSeconds(2) };
 
         await using var secure = await RocketMQProducer.StartAsync(

@@ -27,7 +27,8 @@ public sealed class TopologyTests
     [Fact]
     public async Task Consumers_read_from_a_slave_what_its_stopped_master_had()
     {
-        await using var server = await RocketMQTestServer.StartAsync(new() { SlavesPerMaster = 1 }, Ct);
+        await using var server = await RocketMQTestServer.StartAsync(
+            new() { SlavesPerMaster = 1, BrokerSettings = TestPlans.WithLongSlaveTimeout }, Ct);
         Assert.Equal(["broker-a", "broker-a-s"], server.Brokers.Select(static broker => broker.Name));
         Assert.Equal([true, false], server.Brokers.Select(static broker => broker.IsMaster));
         await using var producer = await Clients.ProducerAsync(server);

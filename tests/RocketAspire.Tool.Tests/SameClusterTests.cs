@@ -13,8 +13,12 @@ public sealed class SameClusterTests
 
     private static readonly string[] OfTestServers =
     [
-        "brokerClusterName", "defaultTopicQueueNums", "flushDiskType", "mappedFileSizeCommitLog", "mappedFileSizeConsumeQueue",
-        "maxHashSlotNum", "maxIndexNum",
+        // Users' tests rely on the cluster's name, and on getting up to 8 queues for a new topic.
+        "brokerClusterName", "defaultTopicQueueNums",
+        // Each send must feel a fault of the disk.
+        "flushDiskType",
+        // Small files keep a test's folder cheap.
+        "mappedFileSizeCommitLog", "mappedFileSizeConsumeQueue", "maxHashSlotNum", "maxIndexNum",
     ];
 
     [Theory]

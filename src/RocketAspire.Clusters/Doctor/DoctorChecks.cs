@@ -20,6 +20,7 @@ internal static class DoctorChecks
         MemoryCheck.Examine,
         ClockCheck.Examine,
         ReplicationCheck.Examine,
+        SlaveReadCheck.Examine,
         DefectCheck.Examine,
         GroupCheck.Examine,
         OffsetCheck.Examine,

@@ -32,6 +32,18 @@ internal static class BrokerRules
         ];
     }
 
+    /// <summary>What is right on RocketMQ 4 and harmful on 5. A file doesn't say which of them reads it.</summary>
+    public static IEnumerable<ConfProblem> Advice(PropertiesFile file)
+    {
+        var settings = BrokerSettings.Read(file, out _);
+        var isSlave = settings.Get(BrokerConf.BrokerRole) == BrokerRole.Slave && !settings.Get(BrokerConf.EnableDLegerCommitLog);
+        if (!isSlave || settings.Get(BrokerConf.SlaveReadEnable) || settings.Get(BrokerConf.BehaveLike)?.Release.Major < 5) yield break;
+        yield return Warn(
+            file,
+            settings.IsSet(BrokerConf.SlaveReadEnable) ? BrokerConf.SlaveReadEnable : BrokerConf.BrokerRole,
+            "from 5.0 on this slave serves no reads, so consumers wait while its master is gone; write slaveReadEnable=true");
+    }
+
     private static IEnumerable<ConfProblem> MasterSlave(PropertiesFile file, BrokerSettings settings)
     {
         var role = settings.Get(BrokerConf.BrokerRole);

@@ -17,7 +17,7 @@ public static class LintCommand
     /// <param name="resolve">Where a path that the user gave leads.</param>
     /// <param name="output">Takes the remarks.</param>
     /// <param name="errors">Takes the line that says why nothing could be checked.</param>
-    /// <returns>0 clean, 1 remarks were made, 2 the arguments or files can't be used; null when it wasn't asked for.</returns>
+    /// <returns>0 clean or only advice, 1 remarks, 2 the arguments or files can't be used; null when it wasn't asked for.</returns>
     public static int? Run(IReadOnlyList<string> args, Func<string, string> resolve, TextWriter output, TextWriter errors)
     {
         if (args.Count == 0 || !args.Contains(Switch)) return null;
@@ -41,7 +41,7 @@ public static class LintCommand
     }
 
     /// <summary>Tells remarks and their number.</summary>
-    /// <returns>0 when there are none, else 1.</returns>
+    /// <returns>The exit code.</returns>
     internal static int Report(IReadOnlyList<LintRemark> remarks, int files, TextWriter output)
     {
         foreach (var remark in remarks) output.WriteLine(remark);
@@ -51,8 +51,10 @@ public static class LintCommand
                 : $"{files} files, {remarks.Count(r => r.Severity == ConfSeverity.Error)} errors, "
                     + $"{remarks.Count(r => r.Severity == ConfSeverity.Warning)} warnings"
         );
-        return remarks.Count == 0 ? 0 : 1;
+        return HasFailed(remarks) ? 1 : 0;
     }
+
+    internal static bool HasFailed(IEnumerable<LintRemark> remarks) => remarks.Any(static remark => !remark.IsAdvice);
 
     /// <summary>Checks files, and those of folders.</summary>
     /// <param name="paths">As the user gave them.</param>

@@ -12,6 +12,9 @@ namespace RocketAspire.Hosting.Lint;
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record LintRemark(string File, int Line, ConfSeverity Severity, string Key, string Message)
 {
+    /// <summary>Whether the file is right for some releases. Such a warning doesn't change the exit code.</summary>
+    internal bool IsAdvice { get; init; }
+
     /// <summary><c>file:line: severity key: message</c>.</summary>
     public override string ToString() => $"{File}:{Line}: {(Severity == ConfSeverity.Error ? "error" : "warning")} {Key}: {Message}";
 }
@@ -28,6 +31,7 @@ public static class RocketMQLint
     {
         var known = files.Select(static file => new LintFile(file.Name, file.Content)).ToList();
         var remarks = known.SelectMany(static file => Remarks(file.Name, CheckAlone(file)))
+            .Concat(known.Where(static file => file.Kind == LintFileKind.Broker).SelectMany(Advice))
             .Concat(FileClusters.Of(known).SelectMany(ClusterRules.Check));
         return Sort(remarks, files.Select(static file => file.Name));
     }
@@ -72,6 +76,9 @@ public static class RocketMQLint
         .. file.HasNameServerKeys ? NameServerRules.Check(file) : BrokerRules.Check(file.Content),
         .. AddressRules.Check(file),
     ];
+
+    private static IEnumerable<LintRemark> Advice(LintFile file) =>
+        Remarks(file.Name, BrokerRules.Advice(file.Content)).Select(static remark => remark with { IsAdvice = true });
 
     private static LintRemark NotChecked(string name, string why) => new(name, 1, ConfSeverity.Warning, "file", $"is not checked: {why}");
 

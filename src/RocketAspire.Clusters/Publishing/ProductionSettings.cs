@@ -1,5 +1,6 @@
 using System.Globalization;
 using RocketAspire.Clusters.Publishing.Records;
+using RocketAspire.Clusters.Topology;
 using RocketAspire.Hosting.Publishing;
 using RocketAspire.Hosting.Topology;
 using RocketAspire.Protocol.Config;
@@ -48,17 +49,12 @@ internal static class ProductionSettings
             topology.Brokers.GroupBy(static broker => broker.BrokerName)
                 .All(group => group.Count() == 2 && group.Any(IsSynchronous) && group.Any(broker => broker.Host == host)));
 
-    public static bool IsSynchronous(BrokerNode broker) =>
-        broker.IsMaster && broker.Settings.Get(BrokerConf.BrokerRole) == BrokerRole.SyncMaster;
+    public static bool IsSynchronous(BrokerNode broker) => broker.IsSynchronousMaster;
 
     private static IEnumerable<(string Key, string Value)> General(ClusterTopology topology, PublishRequest request)
     {
         if (request.AdvertisedHost is { } host) yield return ("brokerIP1", host);
-        yield return ("enablePropertyFilter", "true");
-        yield return ("recallMessageEnable", "true");
-        yield return ("slaveReadEnable", "true");
-        // A restarted name server has no routes until brokers register again. This is the shortest period.
-        yield return ("registerNameServerPeriod", "10000");
+        foreach (var (key, value) in SharedDefaults.OfEachBroker) yield return (key, value);
         // The setting moves a broker's offsets to another file, so a running cluster gets it only when its plan needs it.
         var recorded = topology.Brokers.Select(broker => request.Former.Record?.Find(broker.Name)).OfType<RecordedNode>();
         if (!(request.Release < ApacheRelease.FirstWithLiteTopics) && recorded.All(static node => TableSettings.HasLmq(node.Settings)))
@@ -77,8 +73,7 @@ internal static class ProductionSettings
         if (request.Target == PublishTarget.Hosts)
             yield return ("metricsPromExporterPort", MetricsPortOf(broker, topology).ToString(CultureInfo.InvariantCulture));
         if (!IsSynchronous(broker)) yield break;
-        // From 5.0 on a master waits this long also for a slave that is gone. The default is a producer's whole timeout.
-        yield return ("slaveTimeout", "1000");
+        yield return (SharedDefaults.SlaveTimeout.Key, SharedDefaults.SlaveTimeout.Value);
         if (request.Release?.Major < 5) yield break;
         // A master keeps them when a new group makes them needless, because it would have to restart only for that.
         var recorded = request.Former.Record?.Find(broker.Name)?.Settings;

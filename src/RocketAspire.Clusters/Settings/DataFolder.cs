@@ -97,7 +97,7 @@ internal static class DataFolder
 
         NameServerNode NameServer(NameServerNode node)
         {
-            var file = new NodeSettingsFile(ConfigFile(dataPath, node), node.Conf, SettingsCatalogue.NameServer);
+            var file = new NodeSettingsFile(ConfigFile(dataPath, node), node.Conf, SettingsCatalogue.NameServer, []);
             visit(node.Name, file);
             // Our name server saves its changes in this file of its own.
             var saved = NodeSettingsFile.Read(Path.Combine(dataPath, node.Name, "namesrv.properties"), SettingsCatalogue.NameServer);
@@ -106,7 +106,8 @@ internal static class DataFolder
 
         BrokerNode Broker(BrokerNode node)
         {
-            var file = new NodeSettingsFile(ConfigFile(dataPath, node), KeptTables.Keep(node, planned, dataPath), SettingsCatalogue.Broker);
+            var settings = KeptTables.Keep(node, planned, dataPath);
+            var file = new NodeSettingsFile(ConfigFile(dataPath, node), settings, SettingsCatalogue.Broker, planned.DefaultKeys);
             visit(node.Name, file);
             return new BrokerNode(node.Name, node.Host, file.InForce) { LeaderPort = node.LeaderPort, Disk = node.Disk };
         }

@@ -23,14 +23,16 @@ internal sealed class NodeSettingsFile
     private readonly string _path;
     private readonly PropertiesFile _planned;
     private readonly SettingsCatalogue _catalogue;
+    private readonly IReadOnlyList<string> _defaultKeys;
     private readonly PropertiesFile _current;
     private readonly PropertiesFile _record;
     private readonly List<PropertyLine> _changes;
 
+    /// <param name="defaultKeys">The planned keys whose changes stay.</param>
     /// <exception cref="IOException">The file or its record can't be read.</exception>
-    public NodeSettingsFile(string path, PropertiesFile planned, SettingsCatalogue catalogue)
+    public NodeSettingsFile(string path, PropertiesFile planned, SettingsCatalogue catalogue, IReadOnlyList<string> defaultKeys)
     {
-        (_path, _planned, _catalogue) = (path, planned, catalogue);
+        (_path, _planned, _catalogue, _defaultKeys) = (path, planned, catalogue, defaultKeys);
         _current = Read(path, catalogue);
         _record = Read(RecordPath, catalogue);
         var lines = _current.Lines.Where(line => _current.Get(line.Key) == line.Value).DistinctBy(static line => line.Key);
@@ -38,10 +40,12 @@ internal sealed class NodeSettingsFile
         var mark = _record.Get("rocketmqHome") is null ? "rocketmqHome" : "clientCallbackExecutorThreads";
         if (_current.Get(mark) is not null && _record.Get(mark) is null) lines = lines.Where(IsChangeInApacheFile);
         _changes = [.. lines.Where(line => !_record.Lines.Any(old => old.Key == line.Key && AreEqual(old.Value, line.Value)))];
-        InForce = Append(planned, _changes.Where(line => planned.Get(line.Key) is null && WhyDropped(line) is null));
+        var kept = _changes.Where(line => !IsFixed(line.Key) && WhyDropped(line) is null);
+        var lastOfEachKey = planned.Lines.Concat(kept).GroupBy(static line => line.Key).Select(static same => same.Last());
+        InForce = Append(PropertiesFile.Empty, lastOfEachKey);
     }
 
-    /// <summary>The plan's settings, followed by the changes that stay.</summary>
+    /// <summary>The plan's settings with the changes that stay.</summary>
     public PropertiesFile InForce { get; }
 
     private string RecordPath => _path + ".planned";
@@ -123,10 +127,12 @@ internal sealed class NodeSettingsFile
 
     private bool IsOfVersion5(PropertyLine line) => _record.Get(line.Key) is null && _catalogue.Find(line.Key)?.Versions == ConfVersions.V5;
 
+    private bool IsFixed(string key) => _planned.Get(key) is not null && !(HasRecord && _defaultKeys.Contains(key));
+
     /// <summary>Null when the node keeps this value, or when the line came from an earlier plan.</summary>
     private string? WhyDropped(PropertyLine change)
     {
-        if (_planned.Get(change.Key) is { } value)
+        if (IsFixed(change.Key) && _planned.Get(change.Key) is { } value)
             return HasRecord && !AreEqual(value, change.Value) ? $"the cluster's plan sets {Show(change.Key, value)}" : null;
         return HasRecord ? _catalogue.Find(change.Key)?.Check(change.Value) : "an earlier release wrote the file; set it again to keep it";
     }

@@ -49,6 +49,8 @@ public sealed record BrokerNode(string Name, string Host, PropertiesFile Conf)
         : IsDLedger ? "DLEDGER " + Settings.Get(BrokerConf.DLegerSelfId)
         : BrokerConf.BrokerRole.Format(Settings.Get(BrokerConf.BrokerRole));
 
+    internal bool IsSynchronousMaster => IsMaster && Settings.Get(BrokerConf.BrokerRole) == BrokerRole.SyncMaster;
+
     /// <summary>Whether it keeps users and policies (ACL 2.0).</summary>
     internal bool HasUsers => Settings.Get(AuthConf.AuthenticationEnabled) || Settings.Get(AuthConf.AuthorizationEnabled);
 
@@ -89,6 +91,9 @@ public sealed record ClusterTopology(string ClusterName, ImmutableArray<NameServ
 
     /// <inheritdoc cref="ClusterPlan.Access"/>
     internal ClusterAccess? Access { get; init; }
+
+    /// <summary>The keys whose planned values are only defaults, so that an administrator's change wins over them.</summary>
+    internal IReadOnlyList<string> DefaultKeys { get; init; } = [];
 
     /// <summary>The kinds of topics and modes of groups that work on its brokers.</summary>
     internal BrokerAbilities Abilities { get; init; } = BrokerAbilities.OfEngine;

@@ -9,15 +9,10 @@ internal class EmbeddedPlacement(string host, int portOffset, string dataPath, b
 {
     private const int ProxyPort = 8081;
 
-    private static readonly string[] Conveniences =
-        [BrokerConf.DefaultTopicQueueNums.Name, BrokerConf.EnablePropertyFilter.Name, BrokerConf.RecallMessageEnable.Name];
-
     public override ProxyPlace? Proxy { get; } = hasProxy && release?.HasProxy != false ? new(host, ProxyPort + portOffset) : null;
 
-    /// <summary>A cluster that behaves like a release has that release's defaults instead of the conveniences of a local one.</summary>
-    public override IReadOnlyList<KeyValuePair<string, string>> Defaults => release is null
-        ? base.Defaults
-        : [BrokerConf.BehaveLike.With(release), .. base.Defaults.Where(static pair => !Conveniences.Contains(pair.Key))];
+    public override IReadOnlyList<KeyValuePair<string, string>> Defaults =>
+        release is null ? base.Defaults : [BrokerConf.BehaveLike.With(release), .. base.Defaults];
 
     internal override ImitatedRelease? BehaveLike => release;
 

@@ -1,5 +1,5 @@
 using System.ComponentModel;
-using RocketAspire.Protocol.Config;
+using RocketAspire.Clusters.Topology;
 
 namespace RocketAspire.Hosting.Topology;
 
@@ -29,9 +29,7 @@ public sealed class HostsPlacement(IReadOnlyList<string> hosts, IReadOnlyList<Br
 
     public override IReadOnlyList<KeyValuePair<string, string>> Defaults { get; } =
     [
-        BrokerConf.DefaultTopicQueueNums.With(QueueCounts.RocketAspireDefault),
-        new("autoCreateTopicEnable", "true"),
-        new("autoCreateSubscriptionGroup", "true"),
+        .. SharedDefaults.OfCreation,
         new("deleteWhen", "04"),
         new("fileReservedTime", "120"),
         new("mappedFileSizeCommitLog", "1073741824"),

@@ -1,5 +1,6 @@
 using System.ComponentModel;
 using System.Globalization;
+using RocketAspire.Clusters.Topology;
 using RocketAspire.Protocol.Config;
 
 namespace RocketAspire.Hosting.Topology;
@@ -122,11 +123,8 @@ public class LocalPlacement(string host, int portOffset, string dataPath) : Plac
 
     public override IReadOnlyList<KeyValuePair<string, string>> Defaults { get; } =
     [
-        BrokerConf.DefaultTopicQueueNums.With(QueueCounts.RocketAspireDefault),
-        new("autoCreateTopicEnable", "true"),
-        new("autoCreateSubscriptionGroup", "true"),
-        new("enablePropertyFilter", "true"),
-        new("recallMessageEnable", "true"),
+        .. SharedDefaults.OfCreation,
+        .. SharedDefaults.OfEachBroker,
         // A developer's disk is full of other things too: brokers should take messages all the same.
         new("diskSpaceCleanForciblyRatio", "98"),
         new("diskSpaceWarningLevelRatio", "99"),

@@ -61,6 +61,7 @@ public sealed class TopologyPlanner
         {
             Proxy = placement.Proxy,
             Access = plan.Access,
+            DefaultKeys = SharedDefaults.KeysLeftBy(plan),
             Abilities = BrokerAbilities.Of(placement, brokers),
         };
         problems =
@@ -125,7 +126,7 @@ public sealed class TopologyPlanner
             });
         }
         refused = [.. Unknown(nodes)];
-        ImmutableArray<BrokerNode> brokers = [.. nodes.Select(Override).Select(WithUserStores)];
+        ImmutableArray<BrokerNode> brokers = [.. nodes.Select(Override).Select(WithSlaveTimeout).Select(WithUserStores)];
         var wantsLiteTopics = _plan.GetsTopicsLater || _plan.Topics.Any(static topic => topic.IsLite);
         return wantsLiteTopics && BrokerAbilities.NeedLiteSettings(_placement, brokers) ? [.. brokers.Select(WithLiteSettings)] : brokers;
     }
@@ -222,7 +223,8 @@ public sealed class TopologyPlanner
         yield return BrokerConf.AllAckInSyncStateSet.With(true);
         yield return BrokerConf.MinInSyncReplicas.With((group.Size + 1) / 2);
         // A copy learns where to follow a new master when it registers. The group refuses messages until then.
-        yield return BrokerConf.RegisterNameServerPeriod.With(10_000);
+        var period = BrokerConf.RegisterNameServerPeriod.With(10_000);
+        if (!_placement.Defaults.Contains(period)) yield return period;
     }
 
     private static IEnumerable<KeyValuePair<string, string>> PeersOf(BrokerGroup group, int member, string peers) =>
@@ -293,6 +295,16 @@ public sealed class TopologyPlanner
                 pairs.RemoveAll(p => p.Key == BrokerConf.StorePathCommitLog.Name);
         }
         return new BrokerNode(node.Name, node.Host, PropertiesFile.From(pairs)) { LeaderPort = node.LeaderPort, Disk = node.Disk };
+    }
+
+    /// <summary>It follows the user's settings, which can change a role. Publishing adds it with its other settings.</summary>
+    private BrokerNode WithSlaveTimeout(BrokerNode node)
+    {
+        var key = BrokerConf.SlaveTimeout;
+        if (_placement.IsPublished || !node.IsSynchronousMaster || node.Conf.Get(key.Name) is not null) return node;
+        if (!IsRead(key) || _placement.Release?.Reads(key) == false) return node;
+        var file = node.Conf.With(key.Name, SharedDefaults.SlaveTimeout.Value);
+        return new BrokerNode(node.Name, node.Host, file) { LeaderPort = node.LeaderPort, Disk = node.Disk };
     }
 
     /// <summary>With ACL 2.0, Apache's broker doesn't start unless its settings name the classes that store users and policies.</summary>

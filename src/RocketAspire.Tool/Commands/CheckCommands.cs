@@ -28,7 +28,7 @@ internal static class CheckCommands
             var table = new AnswerTable("", "file", "line", "severity", "setting", "message");
             foreach (var one in remarks) table.Add(one.File, one.Line, one.Severity.ToString().ToLowerInvariant(), one.Key, one.Message);
             host.Output.WriteLine(JsonText.Of(table));
-            return remarks.Count == 0 ? ToolExit.Success : ToolExit.Failed;
+            return LintCommand.HasFailed(remarks) ? ToolExit.Failed : ToolExit.Success;
         });
         return command;
     }

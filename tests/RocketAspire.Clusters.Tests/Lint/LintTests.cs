@@ -1,4 +1,6 @@
+using RocketAspire.Clusters.Publishing;
 using RocketAspire.Hosting.Lint;
+using RocketAspire.Hosting.Publishing;
 using RocketAspire.Hosting.Topology;
 using RocketAspire.Protocol.Config;
 
@@ -16,16 +18,31 @@ public sealed class LintTests
     public void Generated_files_are_clean(string name)
     {
         var plan = ClusterPlan.Named(name, "rocketmq-cluster")!;
-        foreach (
-            var placement in (Placement[])
-                [new LocalPlacement("127.0.0.1", 0, "/data"), new HostsPlacement(["10.0.0.1", "10.0.0.2", "10.0.0.3"], plan.Groups)]
-        )
+        var local = TopologyPlanner.Place(plan, new LocalPlacement("127.0.0.1", 0, "/data"), out _)!;
+        string[] hosts = ["10.0.0.1", "10.0.0.2", "10.0.0.3"];
+        var request = new PublishRequest(PublishTarget.Hosts, "out", [.. hosts.Take(local.Brokers.Length)], null, 0);
+        foreach (var topology in (ClusterTopology[])[local, PublishedCluster.Arrange(plan, request).Topology])
         {
-            var topology = TopologyPlanner.Place(plan, placement, out _)!;
             var files = topology.NameServers.Select(n => ($"{n.Host}/{n.Name}.conf", PropertiesFile.Parse(n.Conf.Write())))
                 .Concat(topology.Brokers.Select(b => ($"{b.Host}/{b.Name}.conf", PropertiesFile.Parse(b.Conf.Write())))).ToList();
             Assert.Empty(RocketMQLint.Check(files).Select(r => r.ToString()));
         }
+    }
+
+    [Theory]
+    [InlineData("", true, 0)]
+    [InlineData("slaveReadEnable=false", true, 0)]
+    [InlineData("behaveLike=5.3", true, 0)]
+    [InlineData("totalReplicas=2", true, 1)]
+    [InlineData("slaveReadEnable=true", false, 0)]
+    [InlineData("behaveLike=4.9", false, 0)]
+    public void A_slave_that_serves_no_reads_gets_a_warning_that_does_not_fail_the_check(string line, bool warns, int exitCode)
+    {
+        var remarks = RocketMQLint.Check([("b.conf", PropertiesFile.Parse("brokerRole=SLAVE\nbrokerId=1\n" + line))]);
+        var output = new StringWriter();
+
+        Assert.Equal(exitCode, LintCommand.Report(remarks, 1, output));
+        Assert.Equal(warns, output.ToString().Contains("write slaveReadEnable=true", StringComparison.Ordinal));
     }
 
     [Fact]
@@ -45,7 +62,7 @@ public sealed class LintTests
                 ],
                 file.Where(r => r.Message.StartsWith("is ignored", StringComparison.Ordinal)).Select(r => r.Key)
             );
-            Assert.Equal(file.Key.EndsWith("-s.properties", StringComparison.Ordinal) ? 6 : 7, file.Count());
+            Assert.Equal(7, file.Count());
         }
         Assert.Equal(4, remarks.Select(r => r.File).Distinct().Count());
         Assert.Contains(
@@ -92,7 +109,7 @@ public sealed class LintTests
         );
 
     [Theory]
-    [InlineData("brokerRole=SLAVE", "b.conf:1: error brokerId: a SLAVE needs a number above 0; 0 is its master's")]
+    [InlineData("brokerRole=SLAVE\nslaveReadEnable=true", "b.conf:1: error brokerId: a SLAVE needs a number above 0; 0 is its master's")]
     [InlineData(
         "brokerRole=SYNC_MASTER",
         "b.conf:1: warning brokerRole: SYNC_MASTER waits for no slave from 5.0 on unless inSyncReplicas=2 (with totalReplicas=2) is set too"
@@ -101,7 +118,9 @@ public sealed class LintTests
         "brokerRole=SYNC_MASTER\ninSyncReplicas=2",
         "b.conf:2: error inSyncReplicas: 2 copies are to be waited for, but totalReplicas is 1"
     )]
-    [InlineData("brokerRole=SLAVE\nbrokerId=1\nbrokerId=2", "b.conf:2: warning brokerId: is set again in line 3, which wins")]
+    [InlineData(
+        "brokerRole=SLAVE\nbrokerId=1\nbrokerId=2\nslaveReadEnable=true",
+        "b.conf:2: warning brokerId: is set again in line 3, which wins")]
     [InlineData(
         "transientStorePoolEnable=true\nflushDiskType=SYNC_FLUSH",
         "b.conf:1: warning transientStorePoolEnable: has no effect except on a master with ASYNC_FLUSH"
@@ -227,7 +246,7 @@ public sealed class LintTests
         var output = new StringWriter();
         Assert.Null(LintCommand.Run(["--topology", "single"], p => p, output, output));
         Assert.Equal(1, LintCommand.Run(["--lint", ReferenceFiles.Root], p => p, output, output));
-        Assert.EndsWith("7 files, 0 errors, 26 warnings" + Environment.NewLine, output.ToString(), StringComparison.Ordinal);
+        Assert.EndsWith("7 files, 0 errors, 28 warnings" + Environment.NewLine, output.ToString(), StringComparison.Ordinal);
         Assert.Equal(0, LintCommand.Run(["--lint", Path.Combine(ReferenceFiles.Root, "dledger")], p => p, output, output));
         var errors = new StringWriter();
         Assert.Equal(2, LintCommand.Run(["--lint"], p => p, output, errors));

@@ -13,7 +13,7 @@ public sealed class SeveralFilesTests
     private const string Controller = "controllerDLegerGroup=c|controllerDLegerPeers=n0-127.0.0.1:1;n1-127.0.0.1:2|controllerDLegerSelfId=";
 
     [Theory]
-    [InlineData("a.conf|brokerName=a", "a-s.conf|brokerName=a|brokerId=1|brokerRole=SLAVE", "b.conf|brokerName=b")]
+    [InlineData("a.conf|brokerName=a", "a-s.conf|brokerName=a|brokerId=1|brokerRole=SLAVE|slaveReadEnable=true", "b.conf|brokerName=b")]
     [InlineData("sync/a.conf|brokerName=a", "async/a.conf|brokerName=a")]
     [InlineData("test.conf|brokerName=a|namesrvAddr=test:9876", "live.conf|brokerName=a|namesrvAddr=live:9876")]
     [InlineData("namesrv-1.conf|listenPort=9876", "namesrv-2.conf|listenPort=9876")]
@@ -56,7 +56,7 @@ public sealed class SeveralFilesTests
     [InlineData("error namesrvAddr", "b.conf|namesrvAddr=192.0..1:9876")]
     [InlineData("error controllerAddr",
         "b.conf|enableControllerMode=true|allAckInSyncStateSet=true|minInSyncReplicas=2|controllerAddr=a:1,b:1")]
-    [InlineData("error haMasterAddress", "b.conf|brokerRole=SLAVE|brokerId=1|haMasterAddress=192.0.2.1")]
+    [InlineData("error haMasterAddress", "b.conf|brokerRole=SLAVE|brokerId=1|haMasterAddress=192.0.2.1|slaveReadEnable=true")]
     [InlineData("error dLegerPeers", "b.conf|" + Raft + "n0-a:1;n1-a:1;n2-c:1|dLegerSelfId=n0")]
     [InlineData("error dLegerPeers", "b.conf|" + Raft + "n0-a:1;n1-b:70000;n2-c:1|dLegerSelfId=n0")]
     [InlineData("error jRaftInitConf", "c.conf|controllerType=jRaft|jRaftInitConf=a:1;b:1")]

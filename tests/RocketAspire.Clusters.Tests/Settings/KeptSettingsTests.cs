@@ -40,6 +40,18 @@ public sealed class KeptSettingsTests : IDisposable
     }
 
     [Fact]
+    public void A_change_wins_over_a_default_until_the_plan_names_its_key()
+    {
+        Start(0);
+        Change("slaveReadEnable=false");
+        Start(0);
+        Assert.Equal("false", Start(0).Get("slaveReadEnable"));
+        Assert.Empty(_reported);
+        Assert.Equal("true", Start(0, "slaveReadEnable=true").Get("slaveReadEnable"));
+        Assert.Single(_reported);
+    }
+
+    [Fact]
     public void A_file_of_an_earlier_release_keeps_nothing_of_its_plan()
     {
         Start(0, "maxMessageSize=5000");

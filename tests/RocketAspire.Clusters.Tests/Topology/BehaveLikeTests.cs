@@ -16,14 +16,15 @@ public sealed class BehaveLikeTests
     [InlineData("5.3", "2m-2s-sync", true)]
     [InlineData("5.3", "controller", true)]
     [InlineData("5.5", "dledger", true)]
-    public void Each_node_gets_the_release_and_its_defaults_in_a_clean_file(string release, string topology, bool hasProxy)
+    public void Each_node_gets_the_release_and_the_published_defaults_in_a_clean_file(string release, string topology, bool hasProxy)
     {
         var placed = TopologyPlanner.Place(ClusterPlan.Named(topology, "c")!, Embedded(release), out _)!;
 
         var files = placed.NameServers.Select(n => (n.Name, n.Conf)).Concat(placed.Brokers.Select(b => (b.Name, b.Conf))).ToList();
         Assert.All(files, file => Assert.Equal(release, file.Conf.Get("behaveLike")));
         Assert.All(files, file => Assert.Equal("127.0.0.1", file.Conf.Get("bindAddress")));
-        Assert.All(files, file => Assert.Null(file.Conf.Get("enablePropertyFilter") ?? file.Conf.Get("recallMessageEnable")));
+        Assert.All(placed.Brokers, broker => Assert.Equal("true", broker.Conf.Get("enablePropertyFilter")));
+        Assert.All(placed.Brokers, broker => Assert.Equal(hasProxy ? "true" : null, broker.Conf.Get("recallMessageEnable")));
         Assert.Empty(RocketMQLint.Check(files).Select(remark => remark.ToString()));
         Assert.Equal(hasProxy, placed.Proxy is not null);
         Assert.All(placed.Brokers, broker => Assert.Equal(hasProxy ? "true" : null, broker.Conf.Get("enableRetryTopicV2")));

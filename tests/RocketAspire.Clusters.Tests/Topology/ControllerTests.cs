@@ -36,10 +36,10 @@ public sealed class ControllerTests
                     "totalReplicas=3",
                     "allAckInSyncStateSet=true",
                     "minInSyncReplicas=2",
-                    "registerNameServerPeriod=10000",
                 ],
                 placed.Brokers[i].Conf.Lines.Select(Text).SkipWhile(static line => !line.StartsWith("flush", StringComparison.Ordinal))
             );
+            Assert.Single(placed.Brokers[i].Conf.Lines.Select(Text), "registerNameServerPeriod=10000");
         }
 
         static string Text(PropertyLine line) => $"{line.Key}={line.Value}";

@@ -2,6 +2,7 @@ using System.Globalization;
 using RocketAspire.Clusters.Publishing;
 using RocketAspire.Hosting;
 using RocketAspire.Hosting.Lint;
+using RocketAspire.Hosting.Publishing;
 using RocketAspire.Hosting.Topology;
 using RocketAspire.Protocol.Config;
 using RocketAspire.TestSupport;
@@ -248,9 +249,8 @@ public sealed class HostFilesTests : IDisposable
     {
         var hosts = Enumerable.Range(1, count).Select(i => string.Create(CultureInfo.InvariantCulture, $"10.0.0.{i}")).ToList();
         Assert.Null(HostsPlacement.Problem(hosts, plan));
-        var topology = TopologyPlanner.Place(plan, new HostsPlacement(hosts, plan.Groups), out var problems);
-        Assert.Empty(problems);
-        foreach (var group in topology!.Brokers.GroupBy(b => b.BrokerName, StringComparer.Ordinal))
+        var (_, topology) = PublishedCluster.Arrange(plan, new(PublishTarget.Hosts, "out", [.. hosts], null, 0));
+        foreach (var group in topology.Brokers.GroupBy(b => b.BrokerName, StringComparer.Ordinal))
         {
             var most = group.GroupBy(b => b.Host, StringComparer.Ordinal).Max(h => h.Count());
             if (group.First().HasElectedMaster)

@@ -82,7 +82,7 @@ internal sealed class Combination(string row)
         if (ReadsLiteTopic) attributes = attributes.Add(GroupAttributes.LiteBindTopic, Topic);
         return ClusterPlan.Named(settings.Topology!, "combined")!.With(settings) with
         {
-            Settings = TestPlans.Of([], lines).Settings,
+            Settings = [TestPlans.LongSlaveTimeout, .. TestPlans.Of([], lines).Settings],
             Topics = [new(Topic) { Kind = Kind, Queues = 2 }],
             ConsumerGroups = [new(Group) { IsOrdered = IsOrdered, Pops = Pops, MaxRetries = MaxRetries, Attributes = attributes }],
             Access = Account is null ? null : new("secret-of-nodes", [Service]),

@@ -1,5 +1,5 @@
+using RocketAspire.Clusters.Topology;
 using RocketAspire.Hosting.Topology;
-using RocketAspire.Protocol.Config;
 
 namespace RocketAspire.Clusters.Publishing.Containers;
 
@@ -15,10 +15,5 @@ internal abstract class PublishedPlacement : Placement
     /// <summary>A container's address is only known when it runs.</summary>
     public override bool WritesAddress => false;
 
-    public override IReadOnlyList<KeyValuePair<string, string>> Defaults { get; } =
-    [
-        BrokerConf.DefaultTopicQueueNums.With(QueueCounts.RocketAspireDefault),
-        new("autoCreateTopicEnable", "true"),
-        new("autoCreateSubscriptionGroup", "true"),
-    ];
+    public override IReadOnlyList<KeyValuePair<string, string>> Defaults => SharedDefaults.OfCreation;
 }

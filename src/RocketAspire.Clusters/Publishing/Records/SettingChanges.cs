@@ -28,7 +28,7 @@ internal sealed class SettingChanges(ClusterRecord old, ClusterRecord now, IRead
         "inSyncReplicas" => "from RocketMQ 5 on, a SYNC_MASTER waits for its slave only with it",
         "totalReplicas" => "it counts the nodes of the group",
         "slaveTimeout" => "a master must answer before its producer gives up",
-        "slaveReadEnable" => "consumers that lag far behind then read from a slave",
+        "slaveReadEnable" => "consumers then read from a slave while its master is gone, or when they lag far behind",
         "enablePropertyFilter" or "recallMessageEnable" or TableSettings.EnableLmq or "enableMultiDispatch" =>
             "what works in development must work here",
         "enableRetryTopicV2" => "groups with similar names would share pop retries",
