@@ -27,7 +27,7 @@ internal sealed class FakeDistribution : IDisposable
         Write("rocketmq/bin/runbroker.sh", Run);
         Write("rocketmq/lib/rocketmq-common-4.9.8.jar", "");
         Write("java/bin/java", $$"""
-            case $1 in -version) echo 'openjdk version "17.0.15" 2025-04-15' >&2; exit;; esac
+            case $* in *-version) echo 'openjdk version "17.0.15" 2025-04-15' >&2; exit;; esac
             for option; do
               case $option in
                 -Duser.home=*) home=${option#-Duser.home=} ;;
@@ -67,6 +67,16 @@ internal sealed class FakeDistribution : IDisposable
 
     /// <summary>Settings as an AppHost takes them, with which the cluster runs on this distribution.</summary>
     public string[] Arguments => ["--engine", "distribution", $"ROCKETMQ_HOME={Home}", $"JAVA_HOME={_folder["java"]}"];
+
+    /// <summary>Gives the folder the jars' names of 5.5.0, and its Java tools that only succeed or fail.</summary>
+    public void BecomeRepairable(bool compiles)
+    {
+        File.Delete(_folder["rocketmq/lib/rocketmq-common-4.9.8.jar"]);
+        foreach (var jar in (string[])["rocketmq-common-5.5.0", "rocketmq-broker-5.5.0", "fastjson2-2.0.59"])
+            Write($"rocketmq/lib/{jar}.jar", "");
+        Write("java/bin/javac", compiles ? "exit 0" : "exit 1");
+        Write("java/bin/jar", "exit 0");
+    }
 
     public void Dispose() => _folder.Dispose();
 

@@ -61,7 +61,19 @@ public sealed class StartFilesTests : IDisposable
         Assert.False(File.Exists(_data["namesrv-1/container/probe"]));
     }
 
-    private void Write(StartFiles files, string release)
+    [Fact]
+    public void The_start_script_has_the_offsets_repair_only_while_it_is_on()
+    {
+        foreach (var isOn in (bool[])[true, false])
+        {
+            Write(new StartFiles(new("podman")), "5.5.0", isOn);
+            var script = File.ReadAllText(_data["broker-a/container/run-node.sh"]);
+            Assert.Equal(isOn, script.Contains("repair_offsets", StringComparison.Ordinal));
+            Assert.DoesNotContain('\r', script);
+        }
+    }
+
+    private void Write(StartFiles files, string release, bool offsetsRepair = false)
     {
         var plan = ClusterPlan.Named("single", "c")! with
         {
@@ -74,6 +86,6 @@ public sealed class StartFilesTests : IDisposable
         };
         var topology = TopologyPlanner.Place(plan, placement, out var problems);
         Assert.Empty(problems);
-        files.Write(topology!, _data.Path, plan.SecretSettings, "{}", admitsPeers: false);
+        files.Write(topology!, _data.Path, plan.SecretSettings, "{}", admitsPeers: false, offsetsRepair);
     }
 }

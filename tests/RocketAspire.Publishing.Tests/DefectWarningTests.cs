@@ -1,3 +1,4 @@
+using RocketAspire.Clusters.Publishing.Records;
 using RocketAspire.Clusters.Topology;
 using RocketAspire.Hosting.Topology;
 using RocketAspire.Protocol.Config;
@@ -30,7 +31,38 @@ public sealed class DefectWarningTests : IDisposable
 
         var lines = summary.Split('\n').Where(static line => line.Contains(NoOffsets, StringComparison.Ordinal)).ToList();
         Assert.Equal(warns ? 1 : 0, lines.Count);
-        Assert.All(lines, static line => Assert.Matches(@"WARNING: .*repeats its history.*5\.3\.3 or 5\.5\.1.*fastjson2", line));
+        Assert.All(lines, static line =>
+            Assert.Matches(@"WARNING: .*repeats its history.*--offsets-repair true.*--image-tag 5\.3\.3", line));
+    }
+
+    [Theory]
+    [MemberData(nameof(RenewalTests.Kinds), MemberType = typeof(RenewalTests))]
+    public void The_repair_restarts_the_brokers_and_stays_until_it_is_turned_off(string kind)
+    {
+        var publisher = new PlanPublisher(_folder["out"], kind);
+        publisher.Publish(PlanPublisher.Usual);
+        var (files, record) = (Published.Files(_folder["out"]), publisher.Record);
+        Assert.False(HasRepair());
+
+        Assert.Contains("adds the offsets repair", publisher.Publish(PlanPublisher.Usual, "offsets-repair=true"));
+        Assert.DoesNotContain(NoOffsets, publisher.Publish(PlanPublisher.Usual));
+        Assert.True(HasRepair());
+        Assert.Equal(["broker-a", "broker-a-s", "broker-b", "broker-b-s"], RecordChanges.ToRestart(record, publisher.Record));
+
+        Assert.Contains(NoOffsets, publisher.Publish(PlanPublisher.Usual, "offsets-repair=false"));
+        Assert.Equal(files, Published.Files(_folder["out"]));
+    }
+
+    [Theory]
+    [InlineData("dledger", "5.3.3")]
+    [InlineData("2m-noslave", "5.5.0")]
+    public void A_cluster_without_the_defect_gets_no_repair(string topology, string release)
+    {
+        var summary = new PlanPublisher(_folder["out"], "compose")
+            .Publish(ClusterPlan.Named(topology, "c")!, "image-tag=" + release, "offsets-repair=true");
+
+        Assert.Contains("without effect on this output: --offsets-repair true", summary);
+        Assert.False(HasRepair());
     }
 
     [Theory]
@@ -64,4 +96,7 @@ public sealed class DefectWarningTests : IDisposable
         Assert.Equal(expected.Length == 0 ? 0 : 1, warnings.Count);
         Assert.All(warnings, line => Assert.Contains(expected, line));
     }
+
+    private bool HasRepair() => Directory.EnumerateFiles(_folder["out"], "*", SearchOption.AllDirectories)
+        .Any(static file => File.ReadAllText(file).Contains("repair_offsets", StringComparison.Ordinal));
 }

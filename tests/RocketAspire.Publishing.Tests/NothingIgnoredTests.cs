@@ -32,6 +32,7 @@ public sealed class NothingIgnoredTests : IDisposable
         ["proxy"] = "false",
         ["telemetry"] = "true",
         ["volumes"] = "true",
+        ["offsets-repair"] = "true",
         ["heap"] = "-Xmx3g",
         ["container-engine"] = "podman",
         ["image"] = "own/rocketmq",

@@ -30,6 +30,19 @@ public sealed class DrillTests
     }
 
     [Theory]
+    [InlineData("applied", true)]
+    [InlineData("failed", false)]
+    public async Task The_verdict_names_the_offsets_repair_only_when_the_broker_confirms_it(string state, bool isNamed)
+    {
+        await using var site = await Site.StartAsync("single", new BrokerSetting(null, "offsetsRepairState", state));
+
+        var verdict = await site.DrillAsync(Ct, afterStop: static () => { });
+
+        Assert.Equal(isNamed, verdict.Lines.Any(static line => line.Contains("production needs it", StringComparison.Ordinal)));
+        Assert.Contains(("offsetsRepair", isNamed), verdict.Values);
+    }
+
+    [Theory]
     [InlineData("dledger")]
     [InlineData("2m-2s-sync")]
     [Trait("Run", "Long")]
@@ -39,6 +52,7 @@ public sealed class DrillTests
 
         Assert.Equal(1, run.ExitCode);
         Assert.Matches(@"offset +lost: broker-a-\w+ had 0 instead of \d+", run.Output);
+        Assert.Matches("release +RocketMQ 5.5.0 with replicas: .*--offsets-repair true", run.Output);
         Assert.Matches(@"\n  lost +0\r?\n", run.Output);
     }
 
@@ -141,10 +155,10 @@ public sealed class DrillTests
 
         public RocketMQConnection Connection { get; } = new(LocalPlan.ClientOf(cluster));
 
-        public static async Task<Site> StartAsync(string topology)
+        public static async Task<Site> StartAsync(string topology, params BrokerSetting[] settings)
         {
             var folder = new TemporaryFolder();
-            var plan = ClusterPlan.Named(topology, "cluster")! with { NameServers = 1 };
+            var plan = ClusterPlan.Named(topology, "cluster")! with { NameServers = 1, Settings = [.. settings] };
             var cluster = new InProcessCluster(PlacedCluster.InFreeBlock(plan, folder.Path), new());
             await cluster.StartAsync(Eventually.Limit, Ct);
             return new(folder, cluster);

@@ -40,8 +40,13 @@ internal sealed class FactsCollector(RocketMQConnection connection, TimeProvider
 
     private static ReplicaGroup? GroupOf(List<BrokerFacts> members, NameServerFacts[] seen) => ReplicaGroup.Of(
         [.. members.Select(static b => b.Node)],
-        [.. from b in members where b.Unreachable is null select new ReplicaNode(b.Node, b.Node.Address, b.Node.Address, b.Runtime)],
+        [.. from b in members where b.Unreachable is null select ReplicaOf(b)],
         seen.Select(static n => n.RegisteredBrokers).OfType<ClusterInfo>());
+
+    private static ReplicaNode ReplicaOf(BrokerFacts broker) => new(broker.Node, broker.Node.Address, broker.Node.Address, broker.Runtime)
+    {
+        IsRepaired = OffsetsRepairState.IsApplied(broker.InForce?.Get(OffsetsRepairState.Key)),
+    };
 
     private static bool IsSilence(Exception e) => e is RemotingConnectException or RemotingSendException or RemotingTimeoutException;
 

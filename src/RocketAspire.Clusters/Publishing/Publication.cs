@@ -61,6 +61,11 @@ internal sealed class Publication
     /// <summary>RocketMQ 4 has no proxy.</summary>
     public bool HasProxy => !Request.WithoutProxy && Request.Release?.HasPop != false;
 
+    /// <summary>A published cluster keeps the repair until the user turns it off, or its release no longer needs it.</summary>
+    public bool RepairsOffsets =>
+        (Request.Containers.OffsetsRepair ?? Request.Former.Record?.RepairsOffsets) == true
+        && OffsetsRepair.Fits(Topology, Request.Release);
+
     /// <summary>The secrets that a broker or a proxy needs.</summary>
     public IEnumerable<string> NodeVariables => Rules is null ? Secrets.OfNodes : Secrets.All.Select(static pair => pair.Name);
 

@@ -88,7 +88,14 @@ internal static class PublishReview
         var release = request.Release ?? ApacheRelease.Find(RocketMQImages.ImageTag)!.Value;
         var doubt = request.Release is null ? "if the nodes run " : "";
         var defects = ReleaseDefects.AllOf(release, traits).ToLookup(static defect => defect.IsWarned);
-        foreach (var defect in defects[true]) yield return $"WARNING: {doubt}{defect.Describe(release)}";
+        foreach (var defect in defects[true])
+        {
+            yield return defect == ReleaseDefects.OffsetsNotCopied && cluster.RepairsOffsets
+                ? $"offsets repair: each broker of RocketMQ {release} compiles it when it starts, and needs a JDK for that; "
+                    + "rocketmq doctor warns when one runs without it"
+                : $"WARNING: {doubt}{defect.Describe(release)}";
+        }
+
         var lesser = defects[false].Count();
         if (request.Release is not null && lesser > 0)
             yield return $"{lesser} lesser defects of this release can appear in this cluster; see apache-defects.md in the manual";

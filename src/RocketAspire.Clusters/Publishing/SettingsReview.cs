@@ -51,6 +51,7 @@ internal static class SettingsReview
         }
 
         if (Is(ClusterOptions.Proxy)) return cluster.HasProxy == (setting.Value == "true");
+        if (Is(ClusterOptions.OffsetsRepair)) return OffsetsRepair.Fits(cluster.Topology, request.Release);
         if (Is(ClusterOptions.Drained)) return request.Former.Record is not null;
         return Is(ClusterOptions.Publish) || option.Commands.HasFlag(ToolCommands.Publish);
     }

@@ -125,6 +125,9 @@ internal static class ClusterOptions
         "The memory of each node that runs on Java; published brokers get 2 GB in a container and 4 GB on a host without it",
         InPublish, byDefault: RocketMQImages.DefaultHeap);
 
+    public static readonly ClusterOption<bool?> OffsetsRepair = Add("offsets-repair", TrueOrFalse,
+        "Makes the replicas of Apache's 5.5.0 copy consumer offsets (default: on in runs; off, or as in the last publish)", InPublish);
+
     public static readonly ClusterOption<string?> ContainerEngine = Add("container-engine", OneOf(["docker", "podman"]),
         "The program that runs containers (default: the first that answers)");
 

@@ -26,6 +26,9 @@ public sealed record ContainerSettings
     /// <summary>Whether the user gave <see cref="Heap"/>. Published brokers have a larger default.</summary>
     internal bool IsHeapChosen { get; init; }
 
+    /// <summary>Null: runs get the repair, and a published cluster stays as it is.</summary>
+    internal bool? OffsetsRepair { get; init; }
+
     /// <summary><c>bridge</c>, <c>host</c> or <c>shared</c>; null leaves the choice to the engine.</summary>
     internal string? Network { get; init; }
 
@@ -62,6 +65,7 @@ public sealed record ContainerSettings
         Registry = settings.Get(ClusterOptions.ImageRegistry),
         Heap = HeapOptions.Complete(settings.Get(ClusterOptions.Heap)),
         IsHeapChosen = settings.Given.Any(static setting => setting.Name == ClusterOptions.Heap.Name),
+        OffsetsRepair = settings.Get(ClusterOptions.OffsetsRepair),
         Network = settings.Get(ClusterOptions.Network),
         OnHostNetwork = settings.Get(ClusterOptions.Network) == "host",
         Volumes = settings.Get(ClusterOptions.Volumes),

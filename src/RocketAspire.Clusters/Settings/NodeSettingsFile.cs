@@ -36,6 +36,8 @@ internal sealed class NodeSettingsFile
         _current = Read(path, catalogue);
         _record = Read(RecordPath, catalogue);
         var lines = _current.Lines.Where(line => _current.Get(line.Key) == line.Value).DistinctBy(static line => line.Key);
+        // A start script writes this key, and it says nothing about the next start.
+        lines = lines.Where(static line => line.Key != OffsetsRepairState.Key);
         // Only Apache's nodes write this key: after a change they replace the file with all their settings.
         var mark = _record.Get("rocketmqHome") is null ? "rocketmqHome" : "clientCallbackExecutorThreads";
         if (_current.Get(mark) is not null && _record.Get(mark) is null) lines = lines.Where(IsChangeInApacheFile);

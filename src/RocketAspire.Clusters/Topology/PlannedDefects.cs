@@ -34,7 +34,12 @@ internal static class PlannedDefects
         RuntimeInformation.OSArchitecture == Architecture.Arm64 ? ClusterTraits.Arm64Image : ClusterTraits.None;
 
     /// <summary>One line for each warned defect. Nodes that imitate a release have only the defects that they reproduce.</summary>
-    public static IEnumerable<string> Warnings(BrokerAbilities brokers, ClusterTraits traits) => brokers.Exact is { } release
-        ? ReleaseDefects.Of(release, traits).Where(defect => !brokers.IsImitated || defect.IsImitated).Select(one => one.Describe(release))
-        : [];
+    /// <param name="except">A defect that the caller reports itself.</param>
+    public static IEnumerable<string> Warnings(BrokerAbilities brokers, ClusterTraits traits, ReleaseDefect? except = null)
+    {
+        if (brokers.Exact is not { } release) return [];
+        return ReleaseDefects.Of(release, traits)
+            .Where(defect => defect != except && (!brokers.IsImitated || defect.IsImitated))
+            .Select(defect => defect.Describe(release));
+    }
 }

@@ -3,6 +3,7 @@ using System.Net;
 using Aspire.Hosting;
 using Aspire.Hosting.ApplicationModel;
 using Microsoft.Extensions.DependencyInjection;
+using RocketAspire.Clusters.Publishing;
 using RocketAspire.Clusters.Settings;
 using RocketAspire.Clusters.Topology;
 using RocketAspire.Hosting.Engines.Distribution;
@@ -64,6 +65,9 @@ internal sealed class DistributionEngine : NodeEngine
     public override bool CopiesCanSign(ClusterTopology topology) =>
         topology.Brokers.All(static broker => broker.HasUsers || broker.IsMaster);
 
+    public override bool TriesOffsetsRepair(ClusterTopology topology) =>
+        _settings.Containers.OffsetsRepair != false && OffsetsRepair.Fits(topology, _home.Release);
+
     public override Placement Placement(int portOffset, string dataPath) =>
         new ApachePlacement(_home.Release, _settings.Host ?? RocketMQSettings.Loopback, portOffset, dataPath);
 
@@ -81,6 +85,7 @@ internal sealed class DistributionEngine : NodeEngine
         }
         JavaShim.Write(dataPath, _java);
         Launcher.Write(dataPath);
+        if (TriesOffsetsRepair(topology)) RepairScript.Write(dataPath, _java);
         if (topology.Access is null || _home.Release >= ApacheRelease.FirstWithUsers) return;
         foreach (var broker in topology.Brokers) _home.CopyLogSettingsTo(Path.Combine(dataPath, broker.Name));
     }
@@ -90,10 +95,10 @@ internal sealed class DistributionEngine : NodeEngine
 
     protected override IResourceBuilder<IRocketMQNode> Add(string name, Func<PlannedNode> plan)
     {
-        var (script, log) = plan().Broker is null ? (_home.NameServerScript, "namesrv.log") : (_home.BrokerScript, "broker.log");
+        var log = plan().Broker is null ? "namesrv.log" : "broker.log";
         var resource = App.AddResource(new RocketMQProcessResource(name, plan().Identity, "sh", plan().DataPath))
-            .WithArgs(context =>
-                AddAll(context.Args, [Launcher.PathIn(plan().DataPath), OrderlyEnd.Seconds, Home(), script, "-c", plan().ConfigFile]))
+            .WithArgs(context => AddAll(
+                context.Args, [Launcher.PathIn(plan().DataPath), OrderlyEnd.Seconds, Home(), ScriptOf(plan()), "-c", plan().ConfigFile]))
             .WithEnvironment(RocketMQHome.Variable, _home.Path)
             .WithEnvironment(JavaHome, () => JavaShim.HomeIn(plan().DataPath))
             .WithEnvironment(SearchPath, () => JavaShim.BinIn(plan().DataPath) + Path.PathSeparator + Given(SearchPath))
@@ -105,6 +110,13 @@ internal sealed class DistributionEngine : NodeEngine
         return resource;
 
         string Home() => Path.Combine(plan().DataPath, plan().Name);
+    }
+
+    private string ScriptOf(PlannedNode node)
+    {
+        if (node.Broker is null) return _home.NameServerScript;
+        var isRepaired = node.Identity.Cluster.Topology is { } topology && TriesOffsetsRepair(topology);
+        return isRepaired ? RepairScript.PathIn(node.DataPath) : _home.BrokerScript;
     }
 
     /// <summary>ACL 1.0 reads its files below this folder. The distribution's own folder has sample accounts with known secrets.</summary>

@@ -53,6 +53,7 @@ internal sealed class ClusterStart : IDisposable
                     await start.CheckAsync(node, cancellationToken).ConfigureAwait(false);
             }
         );
+        app.Eventing.Subscribe<ResourceReadyEvent>(new RepairNotice(cluster.Resource, plan).OnReadyAsync);
         return start.PrepareAsync;
     }
 
@@ -106,7 +107,9 @@ internal sealed class ClusterStart : IDisposable
             if (!_cluster.IsDataTemporary) _lock.Take(_cluster.DataPath);
             await _plan.Engine.PrepareAsync(topology, _cluster.DataPath, cancellationToken).ConfigureAwait(false);
             DataFolder.Write(_plan.Planned!, _cluster.DataPath, _cluster.Notices.Warn);
-            foreach (var line in PlannedDefects.Warnings(topology.Abilities, TraitsOf(topology))) _cluster.Notices.WarnOfPart(line);
+            var toldLater = _plan.Engine.TriesOffsetsRepair(topology) ? ReleaseDefects.OffsetsNotCopied : null;
+            foreach (var line in PlannedDefects.Warnings(topology.Abilities, TraitsOf(topology), toldLater))
+                _cluster.Notices.WarnOfPart(line);
             if (_plan.Engine.ExposureWarning is { } exposure) _cluster.Notices.WarnOfPart(exposure);
             _isPrepared = true;
         }

@@ -25,7 +25,7 @@ internal sealed class SettingsReader
     [
         ClusterOptions.Topology, ClusterOptions.BehaveLike, ClusterOptions.PortOffset, ClusterOptions.NameServers,
         ClusterOptions.ReadyLimit, ClusterOptions.ProxyRemoting, ClusterOptions.DataPath, ClusterOptions.Publish,
-        ClusterOptions.TemporaryData,
+        ClusterOptions.TemporaryData, ClusterOptions.OffsetsRepair,
     ];
 
     private readonly HashSet<string> _remarks = [];

@@ -1,4 +1,5 @@
 using System.Globalization;
+using RocketAspire.Protocol.Config;
 
 namespace RocketAspire.Operations.Drills;
 
@@ -37,6 +38,12 @@ internal sealed record DrillVerdict
     /// <summary>Whether another node has reported the group's offset during the outage.</summary>
     public bool HasAskedReplica { get; init; }
 
+    /// <summary>Whether the stopped node has reported that it ran with the offsets repair.</summary>
+    public bool IsRepaired { get; init; }
+
+    /// <summary>That of the stopped node; null for the embedded engine without <c>behaveLike</c>.</summary>
+    public ApacheRelease? Release { get; init; }
+
     public bool IsPassed => Failures.Count == 0;
 
     public string Conclusion => !IsPassed ? "failed: " + string.Join("; ", Failures)
@@ -55,6 +62,7 @@ internal sealed record DrillVerdict
         Row("unreadable", $"{Unreadable} during the outage"),
         Row("writes paused", Pause.TotalSeconds.ToString("0.00", CultureInfo.InvariantCulture) + " s" + UntilReturn),
         Row("offset", OffsetText),
+        .. ReleaseNote is { } note ? [Row("release", note)] : Array.Empty<string>(),
         Conclusion,
     ];
 
@@ -64,7 +72,19 @@ internal sealed record DrillVerdict
         ("passed", IsPassed), ("group", Group), ("promise", Promise.Text), ("stopped", Stopped), ("successor", Successor),
         ("acknowledged", Acknowledged), ("lost", Lost), ("repeated", Repeated), ("unreadable", Unreadable),
         ("writesPausedMs", (long)Pause.TotalMilliseconds), ("offsetKept", LostOffset is null),
+        ("offsetsRepair", IsRepaired), ("releaseNote", ReleaseNote),
     ];
+
+    private string? ReleaseNote
+    {
+        get
+        {
+            if (IsRepaired) return $"{Stopped} ran with the offsets repair for RocketMQ 5.5.0; {OffsetsRepairState.Advice}";
+            var defect = ReleaseDefects.OffsetsNotCopied;
+            if (LostOffset is null || !HasAskedReplica || Release is not { } release || !defect.Affects(release)) return null;
+            return defect.Describe(release);
+        }
+    }
 
     private string OffsetText => LostOffset is not null ? "lost: " + LostOffset
         : "the stopped consumer group kept it" + (HasAskedReplica ? "" : $" at {Stopped}; no other node answered during the outage");

@@ -1,4 +1,5 @@
 using RocketAspire.Client;
+using RocketAspire.Protocol.Config;
 
 namespace RocketAspire.Operations.Drills;
 
@@ -92,12 +93,20 @@ internal sealed class FailoverDrill
     {
         await AwaitBatchAsync(ForRequests, token).ConfigureAwait(false);
         // The group may have lost a node, or elected another leader, during the wait for the replicas.
-        var (leader, _) = await LeaderAsync(token).ConfigureAwait(false);
+        var (leader, setup) = await LeaderAsync(token).ConfigureAwait(false);
         await DemandSurvivorsAsync(leader, promise, token).ConfigureAwait(false);
         token.ThrowIfCancellationRequested();
 
         _say($"stopping the {promise.Role} {leader}");
-        var verdict = new DrillVerdict { Group = _nodes.Group, Promise = promise, Stopped = leader, StopVerb = _nodes.StopVerb };
+        var verdict = new DrillVerdict
+        {
+            Group = _nodes.Group,
+            Promise = promise,
+            Stopped = leader,
+            StopVerb = _nodes.StopVerb,
+            IsRepaired = OffsetsRepairState.IsAppliedIn(setup.Settings),
+            Release = setup.Release,
+        };
         var stopBegan = _time.GetTimestamp();
         long stopEnded;
         try

@@ -78,6 +78,8 @@ public static class BrokerConf
 
     public static readonly BrokerConfKey<ImitatedRelease?> BehaveLike = Table.BehaveLike();
     internal static readonly BrokerConfKey<string> PublishedRevision = Table.PublishedRevision();
+    internal static readonly BrokerConfKey<string> RepairState =
+        Table.Text(OffsetsRepairState.Key, null, "the outcome of --offsets-repair; the broker's start script sets it", ConfVersions.Ours);
 
     // Topics, groups and clients
     public static readonly BrokerConfKey<int> DefaultTopicQueueNums =

@@ -11,7 +11,8 @@ internal static class ReleaseDefects
         ClusterTraits.Replicas,
         "After the first pull of a consumer or tool, slaves and followers copy no consumer offsets (apache/rocketmq issue 10284). "
             + "After a failover, each group repeats its history or skips its backlog.",
-        "Use 5.3.3 or 5.5.1, or replace the fastjson2 jar in the release's lib folder with version 2.0.63.")
+        "Publish with --offsets-repair true, or with --image-tag 5.3.3. "
+            + "On hosts you can also use 5.5.1, or replace the fastjson2 jar in the release's lib folder with version 2.0.63.")
     {
         IsWarned = true,
         IsImitated = true,

@@ -102,7 +102,10 @@ internal sealed class RunningCluster : IAsyncDisposable
     {
         var nodes = Groups.First(one => one.Key == group).ToList();
         var answering = nodes.Where(static one => one.Failure is null)
-            .Select(static one => new ReplicaNode(one.Node.Broker!, one.Address, one.Registered, one.Runtime));
+            .Select(static one => new ReplicaNode(one.Node.Broker!, one.Address, one.Registered, one.Runtime)
+            {
+                IsRepaired = OffsetsRepairState.IsAppliedIn(one.Settings),
+            });
         var views = nameServers.Select(static one => one.RegisteredBrokers!);
         return ReplicaGroup.Of([.. nodes.Select(static one => one.Node.Broker!)], [.. answering], views);
     }

@@ -277,6 +277,25 @@ public sealed class CheckTests
         Assert.Empty(Defects(SoundFacts.Of("dledger").Running("4.9.8", isEngine: true)));
     }
 
+    [Theory]
+    [InlineData(true, DoctorSeverity.Ok)]
+    [InlineData(false, DoctorSeverity.Warn)]
+    public void The_warning_of_5_5_0_ends_only_when_the_copies_are_repaired_too(bool areRepaired, DoctorSeverity expected)
+    {
+        var facts = SoundFacts.Of("dledger").Running("5.5.0").Reporting(report => report with
+        {
+            SawOffsetsCopied = !areRepaired,
+            Group = report.Group with
+            {
+                Leader = report.Group.Leader with { IsRepaired = true },
+                Copies = [.. report.Group.Copies.Select(copy => copy with { IsRepaired = areRepaired })],
+            },
+        });
+
+        var finding = Assert.Single(DoctorChecks.Examine(facts), static f => (f.Message + f.NextStep).Contains("--offsets-repair"));
+        Assert.Equal(expected, finding.Severity);
+    }
+
     [Fact]
     public void The_report_tells_what_to_do_and_counts()
     {

@@ -52,6 +52,15 @@ public sealed class KeptSettingsTests : IDisposable
     }
 
     [Fact]
+    public void The_outcome_of_the_offsets_repair_does_not_reach_the_next_run()
+    {
+        Start(0);
+        File.AppendAllText(Conf, "offsetsRepairState=applied\n");
+        Assert.Null(Start(0).Get("offsetsRepairState"));
+        Assert.Empty(_reported);
+    }
+
+    [Fact]
     public void A_file_of_an_earlier_release_keeps_nothing_of_its_plan()
     {
         Start(0, "maxMessageSize=5000");

@@ -25,7 +25,8 @@ internal sealed class ClusterNodes : IAsyncDisposable
         {
             NameServers = 1,
             // On a busy machine, a slave can need more than the default of 1 s.
-            Settings = [new(null, "slaveTimeout", "3000"), .. settings.Select(static pair => new BrokerSetting(null, pair.Key, pair.Value))],
+            Settings =
+                [new(null, "slaveTimeout", "3000"), .. settings.Select(static pair => new BrokerSetting(null, pair.Key, pair.Value))],
         };
         Topology = TopologyPlanner.Place(plan, new FreePlacement(folder), out var problems)
             ?? throw new InvalidOperationException(string.Join('\n', problems));

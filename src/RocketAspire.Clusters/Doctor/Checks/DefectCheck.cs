@@ -11,12 +11,23 @@ internal static class DefectCheck
 {
     private const string Name = "release";
 
-    public static IEnumerable<DoctorFinding> Examine(ClusterFacts facts) =>
+    public static IEnumerable<DoctorFinding> Examine(ClusterFacts facts) => [.. Defects(facts), .. Repairs(facts)];
+
+    private static IEnumerable<DoctorFinding> Repairs(ClusterFacts facts) =>
+        from report in facts.Replication
+        where report.Group is { IsRepaired: true, IsComplete: true, Copies.Count: > 0 }
+        select DoctorFinding.Ok(Name, $"{report.Group.Name} runs with the offsets repair; {OffsetsRepairState.Advice}");
+
+    /// <summary>What a repaired leader lets its copies read says nothing about a successor without the repair.</summary>
+    private static bool CopiesOffsets(ReplicationReport report) =>
+        report.Group.Leader.IsRepaired ? report.Group.IsRepaired : report.SawOffsetsCopied;
+
+    private static IEnumerable<DoctorFinding> Defects(ClusterFacts facts) =>
         from report in facts.Replication
         from node in report.Group.Copies.Prepend(report.Group.Leader)
         where node.Release is not null
         from defect in ReleaseDefects.Of(node.Release!.Value, TraitsOf(facts, report))
-        where node.Has(defect) && !(defect == ReleaseDefects.OffsetsNotCopied && report.SawOffsetsCopied)
+        where node.Has(defect) && !(defect == ReleaseDefects.OffsetsNotCopied && CopiesOffsets(report))
         group report.Group.Name by (node.Release, Defect: defect) into same
         let text = $"RocketMQ {same.Key.Release}{same.Key.Defect.Condition} on {string.Join(", ", same.Distinct())}"
         select DoctorFinding.Warn(Name, $"{text}: {same.Key.Defect.Symptom}", same.Key.Defect.WayOut);

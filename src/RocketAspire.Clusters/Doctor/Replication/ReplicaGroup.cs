@@ -10,6 +10,9 @@ internal sealed record ReplicaGroup(ReplicaNode Leader, IReadOnlyList<ReplicaNod
 {
     public string Name => Leader.Node.BrokerName;
 
+    /// <summary>Each node needs the offsets repair, because a copy may become the leader.</summary>
+    public bool IsRepaired => Leader.IsRepaired && Copies.All(static copy => copy.IsRepaired);
+
     /// <summary>Returns null unless the name servers agree on a master, and that one answers.</summary>
     /// <param name="nodes">All nodes of the group, in their order.</param>
     /// <param name="views">What each name server lists.</param>

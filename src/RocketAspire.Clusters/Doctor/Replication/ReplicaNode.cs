@@ -19,6 +19,9 @@ internal sealed record ReplicaNode(BrokerNode Node, string Address, string Regis
 
     public ApacheRelease? Release => Runtime.Release;
 
+    /// <summary>Whether it reports that it runs with the offsets repair.</summary>
+    public bool IsRepaired { get; init; }
+
     public bool AsksForAccount => Node.HasUsers || Node.Settings.Get(BrokerConf.AclEnable);
 
     /// <summary>Whether its release has the defect. The engine names a release too, and has only the defects that it imitates.</summary>

@@ -27,7 +27,8 @@ internal sealed record ReplicationReport(ReplicaGroup Group, IReadOnlyList<Repli
         get
         {
             var defect = ReleaseDefects.OffsetsNotCopied;
-            if (Faults.Count > 0 || SawOffsetsCopied || Group.Copies.FirstOrDefault(copy => copy.Has(defect)) is not { } node) return [];
+            if (Faults.Count > 0 || SawOffsetsCopied || Group.IsRepaired) return [];
+            if (Group.Copies.FirstOrDefault(copy => copy.Has(defect)) is not { } node) return [];
             var message = $"no offset reached the copies of {Group.Name} during the check; a defect of RocketMQ {node.Release}";
             return [DoctorFinding.Warn(ReplicationFault.Check, $"{message}: {defect.Symptom}", defect.WayOut)];
         }

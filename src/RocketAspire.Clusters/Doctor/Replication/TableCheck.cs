@@ -87,7 +87,7 @@ internal sealed class TableCheck(ReplicaGroup group, RocketMQConnection connecti
         (ReleaseDefect Defect, bool Fits)[] known =
         [
             (ReleaseDefects.UnsignedCopies, _leader.AsksForAccount),
-            (ReleaseDefects.OffsetsNotCopied, gap.Offsets.Keys.Count > 0),
+            (ReleaseDefects.OffsetsNotCopied, gap.Offsets.Keys.Count > 0 && !_leader.IsRepaired),
             (ReleaseDefects.TopicsNotCopied, gap.Topics.Names.Count > 0),
         ];
         return known.Where(one => one.Fits && gap.Copy.Has(one.Defect)).Select(static one => one.Defect).FirstOrDefault();

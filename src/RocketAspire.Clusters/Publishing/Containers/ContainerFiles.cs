@@ -24,6 +24,9 @@ internal static class ContainerFiles
         .. new[] { HealthScript, RunScript }.Select(static name => (name, HostScripts.Read("Containers." + name))),
     ];
 
+    public static IEnumerable<(string Name, string Text)> ScriptsWith(bool offsetsRepair) =>
+        Scripts.Select(file => offsetsRepair && file.Name == RunScript ? (file.Name, OffsetsRepair.InContainer(file.Text)) : file);
+
     /// <summary>Only proxies mount it, because Compose replaces each container whose mounts change.</summary>
     public static (string Name, string Text) ProxyScript => ("run-proxy.sh", HostScripts.Read("Containers.run-proxy.sh"));
 
@@ -31,8 +34,9 @@ internal static class ContainerFiles
     public static string[] ProxyCommand => ["bash", $"{ConfigFolder}/{ProxyScript.Name}"];
 
     /// <summary>The scripts, the accounts of ACL 1.0, and the settings of TLS.</summary>
-    public static IEnumerable<(string Name, string Text)> Of(Publication cluster) =>
-        (cluster.Rules is { } rules ? Scripts.Append((AccountFiles.RulesName, rules)) : Scripts).Concat(cluster.Tls?.Scripts ?? []);
+    public static IEnumerable<(string Name, string Text)> Of(Publication cluster) => ScriptsWith(cluster.RepairsOffsets)
+        .Concat(cluster.Rules is { } rules ? [(AccountFiles.RulesName, rules)] : [])
+        .Concat(cluster.Tls?.Scripts ?? []);
 
     public static string VolumeFolder(NodeFile node) => node.IsNameServer ? NameServerFolder : StoreFolder;
 

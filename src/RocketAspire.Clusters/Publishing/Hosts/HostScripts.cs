@@ -10,6 +10,9 @@ internal static class HostScripts
     public static IEnumerable<(string Name, string Text)> All =>
         Names.Select(n => (n, Read("Hosts." + n))).Prepend((Publication.AccessScript, Publication.AccessText));
 
+    public static IEnumerable<(string Name, string Text)> With(bool offsetsRepair) =>
+        All.Select(file => offsetsRepair && file.Name == "run-node.sh" ? (file.Name, OffsetsRepair.OnHost(file.Text)) : file);
+
     /// <summary>A text that is part of this assembly.</summary>
     internal static string Read(string name)
     {

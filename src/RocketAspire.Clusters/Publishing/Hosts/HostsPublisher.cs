@@ -65,7 +65,8 @@ internal static class HostsPublisher
             if (cluster.PeersOf(node) is { } peers) yield return new($"{host}/conf/{node.FileName}.peers", peers + "\n");
         }
 
-        foreach (var (name, text) in HostScripts.All) yield return new($"{host}/{name}", text, IsExecutable: text[1] == '!');
+        foreach (var (name, text) in HostScripts.With(cluster.RepairsOffsets))
+            yield return new($"{host}/{name}", text, IsExecutable: text[1] == '!');
         if (cluster.Setup is { } setup) yield return new($"{host}/{SetupScript.Name}", setup, IsExecutable: true);
         if (cluster.Rules is { } rules) yield return new($"{host}/conf/{AccountFiles.RulesName}", rules);
         foreach (var (name, text) in cluster.Tls?.Scripts ?? []) yield return new($"{host}/{name}", text);

@@ -22,6 +22,9 @@ internal sealed record ClusterRecord(string Name, PublishTarget Target, IReadOnl
 
     public bool HasDashboard { get; init; }
 
+    /// <summary>Whether the start scripts have the <see cref="OffsetsRepair"/>.</summary>
+    public bool RepairsOffsets { get; init; }
+
     /// <summary>Null: the usual heaps.</summary>
     public string? Heap { get; init; }
 

@@ -34,7 +34,7 @@ internal static class RecordFile
     private static readonly string[] Keys =
     [
         "version", "name", "kind", "release", "image", "project", "projectIsPinned", "portOffset", "hosts", "proxies", "proxyRevision",
-        "dashboard", "heap", "brokerCpus", "proxyAddress", "secrets", "secretsRevision", "brokerSettings", "nodes",
+        "dashboard", "offsetsRepair", "heap", "brokerCpus", "proxyAddress", "secrets", "secretsRevision", "brokerSettings", "nodes",
     ];
 
     public static string Write(ClusterRecord record)
@@ -53,6 +53,7 @@ internal static class RecordFile
             ("proxies", OrNull(record.Proxies)),
             ("proxyRevision", record.ProxyRevision),
             ("dashboard", record.HasDashboard ? true : null),
+            ("offsetsRepair", record.RepairsOffsets ? true : null),
             ("heap", record.Heap),
             ("brokerCpus", record.BrokerCpus),
             ("proxyAddress", record.ProxyAddress),
@@ -102,6 +103,7 @@ internal static class RecordFile
             Proxies = root.Texts("proxies"),
             ProxyRevision = root.Text("proxyRevision"),
             HasDashboard = root.Truth("dashboard") == true,
+            RepairsOffsets = root.Truth("offsetsRepair") == true,
             Heap = ReadHeap(root),
             BrokerCpus = root.Number("brokerCpus", 1, int.MaxValue),
             ProxyAddress = root.Text("proxyAddress"),

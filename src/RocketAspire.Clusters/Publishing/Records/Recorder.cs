@@ -31,6 +31,7 @@ internal sealed class Recorder(Publication cluster)
             },
             IsProjectPinned = _request.ComposeProject.IsPinned,
             HasDashboard = _request.HasDashboard,
+            RepairsOffsets = cluster.RepairsOffsets,
             Heap = _request.Containers.IsHeapChosen ? _request.Containers.Heap : null,
             BrokerCpus = _request.BrokerCpus,
             ProxyAddress = _request.ProxyAddress,
@@ -72,6 +73,8 @@ internal sealed class Recorder(Publication cluster)
         var settings = string.Concat(
             nodes.SelectMany(static node =>
                 node.Conf.Lines.Select(static line => $"{line.Key}={line.Value}\n").Order(StringComparer.Ordinal)));
+        // The repair takes effect only when a broker restarts.
+        if (cluster.RepairsOffsets && !nodes[0].IsNameServer) settings += "offsets repair\n";
         return nodes[0].IsNameServer
             ? Revision(settings, NodeMemory.OfOther(_request.Containers))
             : Revision(settings, NodeMemory.OfBroker(_request.Containers), _request.BrokerCpus, cluster.Rules, cluster.PeersOf(nodes[0]),

@@ -148,6 +148,9 @@ internal sealed class ContainerNodes : NodeEngine
     public override bool CopiesCanSign(ClusterTopology topology) =>
         _network.Reach == ContainerReach.OwnAddress || topology.Brokers.All(static broker => broker.HasUsers || broker.IsMaster);
 
+    public override bool TriesOffsetsRepair(ClusterTopology topology) =>
+        !_image.IsOurs && _settings.Containers.OffsetsRepair != false && OffsetsRepair.Fits(topology, topology.Abilities.Exact);
+
     protected override IEnumerable<IResource> OptionalResources => _optional.Added.Values;
 
     /// <exception cref="RocketMQSettingException">A file can't be written.</exception>
@@ -159,7 +162,7 @@ internal sealed class ContainerNodes : NodeEngine
         {
             var (first, admitsPeers) = (topology.NameServers[0].Name, _network.Reach == ContainerReach.OwnAddress);
             await _files.ProbeAsync(dataPath, first, _image.Name, _slot.Label, cancellationToken).ConfigureAwait(false);
-            _files.Write(topology, dataPath, ClusterBuilder.Of(_cluster).SecretSettings, proxy, admitsPeers);
+            _files.Write(topology, dataPath, ClusterBuilder.Of(_cluster).SecretSettings, proxy, admitsPeers, TriesOffsetsRepair(topology));
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {

@@ -68,7 +68,8 @@ internal sealed class StartFiles(ContainerProgram program)
     /// <param name="proxy">The proxy's settings; null without a proxy.</param>
     /// <param name="admitsPeers">Whether ACL 1.0 admits the nodes of a group by their addresses, without an account.</param>
     /// <exception cref="IOException">A file can't be written.</exception>
-    public void Write(ClusterTopology topology, string dataPath, IEnumerable<string> secretSettings, string? proxy, bool admitsPeers)
+    public void Write(
+        ClusterTopology topology, string dataPath, IEnumerable<string> secretSettings, string? proxy, bool admitsPeers, bool offsetsRepair)
     {
         var account = ProbeAccount.Of(topology, dataPath)?.Credentials;
         var secrets = new PublishedSecrets(secretSettings, topology, static broker => FileOf(broker.Name), account);
@@ -80,15 +81,17 @@ internal sealed class StartFiles(ContainerProgram program)
         {
             var peers = topology.Brokers.Where(one => admitsPeers && one.BrokerName == node.BrokerName).Select(static one => one.Host);
             Write(dataPath, node.Name, [(FileOf(node.Name), secrets.Strip(node.Conf).Write()), .. access],
-                [("ROCKETMQ_PEERS", string.Join(' ', peers)), .. variables]);
+                [("ROCKETMQ_PEERS", string.Join(' ', peers)), .. variables], offsetsRepair);
         }
 
         if (proxy is not null) Write(dataPath, ContainerOptionalResources.Proxy, [(ProxyFile.Name, proxy), .. access], [.. variables]);
     }
 
-    private void Write(string dataPath, string node, List<(string Name, string Text)> files, List<(string Name, string Value)> variables)
+    private void Write(
+        string dataPath, string node, List<(string Name, string Text)> files, List<(string Name, string Value)> variables,
+        bool offsetsRepair = false)
     {
-        files.AddRange(ContainerFiles.Scripts.Where(static file => file.Name != ContainerFiles.HealthScript));
+        files.AddRange(ContainerFiles.ScriptsWith(offsetsRepair).Where(static file => file.Name != ContainerFiles.HealthScript));
         Replace(FolderOf(dataPath, node), files);
         if (_whyNotMounted is not null)
         {

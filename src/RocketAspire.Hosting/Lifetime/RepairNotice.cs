@@ -1,0 +1,76 @@
+using System.Collections.Concurrent;
+using Aspire.Hosting.ApplicationModel;
+using RocketAspire.Client;
+using RocketAspire.Clusters.Publishing;
+using RocketAspire.Hosting.Readiness;
+using RocketAspire.Hosting.Topology;
+using RocketAspire.Operations;
+using RocketAspire.Operations.Drills;
+using RocketAspire.Protocol.Config;
+
+namespace RocketAspire.Hosting.Lifetime;
+
+/// <summary>Asks started brokers whether they run with the <see cref="OffsetsRepair"/>, and says so, or warns of the defect.</summary>
+internal sealed class RepairNotice(RocketMQClusterResource cluster, ClusterBuilder plan)
+{
+    private static readonly TimeSpan RequestTimeout = TimeSpan.FromSeconds(15);
+
+    private readonly ConcurrentDictionary<string, bool> _warned = [];
+
+    /// <summary>Asks all brokers when the cluster is ready, and later each one that has restarted.</summary>
+    public Task OnReadyAsync(ResourceReadyEvent e, CancellationToken cancellationToken)
+    {
+        var node = e.Resource as IRocketMQNode;
+        if (e.Resource != cluster && node?.Cluster != cluster) return Task.CompletedTask;
+        if (cluster is not { Existing: null, Topology: { } topology }) return Task.CompletedTask;
+        var isDue = plan.Engine.TriesOffsetsRepair(topology) && (node is null || ClusterReadiness.Of(cluster).WasAnnounced);
+        if (isDue) HostTask.Start(e.Services, "the check of the offsets repair", stopping => TellAsync(topology, node, stopping));
+        return Task.CompletedTask;
+    }
+
+    /// <returns>Null when the broker doesn't answer.</returns>
+    private static async Task<BrokerSetup?> AskAsync(RocketMQConnection connection, BrokerNode broker, CancellationToken token)
+    {
+        try
+        {
+            return await BrokerSetup.ReadAsync(connection, broker.Address, token).ConfigureAwait(false);
+        }
+        catch (Exception e) when (DrillQueue.IsClusterFault(e))
+        {
+            return null;
+        }
+    }
+
+    private async Task TellAsync(ClusterTopology topology, IRocketMQNode? restarted, CancellationToken token)
+    {
+        var brokers = OffsetsRepair.ReplicatedBrokers(topology)
+            .Where(one => restarted is null || one.Address == restarted.Address).ToList();
+        var connection = ClusterReadiness.Of(cluster).Connect(RequestTimeout);
+        BrokerSetup?[] setups;
+        await using (connection.ConfigureAwait(false))
+            setups = await Task.WhenAll(brokers.Select(broker => AskAsync(connection, broker, token))).ConfigureAwait(false);
+
+        var lacking = brokers.Where((_, i) => setups[i] is not { } setup || !OffsetsRepairState.IsAppliedIn(setup.Settings)).ToList();
+        if (lacking.Count == 0 && restarted is null)
+            cluster.Notices.WarnOfPart($"RocketMQ 5.5.0 runs with the offsets repair for its replicas; {OffsetsRepairState.Advice}");
+
+        // The tag of an image may name no release.
+        var release = topology.Abilities.Exact ?? setups.Select(static setup => setup?.Release).Max();
+        if (release is { } known && ReleaseDefects.OffsetsNotCopied.Affects(known)) WarnOnce(lacking, known);
+    }
+
+    private void WarnOnce(List<BrokerNode> brokers, ApacheRelease release)
+    {
+        List<string> names = [];
+        foreach (var broker in brokers)
+        {
+            var isNews = _warned.TryAdd(broker.Name, true);
+            if (isNews) names.Add(broker.Name);
+        }
+
+        if (names.Count == 0) return;
+        cluster.Notices.WarnOfPart(
+            $"{string.Join(", ", names)} didn't confirm the offsets repair; the start of a broker's log says why. "
+            + ReleaseDefects.OffsetsNotCopied.Describe(release));
+    }
+}

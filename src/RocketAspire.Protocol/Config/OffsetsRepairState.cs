@@ -1,0 +1,14 @@
+namespace RocketAspire.Protocol.Config;
+
+/// <summary>The setting by which a broker's start script tells whether it repaired <see cref="ReleaseDefects.OffsetsNotCopied"/>.</summary>
+internal static class OffsetsRepairState
+{
+    public const string Key = "offsetsRepairState";
+
+    /// <summary>Follows each statement that brokers run with the repair.</summary>
+    public const string Advice = "production needs it too (--offsets-repair true), or another release (--image-tag 5.3.3)";
+
+    public static bool IsApplied(string? value) => value?.Trim() == "applied";
+
+    public static bool IsAppliedIn(IReadOnlyDictionary<string, string> settings) => IsApplied(settings.GetValueOrDefault(Key));
+}
