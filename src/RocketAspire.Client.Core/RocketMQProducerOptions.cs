@@ -15,8 +15,8 @@ public sealed record RocketMQProducerOptions : RocketMQEndpointOptions
 
     /// <summary>
     /// How many times the producer retries a failed send, on other brokers if possible. The default is 2. Attempts that find no connection,
-    /// no master or a busy broker don't count, and are repeated until <see cref="SendTimeout"/>, so that a send survives a failover. With
-    /// 0, the producer makes exactly one attempt.
+    /// no master, or a broker that is busy or can't store yet don't count, and are repeated until <see cref="SendTimeout"/>, so that a send
+    /// survives a failover. With 0, the producer makes exactly one attempt.
     /// </summary>
     /// <exception cref="ArgumentOutOfRangeException">The value is negative.</exception>
     public int MaxRetries { get; init => field = AtLeast(0, value); } = 2;

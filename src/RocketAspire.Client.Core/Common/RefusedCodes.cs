@@ -37,5 +37,9 @@ internal static class RefusedCodes
     public static bool AreAboutUnknownType(int code, string? remark) =>
         code == ResponseCode.MessageIllegal && Names(remark, "expected type is UNSPECIFIED");
 
+    /// <summary>Too few replicas follow the master.</summary>
+    public static bool AreAboutReplicas(int code, string? remark) =>
+        code == ResponseCode.SystemError && Names(remark, "in-sync replicas not enough");
+
     private static bool Names(string? remark, string word) => remark?.Contains(word, StringComparison.OrdinalIgnoreCase) == true;
 }

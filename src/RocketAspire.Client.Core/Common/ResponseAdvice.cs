@@ -33,6 +33,9 @@ internal static class ResponseAdvice
                 "the broker no longer has the message, so nothing is left to settle: its topic was deleted, or the message has expired",
             (RequestCode.UpdateAndCreateSubscriptiongroup, ResponseCode.InvalidParameter)
                 when remark?.Contains("is longer than", StringComparison.Ordinal) == true => $"use a shorter name: {GroupNameLimit}",
+            (RequestCode.PullMessage or RequestCode.LitePullMessage, ResponseCode.SystemBusy)
+                when remark?.StartsWith("[REJECTREQUEST]", StringComparison.Ordinal) == true =>
+                "this broker is a slave that serves no reads: bring its master back, or set slaveReadEnable=true in its configuration",
             (RequestCode.PopLiteMessage, ResponseCode.InvalidParameter) =>
                 "the parent topic needs the attribute message.type=LITE, and the group the attribute lite.bind.topic with its name",
             (_, ResponseCode.ControllerNotLeader) => "another controller leads now: try again",
@@ -62,6 +65,10 @@ internal static class ResponseAdvice
                 ByReference + "; otherwise check the user's policies",
             ResponseCode.SystemError when remark?.Contains("acl", StringComparison.OrdinalIgnoreCase) == true =>
                 "check the access key and the account's permissions",
+            { } known when RefusedCodes.AreAboutReplicas(known, remark) =>
+                "too few replicas follow the master: check that the other brokers of its group run and reach it",
+            ResponseCode.SystemBusy when remark?.StartsWith("[REJECTREQUEST]", StringComparison.Ordinal) == true =>
+                "the broker is a slave, or its disk is overloaded: check that its group has a master, or send fewer messages concurrently",
             ResponseCode.SystemBusy or ResponseCode.FlowControl => "the broker is overloaded: send fewer messages concurrently, or add "
                 + "brokers",
             ResponseCode.ServiceNotAvailable => "the broker accepts no writes: it may be a slave or shutting down, or its disk may be full",

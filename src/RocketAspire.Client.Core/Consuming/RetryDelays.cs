@@ -1,3 +1,4 @@
+using RocketAspire.Client.Common;
 using RocketAspire.Protocol.Config;
 using RocketAspire.Protocol.Remoting;
 

@@ -7,6 +7,7 @@ using RocketAspire.Client.Common;
 using RocketAspire.Client.Messages;
 using RocketAspire.Client.Routing;
 using RocketAspire.Client.Telemetry;
+using RocketAspire.Protocol.Remoting;
 using RocketAspire.Remoting;
 
 namespace RocketAspire.Client.Sending;
@@ -349,20 +350,24 @@ internal sealed class MessageDispatch(RocketMQClient client, RocketMQProducerOpt
     private TimeSpan LimitOf(SendState state) => state.Within(client.Connection.Options.RequestTimeout);
 
     /// <exception cref="RocketMQResponseException">Other brokers would refuse the message too.</exception>
-    private ValueTask RefusedAsync(
+    private async ValueTask RefusedAsync(
         OutgoingMessage message, MessageQueue queue, string address, SendAnswer answer, SendState state,
         CancellationToken cancellationToken)
     {
-        var refused =
-            new RocketMQResponseException(address, message.Code, answer.Code, answer.Remark) { IsStoredBefore = state.MayBeStored };
-        if (!SendCodes.Retried.Contains(answer.Code)) throw refused;
+        var (code, remark) = SendCodes.ShowNoMaster(answer.Code, answer.Remark)
+            ? (ResponseCode.ServiceNotAvailable, "the proxy knows no master of the broker group")
+            : (answer.Code, answer.Remark);
+        var refused = new RocketMQResponseException(address, message.Code, code, remark) { IsStoredBefore = state.MayBeStored };
+        if (!SendCodes.Retried.Contains(code)) throw refused;
         _failures.Failed(queue, refused);
-        var waits = SendCodes.AskToWait(answer.Code, answer.Remark);
-        var refusal = new SendAttempt(queue.BrokerName, address, answer.Code, answer.Remark ?? "no reason given")
+        var waits = RefusedCodes.AreAboutReplicas(code, remark)
+            ? await _failures.CountsReplicasFirstAsync(queue, LimitOf(state), cancellationToken).ConfigureAwait(false)
+            : SendCodes.AskToWait(code, remark);
+        var refusal = new SendAttempt(queue.BrokerName, address, code, remark ?? "no reason given")
         {
-            MayBeStored = !SendCodes.NotStored.Contains(answer.Code),
+            MayBeStored = !waits && !SendCodes.ProveNotStored(code, remark),
         };
-        return FailedAsync(message, state, refusal, refused, waits, cancellationToken);
+        await FailedAsync(message, state, refusal, refused, waits, cancellationToken).ConfigureAwait(false);
     }
 
     private ValueTask<SendAnswer> RequestThroughBrokerPipelineAsync(

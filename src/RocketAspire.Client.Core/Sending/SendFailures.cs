@@ -17,6 +17,15 @@ internal sealed class SendFailures(RocketMQClient client, string group)
     // The usual interval of readiness probes.
     private static readonly TimeSpan Quiet = TimeSpan.FromSeconds(10);
 
+    // A broker group changes its kind of replication only with a new store.
+    private static readonly TimeSpan ProofLifetime = TimeSpan.FromMinutes(10);
+
+    private readonly BrokerAnswers<bool> _countsReplicasFirst = new(client.Time, async queue =>
+        await ProbeAsync(client, group, queue).ConfigureAwait(false) is { } answer
+        && RefusedCodes.AreAboutReplicas(answer.Code, answer.Remark)
+            ? (true, ProofLifetime)
+            : (false, TimeSpan.Zero));
+
     private readonly ConcurrentDictionary<(string Topic, string Broker), Failure> _failures = new();
     private int _count;
     private volatile bool _isEnded;
@@ -40,6 +49,23 @@ internal sealed class SendFailures(RocketMQClient client, string group)
         _ = WatchAsync(queue, failure);
     }
 
+    /// <summary>
+    /// Whether the broker says "in-sync replicas not enough" before it stores. A master does, so it gives this answer also to a message
+    /// that it can't store. A DLedger leader says the same after it has appended a message that its followers haven't confirmed.
+    /// </summary>
+    public async Task<bool> CountsReplicasFirstAsync(MessageQueue queue, TimeSpan limit, CancellationToken cancellationToken)
+    {
+        try
+        {
+            return await _countsReplicasFirst.OfAsync(queue).AsTask().WaitAsync(limit, client.Time, cancellationToken)
+                .ConfigureAwait(false);
+        }
+        catch (TimeoutException)
+        {
+            return false;
+        }
+    }
+
     /// <summary>The producer stops, so its failures no longer matter.</summary>
     public void End() => _isEnded = true;
 
@@ -59,7 +85,8 @@ internal sealed class SendFailures(RocketMQClient client, string group)
             if (_failures.GetValueOrDefault((queue.Topic, queue.BrokerName)) != failure) return;
             if (_isEnded) break;
             if (client.Time.GetElapsedTime(failure.Last) < (failure.StoresNothing ? Interval : Quiet)) continue;
-            if (!failure.StoresNothing || await WhyNothingIsStoredAsync(queue).ConfigureAwait(false) is not { } refusal) break;
+            var refusal = failure.StoresNothing ? await ProbeAsync(client, group, queue).ConfigureAwait(false) : null;
+            if (refusal is not { Code: ResponseCode.ServiceNotAvailable }) break;
             client.FailureLog.Failed(Work(queue), refusal);
         }
 
@@ -67,7 +94,7 @@ internal sealed class SendFailures(RocketMQClient client, string group)
     }
 
     /// <summary>Brokers check their disk and role before a message's size. The heartbeats report a broker that doesn't answer.</summary>
-    private async Task<RocketMQResponseException?> WhyNothingIsStoredAsync(MessageQueue queue)
+    private static async Task<RocketMQResponseException?> ProbeAsync(RocketMQClient client, string group, MessageQueue queue)
     {
         if (client.Routes.MasterOf(queue.BrokerName) is not { } address) return null;
         // Without a template, the broker doesn't create a deleted topic again.
@@ -82,7 +109,6 @@ internal sealed class SendFailures(RocketMQClient client, string group)
         try
         {
             var answer = await UnstorableMessage.SendOversizedAsync(client.Connection, address, header).ConfigureAwait(false);
-            if (answer.Code != ResponseCode.ServiceNotAvailable) return null;
             return new(address, RequestCode.SendMessageV2, answer.Code, answer.Remark);
         }
         catch (Exception e) when (Failures.IsCluster(e) || e is ObjectDisposedException)

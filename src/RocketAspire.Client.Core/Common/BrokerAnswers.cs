@@ -1,4 +1,4 @@
-namespace RocketAspire.Client.Consuming;
+namespace RocketAspire.Client.Common;
 
 /// <summary>Keeps one fact about each broker group for a while. Concurrent callers share one question.</summary>
 /// <param name="ask">Returns the fact with its lifetime.</param>
