@@ -267,11 +267,11 @@ public sealed class RocketMQLitePullConsumer : IAsyncDisposable
 
     /// <summary>
     /// Returns the group's stored offset in a queue, or -1 if there is none. Brokers return 0 instead of -1 while they have the queue's
-    /// first message in memory.
+    /// first message in memory. While the master is away, a slave answers, whose copy of the offset can be older or missing.
     /// </summary>
     /// <exception cref="RocketMQResponseException">The broker refused the request.</exception>
-    public ValueTask<long> GetCommittedAsync(MessageQueue queue, CancellationToken cancellationToken = default) =>
-        _session.Calls.QueryOffsetAsync(Wire(queue), cancellationToken);
+    public async ValueTask<long> GetCommittedAsync(MessageQueue queue, CancellationToken cancellationToken = default) =>
+        Math.Max(-1, await _session.Calls.QueryOffsetAsync(Wire(queue), cancellationToken).ConfigureAwait(false));
 
     /// <summary>Ends the sequence, stores the progress and leaves the group. Uncommitted messages are delivered again.</summary>
     public async ValueTask DisposeAsync()

@@ -6,20 +6,24 @@ using RocketAspire.Protocol.Bodies;
 using RocketAspire.Protocol.Filtering;
 using RocketAspire.Protocol.Headers;
 using RocketAspire.Protocol.Remoting;
+using RocketAspire.Remoting;
 
 namespace RocketAspire.Client.Consuming;
 
 /// <summary>The requests of a consumer group to brokers, except pulls.</summary>
 internal sealed class ConsumerGroupCalls(RocketMQClient client, string group)
 {
+    /// <summary>Stands for an offset that a slave lacks. Slaves copy offsets late, so the master may have one.</summary>
+    public const long NotAtSlave = -2;
+
     public string Group => group;
 
     /// <summary>Returns the group's members, sorted, or null when no broker of the topic returns them.</summary>
     public async ValueTask<List<string>?> MembersAsync(RoutedQueues topic, CancellationToken cancellationToken)
     {
-        foreach (var broker in topic.Route.BrokerDatas.OrderBy(static _ => Random.Shared.Next()))
+        var nodes = topic.Route.BrokerDatas.Select(broker => NodeOf(broker.BrokerName)).OfType<(string Address, long BrokerId)>();
+        foreach (var node in nodes.OrderBy(node => (client.Heartbeats.IsSilent(node.Address), node.BrokerId, Random.Shared.Next())))
         {
-            if (client.Routes.ReaderOf(broker.BrokerName, BrokerData.MasterId) is not { } node) continue;
             try
             {
                 var answer = await AskAsync(
@@ -76,10 +80,10 @@ internal sealed class ConsumerGroupCalls(RocketMQClient client, string group)
         }
     }
 
-    /// <summary>Returns the group's offset in a queue, or -1 when the broker has none.</summary>
+    /// <summary>Returns the group's offset in a queue, -1 when the master has none, or <see cref="NotAtSlave"/>.</summary>
     /// <exception cref="RocketMQResponseException">The broker refused the request.</exception>
     public async ValueTask<long> QueryOffsetAsync(MessageQueue queue, CancellationToken cancellationToken) =>
-        (await QueryOffsetAsync(queue, zeroInYoungQueue: true, cancellationToken).ConfigureAwait(false)).Offset;
+        (await QueryOffsetAsync(OffsetsOf(queue), queue, zeroInYoungQueue: true, cancellationToken).ConfigureAwait(false)).Offset;
 
     /// <summary>
     /// Like <see cref="QueryOffsetAsync(MessageQueue, CancellationToken)"/>, but without the 0 that brokers return for a queue that the
@@ -89,29 +93,30 @@ internal sealed class ConsumerGroupCalls(RocketMQClient client, string group)
     /// <exception cref="RocketMQResponseException">The broker refused the request.</exception>
     public async ValueTask<long> StoredOffsetAsync(MessageQueue queue, CancellationToken cancellationToken)
     {
-        var (offset, version) = await QueryOffsetAsync(queue, zeroInYoungQueue: false, cancellationToken).ConfigureAwait(false);
+        var node = OffsetsOf(queue);
+        var (offset, version) = await QueryOffsetAsync(node, queue, zeroInYoungQueue: false, cancellationToken).ConfigureAwait(false);
         if (offset != 0 || version >= RocketMQVersion.V5_0_0) return offset;
-        var address = AnyOf(queue.BrokerName);
+        var (address, none) = node;
         var answer = await AskAsync(address, RequestCode.GetAllConsumerOffset, new(), cancellationToken).ConfigureAwait(false);
         if (answer.Code != ResponseCode.Success) return 0;
         var table = ResponseBody.Read(address, RequestCode.GetAllConsumerOffset, answer, ConsumerOffsets.Decode);
         // Another member may have stored an offset since the first answer.
-        return table.TryGetValue((queue.Topic, group), out var queues) && queues.TryGetValue(queue.QueueId, out var stored) ? stored : -1;
+        return table.TryGetValue((queue.Topic, group), out var queues) && queues.TryGetValue(queue.QueueId, out var stored) ? stored : none;
     }
 
     private async ValueTask<(long Offset, int Version)> QueryOffsetAsync(
-        MessageQueue queue, bool zeroInYoungQueue, CancellationToken cancellationToken)
+        (string Address, long None) node, MessageQueue queue, bool zeroInYoungQueue, CancellationToken cancellationToken)
     {
-        var address = AnyOf(queue.BrokerName);
+        var (address, none) = node;
         var header = new QueryConsumerOffsetRequestHeader(group, queue.Topic, queue.QueueId) { SetZeroIfNotFound = zeroInYoungQueue };
         var fields = header.ToExtFields().For(queue.BrokerName);
         var answer = await AskAsync(address, RequestCode.QueryConsumerOffset, fields, cancellationToken).ConfigureAwait(false);
-        var offset = answer.Code == ResponseCode.QueryNotFound ? -1 : OffsetIn(answer, address, RequestCode.QueryConsumerOffset);
+        var offset = answer.Code == ResponseCode.QueryNotFound ? none : OffsetIn(answer, address, RequestCode.QueryConsumerOffset);
         return (offset, answer.Version);
     }
 
     /// <summary>Returns the store time of the queue's oldest message in Unix milliseconds; null: the node doesn't tell it.</summary>
-    /// <param name="address">The node to ask; null: the master.</param>
+    /// <param name="address">The node to ask; null: the master, or a slave in its place.</param>
     public async ValueTask<long?> FirstStoreTimeAsync(MessageQueue queue, string? address, CancellationToken cancellationToken)
     {
         var fields = new TopicQueueRequestHeader(queue.Topic, queue.QueueId).ToExtFields().For(queue.BrokerName);
@@ -200,6 +205,8 @@ internal sealed class ConsumerGroupCalls(RocketMQClient client, string group)
     )
     {
         var address = client.Routes.MasterOf(brokerName) ?? throw NoNode(brokerName);
+        // Each topic would wait for a timeout, and hold up the queues of the other brokers.
+        if (client.Heartbeats.HasJustTimedOut(address)) throw new RemotingConnectException(address, "it answers no heartbeats");
         var body = new LockBatchBody(group, client.ClientId, [.. queues.Select(static queue => queue.ToWire())]).Encode();
         var answer = await DemandAsync(address, RequestCode.LockBatchMq, new ExtFields().For(brokerName), body, cancellationToken)
             .ConfigureAwait(false);
@@ -222,7 +229,7 @@ internal sealed class ConsumerGroupCalls(RocketMQClient client, string group)
     {
         foreach (var broker in topic.Route.BrokerDatas)
         {
-            if (broker.MasterAddress is not { } address) continue;
+            if (broker.MasterAddress is not { } address || client.Heartbeats.HasJustTimedOut(address)) continue;
             var body = new CheckClientBody(client.ClientId, group, subscription).Encode();
             try
             {
@@ -288,7 +295,27 @@ internal sealed class ConsumerGroupCalls(RocketMQClient client, string group)
     private ValueTask<PullResult> PullOneAsync(string address, MessageQueue queue, long offset, CancellationToken cancellationToken) =>
         new MessagePuller(client.Connection, group).PullAsync(address, queue, offset, maxMessages: 1, cancellationToken: cancellationToken);
 
-    private string AnyOf(string brokerName) => client.Routes.ReaderOf(brokerName, BrokerData.MasterId)?.Address ?? throw NoNode(brokerName);
+    private string AnyOf(string brokerName) => NodeOf(brokerName)?.Address ?? throw NoNode(brokerName);
+
+    /// <summary>Returns the node to ask for the group's offset, and what it means when this node has none.</summary>
+    private (string Address, long None) OffsetsOf(MessageQueue queue)
+    {
+        var (address, brokerId) = NodeOf(queue.BrokerName) ?? throw NoNode(queue.BrokerName);
+        return (address, brokerId == BrokerData.MasterId ? -1 : NotAtSlave);
+    }
+
+    /// <summary>Selects the master or, while that answers no heartbeats, a slave that does. Routes keep a silent master for long.</summary>
+    private (string Address, long BrokerId)? NodeOf(string brokerName)
+    {
+        var usual = client.Routes.ReaderOf(brokerName, BrokerData.MasterId);
+        if (usual is not { } first || !client.Heartbeats.IsSilent(first.Address)) return usual;
+        foreach (var (id, address) in client.Routes.Brokers.GetValueOrDefault(brokerName)?.BrokerAddrs ?? [])
+        {
+            if (!client.Heartbeats.IsSilent(address)) return (address, id);
+        }
+
+        return usual;
+    }
 
     private static RocketMQResponseException NoNode(string brokerName) =>
         new(brokerName, 0, ResponseCode.BrokerNotExist, "no route contains a broker of this group");

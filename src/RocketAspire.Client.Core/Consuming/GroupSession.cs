@@ -68,12 +68,12 @@ internal abstract class GroupSession
     public async ValueTask StartAsync(CancellationToken cancellationToken)
     {
         if (Client.Scope is { } scope) await scope.JoiningAsync(this, cancellationToken).ConfigureAwait(false);
-        foreach (var subscription in Subscriptions) await PrepareAsync(subscription, cancellationToken).ConfigureAwait(false);
+        await PrepareAsync(Subscriptions, cancellationToken).ConfigureAwait(false);
 
         Client.Groups.Add(Member);
         try
         {
-            await Client.Heartbeats.SendAsync(cancellationToken).ConfigureAwait(false);
+            await Client.Heartbeats.AnnounceAsync(cancellationToken).ConfigureAwait(false);
             await BeginAsync(cancellationToken).ConfigureAwait(false);
         }
         catch
@@ -91,17 +91,17 @@ internal abstract class GroupSession
     /// <exception cref="RocketMQResponseException">A broker doesn't support the subscription's filter.</exception>
     public async ValueTask SubscribeAsync(SubscriptionData subscription, CancellationToken cancellationToken)
     {
-        await PrepareAsync(subscription, cancellationToken).ConfigureAwait(false);
+        await PrepareAsync([subscription], cancellationToken).ConfigureAwait(false);
         foreach (var retries in Settings.ReadsPopRetries ? SubscriptionBuilder.PopRetries([subscription], Settings.Group) : [])
         {
-            await PrepareAsync(retries, cancellationToken).ConfigureAwait(false);
+            await PrepareAsync([retries], cancellationToken).ConfigureAwait(false);
             _subscriptions.TryAdd(retries.Topic, retries);
         }
 
         var isChange = _subscriptions.TryGetValue(subscription.Topic, out var old) && !old.SelectsSame(subscription);
         _subscriptions[subscription.Topic] = subscription;
         if (isChange) OnSubscriptionChanged(subscription.Topic);
-        await Client.Heartbeats.SendAsync(cancellationToken).ConfigureAwait(false);
+        await Client.Heartbeats.AnnounceAsync(cancellationToken).ConfigureAwait(false);
         _ = Starts.FixAsync(subscription.Topic);
         Rebalance();
     }
@@ -111,7 +111,7 @@ internal abstract class GroupSession
     {
         if (!_subscriptions.TryRemove(topic, out _)) return false;
         OnSubscriptionChanged(topic);
-        await Client.Heartbeats.SendAsync(cancellationToken).ConfigureAwait(false);
+        await Client.Heartbeats.AnnounceAsync(cancellationToken).ConfigureAwait(false);
         Rebalance();
         return true;
     }
@@ -135,7 +135,7 @@ internal abstract class GroupSession
     public async Task ResumeMembershipAsync()
     {
         Client.Groups.Add(Member);
-        await Client.Heartbeats.SendAsync(CancellationToken.None).ConfigureAwait(false);
+        await Client.Heartbeats.AnnounceAsync(CancellationToken.None).ConfigureAwait(false);
         Rebalance();
     }
 
@@ -160,13 +160,24 @@ internal abstract class GroupSession
 
     protected ValueTask CloseOwnClientAsync() => _ownsClient ? Client.DisposeAsync() : default;
 
-    private async ValueTask PrepareAsync(SubscriptionData subscription, CancellationToken cancellationToken)
+    private async ValueTask PrepareAsync(IEnumerable<SubscriptionData> subscriptions, CancellationToken cancellationToken)
     {
-        var queues = await Client.Routes.RefreshAsync(subscription.Topic, cancellationToken).ConfigureAwait(false);
-        foreach (var tag in subscription.Tags.Where(static tag => tag.AsSpan().ContainsAny(',', '|')))
-            Log.TagLooksLikeList(_logger, Settings.Group, tag, subscription.Topic);
-        Starts.Subscribe(subscription.Topic, queues?.Readable ?? []);
-        await TextOperators.DemandAsync(Client, Settings.Group, subscription, queues, cancellationToken).ConfigureAwait(false);
-        await CheckAsync(subscription, queues, cancellationToken).ConfigureAwait(false);
+        List<(SubscriptionData Subscription, RoutedQueues? Queues)> topics = [];
+        foreach (var subscription in subscriptions)
+        {
+            var queues = await Client.Routes.RefreshAsync(subscription.Topic, cancellationToken).ConfigureAwait(false);
+            foreach (var tag in subscription.Tags.Where(static tag => tag.AsSpan().ContainsAny(',', '|')))
+                Log.TagLooksLikeList(_logger, Settings.Group, tag, subscription.Topic);
+            Starts.Subscribe(subscription.Topic, queues?.Readable ?? []);
+            topics.Add((subscription, queues));
+        }
+
+        // The checks run together, so that they wait for a silent master only once.
+        await Task.WhenAll(topics.Select(async topic =>
+        {
+            var (subscription, queues) = topic;
+            await TextOperators.DemandAsync(Client, Settings.Group, subscription, queues, cancellationToken).ConfigureAwait(false);
+            await CheckAsync(subscription, queues, cancellationToken).ConfigureAwait(false);
+        })).ConfigureAwait(false);
     }
 }

@@ -108,6 +108,7 @@ internal sealed class QueueFetcher(
             }
             catch (Exception e) when (Failures.IsCluster(e))
             {
+                if (e is OffsetAtMasterException) _queue.SetStarted();
                 if (!await RecoverAsync(e, stop).ConfigureAwait(false)) return;
             }
             catch (Exception e) when (!_queue.IsDropped)
@@ -121,6 +122,9 @@ internal sealed class QueueFetcher(
     private async ValueTask PullAsync(CancellationToken cancellationToken)
     {
         if (_avoided is not null && client.Time.GetElapsedTime(_avoidedSince) > _avoidance) _avoided = null;
+        // Only a failure of the slave is a reason to try a master that keeps heartbeats waiting.
+        if (!_hasFailed && client.Routes.MasterOf(_name.BrokerName) is { } master && client.Heartbeats.HasJustTimedOut(master))
+            _avoided = master;
         if (client.Routes.ReaderOf(_name.BrokerName, _brokerId, _avoided) is not { } node)
         {
             throw new RocketMQResponseException(

@@ -25,15 +25,23 @@ internal sealed class QueueStarts(
 
     private readonly ConcurrentDictionary<string, Subscribed> _topics = new(StringComparer.Ordinal);
 
+    // The configured starts of the queues that wait for their master.
+    private readonly ConcurrentDictionary<MessageQueue, long> _startsAtSlave = new();
+
     private bool IsRemote => offsets is RemoteOffsetStore;
 
     /// <summary>Notes the queues that a topic has at its first subscription.</summary>
     public void Subscribe(string topic, IReadOnlyList<MessageQueue> queues)
     {
         ConcurrentDictionary<MessageQueue, long> starts = [];
-        var isGroupNew = new Lazy<Task<bool>>(() => Failures.Observed(JoinAsync(queues, starts)));
-        var isFixed = new Lazy<Task>(() => Failures.Observed(FixAsync(queues, isGroupNew)));
+        var joined = new Lazy<Task<bool?>>(() => Failures.Observed(JoinAsync(queues, starts)));
+        var isGroupNew = new Lazy<Task<bool>>(() => Failures.Observed(IsGroupNewAsync()));
+        var isFixed = new Lazy<Task>(() => Failures.Observed(FixAsync(queues, joined)));
         _topics.TryAdd(topic, new(client.Time.GetUtcNow(), starts, isGroupNew, isFixed));
+
+        // A master has answered by the time that a queue needs to know.
+        async Task<bool> IsGroupNewAsync() =>
+            await joined.Value.ConfigureAwait(false) ?? await JoinAsync(queues, starts).ConfigureAwait(false) ?? false;
     }
 
     /// <summary>
@@ -47,13 +55,31 @@ internal sealed class QueueStarts(
             : Task.CompletedTask;
 
     /// <summary>Returns the first offset, and whether it is the group's stored progress.</summary>
+    /// <exception cref="OffsetAtMasterException">Only the absent master knows whether the group has progress.</exception>
     public async ValueTask<(long Offset, bool IsStored)> FindAsync(MessageQueue queue, CancellationToken cancellationToken)
     {
-        if (await StoredAsync(queue, cancellationToken).ConfigureAwait(false) is >= 0 and var stored) return (stored, true);
+        var start = await ChooseAsync(queue, cancellationToken).ConfigureAwait(false);
+        // A master takes new messages before this consumer notices its return.
+        var hasWaited = _startsAtSlave.TryRemove(queue, out var noted);
+        return hasWaited && !start.IsStored ? (Math.Min(start.Offset, noted), false) : start;
+    }
+
+    private async ValueTask<(long Offset, bool IsStored)> ChooseAsync(MessageQueue queue, CancellationToken cancellationToken)
+    {
+        var stored = await StoredAsync(queue, cancellationToken).ConfigureAwait(false);
+        if (stored >= 0) return (stored, true);
         // Retries are never skipped.
         if (queue.Topic.StartsWith(TopicNames.RetryPrefix, StringComparison.Ordinal)) return (0, false);
         if (settings.From == ConsumeFromWhere.FirstOffset)
             return (await calls.MinOffsetAsync(queue, cancellationToken).ConfigureAwait(false), false);
+        if (stored == ConsumerGroupCalls.NotAtSlave)
+        {
+            // The configured start could skip the group's backlog, and the first message could repeat days of messages.
+            if (!_startsAtSlave.TryGetValue(queue, out var noted))
+                _startsAtSlave[queue] = noted = await ConfiguredAsync(queue, cancellationToken).ConfigureAwait(false);
+            return noted == 0 ? (0, false) : throw new OffsetAtMasterException(calls.Group, queue);
+        }
+
         var topic = readsWholeTopics ? _topics.GetValueOrDefault(queue.Topic) : null;
         var isNew = topic is null || await topic.IsGroupNew.Value.WaitAsync(cancellationToken).ConfigureAwait(false);
         var configured = await ConfiguredAsync(queue, cancellationToken).ConfigureAwait(false);
@@ -88,30 +114,32 @@ internal sealed class QueueStarts(
             ? calls.SearchOffsetAsync(queue, settings.FromTime, cancellationToken)
             : calls.MaxOffsetAsync(queue, cancellationToken);
 
-    /// <summary>Returns -1 when the group has no progress in the queue.</summary>
+    /// <summary>Returns a negative number when it finds no progress of the group in the queue.</summary>
     private ValueTask<long> StoredAsync(MessageQueue queue, CancellationToken cancellationToken) =>
         IsRemote && settings.From == ConsumeFromWhere.NewOnly
             ? calls.StoredOffsetAsync(queue, cancellationToken)
             : offsets.LoadAsync(queue, cancellationToken);
 
     /// <summary>Most groups aren't new, which one request shows.</summary>
-    private async Task<bool> FixAsync(IReadOnlyList<MessageQueue> queues, Lazy<Task<bool>> isGroupNew) =>
+    private async Task<bool> FixAsync(IReadOnlyList<MessageQueue> queues, Lazy<Task<bool?>> joined) =>
         queues is [var first, ..] && await TryAsync(() => ProgressAsync(first)).ConfigureAwait(false) is not >= 0
-        && await isGroupNew.Value.ConfigureAwait(false);
+        && await joined.Value.ConfigureAwait(false) is true;
 
     /// <summary>
     /// Returns whether the group is new. A new group stores its start in all queues, also in those of other members, so that these aren't
     /// taken for added ones. The starts are chosen first, so that waiting for a broker skips no message.
     /// </summary>
-    private async Task<bool> JoinAsync(IReadOnlyList<MessageQueue> queues, ConcurrentDictionary<MessageQueue, long> starts)
+    /// <returns>Null: only slaves have answered, and they know no progress.</returns>
+    private async Task<bool?> JoinAsync(IReadOnlyList<MessageQueue> queues, ConcurrentDictionary<MessageQueue, long> starts)
     {
         var began = client.Time.GetTimestamp();
-        await Task.WhenAll(queues.Select(queue => TryAsync(async () =>
+        await Task.WhenAll(queues.Except(starts.Keys).Select(queue => TryAsync(async () =>
             starts[queue] = await ConfiguredAsync(queue, CancellationToken.None).ConfigureAwait(false)))).ConfigureAwait(false);
         while (true)
         {
             var progress = await Task.WhenAll(queues.Select(queue => TryAsync(() => ProgressAsync(queue)))).ConfigureAwait(false);
             if (progress.Any(static offset => offset >= 0)) return false;
+            if (progress.Contains(ConsumerGroupCalls.NotAtSlave) && !progress.Contains(-1)) return null;
             // A broker that doesn't answer may have the group's progress.
             if (!progress.Contains(null) || client.Time.GetElapsedTime(began) >= LongestWait) break;
             await Task.Delay(RetryDelay, client.Time).ConfigureAwait(false);
@@ -127,8 +155,10 @@ internal sealed class QueueStarts(
 
     private async ValueTask<long> StoreStartAsync(MessageQueue queue, ConcurrentDictionary<MessageQueue, long> starts)
     {
-        if (await StoredAsync(queue, CancellationToken.None).ConfigureAwait(false) < 0)
-            await calls.UpdateOffsetAsync(queue, starts[queue], CancellationToken.None).ConfigureAwait(false);
+        var stored = await StoredAsync(queue, CancellationToken.None).ConfigureAwait(false);
+        // Members would take a start at the slave for the group's progress, and carry it to the master.
+        if (stored == ConsumerGroupCalls.NotAtSlave) return stored;
+        if (stored < 0) await calls.UpdateOffsetAsync(queue, starts[queue], CancellationToken.None).ConfigureAwait(false);
         starts.TryRemove(queue, out var start);
         return start;
     }

@@ -175,7 +175,7 @@ internal sealed class Rebalancer : IAsyncDisposable
     {
         var members = await _calls.MembersAsync(queues, cancellationToken).ConfigureAwait(false);
         if (members?.Contains(_client.ClientId) == true) return members;
-        await _client.Heartbeats.SendAsync(cancellationToken).ConfigureAwait(false);
+        await _client.Heartbeats.AnnounceAsync(cancellationToken).ConfigureAwait(false);
         return await _calls.MembersAsync(queues, cancellationToken).ConfigureAwait(false);
     }
 }

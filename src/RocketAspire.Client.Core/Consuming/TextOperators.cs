@@ -24,7 +24,7 @@ internal static partial class TextOperators
         var brokers = queues?.Route.BrokerDatas ?? (await AllBrokers.AskAsync(connection, cancellationToken).ConfigureAwait(false)).Brokers;
         foreach (var broker in brokers ?? [])
         {
-            if (broker.MasterAddress is not { } address) continue;
+            if (broker.MasterAddress is not { } address || client.Heartbeats.HasJustTimedOut(address)) continue;
             try
             {
                 var release = await connection.Features

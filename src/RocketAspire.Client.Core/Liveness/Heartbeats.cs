@@ -6,6 +6,7 @@ using RocketAspire.Client.Routing;
 using RocketAspire.Protocol.Bodies;
 using RocketAspire.Protocol.Headers;
 using RocketAspire.Protocol.Remoting;
+using RocketAspire.Remoting;
 
 namespace RocketAspire.Client.Liveness;
 
@@ -17,6 +18,9 @@ internal sealed class Heartbeats : IAsyncDisposable
 {
     private static readonly TimeSpan RetryDelay = TimeSpan.FromSeconds(2);
 
+    // Longer than the time between two failed heartbeats in the first minutes of an outage.
+    private static readonly TimeSpan RecentTime = TimeSpan.FromSeconds(10);
+
     private readonly RocketMQConnection _connection;
     private readonly TopicRoutes _routes;
     private readonly ClientGroups _groups;
@@ -26,6 +30,9 @@ internal sealed class Heartbeats : IAsyncDisposable
 
     // Brokers that didn't answer, by address, with the time of the first failure.
     private readonly ConcurrentDictionary<string, long> _silentSince = new(StringComparer.Ordinal);
+
+    // Those of them that kept their last heartbeat waiting, with the time at which it failed.
+    private readonly ConcurrentDictionary<string, long> _timedOutAt = new(StringComparer.Ordinal);
 
     // The groups that a node refused at its last heartbeat, by address.
     private readonly ConcurrentDictionary<string, List<Refusal>> _refusals = new(StringComparer.Ordinal);
@@ -53,6 +60,26 @@ internal sealed class Heartbeats : IAsyncDisposable
 
     public void SendSoon() => _loop.Wake();
 
+    /// <summary>The node didn't answer its last heartbeat.</summary>
+    public bool IsSilent(string address) => _silentSince.ContainsKey(address);
+
+    /// <summary>A request to this node would probably wait for its whole timeout.</summary>
+    public bool HasJustTimedOut(string address) =>
+        _timedOutAt.TryGetValue(address, out var at) && _connection.Options.Time.GetElapsedTime(at) < RecentTime;
+
+    /// <summary>
+    /// Tells the brokers of a consumer's change. Those that have just timed out learn it in the background, because each group and each
+    /// subscription would otherwise wait for them again.
+    /// </summary>
+    public Task AnnounceAsync(CancellationToken cancellationToken)
+    {
+        var targets = Targets().ToList();
+        if (targets.RemoveAll(HasJustTimedOut) == 0 || targets.Count == 0) return SendAsync(cancellationToken);
+        SendSoon();
+        var groups = _groups.Describe(_clientId);
+        return Task.WhenAll(targets.Select(address => SendAsync(address, groups, cancellationToken)));
+    }
+
     /// <summary>Registers this client at these masters too, until the producer group is unregistered.</summary>
     public void Include(string producerGroup, IReadOnlyList<string> masters)
     {
@@ -78,6 +105,7 @@ internal sealed class Heartbeats : IAsyncDisposable
         foreach (var address in _silentSince.Keys.Union(_refusals.Keys).Except(targets))
         {
             _silentSince.TryRemove(address, out _);
+            _timedOutAt.TryRemove(address, out _);
             _refusals.TryRemove(address, out _);
             _connection.FailureLog.Ended(FailureLog.Reaching(address));
         }
@@ -141,6 +169,8 @@ internal sealed class Heartbeats : IAsyncDisposable
 
     private async Task SendAsync(string address, HeartbeatData groups, CancellationToken cancellationToken)
     {
+        var time = _connection.Options.Time;
+        var began = time.GetTimestamp();
         try
         {
             var refusals = await RegisterAsync(address, groups, cancellationToken).ConfigureAwait(false);
@@ -152,13 +182,16 @@ internal sealed class Heartbeats : IAsyncDisposable
             _refusals[address] = refusals;
             _connection.FailureLog.Ended(FailureLog.Reaching(address));
             _silentSince.TryRemove(address, out _);
+            _timedOutAt.TryRemove(address, out _);
             Report(address, answered: true);
         }
         catch (Exception e) when (Failures.IsTransport(e))
         {
             _connection.FailureLog.Failed(FailureLog.Reaching(address), e);
+            // A connection attempt can time out too, while a refused one fails at once.
+            if (e is RemotingTimeoutException || time.GetElapsedTime(began) >= RetryDelay) _timedOutAt[address] = time.GetTimestamp();
             // A consumer may have sent this heartbeat, and only the loop repeats it.
-            if (_silentSince.TryAdd(address, _connection.Options.Time.GetTimestamp())) _loop.Wake();
+            if (_silentSince.TryAdd(address, time.GetTimestamp())) _loop.Wake();
             Report(address, answered: false);
         }
     }

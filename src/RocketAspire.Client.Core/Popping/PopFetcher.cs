@@ -15,7 +15,8 @@ internal sealed class PopFetcher(PopSession session, PopSource source, PopInbox 
             {
                 if (source.RestLeft is { Ticks: > 0 } rest) await Task.Delay(rest, session.Client.Time, stop).ConfigureAwait(false);
                 // Also during a pause, so that messages which arrive during it aren't before the start of a new group.
-                if (!source.IsStarted && !await source.ReadyAsync().WaitAsync(stop).ConfigureAwait(false)) continue;
+                if (!source.IsStarted) await source.ReadyAsync().WaitAsync(stop).ConfigureAwait(false);
+                if (!source.IsStarted) continue;
                 if (source.Queues.All(inbox.Wants)) await PopAsync(-1, waits: !source.HasMore, stop).ConfigureAwait(false);
                 else await PopSingleQueuesAsync(stop).ConfigureAwait(false);
             }

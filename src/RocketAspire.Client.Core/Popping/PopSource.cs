@@ -1,4 +1,5 @@
 using RocketAspire.Client.Common;
+using RocketAspire.Client.Consuming;
 using RocketAspire.Protocol.Bodies;
 using RocketAspire.Protocol.Config;
 using RocketAspire.Protocol.Headers;
@@ -149,7 +150,7 @@ internal sealed class PopSource(PopSession session, string topic, string brokerN
         catch (Exception e)
         {
             Fail(e);
-            return false;
+            return e is OffsetAtMasterException;
         }
 
         if (_popped is not { } used || session.SubscriptionOf(topic)?.SelectsSame(used) != false) return true;

@@ -33,7 +33,7 @@ internal static class PopSupport
 
     private static async Task DemandAsync(PopSession session, string topic, BrokerData broker, CancellationToken cancellationToken)
     {
-        if (broker.MasterAddress is not { } address) return;
+        if (broker.MasterAddress is not { } address || session.Client.Heartbeats.HasJustTimedOut(address)) return;
         var connection = session.Client.Connection;
         if (await connection.Proxies.IsProxyAsync(address, cancellationToken).ConfigureAwait(false)) throw Proxy(address);
         try
