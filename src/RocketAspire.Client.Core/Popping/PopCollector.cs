@@ -54,6 +54,8 @@ internal sealed class PopCollector(Func<PopSession> sessionOf, Func<PopSettlemen
 
     public void SourceAdded(PopSource source) => _changed.Raise();
 
+    public void TakeLate(List<PopLease> leases) => Session.Returns.Track(ShelveAsync(Task.FromResult(leases), null));
+
     /// <summary>Gives back the messages of a Lite topic that no call has taken.</summary>
     public void Drop(string liteTopic) => GiveBack(lease => lease.Message.LiteTopic == liteTopic);
 
@@ -164,19 +166,20 @@ internal sealed class PopCollector(Func<PopSession> sessionOf, Func<PopSettlemen
         {
             var rests = source.RestLeft > TimeSpan.Zero && (wait > TimeSpan.Zero || source.Failure is not null);
             if (_isClosed || rests || _popping.ContainsKey(source)) return null;
-            var pop = Task.Run(() => PopAsync(source, max, wait));
+            var pop = Task.Run(() => ShelveAsync(source.PopAsync(max, wait), source));
             _popping[source] = wait > TimeSpan.Zero;
             Session.Returns.TrackPop(pop, wait > TimeSpan.Zero && !source.IsAwaitedAtStop);
             return pop;
         }
     }
 
-    private async Task PopAsync(PopSource source, int max, TimeSpan wait)
+    /// <param name="source">The source that is free for its next pop afterwards.</param>
+    private async Task ShelveAsync(Task<List<PopLease>> pop, PopSource? source)
     {
         var admitted = new List<PopLease>();
         try
         {
-            foreach (var lease in await source.PopAsync(max, wait).ConfigureAwait(false))
+            foreach (var lease in await pop.ConfigureAwait(false))
                 if (await settlementOf().AdmitAsync(lease).ConfigureAwait(false)) admitted.Add(lease);
         }
         finally
@@ -184,7 +187,7 @@ internal sealed class PopCollector(Func<PopSession> sessionOf, Func<PopSettlemen
             lock (_gate)
             {
                 _shelf.AddRange(admitted);
-                _popping.Remove(source);
+                if (source is not null) _popping.Remove(source);
                 if (_isClosed) GiveBack(static _ => true);
             }
 

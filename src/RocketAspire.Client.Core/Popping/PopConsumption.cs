@@ -11,6 +11,7 @@ internal sealed class PopConsumption : IConsumption, IPopOwner
     private readonly PopSession _session;
     private readonly LeaseKeeper _keeper;
     private readonly PopInbox _inbox;
+    private readonly PopAcknowledgements _acknowledgements;
     private readonly WakeableLoop _stalls;
     private readonly DeliveryPool<PoppedQueue> _pool;
     private readonly TaskCompletionSource _started = new(TaskCreationOptions.RunContinuationsAsynchronously);
@@ -32,7 +33,8 @@ internal sealed class PopConsumption : IConsumption, IPopOwner
             _inbox.GiveBackStalled();
             return Task.FromResult(PopInbox.StallTime);
         }, client.Time, logger);
-        var policy = new PopResultPolicy(_session, options, _inbox, sendBack, logger);
+        _acknowledgements = new PopAcknowledgements(_session, logger);
+        var policy = new PopResultPolicy(_session, options, _inbox, _acknowledgements, sendBack, logger);
         _pool = new(options, handler, policy, client.Time, logger, isOverloaded =>
         {
             _inbox.SetClosed(isOverloaded || _stop.IsCancellationRequested);
@@ -56,6 +58,8 @@ internal sealed class PopConsumption : IConsumption, IPopOwner
 
     public void SourceAdded(PopSource source) => _ = FetchAsync(source);
 
+    public void TakeLate(List<PopLease> leases) => _inbox.Put(leases, reserved: 0);
+
     public void SubscriptionChanged() => _inbox.Review();
 
     public void PausesChanged() => _inbox.Review();
@@ -64,6 +68,7 @@ internal sealed class PopConsumption : IConsumption, IPopOwner
     {
         await _stop.CancelAsync().ConfigureAwait(false);
         _inbox.SetClosed(true);
+        _acknowledgements.Stop(_options.StopGrace);
         await _session.Sources.StopAsync().ConfigureAwait(false);
         var left = await _pool.StopAsync(_options.StopGrace).ConfigureAwait(false);
         await _stalls.DisposeAsync().ConfigureAwait(false);

@@ -21,6 +21,9 @@ internal sealed class PopLease
     private static readonly TimeSpan RetryDelay = TimeSpan.FromMilliseconds(200);
     private static readonly TimeSpan GiveBackDelay = TimeSpan.FromMilliseconds(100);
 
+    // Apache's broker lets an acknowledgement wait this long for a thread. Repeating it sooner would only lengthen that line.
+    private static readonly TimeSpan BrokerQueueTime = TimeSpan.FromSeconds(3);
+
     private readonly SemaphoreSlim _turn = new(1, 1);
     private readonly RocketMQClient _client;
     private readonly string _group;
@@ -89,12 +92,13 @@ internal sealed class PopLease
 
     /// <summary>Finishes the message.</summary>
     /// <param name="first">Runs before the acknowledgement, while the lease is known to be valid.</param>
+    /// <param name="hasTime">Whether the caller can still wait for a slow or busy broker; null: it can't.</param>
     /// <exception cref="RocketMQReceiptExpiredException">The invisible time has ended.</exception>
     /// <exception cref="InvalidOperationException">The message is already settled.</exception>
-    public Task AcknowledgeAsync(Func<ValueTask>? first = null) => InTurnAsync(async () =>
+    public Task AcknowledgeAsync(Func<ValueTask>? first = null, Func<bool>? hasTime = null) => InTurnAsync(async () =>
     {
         if (first is not null) await first().ConfigureAwait(false);
-        await AskAsync(RequestCode.AckMessage, _handle.ToAcknowledgement(Topic, _group).ToExtFields()).ConfigureAwait(false);
+        await AskAsync(RequestCode.AckMessage, _handle.ToAcknowledgement(Topic, _group).ToExtFields(), hasTime).ConfigureAwait(false);
         _isSettled = true;
     });
 
@@ -179,17 +183,19 @@ internal sealed class PopLease
     }
 
     /// <summary>Asks the master of the message's broker group, and its successor when it fails.</summary>
-    private async Task<RemotingCommand> AskAsync(int code, ExtFields fields)
+    private async Task<RemotingCommand> AskAsync(int code, ExtFields fields, Func<bool>? hasTime = null)
     {
         var (broker, started) = (Source.BrokerName, _client.Time.GetTimestamp());
+        var timeout = _client.Connection.Options.RequestTimeout + (hasTime is null ? TimeSpan.Zero : BrokerQueueTime);
         fields.For(broker);
         while (true)
         {
             try
             {
                 var address = _client.Routes.MasterOf(broker) ?? throw new RocketMQBrokerNotFoundException(broker);
-                var answer = await _client.Connection.DemandAsync(address, Session.Request(code, fields), CancellationToken.None)
+                var answer = await _client.Connection.AskAsync(address, Session.Request(code, fields), CancellationToken.None, timeout)
                     .ConfigureAwait(false);
+                if (answer.Code != ResponseCode.Success) throw new RocketMQResponseException(address, code, answer.Code, answer.Remark);
                 Source.NoteSettlement(Message.Queue, null);
                 return IsExpired ? throw new RocketMQReceiptExpiredException(Message.MessageId) : answer;
             }
@@ -198,7 +204,8 @@ internal sealed class PopLease
                 Source.NoteSettlement(Message.Queue, e);
                 throw;
             }
-            catch (Exception e) when (Failures.IsTransient(e) && _client.Time.GetElapsedTime(started) < LimitAfter(e) && Left > RetryDelay)
+            catch (Exception e) when (Failures.IsTransient(e) && Left > RetryDelay
+                && _client.Time.GetElapsedTime(started) < LimitAfter(e, hasTime?.Invoke() == true))
             {
                 _client.Routes.RefreshSoon();
                 await Task.Delay(RetryDelay, _client.Time).ConfigureAwait(false);
@@ -206,10 +213,12 @@ internal sealed class PopLease
         }
     }
 
-    private TimeSpan LimitAfter(Exception failure) =>
-        (Session.IsInOrder || Source.PopsInOrder) && failure is RemotingTimeoutException or RemotingSendException
-            ? DeadConnectionTime
-            : FailoverTime;
+    private TimeSpan LimitAfter(Exception failure, bool hasTime) => failure switch
+    {
+        RocketMQResponseException { Code: ResponseCode.SystemBusy } when hasTime => TimeSpan.MaxValue,
+        RemotingTimeoutException or RemotingSendException when hasTime || Session.IsInOrder || Source.PopsInOrder => DeadConnectionTime,
+        _ => FailoverTime,
+    };
 
     private long After(TimeSpan time) => _client.Time.GetTimestamp() + (long)(time.TotalSeconds * _client.Time.TimestampFrequency);
 }

@@ -9,7 +9,8 @@ namespace RocketAspire.Client.Popping;
 /// retries apply: back to the broker or, in order, to the handler again after a pause. Then the consumer acknowledges the original.
 /// </summary>
 internal sealed class PopResultPolicy(
-    PopSession session, RocketMQConsumerOptions options, PopInbox inbox, SendBack sendBack, ILogger logger) : IResultPolicy<PoppedQueue>
+    PopSession session, RocketMQConsumerOptions options, PopInbox inbox, PopAcknowledgements acknowledgements, SendBack sendBack,
+    ILogger logger) : IResultPolicy<PoppedQueue>
 {
     public bool MayDeliver(PoppedQueue queue) => true;
 
@@ -53,7 +54,7 @@ internal sealed class PopResultPolicy(
             // After its invisible time the message comes again by itself, which the acknowledgement reports.
             var isDone = result.Action == ConsumeAction.Success || lease.IsExpired;
             if (isDone || await SendBackAsync(lease, result, error, isLast).ConfigureAwait(false))
-                await lease.AcknowledgeAsync().ConfigureAwait(false);
+                await (options.Orderly ? lease.AcknowledgeAsync() : acknowledgements.SendAsync(lease)).ConfigureAwait(false);
             else if (options.Orderly)
                 return false;
             else

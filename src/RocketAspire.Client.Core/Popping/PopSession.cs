@@ -17,6 +17,9 @@ internal interface IPopOwner
     /// <summary>A topic has another broker group. Must return without waiting.</summary>
     void SourceAdded(PopSource source);
 
+    /// <summary>A pop has brought messages after its timeout. Must return without waiting.</summary>
+    void TakeLate(List<PopLease> leases);
+
     /// <summary>A subscription has changed or ended. Must return without waiting.</summary>
     void SubscriptionChanged()
     {
@@ -87,6 +90,9 @@ internal sealed class PopSession : GroupSession
     }
 
     public override void Rebalance() => Sources.Wake();
+
+    /// <inheritdoc cref="IPopOwner.TakeLate"/>
+    public void TakeLate(List<PopLease> leases) => _owner.TakeLate(leases);
 
     /// <summary>Leaves the group, after the sources have stopped and the owner has given back its messages.</summary>
     public async ValueTask LeaveAsync()

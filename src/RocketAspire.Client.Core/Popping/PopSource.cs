@@ -25,6 +25,11 @@ internal sealed class PopSource(PopSession session, string topic, string brokerN
 
     private static readonly TimeSpan FailureDelay = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan EarlyAnswerDelay = TimeSpan.FromMilliseconds(100);
+    private static readonly TimeSpan LateAnswerTime = TimeSpan.FromMinutes(2);
+
+    // Apache's synchronous master waits for a dead slave once for each queue in the answer.
+    private static readonly TimeSpan SlowPopTime = TimeSpan.FromMilliseconds(800);
+    private static readonly TimeSpan SlowPopDelay = TimeSpan.FromMilliseconds(200);
 
     private readonly RocketMQClient _client = session.Client;
     private readonly PopClock _clock = new(session.Client.Time);
@@ -85,7 +90,7 @@ internal sealed class PopSource(PopSession session, string topic, string brokerN
     /// <summary>The account may pop messages, but not settle them, so that they come again and again.</summary>
     public RocketMQException? SettlementRefusal => _refusedSettlement?.Reason;
 
-    /// <summary>How long the next pop should be put off, after a failure or an early answer without messages.</summary>
+    /// <summary>How long the next pop should be put off, after a failure, a slow pop, or an early answer without messages.</summary>
     public TimeSpan RestLeft => _rest.Time == TimeSpan.Zero ? TimeSpan.Zero : _rest.Time - _client.Time.GetElapsedTime(_rest.Since);
 
     private string Work => FailureLog.Reading(session.Settings.Group, topic, brokerName);
@@ -268,8 +273,7 @@ internal sealed class PopSource(PopSession session, string topic, string brokerN
         var address = _client.Routes.MasterOf(brokerName) ?? throw new RocketMQBrokerNotFoundException(brokerName);
         var wait = _clock.IsKnown ? ask.Wait : TimeSpan.Zero;
         var (request, started) = (Request(ask, (long)wait.TotalMilliseconds), _client.Time.GetTimestamp());
-        var answer = await _client.Connection
-            .AskAsync(address, request, CancellationToken.None, wait + _client.Connection.Options.RequestTimeout).ConfigureAwait(false);
+        var answer = await SendAsync(address, request, wait + _client.Connection.Options.RequestTimeout, ask).ConfigureAwait(false);
         var (took, knewTime) = (_client.Time.GetElapsedTime(started), _clock.IsKnown);
         var age = _clock.AgeOf(answer, took);
         _clock.Learn(answer);
@@ -296,7 +300,46 @@ internal sealed class PopSource(PopSession session, string topic, string brokerN
         CountsLiteGiveBacks = session.Lite is not null && ApacheRelease.OfHeader(answer.Version)?.HasLiteTopics == true;
         session.Counters.Pulled(topic, popped.Count - ask.Repeated, took);
         _fitting = Math.Clamp(WantedBytes / popped.Select(static one => one.Record.Body.Length).Append(1).Max(), 1, MaxMessages);
+        // Handlers get a moment to free their places, so that the next slow pop asks for more messages.
+        if (HasMore && wait == TimeSpan.Zero && took > SlowPopTime) Rest(SlowPopDelay);
         return (popped, age);
+    }
+
+    /// <summary>
+    /// A pop that has timed out may still hide messages, so its answer stays welcome. An ordered attempt is repeated instead.
+    /// </summary>
+    private async Task<RemotingCommand> SendAsync(string address, RemotingCommand request, TimeSpan limit, Ask ask)
+    {
+        if (ask.AttemptId is not null)
+            return await _client.Connection.AskAsync(address, request, CancellationToken.None, limit).ConfigureAwait(false);
+        var started = _client.Time.GetTimestamp();
+        var answer = _client.Connection.AskAsync(address, request, CancellationToken.None, limit + LateAnswerTime).AsTask();
+        try
+        {
+            return await answer.WaitAsync(limit, _client.Time).ConfigureAwait(false);
+        }
+        catch (TimeoutException)
+        {
+            _ = TakeLateAsync(answer, ask.Subscription, started);
+            throw new RemotingTimeoutException(address, request.Code, limit);
+        }
+    }
+
+    private async Task TakeLateAsync(Task<RemotingCommand> late, SubscriptionData asked, long started)
+    {
+        try
+        {
+            var answer = await late.ConfigureAwait(false);
+            var age = _client.Time.GetElapsedTime(started);
+            if (answer.Code != ResponseCode.Success || age >= session.InvisibleTime) return;
+            if (PopAnswer.Read(answer, brokerName, PopsInOrder, out _) is not { } popped) return;
+            session.Counters.Pulled(topic, popped.Count, age);
+            session.TakeLate(Select(session.SubscriptionOf(topic) ?? asked, popped, age));
+        }
+        catch (Exception e) when (PopLease.IsFailure(e))
+        {
+            // The timeout has been reported. Any messages come again after their invisible time.
+        }
     }
 
     private RemotingCommand Request(Ask ask, long waitMs)
