@@ -68,9 +68,10 @@ public sealed class EmbeddedBroker : IAsyncDisposable
         IReadOnlyList<IRequestProcessor> betweenNodes = [];
         if (tables.Group is { } group && options.Raft is { } raft)
         {
-            _raft = Started(RaftFactory.Create(options, store, group, served!, device, time, loggerFactory));
+            _raft = Started(RaftFactory.Create(options, store, group, served!, client, device, time, loggerFactory));
             if (raft.LeaderAddress is { } shared)
                 _leaderAddress = new LeaderAddress(shared, (endpoint, isVip) => _listeners.OpenAsync(endpoint, isVip), time, logger);
+            if (!options.Rules.NewLeaderRespectsLocks) raft = raft with { QueueLockGrace = TimeSpan.Zero };
             _duties = new LeaderDuties(_raft, raft, address.Text, _leaderAddress, store, time);
             if (raft.IsControlled) betweenNodes = new ControlledGroup(_raft, raft, address, time).Processors;
         }
@@ -308,8 +309,9 @@ public sealed class EmbeddedBroker : IAsyncDisposable
                 Credentials = options.Credentials,
                 Sender = options.BehaveLike?.Sender,
                 Tls = options.Tls is { } towardsOthers ? TlsClient.Create(towardsOthers) : null,
-                PeerOf = address =>
-                    options.NameServers.Contains(address, StringComparer.Ordinal) ? PeerNetwork.NameServer : SlaveSession.MasterPeer,
+                PeerOf = address => options.NameServers.Concat(options.Raft?.Controllers ?? []).Contains(address, StringComparer.Ordinal)
+                    ? PeerNetwork.NameServer
+                    : SlaveSession.MasterPeer,
             },
             loggerFactory
         );

@@ -5,6 +5,7 @@ using RocketAspire.Broker.Logs;
 using RocketAspire.Broker.Roles;
 using RocketAspire.Broker.Settings;
 using RocketAspire.Raft;
+using RocketAspire.Remoting;
 using RocketAspire.Store;
 using RocketAspire.Store.Devices;
 
@@ -19,6 +20,7 @@ internal static class RaftFactory
         MessageStore store,
         IRaftTables tables,
         ServedTerm served,
+        RemotingClient client,
         IStorageDevice device,
         TimeProvider time,
         ILoggerFactory loggerFactory
@@ -59,10 +61,12 @@ internal static class RaftFactory
         var scrubber = new LogScrubber(committed, mender, time, logger);
         store.Repair.AddSource(scrubber.Mend);
         var log = new StoreRaftLog(store, options.Store.Flush == FlushMode.Sync, scrubber.Report);
+        var needsControllers = options.Rules.ElectionsNeedControllers && group.Controllers.Count > 0;
+        var controllers = needsControllers ? new ControllerMajority(group.Controllers, client, time) : null;
         return new RaftReplication(
             group,
             state,
-            new RaftNodeParts(store, log, new RaftStateSaver(file, logger), transport, scrubber, tables),
+            new RaftNodeParts(store, log, new RaftStateSaver(file, logger), transport, scrubber, tables, controllers),
             served,
             options.SlaveTimeout,
             time,

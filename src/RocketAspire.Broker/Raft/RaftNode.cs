@@ -33,6 +33,7 @@ internal sealed class RaftNode : IPeerInbox, IAsyncDisposable
     private readonly LogScrubber _scrubber;
     private readonly RaftStateSaver _states;
     private readonly MessageStore _store;
+    private readonly ControllerMajority? _controllers;
     private readonly IRaftOwner _owner;
     private readonly TimeProvider _time;
     private readonly ILogger _logger;
@@ -50,6 +51,7 @@ internal sealed class RaftNode : IPeerInbox, IAsyncDisposable
     private string _loggedReason = "";
     private int _timeoutMs;
     private volatile bool _isConfirmedLeader;
+    private volatile bool _wasLastLeader;
     private volatile bool _stopping;
 
     public RaftNode(RaftGroupOptions options, RaftState state, RaftNodeParts parts, IRaftOwner owner, TimeProvider time, ILogger logger)
@@ -59,6 +61,7 @@ internal sealed class RaftNode : IPeerInbox, IAsyncDisposable
         _scrubber = parts.Scrubber;
         _states = parts.States;
         _store = parts.Store;
+        _controllers = parts.Controllers;
         _owner = owner;
         _time = time;
         _logger = logger;
@@ -168,7 +171,18 @@ internal sealed class RaftNode : IPeerInbox, IAsyncDisposable
         }
 
         if (peer == Status.LeaderId) Volatile.Write(ref _leaderHeardAt, _time.GetTimestamp());
-        if (message.Header.From == peer && message.Header.To == _options.SelfId) Post((core, now) => core.Step(message, now));
+        if (message.Header.From != peer || message.Header.To != _options.SelfId) return;
+        // Only these two messages make a node a candidate. The last master needs no controllers to resume, as Apache's never steps down.
+        if (_controllers is not null && message is PreVoteAnswer { Granted: true } or TimeoutNow && !_wasLastLeader)
+            _ = StepWithControllersAsync(_controllers, message);
+        else
+            Post((core, now) => core.Step(message, now));
+    }
+
+    /// <summary>To the core, the message is late or lost. It tolerates both, and the nodes repeat the attempt.</summary>
+    private async Task StepWithControllersAsync(ControllerMajority controllers, RaftMessage message)
+    {
+        if (await controllers.AnswersAsync().ConfigureAwait(false)) Post((core, now) => core.Step(message, now));
     }
 
     void IPeerInbox.OnRefused(string peer) => Post((core, now) => core.PeerDown(peer, now));
@@ -283,7 +297,7 @@ internal sealed class RaftNode : IPeerInbox, IAsyncDisposable
             && before.Term == _core.Term
             && before.LeaderId == _core.LeaderId
             && before.Member == _core.State.Member
-            && (before.LeaderId is not null || before.Reason == _core.Reason)
+            && (before.LeaderId is not null || before.Reason == Reason)
         )
         {
             TellWhyLeaderless();
@@ -291,6 +305,7 @@ internal sealed class RaftNode : IPeerInbox, IAsyncDisposable
         }
 
         Status = StatusNow();
+        if (Status.LeaderId is { } leader) _wasLastLeader = leader == _options.SelfId;
         if (Status.LeaderId is not null || before.LeaderId is not null) _leaderlessSinceMs = NowMs;
         if (before with { Reason = "", Commit = 0 } != Status with { Reason = "", Commit = 0 })
             RaftLog.Role(_logger, _options.SelfId, Status.Role, Status.Term, Status.LeaderId ?? "none");
@@ -306,5 +321,7 @@ internal sealed class RaftNode : IPeerInbox, IAsyncDisposable
             RaftLog.NoLeader(_logger, _loggedReason = Status.Reason);
     }
 
-    private RaftStatus StatusNow() => new(_core.Role, _core.Term, _core.LeaderId, _core.Commit, _core.State.Member, _core.Reason);
+    private string Reason => _core.LeaderId is null && _controllers?.Problem is { } problem ? problem : _core.Reason;
+
+    private RaftStatus StatusNow() => new(_core.Role, _core.Term, _core.LeaderId, _core.Commit, _core.State.Member, Reason);
 }

@@ -12,7 +12,8 @@ internal sealed record RaftNodeParts(
     RaftStateSaver States,
     PeerTransport Transport,
     LogScrubber Scrubber,
-    IRaftTables Tables
+    IRaftTables Tables,
+    ControllerMajority? Controllers
 );
 
 /// <summary>The node can't go on in its group.</summary>

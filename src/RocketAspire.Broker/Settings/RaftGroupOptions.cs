@@ -19,6 +19,9 @@ public sealed record RaftGroupOptions
     /// <summary>enableControllerMode: controllers may query the group's status and request another leader.</summary>
     public bool IsControlled { get; init; }
 
+    /// <summary>controllerAddr of a controlled group, each as ip:port.</summary>
+    internal IReadOnlyList<string> Controllers { get; init; } = [];
+
     /// <summary>preferredLeaderId: takes over when it has caught up and the group is steady.</summary>
     public string? PreferredLeaderId { get; init; }
 

@@ -32,6 +32,8 @@ internal static class RaftGroupReader
         if (preferred.Length > 0 && !peers.Exists(peer => peer.Id == preferred))
             return Fail(out problem, BrokerConf.PreferredLeaderId, $"'{preferred}' is not among dLegerPeers");
         var timeoutMs = settings.Get(BrokerConf.ElectionTimeoutMillis);
+        var controllers = Text(settings, BrokerConf.ControllerAddr)
+            .Split(';', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries);
         return new RaftGroupOptions
         {
             Group = Text(settings, BrokerConf.DLegerGroup),
@@ -39,6 +41,7 @@ internal static class RaftGroupReader
             Peers = peers,
             ElectionTimeoutMs = (timeoutMs, 2 * timeoutMs),
             IsControlled = !isDLedger,
+            Controllers = isDLedger ? [] : [.. controllers.Distinct()],
             PreferredLeaderId = preferred.Length > 0 ? preferred : null,
         };
     }

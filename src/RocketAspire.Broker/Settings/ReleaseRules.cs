@@ -35,6 +35,7 @@ internal sealed record ReleaseRules
         KnowsOutdatedOffsets = false,
         UsesOneOffsetFile = true,
         TakesOffsetsOfSlaves = false,
+        NewLeaderRespectsLocks = false,
         RepeatsSharedClientIds = true,
         MaxDeadLetterTopicLength = TopicNames.MaxTopicLength,
         ChecksFiltersInHeartbeat = false,
@@ -92,6 +93,7 @@ internal sealed record ReleaseRules
         SlaveAnswersBusy = true,
         DefaultInSyncReplicas = 1,
         WaitsForMissingSlave = true,
+        ElectionsNeedControllers = true,
     };
 
     private static readonly ReleaseRules V5_5 = V5_3 with
@@ -370,6 +372,12 @@ internal sealed record ReleaseRules
 
     /// <summary>False: a returning master replaces the offsets that consumers have committed at its slave with its own.</summary>
     public bool TakesOffsetsOfSlaves { get; private init; } = true;
+
+    /// <summary>False: a new leader grants a queue's lock to the first client that asks, even if another still holds it.</summary>
+    public bool NewLeaderRespectsLocks { get; private init; } = true;
+
+    /// <summary>A group in controller mode gets a new master only while a majority of its controllers answers.</summary>
+    public bool ElectionsNeedControllers { get; private init; }
 
     /// <summary>The copies that SYNC_MASTER waits for when <c>inSyncReplicas</c> is not set, its own included; null: two.</summary>
     public int? DefaultInSyncReplicas { get; private init; }

@@ -2,6 +2,7 @@ using System.Net;
 using System.Net.Sockets;
 using Microsoft.Extensions.Logging.Abstractions;
 using RocketAspire.Protocol.Bodies;
+using RocketAspire.Protocol.Config;
 using RocketAspire.Protocol.Remoting;
 using RocketAspire.Remoting;
 using RocketAspire.TestSupport;
@@ -11,6 +12,32 @@ namespace RocketAspire.Broker.Tests.Raft;
 /// <summary>What only a leader does, and does no more when it is replaced.</summary>
 public sealed class LeaderDutiesTests
 {
+    [Fact]
+    [Trait("Run", "Long")]
+    public async Task Like_a_release_a_new_leader_grants_a_lock_that_another_client_holds()
+    {
+        await using var group = await TestGroup.StartAsync(change: static o => o with { BehaveLike = ImitatedRelease.V4_9 });
+        await group.AgreedAsync(await group.SentAsync("m", 1));
+        Assert.Equal(1, await FirstAnswerAsync("c1"));
+
+        await (await group.LedAsync()).KillAsync();
+
+        Assert.Equal(1, await FirstAnswerAsync("c2"));
+
+        // A leader that has just stalled refuses the request.
+        async Task<int> FirstAnswerAsync(string client)
+        {
+            RemotingCommand? answer = null;
+            await group.TrueAsync("a leader's answer", async () =>
+            {
+                var request = RemotingCommand.CreateRequest(RequestCode.LockBatchMq, null, LockBody(client));
+                answer = await group.InvokeAsync(await group.LedAsync(), request);
+                return answer.Code == ResponseCode.Success;
+            });
+            return LockedQueuesBody.Decode(answer!.Body.Span).Queues.Count;
+        }
+    }
+
     [Fact]
     [Trait("Run", "Long")]
     public async Task The_groups_address_moves_with_its_leader()
