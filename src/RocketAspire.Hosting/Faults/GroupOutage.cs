@@ -38,7 +38,7 @@ internal sealed class GroupOutage(RocketMQClusterHandle cluster, string group, R
                 .ConfigureAwait(false);
             // The former leader could win if it returned first, and the test would see no failover.
             if (!IsActive(leader) && ActiveFollowers.Count(static node => !node.IsIsolated) >= Majority)
-                await cluster.WaitForLeaderAsync(group, otherThan: leader, stopping).ConfigureAwait(false);
+                await WaitAsync($"a leader of {group} other than {leader}", HasSuccessor).ConfigureAwait(false);
         }
         finally
         {
@@ -52,6 +52,9 @@ internal sealed class GroupOutage(RocketMQClusterHandle cluster, string group, R
     }
 
     private static bool IsActive(RocketMQNodeHandle node) => node.IsRunning && !node.IsPaused;
+
+    /// <summary>It needn't accept messages yet: Apache's replicas can hang in a handshake with a frozen master until that wakes.</summary>
+    private bool HasSuccessor() => ActiveFollowers.Exists(node => _readiness.StatusOf(node.Resource).Leads);
 
     private Task WaitAsync(string what, Func<bool> isMet) =>
         cluster.WaitAsync(what, Members.Select(static node => node.Resource), isMet, stopping);
