@@ -26,10 +26,10 @@ internal static class SharedDefaults
     /// <summary>From 5.0 on a master waits this long also for a slave that is gone. The default is a producer's whole timeout.</summary>
     public static KeyValuePair<string, string> SlaveTimeout { get; } = BrokerConf.SlaveTimeout.With(1000);
 
-    /// <summary>The keys of these defaults that no setting of the plan names.</summary>
+    /// <summary>The keys that no setting of the plan names. Those of <see cref="OfCreation"/> always belong to the plan.</summary>
     public static IReadOnlyList<string> KeysLeftBy(ClusterPlan plan)
     {
-        var keys = OfCreation.Concat(OfEachBroker).Append(SlaveTimeout).Select(static pair => pair.Key);
+        var keys = OfEachBroker.Append(SlaveTimeout).Select(static pair => pair.Key);
         return [.. keys.Except(plan.Settings.Select(static setting => setting.Key))];
     }
 }
