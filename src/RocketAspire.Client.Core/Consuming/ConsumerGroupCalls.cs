@@ -138,10 +138,14 @@ internal sealed class ConsumerGroupCalls(RocketMQClient client, string group)
     /// names.
     /// </summary>
     /// <exception cref="RocketMQResponseException">The broker refused the request.</exception>
-    public async ValueTask UpdateOffsetAsync(MessageQueue queue, long offset, CancellationToken cancellationToken)
+    /// <param name="needsMaster">True for a group that pops, whose offset has no effect at a slave.</param>
+    public async ValueTask UpdateOffsetAsync(MessageQueue queue, long offset, CancellationToken cancellationToken, bool needsMaster = false)
     {
         var fields = new UpdateConsumerOffsetRequestHeader(group, queue.Topic, queue.QueueId, offset).ToExtFields().For(queue.BrokerName);
-        var address = AnyOf(queue.BrokerName);
+        // A master may be back since its last heartbeat, and Apache's then overwrites the slave's offsets.
+        var address = client.Routes.MasterOf(queue.BrokerName) is { } master && !client.Heartbeats.HasJustTimedOut(master)
+            ? master
+            : Target();
         try
         {
             await DemandAsync(address, RequestCode.UpdateConsumerOffset, fields, default, cancellationToken).ConfigureAwait(false);
@@ -149,9 +153,12 @@ internal sealed class ConsumerGroupCalls(RocketMQClient client, string group)
         catch (Exception e) when (Failures.IsCluster(e))
         {
             await client.Routes.RefreshAsync(queue.Topic, cancellationToken).ConfigureAwait(false);
-            if (AnyOf(queue.BrokerName) is var next && next == address) throw;
+            if (Target() is var next && next == address) throw;
             await DemandAsync(next, RequestCode.UpdateConsumerOffset, fields, default, cancellationToken).ConfigureAwait(false);
         }
+
+        string Target() =>
+            needsMaster ? client.Routes.MasterOf(queue.BrokerName) ?? throw NoNode(queue.BrokerName) : AnyOf(queue.BrokerName);
     }
 
     /// <summary>Returns the offset after the queue's last message.</summary>

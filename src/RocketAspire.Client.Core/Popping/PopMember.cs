@@ -12,7 +12,7 @@ internal sealed class PopMember(PopSession session, DirectHandler? direct, ILogg
     {
         Log.OffsetsReset(logger, Group, offsets.Count, topic);
         foreach (var (queue, offset) in offsets.Where(one => one.Key.Topic == topic))
-            await session.Calls.UpdateOffsetAsync(queue, offset, cancellationToken).ConfigureAwait(false);
+            await session.Calls.UpdateOffsetAsync(queue, offset, cancellationToken, needsMaster: true).ConfigureAwait(false);
     }
 
     public override void LiteTopicLost(string liteTopic) => session.Lite?.Lose(liteTopic);

@@ -188,7 +188,7 @@ internal sealed class PopSource(PopSession session, string topic, string brokerN
             await Task.WhenAll(Queues.Select(async queue =>
             {
                 if (await session.Starts.FindAsync(queue, CancellationToken.None).ConfigureAwait(false) is ( > 0 and var start, false))
-                    await session.Calls.UpdateOffsetAsync(queue, start, CancellationToken.None).ConfigureAwait(false);
+                    await session.Calls.UpdateOffsetAsync(queue, start, CancellationToken.None, needsMaster: true).ConfigureAwait(false);
             })).ConfigureAwait(false);
         }
 
