@@ -24,6 +24,16 @@ public sealed class TimelineTests
     }
 
     [Fact]
+    public void A_leader_that_slept_through_the_gap_does_not_shorten_it()
+    {
+        Look(10, true, Leader("n0", 1, ageMs: 5000), new("n1", true));
+        Look(12, true, new("n0", false), new("n1", false));
+        Assert.Equal(
+            ["n1 leads a since 32; the group had no leader for about 20 s"],
+            Look(32, true, new("n0", false), Leader("n1", 2, ageMs: 0, gapMs: 130)));
+    }
+
+    [Fact]
     public void Without_a_leaders_report_the_gap_is_what_the_looks_have_seen()
     {
         Assert.Equal(["n0 leads a"], Look(10, true, new("n0", true, Leads: true), new("n1", true)));

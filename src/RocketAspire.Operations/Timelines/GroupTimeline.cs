@@ -11,6 +11,9 @@ internal sealed record SeenNode(string Name, bool Answers, bool Leads = false, T
 /// <param name="group">Empty for the name servers.</param>
 internal sealed class GroupTimeline(string group)
 {
+    /// <summary>How late a leader's report can arrive on a busy machine.</summary>
+    private static readonly TimeSpan Tolerance = TimeSpan.FromSeconds(2);
+
     private readonly Dictionary<string, bool> _answers = new(StringComparer.Ordinal);
     private SeenNode? _leader;
     private DateTimeOffset? _lookedAt;
@@ -66,7 +69,9 @@ internal sealed class GroupTimeline(string group)
         {
             // An election can end before the loss that has caused it is noticed.
             var since = now - takeover.Age > _lostAt ? now - takeover.Age : _lostAt;
-            var gap = takeover.Gap is { } measured ? (EventTexts.MeasuredGap, measured) : ObservedGap(now);
+            // A node that was frozen reads the former leader's last heartbeat when it wakes, and so measures too little.
+            var least = _wasLeaderLost ? since - _lostAt - Tolerance : TimeSpan.Zero;
+            var gap = takeover.Gap is { } measured && measured >= least ? (EventTexts.MeasuredGap, measured) : ObservedGap(now);
             return new(since, EventTexts.LeadsSince, leader.Name, group) { Gap = gap };
         }
 
