@@ -41,7 +41,7 @@ public sealed class RocketMQOutage : IAsyncDisposable
     /// leader, another node takes over first, and the former leader returns as a follower. A second call has the result of the first.
     /// </summary>
     /// <param name="cancellationToken">Cancels only the wait. The nodes still return.</param>
-    /// <exception cref="InvalidOperationException">A node can't start or resume.</exception>
+    /// <exception cref="InvalidOperationException">A node can't return, or the test has stopped one that sends need.</exception>
     /// <exception cref="TimeoutException">A step took longer than <see cref="RocketMQClusterHandle.WaitTimeout"/>.</exception>
     public async Task EndAsync(CancellationToken cancellationToken = default)
     {
@@ -75,7 +75,7 @@ public sealed class RocketMQOutage : IAsyncDisposable
             var leaders = await Task.WhenAll(names.Select(name => cluster.GetLeaderAsync(name, token))).ConfigureAwait(false);
             token.ThrowIfCancellationRequested();
             outage._groups = [.. names.Zip(leaders, (name, leader) => new GroupOutage(cluster, name, leader, stopping))];
-            outage.Say("begins");
+            outage.Say("began");
             await Task.WhenAll(outage._groups.Select(group => group.StartAsync(kind))).ConfigureAwait(false);
             return outage;
         }
@@ -101,11 +101,11 @@ public sealed class RocketMQOutage : IAsyncDisposable
         try
         {
             await Task.WhenAll(_groups.Select(static group => group.EndAsync())).ConfigureAwait(false);
-            if (_groups.Length > 0) Say("has ended");
+            if (_groups.Length > 0) Say("ended");
         }
         catch (Exception e) when (!_stopping.IsCancellationRequested)
         {
-            Say($"didn't end: {e.Message.ReplaceLineEndings("\n").Split('\n')[0]}");
+            Say("failed to end", $": {e.Message.ReplaceLineEndings("\n").Split('\n')[0]}");
             throw;
         }
         finally
@@ -114,6 +114,6 @@ public sealed class RocketMQOutage : IAsyncDisposable
         }
     }
 
-    private void Say(string what) => _cluster.Resource.Notices.SayInTimeline(
-        FormattableString.Invariant($"{DateTimeOffset.Now:HH:mm:ss} the outage of {string.Join(", ", _names)} {what}"));
+    private void Say(string what, string cause = "") => _cluster.Resource.Notices.SayInTimeline(
+        FormattableString.Invariant($"the outage of {string.Join(", ", _names)} {what} at {DateTimeOffset.Now:HH:mm:ss}{cause}"));
 }

@@ -17,7 +17,7 @@ public sealed class FailoverSnippets
             ["--topology", topology, "--temporary-data=true", "--sample", "--Orders:PerSecond=0"], ct);
         await using var app = await builder.BuildAsync(ct);
         await app.StartAsync(ct);
-        await app.ResourceNotifications.WaitForResourceHealthyAsync("order-api", ct);
+        await app.ResourceNotifications.WaitForResourceHealthyAsync("order-api", ct).WaitAsync(TimeSpan.FromMinutes(4), ct);
 
         using var api = app.CreateHttpClient("order-api");
         var rocketmq = app.GetRocketMQ();

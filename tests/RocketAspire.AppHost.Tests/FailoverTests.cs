@@ -18,6 +18,8 @@ public sealed class FailoverTests
     {
         await using var builder =
             await DistributedApplicationTestingBuilder.CreateAsync<Projects.RocketAspire_AppHost>(["--proxy", "false"], Ct);
+        // The test expects each order to be acknowledged, and a slave on a busy machine can need more than the default of 1 s.
+        builder.CreateResourceBuilder<RocketMQClusterResource>("rocketmq").WithBrokerSetting("slaveTimeout", "3000");
         await using var app = await builder.BuildAsync(Ct);
         await app.StartAsync(Ct).WaitAsync(Limit, Ct);
         var rocketmq = app.GetRocketMQ();

@@ -46,6 +46,19 @@ public sealed class HeldOutageTests
 
     [Fact]
     [Trait("Run", "Full")]
+    public async Task The_end_of_an_outage_names_the_dead_slave_that_a_synchronous_master_needs()
+    {
+        await using var app = await RunningApplication.StartAsync(static cluster => cluster.WithTopology("2m-2s-sync").WithNameServers(1));
+        await using var outage = await app.RocketMQ.StartOutageAsync("broker-a", cancellationToken: Ct);
+        await app.RocketMQ.GetNode("broker-a-s").KillAsync(Ct);
+
+        var failure = await Assert.ThrowsAsync<InvalidOperationException>(() => outage.EndAsync(Ct));
+
+        Assert.Contains("acknowledges no message without broker-a-s", failure.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    [Trait("Run", "Full")]
     public async Task An_outage_of_a_group_with_a_dead_follower_ends_and_leaves_that_follower_dead()
     {
         await using var app = await RunningApplication.StartAsync(static cluster =>

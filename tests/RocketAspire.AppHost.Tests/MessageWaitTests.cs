@@ -104,7 +104,7 @@ public sealed class MessageWaitTests(MessageWaitTests.Cluster cluster) : IClassF
         Says(unread.Message, "no node of broker-b answers");
         Says(
             await FailureAsync(_rocketmq.WaitUntilConsumedAsync("Orders", "stopped", TimeSpan.Zero, Ct)),
-            "no node of broker-b answers", "the outage of broker-b begins");
+            "no node of broker-b answers", "the outage of broker-b began");
         Assert.Equal("broker-a", (await _rocketmq.WaitForMessageAsync("Orders", static _ => true, null, Ct)).Queue.BrokerName);
 
         await outage.EndAsync(Ct);

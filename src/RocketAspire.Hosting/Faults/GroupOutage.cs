@@ -1,4 +1,6 @@
+using RocketAspire.Clusters.Publishing;
 using RocketAspire.Hosting.Readiness;
+using RocketAspire.Protocol.Config;
 
 namespace RocketAspire.Hosting.Faults;
 
@@ -45,6 +47,7 @@ internal sealed class GroupOutage(RocketMQClusterHandle cluster, string group, R
             await (leader.IsPaused ? leader.ResumeAsync(stopping) : leader.StartAsync(stopping)).ConfigureAwait(false);
         }
 
+        ThrowIfTooFewRun();
         await WaitAsync($"{leader} to return", () => _readiness.StatusOf(leader.Resource).Own is null).ConfigureAwait(false);
         var waits = await cluster.OpenAsync(stopping).ConfigureAwait(false);
         await using (waits.ConfigureAwait(false)) await waits.UntilWritableAsync(group, stopping).ConfigureAwait(false);
@@ -55,6 +58,18 @@ internal sealed class GroupOutage(RocketMQClusterHandle cluster, string group, R
 
     /// <summary>It needn't accept messages yet: Apache's replicas can hang in a handshake with a frozen master until that wakes.</summary>
     private bool HasSuccessor() => ActiveFollowers.Exists(node => _readiness.StatusOf(node.Resource).Leads);
+
+    private void ThrowIfTooFewRun()
+    {
+        var broker = _readiness.BrokerOf(leader.Resource)!;
+        var needed = broker.HasElectedMaster ? (Members.Count + 1) / 2
+            : ProductionSettings.IsSynchronous(broker) && !broker.Settings.Get(BrokerConf.EnableAutoInSyncReplicas) ? 2
+            : 1;
+        var away = Members.FindAll(node => node != leader && !_paused.Contains(node) && !IsActive(node));
+        if (away.Count == 0 || Members.Count - away.Count >= needed) return;
+        throw new InvalidOperationException(
+            $"{leader} is back, but {group} acknowledges no message without {string.Join(" or ", away)}; start or resume that node");
+    }
 
     private Task WaitAsync(string what, Func<bool> isMet) =>
         cluster.WaitAsync(what, Members.Select(static node => node.Resource), isMet, stopping);

@@ -24,7 +24,7 @@ public sealed class FailoverTests
 
         await using var app = await builder.BuildAsync(token);
         await app.StartAsync(token);
-        await app.ResourceNotifications.WaitForResourceHealthyAsync("api", token);
+        await app.ResourceNotifications.WaitForResourceHealthyAsync("api", token).WaitAsync(TimeSpan.FromMinutes(4), token);
         using var api = app.CreateHttpClient("api");
         var rocketmq = app.GetRocketMQ();
         int[] before = [1, 2, 3, 4, 5], during = [6, 7, 8, 9, 10], all = [.. before, .. during];
