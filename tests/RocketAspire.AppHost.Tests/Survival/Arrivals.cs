@@ -16,5 +16,5 @@ internal sealed class Arrivals(int count)
 
     public void Add(int number) => _numbers.Enqueue(number);
 
-    public override string ToString() => $"{Numbers.Count} of {count}";
+    public override string ToString() => IsComplete ? "all" : $"{Numbers.Count} of {count} ({string.Join(", ", Numbers)})";
 }

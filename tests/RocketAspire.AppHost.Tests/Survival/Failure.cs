@@ -1,5 +1,4 @@
 using RocketAspire.Hosting;
-using RocketAspire.Hosting.Topology;
 
 namespace RocketAspire.AppHost.Tests.Survival;
 
