@@ -93,7 +93,7 @@ public sealed partial class ContainerLifetimeTests
             """;
         var files = new StartFiles(ContainerProgram.Find(null));
         await files.ProbeAsync(folder.Path, "proxy", OurImage.Name, [], TestContext.Current.CancellationToken);
-        files.Write(new("c", [], []), folder.Path, [], proxy: "{}", admitsPeers: false);
+        files.Write(new("c", [], []), folder.Path, [], proxy: "{}", admitsPeers: false, offsetsRepair: false);
         await OurImage.RunAsync("rm", "--force", Name);
         try
         {

@@ -109,6 +109,7 @@ internal static partial class ReleaseLog
     [LoggerMessage(
         220, LogLevel.Warning,
         "This replica copies no consumer offsets from {Leader}, because a consumer has pulled there" + AsRelease
-            + "After a failover, groups repeat or skip messages (apache/rocketmq issue 10284); run replicas on 5.3.3 or 5.5.1")]
+            + "After a failover, groups repeat or skip messages (apache/rocketmq issue 10284); "
+            + "publish with --offsets-repair true or --image-tag 5.3.3")]
     public static partial void OffsetsNotCopied(ILogger logger, string leader);
 }

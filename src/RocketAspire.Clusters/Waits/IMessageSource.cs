@@ -8,7 +8,7 @@ internal sealed record TopicContents(IReadOnlyList<RocketMQReceivedMessage> Mess
 
 /// <param name="Count">The messages of one topic that a group hasn't finished, including retries.</param>
 /// <param name="Gap">Why the count can't be trusted; null when it can.</param>
-internal sealed record GroupBacklog(long Count, string? Gap);
+internal sealed record MessagesLeft(long Count, string? Gap);
 
 /// <summary>A cluster as <see cref="MessageWaits"/> reads it. A test server reads its stores, and an AppHost sends requests.</summary>
 internal interface IMessageSource
@@ -21,7 +21,7 @@ internal interface IMessageSource
 
     Task<TopicContents> ReadAsync(string topic, CancellationToken cancellationToken);
 
-    Task<GroupBacklog> BacklogAsync(string topic, string group, CancellationToken cancellationToken);
+    Task<MessagesLeft> BacklogAsync(string topic, string group, CancellationToken cancellationToken);
 
     /// <summary>Sentences that say why the topic, or a group's progress in it, isn't as the test expects.</summary>
     Task<IEnumerable<string>> ExplainAsync(string topic, string? group);

@@ -80,7 +80,7 @@ internal sealed class MessageWaits(IMessageSource source, Waiter waiter)
 
     /// <param name="backlog">Stands in for <see cref="IMessageSource.BacklogAsync"/>.</param>
     public Task UntilConsumedAsync(
-        string topic, string group, Func<CancellationToken, Task<GroupBacklog>> backlog, TimeSpan? timeout,
+        string topic, string group, Func<CancellationToken, Task<MessagesLeft>> backlog, TimeSpan? timeout,
         CancellationToken cancellationToken) => waiter.UntilAsync(
         $"group {group} to consume topic {topic}",
         async token =>

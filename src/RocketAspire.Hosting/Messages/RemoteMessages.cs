@@ -40,7 +40,7 @@ internal sealed class RemoteMessages(RocketMQClusterResource cluster, RocketMQCo
         return new([.. messages], reading.Gap ?? unknown);
     }
 
-    public async Task<GroupBacklog> BacklogAsync(string topic, string group, CancellationToken cancellationToken)
+    public async Task<MessagesLeft> BacklogAsync(string topic, string group, CancellationToken cancellationToken)
     {
         var reading = await BeginAsync(cancellationToken).ConfigureAwait(false);
         if (await WhyUnknownAsync(reading, topic, group).ConfigureAwait(false) is { } unknown) return new(0, reading.Gap ?? unknown);
@@ -55,7 +55,7 @@ internal sealed class RemoteMessages(RocketMQClusterResource cluster, RocketMQCo
             await ThrowIfRetriesAreHiddenAsync(broker).ConfigureAwait(false);
             var (ready, later) = await positions.Single(one => one.Broker == broker).CountLeftAsync().ConfigureAwait(false);
             var isArriving = ready + later == 0 && await broker.IsDispatchingAsync().ConfigureAwait(false);
-            return new GroupBacklog(ready + later, isArriving ? $"{broker.Name} has messages that aren't in their queues yet" : null);
+            return new MessagesLeft(ready + later, isArriving ? $"{broker.Name} has messages that aren't in their queues yet" : null);
         }).ConfigureAwait(false);
         return new(left.Sum(static one => one.Count), reading.Gap ?? left.Find(static one => one.Gap is not null)?.Gap);
     }

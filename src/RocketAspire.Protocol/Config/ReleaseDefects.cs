@@ -87,6 +87,12 @@ internal static class ReleaseDefects
         new(
             "5.x",
             ClusterTraits.Controllers,
+            "When a master's process freezes, a replica can connect to it again and wait for its handshake without a limit. The new master "
+                + "then refuses messages with \"in-sync replicas not enough\".",
+            "Kill the frozen process. A second broker group keeps sends working meanwhile."),
+        new(
+            "5.x",
+            ClusterTraits.Controllers,
             "A power failure can leave the file epochFileCheckpoint in a broker's store empty, and the broker then doesn't start.",
             "Delete the file. The broker copies what it lacks from the master."),
 

@@ -62,7 +62,7 @@ internal sealed class ServerView : IMessageSource
     public Task<TopicContents> ReadAsync(string topic, CancellationToken cancellationToken) =>
         Task.FromResult(new TopicContents(Topics.Read(topic), Diagnosis.WhyUnreadable(topic)));
 
-    public Task<GroupBacklog> BacklogAsync(string topic, string group, CancellationToken cancellationToken) =>
+    public Task<MessagesLeft> BacklogAsync(string topic, string group, CancellationToken cancellationToken) =>
         BacklogAsync(topic, group, runsRetries: false, cancellationToken);
 
     public Task<IEnumerable<string>> ExplainAsync(string topic, string? group) =>
@@ -106,7 +106,7 @@ internal sealed class ServerView : IMessageSource
         Messages.UntilConsumedAsync(
             topic, group, token => BacklogAsync(topic, group, runsRetries: true, token), timeout, cancellationToken);
 
-    private async Task<GroupBacklog> BacklogAsync(string topic, string group, bool runsRetries, CancellationToken cancellationToken)
+    private async Task<MessagesLeft> BacklogAsync(string topic, string group, bool runsRetries, CancellationToken cancellationToken)
     {
         if (await Clock.CatchUpAsync(cancellationToken).ConfigureAwait(false) is { } late) return new(0, late);
         var wasUnderWay = _faults.IsBusy;
