@@ -204,8 +204,8 @@ public sealed class RocketMQClusterHandle
     }
 
     /// <summary>
-    /// Waits until each master and replica has a consumer group's offsets at the end of a topic. The group then keeps its place whichever
-    /// node takes over, even if its consumers restart. Apache's slaves need up to a minute for that.
+    /// Waits until a consumer group's offsets on each master and replica have reached the topic's present end. The group then keeps its
+    /// place whichever node takes over, even if its consumers restart. Apache's slaves need up to a minute for that.
     /// </summary>
     /// <param name="timeout">The default is <see cref="WaitTimeout"/>.</param>
     /// <exception cref="TimeoutException">A broker lacks the offsets or doesn't answer. The exception names it.</exception>

@@ -14,7 +14,7 @@ public sealed class FailoverSnippets
     {
         var ct = TestContext.Current.CancellationToken;
         await using var builder = await DistributedApplicationTestingBuilder.CreateAsync<Projects.RocketAspire_AppHost>(
-            ["--topology", topology, "--temporary-data=true", "--sample", "--Orders:PerSecond=0"], ct);
+            ["--topology", topology, "--temporary-data=true", "--sample=true", "--Orders:PerSecond=0"], ct);
         await using var app = await builder.BuildAsync(ct);
         await app.StartAsync(ct);
         await app.ResourceNotifications.WaitForResourceHealthyAsync("order-api", ct).WaitAsync(TimeSpan.FromMinutes(4), ct);

@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using RocketAspire.Client;
 using RocketAspire.Clusters.Readiness;
 using RocketAspire.Clusters.Waits;
@@ -37,11 +38,14 @@ internal sealed class ClusterWaits : IAsyncDisposable
 
     public MessageWaits Messages { get; }
 
-    public Task UntilOffsetsReplicatedAsync(string topic, string group, TimeSpan? timeout, CancellationToken cancellationToken) =>
-        _waiter.UntilAsync(
+    public Task UntilOffsetsReplicatedAsync(string topic, string group, TimeSpan? timeout, CancellationToken cancellationToken)
+    {
+        ConcurrentDictionary<string, List<QueueRange>> ends = [];
+        return _waiter.UntilAsync(
             $"each broker to have the offsets of group {group} in topic {topic}",
-            token => _source.WhyUnreplicatedAsync(topic, group, token), () => _source.ExplainAsync(topic, group), timeout,
+            token => _source.WhyUnreplicatedAsync(topic, group, ends, token), () => _source.ExplainAsync(topic, group), timeout,
             cancellationToken);
+    }
 
     /// <summary>Waits until each name server that runs sends clients to a broker of the group that acknowledges a message.</summary>
     public Task UntilWritableAsync(string group, CancellationToken cancellationToken) => _waiter.UntilAsync(

@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using RocketAspire.Client;
 using RocketAspire.Clusters.Waits;
 using RocketAspire.Protocol.Bodies;
@@ -61,14 +62,17 @@ internal sealed class RemoteMessages(RocketMQClusterResource cluster, RocketMQCo
     }
 
     /// <summary>Null when each node has the group's offsets at the ends of the topic's queues.</summary>
-    public async Task<string?> WhyUnreplicatedAsync(string topic, string group, CancellationToken cancellationToken)
+    /// <param name="ends">Keeps the first ends that each broker group reports, because replicas never catch up with a busy topic.</param>
+    public async Task<string?> WhyUnreplicatedAsync(
+        string topic, string group, ConcurrentDictionary<string, List<QueueRange>> ends, CancellationToken cancellationToken)
     {
         var reading = await BeginAsync(cancellationToken).ConfigureAwait(false);
         if (await WhyUnknownAsync(reading, topic, group).ConfigureAwait(false) is { } unknown) return reading.Gap ?? unknown;
         var groups = await reading.AskEachGroupAsync(async leader =>
         {
             await ThrowIfWithoutOffsetsAsync(leader, group).ConfigureAwait(false);
-            var queues = await leader.QueuesAsync(topic).ConfigureAwait(false);
+            var queues = ends.GetValueOrDefault(leader.Group) ?? await leader.QueuesAsync(topic).ConfigureAwait(false);
+            if (leader.Leads && queues.Count > 0) ends[leader.Group] = queues;
             var nodes = reading.Brokers.Where(node => node.Group == leader.Group && queues.Count > 0);
             return await Task.WhenAll(nodes.Select(node => WhyBehindAsync(node, queues, group))).ConfigureAwait(false);
         }).ConfigureAwait(false);
