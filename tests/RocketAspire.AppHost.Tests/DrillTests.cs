@@ -40,6 +40,18 @@ public sealed class DrillTests
     }
 
     [Fact]
+    [Trait("Run", "Full")]
+    public async Task The_default_topology_passes_the_drill()
+    {
+        await using var app = await RunningApplication.StartAsync(static cluster => cluster.WithTopology("2m-2s-sync"));
+        await app.RocketMQ.WaitUntilHealthyAsync(Ct);
+
+        var verdict = (await app.RunAsync("rocketmq", "drill"))!;
+
+        Assert.Equal((0, 0, true), ((int?)verdict["lost"], (int?)verdict["unreadable"], (bool?)verdict["offsetKept"]));
+    }
+
+    [Fact]
     public async Task With_a_paused_asynchronous_slave_messages_are_unreadable_and_none_is_lost()
     {
         await using var app = await RunningApplication.StartAsync(static cluster =>

@@ -1,4 +1,5 @@
 using RocketAspire.Hosting;
+using RocketAspire.TestSupport;
 
 namespace RocketAspire.AppHost.Tests;
 
@@ -42,6 +43,25 @@ public sealed class HeldOutageTests
         var stored = await app.RocketMQ.WaitForMessagesAsync("Orders", [1, 3, 5], Shop.NumberOf, cancellationToken: Ct);
         Assert.DoesNotContain(4, stored.Select(Shop.NumberOf));
         await app.RocketMQ.WaitUntilHealthyAsync(Ct);
+    }
+
+    [Fact]
+    [Trait("Run", "Full")]
+    public async Task A_slave_that_was_dead_when_its_master_failed_does_not_answer_for_it()
+    {
+        await using var app = await RunningApplication.StartAsync(static cluster =>
+            cluster.WithNameServers(1).WithMasterSlave(groups: 1, slavesPerMaster: 1, Replication.Async).AddTopic("orders", "Orders"));
+        await using var shop = await app.OpenShopAsync();
+        var slave = app.RocketMQ.GetNode("broker-a-s");
+        await slave.KillAsync(Ct);
+        await shop.PlaceAsync(1);
+        await using var outage = await app.RocketMQ.StartOutageAsync(Ct);
+        await slave.StartAsync(Ct);
+        await Eventually.TrueAsync("the slave to answer", () => app.Health(slave.Name) == "Healthy: ", app.RocketMQ.WaitTimeout);
+
+        var failure = await Assert.ThrowsAsync<InvalidOperationException>(() => app.RocketMQ.GetMessagesAsync("Orders", Ct));
+
+        Assert.Contains("broker-a-s was away and may lack messages", failure.Message, StringComparison.Ordinal);
     }
 
     [Fact]

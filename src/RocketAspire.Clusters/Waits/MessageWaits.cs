@@ -68,10 +68,12 @@ internal sealed class MessageWaits(IMessageSource source, Waiter waiter)
         ArgumentNullException.ThrowIfNull(idOf);
         var expected = ids.Distinct().ToList();
         if (expected.Count == 0) throw new ArgumentException("The list of ids is empty, so the wait would check nothing.", nameof(ids));
-        return WatchAsync($"{expected.Count} ids", topic, messages =>
+        return WatchAsync("a message for each id", topic, messages =>
         {
-            var missing = expected.Except(messages.Select(idOf)).ToList();
-            return missing.Count == 0 ? null : $"there is no message for {Names.List(missing, MostIds)}";
+            var found = messages.Select(idOf).Distinct().ToList();
+            var missing = expected.Except(found).ToList();
+            var others = found.Count == 0 ? "" : $". The messages that were read have the ids {Names.List(found)}";
+            return missing.Count == 0 ? null : $"there is no message for {Names.List(missing, MostIds)}{others}";
         }, timeout, cancellationToken);
     }
 
@@ -100,13 +102,14 @@ internal sealed class MessageWaits(IMessageSource source, Waiter waiter)
         CancellationToken cancellationToken)
     {
         TopicContents read = new([], null);
-        var missing = check(read.Messages);
+        string? missing = null;
         await waiter.UntilAsync(
             $"{what} in topic {topic}",
             async token =>
             {
                 var count = await source.CountAsync(topic, token).ConfigureAwait(false);
-                if (count == read.Messages.Count && read.Gap is null) return missing;
+                // Only a read tells an empty topic from one that can't be read.
+                if (count > 0 && count == read.Messages.Count && read.Gap is null) return missing;
                 read = await source.ReadAsync(topic, token).ConfigureAwait(false);
                 missing = WithGap(Waiter.CallTest(() => check(read.Messages)), read.Gap);
                 return missing;

@@ -27,6 +27,7 @@ internal sealed class GroupOutage(RocketMQClusterHandle cluster, string group, R
         // A minority of a DLedger group can't elect, so it stays and serves reads. Apache's controllers would appoint any one replica.
         var staying = _readiness.BrokerOf(leader.Resource)!.IsControlled ? 0 : Majority - 1;
         _paused = [.. ActiveFollowers.Skip(staying)];
+        foreach (var node in _paused) cluster.Resource.Notices.SayInTimeline($"the outage pauses {node} to hold the election back");
         await Task.WhenAll(_paused.Select(node => node.PauseAsync(stopping))).ConfigureAwait(false);
         await (kind == OutageKind.Kill ? leader.KillAsync(stopping) : leader.PauseAsync(stopping)).ConfigureAwait(false);
         await WaitAsync($"{group} to have no leader", () => _readiness.Masters.All(master => master.Group != group)).ConfigureAwait(false);
@@ -68,7 +69,7 @@ internal sealed class GroupOutage(RocketMQClusterHandle cluster, string group, R
         var away = Members.FindAll(node => node != leader && !_paused.Contains(node) && !IsActive(node));
         if (away.Count == 0 || Members.Count - away.Count >= needed) return;
         throw new InvalidOperationException(
-            $"{leader} is back, but {group} acknowledges no message without {string.Join(" or ", away)}; start or resume that node");
+            $"the group {group} acknowledges no message without {string.Join(" or ", away)}; start or resume that node");
     }
 
     private Task WaitAsync(string what, Func<bool> isMet) =>

@@ -18,7 +18,9 @@ internal static class ApplicationReport
         var reports = await Task.WhenAll(programs.Select(program => DescribeAsync(program, services))).ConfigureAwait(false);
         var problems = ClusterReadiness.Of(cluster).ProblemsOf(cluster.Nodes);
         return string.Concat(reports)
-            + Section($"The time line of {cluster.Name}:", [.. cluster.Notices.Timeline, $"now: {problems ?? "all nodes are well"}"]);
+            + Section(
+                $"The time line of {cluster.Name} ends with:",
+                [.. cluster.Notices.Timeline, $"now: {problems ?? "all nodes are well"}"]);
     }
 
     private static async Task<string> DescribeAsync(IResource program, IServiceProvider services)

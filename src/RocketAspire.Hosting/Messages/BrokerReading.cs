@@ -28,6 +28,9 @@ internal sealed class BrokerReading(OperationContext call, string group, string 
 
     public bool Leads { get; init; }
 
+    /// <summary>Whether this replica can't answer for its group.</summary>
+    public bool IsStale { get; init; }
+
     public Task<IReadOnlyDictionary<string, TopicConfig>> Topics => field ??= MasterTables.TopicsAsync(call, address);
 
     public Task<IReadOnlyDictionary<string, SubscriptionGroupConfig>> Groups => field ??= MasterTables.GroupsAsync(call, address);

@@ -28,7 +28,7 @@ internal sealed class ClusterReading
         var call = new OperationContext(connection, admin, admin, GroupNames.Tools, token);
         var reading = new ClusterReading();
         var brokers = cluster.Existing is null ? Planned(cluster, call) : await reading.RegisteredAsync(call).ConfigureAwait(false);
-        reading.Brokers = [.. brokers.OrderByDescending(static broker => (broker.Answers, broker.Leads))];
+        reading.Brokers = [.. brokers.OrderByDescending(static broker => (broker.Answers, broker.Leads, !broker.IsStale))];
         return reading;
     }
 
@@ -43,8 +43,10 @@ internal sealed class ClusterReading
         {
             try
             {
-                if (broker.Answers) return [await ask(broker).ConfigureAwait(false)];
-                _gaps[broker.Group] = $"no node of {broker.Group} answers";
+                if (broker is { Answers: true, IsStale: false }) return [await ask(broker).ConfigureAwait(false)];
+                _gaps[broker.Group] = broker.Answers
+                    ? $"{broker.Group} has no leader, and {broker.Name} was away and may lack messages"
+                    : $"no node of {broker.Group} answers";
             }
             catch (Exception e) when (IsFault(e))
             {
@@ -64,10 +66,12 @@ internal sealed class ClusterReading
             let broker = readiness.BrokerOf(node)
             let status = readiness.StatusOf(node)
             where broker is not null
+            let leads = broker.IsMaster || status.Leads
             select new BrokerReading(call, broker.BrokerName, node.Name, node.Address)
             {
                 Answers = status.Answers,
-                Leads = broker.IsMaster || status.Leads,
+                Leads = leads,
+                IsStale = !leads && readiness.MayLackMessages(node),
             };
     }
 

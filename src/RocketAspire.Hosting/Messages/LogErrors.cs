@@ -44,7 +44,7 @@ internal static partial class LogErrors
     private static string Summary(List<string> entry)
     {
         var lines = entry.TakeWhile(static line => !IsFrame(line)).Take(MostLines).Concat(entry.Where(IsFrame).Take(1));
-        return string.Join(' ', lines.Select(static line => MessageLine.Shorten(line, MaxLineLength)));
+        return string.Join(" | ", lines.Select(static line => MessageLine.Shorten(line, MaxLineLength)));
     }
 
     private static bool IsFrame(string line) => line.StartsWith("at ", StringComparison.Ordinal);

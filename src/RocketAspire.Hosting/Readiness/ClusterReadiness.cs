@@ -96,6 +96,13 @@ internal sealed class ClusterReadiness : IResourceAnnotation
     /// <summary>Null for a name server.</summary>
     public BrokerNode? BrokerOf(IRocketMQNode node) => _cluster.Topology?.Brokers.FirstOrDefault(b => b.Address == node.Address);
 
+    /// <summary>Whether a replica of a group without a leader is isolated, or was away when its group last lost a node.</summary>
+    public bool MayLackMessages(IRocketMQNode replica)
+    {
+        var lost = _cluster.Nodes.Where(node => BrokerOf(node)?.BrokerName == BrokerOf(replica)!.BrokerName && !StatusOf(node).Answers);
+        return _impaired.ContainsKey(replica) || Of(replica).WentOrCameAt > lost.Select(node => Of(node).WentOrCameAt).Append(0).Max();
+    }
+
     /// <summary>Connects with the account and the TLS mode of the probes.</summary>
     public RocketMQConnection Connect(TimeSpan? requestTimeout = null)
     {

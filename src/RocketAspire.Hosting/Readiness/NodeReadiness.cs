@@ -47,6 +47,9 @@ internal sealed class NodeReadiness(TimeSpan steady, Action changed, TimeProvide
 
     public NodeStatus Status => _status;
 
+    /// <summary>The timestamp at which the node last went down or came back; 0 if it never did.</summary>
+    public long WentOrCameAt { get; private set; }
+
     /// <summary>Drops what is known of the node, and asks it again at once.</summary>
     /// <param name="isItself">Whether its own process is started anew, not only one that it depends on.</param>
     public void Forget(bool isItself = true)
@@ -70,6 +73,7 @@ internal sealed class NodeReadiness(TimeSpan steady, Action changed, TimeProvide
         lock (_gate)
         {
             if (_downBecause == reason) return false;
+            if (_downBecause is null || reason is null) WentOrCameAt = time.GetTimestamp();
             _downBecause = reason;
         }
 

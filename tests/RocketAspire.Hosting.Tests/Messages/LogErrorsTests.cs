@@ -19,7 +19,7 @@ public sealed class LogErrorsTests
 
         var lines = LogErrors.Last(output);
 
-        Assert.Equal("warn: Consumer[7] System.FormatException: no stock at Shop.Handle()", lines[0]);
+        Assert.Equal("warn: Consumer[7] | System.FormatException: no stock | at Shop.Handle()", lines[0]);
         Assert.Equal(["warn: broker-j missed request 199 (20 like this)", "This report leaves out 5 more."], lines[^2..]);
     }
 
