@@ -30,8 +30,15 @@ public abstract class RetryStoreTests(ReleasedStore store) : PopStoreTests(store
     public Task A_handler_that_pops_gets_each_waiting_retry() => HandlesAllAsync(Consumer(Cluster, PopGroup) with { Pop = true });
 
     [Fact]
-    public Task A_group_that_returns_to_queues_gets_each_waiting_retry() =>
-        HandlesAllAsync(Consumer(Cluster, QueueGroup) with { ReadPopRetries = true });
+    public async Task A_group_that_returns_to_queues_gets_each_waiting_retry()
+    {
+        // The offset waits at the popped messages until the broker has moved them to a retry topic. An earlier pull gets the originals.
+        await Eventually.TrueAsync("the brokers return the popped messages", async () =>
+            await ClusterNodes.AskAsync(() => Cluster.Admin.Groups.GetProgressAsync(QueueGroup, Parcels, Ct))
+                is { Queues.Count: > 0, Backlog: 0 },
+            TimeSpan.FromSeconds(90));
+        await HandlesAllAsync(Consumer(Cluster, QueueGroup) with { ReadPopRetries = true });
+    }
 
     [Fact]
     public async Task A_receiver_gets_each_waiting_retry()
