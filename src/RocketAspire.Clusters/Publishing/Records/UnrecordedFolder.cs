@@ -219,7 +219,8 @@ internal static partial class UnrecordedFolder
     [GeneratedRegex(@"^\| (\d+(?:\.\d+){3}) \|", RegexOptions.Multiline)]
     private static partial Regex HostRows();
 
-    [GeneratedRegex(@"RocketMQ \d+\.\d+\.\d+ has no|--image-tag \d+\.\d+\.\d+")]
+    /// <summary>The warning about the offsets repair advises a release, which isn't the folder's.</summary>
+    [GeneratedRegex(@"RocketMQ \d+\.\d+\.\d+ has no|(?<!--offsets-repair .*)--image-tag \d+\.\d+\.\d+")]
     private static partial Regex ReleaseNote();
 
     [GeneratedRegex(@"kubectl create namespace (\S+)")]
