@@ -10,8 +10,6 @@ internal sealed class WaitingCounts
     /// <summary>Brokers don't count by topic, so this class reads the messages: so many of each kind and broker at most.</summary>
     private const int UsualMost = 20_000;
 
-    private const int UsualDelayLevels = 18;
-
     private readonly Dictionary<string, long> _counts = new(StringComparer.Ordinal);
     private readonly HashSet<string> _popping = new(StringComparer.Ordinal);
 
@@ -54,9 +52,9 @@ internal sealed class WaitingCounts
     private async Task AddDelayedAsync(OperationContext call, string master)
     {
         var settings = await call.Admin.Brokers.GetConfigAsync(master, call.Token).ConfigureAwait(false);
-        var levels = settings.GetValueOrDefault("messageDelayLevel")?.Split(' ', StringSplitOptions.RemoveEmptyEntries).Length;
+        var levels = WaitingQueues.DelayLevelsOf(settings);
         long left = Most;
-        foreach (var (level, from, to) in await WaitingQueues.DelayedAsync(call, master, levels ?? UsualDelayLevels).ConfigureAwait(false))
+        foreach (var (level, from, to) in await WaitingQueues.DelayedAsync(call, master, levels).ConfigureAwait(false))
         {
             if (to - from > left) Cut();
             var topics = await WaitingQueues.PullAsync(

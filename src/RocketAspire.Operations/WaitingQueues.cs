@@ -9,6 +9,10 @@ internal static class WaitingQueues
 {
     private const string TransactionGroup = "CID_RMQ_SYS_TRANS";
     private const int PullSize = 32;
+    private const int UsualDelayLevels = 18;
+
+    public static int DelayLevelsOf(IReadOnlyDictionary<string, string> settings) =>
+        settings.GetValueOrDefault("messageDelayLevel")?.Split(' ', StringSplitOptions.RemoveEmptyEntries).Length ?? UsualDelayLevels;
 
     /// <summary>Returns the offsets of the waiting messages of each delay level that has some.</summary>
     public static async Task<List<(int Level, long From, long To)>> DelayedAsync(

@@ -45,11 +45,10 @@ internal static class ProductionSettings
 
     /// <summary>Whether the loss of one host can leave no synchronous master with its slave.</summary>
     public static bool OneHostHitsAllGroups(ClusterTopology topology, PublishRequest request) =>
-        request.Hosts.Length > 1 && topology.Brokers.Any(IsSynchronous) && request.Hosts.Any(host =>
+        request.Hosts.Length > 1 && topology.Brokers.Any(static broker => broker.IsSynchronousMaster) && request.Hosts.Any(host =>
             topology.Brokers.GroupBy(static broker => broker.BrokerName)
-                .All(group => group.Count() == 2 && group.Any(IsSynchronous) && group.Any(broker => broker.Host == host)));
-
-    public static bool IsSynchronous(BrokerNode broker) => broker.IsSynchronousMaster;
+                .All(group => group.Count() == 2 && group.Any(static broker => broker.IsSynchronousMaster)
+                    && group.Any(broker => broker.Host == host)));
 
     private static IEnumerable<(string Key, string Value)> General(ClusterTopology topology, PublishRequest request)
     {
@@ -72,7 +71,7 @@ internal static class ProductionSettings
     {
         if (request.Target == PublishTarget.Hosts)
             yield return ("metricsPromExporterPort", MetricsPortOf(broker, topology).ToString(CultureInfo.InvariantCulture));
-        if (!IsSynchronous(broker)) yield break;
+        if (!broker.IsSynchronousMaster) yield break;
         yield return (SharedDefaults.SlaveTimeout.Key, SharedDefaults.SlaveTimeout.Value);
         if (request.Release?.Major < 5) yield break;
         // A master keeps them when a new group makes them needless, because it would have to restart only for that.

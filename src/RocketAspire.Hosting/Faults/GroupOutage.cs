@@ -1,4 +1,3 @@
-using RocketAspire.Clusters.Publishing;
 using RocketAspire.Hosting.Readiness;
 using RocketAspire.Protocol.Config;
 
@@ -64,7 +63,7 @@ internal sealed class GroupOutage(RocketMQClusterHandle cluster, string group, R
     {
         var broker = _readiness.BrokerOf(leader.Resource)!;
         var needed = broker.HasElectedMaster ? (Members.Count + 1) / 2
-            : ProductionSettings.IsSynchronous(broker) && !broker.Settings.Get(BrokerConf.EnableAutoInSyncReplicas) ? 2
+            : broker.IsSynchronousMaster && !broker.Settings.Get(BrokerConf.EnableAutoInSyncReplicas) ? 2
             : 1;
         var away = Members.FindAll(node => node != leader && !_paused.Contains(node) && !IsActive(node));
         if (away.Count == 0 || Members.Count - away.Count >= needed) return;

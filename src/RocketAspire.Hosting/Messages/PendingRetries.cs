@@ -7,8 +7,6 @@ namespace RocketAspire.Hosting.Messages;
 /// <summary>Counts the messages of a topic that one broker will give a group again, although its offsets have passed them.</summary>
 internal sealed class PendingRetries(BrokerReading broker, string topic, string group)
 {
-    private const int UsualDelayLevels = 18;
-
     /// <summary>A timer that is this late has no successor because its topic was deleted, not because the broker is slow.</summary>
     private static readonly TimeSpan LongestLateness = TimeSpan.FromMinutes(10);
 
@@ -36,10 +34,9 @@ internal sealed class PendingRetries(BrokerReading broker, string topic, string 
 
     private async Task<long> CountDelayedAsync(BrokerSetup setup)
     {
-        var levels = setup.Settings.GetValueOrDefault("messageDelayLevel")?.Split(' ', StringSplitOptions.RemoveEmptyEntries).Length;
+        var levels = WaitingQueues.DelayLevelsOf(setup.Settings);
         var runtime = await broker.Runtime.ConfigureAwait(false);
-        var waiting = await WaitingQueues.DelayedAsync(broker.Call, broker.Address, levels ?? UsualDelayLevels, runtime)
-            .ConfigureAwait(false);
+        var waiting = await WaitingQueues.DelayedAsync(broker.Call, broker.Address, levels, runtime).ConfigureAwait(false);
         var queues = waiting.Select(static one => new QueueRange(TopicNames.Schedule, one.Level - 1, one.From, one.To));
         return (await broker.ReadAsync(queues, IsRetry).ConfigureAwait(false)).Count(static isRetry => isRetry);
     }

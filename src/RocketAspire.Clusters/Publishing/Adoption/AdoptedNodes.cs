@@ -119,7 +119,7 @@ internal sealed class AdoptedNodes
     {
         if (first.IsControlled) return new ControllerGroup(name, members.Count);
         if (first.IsDLedger) return new DLedgerGroup(name, members.Count);
-        var isSynchronous = members.Count > 1 && ProductionSettings.IsSynchronous(members[0]);
+        var isSynchronous = members.Count > 1 && members[0].IsSynchronousMaster;
         return new MasterSlaveGroup(name, members.Count - 1, isSynchronous ? Replication.Sync : Replication.Async);
     }
 

@@ -60,7 +60,7 @@ internal static class ReleaseChange
 
         if (after.Major <= before.Major) yield break;
         yield return $"once a broker has run RocketMQ {after}, the cluster can't return to {before}";
-        var alone = now.Active.Where(static node => node.Broker is { } broker && ProductionSettings.IsSynchronous(broker)
+        var alone = now.Active.Where(static node => node.Broker is { IsSynchronousMaster: true } broker
             && broker.Settings.Get(BrokerConf.InSyncReplicas) < 2).ToList();
         if (alone.Count > 0)
             yield return $"WARNING: on RocketMQ 5, {RecordedNode.Names(alone)} acknowledge without a slave, unless inSyncReplicas=2";
