@@ -154,12 +154,10 @@ public sealed class MessageAdmin
     )
     {
         var groups = await _topics.GetConsumerGroupsAsync(message.Topic, cancellationToken).ConfigureAwait(false);
-        var states = await Task.WhenAll(
-                groups.Select(async group =>
-                    KeyValuePair.Create(group, await TrackAsync(message, group, cancellationToken).ConfigureAwait(false))
-                )
-            )
-            .ConfigureAwait(false);
+        var states = await FewAtATime.SelectAsync(
+            groups,
+            async group => KeyValuePair.Create(group, await TrackAsync(message, group, cancellationToken).ConfigureAwait(false)),
+            cancellationToken).ConfigureAwait(false);
         return new SortedDictionary<string, TrackState>(
             states.ToDictionary(static s => s.Key, static s => s.Value),
             StringComparer.Ordinal
