@@ -1,6 +1,7 @@
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
 using RocketAspire.Client;
+using RocketAspire.Client.Admin;
 using RocketAspire.Client.Messages;
 using RocketAspire.Protocol.Bodies;
 
@@ -15,7 +16,7 @@ internal sealed class TopicSetup(SharedProducer shared, IOptions<RocketMQCapOpti
     public async Task CreateAsync(string? ns, string topic, CancellationToken cancellationToken)
     {
         var producer = await shared.GetAsync().ConfigureAwait(false);
-        var admin = new RocketMQAdmin(producer.Client.Connection);
+        var admin = new RocketMQAdmin(producer.Client.Connection, AdminScope.OfService);
         var name = Namespaces.Wrap(ns, topic);
         if (await admin.GetRouteAsync(name, cancellationToken).ConfigureAwait(false) is not null) return;
         var queues = options.Value.QueuesPerBroker;

@@ -7,8 +7,8 @@ using RocketAspire.Protocol.Remoting;
 namespace RocketAspire.Client;
 
 /// <summary>
-/// Manages the accounts of ACL 1.0, RocketMQ's older access control. Changes go to every registered broker, so a stopped broker keeps its
-/// old accounts.
+/// Manages the accounts of ACL 1.0, RocketMQ's older access control. Changes go to every registered broker. A stopped broker keeps its
+/// old accounts, so a change fails, after it has reached the others, when a group has no master.
 /// </summary>
 public sealed class AclAdmin
 {
@@ -88,10 +88,6 @@ public sealed class AclAdmin
             broker, RequestCode.GetBrokerClusterAclConfig, ResponseCode.SystemError, "ACL is off at this broker (aclEnable=false)");
     }
 
-    private async Task OnEachNodeAsync(string change, int code, Func<ExtFields> fields, CancellationToken cancellationToken) =>
-        await AdminCalls
-            .OnEachAsync(change, await _calls.AllNodesAsync(cancellationToken).ConfigureAwait(false), address =>
-                _calls.DemandAsync(address, code, fields(), cancellationToken)
-            )
-            .ConfigureAwait(false);
+    private Task OnEachNodeAsync(string change, int code, Func<ExtFields> fields, CancellationToken cancellationToken) =>
+        _calls.OnAllNodesAsync(change, address => _calls.DemandAsync(address, code, fields(), cancellationToken), cancellationToken);
 }

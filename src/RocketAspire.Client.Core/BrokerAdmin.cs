@@ -19,13 +19,9 @@ public sealed class BrokerAdmin
     /// <exception cref="RocketMQNameServersUnavailableException">No name server answers.</exception>
     public async Task<IReadOnlyList<BrokerEndpoint>> ListAsync(CancellationToken cancellationToken = default)
     {
-        var info = await _calls.ClusterInfoAsync(cancellationToken).ConfigureAwait(false);
-        return
-        [
-            .. info.BrokerAddrTable.Values.SelectMany(static group =>
-                group.BrokerAddrs.Select(node => new BrokerEndpoint(group.Cluster, group.BrokerName, node.Key, node.Value))
-            ),
-        ];
+        var view = await _calls.Views.ReadAsync(cancellationToken).ConfigureAwait(false);
+        _calls.Report(view.Gaps);
+        return view.Nodes;
     }
 
     /// <summary>
@@ -99,8 +95,7 @@ public sealed class BrokerAdmin
         _calls.ReadAsync(brokerAddress, RequestCode.GetBrokerEpochCache, null, BrokerEpochs.Decode, cancellationToken);
 
     /// <summary>
-    /// Returns a broker's counter over the last minute, hour and day, or null when it has counted nothing. A refusal by ACL 1.0 also yields
-    /// null.
+    /// Returns a broker's counter over the last minute, hour and day, or null when it has counted nothing.
     /// </summary>
     /// <param name="brokerAddress">The broker's address as <c>ip:port</c>.</param>
     /// <param name="name">The counter, such as <c>TOPIC_PUT_NUMS</c> or <c>GROUP_GET_NUMS</c>.</param>
@@ -120,8 +115,12 @@ public sealed class BrokerAdmin
         var answer = await _calls.Connection.AskAsync(brokerAddress, request, cancellationToken).ConfigureAwait(false);
         // Apache's broker answers SYSTEM_ERROR for a counter that has no value yet.
         return answer.Code == ResponseCode.Success ? ResponseBody.Read(brokerAddress, request.Code, answer, BrokerStatsData.Decode)
-            : answer.Code == ResponseCode.SystemError ? null
+            : answer.Code == ResponseCode.SystemError && !IsRefused() ? null
             : throw new RocketMQResponseException(brokerAddress, request.Code, answer.Code, answer.Remark);
+
+        // The remark about a missing counter repeats its key, which may contain any word.
+        bool IsRefused() => answer.Remark?.Contains($"<{key}>", StringComparison.Ordinal) != true
+            && RefusedCodes.AreAboutAccount(answer.Code, answer.Remark);
     }
 
     /// <summary>Returns all connected producer groups with their clients.</summary>
@@ -151,18 +150,37 @@ public sealed class BrokerAdmin
     /// <summary>
     /// Revokes or restores the write permission of a broker group at each name server. Producers follow when they next query the route. A
     /// revocation ends when the master or the name server restarts, and at Apache's name servers also when the broker's topics change.
-    /// Restoring makes the routes of all the group's topics readable and writable. The call also succeeds for an unknown broker group.
+    /// Restoring makes the routes of all the group's topics readable and writable.
     /// </summary>
     /// <param name="brokerName">The broker group.</param>
     /// <param name="mayWrite">Whether producers may write to the group.</param>
-    /// <exception cref="RocketMQPartialChangeException">At least one name server refused the change or didn't answer.</exception>
-    public Task SetWritableAsync(string brokerName, bool mayWrite, CancellationToken cancellationToken = default) =>
-        AdminCalls.OnEachAsync($"write permission of {brokerName} was not changed on all name servers", _calls.Connection.NameServers, address =>
-            _calls.DemandAsync(
-                address,
-                mayWrite ? RequestCode.AddWritePermOfBroker : RequestCode.WipeWritePermOfBroker,
-                new ExtFields { { "brokerName", brokerName } },
-                cancellationToken
-            )
-        );
+    /// <exception cref="RocketMQPartialChangeException">
+    /// A name server refused the change or didn't answer. Or it doesn't know the group, and would list it as writable when it registers.
+    /// </exception>
+    /// <exception cref="RocketMQBrokerNotFoundException">No name server knows the broker group.</exception>
+    public async Task SetWritableAsync(string brokerName, bool mayWrite, CancellationToken cancellationToken = default)
+    {
+        var (code, count) = mayWrite
+            ? (RequestCode.AddWritePermOfBroker, "addTopicCount")
+            : (RequestCode.WipeWritePermOfBroker, "wipeTopicCount");
+        try
+        {
+            await AdminCalls.OnEachAsync(
+                $"write permission of {brokerName} was not changed on all name servers", _calls.Connection.NameServers, SetAtAsync)
+                .ConfigureAwait(false);
+        }
+        catch (RocketMQPartialChangeException e) when (e.Failed.All(static one => one.Reason is RocketMQBrokerNotFoundException))
+        {
+            if (e.Done is []) throw new RocketMQBrokerNotFoundException(brokerName);
+            if (!mayWrite) throw;
+        }
+
+        async Task SetAtAsync(string address)
+        {
+            var answer = await _calls.DemandAsync(address, code, new() { { "brokerName", brokerName } }, cancellationToken)
+                .ConfigureAwait(false);
+            if (answer.ExtFields[count] == "0")
+                throw ClusterGap.Of(brokerName, $"is not registered at {address}", "repeat the change when it has registered").Reason;
+        }
+    }
 }

@@ -39,7 +39,7 @@ public sealed class ControllerAdmin
             if (inside.Count > 0) return inside;
         }
 
-        var brokers = await _calls.GroupsAsync(mastersOnly: false, cancellationToken).ConfigureAwait(false);
+        var brokers = _calls.Serving(await _calls.Views.ReadAsync(cancellationToken).ConfigureAwait(false));
         var found = await Task.WhenAll(brokers.Select(broker => NamedByAsync(broker, cancellationToken))).ConfigureAwait(false);
         return Array.Find(found, static addresses => addresses.Length > 0) ?? [];
     }

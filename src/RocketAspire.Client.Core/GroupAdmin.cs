@@ -40,7 +40,7 @@ public sealed class GroupAdmin
     /// <inheritdoc cref="TopicAdmin.ListAsync" path="/exception"/>
     public async Task<IReadOnlyList<GroupSummary>> ListAsync(CancellationToken cancellationToken = default)
     {
-        var nodes = await _calls.GroupsAsync(mastersOnly: false, cancellationToken).ConfigureAwait(false);
+        var nodes = await _calls.Views.ReadAsync(cancellationToken).ConfigureAwait(false);
         var tables = await _calls
             .FromEachAsync(nodes, async node =>
                 (
@@ -72,8 +72,8 @@ public sealed class GroupAdmin
 
     /// <summary>Creates a consumer group on each master, or changes its settings.</summary>
     /// <param name="group">The group's settings.</param>
-    /// <param name="brokerNames">The broker groups to change. The default is all that have a registered master.</param>
-    /// <exception cref="RocketMQPartialChangeException">At least one broker refused the change or didn't answer.</exception>
+    /// <param name="brokerNames">The broker groups to change. The default is all.</param>
+    /// <exception cref="RocketMQPartialChangeException">A master refused the change, didn't answer or isn't registered.</exception>
     /// <exception cref="RocketMQBrokerNotFoundException">No master is registered, or one of the given broker groups has none.</exception>
     public async Task CreateOrUpdateAsync(
         SubscriptionGroupConfig group,
@@ -81,28 +81,27 @@ public sealed class GroupAdmin
         CancellationToken cancellationToken = default
     )
     {
-        var nodes = await _calls.MastersAsync(brokerNames, cancellationToken).ConfigureAwait(false);
+        var nodes = await _calls.GroupsAsync(brokerNames, cancellationToken).ConfigureAwait(false);
         await AdminCalls
-            .OnEachAsync($"group {group.GroupName} was not created on all brokers", [.. nodes.Select(static node => node.Address)], address =>
+            .OnMastersAsync($"group {group.GroupName} was not created on all brokers", nodes, address =>
                 _calls.DemandAsync(address, RequestCode.UpdateAndCreateSubscriptiongroup, null, cancellationToken, group.Encode())
             )
             .ConfigureAwait(false);
     }
 
-    /// <summary>
-    /// Deletes a consumer group on each master. It skips broker groups without a registered master, so they keep the group.
-    /// </summary>
+    /// <summary>Deletes a consumer group on each master.</summary>
     /// <param name="group">The group's name.</param>
     /// <param name="withOffsets">
     /// Whether to also delete the group's offsets, retry topic and dead letter topic. The default is false. Apache's brokers before 4.9
     /// keep the offsets.
     /// </param>
-    /// <exception cref="RocketMQPartialChangeException">At least one broker refused the change or didn't answer.</exception>
+    /// <exception cref="RocketMQPartialChangeException">A master refused the change, didn't answer or isn't registered.</exception>
+    /// <exception cref="RocketMQBrokerNotFoundException">No master is registered.</exception>
     public async Task DeleteAsync(string group, bool withOffsets = false, CancellationToken cancellationToken = default)
     {
-        var nodes = await _calls.GroupsAsync(mastersOnly: true, cancellationToken).ConfigureAwait(false);
+        var nodes = await _calls.Views.ReadAsync(cancellationToken).ConfigureAwait(false);
         await AdminCalls
-            .OnEachAsync($"group {group} was not deleted on all brokers", [.. nodes.Select(static node => node.Address)], address =>
+            .OnMastersAsync($"group {group} was not deleted on all brokers", nodes, address =>
                 _calls.DeleteAtMasterAsync(
                     address,
                     RequestCode.DeleteSubscriptiongroup,
@@ -120,7 +119,7 @@ public sealed class GroupAdmin
     /// <inheritdoc cref="TopicAdmin.ListAsync" path="/exception"/>
     public async Task<ConsumerConnections?> GetConnectionsAsync(string group, CancellationToken cancellationToken = default)
     {
-        var nodes = await _calls.GroupsAsync(mastersOnly: false, cancellationToken).ConfigureAwait(false);
+        var nodes = await _calls.Views.ReadAsync(cancellationToken).ConfigureAwait(false);
         var responses = await _calls.FromEachAsync(nodes, node => GetConnectionsAtAsync(node.Address, group, cancellationToken))
             .ConfigureAwait(false);
         var clients = new SortedDictionary<string, ClientConnection>(StringComparer.Ordinal);
@@ -184,8 +183,8 @@ public sealed class GroupAdmin
     public async Task<GroupProgress> GetProgressAsync(string group, string? topic = null, CancellationToken cancellationToken = default)
     {
         var nodes = topic is null
-            ? await _calls.GroupsAsync(mastersOnly: false, cancellationToken).ConfigureAwait(false)
-            : await _calls.HoldersAsync(topic, forChange: false, cancellationToken).ConfigureAwait(false);
+            ? await _calls.Views.ReadAsync(cancellationToken).ConfigureAwait(false)
+            : await _calls.HoldersAsync(topic, cancellationToken).ConfigureAwait(false);
         var stats = await _calls.FromEachAsync(nodes, node => GetProgressAtAsync(node.Address, group, topic, cancellationToken))
             .ConfigureAwait(false);
         return new GroupProgress(
@@ -204,7 +203,7 @@ public sealed class GroupAdmin
     /// <param name="clientId">The client's id, as <see cref="GetConnectionsAsync"/> reports it.</param>
     /// <param name="withStacks">Whether to ask for the stack traces of the client's threads. The default is false.</param>
     /// <exception cref="RocketMQResponseException">The client isn't connected, or didn't answer in time.</exception>
-    /// <exception cref="RocketMQBrokerNotFoundException">No master is registered.</exception>
+    /// <exception cref="RocketMQBrokerNotFoundException">No broker is registered.</exception>
     public async Task<string> GetRunningInfoAsync(
         string group,
         string clientId,
@@ -212,8 +211,10 @@ public sealed class GroupAdmin
         CancellationToken cancellationToken = default
     )
     {
-        RocketMQResponseException? refused = null;
-        foreach (var node in await _calls.GroupsAsync(mastersOnly: true, cancellationToken).ConfigureAwait(false))
+        Exception? failure = null;
+        var view = await _calls.Views.ReadAsync(cancellationToken).ConfigureAwait(false);
+        _calls.Report(view.Gaps);
+        foreach (var node in _calls.Serving(view))
         {
             try
             {
@@ -223,14 +224,14 @@ public sealed class GroupAdmin
                     .ConfigureAwait(false);
                 return System.Text.Encoding.UTF8.GetString(answer.Body.Span);
             }
-            catch (RocketMQResponseException e)
+            catch (Exception e) when (AdminCalls.IsRefusal(e))
             {
-                // A client may be connected to some of the brokers only.
-                refused = e;
+                // A client may be connected to some of the brokers only, so a silent one outweighs those that don't know it.
+                if (failure is null or RocketMQException) failure = e;
             }
         }
 
-        throw refused ?? throw new RocketMQBrokerNotFoundException(null);
+        throw failure ?? new RocketMQBrokerNotFoundException(null);
     }
 
     /// <summary>
@@ -240,13 +241,17 @@ public sealed class GroupAdmin
     /// <param name="time">The point in time, or null for the end of each queue.</param>
     /// <param name="maySkip">Whether offsets may move forward, which skips messages. The default is true.</param>
     /// <returns>The new offset of each queue.</returns>
-    /// <exception cref="RocketMQTopicNotFoundException">No broker holds the topic.</exception>
+    /// <exception cref="RocketMQTopicNotFoundException">No registered broker holds the topic.</exception>
+    /// <exception cref="RocketMQBrokerNotFoundException">A broker group of the topic has no master. No offset has changed.</exception>
+    /// <inheritdoc cref="RocketMQAdmin.GetMaxOffsetAsync" path="/exception"/>
     /// <exception cref="RocketMQNotSupportedException">The group reads Lite topics at one of Apache's brokers.</exception>
     public async Task<IReadOnlyDictionary<Protocol.Bodies.MessageQueue, long>> ResetOffsetsAsync(
         string topic, string group, DateTimeOffset? time, bool maySkip = true, CancellationToken cancellationToken = default)
     {
-        var nodes = await _calls.HoldersAsync(topic, forChange: true, cancellationToken).ConfigureAwait(false);
-        if (nodes.Count == 0) throw new RocketMQTopicNotFoundException(topic);
+        var holders = await _calls.HoldersAsync(topic, cancellationToken).ConfigureAwait(false);
+        if (holders.Nodes is []) throw new RocketMQTopicNotFoundException(topic);
+        // A slave would accept the request and change nothing. Each master must answer before the first one changes.
+        var nodes = holders.DemandMasters();
         foreach (var node in nodes) await RefuseLiteResetAsync(node, topic, group, cancellationToken).ConfigureAwait(false);
         var reset = new OffsetReset(_calls, topic, group, time, maySkip);
         foreach (var node in nodes) await reset.RunAsync(node.Address, cancellationToken).ConfigureAwait(false);
@@ -281,57 +286,58 @@ public sealed class GroupAdmin
     }
 
     /// <summary>
-    /// Sets the group's offset in a queue. A connected client that holds the queue overwrites it. A broker with
-    /// <c>useServerSideResetOffset</c> (Apache's default from 5.2 on) ignores the call without an error after
-    /// <see cref="ResetOffsetsAsync"/>, until a client has read the queue.
+    /// Sets the group's offset in a queue. A connected client that holds the queue overwrites it. The offset replaces that of an
+    /// earlier <see cref="ResetOffsetsAsync"/> which no client has fetched yet.
     /// </summary>
     /// <param name="brokerAddress">The address of a master.</param>
     /// <param name="offset">The position in the queue, in messages.</param>
     /// <inheritdoc cref="RocketMQAdmin.GetMaxOffsetAsync" path="/exception"/>
-    public Task SetOffsetAsync(
+    public async Task SetOffsetAsync(
         string brokerAddress,
         string topic,
         int queueId,
         string group,
         long offset,
         CancellationToken cancellationToken = default
-    ) =>
-        _calls.DemandAsync(
-            brokerAddress,
-            RequestCode.UpdateConsumerOffset,
-            new UpdateConsumerOffsetRequestHeader(group, topic, queueId, offset).ToExtFields(),
-            cancellationToken
-        );
+    )
+    {
+        var fields = new UpdateConsumerOffsetRequestHeader(group, topic, queueId, offset).ToExtFields();
+        var answer = await _calls.DemandAsync(brokerAddress, RequestCode.UpdateConsumerOffset, fields, cancellationToken)
+            .ConfigureAwait(false);
+        // The broker has answered with success and kept the reset, which only another reset replaces.
+        if (answer.Remark == OffsetRemarks.ResetPending)
+            await ResetQueueAsync(brokerAddress, new(topic, "", queueId), group, offset, cancellationToken).ConfigureAwait(false);
+    }
 
     /// <summary>
-    /// Copies the offsets of one consumer group to another, on each master. It skips broker groups without a registered master. While the
-    /// source group has connected clients, it also skips the topics that they don't subscribe to.
+    /// Copies the offsets of one consumer group to another, on each master. While the source group has connected clients, it skips
+    /// the topics that they don't subscribe to.
     /// </summary>
     /// <param name="from">The group whose offsets are copied.</param>
     /// <param name="to">The group that receives the offsets.</param>
     /// <param name="topic">The topic whose offsets are copied. Default: all topics.</param>
-    /// <exception cref="RocketMQPartialChangeException">At least one broker refused the change or didn't answer.</exception>
+    /// <exception cref="RocketMQPartialChangeException">A master refused the change, didn't answer or isn't registered.</exception>
+    /// <exception cref="RocketMQBrokerNotFoundException">No master is registered.</exception>
     public async Task CloneOffsetsAsync(string from, string to, string? topic = null, CancellationToken cancellationToken = default)
     {
-        var nodes = await _calls.GroupsAsync(mastersOnly: true, cancellationToken).ConfigureAwait(false);
-        await AdminCalls
-            .OnEachAsync(
-                $"group {to} did not get the offsets of {from} on all brokers",
-                [.. nodes.Select(static node => node.Address)],
-                CloneAtAsync
-            )
+        var isOneTopic = !string.IsNullOrWhiteSpace(topic);
+        var nodes = await _calls.MastersForAsync(isOneTopic ? topic : null, cancellationToken).ConfigureAwait(false);
+        var hasOffsets = false;
+        await AdminCalls.OnMastersAsync($"group {to} did not get the offsets of {from} on all brokers", nodes, CloneAtAsync)
             .ConfigureAwait(false);
+        if (!isOneTopic && !hasOffsets) _calls.Connection.AdminWarnings.Add($"group {from} has no offsets, so group {to} got none");
 
         async Task CloneAtAsync(string address)
         {
             await AskAsync(address, topic).ConfigureAwait(false);
-            if (!string.IsNullOrWhiteSpace(topic)) return;
+            if (isOneTopic) return;
             // Without a topic, Apache's brokers copy nothing and report success.
             var offsets = await _calls.ReadAsync(address, RequestCode.GetAllConsumerOffset, null, ConsumerOffsets.Decode, cancellationToken)
                 .ConfigureAwait(false);
             foreach (var ((one, group), queues) in offsets)
             {
                 if (group != from || PopTopics.IsRetry(one)) continue;
+                hasOffsets = true;
                 var isCopied = offsets.TryGetValue((one, to), out var copies) && !queues.Except(copies).Any();
                 if (!isCopied) await AskAsync(address, one).ConfigureAwait(false);
             }

@@ -243,7 +243,7 @@ public sealed class MessageAdmin
         CancellationToken cancellationToken
     )
     {
-        var nodes = await _calls.HoldersAsync(topic, forChange: false, cancellationToken).ConfigureAwait(false);
+        var nodes = await _calls.HoldersAsync(topic, cancellationToken).ConfigureAwait(false);
         var query = new QueryMessageRequestHeader
         {
             Topic = topic,
@@ -331,21 +331,24 @@ public sealed class MessageAdmin
                 || MessageProperties.Get(copy.Properties.Span, MessageProperties.RealTopic) == retry);
     }
 
+    /// <summary>Returns the broker that now serves the group which stored the message.</summary>
     private async Task<BrokerEndpoint> HolderOfAsync(MessageRecord message, CancellationToken cancellationToken)
     {
-        var holders = await _calls.HoldersAsync(message.Topic, forChange: true, cancellationToken).ConfigureAwait(false);
-        // After an election in a DLedger group, another broker may be the master.
-        return holders.FirstOrDefault(node => IPEndPoint.TryParse(node.Address, out var at) && at.Equals(message.StoreHost))
-            ?? await StoredByAsync(message, cancellationToken).ConfigureAwait(false)
-            ?? throw new RocketMQBrokerNotFoundException(string.Create(CultureInfo.InvariantCulture, $"{message.StoreHost}"));
-    }
+        var holders = await _calls.HoldersAsync(message.Topic, cancellationToken).ConfigureAwait(false);
+        // Internal topics have no route.
+        if (!holders.Nodes.Any(HasStored)) holders = await _calls.Views.ReadAsync(cancellationToken).ConfigureAwait(false);
+        if (holders.Nodes.FirstOrDefault(HasStored) is { } own) return _calls.Serving(holders.Only([own.BrokerName])).Single();
 
-    private async Task<BrokerEndpoint?> StoredByAsync(MessageRecord message, CancellationToken cancellationToken)
-    {
-        var info = await _calls.ClusterInfoAsync(cancellationToken).ConfigureAwait(false);
-        var stored = message.StoreHost.ToString();
-        var group = info.BrokerAddrTable.Values.FirstOrDefault(g => g.BrokerAddrs.ContainsValue(stored));
-        return group is null ? null : _calls.Serving(group, forChange: true);
+        // The broker that stored it is down, so only the message itself shows which group has a copy of its log.
+        var copies = await _calls.FromEachAsync(holders, async node =>
+        {
+            var copy = await GetAtAsync(node.Address, message.PhysicalOffset, cancellationToken).ConfigureAwait(false);
+            return message.StoreHost.Equals(copy?.StoreHost) ? node : null;
+        }).ConfigureAwait(false);
+        return copies.OfType<BrokerEndpoint>().FirstOrDefault()
+            ?? throw new RocketMQBrokerNotFoundException(string.Create(CultureInfo.InvariantCulture, $"{message.StoreHost}"));
+
+        bool HasStored(BrokerEndpoint node) => IPEndPoint.TryParse(node.Address, out var at) && at.Equals(message.StoreHost);
     }
 
     private async Task<string> AnyClientAsync(string group, string brokerAddress, CancellationToken cancellationToken)

@@ -45,18 +45,16 @@ public sealed class NameServerAdmin
     /// <exception cref="RocketMQResponseException">The name server refused the request.</exception>
     public async Task<string?> GetValueAsync(string space, string key, CancellationToken cancellationToken = default)
     {
-        var answer = await _calls
-            .Connection.AskNameServersAsync(
-                () => RemotingCommand.CreateRequest(RequestCode.GetKvConfig, new ExtFields { { "namespace", space }, { "key", key } }),
-                cancellationToken
-            )
-            .ConfigureAwait(false);
-        return answer.Code switch
-        {
-            ResponseCode.Success => answer.ExtFields["value"],
-            ResponseCode.QueryNotFound => null,
-            _ => throw new RocketMQResponseException("a name server", RequestCode.GetKvConfig, answer.Code, answer.Remark),
-        };
+        var values = await _calls.Views.AskAllAsync(
+            () => RemotingCommand.CreateRequest(RequestCode.GetKvConfig, new ExtFields { { "namespace", space }, { "key", key } }),
+            static (answer, address) => answer.Code switch
+            {
+                ResponseCode.Success => answer.ExtFields["value"],
+                ResponseCode.QueryNotFound => null,
+                _ => throw new RocketMQResponseException(address, RequestCode.GetKvConfig, answer.Code, answer.Remark),
+            },
+            cancellationToken).ConfigureAwait(false);
+        return values.OfType<string>().FirstOrDefault();
     }
 
     /// <summary>Returns all entries of a namespace in the name servers' key-value table. The result is empty if it doesn't exist.</summary>
@@ -64,18 +62,17 @@ public sealed class NameServerAdmin
     /// <exception cref="RocketMQResponseException">The name server refused the request.</exception>
     public async Task<IReadOnlyDictionary<string, string>> GetValuesAsync(string space, CancellationToken cancellationToken = default)
     {
-        var answer = await _calls
-            .Connection.AskNameServersAsync(
-                () => RemotingCommand.CreateRequest(RequestCode.GetKvlistByNamespace, new ExtFields { { "namespace", space } }),
-                cancellationToken
-            )
-            .ConfigureAwait(false);
-        return answer.Code switch
-        {
-            ResponseCode.Success => ResponseBody.Read("a name server", RequestCode.GetKvlistByNamespace, answer, KvTable.Decode).Table,
-            ResponseCode.QueryNotFound => new Dictionary<string, string>(),
-            _ => throw new RocketMQResponseException("a name server", RequestCode.GetKvlistByNamespace, answer.Code, answer.Remark),
-        };
+        const int Code = RequestCode.GetKvlistByNamespace;
+        var tables = await _calls.Views.AskAllAsync(
+            () => RemotingCommand.CreateRequest(Code, new ExtFields { { "namespace", space } }),
+            static (answer, address) => answer.Code switch
+            {
+                ResponseCode.Success => ResponseBody.Read(address, Code, answer, KvTable.Decode).Table.ToList(),
+                ResponseCode.QueryNotFound => [],
+                _ => throw new RocketMQResponseException(address, Code, answer.Code, answer.Remark),
+            },
+            cancellationToken).ConfigureAwait(false);
+        return tables.SelectMany(static table => table).DistinctBy(static one => one.Key).ToDictionary(StringComparer.Ordinal);
     }
 
     /// <summary>Sets a value in the key-value table of each name server.</summary>

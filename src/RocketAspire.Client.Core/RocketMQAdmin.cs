@@ -1,5 +1,4 @@
 using RocketAspire.Client.Admin;
-using RocketAspire.Client.Common;
 using RocketAspire.Protocol.Bodies;
 using RocketAspire.Protocol.Headers;
 using RocketAspire.Protocol.Remoting;
@@ -8,6 +7,8 @@ namespace RocketAspire.Client;
 
 /// <summary>Inspects and changes a cluster: its topics, consumer groups, brokers, messages and accounts.</summary>
 /// <remarks>
+/// The client merges what all name servers know. A change fails when a broker group that it needs has no master. A query then asks a slave,
+/// and logs a warning. Name servers forget a group whose nodes have all stopped, so name the groups of a change that must reach them.
 /// A call throws <see cref="RocketMQResponseException"/> if a node refuses it. If a node doesn't answer, it throws
 /// <see cref="Remoting.RemotingConnectException"/>, <see cref="Remoting.RemotingTimeoutException"/> or
 /// <see cref="Remoting.RemotingSendException"/>, which don't derive from <see cref="RocketMQException"/>.
@@ -15,30 +16,24 @@ namespace RocketAspire.Client;
 public sealed class RocketMQAdmin
 {
     private readonly RocketMQConnection _connection;
-    private readonly SilentNodes _silent;
     private readonly AdminCalls _calls;
 
     /// <summary>
     /// Creates an admin client that uses the given connection. The caller remains responsible for disposing the connection.
     /// </summary>
     public RocketMQAdmin(RocketMQConnection connection)
-        : this(connection, cluster: null)
+        : this(connection, new AdminScope())
     {
     }
 
-    /// <param name="cluster">The only cluster that this client sees and changes; null: all that the name servers know.</param>
-    internal RocketMQAdmin(RocketMQConnection connection, string? cluster)
-        : this(connection, new SilentNodes(connection.Options.Time), null, cluster)
+    internal RocketMQAdmin(RocketMQConnection connection, AdminScope scope)
+        : this(new AdminCalls(connection, scope))
     {
     }
 
-    private RocketMQAdmin(
-        RocketMQConnection connection, SilentNodes silent, Action<BrokerEndpoint, Exception>? onGap, string? cluster,
-        bool skipsRefusals = false)
+    private RocketMQAdmin(AdminCalls calls)
     {
-        _connection = connection;
-        _silent = silent;
-        var calls = _calls = new AdminCalls(connection, silent, onGap) { Cluster = cluster, SkipsRefusals = skipsRefusals };
+        (_connection, _calls) = (calls.Connection, calls);
         Topics = new TopicAdmin(calls);
         Groups = new GroupAdmin(calls, Topics);
         Brokers = new BrokerAdmin(calls);
@@ -77,43 +72,46 @@ public sealed class RocketMQAdmin
     /// <summary>Manages the users and policies of ACL 2.0, the access control of RocketMQ 5.3 and later.</summary>
     public UserAdmin Users { get; }
 
-    /// <inheritdoc cref="AdminCalls.Cluster"/>
-    internal string? Cluster => _calls.Cluster;
+    /// <inheritdoc cref="AdminScope.Cluster"/>
+    internal string? Cluster => _calls.Scope.Cluster;
+
+    internal AdminCalls Calls => _calls;
+
+    internal ViewReader Views => _calls.Views;
 
     /// <summary>
     /// Returns an admin client that accepts partial results. Its queries across several brokers omit the broker groups that don't answer,
     /// instead of throwing. They still throw if no broker answers.
     /// </summary>
-    /// <param name="onGap">Called with the reason for each omitted broker group. It can run on any thread.</param>
-    public RocketMQAdmin WithGaps(Action<BrokerEndpoint, Exception> onGap) => new(_connection, _silent, onGap, Cluster);
+    /// <param name="onGap">
+    /// Called with the reason for each omitted broker group, on any thread. The address is empty if there was no broker to ask.
+    /// </param>
+    public RocketMQAdmin WithGaps(Action<BrokerEndpoint, Exception> onGap) => new(_calls with { OnOmitted = onGap, SkipsRefusals = false });
 
     /// <summary>Like <see cref="WithGaps"/>, but queries also omit the broker groups that refuse them.</summary>
     internal RocketMQAdmin WithAllGaps(Action<BrokerEndpoint, Exception> onGap) =>
-        new(_connection, _silent, onGap, Cluster, skipsRefusals: true);
+        new(_calls with { OnOmitted = onGap, SkipsRefusals = true });
 
-    /// <summary>Returns clusters, broker groups and brokers from the first name server that answers.</summary>
+    /// <summary>Returns clusters, broker groups and brokers as all name servers together list them.</summary>
     /// <exception cref="RocketMQNameServersUnavailableException">No name server answers.</exception>
     /// <exception cref="RocketMQResponseException">The name server refused the request.</exception>
-    public Task<ClusterInfo> GetClusterInfoAsync(CancellationToken cancellationToken = default) =>
-        _calls.ClusterInfoAsync(cancellationToken);
+    public Task<ClusterInfo> GetClusterInfoAsync(CancellationToken cancellationToken = default) => Views.InfoAsync(cancellationToken);
 
     /// <summary>Returns clusters, broker groups and brokers from the given name server.</summary>
     /// <param name="nameServer">The name server's address as <c>ip:port</c>.</param>
     /// <inheritdoc cref="RocketMQAdmin.GetMaxOffsetAsync" path="/exception"/>
     public async Task<ClusterInfo> GetClusterInfoAsync(string nameServer, CancellationToken cancellationToken = default)
     {
-        var answer = await _connection
-            .AskAsync(nameServer, RemotingCommand.CreateRequest(RequestCode.GetBrokerClusterInfo), cancellationToken)
+        var info = await _calls.ReadAsync(nameServer, RequestCode.GetBrokerClusterInfo, null, ClusterInfo.Decode, cancellationToken)
             .ConfigureAwait(false);
-        Demand(nameServer, RequestCode.GetBrokerClusterInfo, answer);
-        return ResponseBody.Read(nameServer, RequestCode.GetBrokerClusterInfo, answer, ClusterInfo.Decode).Of(Cluster);
+        return info.Of(Cluster);
     }
 
-    /// <summary>Returns the topic's route, or null when the first name server that answers has none.</summary>
+    /// <summary>Returns the topic's route, merged from all name servers, or null when none has one.</summary>
     /// <exception cref="RocketMQNameServersUnavailableException">No name server answers.</exception>
     /// <exception cref="RocketMQResponseException">The name server refused the request.</exception>
     public Task<TopicRouteData?> GetRouteAsync(string topic, CancellationToken cancellationToken = default) =>
-        _calls.RouteAsync(topic, cancellationToken);
+        Views.RouteAsync(topic, cancellationToken);
 
     /// <summary>Returns the topic's route, or null when the given name server has none.</summary>
     /// <param name="nameServer">The name server's address as <c>ip:port</c>.</param>
@@ -125,17 +123,15 @@ public sealed class RocketMQAdmin
     }
 
     /// <summary>
-    /// Returns the names of the topics that the first available name server lists, including retry, dead letter and system topics.
+    /// Returns the names of the topics that any name server lists, including retry, dead letter and system topics.
     /// </summary>
     /// <exception cref="RocketMQNameServersUnavailableException">No name server answers.</exception>
     /// <exception cref="RocketMQResponseException">The name server refused the request.</exception>
     public async Task<IReadOnlyCollection<string>> GetTopicsAsync(CancellationToken cancellationToken = default)
     {
-        var (address, answer) = await _connection
-            .AskAnyNameServerAsync(static () => RemotingCommand.CreateRequest(RequestCode.GetAllTopicListFromNameserver), cancellationToken)
+        var lists = await Views.AskAllAsync(RequestCode.GetAllTopicListFromNameserver, TopicList.Decode, cancellationToken)
             .ConfigureAwait(false);
-        Demand(address, RequestCode.GetAllTopicListFromNameserver, answer);
-        return ResponseBody.Read(address, RequestCode.GetAllTopicListFromNameserver, answer, TopicList.Decode).Topics;
+        return new SortedSet<string>(lists.SelectMany(static list => list.Topics), StringComparer.Ordinal);
     }
 
     /// <summary>Creates a topic on one master, or changes its settings.</summary>
@@ -172,10 +168,5 @@ public sealed class RocketMQAdmin
         var request = RemotingCommand.CreateRequest(code, new TopicQueueRequestHeader(topic, queueId).ToExtFields());
         var answer = await _connection.DemandAsync(brokerAddress, request, cancellationToken).ConfigureAwait(false);
         return AdminCalls.Offset(brokerAddress, code, answer);
-    }
-
-    private static void Demand(string address, int code, RemotingCommand answer)
-    {
-        if (answer.Code != ResponseCode.Success) throw new RocketMQResponseException(address, code, answer.Code, answer.Remark);
     }
 }

@@ -5,6 +5,7 @@ using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
 using RocketAspire.Client.Common;
 using RocketAspire.Client.Liveness;
+using RocketAspire.Client.Routing;
 using RocketAspire.Protocol.Remoting;
 using RocketAspire.Remoting;
 
@@ -13,6 +14,8 @@ namespace RocketAspire.Client;
 /// <summary>Connects to the brokers and name servers of a cluster. Producers, consumers and admin clients can share it.</summary>
 public sealed class RocketMQConnection : IAsyncDisposable
 {
+    internal const string NoNameServer = "this node is not a name server, but perhaps a broker";
+
     private readonly RemotingClient _remoting;
     private readonly RotatingCredentials? _credentials;
     private readonly GrpcPortDetector _grpcPorts = new();
@@ -36,6 +39,8 @@ public sealed class RocketMQConnection : IAsyncDisposable
         loggerFactory ??= NullLoggerFactory.Instance;
         var logger = SafeLoggerFactory.Of(loggerFactory).CreateLogger<RocketMQConnection>();
         FailureLog = new FailureLog(options.Time, logger);
+        AdminWarnings = new AdminWarnings(options.Time, logger);
+        NameServerPoll = new NameServerPoll(this);
         if (options.CredentialsProvider is { } provider) _credentials = new RotatingCredentials(provider, options.Time, FailureLog);
         _remoting = new RemotingClient(
             new RemotingClientOptions
@@ -79,6 +84,10 @@ public sealed class RocketMQConnection : IAsyncDisposable
     internal FailureLog FailureLog { get; }
 
     internal BrokerFeatures Features { get; }
+
+    internal NameServerPoll NameServerPoll { get; }
+
+    internal AdminWarnings AdminWarnings { get; }
 
     /// <summary>The options with which this connection was created.</summary>
     public RocketMQClientOptions Options { get; }
@@ -230,14 +239,7 @@ public sealed class RocketMQConnection : IAsyncDisposable
             var address = NameServers[index];
             try
             {
-                var request = createRequest();
-                var answer = await AskAsync(address, request, cancellationToken).ConfigureAwait(false);
-                _grpcPorts.Answered(address);
-                // Every name server supports route queries, so the address belongs to another node, usually a broker.
-                if (request.Code != RequestCode.GetRouteinfoByTopic || answer.Code != ResponseCode.RequestCodeNotSupported)
-                    return (address, answer);
-                throw new RocketMQResponseException(address, request.Code, answer.Code, "this node is not a name server, but perhaps a "
-                    + "broker");
+                return (address, await AskNameServerAsync(address, createRequest(), cancellationToken).ConfigureAwait(false));
             }
             catch (Exception e) when (Failures.IsTransport(e) || e is RocketMQResponseException)
             {
@@ -246,9 +248,28 @@ public sealed class RocketMQConnection : IAsyncDisposable
             }
         }
 
+        throw await ExplainAsync(attempts, cancellationToken).ConfigureAwait(false);
+    }
+
+    /// <exception cref="RocketMQResponseException">The node is no name server.</exception>
+    internal async ValueTask<RemotingCommand> AskNameServerAsync(
+        string address, RemotingCommand request, CancellationToken cancellationToken)
+    {
+        var answer = await AskAsync(address, request, cancellationToken).ConfigureAwait(false);
+        _grpcPorts.Answered(address);
+        // Every name server supports route queries, so the address belongs to another node, usually a broker.
+        return request.Code == RequestCode.GetRouteinfoByTopic && answer.Code == ResponseCode.RequestCodeNotSupported
+            ? throw new RocketMQResponseException(address, request.Code, answer.Code, NoNameServer)
+            : answer;
+    }
+
+    /// <summary>Returns the failure of a request that no name server has answered.</summary>
+    internal async Task<RocketMQNameServersUnavailableException> ExplainAsync(
+        IEnumerable<(string Address, Exception Reason)> attempts, CancellationToken cancellationToken)
+    {
         var explained = attempts.Select(async attempt =>
             (attempt.Address, await _grpcPorts.ExplainAsync(attempt.Address, attempt.Reason, cancellationToken).ConfigureAwait(false)));
-        throw new RocketMQNameServersUnavailableException(await Task.WhenAll(explained).ConfigureAwait(false));
+        return new(await Task.WhenAll(explained).ConfigureAwait(false));
     }
 
     /// <summary>Makes the next name server the first to query, unless a concurrent caller has already skipped this one.</summary>

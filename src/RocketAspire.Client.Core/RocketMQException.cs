@@ -220,6 +220,13 @@ public sealed class RocketMQBrokerNotFoundException(string? brokerName)
     /// <summary>The broker group that has no master, or null if no group has one.</summary>
     public string? BrokerName { get; } = brokerName;
 
+    /// <summary>What exactly the group lacks, where the caller knows it.</summary>
+    internal (string Problem, string Advice)? Details { get; init; }
+
+    public override string Message => Details?.Problem ?? base.Message;
+
+    public override string? Advice => Details?.Advice;
+
     public override bool IsTransient => true;
 }
 
@@ -240,8 +247,13 @@ public sealed class RocketMQPartialChangeException(
     /// <summary>The nodes that made the change, as <c>ip:port</c>.</summary>
     public IReadOnlyList<string> Done { get; } = done;
 
-    /// <summary>The address of each node that didn't confirm the change, with the reason.</summary>
+    /// <summary>
+    /// The address of each node that didn't confirm the change, with the reason. A broker group whose master isn't registered has its name
+    /// in place of an address.
+    /// </summary>
     public IReadOnlyList<(string Address, Exception Reason)> Failed { get; } = failed;
+
+    public override string? Advice => (Failed[0].Reason as RocketMQException)?.Advice;
 
     public override bool IsTransient => Failed.All(static failure => Failures.IsTransient(failure.Reason));
 }

@@ -81,7 +81,7 @@ public sealed class TopicAdmin
     /// </exception>
     public async Task<IReadOnlyList<TopicSummary>> ListAsync(CancellationToken cancellationToken = default)
     {
-        var nodes = await _calls.GroupsAsync(mastersOnly: false, cancellationToken).ConfigureAwait(false);
+        var nodes = await _calls.Views.ReadAsync(cancellationToken).ConfigureAwait(false);
         var tables = await _calls
             .FromEachAsync(nodes, async node =>
                 (
@@ -107,8 +107,8 @@ public sealed class TopicAdmin
 
     /// <summary>Creates a topic on each master, or changes its settings.</summary>
     /// <param name="topic">The topic's settings. Attributes are added or changed, never removed.</param>
-    /// <param name="brokerNames">The broker groups to change. The default is all that have a registered master.</param>
-    /// <exception cref="RocketMQPartialChangeException">At least one broker refused the change or didn't answer.</exception>
+    /// <param name="brokerNames">The broker groups to change. The default is all.</param>
+    /// <exception cref="RocketMQPartialChangeException">A master refused the change, didn't answer or isn't registered.</exception>
     /// <exception cref="RocketMQBrokerNotFoundException">No master is registered, or one of the given broker groups has none.</exception>
     public async Task CreateOrUpdateAsync(
         TopicConfig topic,
@@ -116,8 +116,8 @@ public sealed class TopicAdmin
         CancellationToken cancellationToken = default
     )
     {
-        var nodes = await _calls.MastersAsync(brokerNames, cancellationToken).ConfigureAwait(false);
-        await AdminCalls.OnEachAsync($"topic {topic.TopicName} was not created on all brokers", [.. nodes.Select(static node => node.Address)],
+        var nodes = await _calls.GroupsAsync(brokerNames, cancellationToken).ConfigureAwait(false);
+        await AdminCalls.OnMastersAsync($"topic {topic.TopicName} was not created on all brokers", nodes,
             address => CreateOrUpdateAsync(address, topic, cancellationToken)).ConfigureAwait(false);
     }
 
@@ -143,22 +143,24 @@ public sealed class TopicAdmin
     }
 
     /// <summary>
-    /// Deletes a topic with its messages on each master, then its route on each name server. It skips broker groups without a registered
-    /// master, so they keep the topic.
+    /// Deletes a topic with its messages on each master, then its route on each name server.
     /// </summary>
-    /// <exception cref="RocketMQPartialChangeException">At least one broker or name server refused the change or didn't answer.</exception>
+    /// <exception cref="RocketMQPartialChangeException">
+    /// A broker or name server refused the change or didn't answer, or a broker group that may have the topic has no master.
+    /// </exception>
+    /// <exception cref="RocketMQBrokerNotFoundException">No master is registered.</exception>
     public async Task DeleteAsync(string topic, CancellationToken cancellationToken = default)
     {
         var fields = new TopicRequestHeader(topic);
-        var nodes = await _calls.GroupsAsync(mastersOnly: true, cancellationToken).ConfigureAwait(false);
+        var nodes = await _calls.MastersForAsync(topic, cancellationToken).ConfigureAwait(false);
         await AdminCalls
-            .OnEachAsync($"topic {topic} was not deleted on all brokers", [.. nodes.Select(static node => node.Address)], address =>
+            .OnMastersAsync($"topic {topic} was not deleted on all brokers", nodes, address =>
                 _calls.DeleteAtMasterAsync(address, RequestCode.DeleteTopicInBroker, fields.ToExtFields(), cancellationToken)
             )
             .ConfigureAwait(false);
         // Without a cluster's name, name servers forget the topic in all clusters.
         var route = fields.ToExtFields();
-        if (_calls.Cluster is { } cluster) route.Add("clusterName", cluster);
+        if (_calls.Scope.Cluster is { } cluster) route.Add("clusterName", cluster);
         await AdminCalls
             .OnEachAsync($"the route of topic {topic} was not deleted on all name servers", _calls.Connection.NameServers, address =>
                 _calls.DemandAsync(address, RequestCode.DeleteTopicInNamesrv, route, cancellationToken)
@@ -176,10 +178,9 @@ public sealed class TopicAdmin
         CancellationToken cancellationToken = default
     )
     {
-        var route = await _calls.RouteAsync(topic, cancellationToken).ConfigureAwait(false);
+        var (route, nodes) = await _calls.Views.OfTopicAsync(topic, cancellationToken).ConfigureAwait(false);
         int ReadQueues(BrokerEndpoint node) =>
             route!.QueueDatas.FirstOrDefault(one => one.BrokerName == node.BrokerName)?.ReadQueueNums ?? 0;
-        var nodes = _calls.HoldersOf(route, forChange: false);
         var tables = await _calls.FromEachAsync(nodes, node => StatusAtAsync(node, topic, ReadQueues(node), cancellationToken))
             .ConfigureAwait(false);
         return
@@ -223,7 +224,7 @@ public sealed class TopicAdmin
     /// <inheritdoc cref="TopicAdmin.ListAsync" path="/exception"/>
     public async Task<IReadOnlyCollection<string>> GetConsumerGroupsAsync(string topic, CancellationToken cancellationToken = default)
     {
-        var nodes = await _calls.HoldersAsync(topic, forChange: false, cancellationToken).ConfigureAwait(false);
+        var nodes = await _calls.HoldersAsync(topic, cancellationToken).ConfigureAwait(false);
         var lists = await _calls.FromEachAsync(nodes, node => GroupsAtAsync(node.Address, topic, cancellationToken)).ConfigureAwait(false);
         return new SortedSet<string>(lists.SelectMany(static list => list), StringComparer.Ordinal);
     }

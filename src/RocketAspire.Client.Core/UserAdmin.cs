@@ -7,8 +7,9 @@ namespace RocketAspire.Client;
 
 /// <summary>
 /// Manages the users and policies of ACL 2.0 (RocketMQ 5.3 and later). Each broker stores its own copy, so changes go to every registered
-/// broker, including slaves, and queries go to one. A stopped broker keeps its old users and policies. The client's account must be a super
-/// user, or have the permission <c>Update</c> (for changes) or <c>Get</c> (for queries) on the cluster.
+/// broker, including slaves, and queries go to one. A stopped broker keeps its old users and policies, so a change fails, after it has
+/// reached the others, when a group has no master. The client's account must be a super user, or have the permission <c>Update</c> (for
+/// changes) or <c>Get</c> (for queries) on the cluster.
 /// </summary>
 public sealed class UserAdmin
 {
@@ -73,7 +74,9 @@ public sealed class UserAdmin
     /// <exception cref="Remoting.RemotingTimeoutException">All brokers failed, and the last one didn't answer in time.</exception>
     public async Task<(UserInfo User, AclInfo? Policies)?> FindAsync(string username, CancellationToken cancellationToken = default)
     {
-        var nodes = await _calls.AllNodesAsync(cancellationToken).ConfigureAwait(false);
+        var view = await _calls.Views.ReadAsync(cancellationToken).ConfigureAwait(false);
+        if (view.Nodes is []) view.DemandGroups();
+        var nodes = view.Nodes.Select(static node => node.Address).ToList();
         for (var i = 0; ; i++)
         {
             try
@@ -186,16 +189,6 @@ public sealed class UserAdmin
     private Task OnEachNodeAsync(string change, int code, string field, string? value, byte[]? body, CancellationToken cancellationToken) =>
         OnEachNodeAsync(change, code, () => new() { { field, value } }, body, cancellationToken);
 
-    private async Task OnEachNodeAsync(
-        string change,
-        int code,
-        Func<ExtFields> fields,
-        byte[]? body,
-        CancellationToken cancellationToken
-    ) =>
-        await AdminCalls
-            .OnEachAsync(change, await _calls.AllNodesAsync(cancellationToken).ConfigureAwait(false), address =>
-                _calls.DemandAsync(address, code, fields(), cancellationToken, body)
-            )
-            .ConfigureAwait(false);
+    private Task OnEachNodeAsync(string change, int code, Func<ExtFields> fields, byte[]? body, CancellationToken cancellationToken) =>
+        _calls.OnAllNodesAsync(change, address => _calls.DemandAsync(address, code, fields(), cancellationToken, body), cancellationToken);
 }

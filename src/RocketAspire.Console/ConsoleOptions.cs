@@ -31,6 +31,12 @@ public sealed record ConsoleOptions
     /// <summary>The nodes of the AppHost that has started this console; else empty.</summary>
     public IReadOnlyList<ExpectedNode> Nodes { get; init; } = [];
 
+    /// <summary>The broker groups of <c>rocketmq console --expect</c>.</summary>
+    internal IReadOnlyList<string> ExpectedGroups { get; init; } = [];
+
+    /// <summary>The saved context of <c>rocketmq console</c>, whose remembered broker groups the console shares.</summary>
+    internal (string? Folder, string Name)? Context { get; init; }
+
     /// <summary>The address at which the console listens.</summary>
     public string Url { get; init; } = DefaultUrl;
 
@@ -120,6 +126,8 @@ public sealed record ConsoleOptions
             HasNameServers = given is not null,
             Cluster = configuration[ConsoleSwitches.Cluster] is { Length: > 0 } cluster ? cluster : null,
             Nodes = ExpectedNode.ParseAll(configuration["AppHost:Nodes"]),
+            ExpectedGroups = (configuration["Expect:Groups"] ?? "").Split(';', StringSplitOptions.RemoveEmptyEntries),
+            Context = configuration["Expect:Context"] is { Length: > 0 } context ? (configuration["Expect:Folder"], context) : null,
             Url = url,
             Public = address,
             ReadOnly = configuration["read-only"] == "true",

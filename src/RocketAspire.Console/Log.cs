@@ -74,4 +74,7 @@ internal static partial class Log
 
     [LoggerMessage(EventId = 40, Level = LogLevel.Warning, Message = "The console can't write or read its audit log: {Reason}")]
     public static partial void AuditNotKept(ILogger logger, string reason);
+
+    [LoggerMessage(41, LogLevel.Warning, "{Reason}")]
+    public static partial void GroupsNotRemembered(ILogger logger, string reason);
 }

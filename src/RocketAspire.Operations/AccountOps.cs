@@ -1,4 +1,3 @@
-using RocketAspire.Client;
 using RocketAspire.Protocol.Bodies;
 using RocketAspire.Protocol.Headers;
 using RocketAspire.Protocol.Remoting;
@@ -17,6 +16,15 @@ internal static class AccountOps
         bool IsOn(string key) => settings.GetValueOrDefault(key) == "true";
     }
 
+    /// <summary>Each node stores its own accounts. A node that fails is left out here; the change itself then reports it.</summary>
+    public static async Task<IReadOnlyList<T>> FromNodesAsync<T>(OperationContext call, Func<string, Task<T>> read)
+    {
+        var view = await call.ViewAsync().ConfigureAwait(false);
+        if (view.Nodes is []) view.DemandGroups();
+        var lenient = call.Admin.WithAllGaps(static (_, _) => { }).Calls;
+        return await lenient.FromEachNodeAsync(view.Nodes, node => read(node.Address)).ConfigureAwait(false);
+    }
+
     /// <param name="edit">Receives the account as it is; null for a new one, and when the brokers list no accounts.</param>
     /// <param name="mayReplace">
     /// Whether the change may go on when the brokers list no accounts. It can then replace settings that it could not read.
@@ -24,19 +32,16 @@ internal static class AccountOps
     public static async Task<PlannedChange> SaveAccountAsync(
         OperationContext call, string name, bool isNew, Func<AclAccountInfo?, CreateAccessConfigRequestHeader> edit, bool mayReplace = true)
     {
-        var lists = await FromMastersAsync(call, broker => call.Admin.Acl.GetAsync(broker, call.Token)).ConfigureAwait(false);
+        var lists = await FromNodesAsync(call, broker => call.Admin.Acl.GetAsync(broker, call.Token)).ConfigureAwait(false);
         var before = lists.SelectMany(static list => list?.Accounts ?? []).FirstOrDefault(one => one.AccessKey == name);
         var account = edit(before);
         AccountRules.Check(account);
         var exists = before is not null ? true : lists.Contains(null) ? await ExistsAsync(call, name).ConfigureAwait(false) : false;
         // Brokers would overwrite an existing account, and create a missing one.
         if (isNew && exists == true) throw new OperationException(Refusals.AccountExists, name);
-        if (!isNew && exists == false) throw new OperationException(Refusals.NoAccount, name);
+        if (!isNew && exists == false) throw await MissingAsync(call, Refusals.NoAccount, name).ConfigureAwait(false);
         if (before is null && exists != false && !mayReplace)
-        {
-            throw new OperationException(Refusals.HiddenAccount, (await Lookup.MastersAsync(call, []).ConfigureAwait(false))[0].BrokerName,
-                name);
-        }
+            throw new OperationException(Refusals.HiddenAccount, (await call.ViewAsync().ConfigureAwait(false)).Nodes[0].BrokerName, name);
 
         return OnAllNodes(call, name, () => call.Admin.Acl.CreateOrUpdateAccountAsync(account, call.Token), async node =>
         {
@@ -62,8 +67,8 @@ internal static class AccountOps
 
     public static async Task<PlannedChange> DeleteAccountAsync(OperationContext call, string name)
     {
-        if (!(await FromMastersAsync(call, HasAsync).ConfigureAwait(false)).Any(static has => has != false))
-            throw new OperationException(Refusals.NoAccount, name);
+        if (!(await FromNodesAsync(call, HasAsync).ConfigureAwait(false)).Any(static has => has != false))
+            throw await MissingAsync(call, Refusals.NoAccount, name).ConfigureAwait(false);
         // Brokers refuse the reading of the result when they have just deleted the account that asks.
         return OnAllNodes(call, name, () => call.Admin.Acl.DeleteAccountAsync(name, call.Token), async node =>
             await (IsOwn(call, name) ? KnowsAsync(call, node, name) : HasAsync(node)).ConfigureAwait(false) == true
@@ -80,12 +85,16 @@ internal static class AccountOps
         var name = user.Username!;
         var exists = await HasUserAsync(call, name).ConfigureAwait(false);
         var lacking = exists ? await LackingAsync(call, name).ConfigureAwait(false) : [];
-        if (exists == isNew && lacking.Count == 0) throw new OperationException(isNew ? Refusals.AccountExists : Refusals.NoAccount, name);
+        if (!isNew && !exists) throw await MissingAsync(call, Refusals.NoAccount, name).ConfigureAwait(false);
+        if (isNew && exists && lacking.Count == 0) throw new OperationException(Refusals.AccountExists, name);
         if (!isNew && lacking is [var first, ..]) throw new OperationException(Refusals.AccountNotOnNode, name, first);
         if (lacking.Count > 0) call.Note($"account {name} is new only on {string.Join(", ", lacking)}; the other nodes keep its secret");
         return OnAllNodes(call, name,
             () => !isNew ? call.Admin.Users.UpdateAsync(user, call.Token)
-                : lacking.Count > 0 ? Task.WhenAll(lacking.Select(node => CreateUserAtAsync(call, node, user)))
+                : lacking.Count > 0 ? call.Admin.Calls.OnAllNodesAsync(
+                    $"account {name} was not created on all brokers",
+                    node => lacking.Contains(node) ? CreateUserAtAsync(call, node, user) : Task.CompletedTask,
+                    call.Token)
                 : call.Admin.Users.CreateAsync(user, call.Token),
             async node => await call.Admin.Users.GetAsync(node, name, call.Token).ConfigureAwait(false) is { } shown
                 ? ReadBack.FirstDifference(node, Same("userType", user.UserType, shown.UserType),
@@ -128,8 +137,8 @@ internal static class AccountOps
     public static async Task<PlannedChange> RevokeAsync(OperationContext call, string name, string? resource, string? policyType = null)
     {
         await DemandUserAsync(call, name).ConfigureAwait(false);
-        if (resource is not null && !(await FromMastersAsync(call, HasAsync).ConfigureAwait(false)).Contains(true))
-            throw new OperationException(Refusals.NoRule, name, resource);
+        if (resource is not null && !(await FromNodesAsync(call, HasAsync).ConfigureAwait(false)).Contains(true))
+            throw await MissingAsync(call, Refusals.NoRule, name, resource).ConfigureAwait(false);
         return OnAllNodes(call, name, () => call.Admin.Users.DeletePoliciesAsync(name, resource, policyType, call.Token),
             async node => await HasAsync(node).ConfigureAwait(false) ? new(Refusals.StillThere, node, resource ?? name) : null);
 
@@ -138,29 +147,24 @@ internal static class AccountOps
                 .Exists(one => resource is null || AccountRules.IsSameResource(one.Resource, resource));
     }
 
-    /// <summary>The change goes on while a master is down, because a leaked account must be closed where that is possible.</summary>
+    /// <summary>The change fails only after it has reached the nodes that run, because a leaked account must be closed there.</summary>
     /// <param name="readsAsOther">The check works without the account of this connection.</param>
     private static PlannedChange OnAllNodes(
         OperationContext call, string name, Func<Task> apply, Func<string, Task<OperationException?>> check, bool readsAsOther = false) =>
         new(async () =>
         {
-            var nodes = await call.Admin.Brokers.ListAsync(call.Token).ConfigureAwait(false);
+            var nodes = (await call.ViewAsync().ConfigureAwait(false)).Nodes;
             var (addresses, failure) = (nodes.Select(static one => one.Address).ToList(), $"account {name} was not changed on all brokers");
             await apply().ConfigureAwait(false);
             if (IsOwn(call, name) && !readsAsOther) call.Note($"account {name} has changed itself, so it didn't read the result back");
             else await ReadBack.CheckEachAsync(call, failure, addresses, check).ConfigureAwait(false);
-            if (Lookup.WithoutMaster(nodes).Select(static one => (one, (Exception)new OperationException(Refusals.NoMaster, one))).ToList()
-                is [_, ..] missing)
-            {
-                throw new RocketMQPartialChangeException(failure, addresses, missing);
-            }
         });
 
     private static bool IsOwn(OperationContext call, string name) => call.Connection.Options.Credentials?.AccessKey == name;
 
     /// <summary>Null: the brokers accept each account from this address.</summary>
     private static async Task<bool?> ExistsAsync(OperationContext call, string name) =>
-        (await FromMastersAsync(call, node => KnowsAsync(call, node, name)).ConfigureAwait(false)).Max();
+        (await FromNodesAsync(call, node => KnowsAsync(call, node, name)).ConfigureAwait(false)).Max();
 
     private static async Task<bool?> KnowsAsync(OperationContext call, string node, string name) =>
         await SignIn.TryAsync(call, node, name, Guid.NewGuid().ToString("N")).ConfigureAwait(false) switch
@@ -179,30 +183,30 @@ internal static class AccountOps
     /// <summary>Returns the nodes that answer and lack the user, as one does that was down at its creation.</summary>
     private static async Task<List<string>> LackingAsync(OperationContext call, string name)
     {
-        var nodes = await call.Admin.Brokers.ListAsync(call.Token).ConfigureAwait(false);
-        var answers = nodes.ToDictionary(static one => one.Address, one => call.Admin.Users.GetAsync(one.Address, name, call.Token));
-        await ((Task)Task.WhenAll(answers.Values)).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        return [.. answers.Where(static one => one.Value is { IsCompletedSuccessfully: true, Result: null }).Select(static one => one.Key)];
+        var users = await FromNodesAsync(call, async node =>
+            (Node: node, User: await call.Admin.Users.GetAsync(node, name, call.Token).ConfigureAwait(false))).ConfigureAwait(false);
+        return [.. users.Where(static one => one.User is null).Select(static one => one.Node)];
     }
 
     private static async Task<bool> HasUserAsync(OperationContext call, string name) =>
-        (await FromMastersAsync(call, broker => call.Admin.Users.GetAsync(broker, name, call.Token)).ConfigureAwait(false))
+        (await FromNodesAsync(call, broker => call.Admin.Users.GetAsync(broker, name, call.Token)).ConfigureAwait(false))
             .Any(static user => user is not null);
 
     private static async Task DemandUserAsync(OperationContext call, string name)
     {
-        if (!await HasUserAsync(call, name).ConfigureAwait(false)) throw new OperationException(Refusals.NoAccount, name);
+        if (!await HasUserAsync(call, name).ConfigureAwait(false))
+            throw await MissingAsync(call, Refusals.NoAccount, name).ConfigureAwait(false);
     }
 
     private static string Sorted(IEnumerable<string> texts) =>
         string.Join(',', texts.Select(static one => one.Trim()).Order(StringComparer.Ordinal));
 
-    /// <summary>Each broker stores its own accounts. A master that fails is left out here; the change itself then reports it.</summary>
-    private static async Task<List<T>> FromMastersAsync<T>(OperationContext call, Func<string, Task<T>> read)
+    /// <summary>A node that is down may have what the others lack, so "not found" needs each master and each registered node.</summary>
+    private static async Task<OperationException> MissingAsync(OperationContext call, string refusal, params string[] values)
     {
-        var answers = (await Lookup.MastersAsync(call, []).ConfigureAwait(false)).Select(master => read(master.Address)).ToList();
-        await ((Task)Task.WhenAll(answers)).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        var answered = answers.FindAll(static answer => answer.IsCompletedSuccessfully);
-        return [.. await Task.WhenAll(answered.Count > 0 ? answered : answers).ConfigureAwait(false)];
+        var view = await call.ViewAsync().ConfigureAwait(false);
+        view.DemandMasters();
+        await Task.WhenAll(view.Nodes.Select(node => AclVersionAsync(call, node.Address))).ConfigureAwait(false);
+        return new(refusal, values);
     }
 }

@@ -38,7 +38,7 @@ internal static class BrokerOps
     }
 
     /// <summary>Reads the permission from the route of a topic that each broker has. Null: the route doesn't name the broker.</summary>
-    /// <param name="nameServer">Null: the first that answers.</param>
+    /// <param name="nameServer">Null: all of them together.</param>
     public static async Task<bool?> IsWritableAsync(OperationContext call, BrokerEndpoint broker, string? nameServer = null)
     {
         var route = await (nameServer is null

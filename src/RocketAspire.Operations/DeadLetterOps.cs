@@ -157,7 +157,7 @@ internal static class DeadLetterOps
     {
         var topic = TopicNames.Dlq(group);
         List<LetterQueue> queues = [];
-        if (await call.Admin.GetRouteAsync(topic, call.Token).ConfigureAwait(false) is not { } route) return queues;
+        if (await Lookup.RouteAsync(call, topic, needsAll: true).ConfigureAwait(false) is not { } route) return queues;
         foreach (var data in route.QueueDatas)
         {
             var master = Lookup.MasterOf(route, data.BrokerName);

@@ -1,16 +1,31 @@
 using RocketAspire.Client;
+using RocketAspire.Client.Admin;
 using RocketAspire.Protocol.Bodies;
 using RocketAspire.Protocol.Config;
 using RocketAspire.Protocol.Messages;
 
 namespace RocketAspire.Operations;
 
-/// <summary>Finds what a name stands for. An unknown name causes an <see cref="OperationException"/> with the nearest known one.</summary>
+/// <summary>
+/// Finds what a name stands for. An unknown name causes an <see cref="OperationException"/> with the nearest known one, or a
+/// <see cref="RocketMQBrokerNotFoundException"/> while a broker group that may have it is missing.
+/// </summary>
 internal static class Lookup
 {
-    public static async Task<TopicRouteData> TopicAsync(OperationContext call, string topic) =>
-        await call.Admin.GetRouteAsync(topic, call.Token).ConfigureAwait(false)
+    /// <summary>Returns the route, and reports the broker groups that it may lack.</summary>
+    /// <param name="needsAll">Refuses instead, for a change that must reach each master of the topic.</param>
+    public static async Task<TopicRouteData> TopicAsync(OperationContext call, string topic, bool needsAll = false) =>
+        await RouteAsync(call, topic, needsAll).ConfigureAwait(false)
         ?? throw Missing(Refusals.NoTopic, topic, await call.Admin.GetTopicsAsync(call.Token).ConfigureAwait(false));
+
+    /// <summary>Like <see cref="TopicAsync"/>, but returns null when no broker group has the topic.</summary>
+    public static async Task<TopicRouteData?> RouteAsync(OperationContext call, string topic, bool needsAll)
+    {
+        var (route, holders) = await call.Admin.Views.OfTopicAsync(topic, call.Token).ConfigureAwait(false);
+        if (needsAll || route is null) Demand(holders);
+        call.Admin.Calls.Report(holders.Gaps);
+        return route;
+    }
 
     /// <summary>Returns the group's settings; a group without any exists as long as a client of it is connected.</summary>
     public static async Task<GroupSummary> GroupAsync(OperationContext call, string group)
@@ -20,6 +35,7 @@ internal static class Lookup
         if (await call.Reader.Groups.GetConnectionsAsync(group, call.Token).ConfigureAwait(false) is not null)
             return new GroupSummary(group, new Dictionary<string, SubscriptionGroupConfig>());
         // A silent broker may have the group, so each one must answer before the group counts as missing.
+        (await call.ViewAsync().ConfigureAwait(false)).DemandGroups();
         groups = await call.Admin.Groups.ListAsync(call.Token).ConfigureAwait(false);
         return groups.FirstOrDefault(one => one.Name == group)
             ?? throw Missing(Refusals.NoGroup, group, groups.Select(static one => one.Name));
@@ -31,7 +47,10 @@ internal static class Lookup
     public static async Task ClusterAsync(OperationContext call, bool isNeeded, params IReadOnlyList<string> named)
     {
         if (call.Admin.Cluster is null && !isNeeded) return;
-        var brokers = await new RocketMQAdmin(call.Connection).Brokers.ListAsync(call.Token).ConfigureAwait(false);
+        var scope = call.Admin.Calls.Scope;
+        var all = scope.Cluster is null ? call.Admin.Views : new(call.Connection, scope with { Cluster = null, OnView = null });
+        var view = await all.ReadAsync(call.Token).ConfigureAwait(false);
+        var brokers = view.Nodes;
         if (call.Admin.Cluster is not { } name)
         {
             OneCluster(brokers.Select(static one => one.Cluster));
@@ -39,7 +58,12 @@ internal static class Lookup
         }
 
         var own = brokers.Where(one => one.Cluster == name).Select(static one => one.BrokerName).Distinct().ToList();
-        if (own.Count == 0) throw new OperationException(Refusals.NoCluster, name);
+        if (own.Count == 0)
+        {
+            view.DemandGroups();
+            throw new OperationException(Refusals.NoCluster, name);
+        }
+
         if (named.FirstOrDefault(one => brokers.Any(other => other.Cluster != name && (other.BrokerName == one || other.Address == one)))
             is { } foreign)
         {
@@ -54,40 +78,34 @@ internal static class Lookup
             throw new OperationException(Refusals.SeveralClusters, string.Join(", ", several));
     }
 
-    /// <summary>Finds a broker by its group's name, which means the master, or by its address.</summary>
+    /// <summary>Finds a broker by its group's name, which means the master or else a slave, or by its address.</summary>
     public static async Task<BrokerEndpoint> BrokerAsync(OperationContext call, string broker)
     {
-        var brokers = await call.Admin.Brokers.ListAsync(call.Token).ConfigureAwait(false);
-        return brokers.FirstOrDefault(one => one.BrokerName == broker)
-            ?? brokers.FirstOrDefault(one => one.Address == broker)
-            ?? throw Missing(Refusals.NoBroker, broker, brokers.Select(static one => one.BrokerName).Distinct());
+        var view = await call.ViewAsync().ConfigureAwait(false);
+        var found = Find(view, broker);
+        call.Admin.Calls.Report(view.Only([broker]).Gaps);
+        return found;
     }
 
-    /// <summary>Returns the named brokers, or all masters when no name is given.</summary>
+    /// <summary>Returns the named brokers, or the masters that are registered, and reports the groups that have none.</summary>
     public static async Task<IReadOnlyList<BrokerEndpoint>> MastersAsync(OperationContext call, IEnumerable<string> names)
     {
         if (names.Any()) return await Task.WhenAll(names.Select(name => BrokerAsync(call, name))).ConfigureAwait(false);
-        var masters = (await call.Admin.Brokers.ListAsync(call.Token).ConfigureAwait(false)).Where(static one => one.IsMaster).ToList();
-        return masters.Count > 0 ? masters : throw new RocketMQBrokerNotFoundException(null);
+        var view = await call.ViewAsync().ConfigureAwait(false);
+        if (view.Masters is []) throw new RocketMQBrokerNotFoundException(null);
+        call.Admin.Calls.Report(view.Gaps);
+        return view.Masters;
     }
 
     /// <summary>Returns the masters of the named broker groups, or of all. A change that misses a group would be undone by it.</summary>
     /// <exception cref="OperationException">One of these groups has only slaves.</exception>
+    /// <exception cref="RocketMQBrokerNotFoundException">One of these groups is missing.</exception>
     public static async Task<IReadOnlyList<BrokerEndpoint>> AllMastersAsync(OperationContext call, IEnumerable<string> names)
     {
-        var brokers = await call.Admin.Brokers.ListAsync(call.Token).ConfigureAwait(false);
-        if (brokers.Count == 0) throw new RocketMQBrokerNotFoundException(null);
-        var groups = brokers.Select(static one => one.BrokerName).Distinct().Order(StringComparer.Ordinal).ToList();
-        var wanted = names.Select(name => brokers.FirstOrDefault(one => one.BrokerName == name || one.Address == name)?.BrokerName
-            ?? throw Missing(Refusals.NoBroker, name, groups)).ToList();
-        return [.. groups.Where(name => wanted.Count == 0 || wanted.Contains(name)).Select(name =>
-            brokers.FirstOrDefault(one => one.BrokerName == name && one.IsMaster)
-                ?? throw new OperationException(Refusals.NoMaster, name))];
+        var view = await call.ViewAsync().ConfigureAwait(false);
+        var wanted = names.Select(name => Find(view, name).BrokerName).ToList();
+        return Demand(wanted.Count == 0 ? view : view.Only(wanted));
     }
-
-    /// <summary>Returns the broker groups of which only slaves are registered.</summary>
-    public static IEnumerable<string> WithoutMaster(IEnumerable<BrokerEndpoint> brokers) => brokers.GroupBy(static one => one.BrokerName)
-        .Where(static group => !group.Any(static one => one.IsMaster)).Select(static group => group.Key);
 
     /// <summary>Returns the address of a broker group's master in a route.</summary>
     public static string MasterOf(TopicRouteData route, string brokerName) =>
@@ -99,4 +117,19 @@ internal static class Lookup
 
     public static OperationException Missing(string refusal, string name, IEnumerable<string> known) =>
         new(refusal, name) { Nearest = UnknownKeys.Nearest(name, known.Except([name])) };
+
+    private static BrokerEndpoint Find(BrokerView view, string broker)
+    {
+        if (view.Nodes.FirstOrDefault(one => one.BrokerName == broker || one.Address == broker) is { } found) return found;
+        view.Only([broker, ClusterGap.AllGroups]).DemandGroups();
+        // An address may be that of a node which is down.
+        if (broker.Contains(':', StringComparison.Ordinal)) Demand(view);
+        throw Missing(Refusals.NoBroker, broker, view.Groups);
+    }
+
+    /// <summary>Callers wait for an election after the refusal <see cref="Refusals.NoMaster"/>.</summary>
+    private static IReadOnlyList<BrokerEndpoint> Demand(BrokerView view) =>
+        view.Gaps is [{ HasStandIn: true } gap, ..] && view.Only([gap.Group]).Masters is []
+            ? throw new OperationException(Refusals.NoMaster, gap.Group)
+            : view.DemandMasters();
 }

@@ -20,7 +20,7 @@ internal static class OffsetOps
     public static async Task<PlannedChange<IReadOnlyList<OffsetMove>, IReadOnlyDictionary<MessageQueue, long>>> ResetAsync(
         OperationContext call, string topic, string group, DateTimeOffset? time)
     {
-        var route = await Lookup.TopicAsync(call, topic).ConfigureAwait(false);
+        var route = await Lookup.TopicAsync(call, topic, needsAll: true).ConfigureAwait(false);
         var isLite = IsLite(await GroupOnAsync(call, group, route, route.QueueDatas.Select(static one => one.BrokerName))
             .ConfigureAwait(false), topic);
         // A slave would accept the request and change nothing. Each master must answer before the first one changes.
@@ -44,7 +44,8 @@ internal static class OffsetOps
         return new(MovesAsync, ApplyAsync);
 
         async Task<IReadOnlyList<OffsetMove>> MovesAsync() =>
-            await Task.WhenAll((await BacklogAsync(call, group, topic).ConfigureAwait(false)).Select(SearchAsync)).ConfigureAwait(false);
+            await FewAtATime.SelectAsync(await BacklogAsync(call, group, topic).ConfigureAwait(false), SearchAsync, call.Token)
+                .ConfigureAwait(false);
 
         async Task<OffsetMove> SearchAsync(OffsetMove move) => time is not { } at ? move : move with
         {
@@ -76,6 +77,7 @@ internal static class OffsetOps
         OperationContext call, string topic, string group, IReadOnlyDictionary<MessageQueue, long> offsets, bool movesClients)
     {
         var route = await Lookup.TopicAsync(call, topic).ConfigureAwait(false);
+        (await call.ViewAsync().ConfigureAwait(false)).Only([.. offsets.Keys.Select(static one => one.BrokerName)]).DemandGroups();
         if (IsLite(await GroupOnAsync(call, group, route, offsets.Keys.Select(static one => one.BrokerName)).ConfigureAwait(false), topic))
             throw new OperationException(Refusals.LiteOffsets, group);
         var queues = (await call.Admin.Topics.GetStatusAsync(topic, call.Token).ConfigureAwait(false)).ToDictionary();
@@ -95,7 +97,7 @@ internal static class OffsetOps
                 throw new OperationException(Refusals.ResetsOnlyByTime, queue.BrokerName, group);
         }
 
-        IReadOnlyList<OffsetMove> moves = await Task.WhenAll(offsets.Keys.Select(MoveAsync)).ConfigureAwait(false);
+        IReadOnlyList<OffsetMove> moves = await FewAtATime.SelectAsync(offsets.Keys, MoveAsync, call.Token).ConfigureAwait(false);
         var byMaster = moves.ToLookup(move => MasterOf(route, move.Queue));
         return new(() => Task.FromResult(moves), async () =>
         {
@@ -109,14 +111,8 @@ internal static class OffsetOps
         {
             foreach (var (queue, _, offset) in byMaster[master])
             {
-                if (!isOnline)
-                    await call.Admin.Groups.SetOffsetAsync(master, topic, queue.QueueId, group, offset, call.Token).ConfigureAwait(false);
-                // A broker that resets by itself keeps an earlier reset until a client fetches it, and that wins over a stored offset.
-                if (isOnline || ((await MoveAsync(queue).ConfigureAwait(false)).From != offset
-                    && await ResetsSingleQueuesAsync(call, master).ConfigureAwait(false)))
-                {
-                    await call.Admin.Groups.ResetQueueAsync(master, queue, group, offset, call.Token).ConfigureAwait(false);
-                }
+                if (isOnline) await call.Admin.Groups.ResetQueueAsync(master, queue, group, offset, call.Token).ConfigureAwait(false);
+                else await call.Admin.Groups.SetOffsetAsync(master, topic, queue.QueueId, group, offset, call.Token).ConfigureAwait(false);
             }
         }
 
@@ -153,7 +149,10 @@ internal static class OffsetOps
         return new(
             async () => [.. (await Task.WhenAll(changes.Select(static one => one.PreviewAsync())).ConfigureAwait(false))
                 .SelectMany(static moves => moves)],
-            () => Task.WhenAll(changes.Select(static one => one.ApplyAsync())));
+            async () =>
+            {
+                foreach (var change in changes) await change.ApplyAsync().ConfigureAwait(false);
+            });
     }
 
     private static async Task<IReadOnlyDictionary<MessageQueue, long>> ResetAtAsync(
@@ -162,7 +161,7 @@ internal static class OffsetOps
     {
         try
         {
-            var reset = new OffsetReset(new(call.Connection, new(call.Connection.Options.Time)), what.Topic, what.Group, what.Time, true);
+            var reset = new OffsetReset(call.Admin.Calls, what.Topic, what.Group, what.Time, true);
             await reset.RunAsync(master, call.Token).ConfigureAwait(false);
             return reset.Offsets;
         }

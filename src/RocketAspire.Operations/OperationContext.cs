@@ -1,4 +1,5 @@
 using RocketAspire.Client;
+using RocketAspire.Client.Admin;
 
 namespace RocketAspire.Operations;
 
@@ -14,4 +15,7 @@ internal record OperationContext(
 
     /// <summary>Called on any thread after each write or deletion of a change that has many.</summary>
     public Action Advance { get; init; } = static () => { };
+
+    /// <summary>Reads the cluster's brokers and gaps. The caller decides what the gaps mean for it.</summary>
+    public Task<BrokerView> ViewAsync() => Admin.Views.ReadAsync(Token);
 }

@@ -39,7 +39,7 @@ internal static class TopicOps
         OperationContext call, string name, IReadOnlyCollection<string> brokers, Func<TopicConfig, int, TopicConfig> edit,
         bool isForced = false)
     {
-        var route = await Lookup.TopicAsync(call, name).ConfigureAwait(false);
+        var route = await Lookup.TopicAsync(call, name, needsAll: brokers.Count == 0).ConfigureAwait(false);
         await RefuseReservedAsync(call, name).ConfigureAwait(false);
         var chosen = await Lookup.AllMastersAsync(call, brokers.Count > 0 ? brokers : route.QueueDatas.Select(static one => one.BrokerName))
             .ConfigureAwait(false);

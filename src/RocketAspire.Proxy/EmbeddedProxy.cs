@@ -10,6 +10,7 @@ using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 using RocketAspire.Client;
+using RocketAspire.Client.Admin;
 using RocketAspire.Platform;
 using RocketAspire.Protocol.Remoting;
 using RocketAspire.Proxy.Access;
@@ -88,7 +89,7 @@ public sealed class EmbeddedProxy : IAsyncDisposable
         var renewal = new ReceiptRenewal(cluster, clients, new PoppedMessages(cluster, options), options, logger);
         var metrics = new ProxyMetrics(options, clients);
         var lite = new SyncLiteSubscriptionCall(cluster, clients, options);
-        var rules = options.Access ?? options.AccessOfCluster?.Invoke(new RocketMQAdmin(connection));
+        var rules = options.Access ?? options.AccessOfCluster?.Invoke(new RocketMQAdmin(connection, AdminScope.OfService));
         var gate = new AccessGate(rules, logger);
         var calls = Table(cluster, clients, heartbeats, renewal, lite, gate, questions, transactions, options, logger);
         var host = CreateHost(options, loggerFactory, tls, new(calls, gate, metrics, new CallTraces(options), logger, stopping.Token));

@@ -148,7 +148,8 @@ public sealed class RocketMQTestServer : IAsyncDisposable
     {
         ArgumentOutOfRangeException.ThrowIfLessThan(queues, 1);
         var config = new TopicConfig { TopicName = FullName(topic), ReadQueueNums = queues, WriteQueueNums = queues };
-        return Admin.Topics.CreateOrUpdateAsync(config, cancellationToken: cancellationToken);
+        var ofRunning = new RocketMQAdmin(Running.Clients.Connection, new() { Needs = static _ => false });
+        return ofRunning.Topics.CreateOrUpdateAsync(config, cancellationToken: cancellationToken);
     }
 
     /// <summary>Creates a topic that accepts only one type of message, as topics do behind Apache's proxy and in cloud services.</summary>

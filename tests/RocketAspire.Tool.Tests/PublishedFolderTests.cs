@@ -1,3 +1,4 @@
+using System.Text.RegularExpressions;
 using RocketAspire.Testing;
 using RocketAspire.TestSupport;
 
@@ -33,7 +34,7 @@ public sealed class PublishedFolderTests
     }
 
     [Fact]
-    public async Task A_group_that_another_name_server_or_the_user_knows_must_be_there()
+    public async Task An_expected_group_must_be_there_with_one_master()
     {
         await using var whole = await RocketMQTestServer.StartAsync(new() { Masters = 2 }, Ct);
         await using var half = await RocketMQTestServer.StartAsync(new(), Ct);
@@ -46,8 +47,25 @@ public sealed class PublishedFolderTests
         Assert.Equal(1, doctor.ExitCode);
         Assert.Contains("no node of broker-b is registered", doctor.Output, StringComparison.Ordinal);
 
-        // Either name server may list the masters, and only the complete list may succeed.
         var both = await ToolRun.OfAsync("diff", folder["topics.yml"], "-n", $"{half.ConnectionString};{whole.ConnectionString}");
-        Assert.Contains("broker-b", both.ExitCode == 0 ? both.Output : both.Errors, StringComparison.Ordinal);
+        both.Failed(3, "broker-a has two masters", "belong to one cluster");
+    }
+
+    [Fact]
+    public async Task The_groups_of_a_published_folder_must_run_in_its_own_cluster_and_in_no_other()
+    {
+        await using var server = await RocketMQTestServer.StartAsync(new(), Ct);
+        using var folder = new TemporaryFolder();
+        var publish = await ToolRun.OfAsync("publish", "compose", "--topology", "2m-noslave", "--output-path", folder.Path);
+        Assert.True(publish.ExitCode == 0, publish.Errors);
+        await File.WriteAllTextAsync(folder["topics.yml"], "topics: []\n", Ct);
+        var elsewhere = await ToolRun.DoneAsync(server, "apply", folder["topics.yml"]);
+        Assert.Contains("also has broker-b", elsewhere.Errors, StringComparison.Ordinal);
+
+        var record = await File.ReadAllTextAsync(folder["rocketmq-record.yml"], Ct);
+        await File.WriteAllTextAsync(
+            folder["rocketmq-record.yml"], Regex.Replace(record, @"(?<=namesrvAddr\W+)\w[\w:;.-]+", server.ConnectionString), Ct);
+
+        (await ToolRun.OfAsync(server, "apply", folder["topics.yml"])).Failed(3, "broker-b", "rocketmq-record.yml");
     }
 }

@@ -52,7 +52,8 @@ internal sealed class UpdateConsumerOffsetProcessor(
             return request.CreateResponse(ResponseCode.SystemError, LiteGroups.WhyNoQueueOffset(header.ConsumerGroup, header.Topic));
 
         // The consumer doesn't know of the reset yet, and its offset would undo it.
-        if (offsets.Resets.Has(header.ConsumerGroup, header.Topic, header.QueueId)) return request.CreateResponse(ResponseCode.Success);
+        if (offsets.Resets.Has(header.ConsumerGroup, header.Topic, header.QueueId))
+            return request.CreateResponse(ResponseCode.Success, OffsetRemarks.ResetPending);
 
         if (outdated.Contains(header.Topic, header.QueueId, header.CommitOffset))
         {

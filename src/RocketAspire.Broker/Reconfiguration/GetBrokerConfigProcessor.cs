@@ -30,6 +30,7 @@ internal sealed class GetBrokerConfigProcessor(LiveOptions liveOptions, TimeProv
         var body = Encoding.UTF8.GetBytes(PropertiesFile.Write(all));
         var response = request.CreateResponse(ResponseCode.Success, body: body);
         response.ExtFields.Add("version", Encoding.UTF8.GetString(new DataVersion(_startedAt, liveOptions.Changes).Encode()));
+        if (liveOptions is { IsSlave: true, Current.IsSlave: false }) response.ExtFields.Add(SlaveRemarks.FollowsField, true);
         return response;
     }
 }

@@ -2,7 +2,6 @@ using System.Globalization;
 using System.Runtime.ExceptionServices;
 using System.Text;
 using RocketAspire.Client.Common;
-using RocketAspire.Protocol.Bodies;
 using RocketAspire.Protocol.Config;
 using RocketAspire.Protocol.Remoting;
 using RocketAspire.Remoting;
@@ -10,16 +9,14 @@ using RocketAspire.Remoting;
 namespace RocketAspire.Client.Admin;
 
 /// <summary>Sends the requests of <see cref="RocketMQAdmin"/> to one broker or to several.</summary>
-/// <param name="connection">The connection to the cluster.</param>
-/// <param name="silent">Brokers that recently failed to answer.</param>
-/// <param name="onGap">Called for each broker group that doesn't answer; the result then omits the group. Null: such a group makes the call
-/// fail.</param>
-internal sealed class AdminCalls(RocketMQConnection connection, SilentNodes silent, Action<BrokerEndpoint, Exception>? onGap = null)
+internal sealed record AdminCalls(RocketMQConnection Connection, AdminScope Scope)
 {
-    public RocketMQConnection Connection => connection;
+    private readonly SilentNodes _silent = new(Connection.Options.Time);
 
-    /// <summary>The only cluster whose brokers the calls reach; null: all that the name servers know.</summary>
-    public string? Cluster { get; init; }
+    public ViewReader Views { get; } = new(Connection, Scope);
+
+    /// <summary>Called for each broker group that a result omits. Null: a group that doesn't answer makes the call fail.</summary>
+    public Action<BrokerEndpoint, Exception>? OnOmitted { get; init; }
 
     /// <summary>Whether a broker's refusal is a gap too, as long as another broker group answers.</summary>
     public bool SkipsRefusals { get; init; }
@@ -33,7 +30,7 @@ internal sealed class AdminCalls(RocketMQConnection connection, SilentNodes sile
     )
     {
         var request = RemotingCommand.CreateRequest(code, fields, body ?? default(ReadOnlyMemory<byte>));
-        return await connection.DemandAsync(address, request, cancellationToken).ConfigureAwait(false);
+        return await Connection.DemandAsync(address, request, cancellationToken).ConfigureAwait(false);
     }
 
     /// <summary>Deletes a topic or group at a node that the name servers list as a master.</summary>
@@ -53,55 +50,29 @@ internal sealed class AdminCalls(RocketMQConnection connection, SilentNodes sile
         CancellationToken cancellationToken
     ) => ResponseBody.Read(address, code, await DemandAsync(address, code, fields, cancellationToken).ConfigureAwait(false), decode);
 
-    public async Task<ClusterInfo> ClusterInfoAsync(CancellationToken cancellationToken)
+    /// <summary>Returns the given broker groups, or all.</summary>
+    /// <exception cref="RocketMQBrokerNotFoundException">One of the given groups has no master.</exception>
+    public async Task<BrokerView> GroupsAsync(IReadOnlyCollection<string>? brokerNames, CancellationToken cancellationToken)
     {
-        var (address, answer) = await connection
-            .AskAnyNameServerAsync(static () => RemotingCommand.CreateRequest(RequestCode.GetBrokerClusterInfo), cancellationToken)
-            .ConfigureAwait(false);
-        if (answer.Code != ResponseCode.Success)
-            throw new RocketMQResponseException(address, RequestCode.GetBrokerClusterInfo, answer.Code, answer.Remark);
-        return ResponseBody.Read(address, RequestCode.GetBrokerClusterInfo, answer, ClusterInfo.Decode).Of(Cluster);
+        var view = await Views.ReadAsync(cancellationToken).ConfigureAwait(false);
+        if (brokerNames is null) return view;
+        var named = view.Only(brokerNames);
+        var unknown = brokerNames.Except(named.DemandMasters().Select(static master => master.BrokerName)).FirstOrDefault();
+        return unknown is null ? named : throw new RocketMQBrokerNotFoundException(unknown);
     }
 
-    /// <summary>Returns the serving broker of each group.</summary>
-    /// <param name="mastersOnly">Omits groups without a master, because they can't be changed.</param>
-    public async Task<IReadOnlyList<BrokerEndpoint>> GroupsAsync(bool mastersOnly, CancellationToken cancellationToken)
+    /// <summary>Returns all broker groups for a change. One of a single topic needs no master that is known to lack the topic.</summary>
+    public async Task<BrokerView> MastersForAsync(string? topic, CancellationToken cancellationToken)
     {
-        var info = await ClusterInfoAsync(cancellationToken).ConfigureAwait(false);
-        return
-        [
-            .. info
-                .BrokerAddrTable.Values.Where(static group => group.BrokerAddrs.Count > 0)
-                .Select(group => Serving(group, mastersOnly))
-                .Where(node => node.IsMaster || !mastersOnly),
-        ];
+        var view = await Views.ReadAsync(cancellationToken).ConfigureAwait(false);
+        if (topic is null || view.Gaps is [] || view.Masters is []) return view;
+        var holders = await HoldersAsync(topic, cancellationToken).ConfigureAwait(false);
+        return view with { Gaps = [.. view.Gaps.IntersectBy(holders.Groups, static gap => gap.Group)] };
     }
 
-    /// <summary>Returns the masters of the given groups, or of all groups.</summary>
-    /// <exception cref="RocketMQBrokerNotFoundException">One of the groups has no master, or no group has one.</exception>
-    public async Task<IReadOnlyList<BrokerEndpoint>> MastersAsync(
-        IReadOnlyCollection<string>? brokerNames,
-        CancellationToken cancellationToken
-    )
-    {
-        var masters = await GroupsAsync(mastersOnly: true, cancellationToken).ConfigureAwait(false);
-        if (brokerNames is null) return masters.Count > 0 ? masters : throw new RocketMQBrokerNotFoundException(null);
-        foreach (var name in brokerNames)
-            if (masters.All(node => node.BrokerName != name)) throw new RocketMQBrokerNotFoundException(name);
-        return [.. masters.Where(node => brokerNames.Contains(node.BrokerName))];
-    }
-
-    /// <summary>Returns the addresses of all brokers, including slaves.</summary>
-    /// <exception cref="RocketMQBrokerNotFoundException">No broker is registered.</exception>
-    public async Task<IReadOnlyList<string>> AllNodesAsync(CancellationToken cancellationToken)
-    {
-        var info = await ClusterInfoAsync(cancellationToken).ConfigureAwait(false);
-        List<string> addresses =
-        [
-            .. info.BrokerAddrTable.Values.SelectMany(static group => group.BrokerAddrs.Values).Distinct(StringComparer.Ordinal),
-        ];
-        return addresses.Count > 0 ? addresses : throw new RocketMQBrokerNotFoundException(null);
-    }
+    /// <summary>Returns the broker groups that hold the topic, or may hold it.</summary>
+    public async Task<BrokerView> HoldersAsync(string topic, CancellationToken cancellationToken) =>
+        (await Views.OfTopicAsync(topic, cancellationToken).ConfigureAwait(false)).View;
 
     /// <exception cref="RocketMQResponseException">The response contains no offset.</exception>
     public static long Offset(string address, int code, RemotingCommand answer) =>
@@ -117,24 +88,27 @@ internal sealed class AdminCalls(RocketMQConnection connection, SilentNodes sile
         return values;
     }
 
-    /// <summary>Returns the serving broker of each group that holds the topic. The list is empty when no name server has a route.</summary>
-    /// <param name="forChange">Selects the master even when it recently failed to answer, because slaves accept no changes.</param>
-    public async Task<IReadOnlyList<BrokerEndpoint>> HoldersAsync(string topic, bool forChange, CancellationToken cancellationToken) =>
-        HoldersOf(await RouteAsync(topic, cancellationToken).ConfigureAwait(false), forChange);
+    /// <summary>Makes a change on each master that is registered, and then fails if a group has none.</summary>
+    /// <exception cref="RocketMQBrokerNotFoundException">No master is registered.</exception>
+    /// <exception cref="RocketMQPartialChangeException">A master refused the change, didn't answer or isn't registered.</exception>
+    public static Task OnMastersAsync(string change, BrokerView view, Func<string, Task> make) =>
+        view is { Masters: [] } and not ([], [])
+            ? throw new RocketMQBrokerNotFoundException(null)
+            : OnEachAsync(change, [.. view.Masters.Select(static node => node.Address)], make, view.Gaps);
 
-    public async Task<TopicRouteData?> RouteAsync(string topic, CancellationToken cancellationToken)
+    /// <summary>Like <see cref="OnMastersAsync"/>, but the change also goes to each slave.</summary>
+    public async Task OnAllNodesAsync(string change, Func<string, Task> make, CancellationToken cancellationToken)
     {
-        var answer = await connection.AskNameServersAsync(() => RouteCache.RouteRequest(topic), cancellationToken).ConfigureAwait(false);
-        return RouteCache.ReadRoute(answer, "a name server").Of(Cluster);
+        var view = await Views.ReadAsync(cancellationToken).ConfigureAwait(false);
+        if (view.Nodes is []) view.DemandGroups();
+        await OnEachAsync(change, [.. view.Nodes.Select(static node => node.Address).Distinct()], make, view.Gaps).ConfigureAwait(false);
     }
 
-    public IReadOnlyList<BrokerEndpoint> HoldersOf(TopicRouteData? route, bool forChange) => route is null
-        ? []
-        : [.. route.BrokerDatas.Where(static group => group.BrokerAddrs.Count > 0).Select(group => Serving(group, forChange))];
-
-    /// <summary>Makes a change on each broker. A refusal doesn't stop the change on the other brokers.</summary>
-    /// <exception cref="RocketMQPartialChangeException">A broker refused the change or didn't answer.</exception>
-    public static async Task OnEachAsync(string change, IReadOnlyList<string> addresses, Func<string, Task> make)
+    /// <summary>Makes a change on each node. A refusal doesn't stop the change on the other nodes.</summary>
+    /// <param name="gaps">Broker groups that need the change too, and that it can't reach.</param>
+    /// <exception cref="RocketMQPartialChangeException">A node refused the change or didn't answer, or there is a gap.</exception>
+    public static async Task OnEachAsync(
+        string change, IReadOnlyList<string> addresses, Func<string, Task> make, IEnumerable<ClusterGap>? gaps = null)
     {
         var outcomes = await Task.WhenAll(addresses.Select(async Task<(string Address, Exception? Failure)> (address) =>
         {
@@ -149,6 +123,7 @@ internal sealed class AdminCalls(RocketMQConnection connection, SilentNodes sile
             }
         })).ConfigureAwait(false);
         var failed = outcomes.Where(static o => o.Failure is not null).Select(static o => (o.Address, o.Failure!)).ToList();
+        failed.InsertRange(0, gaps?.Select(static gap => (gap.Group, gap.Reason)) ?? []);
         if (failed.Count > 0)
         {
             throw new RocketMQPartialChangeException(
@@ -159,60 +134,91 @@ internal sealed class AdminCalls(RocketMQConnection connection, SilentNodes sile
         }
     }
 
-    /// <summary>Queries all groups in parallel. When a broker doesn't answer, another broker of its group is queried.</summary>
+    /// <summary>
+    /// Queries all groups in parallel, and reports the gaps. When a broker doesn't answer, another broker of its group is queried.
+    /// </summary>
     /// <exception cref="RemotingTimeoutException">No broker of a group answers (or another exception of the remoting layer) and gaps aren't
     /// allowed, or no broker answers at all.</exception>
-    public async Task<IReadOnlyList<T>> FromEachAsync<T>(IReadOnlyList<BrokerEndpoint> nodes, Func<BrokerEndpoint, Task<T>> ask)
+    public async Task<IReadOnlyList<T>> FromEachAsync<T>(BrokerView view, Func<BrokerEndpoint, Task<T>> ask)
     {
-        var answers = await Task.WhenAll(nodes.Select(async Task<(BrokerEndpoint Node, T? Answer, Exception? Failure)> (node) =>
+        var answers = await FromGroupsAsync(view.Nodes.GroupBy(static node => node.BrokerName), ask).ConfigureAwait(false);
+        Report(view.Gaps);
+        return answers;
+    }
+
+    /// <summary>Queries each of these nodes, for what no other node of its group can tell.</summary>
+    /// <inheritdoc cref="FromEachAsync"/>
+    public Task<IReadOnlyList<T>> FromEachNodeAsync<T>(IEnumerable<BrokerEndpoint> nodes, Func<BrokerEndpoint, Task<T>> ask) =>
+        FromGroupsAsync(nodes.Chunk(1), ask);
+
+    /// <summary>Tells the caller of a read what its result lacks.</summary>
+    public void Report(IEnumerable<ClusterGap> gaps)
+    {
+        foreach (var gap in gaps)
         {
-            Exception? failure = null;
-            foreach (var each in (BrokerEndpoint[])[node, .. node.Others])
-            {
-                // Callers that allow gaps poll often. Skipping known silent brokers saves them the same timeout each time.
-                if (onGap is not null && silent.Why(each.Address) is { } known)
-                {
-                    failure ??= known;
-                    continue;
-                }
+            if (!gap.HasStandIn && OnOmitted is not null) OnOmitted(new(Scope.Cluster ?? "", gap.Group, 0, Address: ""), gap.Reason);
+            else if (Scope.OnGap is not null) Scope.OnGap(gap);
+            else if (gap.HasStandIn) Connection.AdminWarnings.Add($"{gap.Reason.Message}; other nodes of {gap.Group} may be behind");
+            else Connection.AdminWarnings.Add(gap.Reason.Message);
+        }
+    }
 
-                try
-                {
-                    return (each, await ask(each).ConfigureAwait(false), null);
-                }
-                catch (Exception e) when (IsSilence(e))
-                {
-                    silent.Note(each.Address, e);
-                    failure ??= e;
-                }
-                catch (RocketMQException) when (failure is not null)
-                {
-                    // The other broker doesn't support this request. The caller needs the first broker's failure.
-                }
-                catch (RocketMQResponseException e) when (SkipsRefusals)
-                {
-                    return (node, default, e);
-                }
-            }
+    /// <summary>Returns the first broker of each group that hasn't recently failed to answer.</summary>
+    public IEnumerable<BrokerEndpoint> Serving(BrokerView view) =>
+        SilentLast(view.Nodes).DistinctBy(static node => node.BrokerName);
 
-            return (node, default, failure);
-        })).ConfigureAwait(false);
-        var gaps = answers.Where(static answer => answer.Failure is not null).ToList();
-        if (gaps.Count > 0 && (onGap is null || gaps.Count == answers.Length)) ExceptionDispatchInfo.Throw(gaps[0].Failure!);
-        foreach (var gap in gaps) onGap!(gap.Node, gap.Failure!);
+    public static bool IsRefusal(Exception e) => Failures.IsCluster(e);
+
+    private List<BrokerEndpoint> SilentLast(IEnumerable<BrokerEndpoint> nodes) =>
+        [.. nodes.OrderBy(node => _silent.Why(node.Address) is not null)];
+
+    private async Task<IReadOnlyList<T>> FromGroupsAsync<T>(
+        IEnumerable<IEnumerable<BrokerEndpoint>> groups, Func<BrokerEndpoint, Task<T>> ask)
+    {
+        var answers = await Task.WhenAll(groups.Select(group => FromGroupAsync([.. group], ask))).ConfigureAwait(false);
+        var failed = answers.Where(static answer => answer.Failure is not null).ToList();
+        if (failed.Count > 0 && (OnOmitted is null || failed.Count == answers.Length)) ExceptionDispatchInfo.Throw(failed[0].Failure!);
+        foreach (var (node, _, failure) in failed) OnOmitted!(node, failure!);
         return [.. answers.Where(static answer => answer.Failure is null).Select(static answer => answer.Answer!)];
     }
 
-    public static bool IsRefusal(Exception e) => e is RocketMQException || IsSilence(e);
-
-    private static bool IsSilence(Exception e) => e is RemotingConnectException or RemotingSendException or RemotingTimeoutException;
-
-    /// <summary>Selects the broker that serves a group with at least one broker.</summary>
-    public BrokerEndpoint Serving(BrokerData group, bool forChange)
+    private async Task<(BrokerEndpoint Node, T? Answer, Exception? Failure)> FromGroupAsync<T>(
+        IReadOnlyList<BrokerEndpoint> group, Func<BrokerEndpoint, Task<T>> ask)
     {
-        var nodes = group.BrokerAddrs.Select(node => new BrokerEndpoint(group.Cluster, group.BrokerName, node.Key, node.Value)).ToList();
-        if (forChange) return nodes[0];
-        var serving = nodes.Find(node => silent.Why(node.Address) is null) ?? nodes[0];
-        return serving with { Others = [.. nodes.Where(node => node != serving)] };
+        var (first, earlier) = (group[0], _silent.Why(group[0].Address));
+        Exception? failure = null;
+        foreach (var node in SilentLast(group))
+        {
+            // Callers that allow gaps poll often. Skipping known silent brokers saves them the same timeout each time.
+            if (OnOmitted is not null && _silent.Why(node.Address) is { } known)
+            {
+                failure ??= known;
+                continue;
+            }
+
+            try
+            {
+                var answer = await ask(node).ConfigureAwait(false);
+                if (first.IsMaster && node != first && (earlier ?? failure) is { } why)
+                    Report([new(node.BrokerName, why, HasStandIn: true)]);
+                return (node, answer, null);
+            }
+            catch (Exception e) when (Failures.IsTransport(e))
+            {
+                _silent.Note(node.Address, e);
+                failure ??= e;
+            }
+            catch (RocketMQException) when (node != first && (failure ?? earlier) is not null)
+            {
+                // The other broker doesn't support this request. The caller needs the first broker's failure.
+                failure ??= earlier;
+            }
+            catch (RocketMQResponseException e) when (SkipsRefusals)
+            {
+                return (node, default, e);
+            }
+        }
+
+        return (first, default, failure);
     }
 }

@@ -32,7 +32,7 @@ internal sealed class TopicScanner(AdminCalls calls, TopicAdmin topics)
     {
         var status = await topics.GetStatusAsync(scan.Topic, cancellationToken).ConfigureAwait(false);
         // The status query above has detected silent brokers, so that this call selects brokers that answer.
-        var addresses = (await calls.HoldersAsync(scan.Topic, forChange: false, cancellationToken).ConfigureAwait(false)).ToDictionary(
+        var addresses = calls.Serving(await calls.HoldersAsync(scan.Topic, cancellationToken).ConfigureAwait(false)).ToDictionary(
             static node => node.BrokerName,
             static node => node.Address,
             StringComparer.Ordinal

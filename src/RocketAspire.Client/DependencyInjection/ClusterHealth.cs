@@ -1,4 +1,5 @@
 using Microsoft.Extensions.Diagnostics.HealthChecks;
+using RocketAspire.Client.Admin;
 using RocketAspire.Client.Common;
 using RocketAspire.Client.Routing;
 using RocketAspire.Protocol.Bodies;
@@ -20,7 +21,7 @@ internal static class ClusterHealth
         try
         {
             var connection = client().Connection;
-            var admin = new RocketMQAdmin(connection);
+            var admin = new RocketMQAdmin(connection, AdminScope.OfService);
             try
             {
                 var groups = (await admin.GetClusterInfoAsync(cancellationToken).ConfigureAwait(false)).BrokerAddrTable.Values;

@@ -1,4 +1,5 @@
 using System.Collections.Immutable;
+using RocketAspire.Client.Admin;
 using RocketAspire.Clusters.Doctor.Replication;
 using RocketAspire.Hosting.Topology;
 using RocketAspire.Protocol.Bodies;
@@ -17,7 +18,7 @@ internal sealed record ClusterFacts
     public bool IsGenerated { get; init; } = true;
 
     /// <summary>The broker groups that the caller knows of.</summary>
-    public IReadOnlyList<string> ExpectedGroups { get; init; } = [];
+    public IReadOnlyList<ExpectedGroup> ExpectedGroups { get; init; } = [];
 
     /// <summary>One for each broker group whose master answers.</summary>
     public IReadOnlyList<ReplicationReport> Replication { get; init; } = [];
@@ -40,9 +41,6 @@ internal sealed record NameServerFacts(string Name, string Address, string? Unre
 
     /// <summary>The broker groups that have a master, and to which its routes allow no writes.</summary>
     public ImmutableArray<string> Closed { get; init; } = [];
-
-    /// <summary>The broker groups that its lists and routes name, with or without nodes.</summary>
-    public IReadOnlyList<string> Mentioned { get; init; } = [];
 }
 
 /// <summary>What a broker says and what is found at its place.</summary>
@@ -56,6 +54,9 @@ internal sealed record BrokerFacts(BrokerNode Node)
 
     /// <summary>Why it answers and doesn't tell what it is asked; null when it tells.</summary>
     public string? Refusal { get; init; }
+
+    /// <summary>Whether <see cref="Refusal"/> concerns the account that the user has given.</summary>
+    public bool IsAccountRefused { get; init; }
 
     /// <summary>Its settings in force, as it tells them; null when it doesn't.</summary>
     public PropertiesFile? InForce { get; init; }

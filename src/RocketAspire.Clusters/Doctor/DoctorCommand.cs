@@ -2,6 +2,7 @@ using System.Collections.Immutable;
 using System.ComponentModel;
 using System.Globalization;
 using RocketAspire.Client;
+using RocketAspire.Client.Admin;
 using RocketAspire.Clusters.Doctor;
 using RocketAspire.Clusters.Topology;
 using RocketAspire.Hosting.Topology;
@@ -56,7 +57,7 @@ public static class DoctorCommand
         }
 
         var options = new RocketMQClientOptions { NameServers = nameServers, RequestTimeout = NodeTimeout, ConnectTimeout = NodeTimeout };
-        var findings = await ExamineAsync(options, [], TextWriter.Synchronized(errors).WriteLine, cancellationToken)
+        var findings = await ExamineAsync(options, new(), TextWriter.Synchronized(errors).WriteLine, cancellationToken)
             .ConfigureAwait(false);
         foreach (var line in DoctorReport.Lines(findings)) await output.WriteLineAsync(line.TrimEnd()).ConfigureAwait(false);
         return DoctorReport.HasFailed(findings) ? 1 : 0;
@@ -67,58 +68,49 @@ public static class DoctorCommand
     public static Task<IReadOnlyList<DoctorFinding>> ExamineAsync(
         RocketMQClientOptions options,
         CancellationToken cancellationToken = default
-    ) => ExamineAsync(options, [], static _ => { }, cancellationToken);
+    ) => ExamineAsync(options, new(), static _ => { }, cancellationToken);
 
-    /// <param name="expectedGroups">Broker groups that must run. Name servers forget a group whose nodes have all stopped.</param>
+    /// <param name="scope">Names the broker groups that must run.</param>
     /// <param name="say">Receives the progress of a wait, on any thread.</param>
     internal static async Task<IReadOnlyList<DoctorFinding>> ExamineAsync(
-        RocketMQClientOptions options, IReadOnlyList<string> expectedGroups, Action<string> say, CancellationToken cancellationToken)
+        RocketMQClientOptions options, AdminScope scope, Action<string> say, CancellationToken cancellationToken)
     {
         var connection = new RocketMQConnection(options);
         await using (connection.ConfigureAwait(false))
         {
             var collector = new FactsCollector(connection, TimeProvider.System, say);
             var silent = new HashSet<string>();
-            var topology = await FindAsync(connection, silent, cancellationToken).ConfigureAwait(false);
+            var topology = await FindAsync(connection, scope, silent, cancellationToken).ConfigureAwait(false);
             var facts = await collector.CollectAsync(topology, storesAreHere: false, cancellationToken).ConfigureAwait(false);
             // A busy node can miss only the first request. The topology then lacks its brokers, or has guessed its settings.
             if (facts.NameServers.Any(n => n.RegisteredBrokers is not null && silent.Contains(n.Address))
                 || facts.Brokers.Any(b => b.InForce is not null && silent.Contains(b.Node.Address)))
             {
-                topology = await FindAsync(connection, silent, cancellationToken).ConfigureAwait(false);
+                topology = await FindAsync(connection, scope, silent, cancellationToken).ConfigureAwait(false);
                 facts = await collector.CollectAsync(topology, storesAreHere: false, cancellationToken).ConfigureAwait(false);
             }
 
-            return DoctorChecks.Examine(facts with { IsGenerated = false, ExpectedGroups = expectedGroups });
+            return DoctorChecks.Examine(facts with { IsGenerated = false, ExpectedGroups = [.. scope.Expected()] });
         }
     }
 
     /// <summary>The cluster as its name servers see it all together; each broker's file is what it has in force.</summary>
     /// <param name="silent">Receives the addresses of the nodes that don't tell.</param>
     private static async Task<ClusterTopology> FindAsync(
-        RocketMQConnection connection, HashSet<string> silent, CancellationToken cancellationToken)
+        RocketMQConnection connection, AdminScope scope, HashSet<string> silent, CancellationToken cancellationToken)
     {
-        var admin = new RocketMQAdmin(connection);
+        var views = new ViewReader(connection, scope with { Cluster = null, OnSilentNameServer = address => silent.Add(address) });
         var seen = new Dictionary<(string Name, long Id), string>();
-        foreach (var nameServer in connection.NameServers)
+        try
         {
-            try
-            {
-                foreach (
-                    var (name, broker) in (
-                        await admin.GetClusterInfoAsync(nameServer, cancellationToken).ConfigureAwait(false)
-                    ).BrokerAddrTable
-                )
-                {
-                    foreach (var (id, address) in broker.BrokerAddrs) seen.TryAdd((name, id), address);
-                }
-            }
-            catch (Exception e)
-                when (e is RemotingConnectException or RemotingSendException or RemotingTimeoutException or RocketMQException)
-            {
-                // The next query reports it as a finding.
-                silent.Add(nameServer);
-            }
+            var view = await views.ReadAsync(cancellationToken).ConfigureAwait(false);
+            foreach (var node in view.Nodes.Where(static one => one.BrokerId != BrokerView.FormerMaster))
+                seen.TryAdd((node.BrokerName, node.BrokerId), node.Address);
+        }
+        catch (RocketMQException)
+        {
+            // The next query reports each name server as a finding.
+            silent.UnionWith(connection.NameServers);
         }
 
         var brokers = new List<BrokerNode>();

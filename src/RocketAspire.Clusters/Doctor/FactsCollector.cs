@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Net.Sockets;
 using RocketAspire.Client;
+using RocketAspire.Client.Common;
 using RocketAspire.Clusters.Doctor.Checks;
 using RocketAspire.Clusters.Doctor.Replication;
 using RocketAspire.Hosting.Topology;
@@ -58,8 +59,7 @@ internal sealed class FactsCollector(RocketMQConnection connection, TimeProvider
             var closed = new List<string>();
             foreach (var (name, _) in sees.BrokerAddrTable.Where(static group => group.Value.BrokerAddrs.ContainsKey(0)))
                 if (await IsClosedAsync(node, name, cancellationToken).ConfigureAwait(false)) closed.Add(name);
-            var mentioned = await KnownGroups.OfAsync(_admin, node.Address, sees, cancellationToken).ConfigureAwait(false);
-            return new(node.Name, node.Address, null, sees) { Closed = [.. closed], Mentioned = mentioned };
+            return new(node.Name, node.Address, null, sees) { Closed = [.. closed] };
         }
         catch (Exception e) when (IsSilence(e) || e is RocketMQException)
         {
@@ -91,7 +91,9 @@ internal sealed class FactsCollector(RocketMQConnection connection, TimeProvider
         }
         catch (RocketMQException e)
         {
-            facts = facts with { Refusal = e.Message };
+            var isAccountRefused = connection.Options.Credentials is not null
+                && e is RocketMQResponseException refusal && RefusedCodes.AreAboutAccount(refusal.Code, refusal.Remark);
+            facts = facts with { Refusal = e.Message, IsAccountRefused = isAccountRefused };
         }
 
         facts = await AddRuntimeAsync(facts, cancellationToken).ConfigureAwait(false);

@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using RocketAspire.Client;
+using RocketAspire.Client.Admin;
 using RocketAspire.Clusters.Access;
 using RocketAspire.Hosting.Topology;
 
@@ -18,7 +19,7 @@ internal sealed class ClusterProbes(ClusterTopology topology, RocketMQConnection
 
     public ProbeAccount? Account => account;
 
-    public RocketMQAdmin Admin { get; } = new(connection);
+    public RocketMQAdmin Admin { get; } = new(connection, AdminScope.OfService);
 
     public NodeProbe Of(NameServerNode node, Func<bool>? hasNetwork = null) => new NameServerProbe(this, node, hasNetwork);
 

@@ -97,6 +97,8 @@ public sealed class AlertWatch : BackgroundService
     {
         lock (_lock)
             if (_trackers.TryGetValue(problem.Cluster, out var tracker)) tracker.Forget(problem.Problem);
+        // The next poll remembers a group again that still has a node.
+        if (problem.Problem.Kind == ProblemKind.LostNode) _clusters.Find(problem.Cluster)?.Gateway.Forget(problem.Problem.Name);
         Save(isUrgent: true);
     }
 

@@ -67,7 +67,8 @@ internal sealed class ProblemFinder(ClusterMemory memory)
     private void CountBrokers(ClusterSnapshot now, AlertRules rules)
     {
         // Without an alert about a removed group, users couldn't forget it, and it would keep all other problems open.
-        foreach (var name in memory.Brokers.Keys.Except(now.Groups.Select(static group => group.Name)).ToList())
+        var present = now.Groups.Where(static group => group.Nodes.Count > 0).Select(static group => group.Name);
+        foreach (var name in memory.Brokers.Keys.Except(present).ToList())
             if (!rules.LostNodes) memory.Brokers.Remove(name);
         foreach (var group in now.Groups)
         {

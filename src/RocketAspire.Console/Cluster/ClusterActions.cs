@@ -136,6 +136,15 @@ public sealed class ClusterActions(
     public Task DeleteUserAsync(string username) =>
         ApplyAsync(new("User deleted", username), () => AccountOps.DeleteUserAsync(Call, username));
 
+    /// <summary>Stops expecting a broker group. This changes no cluster, so a read-only console allows it.</summary>
+    internal void ForgetGroup(string name)
+    {
+        if (!user.MayChange) throw new NotAllowedException(user.Name);
+        gateway.Forget(name);
+        Record(new("Broker group forgotten", name));
+        poller.PollNow();
+    }
+
     internal Task ApplyAsync<TPlan>(Change change, Func<Task<TPlan>> plan) where TPlan : PlannedChange =>
         ChangeAllAsync(change, () => plan().ApplyAsync());
 

@@ -1,22 +1,27 @@
 using RocketAspire.Client;
+using RocketAspire.Client.Admin;
 using RocketAspire.Operations;
+using RocketAspire.Protocol.Bodies;
 
 namespace RocketAspire.Console.Cluster;
 
 /// <summary>The connection to the cluster. Users can switch it to another target while pages are open.</summary>
 public sealed class ClusterGateway
 {
+    internal const string ForgetAdvice = "start it, or if it is gone for good, choose Forget at the top of the page";
+
     /// <summary>How long a replaced connection stays open, so that running requests can finish.</summary>
     private static readonly TimeSpan Grace = TimeSpan.FromSeconds(30);
 
+    private readonly ConsoleOptions _options;
     private readonly ILoggerFactory _loggers;
     private readonly Lock _lock = new();
     private readonly HashSet<RocketMQConnection> _former = [];
-    private (ClusterTarget Target, OperationContext Context) _current;
+    private (ClusterTarget Target, OperationContext Context, SeenGroups Seen) _current;
 
     public ClusterGateway(ConsoleOptions options, ILoggerFactory loggers)
     {
-        _loggers = loggers;
+        (_options, _loggers) = (options, loggers);
         _current = Open(ClusterTarget.Of(options));
     }
 
@@ -33,7 +38,10 @@ public sealed class ClusterGateway
 
     internal OperationContext Context => Current.Context;
 
-    private (ClusterTarget Target, OperationContext Context) Current
+    /// <summary>The broker groups that changes and pages expect because this console has seen them.</summary>
+    internal SeenGroups Seen => Current.Seen;
+
+    private (ClusterTarget Target, OperationContext Context, SeenGroups Seen) Current
     {
         get
         {
@@ -88,6 +96,29 @@ public sealed class ClusterGateway
         if (failure is not null) throw new TargetTestException(failure);
     }
 
+    /// <summary>Returns the view of the name servers' lists, and remembers its groups.</summary>
+    /// <param name="asked">The client that has read the lists. A user may have switched to another cluster since then.</param>
+    internal async Task<BrokerView> ViewOfAsync(RocketMQAdmin asked, IReadOnlyList<ClusterInfo> lists, CancellationToken cancellationToken)
+    {
+        var view = await asked.Views.MergeAsync(lists, cancellationToken).ConfigureAwait(false);
+        var (_, context, seen) = Current;
+        if (context.Admin == asked) await seen.UpdateAsync(asked, view.Nodes, Warn, cancellationToken).ConfigureAwait(false);
+        return view;
+    }
+
+    /// <summary>Stops expecting a broker group. If its file can't be deleted, the console's next start expects it again.</summary>
+    internal void Forget(string group)
+    {
+        try
+        {
+            Seen.Forget(group);
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            Warn($"broker group {group} is forgotten only until the console restarts: {e.Message}");
+        }
+    }
+
     /// <summary>Closes all connections. The gateway can't be used afterwards.</summary>
     public async Task CloseAsync()
     {
@@ -96,13 +127,27 @@ public sealed class ClusterGateway
         foreach (var connection in all) await connection.DisposeAsync().ConfigureAwait(false);
     }
 
-    private (ClusterTarget Target, OperationContext Context) Open(ClusterTarget target)
+    private (ClusterTarget Target, OperationContext Context, SeenGroups Seen) Open(ClusterTarget target)
     {
         var connection = target.Connect(_loggers);
-        var admin = new RocketMQAdmin(connection, target.Cluster);
+        // Users can point the console at other name servers than those that it was started for.
+        var isFirst = target.NameServers.Intersect(_options.NameServers).Any();
+        var planned = target.Among(_options.Nodes).Select(static node => node.Group).Where(static name => name != "").ToList();
+        var given = planned.Concat(isFirst ? _options.ExpectedGroups : []).Select(static name => new ExpectedGroup(name));
+        // The next run of an AppHost can have another topology at the same addresses.
+        var (folder, owner) = (isFirst ? _options.Context : null)
+            ?? (planned.Count > 0 ? null : _options.DataFolder, string.Join(';', target.NameServers.Order(StringComparer.Ordinal)));
+        var seen = new SeenGroups(folder, owner, Warn);
         // The pages name silent brokers themselves, from the poller's snapshot.
-        return (target, new(connection, admin, admin.WithGaps(static (_, _) => { }), "ROCKETASPIRE_CONSOLE", CancellationToken.None));
+        var admin = new RocketMQAdmin(connection, AdminScope.Quiet with
+        {
+            Cluster = target.Cluster,
+            Expected = () => given.Concat(seen.Of(target.Cluster).Select(static name => new ExpectedGroup(name, ForgetAdvice))),
+        });
+        return (target, new(connection, admin, admin.WithGaps(static (_, _) => { }), "ROCKETASPIRE_CONSOLE", CancellationToken.None), seen);
     }
+
+    private void Warn(string text) => Log.GroupsNotRemembered(_loggers.CreateLogger<ClusterGateway>(), text);
 
     private async Task EndAsync(RocketMQConnection former)
     {

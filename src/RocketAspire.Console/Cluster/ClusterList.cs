@@ -108,6 +108,8 @@ public sealed class ClusterList : IHostedService
                     NameServers = NameServerList.Parse(one.Namesrv),
                     Credentials = one.AccessKey is { Length: > 0 } key ? new AclCredentials(key, one.SecretKey ?? "") : null,
                     Cluster = one.Cluster is { Length: > 0 } cluster ? cluster : null,
+                    ExpectedGroups = [],
+                    Context = null,
                     Tls = one.Tls,
                     VipChannel = one.Vip,
                 }

@@ -1,5 +1,6 @@
 using System.Net.Sockets;
 using RocketAspire.Client;
+using RocketAspire.Client.Admin;
 using RocketAspire.Operations;
 using RocketAspire.Protocol.Bodies;
 using RocketAspire.Protocol.Remoting;
@@ -29,6 +30,7 @@ public sealed class ClusterReader(ClusterGateway gateway, TimeProvider time)
     public async Task<ClusterSnapshot> ReadNodesAsync(ClusterSnapshot last, CancellationToken cancellationToken)
     {
         ForgetFormerCluster();
+        var admin = gateway.Admin;
         var nameServers = await Task.WhenAll(gateway.NameServers.Select(address => ReadNameServerAsync(address, cancellationToken)))
             .ConfigureAwait(false);
         var states = nameServers.Select(n => n.State with { Name = Expected.FirstOrDefault(node => node.Address == n.State.Address)?.Name })
@@ -42,24 +44,15 @@ public sealed class ClusterReader(ClusterGateway gateway, TimeProvider time)
                 Problem = new RocketMQNameServersUnavailableException([.. nameServers.Select(static n => (n.State.Address, n.Failure!))]),
             });
         }
-        var known = nameServers
-            .Where(static n => n.Info is not null)
-            .SelectMany(static n => n.Info!.BrokerAddrTable.Values)
-            .SelectMany(static group =>
-                group.BrokerAddrs.Select(node => new BrokerState
-                {
-                    Cluster = group.Cluster,
-                    Group = group.BrokerName,
-                    Id = node.Key,
-                    Address = node.Value,
-                })
-            )
-            .OrderBy(static node => node.Id)
-            .DistinctBy(static node => (node.Group, node.Address))
-            .ToList();
-        var groups = (await ReadBrokersAsync(known, cancellationToken).ConfigureAwait(false))
+
+        var view = await gateway.ViewOfAsync(admin, [.. nameServers.Select(static n => n.Info).OfType<ClusterInfo>()], cancellationToken)
+            .ConfigureAwait(false);
+        var nodes = await ReadBrokersAsync(view, cancellationToken).ConfigureAwait(false);
+        var cluster = gateway.Target.Cluster ?? nodes.FirstOrDefault()?.Cluster ?? "";
+        var groups = nodes
             .GroupBy(static node => (node.Cluster, node.Group))
             .Select(static g => new BrokerGroupState(g.Key.Cluster, g.Key.Group, [.. g]))
+            .Concat(view.Groups.Except(nodes.Select(static node => node.Group)).Select(name => new BrokerGroupState(cluster, name, [])))
             .OrderBy(static group => group.Cluster, StringComparer.Ordinal)
             .ThenBy(static group => group.Name, StringComparer.Ordinal);
         return _timeline.Add(last with
@@ -160,9 +153,7 @@ public sealed class ClusterReader(ClusterGateway gateway, TimeProvider time)
     {
         if (ReferenceEquals(_connection, gateway.Connection)) return;
         _connection = gateway.Connection;
-        // Users can add other clusters, and point this one at other name servers.
-        var isOfAppHost = gateway.Target.Cluster is null && Expected.Any(node => gateway.NameServers.Contains(node.Address));
-        _roster = new(isOfAppHost ? Expected : []);
+        _roster = new(gateway.Target.Among(Expected));
         _timeline = new();
         _runtime.Clear();
         _deadLetters.Clear();
@@ -217,8 +208,11 @@ public sealed class ClusterReader(ClusterGateway gateway, TimeProvider time)
         }
     }
 
-    private async Task<BrokerState[]> ReadBrokersAsync(List<BrokerState> registered, CancellationToken cancellationToken)
+    private async Task<BrokerState[]> ReadBrokersAsync(BrokerView view, CancellationToken cancellationToken)
     {
+        _roster.KeepOnly([.. view.Groups]);
+        var registered = view.Nodes.DistinctBy(static node => (node.BrokerName, node.Address)).Select(static node =>
+            new BrokerState { Cluster = node.Cluster, Group = node.BrokerName, Id = node.BrokerId, Address = node.Address });
         var listed = await Task.WhenAll(registered.Select(node => ReadNodeAsync(node, cancellationToken))).ConfigureAwait(false);
         var unlisted = await Task.WhenAll(_roster.Unlisted(listed).Select(node => ReadNodeAsync(node, cancellationToken)))
             .ConfigureAwait(false);

@@ -35,6 +35,10 @@ public sealed record ClusterTarget(
     public bool IsSame(ClusterTarget other) =>
         NameServers.SequenceEqual(other.NameServers) && this == other with { NameServers = NameServers };
 
+    /// <summary>Returns the nodes of an AppHost if this is its cluster. Users can add other clusters, or switch this one.</summary>
+    internal IReadOnlyList<ExpectedNode> Among(IReadOnlyList<ExpectedNode> nodes) =>
+        Cluster is null && nodes.Any(node => NameServers.Contains(node.Address)) ? nodes : [];
+
     /// <summary>Logs contain this text, so it has no secret key.</summary>
     public override string ToString() =>
         $"{string.Join(';', NameServers)}{(Tls ? ", with TLS" : "")}{(VipChannel ? ", through the VIP port" : "")}{(Credentials is { } account ? $", as {account.AccessKey}" : "")}";

@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Text;
 using RocketAspire.Client;
+using RocketAspire.Client.Admin;
 using RocketAspire.Protocol.Bodies;
 using RocketAspire.Protocol.Config;
 using RocketAspire.Protocol.Messages;
@@ -14,7 +15,7 @@ internal sealed class DrillQueue(RocketMQConnection connection, IDrillNodes node
 {
     public const string Prefix = "rocketaspire-drill-";
 
-    private readonly RocketMQAdmin _admin = new(connection);
+    private readonly RocketMQAdmin _admin = new(connection, AdminScope.OfService with { Needs = group => group == nodes.Group });
     private readonly MessageSender _sender = new(connection);
 
     /// <summary>Each drill has another name, because Apache's brokers keep the offsets of a deleted topic for a while.</summary>

@@ -8,4 +8,7 @@ internal static class SlaveRemarks
 
     /// <summary>The remark of the engine's success code for a deletion, which Apache's tools send to each replica.</summary>
     public const string DeletionLeft = "this broker is not the master of its group, and deletes only what its master deletes";
+
+    /// <summary>The field with which the engine marks the settings of a node that isn't the elected leader of its group.</summary>
+    public const string FollowsField = "follows";
 }

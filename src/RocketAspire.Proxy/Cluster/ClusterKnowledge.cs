@@ -1,5 +1,6 @@
 using System.Runtime.CompilerServices;
 using RocketAspire.Client;
+using RocketAspire.Client.Admin;
 using RocketAspire.Client.Routing;
 using RocketAspire.Protocol.Bodies;
 using RocketAspire.Protocol.Config;
@@ -35,7 +36,8 @@ internal sealed class ClusterKnowledge
         _connection = connection;
         _options = options;
         _names = names;
-        _admin = new RocketMQAdmin(connection);
+        // A consumer must be able to start while a master is down.
+        _admin = new RocketMQAdmin(connection, AdminScope.OfService with { Needs = static _ => false });
         _routes = new RouteCache(connection);
         _maker = new TopicCreator(connection, _routes);
         _cluster = new(options.MetadataMaxAge, options.Time, LoadClusterAsync);

@@ -35,13 +35,14 @@ internal static class CheckCommands
 
     public static Command Doctor(ToolHost host, ConnectionOptions connection, Option<string> output)
     {
-        var expect = new Option<string[]>("--expect") { Description = "A broker group that must be running; repeat it for several" };
-        var command = new Command("doctor", "Examines a running cluster and says what to do about each problem") { expect, output };
+        var command = new Command("doctor", "Examines a running cluster and says what to do about each problem") { output };
         connection.AddTo(command, seesAllClusters: true);
         command.SetAction(async (line, cancellationToken) =>
         {
-            var (options, progress) = (connection.Read(line).ToOptions(host), TextWriter.Synchronized(host.Errors));
-            var findings = await DoctorCommand.ExamineAsync(options, line.GetValue(expect) ?? [], progress.WriteLine, cancellationToken)
+            await using var session = connection.Read(line).Resolve(host).Open();
+            var progress = TextWriter.Synchronized(host.Errors);
+            var findings = await DoctorCommand
+                .ExamineAsync(session.Connection.Options, session.Admin.Calls.Scope, progress.WriteLine, cancellationToken)
                 .ConfigureAwait(false);
             if (line.GetValue(output) == RootCommands.Json) host.Output.WriteLine(JsonText.Of(DoctorOperation.ToTable(findings)));
             else

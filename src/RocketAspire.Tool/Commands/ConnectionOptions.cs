@@ -26,6 +26,13 @@ internal sealed class ConnectionOptions
         Recursive = true,
     };
 
+    private readonly Option<string[]> _expect = new("--expect")
+    {
+        Description = "A broker group that must be running; repeat it for several",
+        HelpName = "GROUP",
+        Recursive = true,
+    };
+
     private readonly Option<string?> _accessKey = new("--access-key")
     {
         Description = $"The account's name. Without it: {ConnectionChoice.AccessKeyVariable}",
@@ -81,22 +88,26 @@ internal sealed class ConnectionOptions
     /// <summary>For a command whose folder names the cluster.</summary>
     public void AddWithoutClusterTo(Command command)
     {
-        Option[] all = [_accessKey, _secretKey, _tls, _trust, _timeout];
+        Option[] all = [_expect, _accessKey, _secretKey, _tls, _trust, _timeout];
         foreach (var option in all) command.Options.Add(option);
     }
 
-    /// <exception cref="ToolException">The timeout is no time.</exception>
+    /// <exception cref="ToolException">The timeout is no time, or the name of a group is empty.</exception>
     public ConnectionChoice Read(ParseResult line) => new()
     {
         NameServers = line.GetValue(_nameServers),
         Context = line.GetValue(_context),
         Cluster = line.GetValue(_cluster),
+        Expect = [.. (line.GetValue(_expect) ?? []).Select(CheckGroup)],
         AccessKey = line.GetValue(_accessKey),
         SecretKey = line.GetValue(_secretKey),
         Tls = line.GetValue(_tls),
         TrustedRoots = line.GetValue(_trust),
         Timeout = line.GetValue(_timeout) is { } text ? ParseTimeout(text) : null,
     };
+
+    private static string CheckGroup(string name) =>
+        string.IsNullOrWhiteSpace(name) ? throw ToolException.WrongArgument("--expect is empty") : name;
 
     private static TimeSpan ParseTimeout(string text) =>
         (double.TryParse(text, NumberStyles.AllowDecimalPoint, CultureInfo.InvariantCulture, out var seconds)

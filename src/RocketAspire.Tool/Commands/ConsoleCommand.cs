@@ -31,12 +31,13 @@ internal static class ConsoleCommand
         connection.AddTo(command);
         command.SetAction(async (line, cancellationToken) =>
         {
-            var (options, name, roots, cluster) = connection.Read(line).Resolve(host);
+            var chosen = connection.Read(line).Resolve(host);
+            var (options, name, roots, cluster) = chosen;
             var url = $"--urls=http://{RocketMQSettings.Loopback}:{PortOf(line.GetValue(port))}";
             // A wrong address gets the tool's usual error instead of an empty page.
             await using (var probe = new RocketMQConnection(options))
             {
-                var admin = new RocketMQAdmin(probe, cluster);
+                var admin = new RocketMQAdmin(probe, new() { Cluster = cluster });
                 await admin.GetClusterInfoAsync(cancellationToken).ConfigureAwait(false);
                 await Lookup.ClusterAsync(new(probe, admin, admin, "", cancellationToken), isNeeded: false).ConfigureAwait(false);
             }
@@ -44,7 +45,8 @@ internal static class ConsoleCommand
             string[] switches =
             [
                 url, "--read-only=" + (line.GetValue(readOnly) ? "true" : "false"), "--trust=" + roots, "--data=" + line.GetValue(data),
-                "--cluster=" + cluster,
+                "--cluster=" + cluster, "--Expect:Groups=" + string.Join(';', chosen.Expect),
+                "--Expect:Context=" + chosen.Context?.Name, "--Expect:Folder=" + host.SettingsFolder,
             ];
             await using var console = ConsoleProcess.Start(options, switches, host.Errors);
             var address = await console.WaitAsync(cancellationToken).ConfigureAwait(false)

@@ -18,11 +18,13 @@ internal static class ContextCommands
         command.Subcommands.Add(Add(host, file, connection));
         command.Subcommands.Add(Change(host, file, "use", "Makes a saved cluster the one that commands use by default",
             static (contexts, name) => contexts with { Current = name }, "uses"));
-        command.Subcommands.Add(Change(host, file, "remove", "Forgets a saved cluster", static (contexts, name) =>
+        command.Subcommands.Add(Change(host, file, "remove", "Forgets a saved cluster", (contexts, name) =>
         {
+            ConnectionChoice.GroupsOf(host, name).Clear();
             contexts.Contexts.Remove(name);
             return contexts with { Current = contexts.Current == name ? null : contexts.Current };
         }, "has forgotten"));
+        command.Subcommands.Add(Forget(host, file));
         return command;
     }
 
@@ -33,9 +35,13 @@ internal static class ContextCommands
         {
             var saved = file.Read();
             var table = new AnswerTable("no cluster is saved; add one with rocketmq context add",
-                "context", "current", "nameServers", "accessKey", "tls", "cluster");
+                "context", "current", "nameServers", "accessKey", "tls", "cluster", "brokers");
             foreach (var (name, context) in saved.Contexts)
-                table.Add(name, name == saved.Current, context.NameServers, context.AccessKey, context.Tls, context.Cluster);
+            {
+                table.Add(name, name == saved.Current, context.NameServers, context.AccessKey, context.Tls, context.Cluster,
+                    ConnectionChoice.GroupsOf(host, name).Of(context.Cluster));
+            }
+
             await new AnswerWriter(host, line.GetValue(output) == RootCommands.Json).WriteAsync(table, cancellationToken)
                 .ConfigureAwait(false);
             return ToolExit.Success;
@@ -54,11 +60,17 @@ internal static class ContextCommands
             if (choice.NameServers is null) throw ToolException.WrongArgument("--name-servers is missing");
             if (choice.Timeout is not null)
                 throw ToolException.WrongArgument("--timeout: a context doesn't keep it; give it to each command");
-            if (!NameServerList.TryParse(choice.NameServers, out _, out var problem)) throw ToolException.WrongArgument(problem);
+            if (!NameServerList.TryParse(choice.NameServers, out var addresses, out var problem))
+                throw ToolException.WrongArgument(problem);
             // Also finds keys and certificates that don't go together.
             choice.ToOptions(host);
             var saved = file.Read();
             var context = line.GetValue(name)!;
+            var groups = ConnectionChoice.GroupsOf(host, context);
+            // A context that keeps one of its name servers still names the same cluster, as after a change of its secret.
+            NameServerList.TryParse(saved.Contexts.GetValueOrDefault(context)?.NameServers, out var former, out _);
+            if (former?.Intersect(addresses).Any() != true) groups.Clear();
+            foreach (var group in choice.Expect) groups.Add(group, choice.Cluster ?? "");
             saved.Contexts[context] = new SavedContext
             {
                 NameServers = choice.NameServers,
@@ -75,17 +87,47 @@ internal static class ContextCommands
         return command;
     }
 
-    private static Command Change(
-        ToolHost host, ContextFile file, string verb, string summary, Func<SavedContexts, string, SavedContexts> change, string did)
+    private static Command Forget(ToolHost host, ContextFile file)
+    {
+        var name = NameArgument(file);
+        var broker = new Argument<string>("broker") { Description = "The broker group" };
+        var command = new Command("forget", "Stops expecting a broker group that was removed from a saved cluster") { name, broker };
+        command.SetAction(line =>
+        {
+            var (context, group) = (line.GetValue(name)!, line.GetValue(broker)!);
+            ReadWith(file, context);
+            if (!ConnectionChoice.GroupsOf(host, context).Forget(group))
+                throw ToolException.NotFound($"context {context} remembers no broker group {group}; see rocketmq context list");
+            host.Output.WriteLine($"context {context} has forgotten broker group {group}, until a command sees it running");
+            return ToolExit.Success;
+        });
+        return command;
+    }
+
+    private static Argument<string> NameArgument(ContextFile file)
     {
         var name = new Argument<string>("name") { Description = "The saved cluster" };
         name.CompletionSources.Add(_ => file.Read().Contexts.Keys.Select(static one => new CompletionItem(one)));
+        return name;
+    }
+
+    /// <exception cref="ToolException">The file lacks the context.</exception>
+    private static SavedContexts ReadWith(ContextFile file, string context)
+    {
+        var saved = file.Read();
+        return saved.Contexts.ContainsKey(context) ? saved
+            : throw ToolException.NotFound($"there is no context {context}; see rocketmq context list");
+    }
+
+    private static Command Change(
+        ToolHost host, ContextFile file, string verb, string summary, Func<SavedContexts, string, SavedContexts> change, string did)
+    {
+        var name = NameArgument(file);
         var command = new Command(verb, summary) { name };
         command.SetAction(line =>
         {
-            var (saved, context) = (file.Read(), line.GetValue(name)!);
-            if (!saved.Contexts.ContainsKey(context)) throw ToolException.NotFound($"there is no context {context}; see rocketmq context list");
-            file.Write(change(saved, context));
+            var context = line.GetValue(name)!;
+            file.Write(change(ReadWith(file, context), context));
             host.Output.WriteLine($"rocketmq {did} context {context}");
             if (ConnectionChoice.OverriddenContext(host) is { } warning) host.Errors.WriteLine("rocketmq: " + warning);
             return ToolExit.Success;

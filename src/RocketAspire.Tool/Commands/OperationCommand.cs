@@ -1,6 +1,7 @@
 using System.CommandLine;
 using System.CommandLine.Completions;
 using RocketAspire.Client;
+using RocketAspire.Tool.Connections;
 using RocketAspire.Tool.Operations;
 using RocketAspire.Tool.Output;
 
@@ -114,7 +115,7 @@ internal sealed class OperationCommand
         var session = (chosen with { Options = chosen.Options with { Credentials = account } }).Open();
         await using (session.ConfigureAwait(false))
         {
-            session.GapFound += (node, reason) => Warn($"{node} {Fails(reason)}, so its part is missing: {reason.Message}");
+            session.GapFound += (node, reason) => Warn($"{node} {Fails(reason)}, so its part is missing: {ClusterSession.TextOf(reason)}");
             session.NoteFound += Warn;
             using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
             if (_operation.IsEndless) _ = EndWithReaderAsync(stop);
@@ -122,9 +123,7 @@ internal sealed class OperationCommand
             var isDry = _operation.IsChange && line.GetValue(_dryRun);
             try
             {
-                await call.CheckClusterAsync(_operation).ConfigureAwait(false);
-                var answer = await call.ExplainAsync(() => isDry ? _operation.PreviewAsync!(call) : _operation.RunAsync(call))
-                    .ConfigureAwait(false);
+                var answer = await call.RunAsync(_operation, isDry).ConfigureAwait(false);
                 if (_operation.IsChange && answer is AnswerFacts facts) facts.With("cluster", session.Name);
                 // The table's own sentence would say that there is nothing.
                 if (!call.IsComplete && answer is AnswerTable { Rows.Count: 0 } empty)

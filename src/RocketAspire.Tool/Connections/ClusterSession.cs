@@ -1,20 +1,46 @@
 using System.Collections.Concurrent;
 using RocketAspire.Client;
+using RocketAspire.Client.Admin;
+using RocketAspire.Operations;
 
 namespace RocketAspire.Tool.Connections;
+
+/// <summary>Which brokers a command's reads need for a complete answer.</summary>
+internal enum AnswerNeeds
+{
+    EachMaster,
+
+    /// <summary>A slave can stand in for its master.</summary>
+    EachGroup,
+
+    /// <summary>A change fails by itself when it needs what is missing. One that doesn't, such as a repair, succeeds.</summary>
+    Nothing,
+}
 
 /// <summary>One command's connection to a cluster.</summary>
 internal sealed class ClusterSession : IAsyncDisposable
 {
     private readonly SortedDictionary<string, string> _gaps = new(StringComparer.Ordinal);
     private readonly ConcurrentDictionary<string, bool> _notes = new(StringComparer.Ordinal);
+    private readonly ConcurrentDictionary<string, ClusterGap> _missing = new(StringComparer.Ordinal);
 
     /// <param name="cluster">The only cluster that the command sees; null: all that the name servers know.</param>
     public ClusterSession(RocketMQClientOptions options, string? cluster = null)
     {
         Connection = new RocketMQConnection(options);
-        Admin = new RocketMQAdmin(Connection, cluster);
-        Reader = Admin.WithAllGaps((broker, reason) => AddGap(broker.BrokerName, reason));
+        Admin = new RocketMQAdmin(Connection, new()
+        {
+            Cluster = cluster,
+            Expected = () => Expected,
+            OnView = view => LastView = view,
+            OnGap = Report,
+            OnSilentNameServer = address => AddNote(ViewReader.NoteOn(address)),
+        });
+        Reader = Admin.WithAllGaps((broker, reason) =>
+        {
+            if (reason is RocketMQBrokerNotFoundException) Report(new(broker.BrokerName, reason));
+            else AddGap(broker.BrokerName, reason);
+        });
     }
 
     /// <summary>Raised on any thread when a node first fails a query, with its name and the reason.</summary>
@@ -25,6 +51,23 @@ internal sealed class ClusterSession : IAsyncDisposable
 
     /// <summary>How answers name the cluster.</summary>
     public required string Name { get; init; }
+
+    /// <summary>The broker groups of <c>--expect</c>.</summary>
+    public IReadOnlyList<string> Named { get; init; } = [];
+
+    /// <summary>The groups of <see cref="Named"/>, of the saved context and of a published folder.</summary>
+    public IReadOnlyList<ExpectedGroup> Expected { get; set; } = [];
+
+    /// <summary>The memory of the saved context, which gets the groups of this session at its end.</summary>
+    public SeenGroups? Seen { get; init; }
+
+    public AnswerNeeds Needs { get; set; }
+
+    /// <summary>The missing groups and masters that reads have met, also those that the answer doesn't need.</summary>
+    public IEnumerable<ClusterGap> Missing => _missing.Values.OrderBy(static gap => gap.Group, StringComparer.Ordinal);
+
+    /// <summary>The last view of the cluster that a call has read.</summary>
+    public BrokerView? LastView { get; private set; }
 
     /// <summary>The exit code of a command that ends with an answer; a gap has its own.</summary>
     public int ExitCode { get; set; }
@@ -49,11 +92,14 @@ internal sealed class ClusterSession : IAsyncDisposable
         }
     }
 
+    /// <summary>The advice about a missing group has the command that forgets it.</summary>
+    public static string TextOf(Exception reason) => (reason as RocketMQBrokerNotFoundException)?.Explanation ?? reason.Message;
+
     /// <summary>Notes a node that a query asked by itself.</summary>
     public void AddGap(string node, Exception reason)
     {
         lock (_gaps)
-            if (!_gaps.TryAdd(node, reason.Message)) return;
+            if (!_gaps.TryAdd(node, TextOf(reason))) return;
         GapFound?.Invoke(node, reason);
     }
 
@@ -62,5 +108,16 @@ internal sealed class ClusterSession : IAsyncDisposable
         if (_notes.TryAdd(text, true)) NoteFound?.Invoke(text);
     }
 
-    public ValueTask DisposeAsync() => Connection.DisposeAsync();
+    public async ValueTask DisposeAsync()
+    {
+        if (Seen is not null && LastView is { } view)
+            await Seen.UpdateAsync(Admin, view.Nodes, AddNote, CancellationToken.None).ConfigureAwait(false);
+        await Connection.DisposeAsync().ConfigureAwait(false);
+    }
+
+    private void Report(ClusterGap gap)
+    {
+        _missing.TryAdd(gap.Subject, gap);
+        if (Needs == AnswerNeeds.EachMaster || (Needs == AnswerNeeds.EachGroup && !gap.HasStandIn)) AddGap(gap.Subject, gap.Reason);
+    }
 }

@@ -1,4 +1,6 @@
 using RocketAspire.Client;
+using RocketAspire.Client.Admin;
+using RocketAspire.Operations;
 using RocketAspire.Protocol.Config;
 using RocketAspire.Protocol.Remoting;
 using RocketAspire.Remoting.Tls;
@@ -11,7 +13,25 @@ namespace RocketAspire.Tool.Connections;
 /// <param name="Cluster">One of several clusters on the name servers; null: all.</param>
 internal sealed record ChosenCluster(RocketMQClientOptions Options, string Name, string? Roots, string? Cluster)
 {
-    public ClusterSession Open() => new(Options, Cluster) { Name = Name };
+    /// <summary>The broker groups of <c>--expect</c>.</summary>
+    public IReadOnlyList<string> Expect { get; init; } = [];
+
+    /// <summary>The saved context that names the cluster, if one does. Each session reads its groups anew.</summary>
+    public (string Name, Func<SeenGroups> ReadGroups)? Context { get; init; }
+
+    public ClusterSession Open()
+    {
+        var seen = Context?.ReadGroups();
+        var remembered = seen?.Of(Cluster).Select(group =>
+            new ExpectedGroup(group, $"start it, or if it is gone for good: rocketmq context forget {Context?.Name} {group}"));
+        return new(Options, Cluster)
+        {
+            Name = Name,
+            Named = Expect,
+            Expected = [.. Expect.Select(static group => new ExpectedGroup(group, "start it, or check --expect")), .. remembered ?? []],
+            Seen = seen,
+        };
+    }
 }
 
 /// <summary>What the command line says about the cluster. What it leaves out comes from the environment or a context.</summary>
@@ -34,6 +54,9 @@ internal sealed record ConnectionChoice
     public string? Context { get; init; }
 
     public string? Cluster { get; init; }
+
+    /// <inheritdoc cref="ChosenCluster.Expect"/>
+    public IReadOnlyList<string> Expect { get; init; } = [];
 
     public string? AccessKey { get; init; }
 
@@ -72,8 +95,16 @@ internal sealed record ConnectionChoice
         };
         var addresses = string.Join(';', nameServers);
         var (name, cluster) = (context is null ? addresses : $"{context} ({addresses})", Cluster ?? saved.Cluster);
-        return new(options, cluster is null ? name : $"{cluster} at {name}", TrustedRoots ?? saved.TrustedRoots, cluster);
+        return new(options, cluster is null ? name : $"{cluster} at {name}", TrustedRoots ?? saved.TrustedRoots, cluster)
+        {
+            Expect = Expect,
+            Context = context is null ? null : (context, () => GroupsOf(host, context)),
+        };
     }
+
+    /// <summary>Reads the broker groups that a saved context has seen.</summary>
+    public static SeenGroups GroupsOf(ToolHost host, string context) =>
+        new(host.SettingsFolder, context, text => host.Errors.WriteLine("rocketmq: " + text));
 
     /// <summary>Returns a warning when the environment names another cluster than the current context; else null.</summary>
     public static string? OverriddenContext(ToolHost host)

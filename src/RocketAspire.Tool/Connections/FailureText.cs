@@ -128,7 +128,8 @@ internal static partial class FailureText
         RocketMQResponseException refused when IsAboutAccount(refused) => ToolExit.NotPermitted,
         RocketMQResponseException { Code: ResponseCode.TopicNotExist or ResponseCode.SubscriptionGroupNotExist } => ToolExit.NotFound,
         OperationException refused => Of(refused).ExitCode,
-        RocketMQTopicNotFoundException or RocketMQBrokerNotFoundException => ToolExit.NotFound,
+        RocketMQTopicNotFoundException => ToolExit.NotFound,
+        RocketMQBrokerNotFoundException => ToolExit.Unreachable,
         RemotingConnectException or RemotingTimeoutException or RemotingSendException => ToolExit.Unreachable,
         _ => ToolExit.Failed,
     };

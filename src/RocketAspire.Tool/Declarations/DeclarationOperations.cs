@@ -1,8 +1,6 @@
 using System.Runtime.ExceptionServices;
-using RocketAspire.Client.Admin;
 using RocketAspire.Clusters.Settings;
 using RocketAspire.Clusters.Topology;
-using RocketAspire.Operations;
 using RocketAspire.Tool.Operations;
 using RocketAspire.Tool.Output;
 
@@ -19,9 +17,6 @@ internal static class DeclarationOperations
 
     private static readonly Input<bool> WithoutAccounts = Inputs.Flag("without-accounts", "leave accounts and permissions out");
 
-    private static readonly Input<string> Expect =
-        Inputs.Many("expect", "a broker group that must be running; repeat it for several", InputSubject.Broker);
-
     private static readonly Input<string> Prefix =
         Inputs.Many("prefix", "only topics, groups and accounts whose names start with this text; repeat it for several");
 
@@ -34,13 +29,13 @@ internal static class DeclarationOperations
         },
         new("", "diff", "Compares the cluster with a topics file; exit code 1 when apply would change something.", DiffAsync)
         {
-            Inputs = [File, Shrink, Prune, Prefix, WithoutAccounts, Expect],
+            Inputs = [File, Shrink, Prune, Prefix, WithoutAccounts],
             DefaultAccount = static values => new SecretsBeside(values.Find(File.Name)[0]).Account,
             IsLocal = true,
         },
         new("", "apply", "Applies a topics file; deletes only with --prune, and shrinks only with --shrink.", ApplyAsync)
         {
-            Inputs = [File, Shrink, Prune, Prefix, WithoutAccounts, Expect],
+            Inputs = [File, Shrink, Prune, Prefix, WithoutAccounts],
             DefaultAccount = static values => new SecretsBeside(values.Find(File.Name)[0]).Account,
             IsLocal = true,
         },
@@ -109,7 +104,7 @@ internal static class DeclarationOperations
         : "the registered broker groups have all that the file declares")
         .With("brokers", drift.Brokers).With("differences", drift.ToTable());
 
-    private static Task<Drift> CompareFileAsync(OperationCall call)
+    private static async Task<Drift> CompareFileAsync(OperationCall call)
     {
         var path = call.Need(File);
         var file = path == "-" ? TopicsFile.Read(call.Host!.OpenStreams().Input, "standard input")
@@ -117,7 +112,8 @@ internal static class DeclarationOperations
         var owns = ScopeOf(call);
         var owned = new DeclarationSet(Within(file.Topics, static one => one.Name), Within(file.Groups, static one => one.Name),
             call.Get(WithoutAccounts) ? null : Within(file.Accounts, static one => one.Name));
-        return CompareAsync(call, owned, AccountDrift.AreOfFirstRelease(file.Accounts));
+        if (path != "-") await RecordBeside.ExpectAsync(call, Path.GetFullPath(path)).ConfigureAwait(false);
+        return await CompareAsync(call, owned, AccountDrift.AreOfFirstRelease(file.Accounts)).ConfigureAwait(false);
 
         List<T>? Within<T>(IReadOnlyList<T>? items, Func<T, string> nameOf)
         {
@@ -131,35 +127,11 @@ internal static class DeclarationOperations
     {
         var tables = await LiveTables.ReadAsync(call, file.Topics ?? []).ConfigureAwait(false) with { Owns = ScopeOf(call) };
         var drift = new Drift { Brokers = [.. tables.Masters.Select(static one => one.Broker.BrokerName)] };
-        await DemandAllAsync(call, drift.Brokers).ConfigureAwait(false);
         await new TableDrift(call, tables, drift, call.Get(Shrink), call.Get(Prune)).AddAsync(file).ConfigureAwait(false);
         if (file.Accounts is not { } accounts) return drift;
         var live = await LiveAccounts.ReadAsync(call).ConfigureAwait(false) with { Owns = tables.Owns };
         var ofAccounts = new AccountDrift(call, live, drift, call.Get(Prune), new(call.Need(File))) { KeepsUnlisted = keepsUnlisted };
         await ofAccounts.AddAsync(accounts).ConfigureAwait(false);
         return drift;
-    }
-
-    /// <summary>The name server that listed the masters may have forgotten a group that another one, or the user, knows.</summary>
-    private static async Task DemandAllAsync(OperationCall call, IReadOnlyList<string> compared)
-    {
-        var known = await Task.WhenAll(call.Connection.NameServers.Select(async nameServer =>
-        {
-            try
-            {
-                var sees = await call.Admin.GetClusterInfoAsync(nameServer, call.Token).ConfigureAwait(false);
-                return await KnownGroups.OfAsync(call.Admin, nameServer, sees, call.Token).ConfigureAwait(false);
-            }
-            catch (Exception e) when (AdminCalls.IsRefusal(e))
-            {
-                call.Note($"name server {nameServer} doesn't answer, and may know further broker groups");
-                return [];
-            }
-        })).ConfigureAwait(false);
-        if (known.SelectMany(static names => names).Concat(call.All(Expect)).Except(compared).FirstOrDefault() is { } gone)
-        {
-            throw new ToolException(ToolExit.Unreachable,
-                $"broker group {gone} is not registered at each name server, so it can't be compared; start it, and see rocketmq doctor");
-        }
     }
 }

@@ -13,6 +13,9 @@ internal static class DeploymentConnection
     public static async Task<RocketMQClientOptions> OptionsAsync(
         Deployment deployment, ConnectionChoice choice, ToolHost host, CancellationToken token)
     {
+        if (choice.Expect.Except(deployment.Record.Active.Select(static node => node.Group)).FirstOrDefault() is { } unknown)
+            throw new ToolException(ToolExit.Unreachable, $"the folder's cluster has no broker group {unknown}; check --expect");
+
         var hasAccount = (choice.AccessKey ?? choice.SecretKey ?? host.Variable(ConnectionChoice.AccessKeyVariable)) is not null;
         if (hasAccount) return OptionsOf(deployment, choice, host);
 

@@ -1,4 +1,5 @@
 using RocketAspire.Client;
+using RocketAspire.Client.Admin;
 using RocketAspire.Clusters.Doctor;
 using RocketAspire.Clusters.Publishing;
 using RocketAspire.Clusters.Settings;
@@ -57,7 +58,8 @@ internal sealed class UseChecks(RunningCluster cluster, Deployment deployment, C
         // Other clusters may share the name servers.
         var name = cluster.Nodes.Select(static one => one.Settings?.GetValueOrDefault("brokerClusterName")).OfType<string>()
             .FirstOrDefault();
-        var admin = new RocketMQAdmin(_call.Connection, name);
+        var groups = deployment.Record.Active.Select(static node => node.Group).OfType<string>().Select(group => new ExpectedGroup(group));
+        var admin = new RocketMQAdmin(_call.Connection, new() { Cluster = name, Expected = () => groups });
         var values = new InputValues(new Dictionary<string, IReadOnlyList<string>> { ["file"] = [path] });
         var call = new OperationCall(cluster.Session, values, null, token) { Admin = admin, Reader = admin };
         var file = TopicsFile.Read(path, Publication.TopicsName);

@@ -7,13 +7,11 @@ namespace RocketAspire.Tool.Mcp;
 /// <summary><c>rocketmq doctor</c> for assistants; the command itself has exit codes of its own.</summary>
 internal static class DoctorOperation
 {
-    private static readonly Input<string> Expect = Inputs.Many("expect", "a broker group that must be running");
-
     public static Operation Instance { get; } =
-        new("cluster", "doctor", "Examines the cluster and tells what to do about each problem.", RunAsync) { Inputs = [Expect] };
+        new("cluster", "doctor", "Examines the cluster and tells what to do about each problem.", RunAsync);
 
     private static async Task<IAnswer> RunAsync(OperationCall call) =>
-        ToTable(await DoctorCommand.ExamineAsync(call.Session.Connection.Options, call.All(Expect), static _ => { }, call.Token)
+        ToTable(await DoctorCommand.ExamineAsync(call.Session.Connection.Options, call.Admin.Calls.Scope, static _ => { }, call.Token)
             .ConfigureAwait(false));
 
     public static AnswerTable ToTable(IEnumerable<DoctorFinding> findings)

@@ -10,6 +10,9 @@ internal static class ToolSchema
     /// <summary>The property by which an assistant carries out a change whose effect it has seen.</summary>
     public const string Confirm = "confirm";
 
+    /// <summary>Each tool has it, as each command has <c>--expect</c>.</summary>
+    public static Input Expect { get; } = Inputs.Many("expect", "a broker group that must be running");
+
     /// <summary>JSON's names have no hyphens, as those of most tools.</summary>
     public static string NameOf(Input input) => input.Name.Replace('-', '_');
 
@@ -67,7 +70,7 @@ internal static class ToolSchema
         return read;
     }
 
-    private static IEnumerable<Input> InputsOf(Operation operation) => operation.Inputs.Where(static input => !input.IsLocal);
+    private static IEnumerable<Input> InputsOf(Operation operation) => [.. operation.Inputs.Where(static input => !input.IsLocal), Expect];
 
     private static string Text(JsonElement value) => value.ValueKind switch
     {

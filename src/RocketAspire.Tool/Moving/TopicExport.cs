@@ -5,6 +5,7 @@ using RocketAspire.Operations;
 using RocketAspire.Protocol.Bodies;
 using RocketAspire.Protocol.Filtering;
 using RocketAspire.Protocol.Messages;
+using RocketAspire.Tool.Connections;
 using RocketAspire.Tool.Operations;
 
 namespace RocketAspire.Tool.Moving;
@@ -28,9 +29,6 @@ internal sealed class TopicExport
     private static readonly Input<ExportPosition?> Continue =
         new("continue", "the position that an interrupted command has printed", ExportPosition.Parse);
 
-    private static readonly Input<string> Expect = Operations.Inputs.Many(
-        "expect", "a broker group that must be running and have the topic; repeat it for several", InputSubject.Broker);
-
     private readonly OperationCall _call;
     private readonly string _topic;
     private readonly long _from;
@@ -50,7 +48,7 @@ internal sealed class TopicExport
         Position = new(ExportPosition.MarkOf(topic), _from, _to, _offsets) { Newest = Math.Max(_from, call.Get(Continue)?.Newest ?? 0) };
     }
 
-    public static IReadOnlyList<Input> Inputs { get; } = [From, Until, Key, Tags, Filter, Expect, Continue, Pace.Rate];
+    public static IReadOnlyList<Input> Inputs { get; } = [From, Until, Key, Tags, Filter, Continue, Pace.Rate];
 
     /// <summary>The number of messages in the range of times, before the other conditions.</summary>
     public long Total => _queues.Sum(static queue => queue.End - queue.Begin);
@@ -74,14 +72,17 @@ internal sealed class TopicExport
             throw ToolException.WrongArgument("--continue: the position belongs to another topic");
         }
 
+        if (call.Session.Named is [_, ..] named) (await call.ViewAsync().ConfigureAwait(false)).Only(named).DemandGroups();
+        // A copy is a change, but what its source lacks is a gap as in any read.
+        call.Session.Needs = AnswerNeeds.EachMaster;
         var route = await Lookup.TopicAsync(call, topic).ConfigureAwait(false);
-        foreach (var name in route.BrokerDatas.Where(static one => one.MasterAddress is null).Select(static one => one.BrokerName))
-            call.Session.AddGap($"the master of {name}", new ToolException(ToolExit.Unreachable, "its slave may lack the newest messages"));
         foreach (var broker in route.BrokerDatas) export._addresses[broker.BrokerName] = broker.BrokerAddrs.Values.First();
         var queues = await call.Admin.Topics.GetStatusAsync(topic, call.Token).ConfigureAwait(false);
         foreach (var (name, count) in queues.CountBy(static one => one.Key.BrokerName)) export._offsets[name] = new long[count];
-        await export.DemandBrokersAsync(start).ConfigureAwait(false);
+        export.DemandBrokers(start);
         foreach (var (queue, bounds) in queues) await export.AddAsync(queue, bounds, start).ConfigureAwait(false);
+        // Only groups without the topic can be missing from here on.
+        call.Session.Needs = AnswerNeeds.Nothing;
         var waiting = await WaitingCounts.ReadAsync(call).ConfigureAwait(false);
         if (waiting.Of(topic) is var left && (left > 0 || !waiting.IsComplete))
         {
@@ -105,18 +106,9 @@ internal sealed class TopicExport
         }
     }
 
-    private async Task DemandBrokersAsync(ExportPosition? start)
+    private void DemandBrokers(ExportPosition? start)
     {
-        var holders = await Task.WhenAll(_call.Connection.NameServers.Select(async nameServer =>
-        {
-            var asking = _call.Admin.GetRouteAsync(nameServer, _topic, _call.Token);
-            await ((Task)asking).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-            var route = asking.IsCompletedSuccessfully ? await asking.ConfigureAwait(false) : null;
-            return route?.QueueDatas.Where(static one => one.ReadQueueNums > 0).Select(static one => one.BrokerName) ?? [];
-        })).ConfigureAwait(false);
-        foreach (var name in holders.SelectMany(static names => names).Except(Brokers))
-            _call.Session.AddGap(name, new ToolException(ToolExit.Unreachable, "it is not registered at each name server"));
-        if (_call.All(Expect).Concat(start?.Offsets.Keys ?? []).Append(start?.Stop?.Broker).OfType<string>().Except(Brokers)
+        if (_call.Session.Named.Concat(start?.Offsets.Keys ?? []).Append(start?.Stop?.Broker).OfType<string>().Except(Brokers)
             .FirstOrDefault() is { } gone)
         {
             throw new ToolException(ToolExit.Unreachable, $"broker group {gone} is not running, or lacks topic {_topic}; start it");

@@ -55,8 +55,10 @@ internal static class AccountOperations
     private static async Task<IAnswer> ListAsync(OperationCall call)
     {
         var (_, version) = await FindAclAsync(call).ConfigureAwait(false);
-        var nodes = (await call.Admin.Brokers.ListAsync(call.Token).ConfigureAwait(false)).Select(static one => one.Address).ToList();
-        var lists = await call.FromEachAsync(nodes, node => RowsAsync(call, node, version)).ConfigureAwait(false);
+        var nodes = await call.Admin.Brokers.ListAsync(call.Token).ConfigureAwait(false);
+        var reader = call.Admin.WithGaps((node, reason) => call.Session.AddGap($"{node.BrokerName} ({node.Address})", reason));
+        var lists = await reader.Calls.FromEachNodeAsync(nodes, async node =>
+            (node.Address, Answer: await RowsAsync(call, node.Address, version).ConfigureAwait(false))).ConfigureAwait(false);
         var table = new AnswerTable("there is no account", "account", "admin", "enabled", "permissions", "missingOn");
         foreach (var same in lists.SelectMany(static list => list.Answer).GroupBy(static row => row[0]))
         {
@@ -141,8 +143,9 @@ internal static class AccountOperations
         var (name, resource) = await RuleAsync(call).ConfigureAwait(false);
         var entry = new PolicyEntryInfo(resource, call.Has(Actions) ? call.All(Actions) : ["All"], call.All(Sources), decision);
         var change = await AccountOps.PutPoliciesAsync(call, name, new PolicyInfo(AclInfo.Custom, [entry])).ConfigureAwait(false);
-        var master = (await Lookup.MastersAsync(call, []).ConfigureAwait(false))[0];
-        var rules = await AccountOps.RulesAsync(call, master.Address, name, AclInfo.Custom).ConfigureAwait(false);
+        var lists = await AccountOps.FromNodesAsync(call, node => AccountOps.RulesAsync(call, node, name, AclInfo.Custom))
+            .ConfigureAwait(false);
+        var rules = lists[0];
         if (rules.Find(one => AccountRules.IsSameResource(one.Resource, resource) && !AccountRules.AreSame(one, entry)) is { } old)
             call.Note($"a resource has one rule, so '{Text(entry)}' replaces '{Text(old)}'");
         return change.Present(
@@ -170,23 +173,24 @@ internal static class AccountOperations
 
     /// <summary>Finds out by its settings which access control the cluster uses.</summary>
     /// <exception cref="ToolException">The cluster has no accounts.</exception>
-    private static async Task<(BrokerEndpoint Broker, int Version)> FindAclAsync(OperationCall call) =>
+    private static async Task<(string Broker, int Version)> FindAclAsync(OperationCall call) =>
         await AclOfAsync(call).ConfigureAwait(false) is { Version: > 0 } found ? found
         : throw new ToolException(ToolExit.Failed, "the brokers have no accounts: all clients may do everything; "
             + "set authenticationEnabled=true (RocketMQ 5.3) or aclEnable=true in their broker.conf");
 
-    /// <summary>Returns a master and the version of its access control; 0 for none.</summary>
-    public static async Task<(BrokerEndpoint Broker, int Version)> AclOfAsync(OperationCall call)
+    /// <summary>Returns the address of a broker that answers, and the version of its access control; 0 for none.</summary>
+    public static async Task<(string Broker, int Version)> AclOfAsync(OperationCall call)
     {
-        await call.CheckMastersAsync().ConfigureAwait(false);
-        var broker = (await Lookup.MastersAsync(call, []).ConfigureAwait(false))[0];
-        if (await AccountOps.AclVersionAsync(call, broker.Address).ConfigureAwait(false) is > 0 and var version) return (broker, version);
+        var nodes = await AccountOps.FromNodesAsync(call, async node =>
+            (node, await AccountOps.AclVersionAsync(call, node).ConfigureAwait(false))).ConfigureAwait(false);
+        var (broker, version) = nodes[0];
+        if (version > 0) return (broker, version);
         // A broker inside a test has accounts without these settings.
-        var users = call.Admin.Users.ListAsync(broker.Address, cancellationToken: call.Token);
+        var users = call.Admin.Users.ListAsync(broker, cancellationToken: call.Token);
         if (await AnswersAsync(users).ConfigureAwait(false)) return (broker, 2);
-        if (await AnswersAsync(call.Admin.Acl.GetAsync(broker.Address, call.Token)).ConfigureAwait(false)) return (broker, 1);
+        if (await AnswersAsync(call.Admin.Acl.GetAsync(broker, call.Token)).ConfigureAwait(false)) return (broker, 1);
         var refusesStrangers = call.Connection.Options.Credentials is not null
-            && await SignIn.TryAsync(call, broker.Address, "rocketmq-no-such-account", "no-secret")
+            && await SignIn.TryAsync(call, broker, "rocketmq-no-such-account", "no-secret")
             .ConfigureAwait(false) == SignInAnswer.NoAccount;
         return (broker, refusesStrangers ? 1 : 0);
     }

@@ -40,7 +40,7 @@ internal static class BrokerOperations
 
     private static async Task<IAnswer> ListAsync(OperationCall call)
     {
-        var brokers = await call.CheckMastersAsync().ConfigureAwait(false);
+        var brokers = await call.Admin.Brokers.ListAsync(call.Token).ConfigureAwait(false);
         var table = new AnswerTable("no broker is registered; check that brokers run and know this name server",
             "broker", "id", "role", "address", "cluster", "version", "inPerSecond", "outPerSecond", "disk", "writable");
         foreach (var (broker, info) in await call.FromEachAsync(brokers, one => StateAsync(call, one)).ConfigureAwait(false))
@@ -89,7 +89,7 @@ internal static class BrokerOperations
     private static async Task<IAnswer> EpochsAsync(OperationCall call)
     {
         var one = await Lookup.BrokerAsync(call, call.Need(Nodes)).ConfigureAwait(false);
-        var all = await call.Admin.Brokers.ListAsync(call.Token).ConfigureAwait(false);
+        var all = (await call.ViewAsync().ConfigureAwait(false)).Nodes;
         var nodes = one.Address == call.Need(Nodes) ? [one] : all.Where(broker => broker.BrokerName == one.BrokerName);
         var table = new AnswerTable("the log is empty", "broker", "id", "address", "epoch", "beginOffset", "endOffset");
         foreach (var (broker, log) in await call
@@ -130,7 +130,7 @@ internal static class BrokerOperations
         // The group's name means its master, not a slave that stands in for it.
         if (broker.Address != call.Need(Broker)) await Lookup.AllMastersAsync(call, [broker.BrokerName]).ConfigureAwait(false);
         var change = await SettingOps.OfBrokerAsync(call, broker.BrokerName, broker.Address, call.Table(Settings)).ConfigureAwait(false);
-        var others = (await call.Admin.Brokers.ListAsync(call.Token).ConfigureAwait(false))
+        var others = (await call.ViewAsync().ConfigureAwait(false)).Nodes
             .Where(one => one.BrokerName == broker.BrokerName && one.Address != broker.Address).Select(static one => one.Address).ToList();
         if (others.Count > 0)
         {
@@ -166,6 +166,9 @@ internal static class BrokerOperations
 
     private static async Task<Proposal> CleanAsync(OperationCall call)
     {
+        // The group's name means its master, not a slave that stands in for it.
+        if (call.All(Brokers).Where(static name => !name.Contains(':', StringComparison.Ordinal)).ToList() is [_, ..] groups)
+            await Lookup.AllMastersAsync(call, groups).ConfigureAwait(false);
         var brokers = await (call.Has(Brokers) ? Lookup.MastersAsync(call, call.All(Brokers)) : Lookup.AllMastersAsync(call, []))
             .ConfigureAwait(false);
         var isLog = call.Need(What) == "log";

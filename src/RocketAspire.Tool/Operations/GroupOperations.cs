@@ -55,7 +55,6 @@ internal static class GroupOperations
 
     private static async Task<IAnswer> ListAsync(OperationCall call)
     {
-        await call.CheckMastersAsync().ConfigureAwait(false);
         var groups = await call.Reader.Groups.ListAsync(call.Token).ConfigureAwait(false);
         var table = new AnswerTable("there is no consumer group", "group", "clients", "type", "backlog", "consumedPerSecond");
         var reader = new RowReader(call);
@@ -89,7 +88,6 @@ internal static class GroupOperations
     {
         var name = call.Need(Group);
         var group = await Lookup.GroupAsync(call, name).ConfigureAwait(false);
-        await call.CheckMastersAsync().ConfigureAwait(false);
         var (clients, progress) = await StateAsync(call, name).ConfigureAwait(false);
         var facts = new AnswerFacts()
             .With("group", name)

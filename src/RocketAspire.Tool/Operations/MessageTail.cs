@@ -80,6 +80,8 @@ internal sealed class MessageTail(OperationCall call, string topic)
                 {
                     _known.Remove((queues.BrokerName, id));
                     call.Session.AddGap(queues.BrokerName, e);
+                    // Each further queue of this broker would cost the same timeout.
+                    break;
                 }
             }
         }

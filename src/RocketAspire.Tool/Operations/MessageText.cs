@@ -33,16 +33,21 @@ internal sealed class MessageText(MessageRecord record) : StoredMessage(record)
     public static async Task<MessageText> FindAsync(OperationCall call, string id, string? topic)
     {
         if (topic is not null) await Lookup.TopicAsync(call, topic).ConfigureAwait(false);
-        var brokers = await call.Admin.Brokers.ListAsync(call.Token).ConfigureAwait(false);
+        var view = await call.ViewAsync().ConfigureAwait(false);
         // The oldest one is the message; later copies come from the producer's retries.
         if (await MessageFinder.FindAsync(call, topic, id, ReplicasOf).ConfigureAwait(false) is [.., var oldest]) return new(oldest);
-        throw MessageId.TryParse(id, out var host, out _) && ReplicasOf(host.ToString()).Any()
+        var isKnown = MessageId.TryParse(id, out var host, out _) && view.Nodes.Any(one => one.Address == host.ToString());
+        // The id may be that of a broker which is down.
+        if (host is not null && !isKnown && topic is null) view.DemandMasters();
+        throw isKnown
             ? ToolException.NotFound($"{host} no longer has message {id}; brokers delete messages after their retention time")
             : topic is null
             ? ToolException.WrongArgument($"'{id}' is no id of a broker of this cluster; with a producer's id also give --topic")
             : ToolException.NotFound($"topic {topic} has no message {id}; look for it with rocketmq message find {topic}");
 
-        IEnumerable<string> ReplicasOf(string address) => brokers.GroupBy(static one => one.BrokerName, static one => one.Address)
-            .FirstOrDefault(group => group.Contains(address)) ?? Enumerable.Empty<string>();
+        // Any group may have a copy of the log of a broker that is no longer registered.
+        IEnumerable<string> ReplicasOf(string address) => view.Nodes.GroupBy(static one => one.BrokerName, static one => one.Address)
+            .FirstOrDefault(group => group.Contains(address))
+            ?? (topic is null ? call.Admin.Calls.Serving(view).Select(static one => one.Address) : []);
     }
 }

@@ -43,7 +43,6 @@ internal static class OffsetOperations
     {
         var group = call.Need(Group);
         if (call.Get(OfTopic) is { } topic) await Lookup.TopicAsync(call, topic).ConfigureAwait(false);
-        await call.CheckMastersAsync().ConfigureAwait(false);
         var progress = await call.Reader.Groups.GetProgressAsync(group, call.Get(OfTopic), call.Token).ConfigureAwait(false);
         // A deleted group may have kept its offsets. For a named topic brokers report zeros, whatever the group.
         if (progress.Queues.All(static one => one.Value.ConsumerOffset == 0)) await Lookup.GroupAsync(call, group).ConfigureAwait(false);

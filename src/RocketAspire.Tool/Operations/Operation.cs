@@ -1,5 +1,6 @@
 using RocketAspire.Operations;
 using RocketAspire.Protocol.Remoting;
+using RocketAspire.Tool.Connections;
 using RocketAspire.Tool.Output;
 
 namespace RocketAspire.Tool.Operations;
@@ -39,6 +40,13 @@ internal sealed record Operation(string Noun, string Verb, string Summary, Func<
     public Func<InputValues, AclCredentials?>? DefaultAccount { get; init; }
 
     public bool IsChange => PreviewAsync is not null;
+
+    /// <summary>A slave knows messages and clients too, so its answer to a search gets a note, and is no gap.</summary>
+    public AnswerNeeds Needs => (Noun, Verb) switch
+    {
+        ("message", "find" or "show" or "trace") or ("group", "clients" or "client") => AnswerNeeds.EachGroup,
+        _ => IsChange ? AnswerNeeds.Nothing : AnswerNeeds.EachMaster,
+    };
 
     /// <summary>It changes all brokers. A message that is sent follows its topic's route, as any producer's does.</summary>
     public bool NeedsOneCluster => IsChange && (Noun is "topic" or "group" or "offset" or "account" or "broker" || Verb == "resend");

@@ -4,6 +4,7 @@ using RocketAspire.Client.Messages;
 using RocketAspire.Operations;
 using RocketAspire.Remoting;
 using RocketAspire.Tool.Connections;
+using RocketAspire.Tool.Output;
 
 namespace RocketAspire.Tool.Operations;
 
@@ -46,47 +47,24 @@ internal sealed record OperationCall : OperationContext
     /// <summary>Whether a list shows this name; false for a name outside of the given namespace.</summary>
     public bool IsInNamespace(string name) => Get(Inputs.Namespace) is not { } space || Namespaces.Unwrap(space, name) != name;
 
-    /// <summary>Refuses an operation that would reach several clusters. A named broker belongs to one.</summary>
-    public Task CheckClusterAsync(Operation operation) =>
-        Lookup.ClusterAsync(this, operation.NeedsOneCluster && Values.Find("broker").Count == 0, Values.Find("broker"));
-
-    /// <summary>
-    /// Runs the operation. A slave that stands in for its master refuses with misleading reasons, so a failure names that.
-    /// </summary>
-    public async Task<T> ExplainAsync<T>(Func<Task<T>> run)
+    /// <summary>Runs the operation or its preview, and notes the missing groups and masters that are no gaps of its answer.</summary>
+    public async Task<IAnswer> RunAsync(Operation operation, bool isPreview = false)
     {
+        Session.Needs = operation.Needs;
         try
         {
-            return await run().ConfigureAwait(false);
+            // A named broker belongs to one cluster.
+            await Lookup.ClusterAsync(this, operation.NeedsOneCluster && Values.Find("broker").Count == 0, Values.Find("broker"))
+                .ConfigureAwait(false);
+            var answer = await (isPreview ? operation.PreviewAsync!(this) : operation.RunAsync(this)).ConfigureAwait(false);
+            foreach (var gap in Session.Missing.ExceptBy(Session.Gaps.Select(static one => one.Key), static one => one.Subject))
+                Note($"the answer doesn't cover {gap.Subject}: {ClusterSession.TextOf(gap.Reason)}");
+            return answer;
         }
-        catch (Exception e) when ((e as RocketMQResponseException ?? e.InnerException as RocketMQResponseException) is { } refused)
+        catch (Exception e) when (CauseOf(e) is { } cause)
         {
-            var asking = Admin.Brokers.ListAsync(Token);
-            await ((Task)asking).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-            var brokers = asking.IsCompletedSuccessfully ? await asking.ConfigureAwait(false) : [];
-            if (brokers.FirstOrDefault(one => one.Address == refused.Address)?.BrokerName is not { } name
-                || !Lookup.WithoutMaster(brokers).Contains(name) || FailureText.Of(refused)!.ExitCode == ToolExit.NotPermitted)
-            {
-                throw;
-            }
-
-            var cause = $"broker group {name} has no master, and its slave can't stand in; start the master";
-            throw new ToolException(
-                ToolExit.Unreachable, e is ToolException ? e.Message.Replace(FailureText.Of(refused)!.Message, cause) : cause, e);
+            throw new ToolException(ToolExit.Unreachable, cause, e);
         }
-    }
-
-    /// <summary>Makes each broker group without a master a gap, because a slave may lack the newest messages and offsets.</summary>
-    public async Task<IReadOnlyList<BrokerEndpoint>> CheckMastersAsync()
-    {
-        var brokers = await Admin.Brokers.ListAsync(Token).ConfigureAwait(false);
-        foreach (var name in Lookup.WithoutMaster(brokers))
-        {
-            Session.AddGap(
-                $"the master of {name}", new ToolException(ToolExit.Unreachable, "only slaves are registered, which may be behind"));
-        }
-
-        return brokers;
     }
 
     /// <summary>
@@ -129,6 +107,28 @@ internal sealed record OperationCall : OperationContext
         if (refusal is not null && failed.Length == answers.Length) ExceptionDispatchInfo.Throw(refusal);
         foreach (var (broker, _, failure) in failed) Session.AddGap($"{broker.BrokerName} ({broker.Address})", failure!);
         return [.. answers.Select(static one => (one.Broker, one.Answer))];
+    }
+
+    /// <summary>Returns the text of a failure whose real cause is a missing node; null for each other failure.</summary>
+    private string? CauseOf(Exception failure)
+    {
+        var missing = Session.Missing.Select(static gap => $"{gap.Subject}: {ClusterSession.TextOf(gap.Reason)}")
+            .Concat(Session.Gaps.Select(static gap => $"{gap.Key}: {gap.Value}")).FirstOrDefault();
+        if (failure is ToolException { ExitCode: ToolExit.NotFound } or OperationException { Refusal: Refusals.NoClient })
+            return missing is null ? null : $"the nodes that answer don't have it, but it may be on {missing}";
+
+        // A slave that stands in for its master refuses with misleading reasons.
+        if ((failure as RocketMQResponseException ?? failure.InnerException as RocketMQResponseException) is not { } refused
+            || FailureText.Of(refused)!.ExitCode == ToolExit.NotPermitted
+            || Session.LastView is not { } view
+            || view.Nodes.FirstOrDefault(one => one.Address == refused.Address)?.BrokerName is not { } name
+            || view.Only([name]).Masters is not [])
+        {
+            return null;
+        }
+
+        var cause = $"broker group {name} has no master, and its slave can't stand in; start the master";
+        return failure is ToolException ? failure.Message.Replace(FailureText.Of(refused)!.Message, cause) : cause;
     }
 }
 

@@ -44,12 +44,7 @@ internal static class ReplicaOperations
     {
         var leader = await ControllerLookup.LeaderAsync(call).ConfigureAwait(false);
         var names = call.All(Brokers);
-        if (names.Count == 0)
-        {
-            var brokers = await call.Admin.Brokers.ListAsync(call.Token).ConfigureAwait(false);
-            names = [.. brokers.Select(static one => one.BrokerName).Distinct()];
-        }
-
+        if (names.Count == 0) names = [.. (await call.ViewAsync().ConfigureAwait(false)).Groups];
         var groups = await call.Admin.Controllers.GetReplicasAsync(leader, names, call.Token).ConfigureAwait(false);
         if (call.All(Brokers).FirstOrDefault(name => !groups.ContainsKey(name)) is { } missing) throw Missing(missing);
         var table = new AnswerTable(
@@ -164,7 +159,7 @@ internal static class ReplicaOperations
         var controller = await ControllerLookup.LeaderAsync(call).ConfigureAwait(false);
         var groups = await call.Admin.Controllers.GetReplicasAsync(controller, [name], call.Token).ConfigureAwait(false);
         if (!groups.TryGetValue(name, out var replicas)) throw Missing(name);
-        var brokers = await call.Admin.Brokers.ListAsync(call.Token).ConfigureAwait(false);
+        var brokers = (await call.ViewAsync().ConfigureAwait(false)).Nodes;
         // Name servers forget a group without nodes, and its cluster.
         var cluster = (brokers.FirstOrDefault(one => one.BrokerName == name) ?? brokers.FirstOrDefault())?.Cluster;
         return new LedGroup(controller, cluster ?? "", replicas);

@@ -52,7 +52,6 @@ internal static class TopicOperations
 
     private static async Task<IAnswer> ListAsync(OperationCall call)
     {
-        await call.CheckMastersAsync().ConfigureAwait(false);
         var topics = await call.Reader.Topics.ListAsync(call.Token).ConfigureAwait(false);
         var table = new AnswerTable("there is no topic; create one with rocketmq topic create", "topic", "kind", "queues", "brokers", "permission");
         var own = await OwnTopicsAsync(call.Admin, call.Token).ConfigureAwait(false);
@@ -76,7 +75,6 @@ internal static class TopicOperations
     {
         var name = call.Need(Topic);
         await Lookup.TopicAsync(call, name).ConfigureAwait(false);
-        await call.CheckMastersAsync().ConfigureAwait(false);
         var summary = (await call.Reader.Topics.ListAsync(call.Token).ConfigureAwait(false)).FirstOrDefault(one => one.Name == name);
         var facts = new AnswerFacts().With("topic", name);
         if (summary is not null)
@@ -100,7 +98,6 @@ internal static class TopicOperations
     private static async Task<IAnswer> RouteAsync(OperationCall call)
     {
         var route = await Lookup.TopicAsync(call, call.Need(Topic)).ConfigureAwait(false);
-        await call.CheckMastersAsync().ConfigureAwait(false);
         var table = new AnswerTable("no broker holds it", "broker", "cluster", "addresses", "readQueues", "writeQueues", "permission");
         foreach (var queue in route.QueueDatas.OrderBy(static one => one.BrokerName, StringComparer.Ordinal))
         {
@@ -216,16 +213,11 @@ internal static class TopicOperations
     {
         var masters = await Lookup.AllMastersAsync(call, call.All(Brokers)).ConfigureAwait(false);
         var own = await OwnTopicsAsync(call.Admin, call.Token).ConfigureAwait(false);
-        var unused = new List<string>();
-        foreach (var topic in await call.Admin.Topics.ListAsync(call.Token).ConfigureAwait(false))
-        {
-            if (topic.Kind is TopicKind.System or TopicKind.Retry or TopicKind.DeadLetter || own.Contains(topic.Name)) continue;
-            var queues = await call.Admin.Topics.GetStatusAsync(topic.Name, call.Token).ConfigureAwait(false);
-            if (queues.Any(static queue => queue.Value.MaxOffset > queue.Value.MinOffset)) continue;
-            if ((await call.Admin.Topics.GetConsumerGroupsAsync(topic.Name, call.Token).ConfigureAwait(false)).Count == 0)
-                unused.Add(topic.Name);
-        }
-
+        var topics = await call.Admin.Topics.ListAsync(call.Token).ConfigureAwait(false);
+        var names = topics.Where(static one => one.Kind is not (TopicKind.System or TopicKind.Retry or TopicKind.DeadLetter))
+            .Select(static one => one.Name).Except(own).ToList();
+        var areUsed = await FewAtATime.SelectAsync(names, IsUsedAsync, call.Token).ConfigureAwait(false);
+        var unused = names.Where((_, i) => !areUsed[i]).ToList();
         const string Rest = "queue files of deleted topics; topics without messages and groups stay until rocketmq topic delete";
         return new(() => Task.FromResult(Facts("would remove the " + Rest)), async () =>
         {
@@ -233,6 +225,10 @@ internal static class TopicOperations
                 address => call.Admin.Topics.CleanUnusedAsync(address, call.Token)).ConfigureAwait(false);
             return Facts("removed the " + Rest);
         });
+
+        async Task<bool> IsUsedAsync(string topic) =>
+            (await TopicOps.QueuesAsync(call, topic).ConfigureAwait(false)).Any(static queue => queue.Skipped > 0)
+            || (await call.Admin.Topics.GetConsumerGroupsAsync(topic, call.Token).ConfigureAwait(false)).Count > 0;
 
         IAnswer Facts(string headline) =>
             new AnswerFacts(headline).With("brokers", masters.Select(static one => one.BrokerName)).With("unusedTopics", unused);

@@ -12,7 +12,8 @@ internal static class TopicRates
 {
     public static async Task<IAnswer> ReadAsync(OperationCall call)
     {
-        var serving = (await call.CheckMastersAsync().ConfigureAwait(false)).DistinctBy(static one => one.BrokerName).ToList();
+        var serving = (await call.Admin.Brokers.ListAsync(call.Token).ConfigureAwait(false))
+            .DistinctBy(static one => one.BrokerName).ToList();
         if (serving.Count == 0) throw new RocketMQBrokerNotFoundException(null);
         var own = await TopicOperations.OwnTopicsAsync(call.Admin, call.Token).ConfigureAwait(false);
         var reader = new RowReader(call);

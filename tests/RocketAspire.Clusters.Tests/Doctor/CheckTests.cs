@@ -248,8 +248,7 @@ public sealed class CheckTests
     {
         const string Gone = "no node of broker-c is registered: its messages can't be consumed";
         var facts = SoundFacts.Of();
-        Fails("name servers", Gone, facts with { ExpectedGroups = ["broker-a", "broker-c"] });
-        Fails("name servers", Gone, facts with { NameServers = [.. facts.NameServers.Select(n => n with { Mentioned = ["broker-c"] })] });
+        Fails("name servers", Gone, facts with { ExpectedGroups = [new("broker-a"), new("broker-c")] });
     }
 
     [Fact]

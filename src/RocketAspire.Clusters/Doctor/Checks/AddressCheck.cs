@@ -43,7 +43,12 @@ internal static class AddressCheck
                     "its address is wrong for this machine: set brokerIP1, or --host, to one that clients reach"
                 );
             }
-            if (b.Refusal is { } refusal)
+            if (b.IsAccountRefused)
+            {
+                yield return DoctorFinding.Fail(
+                    Name, $"{b.Name} refuses the account, so it wasn't examined: {b.Refusal}", "give the keys of an administrator");
+            }
+            else if (b.Refusal is { } refusal)
             {
                 yield return DoctorFinding.Warn(
                     Name,

@@ -25,13 +25,8 @@ internal static class RegistrationCheck
     {
         if (facts.Brokers.Length == 0 && facts.NameServers.Any(static n => n.RegisteredBrokers is not null))
             yield return DoctorFinding.Fail(Name, "no broker is registered", "start a broker whose namesrvAddr names these name servers");
-        foreach (var gone in facts.NameServers.SelectMany(static n => n.Mentioned).Concat(facts.ExpectedGroups)
-            .Except(facts.Brokers.Select(static b => b.Node.BrokerName)))
-        {
-            yield return DoctorFinding.Fail(
-                Name, $"no node of {gone} is registered: its messages can't be consumed", "start its nodes, or look at what they log");
-        }
-
+        foreach (var gone in facts.ExpectedGroups.ExceptBy(facts.Brokers.Select(static b => b.Node.BrokerName), static one => one.Name))
+            yield return DoctorFinding.Fail(Name, $"no node of {gone.Name} is registered: its messages can't be consumed", gone.Advice);
         foreach (var group in facts.Brokers.Select(b => b.Node).GroupBy(b => b.BrokerName, StringComparer.Ordinal))
             foreach (var finding in Missing([.. group])) yield return finding;
         foreach (var n in facts.NameServers)

@@ -1,0 +1,94 @@
+using System.Collections.Immutable;
+using System.Security.Cryptography;
+using System.Text;
+using RocketAspire.Client;
+using RocketAspire.Client.Admin;
+using RocketAspire.Platform;
+
+namespace RocketAspire.Operations;
+
+/// <summary>
+/// The broker groups that a saved context or the console has seen. Name servers forget a group whose nodes have all stopped.
+/// </summary>
+/// <remarks>Each group has a file with the name of its cluster, so that programs which run at the same time lose no entry.</remarks>
+internal sealed class SeenGroups
+{
+    private const string Extension = ".group";
+
+    private readonly string? _folder;
+
+    // The cluster of each group; empty while it is unknown.
+    private ImmutableDictionary<string, string> _groups = ImmutableDictionary<string, string>.Empty;
+
+    /// <param name="parent">The folder of the program's data; null keeps the groups in memory only.</param>
+    /// <param name="owner">Tells apart the lists that share the folder.</param>
+    /// <param name="warn">Receives why the stored groups can't be read.</param>
+    public SeenGroups(string? parent, string owner, Action<string> warn)
+    {
+        _folder = parent is null ? null : Path.Combine(parent, "groups", HashOf(owner));
+        try
+        {
+            foreach (var file in Directory.Exists(_folder) ? Directory.GetFiles(_folder, "*" + Extension) : [])
+                if (File.ReadAllLines(file) is [var group, var cluster]) _groups = _groups.SetItem(group, cluster);
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            warn($"the remembered broker groups can't be read, so a stopped one may go unnoticed: {e.Message}");
+        }
+    }
+
+    /// <param name="cluster">Null: the groups of all clusters.</param>
+    public IReadOnlyList<string> Of(string? cluster) =>
+        [.. _groups.Where(one => cluster is null || one.Value == "" || one.Value == cluster).Select(static one => one.Key)
+            .Order(StringComparer.Ordinal)];
+
+    /// <summary>Remembers the groups of these brokers. It forgets each drained group, because its user is about to remove it.</summary>
+    /// <param name="warn">Receives why the groups can't be stored.</param>
+    public async Task UpdateAsync(
+        RocketMQAdmin admin, IEnumerable<BrokerEndpoint> brokers, Action<string> warn, CancellationToken cancellationToken)
+    {
+        try
+        {
+            var mark = await admin.GetRouteAsync(DrainMark.Topic, cancellationToken).ConfigureAwait(false);
+            var drained = mark?.QueueDatas.Select(static one => one.BrokerName).ToList() ?? [];
+            foreach (var group in drained) Forget(group);
+            foreach (var broker in brokers.ExceptBy(drained, static one => one.BrokerName)) Add(broker.BrokerName, broker.Cluster);
+        }
+        catch (Exception e) when (AdminCalls.IsRefusal(e))
+        {
+            // The caller's own requests report the name servers, and the next update has the same groups.
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            warn($"the broker groups can't be remembered, so a stopped one may go unnoticed: {e.Message}");
+        }
+    }
+
+    public void Add(string group, string cluster)
+    {
+        if (!ImmutableInterlocked.Update(ref _groups, groups => groups.SetItem(group, cluster)) || _folder is null) return;
+        Directory.CreateDirectory(_folder);
+        var next = Path.Combine(_folder, $"{Guid.NewGuid():N}.tmp");
+        File.WriteAllLines(next, [group, cluster]);
+        SystemFiles.Current.Replace(next, FileOf(group));
+    }
+
+    /// <returns>Whether the group was remembered.</returns>
+    public bool Forget(string group)
+    {
+        if (!ImmutableInterlocked.TryRemove(ref _groups, group, out _)) return false;
+        if (Directory.Exists(_folder)) SystemFiles.Current.DeleteFile(FileOf(group));
+        return true;
+    }
+
+    public void Clear()
+    {
+        _groups = _groups.Clear();
+        if (Directory.Exists(_folder)) SystemFiles.Current.DeleteFolder(_folder);
+    }
+
+    /// <summary>File systems differ in the names that they allow and tell apart.</summary>
+    private static string HashOf(string name) => Convert.ToHexStringLower(SHA256.HashData(Encoding.UTF8.GetBytes(name)).AsSpan(0, 8));
+
+    private string FileOf(string group) => Path.Combine(_folder!, HashOf(group) + Extension);
+}

@@ -1,0 +1,35 @@
+using RocketAspire.Client.Admin;
+using RocketAspire.Clusters.Publishing.Records;
+using RocketAspire.Protocol.Config;
+using RocketAspire.Tool.Operations;
+
+namespace RocketAspire.Tool.Declarations;
+
+/// <summary>The record that a publish has written beside a topics file, which names the cluster's broker groups.</summary>
+internal static class RecordBeside
+{
+    private const string Advice = $"start it, because {RecordFile.Name} lists it; for another cluster, give the file on standard input";
+
+    /// <summary>Makes the command expect the recorded groups. Users also apply the file to other clusters, which only get a note.</summary>
+    public static async Task ExpectAsync(OperationCall call, string topicsFile)
+    {
+        var file = Path.Combine(Path.GetDirectoryName(topicsFile)!, RecordFile.Name);
+        if (!File.Exists(file)) return;
+        var published = RecordFile.Read(FormerFolder.ReadText(file), file).Active.Where(static node => !node.IsNameServer).ToList();
+        var view = await call.ViewAsync().ConfigureAwait(false);
+        if (published.Select(static node => node.Group!).Except(view.Groups).ToList() is not [_, ..] missing) return;
+        if (await IsRecordedAsync(call, view, published).ConfigureAwait(false))
+            call.Session.Expected = [.. call.Session.Expected, .. missing.Select(static name => new ExpectedGroup(name, Advice))];
+        else
+            call.Note($"the file was published for a cluster at other addresses, which also has {string.Join(", ", missing)}");
+    }
+
+    /// <summary>A container can register under another address than the recorded one, but it has the recorded name servers.</summary>
+    private static async Task<bool> IsRecordedAsync(OperationCall call, BrokerView view, List<RecordedNode> published)
+    {
+        if (view.Nodes.Any(one => published.Exists(node => node.Address == one.Address))) return true;
+        var key = BrokerConf.NamesrvAddr.Name;
+        var settings = await call.Admin.Brokers.GetConfigAsync(view.DemandMasters()[0].Address, call.Token).ConfigureAwait(false);
+        return settings.TryGetValue(key, out var nameServers) && published.Exists(node => node.Settings.Get(key) == nameServers);
+    }
+}
