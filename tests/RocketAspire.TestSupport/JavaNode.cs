@@ -31,6 +31,8 @@ public sealed class JavaNode : IAsyncDisposable
         _java = new(new ProcessStartInfo(java, all) { WorkingDirectory = home, Environment = { ["ROCKETMQ_HOME"] = home } });
     }
 
+    public RunningProgram Program => _java;
+
     /// <summary>Waits until the node prints that it has started.</summary>
     public async Task StartedAsync()
     {
