@@ -348,7 +348,7 @@ public sealed class GroupAdmin
             cancellationToken);
     }
 
-    private async Task<ConsumeStats> GetProgressAtAsync(string address, string group, string? topic, CancellationToken cancellationToken)
+    internal async Task<ConsumeStats> GetProgressAtAsync(string address, string group, string? topic, CancellationToken cancellationToken)
     {
         const int Code = RequestCode.GetConsumeStats;
         var answer = await AskProgressAsync(address, group, topic, cancellationToken).ConfigureAwait(false);

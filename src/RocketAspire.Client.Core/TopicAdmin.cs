@@ -195,7 +195,7 @@ public sealed class TopicAdmin
     /// <summary>
     /// Most brokers list only the write queues, although a topic that has shrunk keeps messages in its further read queues.
     /// </summary>
-    private async Task<List<KeyValuePair<Protocol.Bodies.MessageQueue, TopicOffset>>> StatusAtAsync(
+    internal async Task<List<KeyValuePair<Protocol.Bodies.MessageQueue, TopicOffset>>> StatusAtAsync(
         BrokerEndpoint node, string topic, int readQueues, CancellationToken cancellationToken)
     {
         var fields = new TopicRequestHeader(topic).ToExtFields();
@@ -230,7 +230,7 @@ public sealed class TopicAdmin
     }
 
     /// <summary>Apache 5.3.3 lists the topic's own name in place of each group that has subscribed to it.</summary>
-    private async Task<IEnumerable<string>> GroupsAtAsync(string address, string topic, CancellationToken cancellationToken)
+    internal async Task<IEnumerable<string>> GroupsAtAsync(string address, string topic, CancellationToken cancellationToken)
     {
         var fields = new TopicRequestHeader(topic).ToExtFields();
         var list = await _calls.ReadAsync(address, RequestCode.QueryTopicConsumeByWho, fields, GroupList.Decode, cancellationToken)

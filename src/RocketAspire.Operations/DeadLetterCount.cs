@@ -11,8 +11,14 @@ internal sealed class DeadLetterCount(string group)
 
     private const int MostSearches = 200;
 
+    /// <summary>A queue has two bounds, a mark and its letters, and a letter's copy may be in four topics.</summary>
+    private const int RequestsPerStep = 4;
+
     private readonly Dictionary<(string Master, int Id), Searched> _queues = [];
     private readonly SemaphoreSlim _gate = new(1, 1);
+
+    /// <summary>An estimate of what the last call has cost.</summary>
+    public int RequestsPerMaster { get; private set; }
 
     public async Task<long> ReadAsync(OperationContext call)
     {
@@ -30,8 +36,10 @@ internal sealed class DeadLetterCount(string group)
     private async Task<long> CountAsync(OperationContext call)
     {
         var count = 0L;
+        RequestsPerMaster = 0;
         foreach (var queue in await DeadLetterOps.QueuesAsync(call, group).ConfigureAwait(false))
         {
+            RequestsPerMaster += RequestsPerStep;
             var key = (queue.Master, queue.Id);
             // A queue that has become shorter was created again.
             if (!_queues.TryGetValue(key, out var searched) || queue.End < searched.End) _queues[key] = searched = new();
@@ -55,6 +63,7 @@ internal sealed class DeadLetterCount(string group)
         var letters = DeadLetterOps.ReadAsync(call, group, queue with { Next = searched.Next }).Take(MostSearches);
         await foreach (var letter in letters.ConfigureAwait(false))
         {
+            RequestsPerMaster += RequestsPerStep;
             var offset = letter.Record.QueueOffset;
             searched.Next = offset + 1;
             if (searched.Resent.Contains(offset) || await copies.HasAsync(letter).ConfigureAwait(false)) searched.Resent.Add(offset);

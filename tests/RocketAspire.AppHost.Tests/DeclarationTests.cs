@@ -65,7 +65,7 @@ public sealed class DeclarationTests
 
         var master = app.RocketMQ.GetNode("broker-b");
         await master.KillAsync(Ct);
-        await ShownAsync(app, "parcels still works on broker-a: backlog unknown, members unknown, dead letters unknown");
+        await ShownAsync(app, "parcels still works on broker-a: backlog unknown, members unknown, dead letters unknown (without broker-b)");
         Directory.Delete(app.RocketMQ.Resource.Topology!.Brokers[1].StoreDirectory, recursive: true);
         await master.StartAsync(Ct);
         await app.RocketMQ.WaitUntilHealthyAsync(Ct);

@@ -44,6 +44,47 @@ public sealed class HistoryTests
     }
 
     [Fact]
+    public void A_full_history_keeps_the_largest_values_of_each_chart_a_past_incident_and_each_broker()
+    {
+        var history = new RateHistory();
+        history.Add("backlog/past", Start, 90_000);
+        history.Add("in/broker-a", Start, 0);
+        for (var poll = 1; poll <= 2; poll++)
+        {
+            var at = Start.AddSeconds(6 * poll);
+            history.Add("backlog/past", at, 0);
+            for (var i = 1; i <= 1000; i++) history.Add($"backlog/{i}", at, i);
+            history.Add("topic/slow", at, 0.1);
+            history.Add("in/broker-b", at, 0);
+        }
+
+        string[] kept = ["backlog/past", "backlog/1000", "backlog/993", "topic/slow", "in/broker-a", "in/broker-b"];
+        Assert.All(kept, series => Assert.True(history.Get(series).Count > 0, series));
+        Assert.Equal(90_000, history.Get("backlog/past")[0].Value);
+        Assert.Equal(RateHistory.MaxSeries, history.Names("").Count);
+    }
+
+    [Theory]
+    [InlineData(0, 0, 500, true, true)]
+    [InlineData(0, 7, 500, false, true)]
+    [InlineData(2, 0, 500, false, false)]
+    [InlineData(0, 0, 1500, false, false)]
+    public void The_counts_of_a_day_are_partial_after_a_restart(int days, int atMidnight, int firstMessageAt, bool today, bool yesterday)
+    {
+        var runtime = new Dictionary<string, string>
+        {
+            ["bootTimestamp"] = "1000",
+            ["runtime"] = $"[ {days} days, 1 hours, 0 minutes, 0 seconds ]",
+            ["msgPutTotalTodayMorning"] = $"{atMidnight}",
+            ["commitLogMinOffset"] = "0",
+            ["earliestMessageTimeStamp"] = $"{firstMessageAt}",
+        };
+        BrokerState node = new() { Cluster = "c", Group = "broker-a", Id = 0, Address = "127.0.0.1:10911", Runtime = runtime };
+
+        Assert.Equal((today, yesterday), (node.IsTodayPartial, node.IsYesterdayPartial));
+    }
+
+    [Fact]
     public void The_number_of_series_is_limited_and_a_new_one_replaces_an_inactive_one()
     {
         var history = new RateHistory();

@@ -3,6 +3,7 @@ using System.Text.RegularExpressions;
 using RocketAspire.Client;
 using RocketAspire.Console.Cluster;
 using RocketAspire.Console.Metrics;
+using RocketAspire.Operations.Lag;
 using RocketAspire.TestSupport;
 using RocketAspire.TestSupport.Consoles;
 
@@ -93,6 +94,19 @@ public sealed partial class ListTests
 
         Assert.True(ClusterCondition.Of(now with { Controllers = [new("127.0.0.1:9878", IsLeader: true, null)] }).IsGood);
         Assert.Equal("degraded", ClusterCondition.Of(now with { Controllers = [new("127.0.0.1:9878", IsLeader: false, null)] }).Text);
+    }
+
+    [Fact]
+    [Trait("Run", "Medium")]
+    public async Task Among_a_thousand_groups_and_topics_the_largest_backlog_comes_first()
+    {
+        await using var cluster = await LargeClusterStub.StartAsync(1000);
+        cluster.ReadQueues = 2;
+        await using var console = await ConsoleProcess.StartAsync(cluster.NameServer, "--poll", "0.5");
+
+        await ShowsAsync(console, "/consumers", "Dead letters group999 topic999 stopped no client of the group is connected 4,000 ");
+        await ShowsAsync(console, "/topics", "Brokers topic999 4,000 ");
+        await ShowsAsync(console, "/dashboard", "group999 · [^·]*? Only the highest are shown: 8 Behind");
     }
 
     [Fact]

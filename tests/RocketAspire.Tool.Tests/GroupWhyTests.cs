@@ -1,4 +1,5 @@
 using RocketAspire.Client;
+using RocketAspire.Protocol.Remoting;
 using RocketAspire.Testing;
 using RocketAspire.TestSupport;
 
@@ -25,6 +26,30 @@ public sealed class GroupWhyTests(SharedCluster cluster)
         Assert.Contains("start the group's application", why.GetProperty("advice").GetString(), StringComparison.Ordinal);
         Assert.InRange(why.GetProperty("delaySeconds").GetInt64(), 4, 120);
         Assert.Equal(1, Assert.Single(why.GetProperty("queues").EnumerateArray()).GetProperty("backlog").GetInt64());
+    }
+
+    [Fact]
+    [Trait("Run", "Medium")]
+    public async Task A_group_is_not_idle_while_its_retries_or_a_broker_cannot_be_read()
+    {
+        await using var server = await RocketMQTestServer.StartAsync(new() { Masters = 2 }, TestContext.Current.CancellationToken);
+        await ToolRun.DoneAsync(server, "topic", "create", "Quiet", "--queues", "1");
+        await ToolRun.DoneAsync(server, "group", "create", "resting");
+        await ToolRun.DoneAsync(server, "offset", "set", "resting", "Quiet", "--broker", "broker-a", "--queue", "0", "--offset", "0");
+        Assert.Equal((0, "idle"), await WhyAsync());
+
+        server.Brokers[1].Requests.Refuse(ResponseCode.NoPermission, null, RequestCode.GetBrokerConfig);
+        Assert.Equal((0, "unclear"), await WhyAsync());
+
+        server.Brokers[1].Requests.Heal();
+        server.Brokers[1].Requests.Refuse(ResponseCode.SystemBusy, null, RequestCode.GetAllSubscriptiongroupConfig);
+        Assert.Equal((3, "unclear"), await WhyAsync());
+
+        async Task<(int, string?)> WhyAsync()
+        {
+            var why = await ToolRun.OfAsync(server, "group", "why", "resting", "-o", "json");
+            return (why.ExitCode, why.Json.GetProperty("state").GetString());
+        }
     }
 
     [Fact]

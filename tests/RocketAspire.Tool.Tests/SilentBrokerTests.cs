@@ -64,19 +64,18 @@ public sealed class SilentBrokerTests
         {
             await ToolRun.DoneAsync(server, "topic", "create", name);
             await ToolRun.DoneAsync(server, "group", "create", name + "Readers");
+            await ToolRun.DoneAsync(server, "message", "send", name, "x");
         }
-
-        await ToolRun.DoneAsync(server, "message", "send", "Second", "x");
 
         // The name server still has the route of a topic that the broker has deleted.
         server.Broker.Requests.Refuse(ResponseCode.TopicNotExist, 1, RequestCode.GetTopicStatsInfo);
         var stats = await ToolRun.DoneAsync(server, "broker", "stats", "-o", "json");
-        Assert.Equal(["0", "1"], Column(stats, "today"));
+        Assert.Equal(["0", "1"], Column(stats, "today").Order(StringComparer.Ordinal));
 
         server.Broker.Requests.Refuse(ResponseCode.SystemError, 1, RequestCode.GetTopicStatsInfo);
         stats = await ToolRun.OfAsync(server, "broker", "stats", "-o", "json");
-        stats.Failed(1, "the figures of topic First are unknown");
-        Assert.Equal(["null", "1"], Column(stats, "today"));
+        stats.Failed(1, $"the figures of topic {(Column(stats, "today")[0] == "null" ? "First" : "Second")} are unknown");
+        Assert.Equal(["1", "null"], Column(stats, "today").Order(StringComparer.Ordinal));
 
         server.Broker.Requests.Refuse(ResponseCode.SystemError, 1, RequestCode.GetConsumeStats);
         var groups = await ToolRun.OfAsync(server, "group", "list", "--filter", "Readers", "-o", "json");

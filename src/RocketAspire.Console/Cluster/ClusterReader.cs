@@ -108,9 +108,9 @@ public sealed class ClusterReader(ClusterGateway gateway, TimeProvider time)
                 .ConfigureAwait(false);
         }
 
-        (next, var offsets) = await _progress.ReadAsync(gateway.Admin, next, gaps, cancellationToken).ConfigureAwait(false);
+        (next, var offsets) = await _progress.ReadAsync(gateway.Context, next, gaps, cancellationToken).ConfigureAwait(false);
         next = await ReadProducersAsync(next, gaps, cancellationToken).ConfigureAwait(false);
-        var deadLetters = await _deadLetters.ReadAsync(gateway.Admin, next, cancellationToken).ConfigureAwait(false);
+        var deadLetters = await _deadLetters.ReadAsync(gateway.Context, next, cancellationToken).ConfigureAwait(false);
         next = next with { Gaps = gaps, DeadLetters = deadLetters, KeptDeadLetters = _deadLetters.Kept };
         var (groupRows, topicRows) = (Groups.ReadAsync(next, offsets, cancellationToken), Topics.ReadAsync(next, cancellationToken));
         next = await _controllers.ReadAsync(gateway.Admin, next, cancellationToken).ConfigureAwait(false);

@@ -132,6 +132,19 @@ public sealed record BrokerState
     /// <summary>The disk problem that prevents the broker from storing messages; else null. Apache's brokers don't report it.</summary>
     public string? StoreProblem => Runtime.GetValueOrDefault(BrokerTroubles.Store);
 
+    /// <summary>Whether today's counts may lack messages, because the counters start anew with the broker.</summary>
+    internal bool IsTodayPartial => !CountsSince("Today", days: 1);
+
+    internal bool IsYesterdayPartial => !CountsSince("Yesterday", days: 2);
+
+    /// <summary>A broker doesn't report its time zone, but a count from a day's midnight shows that it ran then.</summary>
+    private bool CountsSince(string day, int days) =>
+        Number("bootTimestamp") is not { } boot
+        || Number($"msgPutTotal{day}Morning") > 0
+        || BrokerClock.Of(Runtime)?.AddDays(-days).ToUnixTimeMilliseconds() >= boot
+        || LogEnd == 0
+        || (Number("commitLogMinOffset") == 0 && Number("earliestMessageTimeStamp") >= boot);
+
     private string RoleOf(bool elects) => (elects, IsMaster) switch
     {
         (true, true) => "leader",
@@ -278,4 +291,22 @@ public sealed record ClusterSnapshot
     public double? PutRate => IsCurrent ? Nodes.Where(static node => node.IsMaster).Sum(static node => node.PutRate) : null;
 
     public double? GetRate => IsCurrent ? Nodes.Sum(static node => node.GetRate) : null;
+
+    internal UnevenTopics? Uneven { get; init; }
+
+    /// <summary>The consumer groups of which <see cref="Progress"/> omits queues. Their rows get these in turns.</summary>
+    internal HashSet<string> Shortened { get; init; } = [];
+
+    /// <summary>The sum of the queues' end offsets, for each topic in which a group has offsets.</summary>
+    internal Dictionary<string, long> StoredByTopic() =>
+        Progress.AggregateBy(static row => row.Topic, 0L, static (most, row) => Math.Max(most, row.Stored)).ToDictionary();
+
+    /// <summary>Sorts by the backlog that needs attention. The other topics keep their order, so that their rows don't move.</summary>
+    internal IEnumerable<TopicSummary> RankedTopics()
+    {
+        var backlogs = GroupRows.Where(static group => group.Value.NeedsAttention && !IsSystemGroup(group.Key))
+            .SelectMany(static group => group.Value.Topics)
+            .ToLookup(static one => one.Topic, static one => one.Backlog);
+        return Topics.OrderByDescending(topic => backlogs[topic.Name].Sum());
+    }
 }

@@ -1,4 +1,5 @@
 using RocketAspire.Client;
+using RocketAspire.Operations;
 using RocketAspire.Operations.Lag;
 using RocketAspire.Protocol.Messages;
 
@@ -33,7 +34,7 @@ internal sealed class DeadLetterReader
     /// round.
     /// </returns>
     public async Task<IReadOnlyDictionary<string, long>?> ReadAsync(
-        RocketMQAdmin admin,
+        OperationContext call,
         ClusterSnapshot now,
         CancellationToken cancellationToken
     )
@@ -41,27 +42,29 @@ internal sealed class DeadLetterReader
         // Each cluster has topics of its own, so an empty list has not been read yet.
         if (now.Topics.Count == 0 || now.At - _readAt < Interval) return now.DeadLetters;
         _readAt = now.At;
-        var groups = now.Topics.Where(static topic => topic.Kind == TopicKind.DeadLetter).Select(static topic => topic.Name).ToList();
+        var groups = now.Topics.Where(static topic => topic.Kind == TopicKind.DeadLetter).ToList();
         foreach (var gone in _counts.Keys.Except(groups.Select(GroupOf)).ToList())
         {
             _counts.Remove(gone);
             _kept.Remove(gone);
         }
 
+        var nodes = now.Nodes.Where(static node => node.Answers)
+            .Select(static node => new BrokerEndpoint(node.Cluster, node.Group, node.Id, node.Address));
+        var reader = new FigureReader(call with { Token = cancellationToken }, nodes) { Uneven = now.Uneven };
         var isWhole = true;
         foreach (var topic in Enumerable.Range(_turn, Math.Min(GroupsPerTurn, groups.Count)).Select(i => groups[i % groups.Count]))
         {
-            try
-            {
-                var queues = await admin.Topics.GetStatusAsync(topic, cancellationToken).ConfigureAwait(false);
-                _counts[GroupOf(topic)] = queues.Sum(static queue => queue.Value.MaxOffset);
-                _kept[GroupOf(topic)] = DeadLetterStock.Of(queues);
-            }
-            catch (Exception e) when (ClusterReader.IsClusterFault(e))
+            var queues = await reader.QueuesAsync(topic.Name, topic.Configs.ContainsKey).ConfigureAwait(false);
+            if (!queues.IsWhole || topic.Configs.Keys.Except(nodes.Select(static node => node.BrokerName)).Any())
             {
                 // The last count stays: a part of the queues would look like fewer dead letters.
                 isWhole = false;
+                continue;
             }
+
+            _counts[GroupOf(topic)] = queues.Value.Sum(static queue => queue.Value.MaxOffset);
+            _kept[GroupOf(topic)] = DeadLetterStock.Of(queues.Value);
         }
 
         if (!isWhole && !_hasAll) return null;
@@ -70,5 +73,5 @@ internal sealed class DeadLetterReader
         return _hasAll ? new Dictionary<string, long>(_counts, StringComparer.Ordinal) : null;
     }
 
-    private static string GroupOf(string topic) => topic[TopicNames.DlqPrefix.Length..];
+    private static string GroupOf(TopicSummary topic) => topic.Name[TopicNames.DlqPrefix.Length..];
 }

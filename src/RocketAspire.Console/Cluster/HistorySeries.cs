@@ -9,15 +9,20 @@ internal sealed class HistorySeries
 
     public DateTimeOffset LastAt { get; private set; }
 
+    /// <summary>The last measurement; 0 for a series that was only loaded.</summary>
+    public double Last { get; private set; }
+
     public void Add(DateTimeOffset at, double value)
     {
         // A clock that was set back must not overwrite recorded slots.
         if (at < LastAt) return;
-        LastAt = at;
+        (LastAt, Last) = (at, value);
         foreach (var tier in _tiers) tier.Add(at, value);
     }
 
     public IReadOnlyList<RatePoint> Points(HistorySpan span) => _tiers[(int)span].Points();
+
+    public double Peak(HistorySpan span) => _tiers[(int)span].Peak;
 
     /// <summary>Writes all resolutions except the finest, which covers only half an hour.</summary>
     public void Write(BinaryWriter writer)
@@ -43,6 +48,9 @@ internal sealed class HistorySeries
         private long _slot = -1;
         private double _sum;
         private int _count;
+
+        /// <summary>The maximum ignores empty slots.</summary>
+        public double Peak => _values.Length == 0 ? 0 : _values.Max();
 
         public void Add(DateTimeOffset at, double value)
         {

@@ -1,10 +1,10 @@
-using RocketAspire.Client;
+using RocketAspire.Operations;
+using RocketAspire.Operations.Lag;
 using RocketAspire.Protocol.Bodies;
-using MessageQueue = RocketAspire.Protocol.Bodies.MessageQueue;
 
 namespace RocketAspire.Console.Cluster;
 
-/// <summary>Reads the offsets of all consumer groups with one request per broker group. Only the reader calls it.</summary>
+/// <summary>Adds the offsets of all consumer groups to a snapshot. Only the reader calls it.</summary>
 internal sealed class ProgressReader(TimeProvider time)
 {
     // By broker group, the consumer groups that had offsets there when it last answered.
@@ -15,27 +15,19 @@ internal sealed class ProgressReader(TimeProvider time)
     /// <param name="gaps">Receives the reasons of failed requests.</param>
     /// <returns>The snapshot with the sums, and the queues of each consumer group.</returns>
     public async Task<(ClusterSnapshot Next, ILookup<string, KeyValuePair<MessageQueue, ConsumeOffset>> Offsets)> ReadAsync(
-        RocketMQAdmin admin, ClusterSnapshot now, List<string> gaps, CancellationToken cancellationToken)
+        OperationContext call, ClusterSnapshot now, List<string> gaps, CancellationToken cancellationToken)
     {
-        var queues = new List<(string Group, KeyValuePair<MessageQueue, ConsumeOffset> Queue)>();
-        var unread = now.Groups.Select(static group => group.Name).ToList();
-        foreach (var (broker, address) in now.Masters)
-        {
-            try
-            {
-                var all = await admin.Groups.GetAllProgressAsync(address, cancellationToken).ConfigureAwait(false);
-                var found = all.Groups.SelectMany(static group =>
-                    group.Value.SelectMany(static stats => stats.Queues).Select(queue => (group.Key, queue))).ToList();
-                queues.AddRange(found);
-                _groupsAt[broker] = [.. found.Select(static one => one.Key)];
-                unread.Remove(broker);
-            }
-            catch (Exception e) when (ClusterReader.IsClusterFault(e))
-            {
-                gaps.Add(e.Message);
-            }
-        }
-
+        var uneven = new UnevenTopics(now.Topics.SelectMany(static topic => topic.Configs));
+        var reader = new FigureReader(call with { Token = cancellationToken }, now.Masters);
+        var (tables, failures, _) = await reader.LoadProgressAsync(uneven).ConfigureAwait(false);
+        gaps.AddRange(failures.Values.Select(static failure => failure.Message));
+        now = now with { Uneven = uneven, Shortened = [.. tables.Values.SelectMany(static table => table.Shortened)] };
+        foreach (var (broker, table) in tables)
+            _groupsAt[broker] = [.. table.Groups.Keys.Where(group => table.Of(group) is not { Queues.Count: 0 })];
+        var unread = now.Groups.Select(static group => group.Name).Except(tables.Keys).ToList();
+        var queues = tables.Values.SelectMany(static table => table.Groups)
+            .SelectMany(static group => group.Value.Queues.Select(queue => (Group: group.Key, Queue: queue)))
+            .ToList();
         var progress = queues.GroupBy(static one => (one.Group, one.Queue.Key.Topic), static one => one.Queue.Value)
             .Select(static topic => Of(topic.Key.Group, topic.Key.Topic, [.. topic]))
             .ToList();

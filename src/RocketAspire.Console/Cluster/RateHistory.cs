@@ -15,8 +15,11 @@ public enum HistorySpan
 /// </summary>
 public sealed class RateHistory
 {
-    /// <summary>Limits memory, because the cluster determines the number of series. A new series replaces only an inactive one.</summary>
+    /// <summary>Limits memory, because the cluster sets the number of series. A new one replaces an inactive or smaller one.</summary>
     public const int MaxSeries = 400;
+
+    /// <summary>A chart of topics or groups has so many colours.</summary>
+    internal const int MaxLines = 8;
 
     /// <summary>The length and number of slots by <see cref="HistorySpan"/>.</summary>
     internal static readonly (TimeSpan Step, int Slots)[] Tiers =
@@ -30,6 +33,7 @@ public sealed class RateHistory
 
     private readonly Lock _lock = new();
     private readonly Dictionary<string, HistorySeries> _series = new(StringComparer.Ordinal);
+    private SpareSeries? _spare;
 
     public void Add(string series, DateTimeOffset at, double value)
     {
@@ -37,7 +41,7 @@ public sealed class RateHistory
         {
             if (!_series.TryGetValue(series, out var kept))
             {
-                if (_series.Count >= MaxSeries && !MakeRoom(at)) return;
+                if (_series.Count >= MaxSeries && !MakeRoom(series, at, value)) return;
                 _series[series] = kept = new HistorySeries();
             }
 
@@ -128,9 +132,11 @@ public sealed class RateHistory
         }
     }
 
-    private bool MakeRoom(DateTimeOffset now)
+    private bool MakeRoom(string series, DateTimeOffset now, double value)
     {
         var oldest = _series.MinBy(static pair => pair.Value.LastAt);
-        return now - oldest.Value.LastAt > InactiveAfter && _series.Remove(oldest.Key);
+        if (now - oldest.Value.LastAt > InactiveAfter) return _series.Remove(oldest.Key);
+        if (_spare?.At != now) _spare = new(_series, now);
+        return _spare.Exchange(series, value) is { } smaller && _series.Remove(smaller);
     }
 }

@@ -1,5 +1,6 @@
 using RocketAspire.Client;
 using RocketAspire.Operations;
+using RocketAspire.Operations.Lag;
 
 namespace RocketAspire.Console.Cluster;
 
@@ -22,6 +23,7 @@ public sealed class RateRecorder(ClusterGateway gateway, RateHistory history, Hi
     private readonly PutTimesReader _putTimes = new();
     private readonly Dictionary<string, double> _busy = new(StringComparer.Ordinal);
     private readonly Dictionary<string, (long Consumed, DateTimeOffset At)> _consumed = new(StringComparer.Ordinal);
+    private Dictionary<string, long> _stored = [];
     private string _cluster = "";
     private DateTimeOffset _topicsAt;
     private DateTimeOffset _progressAt;
@@ -33,10 +35,11 @@ public sealed class RateRecorder(ClusterGateway gateway, RateHistory history, Hi
         UseHistoryOf(snapshot);
         foreach (var node in snapshot.Nodes.Where(static node => node.Health == BrokerHealth.Up)) RecordNode(node, snapshot.At);
         RecordProgress(snapshot);
-        if (snapshot.At - _topicsAt >= TopicInterval)
+        var elapsed = snapshot.At - _topicsAt;
+        if (elapsed >= TopicInterval)
         {
             _topicsAt = snapshot.At;
-            await RecordTopicsAsync(snapshot, cancellationToken).ConfigureAwait(false);
+            await RecordTopicsAsync(snapshot, elapsed, cancellationToken).ConfigureAwait(false);
         }
 
         history.DropOlderThan(snapshot.At - Retention);
@@ -52,6 +55,7 @@ public sealed class RateRecorder(ClusterGateway gateway, RateHistory history, Hi
         _cluster = cluster;
         _putTimes.Clear();
         _busy.Clear();
+        _stored.Clear();
         _consumed.Clear();
         keeper.SwitchTo(cluster);
     }
@@ -102,37 +106,34 @@ public sealed class RateRecorder(ClusterGateway gateway, RateHistory history, Hi
         }
     }
 
-    private async Task RecordTopicsAsync(ClusterSnapshot snapshot, CancellationToken cancellationToken)
+    private async Task RecordTopicsAsync(ClusterSnapshot snapshot, TimeSpan elapsed, CancellationToken cancellationToken)
     {
-        var masters = snapshot.Nodes.Where(static node => node is { IsMaster: true, Health: BrokerHealth.Up }).ToList();
-        foreach (var topic in SelectTopics(snapshot.Topics))
+        var reader = new FigureReader(gateway.Context with { Token = cancellationToken }, snapshot.Masters);
+        foreach (var topic in SelectTopics(snapshot, elapsed))
         {
-            try
-            {
-                var rates = await Task.WhenAll(
-                        masters
-                            .Where(node => topic.Configs.ContainsKey(node.Group))
-                            .Select(node =>
-                                gateway.Admin.Brokers.GetStatsAsync(node.Address, "TOPIC_PUT_NUMS", topic.Name, cancellationToken)
-                            )
-                    )
-                    .ConfigureAwait(false);
-                var rate = rates.Sum(static data => data?.Minute.Tps ?? 0);
-                AddUnlessAlwaysZero(SeriesPrefix.Topic + topic.Name, snapshot.At, rate);
-                if (rate > 0) _busy[topic.Name] = rate;
-                else _busy.Remove(topic.Name);
-            }
-            catch (Exception e) when (ClusterReader.IsClusterFault(e))
-            {
-                // The charts show a gap. The next poll reports the broker's state.
-                return;
-            }
+            var rate = await reader.RateAsync("TOPIC_PUT_NUMS", topic.Name, topic.Configs.ContainsKey).ConfigureAwait(false);
+            // The charts show a gap. The next poll reports the broker's state.
+            if (rate.Gaps.Count > 0) return;
+            if (!rate.HasAnswer) continue;
+            AddUnlessAlwaysZero(SeriesPrefix.Topic + topic.Name, snapshot.At, rate.Value);
+            if (rate.Value > 0) _busy[topic.Name] = rate.Value;
+            else _busy.Remove(topic.Name);
         }
     }
 
-    private List<TopicSummary> SelectTopics(IReadOnlyList<TopicSummary> topics)
+    private List<TopicSummary> SelectTopics(ClusterSnapshot snapshot, TimeSpan elapsed)
     {
-        var all = topics.Where(static topic => topic.Kind is not (TopicKind.System or TopicKind.Retry)).ToList();
+        var all = snapshot.Topics.Where(static topic => topic.Kind is not (TopicKind.System or TopicKind.Retry)).ToList();
+        // The groups' offsets show without a request which topics have become busy.
+        var stored = snapshot.StoredByTopic();
+        foreach (var (topic, end) in stored)
+        {
+            var rate = (end - _stored.GetValueOrDefault(topic, end)) / elapsed.TotalSeconds;
+            if (rate > _busy.GetValueOrDefault(topic)) _busy[topic] = rate;
+        }
+
+        _stored = stored;
+        foreach (var gone in _busy.Keys.Except(all.Select(static topic => topic.Name)).ToList()) _busy.Remove(gone);
         var busy = _busy
             .OrderByDescending(static pair => pair.Value)
             .Take(BusyTopics)

@@ -24,7 +24,10 @@ internal sealed class RetryCounter(TimeProvider time)
         {
             var age = time.GetUtcNow() - _last.At;
             if (_counting.IsCompleted && age >= Rest) _counting = Task.Run(() => CountAsync(call, masters));
-            return age < 3 * Rest ? lag with { WaitingRetries = _last.Counts!.Of(TopicNames.Retry(group)) } : lag;
+            if (age >= 3 * Rest) return lag;
+            // This count is short, and so cut on most busy clusters. That alone must not make each group's state unknown.
+            var waiting = _last.Counts!.Of(TopicNames.Retry(group));
+            return lag with { WaitingRetries = waiting, MayHaveMoreRetries = waiting > 0 && !_last.Counts.IsComplete };
         }
     }
 

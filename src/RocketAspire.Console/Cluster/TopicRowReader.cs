@@ -1,8 +1,6 @@
 using System.Collections.Concurrent;
 using RocketAspire.Client;
-using RocketAspire.Protocol.Bodies;
-using RocketAspire.Protocol.Headers;
-using RocketAspire.Protocol.Remoting;
+using RocketAspire.Operations.Lag;
 
 namespace RocketAspire.Console.Cluster;
 
@@ -28,16 +26,17 @@ internal sealed class TopicRowReader(ClusterGateway gateway, TimeProvider time)
 
     public async Task<IReadOnlyDictionary<string, TopicRow>> ReadAsync(ClusterSnapshot now, CancellationToken cancellationToken)
     {
-        var topics = now.Topics.Where(static topic => topic.Kind is not (TopicKind.System or TopicKind.Retry or TopicKind.DeadLetter))
+        var topics = now.RankedTopics()
+            .Where(static topic => topic.Kind is not (TopicKind.System or TopicKind.Retry or TopicKind.DeadLetter))
             .Take(FirstPage)
             .Union(now.Topics.Where(topic => Turns.IsShown(topic.Name)))
             .ToDictionary(static topic => topic.Name, StringComparer.Ordinal);
         foreach (var hidden in _readings.Keys.Except(topics.Keys)) _readings.TryRemove(hidden, out _);
-        var masters = now.Masters;
+        var reader = new FigureReader(gateway.Context with { Token = cancellationToken }, now.Masters) { Uneven = now.Uneven };
         bool IsUrgent(string name) => Turns.IsShown(name) || _readings.GetValueOrDefault(name)?.Rate is null;
         await Turns.RunAsync(
             topics.Keys.Select(name => (name, IsUrgent(name) ? RequestTurns.Often : RequestTurns.Seldom)),
-            name => ReadAsync(topics[name], masters, cancellationToken)).ConfigureAwait(false);
+            name => ReadAsync(topics[name], reader)).ConfigureAwait(false);
 
         // A broker group that has left took its list of topics with it, so it may have had any of them.
         var hasUnlisted = now.Unread.Any(broker => !now.Topics.Any(topic => topic.Configs.ContainsKey(broker)));
@@ -51,33 +50,18 @@ internal sealed class TopicRowReader(ClusterGateway gateway, TimeProvider time)
             StringComparer.Ordinal);
     }
 
-    private async Task<int> ReadAsync(TopicSummary topic, IReadOnlyDictionary<string, string> masters, CancellationToken cancellationToken)
+    private async Task<int> ReadAsync(TopicSummary topic, FigureReader reader)
     {
-        var (ends, messages) = (new Dictionary<string, long>(StringComparer.Ordinal), 0L);
-        var holders = masters.Where(master => topic.Configs.ContainsKey(master.Key)).ToList();
-        foreach (var (broker, address) in holders)
-        {
-            try
-            {
-                var fields = new TopicRequestHeader(topic.Name).ToExtFields();
-                var request = RemotingCommand.CreateRequest(RequestCode.GetTopicStatsInfo, fields);
-                var answer = await gateway.Connection.DemandAsync(address, request, cancellationToken).ConfigureAwait(false);
-                var queues = TopicStatsTable.Decode(answer.Body.Span).Queues;
-                ends[broker] = queues.Sum(static queue => queue.Value.MaxOffset);
-                messages += queues.Sum(static queue => queue.Value.MaxOffset - queue.Value.MinOffset);
-            }
-            catch (Exception e) when (ClusterReader.IsClusterFault(e))
-            {
-                // The row shows that a broker is missing.
-            }
-        }
-
+        var queues = (await reader.QueuesAsync(topic.Name, topic.Configs.ContainsKey).ConfigureAwait(false)).Value;
+        var messages = queues.Sum(static queue => queue.Value.MaxOffset - queue.Value.MinOffset);
+        var ends = queues.AggregateBy(static queue => queue.Key.BrokerName, 0L, static (sum, queue) => sum + queue.Value.MaxOffset)
+            .ToDictionary();
         var at = time.GetUtcNow();
         double? rate = _readings.TryGetValue(topic.Name, out var last) && at > last.At
             ? ends.Sum(end => Math.Max(0, end.Value - last.Ends.GetValueOrDefault(end.Key, end.Value))) / (at - last.At).TotalSeconds
             : null;
         _readings[topic.Name] = new(at, ends, messages, rate);
-        return holders.Count;
+        return topic.Configs.Count;
     }
 
     /// <param name="Ends">The sum of the queues' end offsets, by broker.</param>

@@ -1,4 +1,3 @@
-using System.Collections.Concurrent;
 using System.Collections.Immutable;
 using System.Globalization;
 using Aspire.Hosting.ApplicationModel;
@@ -6,6 +5,7 @@ using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
 using RocketAspire.Hosting.Readiness;
 using RocketAspire.Operations;
+using RocketAspire.Operations.Lag;
 
 namespace RocketAspire.Hosting.Declarations;
 
@@ -14,7 +14,7 @@ internal sealed class DeclarationDisplay(RocketMQClusterResource cluster, IServi
 {
     private const string Unknown = "unknown";
 
-    private readonly ConcurrentDictionary<string, DeadLetterCount> _deadLetters = new(StringComparer.Ordinal);
+    private volatile DeclaredFigures? _figures;
 
     /// <summary>An existing cluster may serve production, so it gets fewer requests.</summary>
     private TimeSpan Interval => TimeSpan.FromSeconds(cluster.Existing is null ? 2 : 10);
@@ -24,26 +24,90 @@ internal sealed class DeclarationDisplay(RocketMQClusterResource cluster, IServi
         using var timer = new PeriodicTimer(Interval);
         do
         {
-            foreach (var child in cluster.Declared)
-                await HostTask.TryAsync(services, "the display of topics and groups", () => ShowAsync(call, child)).ConfigureAwait(false);
+            await HostTask.TryAsync(services, "the display of topics and groups", () => PollAsync(call)).ConfigureAwait(false);
         }
         while (await timer.WaitForNextTickAsync(call.Token).ConfigureAwait(false));
     }
 
+    /// <summary>Shows the effect of a command at once.</summary>
     public async Task ShowAsync(OperationContext call, IResource child)
     {
-        var (name, page, figures) = child is RocketMQConsumerGroupResource group
-            ? (group.GroupName, "consumers", await FiguresAsync(call, group).ConfigureAwait(false))
-            : child is RocketMQTopicResource topic ? (topic.TopicName, "topics", await FiguresAsync(call, topic).ConfigureAwait(false))
-            : throw new ArgumentException("neither a topic nor a group", nameof(child));
+        var known = CurrentFigures();
+        var reading = child is RocketMQTopicResource topic
+            ? known.RefreshTopicAsync(call, topic.TopicName)
+            : known.RefreshGroupAsync(call, ((RocketMQConsumerGroupResource)child).GroupName);
+        await reading.ConfigureAwait(false);
+        await PublishAsync(child, known, await AbsentAsync(call, known).ConfigureAwait(false)).ConfigureAwait(false);
+    }
+
+    private static (string Name, string Page, Figure[] Figures) Describe(IResource child, DeclaredFigures known) => child switch
+    {
+        RocketMQTopicResource { TopicName: var topic } => (topic, "topics", [new("messages", "messages", known.MessagesOf(topic))]),
+        RocketMQConsumerGroupResource { GroupName: var group } => (group, "consumers",
+        [
+            new("backlog", "backlog", known.BacklogOf(group)),
+            new("members", "members", known.MembersOf(group)),
+            new("deadLetters", "dead letters", known.DeadLettersOf(group)),
+        ]),
+        _ => throw new ArgumentException("neither a topic nor a group", nameof(child)),
+    };
+
+    private async Task PollAsync(OperationContext call)
+    {
+        var known = CurrentFigures();
+        await known.PollAsync(call).ConfigureAwait(false);
+        var absent = await AbsentAsync(call, known).ConfigureAwait(false);
+        foreach (var child in cluster.Declared) await PublishAsync(child, known, absent).ConfigureAwait(false);
+    }
+
+    /// <summary>Starts anew when the masters change, so that a sum over fewer masters never counts as the whole.</summary>
+    private DeclaredFigures CurrentFigures()
+    {
+        var masters = ClusterReadiness.Of(cluster).Masters.DistinctBy(static master => master.Group)
+            .Select(static master => KeyValuePair.Create(master.Group, master.Address)).ToList();
+        if (_figures is { } known && known.Masters.SequenceEqual(masters)) return known;
+        var topics = cluster.Declared.OfType<RocketMQTopicResource>().Select(static topic => topic.TopicName);
+        var groups = cluster.Declared.OfType<RocketMQConsumerGroupResource>().ToDictionary(
+            static group => group.GroupName, static group => group.Declaration.Subscriptions.Select(static one => one.Topic).ToList());
+        return _figures = new(masters, [.. topics], groups, cluster.Existing is not null, TimeProvider.System);
+    }
+
+    /// <summary>The broker groups without a master that could be asked.</summary>
+    private async Task<List<string>> AbsentAsync(OperationContext call, DeclaredFigures known)
+    {
+        var readiness = ClusterReadiness.Of(cluster);
+        var names = cluster.Existing is null
+            ? cluster.Topology!.Brokers.Select(static broker => broker.BrokerName)
+            : readiness.Masters.Select(static master => master.Group);
+        var isUnsure = cluster.Existing is not null && !readiness.HasAllMasters;
+        try
+        {
+            if (isUnsure) names = (await call.Reader.Brokers.ListAsync(call.Token).ConfigureAwait(false)).Select(one => one.BrokerName);
+        }
+        catch (Exception e) when (FigureReader.IsFailure(e))
+        {
+            // The cluster's health reports the name servers.
+        }
+
+        List<string> absent = [.. names.Except(known.Masters.Select(static master => master.Key))];
+        return isUnsure && absent.Count == 0 ? ["some brokers"] : absent;
+    }
+
+    private async Task PublishAsync(IResource child, DeclaredFigures known, List<string> absent)
+    {
+        var (name, page, figures) = Describe(child, known);
+        var missing = absent.Union(figures.SelectMany(static f => f.Read.Missing)).Order(StringComparer.Ordinal).ToList();
+        string? Exact(Figure f) => absent.Count > 0 || f.Read.Missing.Any() ? null : f.Read.Value?.ToString(CultureInfo.InvariantCulture);
+        string Text(Figure f) => Exact(f) ?? (f.Read.Value > 0 ? $"at least {f.Read.Value}" : Unknown);
         var readiness = ClusterReadiness.Of(cluster);
         var works = readiness.CheckOf(ClusterReadiness.KeyOf(child))?.Read().Status == HealthStatus.Healthy ? readiness.StillWorks() : null;
-        var summary = string.Join(", ", figures.Select(static f => $"{f.Label} {f.Value}"));
+        var summary = string.Join(", ", figures.Select(f => $"{f.Label} {Text(f)}"));
+        if (missing.Count > 0) summary += $" (without {string.Join(", ", missing)})";
         List<ResourcePropertySnapshot> properties =
         [
             // The dashboard's list shows this property.
             new(CustomResourceKnownProperties.Source, works is null ? $"{name}: {summary}" : $"{name} {works}: {summary}"),
-            .. figures.Select(static f => new ResourcePropertySnapshot("rocketmq." + f.Key, f.Value)
+            .. figures.Select(f => new ResourcePropertySnapshot("rocketmq." + f.Key, Exact(f) ?? Unknown)
             {
                 DisplayName = char.ToUpperInvariant(f.Label[0]) + f.Label[1..],
                 IsHighlighted = true,
@@ -52,61 +116,16 @@ internal sealed class DeclarationDisplay(RocketMQClusterResource cluster, IServi
         ImmutableArray<UrlSnapshot> links = cluster.ConsoleUrl is { } console
             ? [new(null, $"{console}/{page}/{Uri.EscapeDataString(name)}", IsInternal: false) { DisplayProperties = new("Console") }]
             : [];
-        await services.GetRequiredService<ResourceNotificationService>().PublishUpdateAsync(child, s => s with
+        var notifications = services.GetRequiredService<ResourceNotificationService>();
+        // Each update wakes the dashboard and all that wait for a resource.
+        var shown = notifications.TryGetCurrentState(child.Name, out var state) ? state.Snapshot : null;
+        if (shown is not null && !properties.Except(shown.Properties).Any() && !links.Except(shown.Urls).Any()) return;
+        await notifications.PublishUpdateAsync(child, s => s with
         {
             Properties = [.. s.Properties.Where(old => !properties.Exists(one => one.Name == old.Name)), .. properties],
             Urls = [.. s.Urls.Where(old => !links.Any(link => link.Url == old.Url)), .. links],
         }).ConfigureAwait(false);
     }
 
-    private async Task<Figure[]> FiguresAsync(OperationContext call, RocketMQTopicResource topic) =>
-    [
-        new("messages", "messages", await ReadAsync(call, async () =>
-            (await call.Admin.Topics.GetStatusAsync(topic.TopicName, call.Token).ConfigureAwait(false)) is { Count: > 0 } queues
-                ? queues.Sum(static queue => queue.Value.MaxOffset - queue.Value.MinOffset)
-                : null).ConfigureAwait(false)),
-    ];
-
-    private async Task<Figure[]> FiguresAsync(OperationContext call, RocketMQConsumerGroupResource group) =>
-    [
-        new("backlog", "backlog", await ReadAsync(call, () => BacklogAsync(call, group)).ConfigureAwait(false)),
-        new("members", "members", await ReadAsync(call, async () =>
-            (await call.Admin.Groups.GetConnectionsAsync(group.GroupName, call.Token).ConfigureAwait(false))?.Connections.Count ?? 0)
-            .ConfigureAwait(false)),
-        new("deadLetters", "dead letters", await ReadAsync(call, async () =>
-            await _deadLetters.GetOrAdd(group.GroupName, static name => new(name)).ReadAsync(call).ConfigureAwait(false))
-            .ConfigureAwait(false)),
-    ];
-
-    /// <summary>Brokers report a topic of a group without offsets only when a request names it.</summary>
-    private static async Task<long?> BacklogAsync(OperationContext call, RocketMQConsumerGroupResource group)
-    {
-        var declared = group.Declaration.Subscriptions.Select(static one => one.Topic).ToList();
-        var all = await call.Admin.Groups.GetProgressAsync(group.GroupName, null, call.Token).ConfigureAwait(false);
-        var backlog = (all with { Queues = [.. all.Queues.Where(queue => !declared.Contains(queue.Key.Topic))] }).Backlog;
-        foreach (var topic in declared)
-        {
-            var progress = await call.Admin.Groups.GetProgressAsync(group.GroupName, topic, call.Token).ConfigureAwait(false);
-            if (progress.Queues.Count == 0) return null;
-            backlog += progress.Backlog;
-        }
-
-        return backlog;
-    }
-
-    /// <summary>A figure that lacks a broker group is unknown, not smaller.</summary>
-    private async Task<string> ReadAsync(OperationContext call, Func<Task<long?>> read)
-    {
-        if (!ClusterReadiness.Of(cluster).HasAllMasters) return Unknown;
-        try
-        {
-            return (await read().ConfigureAwait(false))?.ToString(CultureInfo.InvariantCulture) ?? Unknown;
-        }
-        catch (Exception) when (!call.Token.IsCancellationRequested)
-        {
-            return Unknown;
-        }
-    }
-
-    private sealed record Figure(string Key, string Label, string Value);
+    private sealed record Figure(string Key, string Label, DeclaredFigure Read);
 }

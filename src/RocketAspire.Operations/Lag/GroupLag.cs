@@ -62,6 +62,9 @@ public sealed record GroupLag
     /// <summary>The failed messages that brokers hold back for a delay level; 0 when nobody has counted them.</summary>
     public long WaitingRetries { get; init; }
 
+    /// <summary>Whether brokers hold back more messages than were counted for <see cref="WaitingRetries"/>, or didn't show them.</summary>
+    internal bool MayHaveMoreRetries { get; init; }
+
     /// <summary>
     /// Apache's brokers may hold popped messages of the group for a retry. Their offsets pass a message when it is popped.
     /// </summary>

@@ -143,12 +143,14 @@ public static class LagCause
         if (lag.WaitingRetries > 0)
         {
             const string Advice = "see the exceptions in the log of the application";
-            var count = Figures.Count(lag.WaitingRetries);
+            var count = (lag.MayHaveMoreRetries ? "≥ " : "") + Figures.Count(lag.WaitingRetries);
             return succeeds
                 ? new(LagState.Healthy, "the group keeps up, but some messages have failed and wait for a retry:", count, Advice)
                 : new(LagState.Failing, "messages have failed and wait for a retry:", count, Advice);
         }
 
+        if (!succeeds && lag.MayHaveMoreRetries)
+            return new(LagState.Unclear, "the group has no backlog, but not all messages that wait for a retry could be counted");
         return !succeeds && lag.MayHavePops && StatusOf(lag).Any()
             ? new(LagState.Unclear, "the group has popped messages, and its clients report no success")
             : null;

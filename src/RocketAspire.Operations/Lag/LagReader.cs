@@ -12,7 +12,13 @@ internal sealed record LagSource(
     IReadOnlyDictionary<string, string> Masters,
     IReadOnlyList<string> Missing,
     IReadOnlyList<SubscriptionGroupConfig> Settings,
-    DeadLetterStock? DeadLetters);
+    DeadLetterStock? DeadLetters)
+{
+    public UnevenTopics? Uneven { get; init; }
+
+    /// <summary>Whether the observed offsets come from a <see cref="ProgressTable"/> that omits queues of the group.</summary>
+    public bool IsShortened { get; init; }
+}
 
 /// <summary>Collects what explains the backlog of a consumer group. Rates and a handler that hangs show after several readings.</summary>
 /// <remarks>One <see cref="AskAsync"/> may run beside the other methods, because it replaces all that it has learned at once.</remarks>
@@ -49,7 +55,7 @@ internal sealed class LagReader(string group, TimeProvider time)
     {
         var facts = _facts;
         _offsets = offsets;
-        _trail = _trail.With(time.GetUtcNow(), WithUnstarted(facts));
+        _trail = _trail.With(time.GetUtcNow(), AllQueues(facts));
         // What the last client consumed before it left doesn't show that the group still consumes.
         var hasClients = facts.Clients is { Connections.Count: > 0 };
         if (_hadClients && !hasClients) _trail = _trail.WithoutRates();
@@ -60,15 +66,15 @@ internal sealed class LagReader(string group, TimeProvider time)
     /// <returns>The number of requests.</returns>
     public async Task<int> AskAsync(OperationContext call, LagSource source)
     {
-        var ask = new LagRequests(call, Group, source.Masters);
-        var lists = await ask.ConnectionsAsync().ConfigureAwait(false);
-        var facts = WithClients(_facts, lists, isWhole: lists.Count > 0 && lists.Count == source.Masters.Count);
+        var ask = new LagRequests(call, Group, source.Masters) { Reader = { Uneven = source.Uneven } };
+        var facts = WithClients(_facts, await ask.Reader.ClientsAsync(Group).ConfigureAwait(false));
+        var omitted = source.IsShortened ? (await ask.Reader.ProgressAsync(Group).ConfigureAwait(false)).Value.Queues : [];
         var parent = Explain(source, facts).LiteParent;
         var unstarted = await LagRequests.MapAsync(NamedTopics(source, facts).Where(topic => topic != parent), ask.UnstartedAsync)
             .ConfigureAwait(false);
         facts = facts with
         {
-            Unstarted = [.. unstarted.SelectMany(static queues => queues)],
+            Unobserved = [.. omitted, .. unstarted.SelectMany(static queues => queues)],
             Lite = parent is null ? null : await ask.LiteAsync().ConfigureAwait(false),
         };
         facts = await WithEndsAsync(ask, facts, parent).ConfigureAwait(false);
@@ -105,16 +111,13 @@ internal sealed class LagReader(string group, TimeProvider time)
         return differences;
     }
 
-    private static Facts WithClients(Facts facts, List<ConsumerConnections> lists, bool isWhole)
+    private static Facts WithClients(Facts facts, Gathered<List<ConsumerConnections>> lists)
     {
-        var connected = lists.FindAll(static list => list.Connections.Count > 0);
-        var all = connected.SelectMany(static list => list.Connections).DistinctBy(static client => client.ClientId);
+        var connected = lists.Value.FindAll(static list => list.Connections.Count > 0);
         return facts with
         {
             // A broker that didn't answer may have the only client.
-            Clients = connected is [var first, ..]
-                ? first with { Connections = [.. all.OrderBy(static client => client.ClientId, StringComparer.Ordinal)] }
-                : isWhole ? new() : null,
+            Clients = FigureReader.Merge(connected) ?? (lists.IsWhole ? new() : null),
             // A client has one connection to each broker, so an id that a broker lists twice belongs to two clients.
             DuplicateIds =
             [
@@ -128,7 +131,7 @@ internal sealed class LagReader(string group, TimeProvider time)
     {
         var trail = _trail;
         var (arriving, consumed) = trail.Rates;
-        List<QueueLag> queues = [.. WithUnstarted(facts).Select(queue => Describe(queue.Key, queue.Value, facts, trail))];
+        List<QueueLag> queues = [.. AllQueues(facts).Select(queue => Describe(queue.Key, queue.Value, facts, trail))];
         return new()
         {
             At = time.GetUtcNow(),
@@ -141,7 +144,7 @@ internal sealed class LagReader(string group, TimeProvider time)
             Differences = facts.Differences,
             Lite = facts.Lite,
             HasOneReport = facts.IsFirstReport && queues.Exists(static queue => queue.Held is { Info.CachedMsgCount: > 0 }),
-            HasOffsets = facts.Lite is not null || _offsets.Count > 0,
+            HasOffsets = facts.Lite is not null || _offsets.Count > 0 || source.IsShortened,
             ArrivalRate = queues.Count > 0 ? arriving : null,
             ConsumeRate = queues.Count > 0 ? consumed : null,
             Queues = queues,
@@ -191,11 +194,11 @@ internal sealed class LagReader(string group, TimeProvider time)
                 .Except(_offsets.Select(static queue => queue.Key.Topic))
                 .Take(MaxTopics);
 
-    private IEnumerable<KeyValuePair<MessageQueue, ConsumeOffset>> WithUnstarted(Facts facts) =>
-        _offsets.UnionBy(facts.Unstarted, static queue => queue.Key);
+    private IEnumerable<KeyValuePair<MessageQueue, ConsumeOffset>> AllQueues(Facts facts) =>
+        _offsets.UnionBy(facts.Unobserved, static queue => queue.Key);
 
     private List<KeyValuePair<MessageQueue, ConsumeOffset>> Behind(Facts facts) =>
-        [.. WithUnstarted(facts).Where(static queue => queue.Value.ConsumerOffset < queue.Value.BrokerOffset)];
+        [.. AllQueues(facts).Where(static queue => queue.Value.ConsumerOffset < queue.Value.BrokerOffset)];
 
     /// <summary>Apache's brokers read a queue's end before the offset, so a busy group can seem to be beyond it for a moment.</summary>
     private async Task<Facts> WithEndsAsync(LagRequests ask, Facts facts, string? liteParent)
@@ -257,7 +260,7 @@ internal sealed class LagReader(string group, TimeProvider time)
         if (!isNeeded && (ids.Count < 2 || (isSame && now - facts.MembersAt < CompareInterval)))
             return facts with { Members = [], Held = [], Differences = isSame ? facts.Differences : [] };
 
-        var places = WithUnstarted(facts).ToDictionary();
+        var places = AllQueues(facts).ToDictionary();
         var members = await LagRequests.MapAsync(ids, id => ask.MemberAsync(id, withStacks: false)).ConfigureAwait(false);
         var held = members.SelectMany(member => (member.Info?.Queues ?? []).Select(queue => (queue.Key, Held: Hold(member, queue))))
             .GroupBy(static one => one.Key, static one => one.Held)
@@ -299,7 +302,8 @@ internal sealed class LagReader(string group, TimeProvider time)
 
         public IReadOnlyList<string> DuplicateIds { get; init; } = [];
 
-        public IReadOnlyList<KeyValuePair<MessageQueue, ConsumeOffset>> Unstarted { get; init; } = [];
+        /// <summary>Queues that a table omits, and those in which the group has no offsets.</summary>
+        public IReadOnlyList<KeyValuePair<MessageQueue, ConsumeOffset>> Unobserved { get; init; } = [];
 
         public LiteLag? Lite { get; init; }
 

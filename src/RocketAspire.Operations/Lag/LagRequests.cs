@@ -1,9 +1,10 @@
-using System.Text;
+using RocketAspire.Client;
 using RocketAspire.Client.Admin;
 using RocketAspire.Protocol.Bodies;
 using RocketAspire.Protocol.Headers;
 using RocketAspire.Protocol.Messages;
 using RocketAspire.Protocol.Remoting;
+using MessageQueue = RocketAspire.Protocol.Bodies.MessageQueue;
 
 namespace RocketAspire.Operations.Lag;
 
@@ -11,55 +12,27 @@ namespace RocketAspire.Operations.Lag;
 /// <param name="masters">The addresses of the masters that answer, by the names of their groups.</param>
 internal sealed class LagRequests(OperationContext call, string group, IReadOnlyDictionary<string, string> masters)
 {
-    private const int MaxParallel = 8;
+    private int _reports;
 
-    private int _count;
+    public FigureReader Reader { get; } = new(call, masters);
 
     /// <summary>How many requests the cluster has received.</summary>
-    public int Count => _count;
+    public int Count => Reader.Requests + _reports;
 
-    public static async Task<TResult[]> MapAsync<T, TResult>(IEnumerable<T> items, Func<T, Task<TResult>> read)
-    {
-        using var places = new SemaphoreSlim(MaxParallel);
-        return await Task.WhenAll(items.Select(ReadOneAsync)).ConfigureAwait(false);
-
-        async Task<TResult> ReadOneAsync(T item)
-        {
-            await places.WaitAsync().ConfigureAwait(false);
-            try
-            {
-                return await read(item).ConfigureAwait(false);
-            }
-            finally
-            {
-                places.Release();
-            }
-        }
-    }
-
-    /// <returns>The clients of each master that answered.</returns>
-    public async Task<List<ConsumerConnections>> ConnectionsAsync()
-    {
-        var lists = await MapAsync(masters.Values, address => TryAsync(async () =>
-            await call.Admin.Groups.GetConnectionsAtAsync(address, group, call.Token).ConfigureAwait(false) ?? new()))
-            .ConfigureAwait(false);
-        return [.. lists.OfType<ConsumerConnections>()];
-    }
+    public static Task<TResult[]> MapAsync<T, TResult>(IEnumerable<T> items, Func<T, Task<TResult>> read) =>
+        FewAtATime.SelectAsync(items, read, CancellationToken.None);
 
     public async Task<GroupClient> MemberAsync(string clientId, bool withStacks)
     {
-        // The client asks a name server for the brokers first.
-        Interlocked.Add(ref _count, 2);
         try
         {
-            var report = await call.Admin.Groups.GetRunningInfoAsync(group, clientId, withStacks, call.Token).ConfigureAwait(false);
-            var info = ConsumerRunningInfo.Decode(Encoding.UTF8.GetBytes(report));
+            var info = ConsumerRunningInfo.Decode((await ReportAsync(clientId, withStacks).ConfigureAwait(false)).Span);
             // The stacks are those of the whole process. Newer clients name their threads after their group.
             var all = ThreadStack.FindHandlers(info.Jstack);
             var own = all.Where(thread => thread.Name.Contains($"_{group}_", StringComparison.Ordinal)).ToList();
             return new(clientId, info with { Jstack = null }) { Handlers = own.Count > 0 ? own : all };
         }
-        catch (Exception e) when (IsFailure(e))
+        catch (Exception e) when (FigureReader.IsFailure(e))
         {
             return new(clientId, null, e.Message);
         }
@@ -68,8 +41,7 @@ internal sealed class LagRequests(OperationContext call, string group, IReadOnly
     /// <summary>Returns the queues of a topic in which the group has no offsets. All their messages count as its backlog.</summary>
     public async Task<IReadOnlyList<KeyValuePair<MessageQueue, ConsumeOffset>>> UnstartedAsync(string topic)
     {
-        Interlocked.Add(ref _count, masters.Count);
-        var queues = await TryAsync(() => call.Reader.Topics.GetStatusAsync(topic, call.Token)).ConfigureAwait(false) ?? [];
+        var queues = (await Reader.QueuesAsync(topic).ConfigureAwait(false)).Value;
         return
         [
             .. queues.Select(static one => KeyValuePair.Create(one.Key, new ConsumeOffset(one.Value.MaxOffset, one.Value.MinOffset, 0))),
@@ -80,9 +52,9 @@ internal sealed class LagRequests(OperationContext call, string group, IReadOnly
     public async Task<Dictionary<MessageQueue, DateTimeOffset>> WaitsSinceAsync(string broker, string topic, DateTimeOffset now)
     {
         var fields = new TopicGroupRequestHeader(topic, group).ToExtFields();
-        var answer = await TryAsync(async () => masters.TryGetValue(broker, out var address)
-            ? ConsumeTimeSpans.Decode((await AskAsync(address, RequestCode.QueryConsumeTimeSpan, fields).ConfigureAwait(false)).Span)
-            : null).ConfigureAwait(false);
+        var answer = await TryAsync(broker, async address =>
+            ConsumeTimeSpans.Decode((await AskAsync(address, RequestCode.QueryConsumeTimeSpan, fields).ConfigureAwait(false)).Span))
+            .ConfigureAwait(false);
         var times = new Dictionary<MessageQueue, DateTimeOffset>();
         foreach (var span in answer?.Spans ?? [])
         {
@@ -96,24 +68,20 @@ internal sealed class LagRequests(OperationContext call, string group, IReadOnly
     }
 
     /// <returns>Null when the queue's broker doesn't tell.</returns>
-    public Task<long?> EndAsync(MessageQueue queue) => TryAsync<long?>(async () =>
-        masters.TryGetValue(queue.BrokerName, out var address)
-            ? await call.Admin.GetMaxOffsetAsync(address, queue.Topic, queue.QueueId, call.Token).ConfigureAwait(false)
-            : null);
+    public Task<long?> EndAsync(MessageQueue queue) => TryAsync<long?>(queue.BrokerName, async address =>
+        await call.Admin.GetMaxOffsetAsync(address, queue.Topic, queue.QueueId, call.Token).ConfigureAwait(false));
 
-    public Task<NextMessage?> NextAsync(MessageQueue queue, long offset) => TryAsync(async () =>
-        masters.TryGetValue(queue.BrokerName, out var address)
-            ? await MessageFinder.ReadQueueAsync(call, address, (queue.Topic, queue.QueueId), offset, batch: 1)
-                .Select(static record => new NextMessage(MessageId.Create(record.StoreHost, record.PhysicalOffset), record.QueueOffset))
-                .FirstOrDefaultAsync(call.Token).ConfigureAwait(false)
-            : null);
+    public Task<NextMessage?> NextAsync(MessageQueue queue, long offset) => TryAsync(queue.BrokerName, address =>
+        MessageFinder.ReadQueueAsync(call, address, (queue.Topic, queue.QueueId), offset, batch: 1)
+            .Select(static record => new NextMessage(MessageId.Create(record.StoreHost, record.PhysicalOffset), record.QueueOffset))
+            .FirstOrDefaultAsync(call.Token).AsTask());
 
     /// <returns>Null when no broker knows lite topics of the group.</returns>
     public async Task<LiteLag?> LiteAsync()
     {
-        var answers = await MapAsync(masters.Values, address =>
-            TryAsync(() => call.Admin.Groups.GetLiteInfoAsync(address, group, call.Token))).ConfigureAwait(false);
-        if (answers.OfType<LiteGroupInfo>().ToList() is not { Count: > 0 } parts) return null;
+        var answers = await Reader.FromEachAsync(node => call.Admin.Groups.GetLiteInfoAsync(node.Address, group, call.Token))
+            .ConfigureAwait(false);
+        if (answers.Value.Values is not { Count: > 0 } parts) return null;
         var longest = parts.SelectMany(static part => part.Longest)
             .AggregateBy(static one => one.Key, 0L, static (sum, one) => sum + one.Value);
         return new(
@@ -122,21 +90,31 @@ internal sealed class LagRequests(OperationContext call, string group, IReadOnly
             [.. longest.OrderByDescending(static one => one.Value).Take(LiteGroupInfo.MaxLiteTopics)]);
     }
 
-    private static bool IsFailure(Exception e) => AdminCalls.IsRefusal(e) || e is FormatException or ObjectDisposedException;
+    /// <summary>A broker relays the request to the client, which may be connected to some of the brokers only.</summary>
+    private async Task<ReadOnlyMemory<byte>> ReportAsync(string clientId, bool withStacks)
+    {
+        RocketMQException refusal = new RocketMQBrokerNotFoundException(null);
+        foreach (var address in masters.Values)
+        {
+            try
+            {
+                Interlocked.Increment(ref _reports);
+                var fields = new GetConsumerRunningInfoRequestHeader(group, clientId, withStacks).ToExtFields();
+                return await AskAsync(address, RequestCode.GetConsumerRunningInfo, fields).ConfigureAwait(false);
+            }
+            catch (RocketMQResponseException e)
+            {
+                refusal = e;
+            }
+        }
+
+        throw refusal;
+    }
 
     private async Task<ReadOnlyMemory<byte>> AskAsync(string address, int code, ExtFields fields) =>
         (await call.Connection.DemandAsync(address, RemotingCommand.CreateRequest(code, fields), call.Token).ConfigureAwait(false)).Body;
 
-    private async Task<T?> TryAsync<T>(Func<Task<T>> ask)
-    {
-        Interlocked.Increment(ref _count);
-        try
-        {
-            return await ask().ConfigureAwait(false);
-        }
-        catch (Exception e) when (IsFailure(e))
-        {
-            return default;
-        }
-    }
+    private async Task<T?> TryAsync<T>(string broker, Func<string, Task<T>> ask) =>
+        (await Reader.FromEachAsync(node => ask(node.Address), name => name == broker).ConfigureAwait(false))
+            .Value.GetValueOrDefault(broker);
 }

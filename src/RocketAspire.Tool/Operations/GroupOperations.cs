@@ -1,5 +1,7 @@
 using RocketAspire.Client;
+using RocketAspire.Client.Admin;
 using RocketAspire.Operations;
+using RocketAspire.Operations.Lag;
 using RocketAspire.Protocol.Bodies;
 using RocketAspire.Protocol.Messages;
 using RocketAspire.Tool.Output;
@@ -55,18 +57,23 @@ internal static class GroupOperations
 
     private static async Task<IAnswer> ListAsync(OperationCall call)
     {
-        var groups = await call.Reader.Groups.ListAsync(call.Token).ConfigureAwait(false);
+        var figures = new FigureReader(call, await call.Admin.Brokers.ListAsync(call.Token).ConfigureAwait(false));
+        // Both wait for a silent broker at the same time.
+        var listing = call.Reader.Groups.ListAsync(call.Token);
+        await Task.WhenAll(listing, figures.LoadTopicsAsync()).ConfigureAwait(false);
+        var names = (await listing.ConfigureAwait(false)).Select(static group => group.Name)
+            .Where(name => (call.Get(All) || !GroupNames.IsSystem(name)) && call.IsInNamespace(name))
+            .Where(name => call.Get(Filter) is not { } text || name.Contains(text, StringComparison.OrdinalIgnoreCase))
+            .ToList();
+        if (names.Count > ProgressTable.FewGroups && figures.Uneven is { } uneven)
+            await figures.LoadProgressAsync(uneven).ConfigureAwait(false);
+        var rows = new RowReader(call);
+        var states = await FewAtATime
+            .SelectAsync(names, name => rows.TryAsync($"group {name}", () => StateAsync(figures, rows, name)), call.Token)
+            .ConfigureAwait(false);
+        rows.Report();
         var table = new AnswerTable("there is no consumer group", "group", "clients", "type", "backlog", "consumedPerSecond");
-        var reader = new RowReader(call);
-        var rows = await Task.WhenAll(groups
-            .Where(group => (call.Get(All) || !GroupNames.IsSystem(group.Name)) && call.IsInNamespace(group.Name))
-            .Where(group => call.Get(Filter) is not { } text || group.Name.Contains(text, StringComparison.OrdinalIgnoreCase))
-            .Select(async group => (
-                group.Name,
-                State: await reader.TryAsync($"group {group.Name}", () => StateAsync(call, group.Name)).ConfigureAwait(false))))
-                    .ConfigureAwait(false);
-        reader.Report();
-        foreach (var (name, state) in rows)
+        foreach (var (name, state) in names.Zip(states))
         {
             if (state is not var (clients, progress))
             {
@@ -80,15 +87,15 @@ internal static class GroupOperations
         return table;
     }
 
-    private static async Task<GroupState> StateAsync(OperationCall call, string group) => new(
-        await call.Reader.Groups.GetConnectionsAsync(group, call.Token).ConfigureAwait(false),
-        await call.Reader.Groups.GetProgressAsync(group, null, call.Token).ConfigureAwait(false));
+    private static async Task<GroupState> StateAsync(FigureReader figures, RowReader rows, string group) => new(
+        FigureReader.Merge(await rows.TakeAsync(figures.ClientsAsync(group)).ConfigureAwait(false)),
+        await rows.TakeAsync(figures.ProgressAsync(group)).ConfigureAwait(false));
 
     private static async Task<IAnswer> ShowAsync(OperationCall call)
     {
         var name = call.Need(Group);
-        var group = await Lookup.GroupAsync(call, name).ConfigureAwait(false);
-        var (clients, progress) = await StateAsync(call, name).ConfigureAwait(false);
+        var (group, figures, _) = await LagOperations.FindAsync(call, name).ConfigureAwait(false);
+        var (clients, progress) = await StateAsync(figures, new(call), name).ConfigureAwait(false);
         var facts = new AnswerFacts()
             .With("group", name)
             .With("clients", CountOf(call, clients))

@@ -1,4 +1,4 @@
-using System.Collections.Concurrent;
+using RocketAspire.Client;
 using RocketAspire.Operations;
 using RocketAspire.Operations.Lag;
 using RocketAspire.Protocol.Messages;
@@ -25,42 +25,65 @@ internal static class LagOperations
         },
     ];
 
-    private static async Task<IAnswer> WhyAsync(OperationCall call)
+    /// <summary>Finds a group, and opens a reader that has already met the silent brokers, so that they cost one timeout.</summary>
+    public static async Task<(GroupSummary Group, FigureReader Figures, IReadOnlyList<BrokerEndpoint> Brokers)> FindAsync(
+        OperationCall call, string name)
     {
-        var group = await Lookup.GroupAsync(call, call.Need(Group)).ConfigureAwait(false);
-        var reader = new LagReader(group.Name, TimeProvider.System) { IsDetailed = true, MembersInterval = TimeSpan.Zero };
-        var lag = await ReadAsync(call, group, reader).ConfigureAwait(false);
-        if (lag.Backlog > 0)
-        {
-            await Task.Delay(TimeSpan.FromSeconds(call.Get(Watch) ?? WatchSeconds), call.Token).ConfigureAwait(false);
-            lag = await ReadAsync(call, group, reader).ConfigureAwait(false);
-        }
-
-        if (lag.Backlog == 0)
-        {
-            var waiting = await WaitingCounts.ReadAsync(call).ConfigureAwait(false);
-            lag = lag with { WaitingRetries = waiting.Of(TopicNames.Retry(group.Name)), MayHavePops = waiting.HasPops(group.Name) };
-        }
-
-        return Present(group.Name, lag, call.IsComplete);
+        var brokers = await call.Admin.Brokers.ListAsync(call.Token).ConfigureAwait(false);
+        var figures = new FigureReader(call, brokers);
+        var finding = Lookup.GroupAsync(call, name);
+        await Task.WhenAll(finding, figures.LoadTopicsAsync()).ConfigureAwait(false);
+        return (await finding.ConfigureAwait(false), figures, brokers);
     }
 
-    private static async Task<GroupLag> ReadAsync(OperationCall call, Client.GroupSummary group, LagReader reader)
+    private static async Task<IAnswer> WhyAsync(OperationCall call)
     {
-        var silent = new ConcurrentDictionary<string, Exception>(StringComparer.Ordinal);
-        var admin = call.Admin.WithGaps((broker, reason) => silent[broker.BrokerName] = reason);
-        var progress = await admin.Groups.GetProgressAsync(group.Name, null, call.Token).ConfigureAwait(false);
-        var letters = await call.Reader.Topics.GetStatusAsync(TopicNames.Dlq(group.Name), call.Token).ConfigureAwait(false);
-        var brokers = await call.Admin.Brokers.ListAsync(call.Token).ConfigureAwait(false);
-        var masters = brokers.Where(one => one.IsMaster && !silent.ContainsKey(one.BrokerName))
-            .ToDictionary(static one => one.BrokerName, static one => one.Address, StringComparer.Ordinal);
-        List<string> missing = [.. brokers.Select(static one => one.BrokerName).Except(masters.Keys)];
-        foreach (var name in missing)
-            call.Session.AddGap(name, silent.GetValueOrDefault(name) ?? new Client.RocketMQBrokerNotFoundException(name));
-        var source = new LagSource(masters, missing, [.. group.Configs.Values], DeadLetterStock.Of(letters));
-        reader.Observe(progress.Queues);
-        await reader.AskAsync(call, source).ConfigureAwait(false);
-        return reader.Explain(source);
+        var (group, figures, brokers) = await FindAsync(call, call.Need(Group)).ConfigureAwait(false);
+        var reader = new LagReader(group.Name, TimeProvider.System) { IsDetailed = true, MembersInterval = TimeSpan.Zero };
+        var source = await ReadAsync().ConfigureAwait(false);
+        if (reader.Explain(source).Backlog > 0)
+        {
+            await Task.Delay(TimeSpan.FromSeconds(call.Get(Watch) ?? WatchSeconds), call.Token).ConfigureAwait(false);
+            source = await ReadAsync().ConfigureAwait(false);
+        }
+
+        var lag = reader.Explain(source);
+        if (lag.Backlog == 0) lag = await WithRetriesAsync(call, group.Name, lag, source).ConfigureAwait(false);
+        // The session also knows broker groups of which no node is registered. Its name of a gap may have words around a group's name.
+        var others = call.Session.Gaps.Select(static gap => gap.Key).Where(gap => !gap.Split(' ').Intersect(source.Missing).Any());
+        return Present(group.Name, lag with { Missing = [.. source.Missing, .. others] }, call.IsComplete);
+
+        async Task<LagSource> ReadAsync()
+        {
+            var (rows, reading) = (new RowReader(call), figures.ProgressAsync(group.Name));
+            reader.Observe((await rows.TakeAsync(reading).ConfigureAwait(false)).Queues);
+            var gaps = (await reading.ConfigureAwait(false)).Gaps;
+            var masters = brokers.Where(one => one.IsMaster && !gaps.ContainsKey(one.BrokerName))
+                .ToDictionary(static one => one.BrokerName, static one => one.Address, StringComparer.Ordinal);
+            // An account may be refused the statistics of a topic that doesn't exist.
+            var topic = TopicNames.Dlq(group.Name);
+            var holders = (await call.Reader.GetRouteAsync(topic, call.Token).ConfigureAwait(false))?.BrokerDatas ?? [];
+            bool IsAsked(string broker) => masters.ContainsKey(broker) && holders.Any(one => one.BrokerName == broker);
+            var letters = await rows.TakeAsync(figures.QueuesAsync(topic, IsAsked)).ConfigureAwait(false);
+            List<string> missing = [.. brokers.Select(static one => one.BrokerName).Except(masters.Keys)];
+            var read = new LagSource(masters, missing, [.. group.Configs.Values], DeadLetterStock.Of(letters)) { Uneven = figures.Uneven };
+            await reader.AskAsync(call, read).ConfigureAwait(false);
+            return read;
+        }
+    }
+
+    private static async Task<GroupLag> WithRetriesAsync(OperationCall call, string group, GroupLag lag, LagSource source)
+    {
+        // The full count would wait for a silent broker again.
+        var counting = call.IsComplete ? WaitingCounts.ReadAsync(call) : WaitingCounts.ReadSomeDelayedAsync(call, source.Masters.Values);
+        var waiting = await counting.ConfigureAwait(false);
+        if (!waiting.IsComplete) call.Note("not all delayed messages could be counted, so more retries of the group may wait");
+        return lag with
+        {
+            WaitingRetries = waiting.Of(TopicNames.Retry(group)),
+            MayHaveMoreRetries = !waiting.IsComplete || !call.IsComplete,
+            MayHavePops = waiting.HasPops(group),
+        };
     }
 
     private static AnswerFacts Present(string group, GroupLag lag, bool isComplete)
@@ -70,7 +93,8 @@ internal static class LagOperations
         var cause = LagCause.Of(lag);
         var behind = lag.Queues.Where(static queue => queue.Backlog > 0)
             .OrderByDescending(queue => queue.Stuck(lag.At)).ThenByDescending(static queue => queue.Backlog).ToList();
-        var queues = new AnswerTable("none has a backlog", "topic", "broker", "queue", "backlog", "delaySeconds", "client", "stuck").With(
+        var none = isComplete ? "none has a backlog" : "none of the brokers that answered has a backlog";
+        var queues = new AnswerTable(none, "topic", "broker", "queue", "backlog", "delaySeconds", "client", "stuck").With(
             behind.Take(MaxQueues),
             one => [
                 one.Queue.Topic, one.Queue.BrokerName, one.Queue.QueueId, one.Backlog, Seconds(one.Delay(lag.At)),
@@ -80,7 +104,7 @@ internal static class LagOperations
             .With("state", char.ToLowerInvariant(cause.State.ToString()[0]) + cause.State.ToString()[1..])
             .With("inTrouble", cause.IsTrouble)
             .With("advice", cause.Advice)
-            .With("clients", lag.Clients?.Connections.Count)
+            .With("clients", Known(lag.Clients?.Connections.Count))
             .With("backlog", lag.Backlog is { } backlog ? AtLeast.Of(backlog, isComplete) : null)
             .With("delaySeconds", Known(Seconds(lag.Delay)))
             .With("arrivingPerSecond", lag.ArrivalRate)
@@ -91,7 +115,7 @@ internal static class LagOperations
         if (lag.Missing.Count > 0) facts.With("missingBrokers", lag.Missing);
         if (lag.Lite is { } lite)
         {
-            var table = new AnswerTable("none has a backlog", "liteTopic", "backlog");
+            var table = new AnswerTable(none, "liteTopic", "backlog");
             facts.With("liteTopics", table.With(lite.Longest, static one => [one.Key, one.Value]));
         }
         var threads = lag.Members.SelectMany(static member => member.Handlers.Select(thread => (member.ClientId, Thread: thread))).ToList();

@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using System.Runtime.ExceptionServices;
 using RocketAspire.Client.Admin;
+using RocketAspire.Operations.Lag;
 using RocketAspire.Tool.Connections;
 using RocketAspire.Tool.Output;
 
@@ -27,6 +28,19 @@ internal sealed class RowReader(OperationCall call)
             _failures.Enqueue((subject, e));
             return null;
         }
+    }
+
+    /// <summary>Makes the gaps those of the command. When no broker has answered, it throws the first failure instead.</summary>
+    public async Task<T> TakeAsync<T>(Task<Gathered<T>> reading)
+    {
+        var read = await reading.ConfigureAwait(false);
+        foreach (var (broker, reason) in read.Gaps.OrderBy(static gap => gap.Key, StringComparer.Ordinal))
+        {
+            if (!read.HasAnswer) ExceptionDispatchInfo.Throw(reason);
+            call.Session.AddGap(broker, reason);
+        }
+
+        return read.Value;
     }
 
     /// <summary>Names the failed rows, and sets the exit code of their failure. When all have failed, it throws that.</summary>

@@ -1,77 +1,98 @@
 using RocketAspire.Client;
+using RocketAspire.Client.Admin;
 using RocketAspire.Operations;
+using RocketAspire.Operations.Lag;
 using RocketAspire.Protocol.Messages;
 using RocketAspire.Tool.Output;
-using WireQueue = RocketAspire.Protocol.Bodies.MessageQueue;
 
 namespace RocketAspire.Tool.Operations;
 
 /// <summary><c>broker stats</c>: the rate of each topic and group, and their messages since local midnight.</summary>
 /// <remarks>The sums come from offsets, because a broker's daily counter starts anew with the broker and stays zero for an hour.</remarks>
-internal static class TopicRates
+internal sealed class TopicRates(OperationCall call, FigureReader figures)
 {
+    private readonly RowReader _rows = new(call);
+
     public static async Task<IAnswer> ReadAsync(OperationCall call)
     {
-        var serving = (await call.Admin.Brokers.ListAsync(call.Token).ConfigureAwait(false))
-            .DistinctBy(static one => one.BrokerName).ToList();
-        if (serving.Count == 0) throw new RocketMQBrokerNotFoundException(null);
-        var own = await TopicOperations.OwnTopicsAsync(call.Admin, call.Token).ConfigureAwait(false);
-        var reader = new RowReader(call);
-        var rows = new List<(string Topic, string? Group, Figures? Figures)>();
-        foreach (var topic in (await call.Admin.GetTopicsAsync(call.Token).ConfigureAwait(false)).Except(own).Order(StringComparer.Ordinal))
-        {
-            if (topic.StartsWith('%') || TopicNames.IsInternal(topic)) continue;
-            var state = await reader.TryAsync($"topic {topic}", () => OfTopicAsync(call, serving, topic)).ConfigureAwait(false);
-            rows.Add((topic, null, state is null ? null : new(state.Rate, state.Today.Sum(static one => one.Skipped))));
-            foreach (var group in state?.Groups ?? [])
-            {
-                var figures = await reader
-                    .TryAsync($"group {group} in {topic}", () => OfGroupAsync(call, serving, topic, group, state!.Today))
-                    .ConfigureAwait(false);
-                rows.Add((topic, group, figures));
-            }
-        }
-
-        reader.Report();
-        return new AnswerTable("there is no topic", "topic", "group", "perSecond", "today").With(rows, row => row.Figures is { } known
+        var brokers = await call.Admin.Brokers.ListAsync(call.Token).ConfigureAwait(false);
+        if (brokers.Count == 0) throw new RocketMQBrokerNotFoundException(null);
+        var topics = (await call.Reader.GetTopicsAsync(call.Token).ConfigureAwait(false))
+            .Except(await TopicOperations.OwnTopicsAsync(call.Admin, call.Token).ConfigureAwait(false))
+            .Where(static topic => !topic.StartsWith('%') && !TopicNames.IsInternal(topic))
+            .Order(StringComparer.Ordinal);
+        var rows = await new TopicRates(call, new(call, brokers)).RowsAsync([.. topics]).ConfigureAwait(false);
+        return new AnswerTable("there is no topic", "topic", "group", "perSecond", "today").With(rows, row => row.Sums is { } known
             ? [row.Topic, row.Group, call.IsComplete ? known.Rate : null, AtLeast.Of(known.Today, call.IsComplete)]
             : [row.Topic, row.Group, AtLeast.Unknown, AtLeast.Unknown]);
     }
 
-    private static async Task<TopicState> OfTopicAsync(OperationCall call, List<BrokerEndpoint> serving, string topic) => new(
-        await TodayAsync(call, serving, topic).ConfigureAwait(false),
-        await RateAsync(call, serving, "TOPIC_PUT_NUMS", topic).ConfigureAwait(false),
-        await call.Reader.Topics.GetConsumerGroupsAsync(topic, call.Token).ConfigureAwait(false));
-
-    private static async Task<Figures> OfGroupAsync(
-        OperationCall call, List<BrokerEndpoint> serving, string topic, string group, IReadOnlyList<OffsetMove> today)
+    private async Task<List<Row>> RowsAsync(List<string> topics)
     {
-        var offsets = (await call.Reader.Groups.GetProgressAsync(group, topic, call.Token).ConfigureAwait(false)).Queues.ToDictionary();
-        return new(
-            await RateAsync(call, serving, "GROUP_GET_NUMS", $"{topic}@{group}").ConfigureAwait(false),
-            today.Sum(one => (one with { To = offsets.GetValueOrDefault(one.Queue)?.ConsumerOffset ?? 0 }).Skipped));
+        await figures.LoadTopicsAsync().ConfigureAwait(false);
+        if (topics.Count > ProgressTable.FewGroups && figures.Uneven is { } uneven)
+            await figures.LoadProgressAsync(uneven).ConfigureAwait(false);
+        var rows = await FewAtATime.SelectAsync(topics, RowsOfAsync, call.Token).ConfigureAwait(false);
+        _rows.Report();
+        return [.. rows.SelectMany(static ofTopic => ofTopic)];
     }
 
-    /// <summary>Returns the range of today's messages in each queue that has some.</summary>
-    private static async Task<IReadOnlyList<OffsetMove>> TodayAsync(OperationCall call, List<BrokerEndpoint> serving, string topic)
+    private async Task<List<Row>> RowsOfAsync(string topic)
+    {
+        var state = await _rows.TryAsync($"topic {topic}", () => OfTopicAsync(topic)).ConfigureAwait(false);
+        if (state is null) return [new(topic, null, null)];
+        List<Row> rows = [new(topic, null, new(state.Rate, state.Today.Sum(static one => one.Skipped)))];
+        foreach (var group in state.Groups)
+        {
+            var sums = await _rows.TryAsync($"group {group} in {topic}", () => OfGroupAsync(topic, group, state)).ConfigureAwait(false);
+            rows.Add(new(topic, group, sums));
+        }
+
+        return rows;
+    }
+
+    private async Task<TopicState> OfTopicAsync(string topic)
     {
         var midnight = new DateTimeOffset(DateTime.Today);
-        var queues = (await call.Reader.Topics.GetStatusAsync(topic, call.Token).ConfigureAwait(false))
-            .Where(one => one.Value.LastUpdateTimestamp >= midnight.ToUnixTimeMilliseconds()).ToLookup(static one => one.Key.BrokerName);
-        var found = await call.FromEachAsync(serving, broker => Task.WhenAll(queues[broker.BrokerName].Select(async one =>
-            new OffsetMove(one.Key, await FirstAsync(broker, one.Key).ConfigureAwait(false), one.Value.MaxOffset)))).ConfigureAwait(false);
-        return [.. found.SelectMany(static one => one.Answer ?? [])];
+        var queues = (await _rows.TakeAsync(figures.QueuesAsync(topic)).ConfigureAwait(false)).ToLookup(static one => one.Key.BrokerName);
+        var today = await _rows.TakeAsync(figures.FromEachAsync(TodayAsync, queues.Contains)).ConfigureAwait(false);
+        var groups = await _rows
+            .TakeAsync(figures.FromEachAsync(node => call.Admin.Topics.GroupsAtAsync(node.Address, topic, call.Token), queues.Contains))
+            .ConfigureAwait(false);
+        return new(
+            [.. today.Values.SelectMany(static ranges => ranges)],
+            await _rows.TakeAsync(figures.RateAsync("TOPIC_PUT_NUMS", topic, queues.Contains)).ConfigureAwait(false),
+            new(groups.Values.SelectMany(static names => names), StringComparer.Ordinal),
+            queues.Contains);
 
-        Task<long> FirstAsync(BrokerEndpoint broker, WireQueue queue) =>
-            call.Admin.Topics.SearchOffsetAsync(broker.Address, topic, queue.QueueId, midnight, call.Token);
+        async Task<List<OffsetMove>> TodayAsync(BrokerEndpoint node)
+        {
+            var ranges = new List<OffsetMove>();
+            foreach (var (queue, bounds) in queues[node.BrokerName])
+            {
+                if (bounds.LastUpdateTimestamp < midnight.ToUnixTimeMilliseconds()) continue;
+                var first = await call.Admin.Topics.SearchOffsetAsync(node.Address, topic, queue.QueueId, midnight, call.Token)
+                    .ConfigureAwait(false);
+                ranges.Add(new(queue, first, bounds.MaxOffset));
+            }
+
+            return ranges;
+        }
     }
 
-    private static async Task<double> RateAsync(OperationCall call, List<BrokerEndpoint> serving, string counter, string key) =>
-        (await call.FromEachAsync(serving, one => call.Admin.Brokers.GetStatsAsync(one.Address, counter, key, call.Token))
-            .ConfigureAwait(false))
-            .Sum(static one => one.Answer?.Minute.Tps ?? 0);
+    private async Task<Sums> OfGroupAsync(string topic, string group, TopicState state)
+    {
+        var offsets = (await _rows.TakeAsync(figures.ProgressAsync(group)).ConfigureAwait(false)).Queues.ToDictionary();
+        return new(
+            await _rows.TakeAsync(figures.RateAsync("GROUP_GET_NUMS", $"{topic}@{group}", state.IsAt)).ConfigureAwait(false),
+            state.Today.Sum(one => (one with { To = offsets.GetValueOrDefault(one.Queue)?.ConsumerOffset ?? 0 }).Skipped));
+    }
 
-    private sealed record TopicState(IReadOnlyList<OffsetMove> Today, double Rate, IReadOnlyCollection<string> Groups);
+    /// <param name="Today">The range of today's messages in each queue that has some.</param>
+    /// <param name="IsAt">Whether a broker group has the topic.</param>
+    private sealed record TopicState(List<OffsetMove> Today, double Rate, SortedSet<string> Groups, Func<string, bool> IsAt);
 
-    private sealed record Figures(double Rate, long Today);
+    private sealed record Sums(double Rate, long Today);
+
+    private sealed record Row(string Topic, string? Group, Sums? Sums);
 }
