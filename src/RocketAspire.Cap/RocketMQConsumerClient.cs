@@ -33,6 +33,7 @@ internal sealed class RocketMQConsumerClient(
     // CAP's names by their topics.
     private readonly Dictionary<string, string> _names = new(StringComparer.Ordinal);
 
+    private readonly Lock _gate = new();
     private RocketMQClient? _client;
 
     public BrokerAddress BrokerAddress => new("RocketMQ", _options.ConnectionString);
@@ -62,8 +63,8 @@ internal sealed class RocketMQConsumerClient(
     {
         // After CAP has started its clients again, it no longer ends them with the application.
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, applicationStopped);
-        foreach (var shared in _names.Keys.GroupBy(topic => _options.GroupName(group, topic), StringComparer.Ordinal))
-            _consumers.Enqueue((shared.Key, await JoinAsync(shared.Key, [.. shared], stop.Token).ConfigureAwait(false)));
+        var groups = _names.Keys.GroupBy(topic => _options.GroupName(group, topic), StringComparer.Ordinal).ToList();
+        await InSequenceAsync(groups.Select(shared => JoinAsync(shared.Key, [.. shared], stop.Token))).ConfigureAwait(false);
         await _stopping.Task.WaitAsync(stop.Token).ConfigureAwait(false);
     }
 
@@ -90,16 +91,37 @@ internal sealed class RocketMQConsumerClient(
         }
     }
 
-    private Task<RocketMQConsumer> JoinAsync(string consumerGroup, string[] topics, CancellationToken cancellationToken)
+    /// <param name="steps">Starts each step when it is enumerated.</param>
+    private async Task InSequenceAsync(IEnumerable<Task> steps)
     {
-        return JoinRetries.RunAsync(consumerGroup, AttemptAsync, Retries, TimeProvider.System, _logger, cancellationToken);
+        var (sequence, started) = (new StartSequence(), new List<Task>());
+        foreach (var step in steps)
+        {
+            started.Add(step);
+            var timeout = _client?.Connection.Options.RequestTimeout ?? TimeSpan.Zero;
+            await sequence.WaitAsync(step, timeout, CancellationToken.None).ConfigureAwait(false);
+            if (step.IsFaulted || step.IsCanceled) break;
+        }
+
+        await Task.WhenAll(started).ConfigureAwait(false);
+    }
+
+    private async Task JoinAsync(string consumerGroup, string[] topics, CancellationToken cancellationToken)
+    {
+        var consumer = await JoinRetries.RunAsync(consumerGroup, AttemptAsync, Retries, TimeProvider.System, _logger, cancellationToken)
+            .ConfigureAwait(false);
+        _consumers.Enqueue((consumerGroup, consumer));
 
         async ValueTask<RocketMQConsumer> AttemptAsync()
         {
             var options = OptionsOf(consumerGroup, topics);
             var setup = services.GetRequiredService<TopicSetup>();
-            foreach (var topic in _options.CreateTopics ? topics : [])
-                await setup.CreateAsync(options.Namespace, topic, cancellationToken).ConfigureAwait(false);
+            if (_options.CreateTopics)
+            {
+                await InSequenceAsync(topics.Select(topic => setup.CreateAsync(options.Namespace, topic, cancellationToken)))
+                    .ConfigureAwait(false);
+            }
+
             return await RocketMQConsumer.StartAsync(
                 options,
                 (message, token) => HandleAsync(message, _names[message.Topic], token),
@@ -125,7 +147,7 @@ internal sealed class RocketMQConsumerClient(
             LoggerFactory = _logs,
         });
         made = _options.ConfigureConsumer?.Invoke(made) ?? made;
-        return made with { Client = _client ??= made.CreateClient() };
+        lock (_gate) return made with { Client = _client ??= made.CreateClient() };
     }
 
     private async ValueTask<ConsumeResult> HandleAsync(RocketMQReceivedMessage message, string name, CancellationToken cancellationToken)

@@ -173,6 +173,25 @@ internal static partial class Log
         "The producer of {Connection} can't start with the application, and answers no checks of transactions until it is first used")]
     public static partial void ProducerNotStarted(ILogger logger, string connection, Exception exception);
 
+    [LoggerMessage(240, LogLevel.Warning,
+        "Consumer {Group} stops without storing its progress at {Broker}, so the group may receive messages again: {Reason}")]
+    public static partial void ProgressNotStored(ILogger logger, string group, string broker, string reason);
+
+    [LoggerMessage(241, LogLevel.Warning,
+        "No name server lists these assigned queues of consumer {Group}: {Queues}. It reads them once they exist: check their names")]
+    public static partial void QueuesUnknown(ILogger logger, string group, string queues);
+
+    [LoggerMessage(242, LogLevel.Warning,
+        "Consumer {Group} doesn't subscribe to {Topic}, so the pause holds only a later subscription. Check the topic's name")]
+    public static partial void UnknownTopicPaused(ILogger logger, string group, string topic);
+
+    [LoggerMessage(243, LogLevel.Warning, "Consumer {Group} still waits for its queues or their start offsets: {Reason}")]
+    public static partial void AssignmentOverdue(ILogger logger, string group, string reason);
+
+    [LoggerMessage(244, LogLevel.Warning, "A search in {Topic} has reached the limit of one broker's answer, so its result may lack "
+        + "messages. Search a shorter time, or read the topic with ScanAsync")]
+    public static partial void SearchCut(ILogger logger, string topic);
+
     [LoggerMessage(60, LogLevel.Warning, "The offset file {Path} is damaged. The consumer uses its newest intact copy. Damage: {Damage}")]
     public static partial void OffsetFileDamaged(ILogger logger, string path, string damage);
 

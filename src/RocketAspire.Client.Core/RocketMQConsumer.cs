@@ -131,6 +131,13 @@ public sealed class RocketMQConsumer : IAsyncDisposable
     /// are sent afterwards are not missed, regardless of <see cref="RocketMQConsumerOptions.ConsumeFromWhere"/>. If you start several
     /// members of a group, wait for each of them.
     /// </summary>
+    /// <remarks>
+    /// While a queue's start or lock depends on a broker that doesn't answer, the wait lasts until that broker returns or the name servers
+    /// remove it. The consumer logs a warning, and reads its other queues meanwhile.
+    /// </remarks>
+    /// <exception cref="RocketMQResponseException">
+    /// A broker has refused the account for five request timeouts (15 s by default). The consumer keeps trying, so you can wait again.
+    /// </exception>
     /// <exception cref="OperationCanceledException">The caller cancelled, or the consumer was disposed.</exception>
     public Task WaitUntilAssignedAsync(CancellationToken cancellationToken = default) => _session.WaitUntilAssignedAsync(cancellationToken);
 
@@ -142,7 +149,7 @@ public sealed class RocketMQConsumer : IAsyncDisposable
     public ValueTask SubscribeAsync(TopicSubscription subscription, CancellationToken cancellationToken = default)
     {
         _options.Routes?.Subscribing(subscription);
-        return _session.SubscribeAsync(SubscriptionBuilder.Build(subscription, _options.Namespace, Client.Time), cancellationToken);
+        return _session.SubscribeAsync([SubscriptionBuilder.Build(subscription, _options.Namespace, Client.Time)], cancellationToken);
     }
 
     /// <summary>
@@ -178,6 +185,7 @@ public sealed class RocketMQConsumer : IAsyncDisposable
     public void PauseTopics(params string[] topics)
     {
         _session.Pauses.Set(topics.Select(Wire), paused: true);
+        WarnOfUnsubscribed(topics);
         Paused(string.Join(", ", topics));
     }
 
@@ -199,6 +207,7 @@ public sealed class RocketMQConsumer : IAsyncDisposable
     public void PauseQueues(params MessageQueue[] queues)
     {
         _session.Pauses.Set(queues.Select(Wire), paused: true);
+        WarnOfUnsubscribed(queues.Select(static queue => queue.Topic));
         Paused(string.Join(", ", queues.AsEnumerable()));
     }
 
@@ -230,6 +239,12 @@ public sealed class RocketMQConsumer : IAsyncDisposable
     private string Wire(string topic) => Namespaces.Wrap(_options.Namespace, topic);
 
     private MessageQueue Wire(MessageQueue queue) => queue with { Topic = Wire(queue.Topic) };
+
+    private void WarnOfUnsubscribed(IEnumerable<string> topics)
+    {
+        foreach (var topic in topics.Distinct().Where(topic => _session.SubscriptionOf(Wire(topic)) is null))
+            Log.UnknownTopicPaused(_logger, Group, topic);
+    }
 
     private void Paused(string what)
     {

@@ -15,6 +15,7 @@ namespace RocketAspire.Client;
 /// </summary>
 public sealed class RocketMQLitePullConsumer : IAsyncDisposable
 {
+    private readonly ILogger _logger;
     private readonly PayloadWarnings _warnings;
     private readonly Channel<ConsumerQueue> _readyQueues = Channel.CreateUnbounded<ConsumerQueue>();
     private readonly SemaphoreSlim _assigning = new(1, 1);
@@ -32,7 +33,7 @@ public sealed class RocketMQLitePullConsumer : IAsyncDisposable
     {
         _options = options;
         _selectsQueues = options.Subscriptions.Count == 0;
-        var logger = SafeLoggerFactory.Of(options.LoggerFactory ?? client.LoggerFactory).CreateLogger<RocketMQLitePullConsumer>();
+        var logger = _logger = SafeLoggerFactory.Of(options.LoggerFactory ?? client.LoggerFactory).CreateLogger<RocketMQLitePullConsumer>();
         _warnings = PayloadWarnings.Of(options.LoggerFactory ?? client.LoggerFactory);
         IgnoredOptions.Report(options, logger);
         var group = Namespaces.Wrap(options.Namespace, options.Group);
@@ -112,6 +113,7 @@ public sealed class RocketMQLitePullConsumer : IAsyncDisposable
         (await Client.Routes.GetAsync(Namespaces.Wrap(_options.Namespace, topic), cancellationToken).ConfigureAwait(false))?.Readable ?? [];
 
     /// <summary>Replaces the set of queues that this consumer reads. Each new queue starts at the group's stored progress.</summary>
+    /// <remarks>If no name server lists a queue, the consumer logs a warning and reads the queue once it exists.</remarks>
     /// <exception cref="InvalidOperationException">The consumer has subscriptions, so the group distributes the queues.</exception>
     public async ValueTask AssignAsync(IReadOnlyCollection<MessageQueue> queues, CancellationToken cancellationToken = default)
     {
@@ -127,11 +129,11 @@ public sealed class RocketMQLitePullConsumer : IAsyncDisposable
             var wanted = queues
                 .Select(queue => queue with { Topic = Namespaces.Wrap(_options.Namespace, queue.Topic) })
                 .ToLookup(static queue => queue.Topic);
-            foreach (var topic in wanted)
-            {
-                var subscription = SubscriptionBuilder.Build(topic.Key, null, Client.Time);
-                await _session.SubscribeAsync(subscription, cancellationToken).ConfigureAwait(false);
-            }
+            var subscriptions = wanted.Select(topic => SubscriptionBuilder.Build(topic.Key, null, Client.Time)).ToList();
+            if (subscriptions.Count > 0) await _session.SubscribeAsync(subscriptions, cancellationToken).ConfigureAwait(false);
+            var unknown = wanted.SelectMany(static topic => topic).Except(Client.Routes.All.SelectMany(static topic => topic.Readable));
+            foreach (var topic in unknown.GroupBy(static queue => queue.Topic))
+                Log.QueuesUnknown(_logger, Group, string.Join(", ", topic));
 
             foreach (var topic in _session.Queues.Topics.Union(wanted.Select(static topic => topic.Key)).ToList())
             {
@@ -209,12 +211,16 @@ public sealed class RocketMQLitePullConsumer : IAsyncDisposable
     /// Stores the progress of all messages read so far at the brokers. The current message is included if you call this from the reading
     /// loop, or from a task that the loop started for this message. It isn't included if other code commits, such as a timer.
     /// </summary>
-    /// <remarks>If a broker refuses the commit or can't be reached, the consumer logs the failure, and this method doesn't throw.</remarks>
+    /// <remarks>
+    /// If a broker refuses the commit or can't be reached, this method doesn't throw. The consumer logs a warning and repeats the commit in
+    /// the background. <see cref="GetCommittedAsync"/> returns what the broker has stored.
+    /// </remarks>
     public async ValueTask CommitAsync(CancellationToken cancellationToken = default)
     {
         if (_current is { } current && current.Turn == _flow.Value) current.Queue.Finish([current.Message], null);
         foreach (var queue in _session.Queues.All) _session.Offsets.Note(queue.Queue, queue.Progress);
-        await _session.PersistAsync(cancellationToken).ConfigureAwait(false);
+        foreach (var (broker, reason) in await _session.PersistAsync(cancellationToken).ConfigureAwait(false))
+            Client.FailureLog.Warn(FailureLog.Storing(_session.Settings.Group, broker), reason);
     }
 
     /// <summary>
@@ -230,18 +236,22 @@ public sealed class RocketMQLitePullConsumer : IAsyncDisposable
 
     /// <summary>Moves the read position of a queue to its oldest message.</summary>
     /// <exception cref="InvalidOperationException">The queue isn't assigned to this consumer.</exception>
+    /// <exception cref="RocketMQResponseException">The broker refused the request.</exception>
+    /// <exception cref="RocketMQBrokersUnavailableException">The broker doesn't answer.</exception>
     public async ValueTask SeekToBeginAsync(MessageQueue queue, CancellationToken cancellationToken = default)
     {
         var held = Find(queue);
-        Seek(queue, await _session.Calls.MinOffsetAsync(held.Queue, cancellationToken).ConfigureAwait(false));
+        Seek(queue, await Failures.WrapTransportAsync(_session.Calls.MinOffsetAsync(held.Queue, cancellationToken)).ConfigureAwait(false));
     }
 
     /// <summary>Moves the read position of a queue to its end, so that only new messages are read.</summary>
     /// <exception cref="InvalidOperationException">The queue isn't assigned to this consumer.</exception>
+    /// <exception cref="RocketMQResponseException">The broker refused the request.</exception>
+    /// <exception cref="RocketMQBrokersUnavailableException">The broker doesn't answer.</exception>
     public async ValueTask SeekToEndAsync(MessageQueue queue, CancellationToken cancellationToken = default)
     {
         var held = Find(queue);
-        Seek(queue, await _session.Calls.MaxOffsetAsync(held.Queue, cancellationToken).ConfigureAwait(false));
+        Seek(queue, await Failures.WrapTransportAsync(_session.Calls.MaxOffsetAsync(held.Queue, cancellationToken)).ConfigureAwait(false));
     }
 
     /// <summary>
@@ -270,8 +280,12 @@ public sealed class RocketMQLitePullConsumer : IAsyncDisposable
     /// first message in memory. While the master is away, a slave answers, whose copy of the offset can be older or missing.
     /// </summary>
     /// <exception cref="RocketMQResponseException">The broker refused the request.</exception>
-    public async ValueTask<long> GetCommittedAsync(MessageQueue queue, CancellationToken cancellationToken = default) =>
-        Math.Max(-1, await _session.Calls.QueryOffsetAsync(Wire(queue), cancellationToken).ConfigureAwait(false));
+    /// <exception cref="RocketMQBrokersUnavailableException">The broker doesn't answer.</exception>
+    public async ValueTask<long> GetCommittedAsync(MessageQueue queue, CancellationToken cancellationToken = default)
+    {
+        var offset = _session.Calls.QueryOffsetAsync(Wire(queue), cancellationToken);
+        return Math.Max(-1, await Failures.WrapTransportAsync(offset).ConfigureAwait(false));
+    }
 
     /// <summary>Ends the sequence, stores the progress and leaves the group. Uncommitted messages are delivered again.</summary>
     public async ValueTask DisposeAsync()

@@ -277,6 +277,7 @@ public sealed class RocketMQProducer : IRocketMQProducer, IAsyncDisposable
     /// <exception cref="ArgumentException">The result contains no recall handle.</exception>
     /// <exception cref="RocketMQResponseException">The broker didn't recall the message, for example because it is already due.</exception>
     /// <exception cref="RocketMQBrokerNotFoundException">The broker that stores the message has no master.</exception>
+    /// <exception cref="RocketMQBrokersUnavailableException">The broker doesn't answer. It may have recalled the message.</exception>
     /// <exception cref="ObjectDisposedException">The producer is disposed.</exception>
     public ValueTask<string> RecallAsync(SendResult sent, CancellationToken cancellationToken = default) =>
         RecallAsync(
@@ -299,7 +300,7 @@ public sealed class RocketMQProducer : IRocketMQProducer, IAsyncDisposable
     public ValueTask<string> RecallAsync(string topic, string recallHandle, CancellationToken cancellationToken = default)
     {
         ThrowIfDisposed();
-        return _recall.RecallAsync(topic, recallHandle, cancellationToken);
+        return Failures.WrapTransportAsync(_recall.RecallAsync(topic, recallHandle, cancellationToken));
     }
 
     /// <summary>Returns the topic's writable queues, sorted. The list is empty if no name server knows the topic.</summary>

@@ -20,6 +20,8 @@ internal sealed class FailureLog(TimeProvider time, ILogger logger)
     private readonly Lock _gate = new();
     private readonly Dictionary<string, Failure> _failures = new(StringComparer.Ordinal);
 
+    public ILogger Logger => logger;
+
     /// <summary>Names work without which a group gets no messages, so that the health check finds its failure.</summary>
     public static string Reading(string group, string topic, string brokerName) => $"reading {topic} from {brokerName} for group {group}";
 
@@ -31,6 +33,9 @@ internal sealed class FailureLog(TimeProvider time, ILogger logger)
 
     /// <summary>Names the sends of a topic to a broker group, so that the health check finds their failure.</summary>
     public static string Sending(string topic, string brokerName) => $"sending to {topic} at {brokerName}";
+
+    /// <summary>Names the commits of a group at a broker group.</summary>
+    public static string Storing(string group, string brokerName) => $"storing the progress of group {group} at {brokerName}";
 
     /// <summary>Names the heartbeats to a broker.</summary>
     public static string Reaching(string address) => $"reaching broker {address}";

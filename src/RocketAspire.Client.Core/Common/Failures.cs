@@ -11,6 +11,19 @@ internal static class Failures
     /// <summary>The same call can succeed later.</summary>
     public static bool IsTransient(Exception e) => IsTransport(e) || e is RocketMQException { IsTransient: true };
 
+    /// <summary>Only administration calls document the exceptions of the remoting layer, so other public calls wrap them.</summary>
+    public static async ValueTask<T> WrapTransportAsync<T>(ValueTask<T> call)
+    {
+        try
+        {
+            return await call.ConfigureAwait(false);
+        }
+        catch (Exception e) when (IsTransport(e))
+        {
+            throw new RocketMQBrokersUnavailableException(e) { IsOfReceiver = false };
+        }
+    }
+
     /// <summary>Marks the task's exception as observed, because the caller may stop waiting before the task fails.</summary>
     public static Task<T> Observed<T>(Task<T> task)
     {

@@ -42,6 +42,7 @@ internal sealed class ConsumerGroupCalls(RocketMQClient client, string group)
             catch (Exception e) when (Failures.IsCluster(e))
             {
                 // Another broker may answer.
+                client.Heartbeats.NoteFailure(e);
             }
         }
 
@@ -152,6 +153,7 @@ internal sealed class ConsumerGroupCalls(RocketMQClient client, string group)
         }
         catch (Exception e) when (Failures.IsCluster(e))
         {
+            client.Heartbeats.NoteFailure(e);
             await client.Routes.RefreshAsync(queue.Topic, cancellationToken).ConfigureAwait(false);
             if (Target() is var next && next == address) throw;
             await DemandAsync(next, RequestCode.UpdateConsumerOffset, fields, default, cancellationToken).ConfigureAwait(false);

@@ -47,7 +47,7 @@ internal sealed class ConsumerSession : GroupSession
         };
         if (settings.Rebalance is { } rebalance)
             _rebalancer = new Rebalancer(client, rebalance, () => [.. Subscriptions], Queues, Calls, _duplicateIds, logger);
-        _persist = new WakeableLoop("storing progress", PersistAsync, client.Time, logger);
+        _persist = new WakeableLoop("storing progress", PersistRegularlyAsync, client.Time, logger);
         if (Locks is not null) _renew = new WakeableLoop("renewing locks", RenewAsync, client.Time, logger);
         if (settings is { ConsumeType: "CONSUME_PASSIVELY", Model: MessageModel.Clustering, ReadsPopRetries: false })
         {
@@ -77,7 +77,7 @@ internal sealed class ConsumerSession : GroupSession
 
     protected override IConsumerMember Member { get; }
 
-    public override async Task WaitUntilAssignedAsync(CancellationToken cancellationToken)
+    protected override async Task WhenAssignedAsync(CancellationToken cancellationToken)
     {
         List<ConsumerQueue> queues;
         do
@@ -113,7 +113,11 @@ internal sealed class ConsumerSession : GroupSession
             if (_renew is not null) await _renew.DisposeAsync().ConfigureAwait(false);
             await _persist.DisposeAsync().ConfigureAwait(false);
             await Queues.EndPullsAsync(TimeSpan.FromSeconds(1)).ConfigureAwait(false);
-            await PersistAsync(CancellationToken.None).ConfigureAwait(false);
+            foreach (var (broker, reason) in await PersistAsync(CancellationToken.None).ConfigureAwait(false))
+            {
+                Log.ProgressNotStored(_logger, Settings.Group, broker, reason.Message);
+                Client.Heartbeats.NoteFailure(reason);
+            }
         }
         finally
         {
@@ -124,11 +128,8 @@ internal sealed class ConsumerSession : GroupSession
         }
     }
 
-    public async Task<TimeSpan> PersistAsync(CancellationToken cancellationToken)
-    {
-        await Offsets.PersistAsync([.. Queues.All.Select(static queue => queue.Queue)], cancellationToken).ConfigureAwait(false);
-        return Settings.PersistInterval;
-    }
+    public ValueTask<FailedCommit[]> PersistAsync(CancellationToken cancellationToken) =>
+        Offsets.PersistAsync([.. Assignment], cancellationToken);
 
     /// <summary>Sets the queue's progress to <paramref name="offset"/>, from where its next owner continues.</summary>
     public async ValueTask MoveAsync(ConsumerQueue queue, long offset, CancellationToken cancellationToken)
@@ -150,6 +151,12 @@ internal sealed class ConsumerSession : GroupSession
     }
 
     protected override void OnSubscriptionChanged(string topic) => _rebalancer?.Settled.Change(topic);
+
+    private async Task<TimeSpan> PersistRegularlyAsync(CancellationToken cancellationToken)
+    {
+        await PersistAsync(cancellationToken).ConfigureAwait(false);
+        return Settings.PersistInterval;
+    }
 
     private async Task<TimeSpan> RenewAsync(CancellationToken cancellationToken)
     {

@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using Microsoft.Extensions.Logging;
 using RocketAspire.Client.Callbacks;
+using RocketAspire.Client.Common;
 using RocketAspire.Client.Routing;
 using RocketAspire.Protocol.Bodies;
 
@@ -12,6 +13,9 @@ internal readonly record struct QueueGauge(string Topic, string Partition, long 
 /// <summary>A consumer's membership in its group, with its subscriptions. Derived classes fetch: from assigned queues, or by pop.</summary>
 internal abstract class GroupSession
 {
+    // A new account or permission gets so many request timeouts to reach the brokers.
+    private const int TimeoutsBeforeRefusal = 5;
+
     private readonly ConcurrentDictionary<string, SubscriptionData> _subscriptions = new(StringComparer.Ordinal);
     private readonly bool _ownsClient;
     private readonly ILogger _logger;
@@ -86,23 +90,27 @@ internal abstract class GroupSession
         ClientTelemetry.Add(this);
     }
 
-    /// <summary>Subscribes to another topic, or changes the filter of a topic.</summary>
+    /// <summary>Subscribes to further topics, or changes their filters.</summary>
     /// <exception cref="RocketMQNameServersUnavailableException">No name server answers.</exception>
     /// <exception cref="RocketMQResponseException">A broker doesn't support the subscription's filter.</exception>
-    public async ValueTask SubscribeAsync(SubscriptionData subscription, CancellationToken cancellationToken)
+    public async ValueTask SubscribeAsync(IReadOnlyList<SubscriptionData> subscriptions, CancellationToken cancellationToken)
     {
-        await PrepareAsync([subscription], cancellationToken).ConfigureAwait(false);
-        foreach (var retries in Settings.ReadsPopRetries ? SubscriptionBuilder.PopRetries([subscription], Settings.Group) : [])
+        await PrepareAsync(subscriptions, cancellationToken).ConfigureAwait(false);
+        foreach (var retries in Settings.ReadsPopRetries ? SubscriptionBuilder.PopRetries([.. subscriptions], Settings.Group) : [])
         {
             await PrepareAsync([retries], cancellationToken).ConfigureAwait(false);
             _subscriptions.TryAdd(retries.Topic, retries);
         }
 
-        var isChange = _subscriptions.TryGetValue(subscription.Topic, out var old) && !old.SelectsSame(subscription);
-        _subscriptions[subscription.Topic] = subscription;
-        if (isChange) OnSubscriptionChanged(subscription.Topic);
+        foreach (var subscription in subscriptions)
+        {
+            var isChange = _subscriptions.TryGetValue(subscription.Topic, out var old) && !old.SelectsSame(subscription);
+            _subscriptions[subscription.Topic] = subscription;
+            if (isChange) OnSubscriptionChanged(subscription.Topic);
+        }
+
         await Client.Heartbeats.AnnounceAsync(cancellationToken).ConfigureAwait(false);
-        _ = Starts.FixAsync(subscription.Topic);
+        foreach (var subscription in subscriptions) _ = Starts.FixAsync(subscription.Topic);
         Rebalance();
     }
 
@@ -116,9 +124,35 @@ internal abstract class GroupSession
         return true;
     }
 
-    /// <summary>Completes when this member knows its queues of all subscribed topics, and where it starts in each of them.</summary>
-    /// <exception cref="OperationCanceledException">The caller cancelled, or the consumer stops.</exception>
-    public abstract Task WaitUntilAssignedAsync(CancellationToken cancellationToken);
+    /// <inheritdoc cref="WhenAssignedAsync"/>
+    /// <exception cref="RocketMQResponseException">A broker keeps refusing the account.</exception>
+    public async Task WaitUntilAssignedAsync(CancellationToken cancellationToken)
+    {
+        using var abandon = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        var assigned = WhenAssignedAsync(abandon.Token);
+        for (var (rounds, refusedRounds) = (1, 0); ; rounds++)
+        {
+            await assigned.WaitAsync(Client.Connection.Options.RequestTimeout, Client.Time, CancellationToken.None)
+                .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            if (assigned.IsCompleted) break;
+            var refusals = Readings.Select(static reading => reading.Refusal).Prepend(Refusal).OfType<RocketMQResponseException>().ToList();
+            var ofAccount = refusals.Find(static refusal => RefusedCodes.AreAboutAccount(refusal.Code, refusal.Remark));
+            refusedRounds = ofAccount is null ? 0 : refusedRounds + 1;
+            if (ofAccount is not null && refusedRounds == TimeoutsBeforeRefusal)
+            {
+                await abandon.CancelAsync().ConfigureAwait(false);
+                throw new RocketMQResponseException(ofAccount.Address, ofAccount.RequestCode, ofAccount.Code, ofAccount.Remark);
+            }
+
+            if (rounds != TimeoutsBeforeRefusal) continue;
+            var reason = refusals.FirstOrDefault()?.Explanation ?? "a broker doesn't answer, or another member still locks a queue";
+            Log.AssignmentOverdue(_logger, Settings.Group, reason);
+        }
+
+        // The exception must carry the caller's token, not the linked one.
+        if (assigned.IsCanceled) cancellationToken.ThrowIfCancellationRequested();
+        await assigned.ConfigureAwait(false);
+    }
 
     /// <summary>Finds out soon what this member reads. It returns without waiting.</summary>
     public abstract void Rebalance();
@@ -138,6 +172,10 @@ internal abstract class GroupSession
         await Client.Heartbeats.AnnounceAsync(CancellationToken.None).ConfigureAwait(false);
         Rebalance();
     }
+
+    /// <summary>Completes when this member knows its queues of all subscribed topics, and where it starts in each of them.</summary>
+    /// <exception cref="OperationCanceledException">The caller cancelled, or the consumer stops.</exception>
+    protected abstract Task WhenAssignedAsync(CancellationToken cancellationToken);
 
     /// <summary>Starts the session's work, after the brokers know this member.</summary>
     protected abstract ValueTask BeginAsync(CancellationToken cancellationToken);
@@ -160,24 +198,15 @@ internal abstract class GroupSession
 
     protected ValueTask CloseOwnClientAsync() => _ownsClient ? Client.DisposeAsync() : default;
 
-    private async ValueTask PrepareAsync(IEnumerable<SubscriptionData> subscriptions, CancellationToken cancellationToken)
-    {
-        List<(SubscriptionData Subscription, RoutedQueues? Queues)> topics = [];
-        foreach (var subscription in subscriptions)
+    /// <summary>The topics are prepared together, so that they wait for a silent name server or master only once.</summary>
+    private Task PrepareAsync(IEnumerable<SubscriptionData> subscriptions, CancellationToken cancellationToken) =>
+        Task.WhenAll(subscriptions.Select(async subscription =>
         {
             var queues = await Client.Routes.RefreshAsync(subscription.Topic, cancellationToken).ConfigureAwait(false);
             foreach (var tag in subscription.Tags.Where(static tag => tag.AsSpan().ContainsAny(',', '|')))
                 Log.TagLooksLikeList(_logger, Settings.Group, tag, subscription.Topic);
             Starts.Subscribe(subscription.Topic, queues?.Readable ?? []);
-            topics.Add((subscription, queues));
-        }
-
-        // The checks run together, so that they wait for a silent master only once.
-        await Task.WhenAll(topics.Select(async topic =>
-        {
-            var (subscription, queues) = topic;
             await TextOperators.DemandAsync(Client, Settings.Group, subscription, queues, cancellationToken).ConfigureAwait(false);
             await CheckAsync(subscription, queues, cancellationToken).ConfigureAwait(false);
-        })).ConfigureAwait(false);
-    }
+        }));
 }

@@ -15,9 +15,12 @@ internal interface IOffsetStore
     /// <summary>Returns the offset that the next pull carries to the broker; -1: none.</summary>
     long TakeForPull(MessageQueue queue) => -1;
 
-    /// <summary>Persists the noted offsets of these queues. Failures of brokers are logged, not thrown.</summary>
-    ValueTask PersistAsync(IReadOnlyCollection<MessageQueue> queues, CancellationToken cancellationToken);
+    /// <summary>Persists the noted offsets of these queues. Failures of brokers are logged and returned, not thrown.</summary>
+    ValueTask<FailedCommit[]> PersistAsync(IReadOnlyCollection<MessageQueue> queues, CancellationToken cancellationToken);
 
     /// <summary>Another consumer owns the queue from now on.</summary>
     void Forget(MessageQueue queue);
 }
+
+/// <summary>Why a broker group has not stored some offsets.</summary>
+internal sealed record FailedCommit(string BrokerName, Exception Reason);

@@ -44,14 +44,15 @@ internal sealed class LocalOffsetStore : IOffsetStore
         // A broadcasting consumer is the only owner of its progress, and continues there when a broker returns.
     }
 
-    public async ValueTask PersistAsync(IReadOnlyCollection<MessageQueue> queues, CancellationToken cancellationToken)
+    public async ValueTask<FailedCommit[]> PersistAsync(IReadOnlyCollection<MessageQueue> queues, CancellationToken cancellationToken)
     {
-        if (_file is null) return;
+        if (_file is null) return [];
         // Sorting the dictionary itself throws when another thread adds a queue, so sort a snapshot.
         var noted = _noted.ToArray();
         var body = new QueueOffsetsBody([
             .. noted.OrderBy(static pair => pair.Key).Select(static pair => KeyValuePair.Create(pair.Key.ToWire(), pair.Value)),
         ]).Encode(quoteKeys: false);
         await Task.Run(() => _file.Write(body), cancellationToken).ConfigureAwait(false);
+        return [];
     }
 }

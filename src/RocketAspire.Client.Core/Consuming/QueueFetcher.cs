@@ -108,7 +108,9 @@ internal sealed class QueueFetcher(
             }
             catch (Exception e) when (Failures.IsCluster(e))
             {
-                if (e is OffsetAtMasterException) _queue.SetStarted();
+                // A start at the first message misses nothing, however late the broker answers.
+                if (e is OffsetAtMasterException || (Failures.IsTransport(e) && settings.From == ConsumeFromWhere.FirstOffset))
+                    _queue.SetStarted();
                 if (!await RecoverAsync(e, stop).ConfigureAwait(false)) return;
             }
             catch (Exception e) when (!_queue.IsDropped)

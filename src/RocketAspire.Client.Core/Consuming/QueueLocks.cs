@@ -46,10 +46,9 @@ internal sealed class QueueLocks(ConsumerGroupCalls calls, TimeProvider time, Fa
         return refused;
     }
 
-    /// <summary>Releases locks. Never throws, because an unreleased lock expires.</summary>
-    public async Task UnlockAsync(IReadOnlyCollection<ConsumerQueue> queues)
-    {
-        foreach (var broker in queues.GroupBy(static queue => queue.Queue.BrokerName))
+    /// <summary>Releases locks at all brokers together. Never throws, because an unreleased lock expires.</summary>
+    public Task UnlockAsync(IReadOnlyCollection<ConsumerQueue> queues) =>
+        Task.WhenAll(queues.GroupBy(static queue => queue.Queue.BrokerName).Select(async broker =>
         {
             foreach (var queue in broker) queue.LockedAt = 0;
             try
@@ -62,8 +61,7 @@ internal sealed class QueueLocks(ConsumerGroupCalls calls, TimeProvider time, Fa
             {
                 failures.RequestFailed(Locking(broker.Key), e);
             }
-        }
-    }
+        }));
 
     private string Locking(string brokerName) => FailureLog.Locking(calls.Group, brokerName);
 }

@@ -140,6 +140,13 @@ internal sealed class Rebalancer : IAsyncDisposable
             return true;
         }
 
+        // Each topic would wait for the same timeouts, and hold up the topics of the other brokers.
+        if (queues.Route.BrokerDatas.SelectMany(static broker => broker.BrokerAddrs.Values).All(_client.Heartbeats.HasJustTimedOut))
+        {
+            _client.FailureLog.Failed(work, "no broker of the topic answers");
+            return false;
+        }
+
         var members = await MembersAsync(queues, cancellationToken).ConfigureAwait(false);
         Refusal = members is null ? await _calls.WhyMissingAsync(queues, cancellationToken).ConfigureAwait(false) : null;
         if (members is null)

@@ -30,11 +30,13 @@ internal sealed class RemoteOffsetStore(ConsumerGroupCalls calls, FailureLog fai
 
     public void Forget(MessageQueue queue) => _noted.TryRemove(queue, out _);
 
-    public async ValueTask PersistAsync(IReadOnlyCollection<MessageQueue> queues, CancellationToken cancellationToken) =>
-        await Task.WhenAll(queues.GroupBy(static queue => queue.BrokerName).Select(broker => PersistAsync(broker, cancellationToken)))
-            .ConfigureAwait(false);
+    public async ValueTask<FailedCommit[]> PersistAsync(IReadOnlyCollection<MessageQueue> queues, CancellationToken cancellationToken)
+    {
+        var commits = queues.GroupBy(static queue => queue.BrokerName).Select(broker => PersistAsync(broker, cancellationToken));
+        return [.. (await Task.WhenAll(commits).ConfigureAwait(false)).OfType<FailedCommit>()];
+    }
 
-    private async Task PersistAsync(IGrouping<string, MessageQueue> broker, CancellationToken cancellationToken)
+    private async Task<FailedCommit?> PersistAsync(IGrouping<string, MessageQueue> broker, CancellationToken cancellationToken)
     {
         Exception? failure = null;
         foreach (var queue in broker)
@@ -58,9 +60,10 @@ internal sealed class RemoteOffsetStore(ConsumerGroupCalls calls, FailureLog fai
             }
         }
 
-        var work = $"storing the progress of group {calls.Group} at {broker.Key}";
+        var work = FailureLog.Storing(calls.Group, broker.Key);
         if (failure is null) failures.Ended(work);
         else failures.RequestFailed(work, failure);
+        return failure is null ? null : new(broker.Key, failure);
     }
 
     private sealed class Progress

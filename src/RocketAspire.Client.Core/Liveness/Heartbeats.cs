@@ -31,7 +31,7 @@ internal sealed class Heartbeats : IAsyncDisposable
     // Brokers that didn't answer, by address, with the time of the first failure.
     private readonly ConcurrentDictionary<string, long> _silentSince = new(StringComparer.Ordinal);
 
-    // Those of them that kept their last heartbeat waiting, with the time at which it failed.
+    // Brokers that kept their last heartbeat or a later request waiting, with the time at which it failed.
     private readonly ConcurrentDictionary<string, long> _timedOutAt = new(StringComparer.Ordinal);
 
     // The groups that a node refused at its last heartbeat, by address.
@@ -66,6 +66,14 @@ internal sealed class Heartbeats : IAsyncDisposable
     /// <summary>A request to this node would probably wait for its whole timeout.</summary>
     public bool HasJustTimedOut(string address) =>
         _timedOutAt.TryGetValue(address, out var at) && _connection.Options.Time.GetElapsedTime(at) < RecentTime;
+
+    /// <summary>After another request's timeout, further topics and groups don't wait for the node until it answers a heartbeat.</summary>
+    public void NoteFailure(Exception failure)
+    {
+        if (failure is not RemotingTimeoutException { Address: var address }) return;
+        _timedOutAt[address] = _connection.Options.Time.GetTimestamp();
+        _loop.Wake();
+    }
 
     /// <summary>
     /// Tells the brokers of a consumer's change. Those that have just timed out learn it in the background, because each group and each
@@ -102,7 +110,7 @@ internal sealed class Heartbeats : IAsyncDisposable
         var groups = _groups.Describe(_clientId);
         var targets = Targets().ToList();
         await Task.WhenAll(targets.Select(address => SendAsync(address, groups, cancellationToken))).ConfigureAwait(false);
-        foreach (var address in _silentSince.Keys.Union(_refusals.Keys).Except(targets))
+        foreach (var address in _silentSince.Keys.Union(_timedOutAt.Keys).Union(_refusals.Keys).Except(targets))
         {
             _silentSince.TryRemove(address, out _);
             _timedOutAt.TryRemove(address, out _);
@@ -127,25 +135,15 @@ internal sealed class Heartbeats : IAsyncDisposable
     public async Task UnregisterAsync(string? producerGroup, string? consumerGroup, CancellationToken cancellationToken)
     {
         var header = new UnregisterClientRequestHeader(_clientId, producerGroup, consumerGroup);
-        var calls = Targets(consumerGroup is not null)
-            .Select(async address =>
-            {
-                try
-                {
-                    await _connection
-                        .AskAsync(
-                            address,
-                            RemotingCommand.CreateRequest(RequestCode.UnregisterClient, header.ToExtFields()),
-                            cancellationToken
-                        )
-                        .ConfigureAwait(false);
-                }
-                catch (Exception e) when (Failures.IsTransport(e) || e is OperationCanceledException or ObjectDisposedException)
-                {
-                    // The broker removes the registration by itself after its timeout.
-                }
-            });
-        await Task.WhenAll(calls).ConfigureAwait(false);
+        List<Task> awaited = [];
+        foreach (var address in Targets(consumerGroup is not null))
+        {
+            var call = UnregisterAsync(address, header, cancellationToken);
+            // An application disposes its producers and receivers one after the other, and each would wait for the same node.
+            if (!HasJustTimedOut(address)) awaited.Add(call);
+        }
+
+        await Task.WhenAll(awaited).ConfigureAwait(false);
         if (producerGroup is not null) _otherMasters.TryRemove(producerGroup, out _);
     }
 
@@ -155,6 +153,28 @@ internal sealed class Heartbeats : IAsyncDisposable
         _connection.Watch.NodeSilent -= OnLost;
         _routes.Changed -= _loop.Wake;
         return _loop.DisposeAsync();
+    }
+
+    private async Task UnregisterAsync(string address, UnregisterClientRequestHeader header, CancellationToken cancellationToken)
+    {
+        var began = _connection.Options.Time.GetTimestamp();
+        try
+        {
+            var request = RemotingCommand.CreateRequest(RequestCode.UnregisterClient, header.ToExtFields());
+            await _connection.AskAsync(address, request, cancellationToken).ConfigureAwait(false);
+        }
+        catch (Exception e) when (Failures.IsTransport(e) || e is OperationCanceledException or ObjectDisposedException)
+        {
+            // The broker removes the registration by itself after its timeout.
+            NoteIfTimedOut(address, e, began);
+        }
+    }
+
+    /// <summary>A connection attempt can time out too, while a refused one fails at once.</summary>
+    private void NoteIfTimedOut(string address, Exception failure, long began)
+    {
+        var time = _connection.Options.Time;
+        if (failure is RemotingTimeoutException || time.GetElapsedTime(began) >= RetryDelay) _timedOutAt[address] = time.GetTimestamp();
     }
 
     /// <summary>The addresses to notify, each once: behind a proxy all brokers have the same one.</summary>
@@ -188,8 +208,7 @@ internal sealed class Heartbeats : IAsyncDisposable
         catch (Exception e) when (Failures.IsTransport(e))
         {
             _connection.FailureLog.Failed(FailureLog.Reaching(address), e);
-            // A connection attempt can time out too, while a refused one fails at once.
-            if (e is RemotingTimeoutException || time.GetElapsedTime(began) >= RetryDelay) _timedOutAt[address] = time.GetTimestamp();
+            NoteIfTimedOut(address, e, began);
             // A consumer may have sent this heartbeat, and only the loop repeats it.
             if (_silentSince.TryAdd(address, time.GetTimestamp())) _loop.Wake();
             Report(address, answered: false);

@@ -175,6 +175,9 @@ internal sealed class LiteTopicList
     private async Task TellAsync(LiteAction action, IReadOnlyList<string> names, CancellationToken cancellationToken)
     {
         var brokers = await BrokersAsync(cancellationToken).ConfigureAwait(false);
+        // Each stopping receiver would wait for the same silent master.
+        if (action == LiteAction.CompleteRemove)
+            brokers = [.. brokers.Where(broker => !_session.Client.Heartbeats.HasJustTimedOut(broker.MasterAddress ?? ""))];
         var body = new LiteSubscriptionsBody([new(action, ClientId, _session.Settings.Group, _parent, names)]).Encode();
         var failures = await Task.WhenAll(brokers.Select(broker => TellAsync(broker, body, cancellationToken))).ConfigureAwait(false);
         if (Array.Find(failures, static failure => failure is not null && !Failures.IsTransient(failure)) is { } refusal) throw refusal;

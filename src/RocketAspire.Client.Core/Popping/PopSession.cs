@@ -78,7 +78,7 @@ internal sealed class PopSession : GroupSession
     public RemotingCommand Request(int code, ExtFields fields, ReadOnlyMemory<byte> body = default) =>
         new() { Code = code, ExtFields = fields, Body = body, SerializeType = Client.Connection.Options.SerializeType };
 
-    public override async Task WaitUntilAssignedAsync(CancellationToken cancellationToken)
+    protected override async Task WhenAssignedAsync(CancellationToken cancellationToken)
     {
         while (true)
         {

@@ -1,4 +1,5 @@
 using Microsoft.Extensions.Logging;
+using RocketAspire.Client.Liveness;
 
 namespace RocketAspire.Client.DependencyInjection;
 
@@ -15,6 +16,9 @@ internal sealed class RunningConsumers(ILogger? logger = null) : IRocketMQConsum
 
     // The consumers and receivers that haven't joined yet, with the failure of their last attempt.
     private readonly Dictionary<(string Connection, string Group), Exception?> _joining = [];
+
+    /// <summary>The first attempts to join, for which the host waits.</summary>
+    public StartSequence Starts { get; } = new();
 
     public IReadOnlyList<RocketMQConsumer> Running
     {

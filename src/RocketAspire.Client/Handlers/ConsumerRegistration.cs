@@ -26,7 +26,8 @@ internal sealed record ConsumerRegistration(
         call.Settings.AtRegistration.AddMiddlewareServices?.Invoke(collection);
         collection.AddSingleton<IHostedService>(services => new ConsumerService(
             services.GetRequiredService<MemberPlan>().Add(call), services.GetRequiredService<RunningConsumers>(),
-            services.GetRequiredService<ILogger<RocketMQConsumer>>(), services.GetService<TimeProvider>() ?? TimeProvider.System));
+            services.GetRequiredService<ILogger<RocketMQConsumer>>(), services.GetService<TimeProvider>() ?? TimeProvider.System,
+            hasHost: services.GetService<IHostApplicationLifetime>() is not null));
     }
 
     /// <summary>Returns the options that follow from settings.</summary>

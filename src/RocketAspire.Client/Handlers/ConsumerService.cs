@@ -13,8 +13,9 @@ namespace RocketAspire.Client.Handlers;
 /// application stops. All consumers begin to stop together, although the host waits for one after the other.
 /// </summary>
 /// <param name="plan">Returns the member to run; null: the service of a later registration runs this one's handler.</param>
+/// <param name="hasHost">False: the application starts its services itself, and never calls <see cref="StartedAsync"/>.</param>
 internal sealed class ConsumerService(
-    Func<HostedMember?> plan, RunningConsumers running, ILogger<RocketMQConsumer> logger, TimeProvider time)
+    Func<HostedMember?> plan, RunningConsumers running, ILogger<RocketMQConsumer> logger, TimeProvider time, bool hasHost)
     : BackgroundService, IHostedLifecycleService
 {
     // What the cluster lacks, as far as the first attempt to join shows.
@@ -34,7 +35,15 @@ internal sealed class ConsumerService(
         ClientScope.Current?.ExpectConsumer();
         if (options.StartPaused) running.Pause(options.Group);
         await base.StartAsync(cancellationToken).ConfigureAwait(false);
-        if (options.Pop && await _firstAttempt.Task.WaitAsync(cancellationToken).ConfigureAwait(false) is { } unsupported)
+        if (!options.Pop) return;
+        await running.Starts.WaitAsync(_firstAttempt.Task, options.RequestTimeout, cancellationToken).ConfigureAwait(false);
+        if (_firstAttempt.Task.IsCompleted || !hasHost) await StartedAsync(cancellationToken).ConfigureAwait(false);
+    }
+
+    public async Task StartedAsync(CancellationToken cancellationToken)
+    {
+        if (_member is not { Options.Pop: true }) return;
+        if (await _firstAttempt.Task.WaitAsync(cancellationToken).ConfigureAwait(false) is { } unsupported)
         {
             await StopAsync(cancellationToken).ConfigureAwait(false);
             ExceptionDispatchInfo.Throw(unsupported);
@@ -49,8 +58,6 @@ internal sealed class ConsumerService(
     }
 
     public Task StartingAsync(CancellationToken cancellationToken) => Task.CompletedTask;
-
-    public Task StartedAsync(CancellationToken cancellationToken) => Task.CompletedTask;
 
     public Task StoppedAsync(CancellationToken cancellationToken) => Task.CompletedTask;
 
