@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Net;
 using RocketAspire.Client.Admin;
+using RocketAspire.Client.Common;
 using RocketAspire.Protocol.Bodies;
 using RocketAspire.Protocol.Headers;
 using RocketAspire.Protocol.Messages;
@@ -44,6 +45,15 @@ public enum TrackState
 /// <summary>Finds stored messages, reports which groups have consumed them, and delivers them to a chosen client.</summary>
 public sealed class MessageAdmin
 {
+    /// <summary>The default of a broker's <c>maxMsgsNumBatch</c>, which limits a search by key whatever the request asks for.</summary>
+    internal const int MostByKey = 64;
+
+    /// <summary>The default of a broker's <c>defaultQueryMaxNum</c>, which replaces the number in a search by id.</summary>
+    private const int MostById = 32;
+
+    /// <summary>RocketAspire's broker ends an answer before this size, so that it fits into a frame.</summary>
+    private const int MostAnswerBytes = 15 * 1024 * 1024;
+
     private readonly AdminCalls _calls;
     private readonly TopicAdmin _topics;
     private readonly GroupAdmin _groups;
@@ -59,7 +69,7 @@ public sealed class MessageAdmin
 
     /// <summary>
     /// Returns the message with the given broker-assigned id, or null if the broker no longer has it. It connects to the broker whose
-    /// address is in the id. A refusal by ACL 1.0 also yields null.
+    /// address is in the id.
     /// </summary>
     /// <param name="offsetMessageId">The id from <see cref="SendResult.OffsetMessageId"/>: 32 hexadecimal digits, or 56 with IPv6.</param>
     /// <exception cref="FormatException">The id has the wrong format.</exception>
@@ -70,10 +80,7 @@ public sealed class MessageAdmin
             : throw new FormatException($"'{offsetMessageId}' is not a broker's message id: such an id has 32 hexadecimal digits (56 with "
                 + $"IPv6)");
 
-    /// <summary>
-    /// Returns the message at a byte offset of the broker's log, or null when the broker has deleted it. A refusal by ACL 1.0 also yields
-    /// null.
-    /// </summary>
+    /// <summary>Returns the message at a byte offset of the broker's log, or null when the broker has deleted it.</summary>
     /// <param name="brokerAddress">The broker's address as <c>ip:port</c>.</param>
     /// <inheritdoc cref="RocketMQAdmin.GetMaxOffsetAsync" path="/exception"/>
     public async Task<MessageRecord?> GetAtAsync(string brokerAddress, long physicalOffset, CancellationToken cancellationToken = default)
@@ -83,13 +90,14 @@ public sealed class MessageAdmin
             new ViewMessageRequestHeader(physicalOffset).ToExtFields()
         );
         var answer = await _calls.Connection.AskAsync(brokerAddress, request, cancellationToken).ConfigureAwait(false);
-        // Apache's broker answers SYSTEM_ERROR for a missing message.
+        // Apache's broker answers SYSTEM_ERROR for a missing message, and for a refusal by ACL 1.0.
         return answer.Code == ResponseCode.Success ? Records(brokerAddress, request.Code, answer).FirstOrDefault()
-            : answer.Code == ResponseCode.SystemError ? null
+            : answer.Code == ResponseCode.SystemError && !RefusedCodes.AreAboutAccount(answer.Code, answer.Remark) ? null
             : throw new RocketMQResponseException(brokerAddress, request.Code, answer.Code, answer.Remark);
     }
 
     /// <summary>Returns the messages of a topic that have the given key, newest first.</summary>
+    /// <remarks>The call logs a warning when a broker's answer reaches its limit. <see cref="ScanAsync"/> has no limit.</remarks>
     /// <param name="key">The key that the application set.</param>
     /// <param name="from">
     /// The earliest store time. The index rounds times down by up to a second, so allow a margin. By default, there is no limit.
@@ -104,18 +112,18 @@ public sealed class MessageAdmin
         DateTimeOffset? to = null,
         int max = 64,
         CancellationToken cancellationToken = default
-    ) => FindAsync(topic, key, isUnique: false, from, to, max, cancellationToken);
+    ) => WarnIfCutAsync(topic, SearchKeyAsync(topic, key, from, to, max, cancellationToken));
 
     /// <summary>
     /// Returns the messages of a topic that have the given producer-assigned id (<see cref="SendResult.MessageId"/>), newest first. There
-    /// are several if retries stored copies. Each broker returns up to 32.
+    /// are several if retries stored copies. Each broker returns up to 32, and the call logs a warning at that limit.
     /// </summary>
     /// <inheritdoc cref="TopicAdmin.ListAsync" path="/exception"/>
     public Task<IReadOnlyList<MessageRecord>> FindByUniqueIdAsync(
         string topic,
         string uniqueId,
         CancellationToken cancellationToken = default
-    ) => FindAsync(topic, uniqueId, isUnique: true, null, null, 32, cancellationToken);
+    ) => WarnIfCutAsync(topic, SearchIdAsync(topic, uniqueId, cancellationToken));
 
     /// <summary>
     /// Reads the messages of a topic that were stored between two times, queue by queue. It fetches them as you enumerate.
@@ -233,48 +241,64 @@ public sealed class MessageAdmin
             : throw new RocketMQResponseException(address, code, answer.Code, "the messages in the response can't be read");
     }
 
-    private async Task<IReadOnlyList<MessageRecord>> FindAsync(
-        string topic,
-        string key,
-        bool isUnique,
-        DateTimeOffset? from,
-        DateTimeOffset? to,
-        int max,
-        CancellationToken cancellationToken
-    )
+    /// <summary>Like <see cref="FindByKeyAsync"/>, for callers that report a cut themselves.</summary>
+    internal Task<Limited<MessageRecord>> SearchKeyAsync(
+        string topic, string key, DateTimeOffset? from, DateTimeOffset? to, int max = MostByKey,
+        CancellationToken cancellationToken = default)
     {
-        var nodes = await _calls.HoldersAsync(topic, cancellationToken).ConfigureAwait(false);
-        var query = new QueryMessageRequestHeader
-        {
-            Topic = topic,
-            Key = key,
-            MaxNum = max,
-            BeginTimestamp = from?.ToUnixTimeMilliseconds() ?? 0,
-            EndTimestamp = to?.ToUnixTimeMilliseconds() ?? long.MaxValue,
-            IsUniqueKey = isUnique,
-        };
-        var found = await _calls.FromEachAsync(nodes, node => QueryAsync(node.Address, query, cancellationToken)).ConfigureAwait(false);
-        return [.. found.SelectMany(static f => f).OrderByDescending(static m => m.StoreTimestamp)];
+        var (begin, end) = (from?.ToUnixTimeMilliseconds() ?? 0, to?.ToUnixTimeMilliseconds() ?? long.MaxValue);
+        return SearchAsync(new() { Topic = topic, Key = key, MaxNum = max, BeginTimestamp = begin, EndTimestamp = end }, cancellationToken);
     }
 
-    /// <summary>Returns one broker's messages with a producer's id. The topic needs no route, which internal topics may lack.</summary>
-    internal Task<List<MessageRecord>> FindAtAsync(string address, string topic, string uniqueId, CancellationToken cancellationToken) =>
-        QueryAsync(
-            address,
-            new() { Topic = topic, Key = uniqueId, MaxNum = 32, BeginTimestamp = 0, EndTimestamp = long.MaxValue, IsUniqueKey = true },
-            cancellationToken);
+    /// <summary>Like <see cref="FindByUniqueIdAsync"/>, for callers that report a cut themselves.</summary>
+    internal Task<Limited<MessageRecord>> SearchIdAsync(string topic, string uniqueId, CancellationToken cancellationToken) =>
+        SearchAsync(QueryOfId(topic, uniqueId), cancellationToken);
 
-    private async Task<List<MessageRecord>> QueryAsync(string address, QueryMessageRequestHeader query, CancellationToken cancellationToken)
+    /// <summary>Returns one broker's messages with a producer's id. The topic needs no route, which internal topics may lack.</summary>
+    internal Task<Limited<MessageRecord>> SearchAtAsync(string address, string topic, string id, CancellationToken cancellationToken) =>
+        QueryAsync(address, QueryOfId(topic, id), cancellationToken);
+
+    /// <summary>Like <see cref="SearchAtAsync"/>, for checks that need only the newest copies.</summary>
+    internal async Task<List<MessageRecord>> FindAtAsync(string address, string topic, string uniqueId, CancellationToken cancellationToken)
     {
-        var request = RemotingCommand.CreateRequest(RequestCode.QueryMessage, query.ToExtFields());
+        var (newest, _) = await SearchAtAsync(address, topic, uniqueId, cancellationToken).ConfigureAwait(false);
+        return [.. newest];
+    }
+
+    /// <summary>The public methods return plain lists, so only the log can show a cut.</summary>
+    internal async Task<IReadOnlyList<T>> WarnIfCutAsync<T>(string topic, Task<Limited<T>> search) =>
+        (await search.ConfigureAwait(false)).Read(() => Log.SearchCut(_calls.Connection.FailureLog.Logger, topic));
+
+    private static QueryMessageRequestHeader QueryOfId(string topic, string id) =>
+        new() { Topic = topic, Key = id, MaxNum = MostById, BeginTimestamp = 0, EndTimestamp = long.MaxValue, IsUniqueKey = true };
+
+    private async Task<Limited<MessageRecord>> SearchAsync(QueryMessageRequestHeader query, CancellationToken cancellationToken)
+    {
+        var nodes = await _calls.HoldersAsync(query.Topic, cancellationToken).ConfigureAwait(false);
+        var found = await _calls.FromEachAsync(nodes, node => QueryAsync(node.Address, query, cancellationToken)).ConfigureAwait(false);
+        return new Limited<MessageRecord>(found).Map(static all => all.OrderByDescending(static one => one.StoreTimestamp));
+    }
+
+    private async Task<Limited<MessageRecord>> QueryAsync(
+        string address, QueryMessageRequestHeader query, CancellationToken cancellationToken)
+    {
+        // Below the broker's limit, one further message shows whether the caller's limit cuts the result.
+        var asksMore = query is { IsUniqueKey: false, MaxNum: > 0 and < MostByKey };
+        var asked = asksMore ? query with { MaxNum = query.MaxNum + 1 } : query;
+        var request = RemotingCommand.CreateRequest(RequestCode.QueryMessage, asked.ToExtFields());
         var answer = await _calls.Connection.AskAsync(address, request, cancellationToken).ConfigureAwait(false);
-        return answer.Code switch
+        var records = answer.Code switch
         {
-            // The index stores hashes, so other keys may match.
-            ResponseCode.Success => Records(address, request.Code, answer).FindAll(one => Bears(one, query.Key, query.IsUniqueKey)),
+            ResponseCode.Success => Records(address, request.Code, answer),
             ResponseCode.QueryNotFound => [],
             _ => throw new RocketMQResponseException(address, request.Code, answer.Code, answer.Remark),
         };
+        // No answer says that it is cut. The index stores hashes, so other keys may match, and they count towards the limit.
+        var isFull = records.Count >= Math.Min(asked.MaxNum, MostByKey)
+            || records.Exists(one => answer.Body.Length + one.TotalSize > MostAnswerBytes);
+        var matches = records.FindAll(one => Bears(one, query.Key, query.IsUniqueKey));
+        // Brokers return the newest matches in the order of their log.
+        return new(asksMore ? [.. matches.TakeLast(query.MaxNum)] : matches, isFull);
     }
 
     private static bool Bears(MessageRecord message, string key, bool isUnique)
@@ -313,7 +337,7 @@ public sealed class MessageAdmin
         var retry = TopicNames.Retry(group);
         try
         {
-            var letters = await FindByUniqueIdAsync(TopicNames.Dlq(group), id, cancellationToken).ConfigureAwait(false);
+            var (letters, _) = await SearchIdAsync(TopicNames.Dlq(group), id, cancellationToken).ConfigureAwait(false);
             if (letters.Count > 0 || await HasAsync(TopicNames.Dlq(group)).ConfigureAwait(false)) return TrackState.DeadLetter;
             string[] topics =
                 [retry, PopTopics.StoredRetry(message.Topic, group, v2: false), PopTopics.StoredRetry(message.Topic, group, v2: true),

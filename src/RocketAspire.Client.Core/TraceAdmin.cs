@@ -1,3 +1,4 @@
+using RocketAspire.Client.Admin;
 using RocketAspire.Protocol.Messages;
 
 namespace RocketAspire.Client;
@@ -11,7 +12,7 @@ public sealed class TraceAdmin
 
     /// <summary>
     /// Returns the traces of the message with the given id, or of the messages with the given key. It reads up to 64 trace messages per
-    /// broker, so older events can be missing. The list is empty if none are recorded. Clients record traces only with
+    /// broker, and logs a warning when older events can be missing. The list is empty if none are recorded. Clients record traces only with
     /// <c>EnableMessageTrace</c>.
     /// </summary>
     /// <param name="idOrKey">The id that the producer created, or one of the message's keys.</param>
@@ -19,19 +20,22 @@ public sealed class TraceAdmin
     /// <param name="to">The latest store time of the trace. By default, there is no limit.</param>
     /// <param name="traceTopic">The topic that holds the traces. The default is <c>RMQ_SYS_TRACE_TOPIC</c>.</param>
     /// <inheritdoc cref="TopicAdmin.ListAsync" path="/exception"/>
-    public async Task<IReadOnlyList<MessageTrace>> FindAsync(
+    public Task<IReadOnlyList<MessageTrace>> FindAsync(
         string idOrKey,
         DateTimeOffset? from = null,
         DateTimeOffset? to = null,
         string traceTopic = TopicNames.TraceTopic,
         CancellationToken cancellationToken = default
-    )
+    ) => _messages.WarnIfCutAsync(traceTopic, SearchAsync(idOrKey, from, to, traceTopic, cancellationToken));
+
+    /// <summary>Like <see cref="FindAsync"/>, for callers that report a cut themselves.</summary>
+    internal async Task<Limited<MessageTrace>> SearchAsync(
+        string idOrKey, DateTimeOffset? from, DateTimeOffset? to, string traceTopic, CancellationToken cancellationToken)
     {
-        var records = await _messages
-            .FindByKeyAsync(traceTopic, idOrKey, from, to, cancellationToken: cancellationToken)
+        var found = await _messages.SearchKeyAsync(traceTopic, idOrKey, from, to, cancellationToken: cancellationToken)
             .ConfigureAwait(false);
-        var lines = records.SelectMany(TraceDecoder.Decode).Where(line => line.MessageId == idOrKey || BearsKey(line, idOrKey));
-        return MessageTrace.Build(lines);
+        return found.Map(records => MessageTrace.Build(
+            records.SelectMany(TraceDecoder.Decode).Where(line => line.MessageId == idOrKey || BearsKey(line, idOrKey))));
     }
 
     private static bool BearsKey(TraceEvent line, string key) =>

@@ -14,25 +14,25 @@ internal static class MessageFinder
     /// Returns the brokers that have the log of the broker at an address, and none for an address outside of the cluster. A broker's id
     /// contains an address; the search asks only these brokers, so that no id makes it connect to another machine.
     /// </param>
-    public static async Task<IReadOnlyList<MessageRecord>> FindAsync(
+    public static async Task<Limited<MessageRecord>> FindAsync(
         OperationContext call, string? topic, string id, Func<string, IEnumerable<string>> replicasOf)
     {
         // A producer's id may look like a broker's, so the search for producers' ids comes first.
         if (!string.IsNullOrEmpty(topic)
-            && await call.Admin.Messages.FindByUniqueIdAsync(topic, id, call.Token).ConfigureAwait(false) is { Count: > 0 } copies)
+            && await call.Admin.Messages.SearchIdAsync(topic, id, call.Token).ConfigureAwait(false) is ({ Count: > 0 }, _) copies)
         {
             return copies;
         }
-        if (!string.IsNullOrEmpty(topic) && await WaitingAsync(call, topic, id).ConfigureAwait(false) is { Count: > 0 } waiting)
+        if (!string.IsNullOrEmpty(topic) && await WaitingAsync(call, topic, id).ConfigureAwait(false) is ({ Count: > 0 }, _) waiting)
             return waiting;
-        if (!MessageId.TryParse(id, out var host, out var offset)) return [];
+        if (!MessageId.TryParse(id, out var host, out var offset)) return new([], reachedLimit: false);
         Exception? failure = null;
         foreach (var address in replicasOf(host.ToString()).OrderByDescending(address => address == host.ToString()))
         {
             try
             {
                 var record = await call.Admin.Messages.GetAtAsync(address, offset, call.Token).ConfigureAwait(false);
-                if (record?.PhysicalOffset == offset && host.Equals(record.StoreHost)) return [record];
+                if (record?.PhysicalOffset == offset && host.Equals(record.StoreHost)) return new([record], reachedLimit: false);
             }
             catch (Exception e) when (AdminCalls.IsRefusal(e))
             {
@@ -42,20 +42,21 @@ internal static class MessageFinder
 
         // The broker that didn't answer may have the message.
         if (failure is not null) ExceptionDispatchInfo.Throw(failure);
-        return [];
+        return new([], reachedLimit: false);
     }
 
     /// <summary>A delayed or timed message waits in an internal topic, and is indexed under that topic's name.</summary>
-    private static async Task<List<MessageRecord>> WaitingAsync(OperationContext call, string topic, string id)
+    private static async Task<Limited<MessageRecord>> WaitingAsync(OperationContext call, string topic, string id)
     {
         var route = await call.Admin.GetRouteAsync(topic, call.Token).ConfigureAwait(false);
-        var found = new List<MessageRecord>();
-        foreach (var master in route?.BrokerDatas.Select(static one => one.MasterAddress).OfType<string>() ?? [])
+        var found = new List<Limited<MessageRecord>>();
+        // The first node is the master, or a slave while the group has none.
+        foreach (var node in route?.BrokerDatas.SelectMany(static one => one.BrokerAddrs.Values.Take(1)) ?? [])
         {
             try
             {
                 foreach (var inner in (string[])[TopicNames.Timer, TopicNames.Schedule])
-                    found.AddRange(await call.Admin.Messages.FindAtAsync(master, inner, id, call.Token).ConfigureAwait(false));
+                    found.Add(await call.Admin.Messages.SearchAtAsync(node, inner, id, call.Token).ConfigureAwait(false));
             }
             catch (RocketMQResponseException)
             {
@@ -63,7 +64,8 @@ internal static class MessageFinder
             }
         }
 
-        return [.. found.Where(one => new StoredMessage(one).OriginalTopic == topic).OrderByDescending(static one => one.StoreTimestamp)];
+        return new Limited<MessageRecord>(found).Map(all =>
+            all.Where(one => new StoredMessage(one).OriginalTopic == topic).OrderByDescending(static one => one.StoreTimestamp));
     }
 
     /// <summary>Reads a queue from an offset on. When the broker has deleted that message, reading begins with the oldest one.</summary>

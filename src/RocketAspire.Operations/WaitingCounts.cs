@@ -29,13 +29,12 @@ internal sealed class WaitingCounts
     public static async Task<WaitingCounts> ReadAsync(OperationContext call)
     {
         var counts = new WaitingCounts();
-        var brokers = await call.Admin.Brokers.ListAsync(call.Token).ConfigureAwait(false);
-        foreach (var master in brokers.Where(static one => one.IsMaster).Select(static one => one.Address))
+        var view = await call.ViewAsync().ConfigureAwait(false);
+        if (view.Gaps.Count > 0) counts.Cut();
+        foreach (var master in view.Masters.Select(static one => one.Address))
         {
             await counts.TryAsync(() => counts.AddDelayedAsync(call, master)).ConfigureAwait(false);
-            await counts.TryAsync(async () =>
-                (await WaitingQueues.OpenHalvesAsync(call, master, UsualMost, TopicOf, counts.Cut).ConfigureAwait(false))
-                .ForEach(counts.Add)).ConfigureAwait(false);
+            await counts.TryAsync(() => counts.AddHalvesAsync(call, master)).ConfigureAwait(false);
         }
 
         await counts.TryAsync(() => counts.AddTimedAsync(call)).ConfigureAwait(false);
@@ -65,19 +64,28 @@ internal sealed class WaitingCounts
         }
     }
 
+    private async Task AddHalvesAsync(OperationContext call, string master)
+    {
+        var halves = await WaitingQueues.OpenHalvesAsync(call, master, Most, TopicOf).ConfigureAwait(false);
+        foreach (var topic in halves.Read(Cut)) Add(topic);
+    }
+
     private async Task AddTimedAsync(OperationContext call)
     {
-        await foreach (var (record, _) in WaitingQueues.TimedAsync(call, DateTimeOffset.UtcNow, Most, Cut).ConfigureAwait(false))
+        var timed = await WaitingQueues.TimedAsync(
+            call, DateTimeOffset.UtcNow, Most, static (record, _) => (TopicOf(record), PoppingGroupOf(record))).ConfigureAwait(false);
+        foreach (var (topic, group) in timed.Read(Cut))
         {
-            Add(TopicOf(record));
-            // A check point of a pop waits in the timer until the message's invisible time ends. Its field c is the group.
-            if (TopicOf(record).StartsWith(PopTopics.ReviveLog(""), StringComparison.Ordinal)
-                && FastJson.Parse(record.Body.Span)["c"].AsString() is { } group)
-            {
-                _popping.Add(group);
-            }
+            Add(topic);
+            if (group is not null) _popping.Add(group);
         }
     }
+
+    /// <summary>A check point of a pop waits in the timer until the message's invisible time ends. Its field c is the group.</summary>
+    private static string? PoppingGroupOf(MessageRecord record) =>
+        TopicOf(record).StartsWith(PopTopics.ReviveLog(""), StringComparison.Ordinal)
+            ? FastJson.Parse(record.Body.Span)["c"].AsString()
+            : null;
 
     private void Add(string topic) => _counts[topic] = Of(topic) + 1;
 

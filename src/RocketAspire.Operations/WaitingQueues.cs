@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Text;
+using RocketAspire.Client.Admin;
 using RocketAspire.Protocol.Messages;
 
 namespace RocketAspire.Operations;
@@ -31,22 +32,17 @@ internal static class WaitingQueues
         return ranges;
     }
 
-    /// <summary>Returns the messages that wait for a time, the newest first, with that time in Unix milliseconds.</summary>
+    /// <summary>Returns what <paramref name="keep"/> makes of each timed message and its due time in Unix milliseconds.</summary>
     /// <param name="most">The number of records that it examines. Most of those in the timer's topic are delivered.</param>
-    /// <param name="onCut">Called when there are more records.</param>
-    public static async IAsyncEnumerable<(MessageRecord Record, long DueAt)> TimedAsync(
-        OperationContext call, DateTimeOffset now, int most, Action? onCut = null)
+    public static async Task<Limited<T>> TimedAsync<T>(
+        OperationContext call, DateTimeOffset now, int most, Func<MessageRecord, long, T> keep)
     {
+        var found = new List<T>();
         var (seen, recalled) = (new HashSet<string>(StringComparer.Ordinal), new HashSet<string>(StringComparer.Ordinal));
         await foreach (var record in call.Admin.Messages.ScanAsync(new() { Topic = TopicNames.Timer, NewestFirst = true }, call.Token)
             .ConfigureAwait(false))
         {
-            if (most-- == 0)
-            {
-                onCut?.Invoke();
-                break;
-            }
-
+            if (most-- == 0) return new(found, reachedLimit: true);
             var message = new StoredMessage(record).Received;
             if (message.Property(MessageProperties.TimerDeleteUniqKey) is { } deleted)
             {
@@ -60,18 +56,19 @@ internal static class WaitingQueues
             if (due <= now.ToUnixTimeMilliseconds() || recalled.Contains(id) || recalled.Contains(TimerProperties.DeleteKey(topic, id)))
                 continue;
             // The broker rewrites messages with a distant delivery time; the newest copy is valid.
-            if (seen.Add(id)) yield return (record, due);
+            if (seen.Add(id)) found.Add(keep(record, due));
         }
+
+        return new(found, reachedLimit: false);
     }
 
     /// <summary>Returns what <paramref name="keep"/> makes of each open transaction's message.</summary>
     /// <inheritdoc cref="TimedAsync"/>
-    public static async Task<List<T>> OpenHalvesAsync<T>(
-        OperationContext call, string master, int most, Func<MessageRecord, T> keep, Action? onCut = null)
+    public static async Task<Limited<T>> OpenHalvesAsync<T>(OperationContext call, string master, int most, Func<MessageRecord, T> keep)
     {
         var (from, to) = await UncheckedAsync(call, master, TopicNames.TransHalf).ConfigureAwait(false);
-        if (to <= from) return [];
-        if (to - from > most) onCut?.Invoke();
+        if (to <= from) return new([], reachedLimit: false);
+        var isCut = to - from > most;
         var halves = await PullAsync(call, master, (TopicNames.TransHalf, 0), from, Math.Min(to, from + most), record =>
         {
             var message = new StoredMessage(record);
@@ -85,9 +82,10 @@ internal static class WaitingQueues
         // A record has the offset of one half message; brokers of 5.x write several, separated by commas.
         var ended = lists.SelectMany(static list => list.Split(',', StringSplitOptions.TrimEntries)).Select(Number).ToHashSet();
         // The broker writes a new copy of the half message for each check; the newest copy is valid.
-        return [.. halves.GroupBy(static half => half.Id, StringComparer.Ordinal)
+        var open = halves.GroupBy(static half => half.Id, StringComparer.Ordinal)
             .Where(copies => !copies.Any(copy => ended.Contains(copy.QueueOffset) || ended.Contains(copy.First)))
-            .Select(static copies => copies.Last().Kept)];
+            .Select(static copies => copies.Last().Kept);
+        return new([.. open], isCut);
     }
 
     /// <summary>Keeps only the result of <paramref name="keep"/>, because thousands of bodies could take gigabytes.</summary>

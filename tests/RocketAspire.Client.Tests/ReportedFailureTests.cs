@@ -1,4 +1,5 @@
 using RocketAspire.Client.Tests.Scripted;
+using RocketAspire.Protocol.Headers;
 using RocketAspire.Protocol.Remoting;
 using RocketAspire.Remoting;
 using RocketAspire.TestSupport;
@@ -70,7 +71,7 @@ public sealed class ReportedFailureTests
         Task.WhenAll(((bool[])[false, true]).Select(static async pops =>
         {
             await using var cluster = await ScriptedCluster.StartAsync(1, 1, "broker-a");
-            cluster["broker-a"].Script = static (_, request, _) => new(request.CreateResponse(ResponseCode.NoPermission, "User is unknown"));
+            cluster["broker-a"].Script = static (_, request, _) => new(request.CreateResponse(ResponseCode.NoPermission, "User unknown"));
             var options = cluster.Consumer() with
             {
                 Pop = pops,
@@ -82,6 +83,9 @@ public sealed class ReportedFailureTests
             var refusal = await Assert.ThrowsAsync<RocketMQResponseException>(WaitAsync);
 
             Assert.Equal(ResponseCode.NoPermission, refusal.Code);
+            // Without progress, the consumer would search its start by time, which scripted brokers don't offer.
+            var progress = new UpdateConsumerOffsetRequestHeader(options.Group, Queue.Topic, 0, 0).ToExtFields();
+            await cluster["broker-a"].Content.AnswerAsync(RemotingCommand.CreateRequest(RequestCode.UpdateConsumerOffset, progress), Ct);
             cluster["broker-a"].Script = null;
             await consumer.SubscribeAsync(Queue.Topic, Ct);
             await WaitAsync();
@@ -127,12 +131,12 @@ public sealed class ReportedFailureTests
     public async Task A_refused_account_causes_a_warning_for_assigned_queues()
     {
         await using var cluster = await ScriptedCluster.StartAsync(1, 1, "broker-a");
-        cluster["broker-a"].Script = static (_, request, _) => new(request.CreateResponse(ResponseCode.NoPermission, "User is unknown"));
+        cluster["broker-a"].Script = static (_, request, _) => new(request.CreateResponse(ResponseCode.NoPermission, "User unknown"));
         await using var puller = await PullerAsync(cluster.NameServers);
 
         await puller.AssignAsync([Queue], Ct);
 
-        Assert.Contains(_logs.Warnings, static line => line.Contains("User is unknown"));
+        Assert.Contains(_logs.Warnings, static line => line.Contains("User unknown"));
     }
 
     private ValueTask<RocketMQLitePullConsumer> PullerAsync(string nameServers) => RocketMQLitePullConsumer.StartAsync(

@@ -83,7 +83,8 @@ public sealed class SilentNodeCostTests
         await consumer.WaitUntilAssignedAsync(Ct);
         var queue = new MessageQueue(topics[0], "broker-b", 0);
         await producers[0].SendAsync(new RocketMQMessage(queue.Topic, "m"u8.ToArray()), queue, Ct);
-        await received.HasAsync(1);
+        await producers[0].SendAsync(new RocketMQMessage(queue.Topic, "m"u8.ToArray()), queue with { BrokerName = "broker-a" }, Ct);
+        await received.HasAsync(2);
         relay.Freeze(cluster.Address());
 
         await InTimeAsync("consumer's stop", () => consumer.DisposeAsync().AsTask());

@@ -53,6 +53,17 @@ public sealed class TrueAnswerTests(SharedCluster cluster)
     }
 
     [Fact]
+    public async Task A_search_by_key_names_the_limit_that_has_cut_it()
+    {
+        await ToolRun.DoneAsync(Server, "topic", "create", "OneKey", "--queues", "1", "--broker", "broker-a");
+        await ToolRun.DoneAsync(Server, "message", "send", "OneKey", "m", "--key", "k", "--count", "100");
+        string[] find = ["message", "find", "OneKey", "--key", "k", "--max"];
+        await Eventually.TrueAsync("the note", async () =>
+            (await ToolRun.DoneAsync(Server, [.. find, "1000"])).Errors.Contains("messages may be missing", StringComparison.Ordinal));
+        Assert.Contains("more than 5 messages match", (await ToolRun.DoneAsync(Server, [.. find, "5"])).Errors, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task A_search_in_a_queue_takes_all_conditions_and_says_where_it_stops()
     {
         await ToolRun.DoneAsync(Server, "topic", "create", "Queued", "--queues", "1", "--broker", "broker-a");

@@ -167,6 +167,7 @@ internal sealed class Heartbeats : IAsyncDisposable
         {
             // The broker removes the registration by itself after its timeout.
             NoteIfTimedOut(address, e, began);
+            _loop.Wake();
         }
     }
 

@@ -3,6 +3,7 @@ using System.Text;
 using System.Text.Encodings.Web;
 using System.Text.Json;
 using System.Text.Json.Serialization;
+using RocketAspire.Client.Admin;
 
 namespace RocketAspire.Console.Audit;
 
@@ -24,6 +25,7 @@ public sealed class AuditLog(ConsoleOptions options, TimeProvider time, ILogger<
 
     private readonly Lock _gate = new();
     private List<AuditEntry>? _entries;
+    private bool _isCut;
 
     /// <summary>Raised after a new entry.</summary>
     public event Action? Changed;
@@ -40,6 +42,12 @@ public sealed class AuditLog(ConsoleOptions options, TimeProvider time, ILogger<
         }
     }
 
+    /// <summary>Returns the last changes that a condition selects, and whether older ones weren't searched.</summary>
+    internal Limited<AuditEntry> Find(Func<AuditEntry, bool> selects)
+    {
+        lock (_gate) return new([.. Entries.Where(selects)], _isCut);
+    }
+
     /// <summary>Returns the last change that a condition selects; null without one.</summary>
     public AuditEntry? Last(Predicate<AuditEntry> selects)
     {
@@ -53,7 +61,7 @@ public sealed class AuditLog(ConsoleOptions options, TimeProvider time, ILogger<
         {
             var entries = Loaded();
             entries.Add(entry);
-            if (entries.Count > MaxShown) entries.RemoveRange(0, entries.Count - MaxShown);
+            Trim(entries);
             if (Folder is { } folder) Write(Path.Combine(folder, FileOf(entry.At)), entry);
         }
 
@@ -75,7 +83,7 @@ public sealed class AuditLog(ConsoleOptions options, TimeProvider time, ILogger<
             foreach (var file in Files().Reverse())
             {
                 _entries.InsertRange(0, Read(file));
-                if (_entries.Count >= MaxShown) break;
+                if (_entries.Count > MaxShown) break;
             }
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
@@ -83,14 +91,22 @@ public sealed class AuditLog(ConsoleOptions options, TimeProvider time, ILogger<
             Log.AuditNotKept(logger, e.Message.ReplaceLineEndings(" "));
         }
 
-        if (_entries.Count > MaxShown) _entries.RemoveRange(0, _entries.Count - MaxShown);
+        Trim(_entries);
         return _entries;
     }
 
-    private static List<AuditEntry> Read(string path)
+    private void Trim(List<AuditEntry> entries)
+    {
+        if (entries.Count <= MaxShown) return;
+        entries.RemoveRange(0, entries.Count - MaxShown);
+        _isCut = true;
+    }
+
+    private List<AuditEntry> Read(string path)
     {
         using var file = new FileStream(path, FileMode.Open, FileAccess.Read, FileShare.ReadWrite);
         file.Seek(-Math.Min(file.Length, MaxRead), SeekOrigin.End);
+        _isCut |= file.Position > 0;
         using var reader = new StreamReader(file);
         var entries = new List<AuditEntry>();
         while (reader.ReadLine() is { } line)

@@ -37,7 +37,7 @@ public static class StatusCheck
                 new(
                     false,
                     "a name server lacks brokers that others know:",
-                    $"{server.Address}: {string.Join(", ", all.Except(server.Brokers).Take(8))}",
+                    $"{server.Address}: {string.Join(", ", all.Except(server.Brokers))}",
                     "list all name servers in each broker's namesrvAddr; if they are listed, the network between broker and name server is broken"
                 )
             );

@@ -1,6 +1,7 @@
 using System.Runtime.CompilerServices;
 using System.Threading.Channels;
 using RocketAspire.Client;
+using RocketAspire.Client.Admin;
 using RocketAspire.Protocol.Messages;
 
 namespace RocketAspire.Console.Finding;
@@ -14,11 +15,13 @@ public static class AllTopicsSearch
     /// <param name="topics">All topics.</param>
     /// <param name="text">The key or id.</param>
     /// <param name="progress">Receives the number of searched topics.</param>
+    /// <param name="onCut">Called for each topic that may have more matches than its brokers return.</param>
     public static async IAsyncEnumerable<MessageRecord> FindAsync(
         RocketMQAdmin admin,
         IReadOnlyList<TopicSummary> topics,
         string text,
         Action<ScanProgress> progress,
+        Action onCut,
         [EnumeratorCancellation] CancellationToken cancellationToken
     )
     {
@@ -29,7 +32,8 @@ public static class AllTopicsSearch
             .ToList();
         var found = Channel.CreateBounded<MessageRecord>(MaxRequests);
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        var searching = Task.Run(() => SearchAsync(admin, ordered, text, progress, found.Writer, stop.Token), CancellationToken.None);
+        var searching = Task.Run(
+            () => SearchAsync(admin, ordered, text, progress, onCut, found.Writer, stop.Token), CancellationToken.None);
         var seen = new HashSet<string>(StringComparer.Ordinal);
         try
         {
@@ -49,6 +53,7 @@ public static class AllTopicsSearch
         IReadOnlyList<TopicSummary> topics,
         string text,
         Action<ScanProgress> progress,
+        Action onCut,
         ChannelWriter<MessageRecord> found,
         CancellationToken cancellationToken
     )
@@ -60,7 +65,7 @@ public static class AllTopicsSearch
             var limit = new ParallelOptions { MaxDegreeOfParallelism = MaxRequests, CancellationToken = cancellationToken };
             await Parallel.ForEachAsync(topics, limit, async (topic, stop) =>
             {
-                foreach (var record in await InTopicAsync(admin, topic.Name, text, stop).ConfigureAwait(false))
+                foreach (var record in (await InTopicAsync(admin, topic.Name, text, stop).ConfigureAwait(false)).Read(onCut))
                     await found.WriteAsync(record, stop).ConfigureAwait(false);
                 progress(new(Interlocked.Increment(ref done), topics.Count));
             }).ConfigureAwait(false);
@@ -73,7 +78,7 @@ public static class AllTopicsSearch
         }
     }
 
-    private static async Task<IEnumerable<MessageRecord>> InTopicAsync(
+    private static async Task<Limited<MessageRecord>> InTopicAsync(
         RocketMQAdmin admin,
         string topic,
         string text,
@@ -82,16 +87,17 @@ public static class AllTopicsSearch
     {
         try
         {
-            var byKey = await admin.Messages.FindByKeyAsync(topic, text, cancellationToken: cancellationToken).ConfigureAwait(false);
+            var byKey = await admin.Messages.SearchKeyAsync(topic, text, null, null, cancellationToken: cancellationToken)
+                .ConfigureAwait(false);
             // Producers make ids of 32 hexadecimal digits; those of IPv6 hosts are longer.
             if (text.Length < 32) return byKey;
-            var byId = await admin.Messages.FindByUniqueIdAsync(topic, text, cancellationToken).ConfigureAwait(false);
-            return byId.Concat(byKey);
+            var byId = await admin.Messages.SearchIdAsync(topic, text, cancellationToken).ConfigureAwait(false);
+            return new([byId, byKey]);
         }
         catch (RocketMQTopicNotFoundException)
         {
             // It was deleted during the search.
-            return [];
+            return new([], reachedLimit: false);
         }
     }
 }

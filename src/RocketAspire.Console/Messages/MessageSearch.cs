@@ -1,3 +1,4 @@
+using RocketAspire.Client.Admin;
 using RocketAspire.Protocol.Messages;
 
 namespace RocketAspire.Console.Messages;
@@ -10,11 +11,9 @@ public sealed class MessageSearch : IDisposable
 
     private readonly Lock _gate = new();
     private readonly List<MessageRow> _rows = [];
+    private volatile bool _isCut;
 
     public BackgroundWork Work { get; } = new();
-
-    /// <summary>Whether the search stopped at <see cref="MaxRows"/>.</summary>
-    public bool HasMore { get; private set; }
 
     public int Count
     {
@@ -24,9 +23,13 @@ public sealed class MessageSearch : IDisposable
         }
     }
 
-    public IReadOnlyList<MessageRow> Page(int page, int size)
+    /// <summary>A broker has returned only a part of its matches.</summary>
+    public void NoteCut() => _isCut = true;
+
+    /// <summary>Returns the rows of a page, and whether the search as a whole is cut.</summary>
+    internal Limited<MessageRow> Page(int page, int size)
     {
-        lock (_gate) return [.. _rows.Skip(page * size).Take(size)];
+        lock (_gate) return new([.. _rows.Skip(page * size).Take(size)], _isCut);
     }
 
     /// <summary>Reads until the end, a cancellation or <see cref="MaxRows"/>.</summary>
@@ -43,8 +46,12 @@ public sealed class MessageSearch : IDisposable
                 {
                     lock (_gate)
                     {
-                        HasMore = _rows.Count >= MaxRows;
-                        if (HasMore) return;
+                        if (_rows.Count >= MaxRows)
+                        {
+                            NoteCut();
+                            return;
+                        }
+
                         _rows.Add(new MessageRow(record));
                     }
 

@@ -1,3 +1,5 @@
+using RocketAspire.Client.Admin;
+
 namespace RocketAspire.Console.Messages;
 
 /// <summary>Why the broker doesn't deliver a message yet. Each kind waits in an internal topic.</summary>
@@ -36,5 +38,9 @@ public sealed record WaitingMessage(
 
 /// <summary>The waiting messages of one kind.</summary>
 /// <param name="Messages">The first of them, by delivery time; half messages by age.</param>
-/// <param name="Total">The number of all waiting messages.</param>
-public sealed record WaitingMessages(IReadOnlyList<WaitingMessage> Messages, long Total);
+/// <param name="Total">The number of all waiting messages; null when the reader has stopped before their end.</param>
+internal sealed record WaitingMessages(Limited<WaitingMessage> Messages, long? Total)
+{
+    public static WaitingMessages Of(IReadOnlyList<WaitingMessage> first, long? total) =>
+        new(new(first, reachedLimit: total is null || total > first.Count), total);
+}

@@ -1,5 +1,6 @@
 using System.Globalization;
 using RocketAspire.Client;
+using RocketAspire.Client.Admin;
 using RocketAspire.Console.Cluster;
 using RocketAspire.Operations;
 using RocketAspire.Protocol.Messages;
@@ -17,7 +18,7 @@ public sealed class WaitingMessageReader(ClusterGateway gateway, ClusterPoller p
     /// <summary>The reader examines only the newest messages of the timer topic, most of which are already delivered.</summary>
     private const int MaxTimerMessages = 50_000;
 
-    public async Task<WaitingMessages> ReadAsync(WaitingKind kind, CancellationToken cancellationToken)
+    internal async Task<WaitingMessages> ReadAsync(WaitingKind kind, CancellationToken cancellationToken)
     {
         if (kind == WaitingKind.Timed) return await ReadTimedAsync(cancellationToken).ConfigureAwait(false);
         if (kind == WaitingKind.GivenUp) return await ReadGivenUpAsync(cancellationToken).ConfigureAwait(false);
@@ -28,10 +29,10 @@ public sealed class WaitingMessageReader(ClusterGateway gateway, ClusterPoller p
                     )
             )
             .ConfigureAwait(false);
-        return new WaitingMessages(
-            [.. lists.SelectMany(static list => list.Messages).OrderBy(static message => message.DueAt ?? message.Row.StoredAt)],
-            lists.Sum(static list => list.Total)
-        );
+        var all = new Limited<WaitingMessage>([.. lists.Select(static list => list.Messages)]);
+        return new(
+            all.Map(static messages => messages.OrderBy(static message => message.DueAt ?? message.Row.StoredAt)),
+            lists.Any(static list => list.Total is null) ? null : lists.Sum(static list => list.Total));
     }
 
     /// <summary>Parses a broker's setting messageDelayLevel, such as <c>1s 5s 1m</c>; invalid parts become null.</summary>
@@ -73,30 +74,29 @@ public sealed class WaitingMessageReader(ClusterGateway gateway, ClusterPoller p
                 .ConfigureAwait(false));
         }
 
-        return new WaitingMessages(found, ranges.Sum(static range => range.To - range.From));
+        return WaitingMessages.Of(found, ranges.Sum(static range => range.To - range.From));
     }
 
     private async Task<WaitingMessages> ReadTimedAsync(CancellationToken cancellationToken)
     {
-        var found = new List<WaitingMessage>();
-        await foreach (var (record, due) in WaitingQueues
-            .TimedAsync(gateway.Context with { Token = cancellationToken }, time.GetUtcNow(), MaxTimerMessages).ConfigureAwait(false))
+        var call = gateway.Context with { Token = cancellationToken };
+        var (found, isCut) = await WaitingQueues.TimedAsync(call, time.GetUtcNow(), MaxTimerMessages, (record, due) =>
         {
             var (name, address) = HolderOf(record);
-            found.Add(new WaitingMessage(new(record), name, address, due));
-        }
-
-        return new WaitingMessages([.. found.OrderBy(static message => message.DueAt).Take(MaxPerQueue)], found.Count);
+            return new WaitingMessage(new(record), name, address, due);
+        }).ConfigureAwait(false);
+        return WaitingMessages.Of([.. found.OrderBy(static message => message.DueAt).Take(MaxPerQueue)], isCut ? null : found.Count);
     }
 
     private async Task<WaitingMessages> ReadHalfAsync(BrokerState master, CancellationToken cancellationToken)
     {
         var settings = await gateway.Admin.Brokers.GetConfigAsync(master.Address, cancellationToken).ConfigureAwait(false);
         var most = (int?)WaitingQueues.Number(settings.GetValueOrDefault("transactionCheckMax"));
-        var open = await WaitingQueues.OpenHalvesAsync(gateway.Context with { Token = cancellationToken }, master.Address, 10 * MaxPerQueue,
+        var (open, isCut) = await WaitingQueues.OpenHalvesAsync(
+            gateway.Context with { Token = cancellationToken }, master.Address, 10 * MaxPerQueue,
             record => new WaitingMessage(new(record), master.Group, master.Address, Checks: ChecksOf(record), MaxChecks: most))
             .ConfigureAwait(false);
-        return new WaitingMessages([.. open.Take(MaxPerQueue)], open.Count);
+        return WaitingMessages.Of(open, isCut ? null : open.Count);
     }
 
     private async Task<WaitingMessages> ReadGivenUpAsync(CancellationToken cancellationToken)
@@ -116,7 +116,7 @@ public sealed class WaitingMessageReader(ClusterGateway gateway, ClusterPoller p
             if (found.Count >= MaxPerQueue) break;
         }
 
-        return new WaitingMessages(found, total);
+        return WaitingMessages.Of(found, total);
     }
 
     private (string Name, string Address) HolderOf(MessageRecord record)

@@ -9,9 +9,9 @@ namespace RocketAspire.Tool.Operations;
 internal static class MessageOperations
 {
     private const string Noun = "message";
+    private const string IndexCut = "a broker has returned as many messages as one search allows";
     private const int MostFound = 10_000;
     private const int UsuallyFound = 20;
-    private const int IndexLimit = 64;
 
     private static readonly Input<string> Topic = Inputs.Target("topic", "the topic", InputSubject.Topic);
     private static readonly Input<DateTimeOffset?> Since = Inputs.Time("since", "begin at this time instead of now");
@@ -77,7 +77,8 @@ internal static class MessageOperations
                 continue;
             }
 
-            if (!call.Has(Max)) call.Note($"more than {max} messages match; raise --max, or use rocketmq message export");
+            var isOnePosition = max == 1 && call.Has(AtOffset);
+            if (!isOnePosition) call.Note($"more than {max} messages match; raise --max, or use rocketmq message export");
             break;
         }
 
@@ -103,11 +104,10 @@ internal static class MessageOperations
 
         if (call.Get(Key) is not { } key)
             return call.Reader.Messages.ScanAsync(new TopicScan { Topic = topic, From = from, To = to, NewestFirst = true }, call.Token);
-        var found = await call.Reader.Messages.FindByKeyAsync(topic, key, from, to, Math.Max(max + 1, IndexLimit), call.Token)
+        var found = await call.Reader.Messages.SearchKeyAsync(topic, key, from, to, Math.Max(max + 1, MessageAdmin.MostByKey), call.Token)
             .ConfigureAwait(false);
-        if (found.CountBy(static one => one.StoreHost).Any(static one => one.Value == IndexLimit))
-            call.Note($"a broker's index returns at most {IndexLimit} messages of a key; rocketmq message export --key finds all");
-        return found.ToAsyncEnumerable();
+        return found.Read(() => call.Note($"{IndexCut}, so messages may be missing; rocketmq message export --key finds all"))
+            .ToAsyncEnumerable();
     }
 
     private static async Task<IAnswer> ShowAsync(OperationCall call)
@@ -160,7 +160,8 @@ internal static class MessageOperations
     {
         var id = call.Need(IdOrKey);
         var topic = call.Get(TraceTopic) ?? Protocol.Messages.TopicNames.TraceTopic;
-        var traces = await call.Reader.Traces.FindAsync(id, call.Get(From), call.Get(Until), topic, call.Token).ConfigureAwait(false);
+        var found = await call.Reader.Traces.SearchAsync(id, call.Get(From), call.Get(Until), topic, call.Token).ConfigureAwait(false);
+        var traces = found.Read(() => call.Note($"{IndexCut}, so events may be missing; choose a shorter time with --from and --to"));
         if (traces.Count == 0)
             throw ToolException.NotFound($"no trace of {id} is recorded; producers and consumers must record traces, and some seconds pass until they send them");
         var table = new AnswerTable("no trace", "time", "event", "group", "client", "milliseconds", "result", "id");

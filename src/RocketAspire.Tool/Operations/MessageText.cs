@@ -35,7 +35,9 @@ internal sealed class MessageText(MessageRecord record) : StoredMessage(record)
         if (topic is not null) await Lookup.TopicAsync(call, topic).ConfigureAwait(false);
         var view = await call.ViewAsync().ConfigureAwait(false);
         // The oldest one is the message; later copies come from the producer's retries.
-        if (await MessageFinder.FindAsync(call, topic, id, ReplicasOf).ConfigureAwait(false) is [.., var oldest]) return new(oldest);
+        var copies = (await MessageFinder.FindAsync(call, topic, id, ReplicasOf).ConfigureAwait(false))
+            .Read(() => call.Note($"message {id} has as many copies as one search returns, so an older one may exist"));
+        if (copies is [.., var oldest]) return new(oldest);
         var isKnown = MessageId.TryParse(id, out var host, out _) && view.Nodes.Any(one => one.Address == host.ToString());
         // The id may be that of a broker which is down.
         if (host is not null && !isKnown && topic is null) view.DemandMasters();

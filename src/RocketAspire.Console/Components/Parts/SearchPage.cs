@@ -2,6 +2,7 @@ using System.Runtime.CompilerServices;
 using Microsoft.AspNetCore.Components;
 using Microsoft.JSInterop;
 using RocketAspire.Client;
+using RocketAspire.Client.Admin;
 using RocketAspire.Console.Cluster;
 using RocketAspire.Console.Messages;
 using RocketAspire.Protocol.Messages;
@@ -30,6 +31,9 @@ public abstract class SearchPage : LivePage
 
     protected BackgroundWork? Export { get; private set; }
 
+    private protected Limited<MessageRow> ShownPage =>
+        Search?.Page(Choices.PageOf(Search.Count, PageSize), PageSize) ?? new([], reachedLimit: false);
+
     protected override void OnDisposed()
     {
         Search?.Dispose();
@@ -38,18 +42,18 @@ public abstract class SearchPage : LivePage
 
     /// <summary>Ends the running search and starts a new one.</summary>
     protected Task StartSearchAsync(TopicScan scan) =>
-        StartSearchAsync((admin, report, stop) => admin.Messages.ScanAsync(scan with { NewestFirst = true, Progress = report }, stop));
+        StartSearchAsync((admin, report, _, stop) => admin.Messages.ScanAsync(scan with { NewestFirst = true, Progress = report }, stop));
 
     /// <inheritdoc cref="StartSearchAsync(TopicScan)"/>
     protected async Task StartSearchAsync(
-        Func<RocketMQAdmin, Action<ScanProgress>, CancellationToken, IAsyncEnumerable<MessageRecord>> find
+        Func<RocketMQAdmin, Action<ScanProgress>, Action, CancellationToken, IAsyncEnumerable<MessageRecord>> find
     )
     {
         EndSearch();
         var search = new MessageSearch();
         Search = search;
         var admin = Gateway.Admin.WithGaps((node, _) => search.Work.Note(DescribeSkipped([node.BrokerName])));
-        var running = Task.Run(() => search.RunAsync((report, stop) => find(admin, report, stop), DescribeFault));
+        var running = Task.Run(() => search.RunAsync((report, stop) => find(admin, report, search.NoteCut, stop), DescribeFault));
         // Shows the results of a quick search immediately. During a longer one, WorkBar keeps the page up to date.
         await Task.WhenAny(running, Task.Delay(FirstWait));
         if (!RendererInfo.IsInteractive) search.Work.Cancel();
