@@ -49,7 +49,8 @@ internal sealed class ProxyDetector(
         if (await IsProxyAsync(address, cancellationToken).ConfigureAwait(false)) answer.Remark = Refusal;
     }
 
-    private async ValueTask<bool> AskAsync(string address, CancellationToken cancellationToken)
+    /// <summary>Like <see cref="IsProxyAsync"/>, but throws when the node doesn't answer.</summary>
+    public async ValueTask<bool> AskAsync(string address, CancellationToken cancellationToken)
     {
         if (_known.TryGetValue(address, out var known)) return known;
         if (releases.IsSilent(address)) return false;

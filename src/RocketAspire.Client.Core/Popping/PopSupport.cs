@@ -35,9 +35,9 @@ internal static class PopSupport
     {
         if (broker.MasterAddress is not { } address || session.Client.Heartbeats.HasJustTimedOut(address)) return;
         var connection = session.Client.Connection;
-        if (await connection.Proxies.IsProxyAsync(address, cancellationToken).ConfigureAwait(false)) throw Proxy(address);
         try
         {
+            if (await connection.Proxies.AskAsync(address, cancellationToken).ConfigureAwait(false)) throw Proxy(address);
             // Early brokers of RocketMQ 4 don't answer requests that they don't know.
             var release = await connection.Features
                 .ReleaseAsync(address, new(topic, broker.BrokerName, 0), connection.Options.RequestTimeout, cancellationToken)
