@@ -82,7 +82,7 @@ internal sealed class DeclarationDisplay(RocketMQClusterResource cluster, IServi
         var isUnsure = cluster.Existing is not null && !readiness.HasAllMasters;
         try
         {
-            if (isUnsure) names = (await call.Reader.Brokers.ListAsync(call.Token).ConfigureAwait(false)).Select(one => one.BrokerName);
+            if (isUnsure) names = (await call.ViewAsync().ConfigureAwait(false)).Groups;
         }
         catch (Exception e) when (FigureReader.IsFailure(e))
         {

@@ -2,6 +2,7 @@ using Aspire.Hosting.ApplicationModel;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
 using RocketAspire.Client;
+using RocketAspire.Client.Admin;
 using RocketAspire.Hosting.Readiness;
 using RocketAspire.Operations;
 
@@ -56,7 +57,8 @@ internal sealed class DeclaredResources(RocketMQClusterResource cluster, Cluster
         var connection = readiness.Connect(RequestTimeout);
         await using (connection.ConfigureAwait(false))
         {
-            var admin = new RocketMQAdmin(connection);
+            var planned = cluster.Existing is null ? cluster.Topology!.Brokers.Select(static one => new ExpectedGroup(one.BrokerName)) : [];
+            var admin = new RocketMQAdmin(connection, AdminScope.Quiet with { Expected = () => planned });
             var call = _call = new(connection, admin, admin, "rocketaspire-apphost", stopping);
             await Task.WhenAll(_sync.RunAsync(call), display.RunAsync(call)).ConfigureAwait(false);
         }

@@ -79,8 +79,9 @@ internal sealed class ClusterReading
     {
         try
         {
-            var brokers = await call.Admin.Brokers.ListAsync(call.Token).ConfigureAwait(false);
-            return brokers.Select(one => new BrokerReading(call, one.BrokerName, one.Address, one.Address) { Leads = one.IsMaster });
+            var view = await call.ViewAsync().ConfigureAwait(false);
+            view.DemandGroups();
+            return view.Nodes.Select(one => new BrokerReading(call, one.BrokerName, one.Address, one.Address) { Leads = one.IsMaster });
         }
         catch (Exception e) when (IsFault(e))
         {

@@ -67,13 +67,12 @@ internal sealed class ExistingProbe(ExistingCluster cluster, Action changed)
         var (masters, problems) = (new List<LiveMaster>(), new List<string>());
         await TryAsync("name servers", async () =>
         {
-            var groups = (await admin.GetClusterInfoAsync(stopping).ConfigureAwait(false)).BrokerAddrTable;
-            if (groups.Count == 0) problems.Add("the name servers know no broker");
-            foreach (var (name, group) in groups.OrderBy(static pair => pair.Key, StringComparer.Ordinal))
+            var view = await admin.Views.ReadAsync(stopping).ConfigureAwait(false);
+            problems.AddRange(view.Nodes is [] ? ["the name servers know no broker"] : view.Gaps.Select(static gap => gap.Reason.Message));
+            foreach (var (_, name, _, address) in view.Masters)
             {
                 await TryAsync(name, async () =>
                 {
-                    var address = group.MasterAddress ?? throw new InvalidOperationException("has no master");
                     await admin.Brokers.GetConfigAsync(address, stopping).ConfigureAwait(false);
                     masters.Add(new(name, name, address, Epoch: 0));
                 }).ConfigureAwait(false);

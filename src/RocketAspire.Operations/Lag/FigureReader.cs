@@ -15,7 +15,7 @@ namespace RocketAspire.Operations.Lag;
 internal sealed class FigureReader(OperationContext call, IEnumerable<BrokerEndpoint> brokers)
 {
     private readonly ILookup<string, BrokerEndpoint> _nodes =
-        brokers.OrderBy(static one => one.BrokerId).ToLookup(static one => one.BrokerName);
+        brokers.OrderBy(static one => !one.IsMaster).ToLookup(static one => one.BrokerName);
 
     private readonly ConcurrentDictionary<string, Exception> _silent = new(StringComparer.Ordinal);
     private volatile Dictionary<string, ProgressTable> _tables = [];
