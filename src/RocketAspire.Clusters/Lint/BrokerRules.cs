@@ -209,8 +209,8 @@ internal static class BrokerRules
                 yield return Warn(
                     file,
                     BrokerConf.MappedFileSizeConsumeQueue,
-                    $"counts bytes, 20 an entry: these are {bytes / QueueEntryBytes} entries a file; for {bytes} entries write "
-                        + $"mappedFileSizeConsumeQueue={(long)bytes * QueueEntryBytes}"
+                    $"counts bytes, 20 an entry: these are {bytes / QueueEntryBytes} entries a file; keep the value, because a broker "
+                        + "doesn't load a store whose files have another size"
                 );
             }
             else if (bytes % QueueEntryBytes != 0)
@@ -228,7 +228,7 @@ internal static class BrokerRules
                 file,
                 settings.IsSet(BrokerConf.MaxMessageSize) ? BrokerConf.MaxMessageSize : BrokerConf.MappedFileSizeCommitLog,
                 $"a message of {settings.Get(BrokerConf.MaxMessageSize)} bytes fits in no log file of "
-                    + $"{settings.Get(BrokerConf.MappedFileSizeCommitLog)}"
+                    + $"{settings.Get(BrokerConf.MappedFileSizeCommitLog)}; lower maxMessageSize, because a store keeps its file size"
             );
         }
     }

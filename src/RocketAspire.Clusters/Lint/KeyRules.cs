@@ -7,6 +7,17 @@ internal static class KeyRules
 {
     private const int MostUnknown = 200;
 
+    /// <summary>The broker has run without the faulty line, so its store fits the default.</summary>
+    private const string KeepsStore = " (a broker can't read an existing store with another value; if it has one, remove the line)";
+
+    /// <summary>The keys that say where a store is, and how its files are laid out.</summary>
+    private static readonly string[] StoreKeys =
+    [
+        "storePathRootDir", "storePathCommitLog", "storePathDLedgerCommitLog", "storeType", "enableDLegerCommitLog",
+        "mappedFileSizeCommitLog", "mappedFileSizeConsumeQueue", "mappedFileSizeConsumeQueueExt", "mappedFileSizeTimerLog",
+        "timerPrecisionMs", "maxHashSlotNum", "maxIndexNum",
+    ];
+
     public static IEnumerable<ConfProblem> Check(PropertiesFile file, bool isNameServer)
     {
         var unknown = 0;
@@ -19,7 +30,7 @@ internal static class KeyRules
                 if (unknown++ == MostUnknown)
                     yield return Warn(line, $"is not known, and nor are {MostUnknown} keys before it: what follows is not looked at");
                 if (unknown > MostUnknown) continue;
-                yield return Warn(line, isNameServer ? UnknownToNameServer(line.Key) : UnknownKeys.Explain(line.Key, line.Value));
+                yield return Warn(line, isNameServer ? UnknownToNameServer(line.Key) : UnknownToBroker(line));
                 continue;
             }
             if (file.TryGet(line.Key, out var last) && last.Line != line.Line)
@@ -31,7 +42,11 @@ internal static class KeyRules
                     : "is ignored from 5.0 on");
             }
             if (WhyUnprotected(file, key, line) is { } open) yield return Warn(line, open);
-            if (WrongValue(key, line.Value) is { } wrong) yield return new ConfProblem(line.Line, ConfSeverity.Error, line.Key, wrong);
+            if (WrongValue(key, line.Value) is { } wrong)
+            {
+                var risksStore = StoreKeys.Contains(line.Key) && line.Value.Trim() != key.Default;
+                yield return new ConfProblem(line.Line, ConfSeverity.Error, line.Key, risksStore ? wrong + KeepsStore : wrong);
+            }
         }
     }
 
@@ -52,6 +67,12 @@ internal static class KeyRules
             : key.Kind is ConfKind.Int or ConfKind.Long or ConfKind.Double
                 ? $"{wrong}; Apache's broker then keeps its default {key.Default}"
             : wrong;
+    }
+
+    private static string UnknownToBroker(PropertyLine line)
+    {
+        var text = UnknownKeys.Explain(line.Key, line.Value);
+        return StoreKeys.Any(key => text.EndsWith($" {key}?", StringComparison.Ordinal)) ? text + KeepsStore : text;
     }
 
     private static string UnknownToNameServer(string key)

@@ -34,6 +34,9 @@ public static class UnknownKeys
     {
         switch (key)
         {
+            case "mapedFileSizeCommitLog" when value.Trim() != BrokerConf.MappedFileSizeCommitLog.Default:
+                return "is ignored: from 4.5.2 on the key is mappedFileSizeCommitLog; a store keeps the size of its files, so use that "
+                    + "key only for a new store, or for one whose files have this size";
             case "mapedFileSizeCommitLog":
                 return $"is ignored: the key is spelt mappedFileSizeCommitLog now; write mappedFileSizeCommitLog={value.Trim()}";
             case "mapedFileSizeConsumeQueue":

@@ -78,8 +78,8 @@ public sealed class LintTests
     [Theory]
     [InlineData(
         "mappedFileSizeConsumeQueue=300000",
-        "warning mappedFileSizeConsumeQueue: counts bytes, 20 an entry: these are 15000 entries a file; for 300000 entries write "
-            + "mappedFileSizeConsumeQueue=6000000"
+        "warning mappedFileSizeConsumeQueue: counts bytes, 20 an entry: these are 15000 entries a file; "
+            + "keep the value, because a broker doesn't load a store whose files have another size"
     )]
     [InlineData("mappedFileSizeConsumeQueue=30001", "warning mappedFileSizeConsumeQueue: an entry has 20 bytes: it is rounded up to 30020")]
     [InlineData("listenPort=10911 ", "error listenPort: has a blank after its value; Apache's broker then keeps its default 10911")]
@@ -101,7 +101,13 @@ public sealed class LintTests
     [InlineData("namesrvAddr=10.0.0.1", "error namesrvAddr: '10.0.0.1' is not ip:port")]
     [InlineData("deleteWhen=4", "warning deleteWhen: '4' is no hour from 00 to 23: nothing is deleted then")]
     [InlineData("haListenPort=10909", "error haListenPort: the HA port 10909 is also the VIP port (listenPort - 2) of the same node")]
-    [InlineData("maxMessageSize=2000000000", "error maxMessageSize: a message of 2000000000 bytes fits in no log file of 1073741824")]
+    [InlineData("maxMessageSize=2000000000", "error maxMessageSize: a message of 2000000000 bytes fits in no log file of 1073741824; "
+        + "lower maxMessageSize, because a store keeps its file size")]
+    [InlineData("mapedFileSizeCommitLog=104857600", "warning mapedFileSizeCommitLog: is ignored: from 4.5.2 on the key is "
+        + "mappedFileSizeCommitLog; a store keeps the size of its files, so use that key only for a new store, or for one whose files "
+        + "have this size")]
+    [InlineData("maxHashSlotNums=1000", "warning maxHashSlotNums: is not known; did you mean maxHashSlotNum? "
+        + "(a broker can't read an existing store with another value; if it has one, remove the line)")]
     public void A_line_is_remarked_upon(string line, string remark) =>
         Assert.Equal(
             ["b.conf:2: " + remark],

@@ -33,6 +33,8 @@ internal static partial class Difference
         ("files, nothing to remark", "files, no problems found"),
         ("name servers are parted by semicolons", "name servers are separated by semicolons"),
         ("IPv4 addresses parted by commas", "IPv4 addresses separated by commas"),
+        ("for 300000 entries write mappedFileSizeConsumeQueue=6000000",
+            "keep the value, because a broker doesn't load a store whose files have another size"),
         // Containers behind one address have their own stores.
         ("error storePathRootDir: unclean/", "warning storePathRootDir: unless each has its own machine or container: unclean/"),
         ("3 files, 7 errors, 7 warnings", "3 files, 6 errors, 8 warnings"),
