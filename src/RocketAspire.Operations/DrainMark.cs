@@ -21,7 +21,7 @@ internal static class DrainMark
     /// <summary>The next bit: a rolling restart has closed this topic, and opens it when the group acknowledges messages again.</summary>
     private const int RestartFlag = 1 << 17;
 
-    private const int BothFlags = Flag | RestartFlag;
+    public const int BothFlags = Flag | RestartFlag;
 
     /// <summary>Whether the master with this table of topics belongs to a drained group.</summary>
     public static bool IsOn(IReadOnlyDictionary<string, TopicConfig> topics) => topics.ContainsKey(Topic);

@@ -2,12 +2,16 @@ using RocketAspire.Client;
 using RocketAspire.Protocol.Bodies;
 using RocketAspire.Protocol.Config;
 using RocketAspire.Protocol.Messages;
+using RocketAspire.Protocol.Remoting;
 
 namespace RocketAspire.Operations;
 
 /// <summary>Plans changes of consumer groups. An empty list of brokers means all.</summary>
 internal static class GroupOps
 {
+    private static readonly TableWriter<SubscriptionGroupConfig> Writer = new(
+        RequestCode.UpdateAndCreateSubscriptiongroupList, "groupConfigList", ApacheRelease.FirstWithGroupLists, MasterTables.GroupsAsync);
+
     /// <summary>The preview is what each master gets. An existing group may be put on named brokers that lack it.</summary>
     public static async Task<PlannedChange<IReadOnlyList<GroupWrite>>> CreateAsync(
         OperationContext call, SubscriptionGroupConfig group, IReadOnlyCollection<string> brokers)
@@ -72,12 +76,7 @@ internal static class GroupOps
     public static async Task DeleteAsync(
         OperationContext call, IEnumerable<BrokerEndpoint> masters, IReadOnlyList<string> names, bool withOffsets)
     {
-        foreach (var name in names)
-        {
-            await call.Admin.Groups.DeleteAsync(name, withOffsets, call.Token).ConfigureAwait(false);
-            call.Advance();
-        }
-
+        await call.ChangeEachAsync(names, name => call.Admin.Groups.DeleteAsync(name, withOffsets, call.Token)).ConfigureAwait(false);
         await ReadBack.CheckEachAsync(
             call, $"{(names is [var only] ? "group " + only : "a group")} was deleted, but a client may have created it again",
             masters.Select(static one => one.Address),
@@ -95,22 +94,8 @@ internal static class GroupOps
     }
 
     /// <summary>Sends the writes and reads each master's table back.</summary>
-    public static Task WriteAsync(OperationContext call, string failure, IReadOnlyList<GroupWrite> writes)
-    {
-        var byMaster = writes.ToLookup(static one => one.Master.Address);
-        return ReadBack.OnEachAsync(call, failure, byMaster.Select(static one => one.Key), async address =>
-        {
-            foreach (var write in byMaster[address])
-            {
-                await MasterTables.WriteAsync(call, address, write.After).ConfigureAwait(false);
-                call.Advance();
-            }
-        }, async address =>
-        {
-            var table = await MasterTables.GroupsAsync(call, address).ConfigureAwait(false);
-            return byMaster[address].Select(one => one.Missing(table)).FirstOrDefault(static problem => problem is not null);
-        });
-    }
+    public static Task WriteAsync(OperationContext call, string failure, IReadOnlyList<GroupWrite> writes) =>
+        Writer.WriteAsync(call, failure, writes);
 
     private static async Task<(BrokerEndpoint Master, SubscriptionGroupConfig? Group)[]> HoldersAsync(
         OperationContext call, string name, IEnumerable<string> brokers) =>

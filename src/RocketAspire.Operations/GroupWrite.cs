@@ -6,7 +6,7 @@ namespace RocketAspire.Operations;
 
 /// <summary>The checked settings that one master gets for a consumer group.</summary>
 /// <param name="After">Its attributes are only those that change, each with the sign that a request needs.</param>
-internal sealed record GroupWrite(BrokerEndpoint Master, SubscriptionGroupConfig After)
+internal sealed record GroupWrite(BrokerEndpoint Master, SubscriptionGroupConfig After) : ITableWrite<SubscriptionGroupConfig>
 {
     /// <exception cref="OperationException">The broker would refuse or ignore a setting.</exception>
     public static GroupWrite Of(BrokerRelease release, SubscriptionGroupConfig? before, SubscriptionGroupConfig wanted)
@@ -23,7 +23,10 @@ internal sealed record GroupWrite(BrokerEndpoint Master, SubscriptionGroupConfig
     public static ApacheRelease FirstReleaseWith(string attribute) =>
         attribute.StartsWith("lite.", StringComparison.Ordinal) ? ApacheRelease.FirstWithLiteTopics : ApacheRelease.FirstWithPriorities;
 
-    /// <summary>Returns what the master's table doesn't show of this write; null when it shows all.</summary>
+    public Task SendAsync(OperationContext call) => MasterTables.WriteAsync(call, Master.Address, After);
+
+    public void WriteListItem(FastJsonWriter json) => After.Write(json);
+
     public OperationException? Missing(IReadOnlyDictionary<string, SubscriptionGroupConfig> table) =>
         table.GetValueOrDefault(After.GroupName) is not { } shown ? new(Refusals.NotThere, Master.BrokerName, After.GroupName)
         : ReadBack.FirstDifference(Master.BrokerName, [

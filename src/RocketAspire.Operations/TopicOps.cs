@@ -1,12 +1,21 @@
 using RocketAspire.Client;
+using RocketAspire.Client.Admin;
 using RocketAspire.Protocol.Bodies;
+using RocketAspire.Protocol.Config;
 using RocketAspire.Protocol.Messages;
+using RocketAspire.Protocol.Remoting;
 
 namespace RocketAspire.Operations;
 
 /// <summary>Plans changes of topics. An empty list of brokers means all.</summary>
 internal static class TopicOps
 {
+    /// <summary>A broker registers its changes in order, so the routes of its last ones stand for all.</summary>
+    private const int AwaitedRoutes = 8;
+
+    private static readonly TableWriter<TopicConfig> Writer =
+        new(RequestCode.UpdateAndCreateTopicList, "topicConfigList", ApacheRelease.FirstWithTopicLists, MasterTables.TopicsAsync);
+
     /// <summary>The preview is what each master gets. An existing topic may be put on named brokers that lack it.</summary>
     public static async Task<PlannedChange<IReadOnlyList<TopicWrite>>> CreateAsync(
         OperationContext call, TopicConfig topic, IReadOnlyCollection<string> brokers)
@@ -87,12 +96,7 @@ internal static class TopicOps
     /// <summary>Deletes topics, and reads each master's table back once.</summary>
     public static async Task DeleteAsync(OperationContext call, IEnumerable<BrokerEndpoint> masters, IReadOnlyList<string> names)
     {
-        foreach (var name in names)
-        {
-            await call.Admin.Topics.DeleteAsync(name, call.Token).ConfigureAwait(false);
-            call.Advance();
-        }
-
+        await call.ChangeEachAsync(names, name => call.Admin.Topics.DeleteAsync(name, call.Token)).ConfigureAwait(false);
         await ReadBack.CheckEachAsync(
             call, $"{(names is [var only] ? "topic " + only : "a topic")} was deleted, but a client may have created it again",
             masters.Select(static one => one.Address),
@@ -114,7 +118,8 @@ internal static class TopicOps
     public static async Task<IReadOnlyList<OffsetMove>> UnreadAsync(OperationContext call, string name)
     {
         var groups = await call.Admin.Topics.GetConsumerGroupsAsync(name, call.Token).ConfigureAwait(false);
-        var backlogs = await Task.WhenAll(groups.Select(group => OffsetOps.BacklogAsync(call, group, name))).ConfigureAwait(false);
+        var backlogs = await FewAtATime.SelectAsync(groups, group => OffsetOps.BacklogAsync(call, group, name), call.Token)
+            .ConfigureAwait(false);
         return [.. (await QueuesAsync(call, name).ConfigureAwait(false)).Select(queue => queue with
         {
             From = Math.Max(queue.From, backlogs
@@ -143,20 +148,8 @@ internal static class TopicOps
     /// <summary>Sends the writes, reads each master's table back, and waits a moment for the routes.</summary>
     public static async Task WriteAsync(OperationContext call, string failure, IReadOnlyList<TopicWrite> writes)
     {
-        var byMaster = writes.ToLookup(static one => one.Master.Address);
-        await ReadBack.OnEachAsync(call, failure, byMaster.Select(static one => one.Key), async address =>
-        {
-            foreach (var write in byMaster[address])
-            {
-                await write.SendAsync(call).ConfigureAwait(false);
-                call.Advance();
-            }
-        }, async address =>
-        {
-            var table = await MasterTables.TopicsAsync(call, address).ConfigureAwait(false);
-            return byMaster[address].Select(one => one.Missing(table)).FirstOrDefault(static problem => problem is not null);
-        }).ConfigureAwait(false);
-        var late = writes.ToList();
+        await Writer.WriteAsync(call, failure, writes).ConfigureAwait(false);
+        var late = writes.GroupBy(static one => one.Master.Address).SelectMany(static same => same.TakeLast(AwaitedRoutes)).ToList();
         if (await ReadBack.UntilAsync(call, FirstLateAsync).ConfigureAwait(false) is { } first)
             call.Note($"the name servers don't show the change of topic {first.After.TopicName} yet; brokers tell them within 30 seconds");
 

@@ -7,7 +7,7 @@ namespace RocketAspire.Operations;
 /// <summary>The checked settings that one master gets for a topic.</summary>
 /// <param name="Before">Null: the master lacks the topic.</param>
 /// <param name="After">Its attributes are only those that change, because brokers refuse a repeated unchangeable one.</param>
-internal sealed record TopicWrite(BrokerEndpoint Master, TopicConfig? Before, TopicConfig After)
+internal sealed record TopicWrite(BrokerEndpoint Master, TopicConfig? Before, TopicConfig After) : ITableWrite<TopicConfig>
 {
     /// <exception cref="OperationException">The broker would refuse or ignore a setting.</exception>
     public static TopicWrite Of(OperationContext call, BrokerRelease release, TopicConfig? before, TopicConfig wanted)
@@ -41,13 +41,19 @@ internal sealed record TopicWrite(BrokerEndpoint Master, TopicConfig? Before, To
 
     public Task SendAsync(OperationContext call) => call.Admin.Topics.CreateOrUpdateAsync(Master.Address, After, call.Token);
 
-    /// <summary>Returns what the master's table doesn't show of this write; null when it shows all.</summary>
+    public void WriteListItem(FastJsonWriter json)
+    {
+        var signed = (After.Attributes ?? []).ToDictionary(static one => "+" + one.Key, static one => one.Value);
+        (After with { Attributes = new(signed, StringComparer.Ordinal) }).Write(json);
+    }
+
     public OperationException? Missing(IReadOnlyDictionary<string, TopicConfig> table) =>
         table.GetValueOrDefault(After.TopicName) is not { } shown ? new(Refusals.NotThere, Master.BrokerName, After.TopicName)
         : ReadBack.FirstDifference(Master.BrokerName, [
             ("readQueueNums", After.ReadQueueNums, shown.ReadQueueNums),
             ("writeQueueNums", After.WriteQueueNums, shown.WriteQueueNums),
             ("perm", After.Perm, shown.Perm),
+            ("topicSysFlag", After.TopicSysFlag & DrainMark.BothFlags, shown.TopicSysFlag & DrainMark.BothFlags),
             .. (After.Attributes ?? []).Select(one => (one.Key, (object?)one.Value, (object?)shown.Attributes?.GetValueOrDefault(one.Key))),
         ]);
 }

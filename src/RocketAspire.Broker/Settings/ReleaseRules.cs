@@ -74,6 +74,7 @@ internal sealed record ReleaseRules
         EmptyBodyCode = ResponseCode.SystemError,
         InvalidReadCode = ResponseCode.InvalidParameter,
         MixedTypeCode = ResponseCode.InvalidParameter,
+        DropsListWithUnchangedTopic = true,
         RefusesInnerNum = true,
         AddsTransactionId = true,
         RefusesLateTransactionEnd = true,
@@ -137,6 +138,9 @@ internal sealed record ReleaseRules
     /// of a group, the queue of a reset, <c>setZeroIfNotFound</c> and <c>boundaryType</c>.
     /// </summary>
     public bool ReadsFieldsOf5 { get; private init; } = true;
+
+    /// <summary>A list of topics has no effect, and gets the answer of success, when one of them already has its settings.</summary>
+    public bool DropsListWithUnchangedTopic { get; private init; }
 
     /// <summary>The response code for <c>message.type=MIXED</c> without <c>enableMixedMessageType</c>.</summary>
     public int MixedTypeCode { get; private init; } = ResponseCode.SystemError;

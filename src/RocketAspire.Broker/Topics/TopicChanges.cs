@@ -59,6 +59,8 @@ internal sealed class TopicChanges(
         {
             var config = configs[i];
             if (Check(config.TopicName) is { } refusal) return refusal;
+            if (configs.Count > 1 && liveOptions.Current.Rules.DropsListWithUnchangedTopic && config.Equals(topics.Find(config.TopicName)))
+                return null;
             if (config.ReadQueueNums is < 0 or > MaxQueueNums || config.WriteQueueNums is < 0 or > MaxQueueNums)
             {
                 return new(

@@ -1,5 +1,4 @@
 using RocketAspire.Client;
-using RocketAspire.Operations.Lag;
 using RocketAspire.Protocol.Bodies;
 using RocketAspire.Protocol.Messages;
 
@@ -34,7 +33,7 @@ internal sealed record DrainCluster(DrainNode Source, IReadOnlyList<BrokerEndpoi
 
     /// <summary>Returns the route of each topic at each name server, because a client asks any of them.</summary>
     public static Task<(string Topic, string NameServer, TopicRouteData Route)[]> RoutesAsync(
-        OperationContext call, IEnumerable<TopicConfig> topics) => LagRequests.MapAsync(
+        OperationContext call, IEnumerable<TopicConfig> topics) => call.AskEachAsync(
         topics.SelectMany(topic => call.Connection.NameServers.Select(nameServer => (topic.TopicName, nameServer))),
         async one => (one.TopicName, one.nameServer,
             await call.Admin.GetRouteAsync(one.nameServer, one.TopicName, call.Token).ConfigureAwait(false) ?? new()));

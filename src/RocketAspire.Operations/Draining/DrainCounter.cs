@@ -18,6 +18,9 @@ internal sealed class DrainCounter(OperationContext call, DrainCluster cluster)
     private static readonly string[] Uncounted = ["popConsumerKVServiceEnable", "timerRocksDBEnable", "transRocksDBEnable"];
 
     private readonly DrainNode _source = cluster.Source;
+    private readonly ILookup<string?, string> _liteGroups =
+        cluster.Source.Tables.Groups.Values.ToLookup(GroupAttributes.LiteTopicOf, static one => one.GroupName);
+
     private readonly List<DrainItem> _items = [];
     private long _stored;
 
@@ -27,11 +30,10 @@ internal sealed class DrainCounter(OperationContext call, DrainCluster cluster)
     {
         var runtime = await BrokerRuntime.ReadAsync(call.Connection, Address, call.Token).ConfigureAwait(false);
         var sent = 0L;
-        foreach (var topic in _source.Topics)
+        foreach (var (topic, queues, subscribed) in await call.AskEachAsync(_source.Topics, ReadAsync).ConfigureAwait(false))
         {
-            var queues = await QueuesAsync(topic.TopicName, Math.Max(topic.ReadQueueNums, topic.WriteQueueNums)).ConfigureAwait(false);
             if (DrainNode.IsSent(topic)) sent += queues.Sum(static one => one.End);
-            await AddTopicAsync(topic, queues).ConfigureAwait(false);
+            await AddTopicAsync(topic, queues, subscribed).ConfigureAwait(false);
         }
 
         var halves = await QueuesAsync(TopicNames.TransHalf, 1).ConfigureAwait(false);
@@ -51,11 +53,19 @@ internal sealed class DrainCounter(OperationContext call, DrainCluster cluster)
     private static long? Number(IReadOnlyDictionary<string, string> runtime, string key) =>
         long.TryParse(runtime.GetValueOrDefault(key)?.Split(',')[0], CultureInfo.InvariantCulture, out var value) ? value : null;
 
-    private async Task AddTopicAsync(TopicConfig topic, Queue[] queues)
+    private async Task<(TopicConfig Topic, QueueSpan[] Queues, IEnumerable<string> Subscribed)> ReadAsync(TopicConfig topic)
+    {
+        var name = topic.TopicName;
+        var queues = await QueuesAsync(name, Math.Max(topic.ReadQueueNums, topic.WriteQueueNums)).ConfigureAwait(false);
+        var hasReaders = _liteGroups.Contains(name) || cluster.ReadersOf(name).Any();
+        if (!hasReaders || !DrainNode.IsSent(topic) || queues.All(static one => one.End <= one.First)) return (topic, queues, []);
+        return (topic, queues, await call.Admin.Topics.GetConsumerGroupsAsync(name, call.Token).ConfigureAwait(false));
+    }
+
+    private async Task AddTopicAsync(TopicConfig topic, QueueSpan[] queues, IEnumerable<string> subscribed)
     {
         var (name, kind) = (topic.TopicName, TopicSummary.KindOf(topic));
-        var lite = _source.Tables.Groups.Values.Where(one => GroupAttributes.LiteTopicOf(one) == name).Select(static one => one.GroupName)
-            .ToList();
+        var lite = _liteGroups[name].ToList();
         foreach (var group in lite)
         {
             var lag = await new LagRequests(call, group, new Dictionary<string, string> { [_source.Name] = Address }).LiteAsync()
@@ -72,13 +82,9 @@ internal sealed class DrainCounter(OperationContext call, DrainCluster cluster)
         }
 
         var stored = queues.Sum(static one => one.End - one.First);
-        if (readers.Count + lite.Count > 0 && stored > 0 && DrainNode.IsSent(topic))
-        {
-            // A group that broadcasts, or is stuck at its first message, has subscribed and has no offsets.
-            var subscribed = await call.Admin.Topics.GetConsumerGroupsAsync(name, call.Token).ConfigureAwait(false);
-            foreach (var group in subscribed.Except(readers).Except(lite).Where(static group => !GroupNames.IsSystem(group)))
-                Add(Remainder.Unread, name, group, stored);
-        }
+        // A group that broadcasts, or is stuck at its first message, has subscribed and has no offsets.
+        foreach (var group in subscribed.Except(readers).Except(lite).Where(static group => !GroupNames.IsSystem(group)))
+            Add(Remainder.Unread, name, group, stored);
 
         if (readers.Count + lite.Count > 0) return;
         // The offset of the tools' group marks the dead letters that were resent.
@@ -149,23 +155,13 @@ internal sealed class DrainCounter(OperationContext call, DrainCluster cluster)
         if (count > 0) _items.Add(new(kind, topic, group, count));
     }
 
-    private long Behind(Queue[] queues, string topic, string group) =>
+    private long Behind(QueueSpan[] queues, string topic, string group) =>
         queues.Sum(queue => queue.Behind(_source.OffsetOf(topic, group, queue.Id)));
 
-    private async Task<Queue[]> QueuesAsync(string topic, int count)
+    private async Task<QueueSpan[]> QueuesAsync(string topic, int count)
     {
-        var queues = await LagRequests.MapAsync(Enumerable.Range(0, count), async id =>
-        {
-            var end = await call.Admin.GetMaxOffsetAsync(Address, topic, id, call.Token).ConfigureAwait(false);
-            var first = end > 0 ? await call.Admin.GetMinOffsetAsync(Address, topic, id, call.Token).ConfigureAwait(false) : 0;
-            return new Queue(id, Math.Max(0, first), Math.Max(0, end));
-        }).ConfigureAwait(false);
-        _stored += queues.Sum(static one => one.End);
+        var queues = await QueueSpan.ReadAsync(call, Address, topic, count).ConfigureAwait(false);
+        Interlocked.Add(ref _stored, queues.Sum(static one => one.End));
         return queues;
-    }
-
-    private sealed record Queue(int Id, long First, long End)
-    {
-        public long Behind(long? position) => Math.Max(0, End - Math.Max(First, position ?? 0));
     }
 }

@@ -1,5 +1,4 @@
 using RocketAspire.Client;
-using RocketAspire.Operations.Lag;
 using RocketAspire.Protocol.Bodies;
 using RocketAspire.Protocol.Config;
 using RocketAspire.Protocol.Headers;
@@ -36,8 +35,10 @@ internal sealed class DrainPlan
     private readonly DrainCluster _cluster;
     private readonly List<TopicWrite> _topics = [];
     private readonly List<GroupWrite> _groups = [];
-    private readonly List<(DrainNode Node, string Topic, string Group, int QueueId)> _starts = [];
+    private readonly List<(string Address, string Topic, string Group, int QueueId)> _starts = [];
     private readonly List<(DrainObstacle, string)> _obstacles = [];
+    private readonly Dictionary<string, BrokerRelease> _releases = [];
+    private readonly Dictionary<string, bool> _failsToCopyKinds = [];
 
     private DrainPlan(OperationContext call, DrainCluster cluster) => (_call, _cluster) = (call, cluster);
 
@@ -65,6 +66,7 @@ internal sealed class DrainPlan
         await plan.AddTopicsAsync(copies).ConfigureAwait(false);
         foreach (var node in cluster.Remaining) await plan.AddGroupsAsync(node, copies).ConfigureAwait(false);
         if (copies) await plan.AddIdleAsync().ConfigureAwait(false);
+        await LiteBrokers.DemandAsync(call, plan._topics).ConfigureAwait(false);
         return plan;
     }
 
@@ -102,7 +104,7 @@ internal sealed class DrainPlan
         var source = _cluster.Source;
         await GroupOps.WriteAsync(_call, "the consumer groups were not copied to all brokers", _groups).ConfigureAwait(false);
         await TopicOps.WriteAsync(_call, "the topics were not copied to all brokers", _topics).ConfigureAwait(false);
-        await LagRequests.MapAsync(_starts, StartAsync).ConfigureAwait(false);
+        await SetStartsAsync().ConfigureAwait(false);
         await CopyModesAsync().ConfigureAwait(false);
 
         var before = source.Tables.Topics.GetValueOrDefault(DrainMark.Topic);
@@ -170,21 +172,28 @@ internal sealed class DrainPlan
 
     private async Task<TopicWrite> CopyAsync(TopicConfig topic, DrainNode node)
     {
-        if (topic.Attributes is not null)
+        if (topic.Attributes is not null && await FailsToCopyKindsAsync(node).ConfigureAwait(false))
         {
-            var setup = await BrokerSetup.ReadAsync(_call.Connection, node.Broker.Address, _call.Token).ConfigureAwait(false);
-            var brokers = await _call.Admin.Brokers.ListAsync(_call.Token).ConfigureAwait(false);
-            if (!setup.IsEngine && setup.Release?.FailsToCopyKinds == true
-                && (node.Has(BrokerConf.EnableDLegerCommitLog.Name) || brokers.Count(one => one.BrokerName == node.Name) > 1))
-            {
-                _call.Note($"the slaves of {node.Name} can't copy kinds and attributes, so topic {topic.TopicName} lacks them there");
-                topic = topic with { Attributes = null };
-            }
+            _call.Note($"the slaves of {node.Name} can't copy kinds and attributes, so topic {topic.TopicName} lacks them there");
+            topic = topic with { Attributes = null };
         }
 
-        var write = TopicWrite.Of(_call, await BrokerRelease.OfAsync(_call, node.Broker).ConfigureAwait(false), null, topic);
-        await LiteBrokers.DemandAsync(_call, [write]).ConfigureAwait(false);
-        return write;
+        return TopicWrite.Of(_call, await ReleaseAsync(node.Broker).ConfigureAwait(false), null, topic);
+    }
+
+    private async Task<BrokerRelease> ReleaseAsync(BrokerEndpoint master)
+    {
+        if (_releases.TryGetValue(master.Address, out var known)) return known;
+        return _releases[master.Address] = await BrokerRelease.OfAsync(_call, master).ConfigureAwait(false);
+    }
+
+    private async Task<bool> FailsToCopyKindsAsync(DrainNode node)
+    {
+        if (_failsToCopyKinds.TryGetValue(node.Name, out var known)) return known;
+        var setup = await BrokerSetup.ReadAsync(_call.Connection, node.Broker.Address, _call.Token).ConfigureAwait(false);
+        var brokers = await _call.Admin.Brokers.ListAsync(_call.Token).ConfigureAwait(false);
+        var hasCopies = node.Has(BrokerConf.EnableDLegerCommitLog.Name) || brokers.Count(one => one.BrokerName == node.Name) > 1;
+        return _failsToCopyKinds[node.Name] = hasCopies && !setup.IsEngine && setup.Release?.FailsToCopyKinds == true;
     }
 
     private async Task AddGroupsAsync(DrainNode node, bool copies)
@@ -202,14 +211,14 @@ internal sealed class DrainPlan
                     && !_groups.Exists(one => one.Master == node.Broker && one.After.GroupName == group.GroupName))
                 {
                     if (copies || node.Has(BrokerConf.AutoCreateSubscriptionGroup.Name))
-                        _groups.Add(GroupWrite.Of(await BrokerRelease.OfAsync(_call, node.Broker).ConfigureAwait(false), null, group));
+                        _groups.Add(GroupWrite.Of(await ReleaseAsync(node.Broker).ConfigureAwait(false), null, group));
                     else
                         _obstacles.Add((DrainObstacle.MissingGroups, group.GroupName));
                 }
 
                 if (GroupAttributes.LiteTopicOf(group) == name) continue;
                 _starts.AddRange(Enumerable.Range(0, topic.ReadQueueNums).Where(id => node.OffsetOf(name, group.GroupName, id) is null)
-                    .Select(id => (node, name, group.GroupName, id)));
+                    .Select(id => (node.Broker.Address, name, group.GroupName, id)));
             }
         }
     }
@@ -226,37 +235,36 @@ internal sealed class DrainPlan
         {
             foreach (var topic in topics) _topics.Add(await CopyAsync(topic, node).ConfigureAwait(false));
             foreach (var group in groups)
-                _groups.Add(GroupWrite.Of(await BrokerRelease.OfAsync(_call, node.Broker).ConfigureAwait(false), null, group));
+                _groups.Add(GroupWrite.Of(await ReleaseAsync(node.Broker).ConfigureAwait(false), null, group));
         }
 
         static string NameOf(SubscriptionGroupConfig group) => group.GroupName;
     }
 
     /// <summary>A consumer without an offset may begin at the end of a queue, and skip what producers have sent there meanwhile.</summary>
-    private async Task<long> StartAsync((DrainNode Node, string Topic, string Group, int QueueId) start)
+    private Task SetStartsAsync() => _call.ChangeEachAsync(_starts.GroupBy(static one => (one.Address, one.Topic)), async same =>
     {
-        var (address, topic) = (start.Node.Broker.Address, start.Topic);
-        var first = Math.Max(0, await _call.Admin.GetMinOffsetAsync(address, topic, start.QueueId, _call.Token).ConfigureAwait(false));
-        await _call.Admin.Groups.SetOffsetAsync(address, topic, start.QueueId, start.Group, first, _call.Token).ConfigureAwait(false);
-        return first;
-    }
+        var (address, topic) = same.Key;
+        var queues = await QueueSpan.ReadAsync(_call, address, topic, same.Max(static one => one.QueueId) + 1).ConfigureAwait(false);
+        foreach (var (_, _, group, id) in same)
+            await _call.Admin.Groups.SetOffsetAsync(address, topic, id, group, queues[id].First, _call.Token).ConfigureAwait(false);
+    });
 
     /// <summary>A consumer asks any broker of its topic whether it pops.</summary>
     private async Task CopyModesAsync()
     {
         var source = _cluster.Source.Broker;
-        if (!Closed.Any() || !(await BrokerRelease.OfAsync(_call, source).ConfigureAwait(false)).Is50) return;
+        if (!Closed.Any() || !(await ReleaseAsync(source).ConfigureAwait(false)).Is50) return;
         var modes = await MasterTables.ModesAsync(_call, source.Address).ConfigureAwait(false);
         foreach (var node in modes.Count == 0 ? [] : _cluster.Remaining)
         {
-            if (!(await BrokerRelease.OfAsync(_call, node.Broker).ConfigureAwait(false)).Is50) continue;
+            if (!(await ReleaseAsync(node.Broker).ConfigureAwait(false)).Is50) continue;
             var own = await MasterTables.ModesAsync(_call, node.Broker.Address).ConfigureAwait(false);
             var tables = await MasterTables.ReadAsync(_call, node.Broker.Address).ConfigureAwait(false);
-            foreach (var mode in modes.ExceptBy(own.Select(Key), Key)
-                .Where(one => tables.Topics.ContainsKey(one.Topic) && tables.Groups.ContainsKey(one.ConsumerGroup)))
-            {
-                await _call.Admin.Groups.SetRequestModeAsync(node.Broker.Address, mode, _call.Token).ConfigureAwait(false);
-            }
+            var lacking = modes.ExceptBy(own.Select(Key), Key)
+                .Where(one => tables.Topics.ContainsKey(one.Topic) && tables.Groups.ContainsKey(one.ConsumerGroup));
+            await _call.ChangeEachAsync(lacking, mode => _call.Admin.Groups.SetRequestModeAsync(node.Broker.Address, mode, _call.Token))
+                .ConfigureAwait(false);
         }
 
         static (string, string) Key(MessageRequestMode mode) => (mode.Topic, mode.ConsumerGroup);

@@ -25,6 +25,12 @@ internal readonly record struct ApacheRelease(int Major, int Minor, int Patch) :
     /// <summary>The first one with ACL 2.0.</summary>
     public static ApacheRelease FirstWithUsers { get; } = new(5, 3, 0);
 
+    /// <summary>The first one that changes several topics with one request.</summary>
+    public static ApacheRelease FirstWithTopicLists { get; } = new(5, 3, 0);
+
+    /// <summary>The first one that changes several groups with one request.</summary>
+    public static ApacheRelease FirstWithGroupLists { get; } = new(5, 3, 1);
+
     /// <summary>The first one that ignores <c>aclEnable</c>.</summary>
     public static ApacheRelease FirstWithoutAclFiles { get; } = new(5, 3, 3);
 

@@ -3,6 +3,7 @@ using RocketAspire.Clusters.Settings;
 using RocketAspire.Clusters.Topology;
 using RocketAspire.Operations;
 using RocketAspire.Protocol.Bodies;
+using RocketAspire.Protocol.Messages;
 using RocketAspire.Tool.Operations;
 
 namespace RocketAspire.Tool.Declarations;
@@ -10,7 +11,7 @@ namespace RocketAspire.Tool.Declarations;
 /// <summary>Compares declared topics and groups with each master.</summary>
 /// <param name="mayShrink">Topics may lose queues.</param>
 /// <param name="prunes">What the file lacks is deleted.</param>
-internal sealed class TableDrift(OperationContext call, LiveTables live, Drift drift, bool mayShrink, bool prunes)
+internal sealed class TableDrift(OperationCall call, LiveTables live, Drift drift, bool mayShrink, bool prunes)
 {
     private readonly DeclarationChanges _changes = new(call, live.Masters);
     private readonly Losses _losses = new(call);
@@ -41,22 +42,25 @@ internal sealed class TableDrift(OperationContext call, LiveTables live, Drift d
 
         _changes.NoteFewerQueues();
         var unlisted = live.TopicNames.Except(topics.Select(static one => one.Name)).ToList();
-        foreach (var name in unlisted)
-        {
-            if (!prunes)
-            {
-                drift.Add(DriftAction.Keep, "topic", name, null);
-                continue;
-            }
+        if (prunes) await PruneTopicsAsync(unlisted).ConfigureAwait(false);
+        else unlisted.ForEach(name => drift.Add(DriftAction.Keep, "topic", name, null));
+    }
 
+    private async Task PruneTopicsAsync(List<string> names)
+    {
+        var topics = await Pace.Reporting(call, "checked", "topics", names.Count).AskEachAsync(names, async name =>
+        {
             var queues = await TopicOps.QueuesAsync(call, name).ConfigureAwait(false);
+            return (name, queues, await call.Admin.Topics.GetConsumerGroupsAsync(name, call.Token).ConfigureAwait(false));
+        }).ConfigureAwait(false);
+        foreach (var (name, queues, groups) in topics)
+        {
             drift.Add(DriftAction.Delete, "topic", name, null, "messages", queues.Sum(static one => one.Skipped));
             AddLoss("topic", name, "waitingMessages", (await _losses.WaitingAsync(name).ConfigureAwait(false)).Shown);
-            var groups = await call.Admin.Topics.GetConsumerGroupsAsync(name, call.Token).ConfigureAwait(false);
             if (groups.Count > 0) AddLoss("topic", name, "offsetsOf", string.Join(", ", groups));
         }
 
-        if (prunes && unlisted.Count > 0) drift.Steps.Add(() => TopicOps.DeleteAsync(call, Masters, unlisted));
+        if (names.Count > 0) drift.Steps.Add(() => TopicOps.DeleteAsync(call, Masters, names));
     }
 
     private void AddLoss(string subject, string name, string what, object? count)
@@ -77,18 +81,28 @@ internal sealed class TableDrift(OperationContext call, LiveTables live, Drift d
         }
 
         var unlisted = live.Groups.Except(groups.Select(static one => one.Name)).ToList();
-        foreach (var name in unlisted)
+        if (prunes) await PruneGroupsAsync(unlisted).ConfigureAwait(false);
+        else unlisted.ForEach(name => drift.Add(DriftAction.Keep, "group", name, null));
+    }
+
+    private async Task PruneGroupsAsync(List<string> names)
+    {
+        var groups = await Pace.Reporting(call, "checked", "groups", names.Count).AskEachAsync(names, async name =>
         {
-            drift.Add(prunes ? DriftAction.Delete : DriftAction.Keep, "group", name, null);
-            if (!prunes) continue;
             await GroupOps.NoteClientsAsync(call, name).ConfigureAwait(false);
             var backlog = await OffsetOps.BacklogAsync(call, name, null).ConfigureAwait(false);
+            var hasLetters = live.Masters.Any(one => one.Tables.Topics.ContainsKey(TopicNames.Dlq(name)));
+            return (name, backlog, hasLetters ? await _losses.DeadLettersAsync(name).ConfigureAwait(false) : 0);
+        }).ConfigureAwait(false);
+        foreach (var (name, backlog, letters) in groups)
+        {
+            drift.Add(DriftAction.Delete, "group", name, null);
             AddLoss("group", name, "notConsumed", backlog.Sum(static one => one.Skipped));
             AddLoss("group", name, "waitingRetries", (await _losses.RetriesAsync(name).ConfigureAwait(false)).Shown);
-            AddLoss("group", name, "deadLetters", await _losses.DeadLettersAsync(name).ConfigureAwait(false));
+            AddLoss("group", name, "deadLetters", letters);
         }
 
-        if (prunes && unlisted.Count > 0) drift.Steps.Add(() => GroupOps.DeleteAsync(call, Masters, unlisted, withOffsets: true));
+        if (names.Count > 0) drift.Steps.Add(() => GroupOps.DeleteAsync(call, Masters, names, withOffsets: true));
     }
 
     /// <summary>Applies the rules of <c>--shrink</c>. Returns the read queues that the master keeps; null when it loses none.</summary>

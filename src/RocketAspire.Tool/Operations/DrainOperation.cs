@@ -46,7 +46,7 @@ internal static class DrainOperation
         if (call.Get(Undo)) return await UndoAsync(call).ConfigureAwait(false);
         var cluster = await DrainCluster.ReadAsync(call, call.Need(Group)).ConfigureAwait(false);
         var name = cluster.Source.Name;
-        var plan = await DrainPlan.MakeAsync(call, cluster, call.Get(Copy)).ConfigureAwait(false);
+        var plan = await DrainPlan.MakeAsync(Reporting(call), cluster, call.Get(Copy)).ConfigureAwait(false);
         if (plan.Obstacles.FirstOrDefault() is { } obstacle) throw new ToolException(ToolExit.Failed, Refusal(name, obstacle));
         if (plan.Closed.Any())
         {
@@ -71,13 +71,15 @@ internal static class DrainOperation
         if (((Input[])[Copy, Wait, Quiet, Abandon]).FirstOrDefault(call.Has) is { } other)
             throw ToolException.WrongArgument($"--{other.Name} has no effect with --undo; leave it out");
         var name = call.Need(Group);
-        var change = await DrainPlan.UndoAsync(call, name).ConfigureAwait(false);
+        var change = await DrainPlan.UndoAsync(Reporting(call), name).ConfigureAwait(false);
         if ((await change.PreviewAsync().ConfigureAwait(false)).Count > 0)
             call.Note("ordered messages can change their order once more, because most sharding keys move to another queue");
         return change.PresentBoth(
             topics => new AnswerFacts($"would let producers send to {name} again").With("topics", topics),
             topics => new AnswerFacts($"{name} is not drained; producers learn it within 30 seconds").With("topics", topics));
     }
+
+    private static OperationCall Reporting(OperationCall call) => Pace.Reporting(call, "made", "checks and changes");
 
     private static string Refusal(string name, IGrouping<DrainObstacle, string> obstacle) => obstacle.Key switch
     {
@@ -134,12 +136,13 @@ internal static class DrainOperation
                 && cluster.Stranded.Any(topic => cluster.Remaining.Any(one => !one.Tables.Topics.ContainsKey(topic.TopicName)));
             if (needsCopy || cluster.Writable.Any() || cluster.Source.Has(Protocol.Config.BrokerConf.AutoCreateTopicEnable.Name))
             {
-                var plan = await DrainPlan.MakeAsync(call, cluster, call.Get(Copy)).ConfigureAwait(false);
+                var plan = await DrainPlan.MakeAsync(Reporting(call), cluster, call.Get(Copy)).ConfigureAwait(false);
                 if (plan.Obstacles.FirstOrDefault() is { } obstacle) throw new ToolException(ToolExit.Failed, Refusal(name, obstacle));
                 await plan.ApplyAsync().ConfigureAwait(false);
             }
 
-            return (await new DrainCounter(call, cluster).CountAsync().ConfigureAwait(false), null);
+            var counter = new DrainCounter(Pace.Reporting(call, "checked", "topics and routes"), cluster);
+            return (await counter.CountAsync().ConfigureAwait(false), null);
         }
         catch (Exception e) when (AdminCalls.IsRefusal(e))
         {

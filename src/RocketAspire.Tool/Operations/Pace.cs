@@ -12,6 +12,7 @@ internal sealed class Pace(OperationCall call, string verb)
     private static readonly TimeSpan ReportInterval = TimeSpan.FromSeconds(2);
 
     private readonly long _begin = Stopwatch.GetTimestamp();
+    private readonly Lock _gate = new();
     private TimeSpan _reported;
     private TimeSpan _due;
     private long _count;
@@ -25,6 +26,14 @@ internal sealed class Pace(OperationCall call, string verb)
     public string Unit { get; init; } = "messages";
 
     public TimeSpan Elapsed => Stopwatch.GetElapsedTime(_begin);
+
+    /// <summary>Returns a call that reports the steps of its operations. The time counts from the first step.</summary>
+    public static OperationCall Reporting(OperationCall call, string verb, string unit, long? total = null)
+    {
+        var pace = new Lazy<Pace>(() => new(call, verb) { Unit = unit });
+        var done = 0;
+        return call with { Advance = () => pace.Value.Report(Interlocked.Increment(ref done), total) };
+    }
 
     /// <summary>Whether <see cref="Stopped"/> can explain this failure.</summary>
     public static bool Explains(Exception failure) => failure is OperationCanceledException || FailureText.Of(failure) is not null;
@@ -55,8 +64,12 @@ internal sealed class Pace(OperationCall call, string verb)
     /// <summary>Reports the progress when the last report is old enough.</summary>
     public void Report(long done, long? total, string? otherVerb = null)
     {
-        if (Elapsed - _reported < ReportInterval) return;
-        _reported = Elapsed;
+        lock (_gate)
+        {
+            if (Elapsed - _reported < ReportInterval) return;
+            _reported = Elapsed;
+        }
+
         call.Host?.Errors.WriteLine(FormattableString.Invariant(
             $"{otherVerb ?? verb} {done}{(total is null ? "" : $" of {total}")} {Unit}, {done / Elapsed.TotalSeconds:0} a second"));
     }
