@@ -22,10 +22,11 @@ internal static class DeadLetterOps
     public static async Task<long> PreviewAsync(OperationContext call, string group, bool toTopic)
     {
         var queues = (await QueuesAsync(call, group).ConfigureAwait(false)).FindAll(static queue => queue.Next < queue.End);
-        var (copies, resent, isChecked) = (new ResentCopies(call), 0, false);
-        await foreach (var letter in queues.ToAsyncEnumerable().SelectMany(queue => ReadAsync(call, group, queue)).Take(MostSearched)
-            .ConfigureAwait(false))
+        var total = queues.Sum(static queue => queue.End - queue.Next);
+        var (copies, resent, isChecked) = (new ResentCopies(call, Math.Min(total, MostSearched)), 0, false);
+        await foreach (var (_, record) in OldestFirstAsync(call, group, queues).Take(MostSearched).ConfigureAwait(false))
         {
+            var letter = new StoredMessage(record);
             if (await copies.HasAsync(letter).ConfigureAwait(false))
             {
                 resent++;
@@ -37,7 +38,7 @@ internal static class DeadLetterOps
             }
         }
 
-        return queues.Sum(static queue => queue.End - queue.Next) - resent;
+        return total - resent;
     }
 
     /// <summary>Whether any program has resent this message as a dead letter.</summary>
@@ -66,27 +67,29 @@ internal static class DeadLetterOps
         var (topic, resent, leftOut) = (TopicNames.Dlq(group), 0, 0);
         var queues = (await QueuesAsync(call, group).ConfigureAwait(false)).FindAll(static queue => queue.Next < queue.End);
         var inbox = toTopic || queues.Count == 0 ? null : await GroupInbox.OpenAsync(call, group).ConfigureAwait(false);
-        var (revival, copies) = (new PopRevival(call, group), new ResentCopies(call));
+        var (revival, copies) = (new PopRevival(call, group), new ResentCopies(call, queues.Sum(static one => one.End - one.Next)));
         var done = queues.ToDictionary(static one => (one.Master, one.Id), static one => one.Next);
         var (marked, gaps, isUnconfirmed) = (done.ToDictionary(), new HashSet<(string, int)>(), false);
         try
         {
-            await foreach (var (master, record) in QueueMerge
-                .ReadAsync(queues.Select(queue => (queue.Master, ReadAsync(call, group, queue).Select(static one => one.Record))))
-                .ConfigureAwait(false))
+            await foreach (var (master, record) in OldestFirstAsync(call, group, queues).ConfigureAwait(false))
             {
                 if (beforeEach is not null) await beforeEach().ConfigureAwait(false);
                 var (letter, queue) = (new StoredMessage(record), (master, record.QueueId));
                 if (!await copies.HasAsync(letter).ConfigureAwait(false))
                 {
-                    var isSent = await TryAsync(call, letter, () => SendAsync(call, letter, inbox, revival)).ConfigureAwait(false);
+                    var isSent = await TryAsync(call, letter, () => SendAsync(call, letter, inbox, revival, copies.Routes))
+                        .ConfigureAwait(false);
                     (resent, leftOut) = isSent ? (resent + 1, leftOut) : (resent, leftOut + 1);
                     if (!isSent) gaps.Add(queue);
                 }
 
                 // The offset stays before a letter that is left out, so that a later call finds it again.
                 if (!gaps.Contains(queue)) done[queue] = record.QueueOffset + 1;
-                if (revival.OpenCount is 0 or >= MostOpen) await MarkAsync().ConfigureAwait(false);
+                // After a kill, only the index shows the copies that the offset doesn't cover.
+                var mostUnmarked = await copies.IsBlindAsync().ConfigureAwait(false) ? 1 : Batch;
+                var isDue = done.Values.Sum() - marked.Values.Sum() >= mostUnmarked;
+                if (revival.OpenCount >= MostOpen || (revival.OpenCount == 0 && isDue)) await MarkAsync().ConfigureAwait(false);
             }
         }
         catch (OperationException e) when (e.Refusal == Refusals.NotRevived)
@@ -107,13 +110,15 @@ internal static class DeadLetterOps
         async Task MarkAsync()
         {
             await revival.ConfirmAsync().ConfigureAwait(false);
-            foreach (var ((master, id), offset) in done.Except(marked).ToList())
-            {
-                await call.Admin.Groups.SetOffsetAsync(master, topic, id, GroupNames.Tools, offset, call.Token).ConfigureAwait(false);
-                marked[(master, id)] = offset;
-            }
+            // A master that fails must not keep the others from their marks.
+            await Task.WhenAll(done.Except(marked).Select(one => call.Admin.Groups
+                .SetOffsetAsync(one.Key.Master, topic, one.Key.Id, GroupNames.Tools, one.Value, call.Token))).ConfigureAwait(false);
+            marked = done.ToDictionary();
         }
     }
+
+    private static IAsyncEnumerable<ExportedRecord> OldestFirstAsync(OperationContext call, string group, List<LetterQueue> queues) =>
+        QueueMerge.ReadAsync(queues.Select(queue => (queue.Master, ReadAsync(call, group, queue).Select(static one => one.Record))));
 
     /// <summary>Returns false for a refusal that concerns only this letter, so that it doesn't block the later ones for good.</summary>
     private static async Task<bool> TryAsync(OperationContext call, StoredMessage letter, Func<Task> send)
@@ -133,7 +138,7 @@ internal static class DeadLetterOps
     }
 
     /// <param name="inbox">Null: the copy goes to the original topic.</param>
-    private static async Task SendAsync(OperationContext call, StoredMessage letter, GroupInbox? inbox, PopRevival revival)
+    private static async Task SendAsync(OperationContext call, StoredMessage letter, GroupInbox? inbox, PopRevival revival, RecentRoutes routes)
     {
         if (inbox is not null && await inbox.PopsAsync(letter).ConfigureAwait(false))
         {
@@ -142,8 +147,8 @@ internal static class DeadLetterOps
         }
 
         var send = inbox is null
-            ? (await MessageOps.SendCopyAsync(call, letter, letter.OriginalTopic, isFirst: true).ConfigureAwait(false)).ApplyAsync
-            : await inbox.PlanCopyAsync(letter, isFirst: true).ConfigureAwait(false);
+            ? (await MessageOps.SendCopyAsync(call, letter, letter.OriginalTopic, isFirst: true, routes).ConfigureAwait(false)).ApplyAsync
+            : await inbox.PlanCopyAsync(letter, isFirst: true, routes).ConfigureAwait(false);
         if (await send().ConfigureAwait(false) is { IsAcknowledged: false } sent)
             throw new OperationException(Refusals.MayBeStored, letter.OriginalTopic, $"the broker said {sent.Status}");
     }

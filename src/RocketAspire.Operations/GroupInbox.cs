@@ -34,7 +34,8 @@ internal sealed class GroupInbox
     /// <summary>Makes all checks, and returns the function that delivers the message and confirms that.</summary>
     public async Task<Func<Task<SendResult>>> PlanAsync(StoredMessage message, bool isFirst)
     {
-        if (!await PopsAsync(message).ConfigureAwait(false)) return await PlanCopyAsync(message, isFirst).ConfigureAwait(false);
+        if (!await PopsAsync(message).ConfigureAwait(false))
+            return await PlanCopyAsync(message, isFirst, new(_call)).ConfigureAwait(false);
         var revival = new PopRevival(_call, Name);
         var original = await revival.FindAsync(message).ConfigureAwait(false);
         return async () =>
@@ -46,18 +47,18 @@ internal sealed class GroupInbox
 
     /// <summary>Plans a copy in the retry topic that pulling clients read.</summary>
     /// <param name="isFirst">The copy marks a dead letter as resent.</param>
-    public async Task<Func<Task<SendResult>>> PlanCopyAsync(StoredMessage message, bool isFirst)
+    public async Task<Func<Task<SendResult>>> PlanCopyAsync(StoredMessage message, bool isFirst, RecentRoutes routes)
     {
         if (_becomesDeadLetter ??= await BecomesDeadLetterAsync().ConfigureAwait(false))
             throw new OperationException(Refusals.NoRetries, Name);
-        var send = await MessageOps.SendCopyAsync(_call, message, TopicNames.Retry(Name), isFirst).ConfigureAwait(false);
+        var send = await MessageOps.SendCopyAsync(_call, message, TopicNames.Retry(Name), isFirst, routes).ConfigureAwait(false);
         return async () =>
         {
             var sent = await send.ApplyAsync().ConfigureAwait(false);
             if (!MessageId.TryParse(sent.OffsetMessageId, out _, out var offset)) return sent;
             // The broker answers with success also when it makes the copy a dead letter, and a client may have locked its queues meanwhile.
-            var master = await Lookup.BrokerAsync(_call, sent.Queue.BrokerName).ConfigureAwait(false);
-            var stored = await _call.Admin.Messages.GetAtAsync(master.Address, offset, _call.Token).ConfigureAwait(false);
+            var master = Lookup.MasterOf(await routes.OfAsync(TopicNames.Retry(Name)).ConfigureAwait(false), sent.Queue.BrokerName);
+            var stored = await _call.Admin.Messages.GetAtAsync(master, offset, _call.Token).ConfigureAwait(false);
             return stored?.Topic == TopicNames.Dlq(Name) ? throw new OperationException(Refusals.NoRetries, Name) : sent;
         };
     }

@@ -12,9 +12,10 @@ internal static class MessageOps
 {
     /// <summary>Each application sends the message once, to the next queue. The preview lists the groups that would receive it.</summary>
     public static async Task<PlannedChange<IReadOnlyCollection<string>, SendResult>> SendAsync(
-        OperationContext call, RocketMQMessage message, bool compresses = false)
+        OperationContext call, RocketMQMessage message, bool compresses = false, RecentRoutes? routes = null)
     {
-        var route = await Lookup.TopicAsync(call, message.Topic).ConfigureAwait(false);
+        routes ??= new(call);
+        var route = await routes.OfAsync(message.Topic).ConfigureAwait(false);
         var queues = WritableQueues(message.Topic, route);
         if (queues.Count == 0) throw new OperationException(Refusals.NotWritable, message.Topic);
         await SendRules.CheckAsync(call, message, route, queues).ConfigureAwait(false);
@@ -22,6 +23,7 @@ internal static class MessageOps
         var turn = Random.Shared.Next(queues.Count);
         var lite = message.LiteTopic ?? message.Properties.GetValueOrDefault(MessageProperties.LiteTopic);
         var bound = QueueOf(queues, message.ShardingKey, lite);
+        if (queues.FindAll(one => !routes.IsAway(Lookup.MasterOf(route, one.BrokerName))) is [_, ..] reachable) queues = reachable;
         return new(() => call.Admin.Topics.GetConsumerGroupsAsync(message.Topic, call.Token), SendOnceAsync);
 
         async Task<SendResult> SendOnceAsync()
@@ -35,6 +37,7 @@ internal static class MessageOps
             catch (RemotingConnectException) when (bound is null && queues.Exists(one => one.BrokerName != queue.BrokerName))
             {
                 // The message never left, and no key or lite topic binds it to this broker.
+                routes.NoteAway(master);
                 queues.RemoveAll(one => one.BrokerName == queue.BrokerName);
                 return await SendOnceAsync().ConfigureAwait(false);
             }
@@ -71,7 +74,7 @@ internal static class MessageOps
     /// <summary>Plans a copy in the message's original topic or in a retry topic.</summary>
     /// <param name="isFirst">The copy marks a dead letter as resent.</param>
     public static Task<PlannedChange<IReadOnlyCollection<string>, SendResult>> SendCopyAsync(
-        OperationContext call, StoredMessage message, string topic, bool isFirst)
+        OperationContext call, StoredMessage message, string topic, bool isFirst, RecentRoutes? routes = null)
     {
         // The stored bytes would reach consumers without the flag that marks them as compressed.
         if (message.Problem is { } problem) throw new OperationException(Refusals.DamagedBody, message.Id, problem);
@@ -91,7 +94,7 @@ internal static class MessageOps
             MessageId = isFirst ? ResentCopies.IdOf(message)
             : null
         };
-        return SendAsync(call, copy, message.IsCompressed);
+        return SendAsync(call, copy, message.IsCompressed, routes);
     }
 
     /// <summary>Makes a connected client consume the message. The preview lists the clients; the result is the answer as JSON.</summary>

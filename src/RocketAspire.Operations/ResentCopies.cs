@@ -9,13 +9,28 @@ namespace RocketAspire.Operations;
 /// Tells whether a dead letter was resent, by the tool, the console or the dashboard. Brokers can't mark a message, so the copy is the
 /// mark: its id follows from the letter, and the brokers' index finds it. A copy is younger than its letter, and so outlasts it.
 /// </summary>
-internal sealed class ResentCopies(OperationContext call)
+/// <param name="letters">How many letters the caller asks for, the oldest first.</param>
+internal sealed class ResentCopies(OperationContext call, long letters = 1)
 {
     /// <summary>The clocks of two brokers may differ by this time.</summary>
     private const long SkewMs = 60_000;
 
+    /// <summary>The reading of retry topics begins so long before a letter, because a missed copy would be sent again.</summary>
+    private const long LookBackMs = 3_600_000;
+
+    /// <summary>A batch from the disk of Apache's broker has eight messages, so reading more for each letter saves no request.</summary>
+    private const int MostReadPerLetter = 8;
+
+    /// <summary>Limits the memory for the ids of one topic and master.</summary>
+    private const int MostRead = 200_000;
+
     private readonly Dictionary<string, List<string>> _masters = [];
-    private volatile bool _hasFailed;
+    private readonly Dictionary<(string Master, string Topic), RecentRetries> _retries = [];
+    private readonly HashSet<string> _askedForIndex = [];
+    private volatile bool _isBlind;
+
+    /// <summary>Sends that use these routes avoid the brokers that a search couldn't reach.</summary>
+    public RecentRoutes Routes { get; } = new(call);
 
     /// <summary>The id of the letter's first copy. The zeros stand for the time, from which Java's tools begin their search.</summary>
     public static string IdOf(StoredMessage letter)
@@ -30,57 +45,77 @@ internal sealed class ResentCopies(OperationContext call)
     {
         if (letter.DeadLetterGroup is not { } group) return false;
         var (topic, id) = (letter.OriginalTopic, IdOf(letter));
+        var (retry, diedMs) = (TopicNames.Retry(group), letter.Record.StoreTimestamp);
+        var masters = await MastersAsync(topic).ConfigureAwait(false);
+        var retryMasters = await MastersAsync(retry).ConfigureAwait(false);
         List<Task<bool>> searches =
         [
-            .. await SearchAsync(topic, topic, id, static _ => true).ConfigureAwait(false),
-            .. await SearchAsync(TopicNames.Retry(group), TopicNames.Retry(group), id, static _ => true).ConfigureAwait(false),
+            // The index also finds a copy in a queue that its topic has lost since.
+            .. masters.Select(master => SearchAsync(master, topic, id, null, static _ => true)),
+            .. retryMasters.Select(master => SearchAsync(master, retry, id, diedMs - LookBackMs, static _ => true)),
         ];
         // A popping group gets the original again, with its own id, as it did for the retries before the letter.
-        foreach (var retry in ((bool[])[false, true]).Select(v2 => PopTopics.StoredRetry(topic, group, v2)))
-        {
-            searches.AddRange(await SearchAsync(topic, retry, letter.Id, copy => copy.Body.Span.SequenceEqual(letter.Record.Body.Span)
-                && copy.StoreTimestamp > letter.Record.StoreTimestamp + (copy.StoreHost.Equals(letter.Record.StoreHost) ? 0 : SkewMs))
-                .ConfigureAwait(false));
-        }
-
+        foreach (var popRetry in ((bool[])[false, true]).Select(v2 => PopTopics.StoredRetry(topic, group, v2)).Distinct())
+            searches.AddRange(masters.Select(master => SearchAsync(master, popRetry, letter.Id, diedMs, IsRevival)));
         return (await Task.WhenAll(searches).ConfigureAwait(false)).Contains(true);
+
+        bool IsRevival(MessageRecord copy) => copy.Body.Span.SequenceEqual(letter.Record.Body.Span)
+            && copy.StoreTimestamp > diedMs + (copy.StoreHost.Equals(letter.Record.StoreHost) ? 0 : SkewMs);
     }
 
     /// <summary>Whether the searches so far may have missed a copy, because one failed or a broker keeps no index.</summary>
     public async Task<bool> IsBlindAsync()
     {
-        foreach (var master in _masters.Values.SelectMany(static all => all).Distinct().TakeWhile(_ => !_hasFailed))
+        foreach (var master in _masters.Values.SelectMany(static all => all).Except(_askedForIndex).TakeWhile(_ => !_isBlind).ToList())
         {
+            _askedForIndex.Add(master);
             var asking = call.Admin.Brokers.GetConfigAsync(master, call.Token);
             await ((Task)asking).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             if (asking.IsCompletedSuccessfully && (await asking.ConfigureAwait(false)).GetValueOrDefault("messageIndexEnable") == "false")
-                return true;
+                _isBlind = true;
         }
 
-        return _hasFailed;
+        return _isBlind;
     }
 
-    /// <param name="routed">The topic whose brokers are asked.</param>
-    private async Task<IEnumerable<Task<bool>>> SearchAsync(string routed, string topic, string id, Predicate<MessageRecord> matches)
+    private async Task<List<string>> MastersAsync(string topic)
     {
-        if (!_masters.TryGetValue(routed, out var masters))
-        {
-            var route = await call.Admin.GetRouteAsync(routed, call.Token).ConfigureAwait(false);
-            _masters[routed] = masters = [.. route?.BrokerDatas.Select(static one => one.MasterAddress).OfType<string>() ?? []];
-        }
+        if (_masters.TryGetValue(topic, out var masters)) return masters;
+        var route = await call.Admin.GetRouteAsync(topic, call.Token).ConfigureAwait(false);
+        return _masters[topic] = [.. route?.BrokerDatas.Select(static one => one.MasterAddress).OfType<string>() ?? []];
+    }
 
-        return masters.Select(async master =>
+    /// <param name="afterMs">The time after which a retry topic has stored the copy. Null: only the index is asked.</param>
+    private async Task<bool> SearchAsync(string master, string topic, string id, long? afterMs, Predicate<MessageRecord> matches)
+    {
+        try
         {
-            try
+            if (!Routes.IsAway(master))
             {
+                if (letters > 1 && afterMs is { } ms && !await RetriesOf(master, topic, ms).MayHaveAsync(id, ms).ConfigureAwait(false))
+                    return false;
                 return (await call.Admin.Messages.FindAtAsync(master, topic, id, call.Token).ConfigureAwait(false)).Exists(matches);
             }
-            catch (Exception e) when (e is RocketMQResponseException or Remoting.RemotingConnectException)
-            {
-                // The account may not search, or the broker is away. A second copy is better than none.
-                _hasFailed = true;
-                return false;
-            }
-        });
+        }
+        catch (Remoting.RemotingConnectException)
+        {
+            Routes.NoteAway(master);
+            call.Note($"broker {master} can't be reached, so a dead letter whose copy is there counts as not resent");
+        }
+        catch (RocketMQResponseException)
+        {
+            // The account may not search.
+        }
+
+        // A second copy is better than none.
+        _isBlind = true;
+        return false;
+    }
+
+    private RecentRetries RetriesOf(string master, string topic, long sinceMs)
+    {
+        if (_retries.TryGetValue((master, topic), out var known)) return known;
+        var most = Math.Min(letters * MostReadPerLetter, MostRead);
+        return _retries[(master, topic)] = new(call, master, topic, DateTimeOffset.FromUnixTimeMilliseconds(sinceMs), most);
     }
 }

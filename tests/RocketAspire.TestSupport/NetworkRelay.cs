@@ -1,8 +1,10 @@
 using System.Buffers.Binary;
+using System.Collections.Concurrent;
 using System.Diagnostics;
 using System.Net;
 using System.Net.Sockets;
 using System.Text;
+using RocketAspire.Protocol.Bodies;
 
 namespace RocketAspire.TestSupport;
 
@@ -29,6 +31,9 @@ public sealed class NetworkRelay : IAsyncDisposable
 
     /// <summary>The connection string for clients.</summary>
     public string NameServers { get; }
+
+    /// <summary>The code of each frame that clients have sent.</summary>
+    public ConcurrentQueue<int> SentCodes { get; } = [];
 
     /// <summary>The address at which clients reach a node.</summary>
     public string AddressOf(string node) => _ports[node].Endpoint.ToString();
@@ -136,7 +141,7 @@ public sealed class NetworkRelay : IAsyncDisposable
             link.Near.NoDelay = link.Far.NoDelay = true;
             await link.Far.ConnectAsync(IPEndPoint.Parse(port.Node));
             await using NetworkStream near = new(link.Near), far = new(link.Far);
-            await Task.WhenAll(CopyAsync(port, link, near, far, static frame => frame), CopyAsync(port, link, far, near, NameRelay));
+            await Task.WhenAll(CopyAsync(port, link, near, far, NoteCode), CopyAsync(port, link, far, near, NameRelay));
         }
         catch (Exception e) when (IsClosed(e))
         {
@@ -176,6 +181,13 @@ public sealed class NetworkRelay : IAsyncDisposable
             Encoding.UTF8.GetString(frame.AsSpan(start)),
             (text, node) => text.Replace($"\"{node}\"", $"\"{AddressOf(node)}\"", StringComparison.Ordinal));
         return [.. frame.AsSpan(0, start), .. Encoding.UTF8.GetBytes(body)];
+    }
+
+    private byte[] NoteCode(byte[] frame)
+    {
+        var header = frame.AsSpan(8, BinaryPrimitives.ReadInt32BigEndian(frame.AsSpan(4)) & 0xFFFFFF);
+        SentCodes.Enqueue(frame[4] == 0 ? FastJson.Parse(header)["code"].AsInt32() : BinaryPrimitives.ReadInt16BigEndian(header));
+        return frame;
     }
 
     private sealed class Port(string node)
