@@ -14,13 +14,19 @@ namespace RocketAspire.Hosting.Declarations;
 /// Gives each master the declared topics and groups when it starts or gains the lead, and later creates deleted ones.
 /// On an existing cluster it only checks them.
 /// </summary>
-/// <remarks>A pass asks the name servers for routes. It reads a master's large tables only when these have changed, or seldom.</remarks>
+/// <remarks>A pass asks for a few routes. It reads an existing master's large tables only when these have changed, or seldom.</remarks>
 internal sealed class DeclarationSync(RocketMQClusterResource cluster, ClusterReadiness readiness)
 {
-    private static readonly Pace Own = new(TimeSpan.FromMilliseconds(250), TimeSpan.FromSeconds(5), TimeSpan.FromMinutes(1));
+    /// <summary>From this number of topics and groups on, a user notices the wait for them.</summary>
+    private const int ManyChildren = 100;
+
+    /// <summary>After a refusal, each pass divides the batches by this number.</summary>
+    private const int BatchDivisor = 8;
+
+    private static readonly Pace Own = new(TimeSpan.FromMilliseconds(250), TimeSpan.FromSeconds(5), TimeSpan.FromMinutes(1), 20);
 
     /// <summary>An existing cluster may serve production.</summary>
-    private static readonly Pace Existing = new(TimeSpan.FromSeconds(5), TimeSpan.FromMinutes(1), TimeSpan.FromMinutes(10));
+    private static readonly Pace Existing = new(TimeSpan.FromSeconds(5), TimeSpan.FromMinutes(1), TimeSpan.FromMinutes(10), 100);
 
     /// <summary>How long the tables of a master count while a topic or group has a problem.</summary>
     private static readonly TimeSpan TableAgeWithProblem = TimeSpan.FromSeconds(30);
@@ -29,9 +35,7 @@ internal sealed class DeclarationSync(RocketMQClusterResource cluster, ClusterRe
     private readonly ConcurrentDictionary<(IResource Child, LiveMaster Master), Result> _results = [];
     private readonly Dictionary<LiveMaster, MasterRun> _runs = [];
     private readonly WakeSignal _wake = new();
-
-    // The routes of the present pass, by topic and name server.
-    private readonly Dictionary<(string Topic, string? NameServer), TopicRouteData?> _routes = [];
+    private readonly DeclaredRoutes _routes = new();
     private List<string> _told = [];
     private bool _isAnnounced;
     private bool _hasNamedRelease;
@@ -39,6 +43,8 @@ internal sealed class DeclarationSync(RocketMQClusterResource cluster, ClusterRe
     private bool IsExisting => cluster.Existing is not null;
 
     private IEnumerable<RocketMQTopicResource> Topics => cluster.Declared.OfType<RocketMQTopicResource>();
+
+    private ILookup<string, RocketMQTopicResource> TopicsByName => field ??= Topics.ToLookup(static topic => topic.TopicName);
 
     /// <summary>Whether a master has not been asked for the child yet.</summary>
     public bool IsUnchecked(IResource child) => readiness.Masters.Any(master => !_results.ContainsKey((child, master)));
@@ -83,7 +89,7 @@ internal sealed class DeclarationSync(RocketMQClusterResource cluster, ClusterRe
         : master.Tables.Groups.ContainsKey(((RocketMQConsumerGroupResource)child).GroupName);
 
     private IEnumerable<IResource> TopicsOf(IResource child) => child is RocketMQConsumerGroupResource group
-        ? Topics.Where(topic => group.Declaration.Subscriptions.Any(one => one.Topic == topic.TopicName))
+        ? group.Declaration.Subscriptions.SelectMany(one => TopicsByName[one.Topic])
         : [];
 
     /// <summary>The results of the masters that must have the child. An existing cluster may keep a topic on some brokers only.</summary>
@@ -101,7 +107,9 @@ internal sealed class DeclarationSync(RocketMQClusterResource cluster, ClusterRe
         var masters = readiness.Masters.ToList();
         foreach (var gone in _results.Keys.Where(key => !masters.Contains(key.Master))) _results.TryRemove(gone, out _);
         foreach (var gone in _runs.Keys.Except(masters).ToList()) _runs.Remove(gone);
-        _routes.Clear();
+        if (!masters.TrueForAll(_runs.ContainsKey)) _routes.Clear();
+        // Each name server of the AppHost must have a route.
+        _routes.BeginPass(IsExisting ? [null] : [.. readiness.NameServers], pace.Routes);
         foreach (var master in masters)
         {
             var run = _runs[master] = _runs.GetValueOrDefault(master) ?? new();
@@ -124,36 +132,45 @@ internal sealed class DeclarationSync(RocketMQClusterResource cluster, ClusterRe
 
     private async Task SyncAsync(OperationContext call, LiveMaster master, MasterRun run, Pace pace)
     {
-        var routes = await RoutesAsync(call, master).ConfigureAwait(false);
-        var hasProblem = cluster.Declared.Any(child => ProblemsOf(child, [.. readiness.Masters]).Any());
+        var routes = IsExisting ? await RoutesAsync(call, master).ConfigureAwait(false) : [];
+        var masters = readiness.Masters.ToList();
+        var hasProblem = cluster.Declared.Any(child => ProblemsOf(child, masters).Any());
         var age = run.Failures.Values.Any(static one => !one.IsLasting) ? pace.AfterProblem
             : hasProblem ? TableAgeWithProblem
             : pace.TableAge;
         if (run.ReadAt is not { } readAt || Stopwatch.GetElapsedTime(readAt) >= age || !routes.SequenceEqual(run.Routes)
-            || await LacksGroupAsync(call, master).ConfigureAwait(false))
+            || await HasChangedAsync(call, run).ConfigureAwait(false))
         {
             // A read that fails counts too, so that an existing master is not asked again in each pass.
             (run.ReadAt, run.Routes) = (Stopwatch.GetTimestamp(), routes);
+            var isFirst = run.Read is null;
             await ReadAsync(call, master, run).ConfigureAwait(false);
-            if (!IsExisting && await ApplyAsync(call, run).ConfigureAwait(false))
-            {
-                await ReadAsync(call, master, run).ConfigureAwait(false);
-                _routes.Clear();
-                run.Routes = routes = await RoutesAsync(call, master).ConfigureAwait(false);
-            }
+            if (isFirst && !IsExisting && cluster.Declared.Count(child => !Has(run.Read!, child)) is >= ManyChildren and var count)
+                cluster.Notices.Say($"{cluster.Name}: creating {count} topics and groups on {master.Node}");
+            if (!IsExisting && await ApplyAsync(call, run).ConfigureAwait(false)) await ReadAsync(call, master, run).ConfigureAwait(false);
         }
 
         if (run.Read is not { } read) return;
-        foreach (var child in cluster.Declared) _results[(child, master)] = Check(child, master, run, read, routes);
+        if (!IsExisting) await ReadLateRoutesAsync(call, master, read).ConfigureAwait(false);
+        foreach (var child in cluster.Declared) _results[(child, master)] = Check(child, master, run, read);
     }
 
-    /// <summary>No route shows that a group was deleted. A consumer would soon create it again, without the declared settings.</summary>
-    private async Task<bool> LacksGroupAsync(OperationContext call, LiveMaster master)
+    /// <summary>A client would soon create a deleted topic or group again, without the declared settings.</summary>
+    private async Task<bool> HasChangedAsync(OperationContext call, MasterRun run)
     {
-        var declared = cluster.Declared.OfType<RocketMQConsumerGroupResource>().Where(_runs[master].Applied.Contains).ToList();
-        if (declared.Count == 0) return false;
-        var groups = await MasterTables.GroupsAsync(call, master.Address).ConfigureAwait(false);
-        return declared.Exists(group => !groups.ContainsKey(group.GroupName));
+        if (IsExisting || run.Read is not { } before) return false;
+        var now = await DeclaredMaster.ReadAsync(call, before.Broker, before.Abilities).ConfigureAwait(false);
+        return cluster.Declared.Exists(child => Has(before, child) != Has(now, child)) || !ConfigsOf(before).SequenceEqual(ConfigsOf(now));
+    }
+
+    private IEnumerable<TopicConfig> ConfigsOf(DeclaredMaster master) =>
+        Topics.Select(topic => master.Tables.Topics.GetValueOrDefault(topic.TopicName)).OfType<TopicConfig>();
+
+    private Task ReadLateRoutesAsync(OperationContext call, LiveMaster master, DeclaredMaster read)
+    {
+        var late = ConfigsOf(read).Where(topic => !_routes.Show(topic, master.Group)).Select(static topic => topic.TopicName).ToList();
+        late.ForEach(_routes.Forget);
+        return _routes.ReadAsync(call, late);
     }
 
     private async Task ReadAsync(OperationContext call, LiveMaster master, MasterRun run)
@@ -178,12 +195,13 @@ internal sealed class DeclarationSync(RocketMQClusterResource cluster, ClusterRe
     {
         var (master, hasSent) = (run.Read!, false);
         var due = cluster.Declared.Where(child => !run.Applied.Contains(child) || !Has(master, child)).ToArray();
-        // After a failure each child goes alone, so that one that the broker refuses doesn't hold back the others.
-        var batches = run.Failures.Count > 0 ? due.Chunk(1) : [due];
+        // The batches shrink down to single children, so that one that the broker refuses doesn't hold back the others.
+        var wasRefused = run.Failures.Values.Any(static one => !one.IsLasting);
+        run.BatchSize = Math.Max(1, wasRefused ? run.BatchSize / BatchDivisor : due.Length);
         // A master that returns empty starts from the settings of the others, as with `rocketmq apply`.
         List<DeclaredMaster> models = run.Applied.Count > 0 ? [master] : [.. _runs.Values.Select(one => one.Read).OfType<DeclaredMaster>()];
         run.Failures.Clear();
-        foreach (var batch in batches)
+        foreach (var batch in due.Chunk(run.BatchSize))
         {
             var changes = new DeclarationChanges(call, models);
             foreach (var child in batch)
@@ -209,7 +227,7 @@ internal sealed class DeclarationSync(RocketMQClusterResource cluster, ClusterRe
         return hasSent;
     }
 
-    private Result Check(IResource child, LiveMaster master, MasterRun run, DeclaredMaster read, List<Route> routes)
+    private Result Check(IResource child, LiveMaster master, MasterRun run, DeclaredMaster read)
     {
         var (topic, isHeld) = (child as RocketMQTopicResource, Has(read, child));
         if (topic is not null && read.IsDrained) return new(null) { IsHeld = isHeld };
@@ -224,33 +242,15 @@ internal sealed class DeclarationSync(RocketMQClusterResource cluster, ClusterRe
         var problem = !isHeld ? $"is missing on {master.Node}" + (IsExisting ? ", and the AppHost creates nothing there" : "")
             : topic is null || config is null ? null
             : IsExisting ? topic.Declaration.DifferenceOf(config, hasProxy) is { } other ? $"{other} on {master.Node}" : null
-            : routes.Exists(one => one.Topic == topic.TopicName && one.WriteQueues != config.WriteQueueNums)
-                ? $"has no route to {master.Node} yet"
-                : null;
+            : _routes.Show(config, master.Group) ? null
+            : $"has no route to {master.Node} yet";
         return new(problem is null ? null : $"{Title(child)} {problem}") { IsHeld = isHeld, IsLasting = IsExisting };
     }
 
-    /// <summary>Each name server of the AppHost must have a route. Of an existing cluster, the first one that answers counts.</summary>
-    private async Task<List<Route>> RoutesAsync(OperationContext call, LiveMaster master)
+    private async Task<List<int?>> RoutesAsync(OperationContext call, LiveMaster master)
     {
-        var routes = new List<Route>();
-        foreach (var topic in Topics.Select(static one => one.TopicName))
-        {
-            foreach (var nameServer in IsExisting ? [null] : readiness.NameServers.ToList<string?>())
-            {
-                if (!_routes.TryGetValue((topic, nameServer), out var route))
-                {
-                    var asking = nameServer is null
-                        ? call.Admin.GetRouteAsync(topic, call.Token)
-                        : call.Admin.GetRouteAsync(nameServer, topic, call.Token);
-                    route = _routes[(topic, nameServer)] = await asking.ConfigureAwait(false);
-                }
-
-                routes.Add(new(topic, route?.QueueDatas.FirstOrDefault(one => one.BrokerName == master.Group)?.WriteQueueNums));
-            }
-        }
-
-        return routes;
+        await _routes.ReadAsync(call, Topics.Select(static topic => topic.TopicName)).ConfigureAwait(false);
+        return [.. Topics.SelectMany(topic => _routes.WriteQueues(topic.TopicName, master.Group))];
     }
 
     /// <summary>Names each problem that no further pass removes, once, because services wait for its topic or group.</summary>
@@ -274,10 +274,8 @@ internal sealed class DeclarationSync(RocketMQClusterResource cluster, ClusterRe
 
     /// <param name="AfterProblem">The pause between passes while a child has a problem.</param>
     /// <param name="TableAge">How long the tables of a master count while nothing is wrong and no route changes.</param>
-    private sealed record Pace(TimeSpan AfterProblem, TimeSpan Usual, TimeSpan TableAge);
-
-    /// <param name="WriteQueues">Null: the name server has no route to the master.</param>
-    private sealed record Route(string Topic, int? WriteQueues);
+    /// <param name="Routes">How many known routes a pass reads again.</param>
+    private sealed record Pace(TimeSpan AfterProblem, TimeSpan Usual, TimeSpan TableAge, int Routes);
 
     /// <param name="Problem">Null: the child is in place.</param>
     private sealed record Result(string? Problem)
@@ -296,8 +294,10 @@ internal sealed class DeclarationSync(RocketMQClusterResource cluster, ClusterRe
         /// <summary>Null: the next pass reads the tables.</summary>
         public long? ReadAt { get; set; }
 
-        /// <summary>The routes to the master when its tables were read.</summary>
-        public List<Route> Routes { get; set; } = [];
+        /// <summary>The write queues in the routes to an existing master when its tables were read.</summary>
+        public List<int?> Routes { get; set; } = [];
+
+        public int BatchSize { get; set; }
 
         public HashSet<IResource> Applied { get; } = [];
 
