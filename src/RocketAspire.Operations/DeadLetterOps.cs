@@ -138,7 +138,8 @@ internal static class DeadLetterOps
     }
 
     /// <param name="inbox">Null: the copy goes to the original topic.</param>
-    private static async Task SendAsync(OperationContext call, StoredMessage letter, GroupInbox? inbox, PopRevival revival, RecentRoutes routes)
+    private static async Task SendAsync(
+        OperationContext call, StoredMessage letter, GroupInbox? inbox, PopRevival revival, RecentRoutes routes)
     {
         if (inbox is not null && await inbox.PopsAsync(letter).ConfigureAwait(false))
         {
