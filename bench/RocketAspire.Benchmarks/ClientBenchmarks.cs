@@ -111,7 +111,8 @@ public class ConsumerBenchmarks
 
         public long Noted(MessageQueue queue) => Last;
 
-        public ValueTask PersistAsync(IReadOnlyCollection<MessageQueue> queues, CancellationToken cancellationToken) => default;
+        public ValueTask<FailedCommit[]> PersistAsync(IReadOnlyCollection<MessageQueue> queues, CancellationToken cancellationToken) =>
+            new([]);
 
         public void Forget(MessageQueue queue)
         {
