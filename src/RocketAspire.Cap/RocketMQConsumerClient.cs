@@ -94,16 +94,14 @@ internal sealed class RocketMQConsumerClient(
     /// <param name="steps">Starts each step when it is enumerated.</param>
     private async Task InSequenceAsync(IEnumerable<Task> steps)
     {
-        var (sequence, started) = (new StartSequence(), new List<Task>());
+        var sequence = new StartSequence();
         foreach (var step in steps)
         {
-            started.Add(step);
             var timeout = _client?.Connection.Options.RequestTimeout ?? TimeSpan.Zero;
-            await sequence.WaitAsync(step, timeout, CancellationToken.None).ConfigureAwait(false);
-            if (step.IsFaulted || step.IsCanceled) break;
+            await sequence.AddAsync(step, timeout, CancellationToken.None).ConfigureAwait(false);
         }
 
-        await Task.WhenAll(started).ConfigureAwait(false);
+        await sequence.EndAsync(CancellationToken.None).ConfigureAwait(false);
     }
 
     private async Task JoinAsync(string consumerGroup, string[] topics, CancellationToken cancellationToken)

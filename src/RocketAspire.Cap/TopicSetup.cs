@@ -16,7 +16,7 @@ internal sealed class TopicSetup(SharedProducer shared, IOptions<RocketMQCapOpti
     public async Task CreateAsync(string? ns, string topic, CancellationToken cancellationToken)
     {
         var producer = await shared.GetAsync().ConfigureAwait(false);
-        var admin = new RocketMQAdmin(producer.Client.Connection, AdminScope.OfService);
+        var admin = new RocketMQAdmin(producer.Client.Connection, AdminScope.OfService with { Needs = static _ => false });
         var name = Namespaces.Wrap(ns, topic);
         if (await admin.GetRouteAsync(name, cancellationToken).ConfigureAwait(false) is not null) return;
         var queues = options.Value.QueuesPerBroker;

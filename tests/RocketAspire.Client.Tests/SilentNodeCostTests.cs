@@ -118,6 +118,27 @@ public sealed class SilentNodeCostTests
     }
 
     [Fact]
+    public async Task A_service_of_the_application_starts_only_after_a_slow_receiver_has_tried_to_join()
+    {
+        await using var cluster = await EmbeddedCluster.StartAsync();
+        var relay = cluster.StartRelay();
+        relay.Freeze();
+        await using var application = new TestApplication(relay.NameServers);
+        var (before, after) = (new StartTime(), new StartTime());
+        application.Builder.Services.AddSingleton<IHostedService>(before);
+        application.Builder.AddRocketMQReceiver("rocketmq", static settings =>
+        {
+            (settings.Group, settings.RequestTimeout) = ("receiver", 2 * Timeout);
+            settings.Subscriptions.Add(new() { Topic = "Orders" });
+        });
+        application.Builder.Services.AddSingleton<IHostedService>(after);
+
+        await application.StartAsync();
+
+        Assert.InRange(Stopwatch.GetElapsedTime(before.At, after.At), 1.9 * Timeout, TimeSpan.MaxValue);
+    }
+
+    [Fact]
     public async Task CAP_creates_its_topics_together_beside_a_frozen_broker()
     {
         await using var cluster = await EmbeddedCluster.StartAsync("broker-a", "broker-b");
@@ -155,5 +176,18 @@ public sealed class SilentNodeCostTests
         [CapSubscribe("A"), CapSubscribe("B"), CapSubscribe("C"), CapSubscribe("D"), CapSubscribe("E"), CapSubscribe("F")]
         [CapSubscribe("G"), CapSubscribe("H"), CapSubscribe("I"), CapSubscribe("J"), CapSubscribe("K"), CapSubscribe("L")]
         public void Handle() => Count++;
+    }
+
+    private sealed class StartTime : IHostedService
+    {
+        public long At { get; private set; }
+
+        public Task StartAsync(CancellationToken cancellationToken)
+        {
+            At = Stopwatch.GetTimestamp();
+            return Task.CompletedTask;
+        }
+
+        public Task StopAsync(CancellationToken cancellationToken) => Task.CompletedTask;
     }
 }

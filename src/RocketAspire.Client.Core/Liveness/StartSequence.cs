@@ -1,18 +1,27 @@
+using System.Collections.Concurrent;
+
 namespace RocketAspire.Client.Liveness;
 
 /// <summary>
-/// Lets the steps of a start run one after the other until one is slow. The rest then run together, so that they wait for a silent node
-/// only once. The caller awaits all steps at the end.
+/// Lets the steps of a start run one after the other until one is slow. The next ones then run beside it, so that they wait for a silent
+/// node only once.
 /// </summary>
 internal sealed class StartSequence
 {
-    private volatile bool _isSlow;
+    private readonly ConcurrentQueue<Task> _running = [];
 
-    /// <summary>Completes when the next step may begin. It doesn't throw the step's exception.</summary>
-    public async Task WaitAsync(Task step, TimeSpan requestTimeout, CancellationToken cancellationToken)
+    /// <summary>Completes when the next step may begin. Throws the failure of a step that wasn't slow.</summary>
+    public async Task AddAsync(Task step, TimeSpan requestTimeout, CancellationToken cancellationToken)
     {
-        if (_isSlow) return;
-        await step.WaitAsync(requestTimeout * 0.8, cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        if (!step.IsCompleted) _isSlow = true;
+        if (_running.All(static earlier => earlier.IsCompletedSuccessfully))
+        {
+            await step.WaitAsync(requestTimeout * 0.8, cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            if (step.IsCompleted) await step.ConfigureAwait(false);
+        }
+
+        _running.Enqueue(step);
     }
+
+    /// <summary>Completes when all steps have ended.</summary>
+    public Task EndAsync(CancellationToken cancellationToken) => Task.WhenAll(_running).WaitAsync(cancellationToken);
 }

@@ -175,11 +175,12 @@ internal sealed class LiteTopicList
     private async Task TellAsync(LiteAction action, IReadOnlyList<string> names, CancellationToken cancellationToken)
     {
         var brokers = await BrokersAsync(cancellationToken).ConfigureAwait(false);
+        var body = new LiteSubscriptionsBody([new(action, ClientId, _session.Settings.Group, _parent, names)]).Encode();
+        var calls = brokers.Select(broker => (broker, Answer: Failures.Observed(TellAsync(broker, body, cancellationToken)))).ToList();
         // Each stopping receiver would wait for the same silent master.
         if (action == LiteAction.CompleteRemove)
-            brokers = [.. brokers.Where(broker => !_session.Client.Heartbeats.HasJustTimedOut(broker.MasterAddress ?? ""))];
-        var body = new LiteSubscriptionsBody([new(action, ClientId, _session.Settings.Group, _parent, names)]).Encode();
-        var failures = await Task.WhenAll(brokers.Select(broker => TellAsync(broker, body, cancellationToken))).ConfigureAwait(false);
+            calls.RemoveAll(call => _session.Client.Heartbeats.HasJustTimedOut(call.broker.MasterAddress ?? ""));
+        var failures = await Task.WhenAll(calls.Select(static call => call.Answer)).ConfigureAwait(false);
         if (Array.Find(failures, static failure => failure is not null && !Failures.IsTransient(failure)) is { } refusal) throw refusal;
         if (!failures.Contains(null)) throw failures.FirstOrDefault() ?? new RocketMQBrokerNotFoundException(null);
     }

@@ -1,7 +1,6 @@
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.DependencyInjection.Extensions;
-using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 
 namespace RocketAspire.Client.DependencyInjection;
@@ -32,7 +31,7 @@ internal static class ReceiverRegistration
         collection.TryAddSingleton(static services => new RunningConsumers(services.GetService<ILogger<RocketMQConsumer>>()));
         collection.AddKeyedSingleton(key, (services, _) => RocketMQReceiver.Create(ToOptions(services, settings, configureOptions)));
         collection.TryAddKeyedSingleton<IRocketMQReceiver>(key, (services, _) => services.GetRequiredKeyedService<RocketMQReceiver>(key));
-        collection.AddSingleton<IHostedService>(services => new ReceiverStarter(services, name, key));
+        MemberStarter.AddTo(collection, (services, isLast) => new ReceiverStarter(services, name, key, isLast));
     }
 
     /// <exception cref="InvalidOperationException">A setting is missing or wrong.</exception>

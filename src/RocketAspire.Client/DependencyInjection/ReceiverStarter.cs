@@ -11,10 +11,10 @@ namespace RocketAspire.Client.DependencyInjection;
 /// application starts, and the receiver joins in the background, because an application that isn't ready may never use it.
 /// Services that stop later may still settle messages, so the container disposes the receiver.
 /// </summary>
-internal sealed class ReceiverStarter(IServiceProvider services, string name, object? key) : IHostedLifecycleService
+/// <param name="isLast">See <see cref="MemberStarter"/>.</param>
+internal sealed class ReceiverStarter(IServiceProvider services, string name, object? key, bool isLast) : IHostedService
 {
     private readonly CancellationTokenSource _stop = new();
-    private Task _firstAttempt = Task.CompletedTask;
 
     public async Task StartAsync(CancellationToken cancellationToken)
     {
@@ -25,12 +25,9 @@ internal sealed class ReceiverStarter(IServiceProvider services, string name, ob
         running.SetJoining(name, receiver.Group, null);
         ClientScope.Current?.ExpectConsumer();
         var joined = JoinRetries.RunAsync(receiver.Group, AttemptAsync, Retries, receiver.Client.Time, logger, _stop.Token);
-        _firstAttempt = Task.WhenAny(Failures.Observed(joined), postponed.Task).Unwrap();
-        var timeout = receiver.Client.Connection.Options.RequestTimeout;
-        await running.Starts.WaitAsync(_firstAttempt, timeout, cancellationToken).ConfigureAwait(false);
-        // Without a host, the application starts its services itself and calls only this method.
-        if (_firstAttempt.IsCompleted || services.GetService<IHostApplicationLifetime>() is null)
-            await StartedAsync(cancellationToken).ConfigureAwait(false);
+        var attempt = Task.WhenAny(Failures.Observed(joined), postponed.Task).Unwrap();
+        await running.Starts.AddAsync(attempt, receiver.Client.Connection.Options.RequestTimeout, cancellationToken).ConfigureAwait(false);
+        if (isLast) await running.Starts.EndAsync(cancellationToken).ConfigureAwait(false);
 
         async ValueTask<RocketMQReceiver> AttemptAsync()
         {
@@ -48,13 +45,5 @@ internal sealed class ReceiverStarter(IServiceProvider services, string name, ob
         }
     }
 
-    public Task StartedAsync(CancellationToken cancellationToken) => _firstAttempt.WaitAsync(cancellationToken);
-
     public Task StopAsync(CancellationToken cancellationToken) => _stop.CancelAsync();
-
-    public Task StartingAsync(CancellationToken cancellationToken) => Task.CompletedTask;
-
-    public Task StoppingAsync(CancellationToken cancellationToken) => Task.CompletedTask;
-
-    public Task StoppedAsync(CancellationToken cancellationToken) => Task.CompletedTask;
 }

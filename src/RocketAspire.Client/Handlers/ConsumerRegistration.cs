@@ -1,7 +1,6 @@
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.DependencyInjection.Extensions;
-using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 using RocketAspire.Client.DependencyInjection;
 
@@ -24,10 +23,9 @@ internal sealed record ConsumerRegistration(
         collection.TryAddSingleton<IRocketMQConsumers>(static services => services.GetRequiredService<RunningConsumers>());
         collection.TryAddSingleton<MemberPlan>();
         call.Settings.AtRegistration.AddMiddlewareServices?.Invoke(collection);
-        collection.AddSingleton<IHostedService>(services => new ConsumerService(
+        MemberStarter.AddTo(collection, (services, isLast) => new ConsumerService(
             services.GetRequiredService<MemberPlan>().Add(call), services.GetRequiredService<RunningConsumers>(),
-            services.GetRequiredService<ILogger<RocketMQConsumer>>(), services.GetService<TimeProvider>() ?? TimeProvider.System,
-            hasHost: services.GetService<IHostApplicationLifetime>() is not null));
+            services.GetRequiredService<ILogger<RocketMQConsumer>>(), services.GetService<TimeProvider>() ?? TimeProvider.System, isLast));
     }
 
     /// <summary>Returns the options that follow from settings.</summary>

@@ -13,9 +13,9 @@ namespace RocketAspire.Client.Handlers;
 /// application stops. All consumers begin to stop together, although the host waits for one after the other.
 /// </summary>
 /// <param name="plan">Returns the member to run; null: the service of a later registration runs this one's handler.</param>
-/// <param name="hasHost">False: the application starts its services itself, and never calls <see cref="StartedAsync"/>.</param>
+/// <param name="isLast">See <see cref="MemberStarter"/>.</param>
 internal sealed class ConsumerService(
-    Func<HostedMember?> plan, RunningConsumers running, ILogger<RocketMQConsumer> logger, TimeProvider time, bool hasHost)
+    Func<HostedMember?> plan, RunningConsumers running, ILogger<RocketMQConsumer> logger, TimeProvider time, bool isLast)
     : BackgroundService, IHostedLifecycleService
 {
     // What the cluster lacks, as far as the first attempt to join shows.
@@ -28,7 +28,10 @@ internal sealed class ConsumerService(
     /// <exception cref="RocketMQNotSupportedException">The consumer pops, and the cluster doesn't offer that.</exception>
     public override async Task StartAsync(CancellationToken cancellationToken)
     {
-        if ((_member = plan())?.Options is not { } options) return;
+        _member = plan();
+        // Only a consumer that pops waits for its first attempt, so each other one keeps its place behind the earlier members.
+        if (_member is not { Options.Pop: true }) await running.Starts.EndAsync(cancellationToken).ConfigureAwait(false);
+        if (_member?.Options is not { } options) return;
         IgnoredOptions.CheckStart(options);
         running.Expect(options.Group);
         running.SetJoining(_member.ConnectionName, options.Group, null);
@@ -36,15 +39,12 @@ internal sealed class ConsumerService(
         if (options.StartPaused) running.Pause(options.Group);
         await base.StartAsync(cancellationToken).ConfigureAwait(false);
         if (!options.Pop) return;
-        await running.Starts.WaitAsync(_firstAttempt.Task, options.RequestTimeout, cancellationToken).ConfigureAwait(false);
-        if (_firstAttempt.Task.IsCompleted || !hasHost) await StartedAsync(cancellationToken).ConfigureAwait(false);
-    }
+        await running.Starts.AddAsync(DemandPopAsync(), options.RequestTimeout, cancellationToken).ConfigureAwait(false);
+        if (isLast) await running.Starts.EndAsync(cancellationToken).ConfigureAwait(false);
 
-    public async Task StartedAsync(CancellationToken cancellationToken)
-    {
-        if (_member is not { Options.Pop: true }) return;
-        if (await _firstAttempt.Task.WaitAsync(cancellationToken).ConfigureAwait(false) is { } unsupported)
+        async Task DemandPopAsync()
         {
+            if (await _firstAttempt.Task.WaitAsync(cancellationToken).ConfigureAwait(false) is not { } unsupported) return;
             await StopAsync(cancellationToken).ConfigureAwait(false);
             ExceptionDispatchInfo.Throw(unsupported);
         }
@@ -58,6 +58,8 @@ internal sealed class ConsumerService(
     }
 
     public Task StartingAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+
+    public Task StartedAsync(CancellationToken cancellationToken) => Task.CompletedTask;
 
     public Task StoppedAsync(CancellationToken cancellationToken) => Task.CompletedTask;
 
