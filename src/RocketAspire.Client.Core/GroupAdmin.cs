@@ -249,7 +249,7 @@ public sealed class GroupAdmin
         string topic, string group, DateTimeOffset? time, bool maySkip = true, CancellationToken cancellationToken = default)
     {
         var holders = await _calls.HoldersAsync(topic, cancellationToken).ConfigureAwait(false);
-        if (holders.Nodes is []) throw new RocketMQTopicNotFoundException(topic);
+        if (holders is { Nodes: [], Gaps: [] or [{ Group: ClusterGap.AllGroups }] }) throw new RocketMQTopicNotFoundException(topic);
         // A slave would accept the request and change nothing. Each master must answer before the first one changes.
         var nodes = holders.DemandMasters();
         foreach (var node in nodes) await RefuseLiteResetAsync(node, topic, group, cancellationToken).ConfigureAwait(false);

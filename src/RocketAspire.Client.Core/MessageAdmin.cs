@@ -162,9 +162,10 @@ public sealed class MessageAdmin
     )
     {
         var groups = await _topics.GetConsumerGroupsAsync(message.Topic, cancellationToken).ConfigureAwait(false);
+        var holder = new Lazy<Task<BrokerEndpoint>>(() => HolderOfAsync(message, cancellationToken));
         var states = await FewAtATime.SelectAsync(
             groups,
-            async group => KeyValuePair.Create(group, await TrackAsync(message, group, cancellationToken).ConfigureAwait(false)),
+            async group => KeyValuePair.Create(group, await TrackAsync(message, holder, group, cancellationToken).ConfigureAwait(false)),
             cancellationToken).ConfigureAwait(false);
         return new SortedDictionary<string, TrackState>(
             states.ToDictionary(static s => s.Key, static s => s.Value),
@@ -308,11 +309,12 @@ public sealed class MessageAdmin
         return properties.GetValueOrDefault(MessageProperties.Keys)?.Split(' ').Contains(key, StringComparer.Ordinal) is true;
     }
 
-    private async Task<TrackState> TrackAsync(MessageRecord message, string group, CancellationToken cancellationToken)
+    private async Task<TrackState> TrackAsync(
+        MessageRecord message, Lazy<Task<BrokerEndpoint>> findHolder, string group, CancellationToken cancellationToken)
     {
         var clients = await _groups.GetConnectionsAsync(group, cancellationToken).ConfigureAwait(false);
         if (clients?.MessageModel == "BROADCASTING") return TrackState.Broadcast;
-        var holder = await HolderOfAsync(message, cancellationToken).ConfigureAwait(false);
+        var holder = await findHolder.Value.ConfigureAwait(false);
         if (await FailureOfAsync(holder.Address, message, group, cancellationToken).ConfigureAwait(false) is { } failure) return failure;
         if (clients?.ConsumeType == "CONSUME_ACTIVELY") return TrackState.Unknown;
         var progress = await _groups.GetProgressAsync(group, message.Topic, cancellationToken).ConfigureAwait(false);

@@ -76,17 +76,20 @@ public sealed class UserAdmin
     {
         var view = await _calls.Views.ReadAsync(cancellationToken).ConfigureAwait(false);
         if (view.Nodes is []) view.DemandGroups();
-        var nodes = view.Nodes.Select(static node => node.Address).ToList();
+        var nodes = _calls.SilentLast(view.Nodes).Select(static node => node.Address).ToList();
         for (var i = 0; ; i++)
         {
             try
             {
-                if (await GetAsync(nodes[i], username, cancellationToken).ConfigureAwait(false) is not { } user) return null;
-                return (user, await GetPoliciesAsync(nodes[i], username, cancellationToken).ConfigureAwait(false));
+                if (await GetAsync(nodes[i], username, cancellationToken).ConfigureAwait(false) is { } user)
+                    return (user, await GetPoliciesAsync(nodes[i], username, cancellationToken).ConfigureAwait(false));
+                _calls.Report(view.Gaps);
+                return null;
             }
             catch (Exception e) when (AdminCalls.IsRefusal(e) && i + 1 < nodes.Count)
             {
                 // The next broker may answer.
+                if (Failures.IsTransport(e)) _calls.Silent.Note(nodes[i], e);
             }
         }
     }

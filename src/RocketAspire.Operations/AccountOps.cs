@@ -16,12 +16,13 @@ internal static class AccountOps
         bool IsOn(string key) => settings.GetValueOrDefault(key) == "true";
     }
 
-    /// <summary>Each node stores its own accounts. A node that fails is left out here; the change itself then reports it.</summary>
+    /// <summary>Each node stores its own accounts. A node that fails is only a gap here, so that a change reaches the others.</summary>
     public static async Task<IReadOnlyList<T>> FromNodesAsync<T>(OperationContext call, Func<string, Task<T>> read)
     {
         var view = await call.ViewAsync().ConfigureAwait(false);
         if (view.Nodes is []) view.DemandGroups();
-        var lenient = call.Admin.WithAllGaps(static (_, _) => { }).Calls;
+        call.Admin.Calls.Report(view.Gaps);
+        var lenient = call.Admin.WithAllGaps((node, reason) => call.Admin.Calls.Report([new(node.Address, reason)])).Calls;
         return await lenient.FromEachNodeAsync(view.Nodes, node => read(node.Address)).ConfigureAwait(false);
     }
 
@@ -83,23 +84,31 @@ internal static class AccountOps
     public static async Task<PlannedChange> SaveUserAsync(OperationContext call, UserInfo user, bool isNew)
     {
         var name = user.Username!;
-        var exists = await HasUserAsync(call, name).ConfigureAwait(false);
-        var lacking = exists ? await LackingAsync(call, name).ConfigureAwait(false) : [];
+        var nodes = await HoldersAsync(call, name).ConfigureAwait(false);
+        var exists = nodes.Any(static one => one.HasUser);
+        var lacking = nodes.Where(one => exists && !one.HasUser).Select(static one => one.Node).ToList();
         if (!isNew && !exists) throw await MissingAsync(call, Refusals.NoAccount, name).ConfigureAwait(false);
         if (isNew && exists && lacking.Count == 0) throw new OperationException(Refusals.AccountExists, name);
-        if (!isNew && lacking is [var first, ..]) throw new OperationException(Refusals.AccountNotOnNode, name, first);
-        if (lacking.Count > 0) call.Note($"account {name} is new only on {string.Join(", ", lacking)}; the other nodes keep its secret");
+        // A change that may close a leaked account reaches the other nodes, and then fails for those that lack it.
+        var revokes = user is { Password: not null } or { UserStatus: UserInfo.Disable } or { UserType: UserInfo.Normal };
+        if (!isNew && !revokes && lacking is [var first, ..]) throw new OperationException(Refusals.AccountNotOnNode, name, first);
+        if (isNew && lacking.Count > 0)
+            call.Note($"account {name} is new only on {string.Join(", ", lacking)}; the other nodes keep its secret");
         return OnAllNodes(call, name,
-            () => !isNew ? call.Admin.Users.UpdateAsync(user, call.Token)
-                : lacking.Count > 0 ? call.Admin.Calls.OnAllNodesAsync(
-                    $"account {name} was not created on all brokers",
-                    node => lacking.Contains(node) ? CreateUserAtAsync(call, node, user) : Task.CompletedTask,
-                    call.Token)
-                : call.Admin.Users.CreateAsync(user, call.Token),
+            () => call.Admin.Calls.OnAllNodesAsync(
+                $"{user} was not {(isNew ? "created" : "changed")} on all brokers", SaveAtAsync, call.Token),
             async node => await call.Admin.Users.GetAsync(node, name, call.Token).ConfigureAwait(false) is { } shown
                 ? ReadBack.FirstDifference(node, Same("userType", user.UserType, shown.UserType),
                     Same("userStatus", user.UserStatus, shown.UserStatus ?? UserInfo.Enable))
                 : new(Refusals.NotThere, node, name));
+
+        Task SaveAtAsync(string node) => (isNew, lacking.Contains(node)) switch
+        {
+            (true, false) when nodes.Contains((node, true)) => Task.CompletedTask,
+            (true, _) => CreateUserAtAsync(call, node, user),
+            (false, true) => throw new OperationException(Refusals.AccountNotOnNode, name, node),
+            _ => call.Admin.Calls.DemandAsync(node, RequestCode.AuthUpdateUser, new() { { "username", name } }, call.Token, user.Encode()),
+        };
 
         static (string, object?, object?) Same(string key, string? wanted, string? shown) =>
             (key, (wanted ?? shown)?.ToLowerInvariant(), shown?.ToLowerInvariant());
@@ -180,21 +189,13 @@ internal static class AccountOps
             .Where(policy => type is null || type.Equals(policy.PolicyType ?? AclInfo.Custom, StringComparison.OrdinalIgnoreCase))
             .SelectMany(static policy => policy.Entries)];
 
-    /// <summary>Returns the nodes that answer and lack the user, as one does that was down at its creation.</summary>
-    private static async Task<List<string>> LackingAsync(OperationContext call, string name)
-    {
-        var users = await FromNodesAsync(call, async node =>
-            (Node: node, User: await call.Admin.Users.GetAsync(node, name, call.Token).ConfigureAwait(false))).ConfigureAwait(false);
-        return [.. users.Where(static one => one.User is null).Select(static one => one.Node)];
-    }
-
-    private static async Task<bool> HasUserAsync(OperationContext call, string name) =>
-        (await FromNodesAsync(call, broker => call.Admin.Users.GetAsync(broker, name, call.Token)).ConfigureAwait(false))
-            .Any(static user => user is not null);
+    /// <summary>A node lacks a user that was created while it was down.</summary>
+    private static Task<IReadOnlyList<(string Node, bool HasUser)>> HoldersAsync(OperationContext call, string name) => FromNodesAsync(
+        call, async node => (node, await call.Admin.Users.GetAsync(node, name, call.Token).ConfigureAwait(false) is not null));
 
     private static async Task DemandUserAsync(OperationContext call, string name)
     {
-        if (!await HasUserAsync(call, name).ConfigureAwait(false))
+        if (!(await HoldersAsync(call, name).ConfigureAwait(false)).Any(static one => one.HasUser))
             throw await MissingAsync(call, Refusals.NoAccount, name).ConfigureAwait(false);
     }
 

@@ -159,11 +159,12 @@ internal static class DeadLetterOps
         MessageFinder.ReadQueueAsync(call, queue.Master, (TopicNames.Dlq(group), queue.Id), queue.Next, Batch)
             .TakeWhile(record => record.QueueOffset < queue.End).Select(static record => new StoredMessage(record));
 
+    /// <summary>A stopped broker group is reported as a gap, and doesn't keep the letters of the others from being resent.</summary>
     public static async Task<List<LetterQueue>> QueuesAsync(OperationContext call, string group)
     {
         var topic = TopicNames.Dlq(group);
         List<LetterQueue> queues = [];
-        if (await Lookup.RouteAsync(call, topic, needsAll: true).ConfigureAwait(false) is not { } route) return queues;
+        if (await Lookup.RouteAsync(call, topic, needsAll: false).ConfigureAwait(false) is not { } route) return queues;
         foreach (var data in route.QueueDatas)
         {
             var master = Lookup.MasterOf(route, data.BrokerName);

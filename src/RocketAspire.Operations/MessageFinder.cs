@@ -17,22 +17,27 @@ internal static class MessageFinder
     public static async Task<Limited<MessageRecord>> FindAsync(
         OperationContext call, string? topic, string id, Func<string, IEnumerable<string>> replicasOf)
     {
+        Exception? failure = null;
+        var reader = call.Admin.WithGaps((_, reason) => failure ??= reason);
         // A producer's id may look like a broker's, so the search for producers' ids comes first.
         if (!string.IsNullOrEmpty(topic)
-            && await call.Admin.Messages.SearchIdAsync(topic, id, call.Token).ConfigureAwait(false) is ({ Count: > 0 }, _) copies)
+            && await reader.Messages.SearchIdAsync(topic, id, call.Token).ConfigureAwait(false) is ({ Count: > 0 }, _) copies)
         {
             return copies;
         }
-        if (!string.IsNullOrEmpty(topic) && await WaitingAsync(call, topic, id).ConfigureAwait(false) is ({ Count: > 0 }, _) waiting)
+        if (!string.IsNullOrEmpty(topic)
+            && await WaitingAsync(call with { Admin = reader }, topic, id).ConfigureAwait(false) is ({ Count: > 0 }, _) waiting)
+        {
             return waiting;
-        if (!MessageId.TryParse(id, out var host, out var offset)) return new([], reachedLimit: false);
-        Exception? failure = null;
-        foreach (var address in replicasOf(host.ToString()).OrderByDescending(address => address == host.ToString()))
+        }
+
+        var replicas = MessageId.TryParse(id, out var host, out var offset) ? replicasOf(host.ToString()) : [];
+        foreach (var address in replicas.OrderByDescending(address => address == $"{host}"))
         {
             try
             {
                 var record = await call.Admin.Messages.GetAtAsync(address, offset, call.Token).ConfigureAwait(false);
-                if (record?.PhysicalOffset == offset && host.Equals(record.StoreHost)) return new([record], reachedLimit: false);
+                if (record?.PhysicalOffset == offset && record.StoreHost.Equals(host)) return new([record], reachedLimit: false);
             }
             catch (Exception e) when (AdminCalls.IsRefusal(e))
             {
@@ -48,23 +53,23 @@ internal static class MessageFinder
     /// <summary>A delayed or timed message waits in an internal topic, and is indexed under that topic's name.</summary>
     private static async Task<Limited<MessageRecord>> WaitingAsync(OperationContext call, string topic, string id)
     {
-        var route = await call.Admin.GetRouteAsync(topic, call.Token).ConfigureAwait(false);
-        var found = new List<Limited<MessageRecord>>();
-        // The first node is the master, or a slave while the group has none.
-        foreach (var node in route?.BrokerDatas.SelectMany(static one => one.BrokerAddrs.Values.Take(1)) ?? [])
+        var holders = await call.Admin.Calls.HoldersAsync(topic, call.Token).ConfigureAwait(false);
+        var parts = await call.Admin.Calls.FromEachAsync(holders, async node =>
         {
+            var found = new List<Limited<MessageRecord>>();
             try
             {
                 foreach (var inner in (string[])[TopicNames.Timer, TopicNames.Schedule])
-                    found.Add(await call.Admin.Messages.SearchAtAsync(node, inner, id, call.Token).ConfigureAwait(false));
+                    found.Add(await call.Admin.Messages.SearchAtAsync(node.Address, inner, id, call.Token).ConfigureAwait(false));
             }
             catch (RocketMQResponseException)
             {
                 // The account may not read internal topics.
             }
-        }
 
-        return new Limited<MessageRecord>(found).Map(all =>
+            return new Limited<MessageRecord>(found);
+        }).ConfigureAwait(false);
+        return new Limited<MessageRecord>(parts).Map(all =>
             all.Where(one => new StoredMessage(one).OriginalTopic == topic).OrderByDescending(static one => one.StoreTimestamp));
     }
 

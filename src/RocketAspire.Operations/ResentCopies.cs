@@ -82,7 +82,8 @@ internal sealed class ResentCopies(OperationContext call, long letters = 1)
     {
         if (_masters.TryGetValue(topic, out var masters)) return masters;
         var route = await call.Admin.GetRouteAsync(topic, call.Token).ConfigureAwait(false);
-        return _masters[topic] = [.. route?.BrokerDatas.Select(static one => one.MasterAddress).OfType<string>() ?? []];
+        // A slave has the copies too, and stands in while its group has no master.
+        return _masters[topic] = [.. route?.BrokerDatas.SelectMany(static one => one.BrokerAddrs.Values.Take(1)) ?? []];
     }
 
     /// <param name="afterMs">The time after which a retry topic has stored the copy. Null: only the index is asked.</param>

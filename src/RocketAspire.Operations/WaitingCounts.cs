@@ -16,6 +16,9 @@ internal sealed class WaitingCounts
     /// <summary>False when brokers have more such messages than were read, or didn't show them.</summary>
     public bool IsComplete { get; private set; } = true;
 
+    /// <summary>Whether the delay levels, in which the retries of pulling groups wait, were counted completely.</summary>
+    public bool HasAllLevels { get; private set; }
+
     private int Most { get; init; } = UsualMost;
 
     /// <summary>For a display that asks again and again: it reads only delay levels, and fewer messages.</summary>
@@ -23,6 +26,7 @@ internal sealed class WaitingCounts
     {
         var counts = new WaitingCounts { Most = 500 };
         foreach (var master in masters) await counts.TryAsync(() => counts.AddDelayedAsync(call, master)).ConfigureAwait(false);
+        counts.HasAllLevels = counts.IsComplete;
         return counts;
     }
 
@@ -31,12 +35,10 @@ internal sealed class WaitingCounts
         var counts = new WaitingCounts();
         var view = await call.ViewAsync().ConfigureAwait(false);
         if (view.Gaps.Count > 0) counts.Cut();
-        foreach (var master in view.Masters.Select(static one => one.Address))
-        {
-            await counts.TryAsync(() => counts.AddDelayedAsync(call, master)).ConfigureAwait(false);
-            await counts.TryAsync(() => counts.AddHalvesAsync(call, master)).ConfigureAwait(false);
-        }
-
+        var masters = view.Masters.Select(static one => one.Address).ToList();
+        foreach (var master in masters) await counts.TryAsync(() => counts.AddDelayedAsync(call, master)).ConfigureAwait(false);
+        counts.HasAllLevels = counts.IsComplete;
+        foreach (var master in masters) await counts.TryAsync(() => counts.AddHalvesAsync(call, master)).ConfigureAwait(false);
         await counts.TryAsync(() => counts.AddTimedAsync(call)).ConfigureAwait(false);
         return counts;
     }

@@ -18,7 +18,8 @@ public sealed class LargeListTests
 
         var list = await ToolRun.OfAsync("group", "list", "-o", "json", "-n", cluster.NameServer, "--timeout", "30");
 
-        Assert.Equal((0, ""), (list.ExitCode, list.Errors));
+        Assert.Equal(0, list.ExitCode);
+        Assert.Matches(@"\A(read \d+ of \d+ groups.*\n)*\z", list.Errors);
         var backlogs = list.Json.EnumerateArray().Select(static row => row.GetProperty("backlog").GetInt32());
         Assert.Equal(Enumerable.Range(1, 999).Select(static n => 2 * n).Append(4000), backlogs.Order());
         Assert.Equal(requests, cluster.Received.Count(static one => one.Code == RequestCode.GetConsumeStats));

@@ -174,6 +174,10 @@ public sealed class TrueAnswerTests(SharedCluster cluster)
         await server.Brokers[0].StartAsync(Ct);
         Assert.Matches($"late .*{server.Brokers[0].Address}", (await RunAsync("list")).Output);
         (await RunAsync("update late --admin on")).Failed(4, "is missing on", "account create");
+        (await RunAsync("update late --enabled off")).Failed(4, "is missing on", "done on " + server.Brokers[1].Address);
+        Assert.Equal(UserInfo.Disable, (await server.Admin.Users.GetAsync(server.Brokers[1].Address, "late", Ct))!.UserStatus);
+        await RunAsync("update late --enabled on --secret late-secret");
+        (await RunAsync("delete late --dry-run --expect broker-c")).Failed(3, "broker-c");
         Assert.Equal(0, (await RunAsync("create late --secret late-secret")).ExitCode);
         Assert.DoesNotContain(server.Brokers[0].Address, (await RunAsync("list")).Output, StringComparison.Ordinal);
         await RunAsync("deny late Topic:A");

@@ -11,7 +11,7 @@ namespace RocketAspire.Client.Admin;
 /// <summary>Sends the requests of <see cref="RocketMQAdmin"/> to one broker or to several.</summary>
 internal sealed record AdminCalls(RocketMQConnection Connection, AdminScope Scope)
 {
-    private readonly SilentNodes _silent = new(Connection.Options.Time);
+    public SilentNodes Silent { get; } = new(Connection.Options.Time);
 
     public ViewReader Views { get; } = new(Connection, Scope);
 
@@ -169,8 +169,8 @@ internal sealed record AdminCalls(RocketMQConnection Connection, AdminScope Scop
 
     public static bool IsRefusal(Exception e) => Failures.IsCluster(e);
 
-    private List<BrokerEndpoint> SilentLast(IEnumerable<BrokerEndpoint> nodes) =>
-        [.. nodes.OrderBy(node => _silent.Why(node.Address) is not null)];
+    public List<BrokerEndpoint> SilentLast(IEnumerable<BrokerEndpoint> nodes) =>
+        [.. nodes.OrderBy(node => Silent.Why(node.Address) is not null)];
 
     private async Task<IReadOnlyList<T>> FromGroupsAsync<T>(
         IEnumerable<IEnumerable<BrokerEndpoint>> groups, Func<BrokerEndpoint, Task<T>> ask)
@@ -185,12 +185,12 @@ internal sealed record AdminCalls(RocketMQConnection Connection, AdminScope Scop
     private async Task<(BrokerEndpoint Node, T? Answer, Exception? Failure)> FromGroupAsync<T>(
         IReadOnlyList<BrokerEndpoint> group, Func<BrokerEndpoint, Task<T>> ask)
     {
-        var (first, earlier) = (group[0], _silent.Why(group[0].Address));
+        var (first, earlier) = (group[0], Silent.Why(group[0].Address));
         Exception? failure = null;
         foreach (var node in SilentLast(group))
         {
             // Callers that allow gaps poll often. Skipping known silent brokers saves them the same timeout each time.
-            if (OnOmitted is not null && _silent.Why(node.Address) is { } known)
+            if (OnOmitted is not null && Silent.Why(node.Address) is { } known)
             {
                 failure ??= known;
                 continue;
@@ -205,7 +205,7 @@ internal sealed record AdminCalls(RocketMQConnection Connection, AdminScope Scop
             }
             catch (Exception e) when (Failures.IsTransport(e))
             {
-                _silent.Note(node.Address, e);
+                Silent.Note(node.Address, e);
                 failure ??= e;
             }
             catch (RocketMQException) when (node != first && (failure ?? earlier) is not null)

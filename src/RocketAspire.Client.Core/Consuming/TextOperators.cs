@@ -1,4 +1,5 @@
 using System.Text.RegularExpressions;
+using RocketAspire.Client.Admin;
 using RocketAspire.Client.Common;
 using RocketAspire.Client.Routing;
 using RocketAspire.Protocol.Bodies;

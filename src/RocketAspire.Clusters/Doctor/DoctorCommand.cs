@@ -57,7 +57,8 @@ public static class DoctorCommand
         }
 
         var options = new RocketMQClientOptions { NameServers = nameServers, RequestTimeout = NodeTimeout, ConnectTimeout = NodeTimeout };
-        var findings = await ExamineAsync(options, new(), TextWriter.Synchronized(errors).WriteLine, cancellationToken)
+        await using var connection = new RocketMQConnection(options);
+        var findings = await ExamineAsync(connection, new(), TextWriter.Synchronized(errors).WriteLine, cancellationToken)
             .ConfigureAwait(false);
         foreach (var line in DoctorReport.Lines(findings)) await output.WriteLineAsync(line.TrimEnd()).ConfigureAwait(false);
         return DoctorReport.HasFailed(findings) ? 1 : 0;
@@ -65,33 +66,34 @@ public static class DoctorCommand
 
     /// <summary>Examines a cluster that runs already.</summary>
     /// <param name="options">How to reach it.</param>
-    public static Task<IReadOnlyList<DoctorFinding>> ExamineAsync(
+    public static async Task<IReadOnlyList<DoctorFinding>> ExamineAsync(
         RocketMQClientOptions options,
         CancellationToken cancellationToken = default
-    ) => ExamineAsync(options, new(), static _ => { }, cancellationToken);
+    )
+    {
+        var connection = new RocketMQConnection(options);
+        await using (connection.ConfigureAwait(false))
+            return await ExamineAsync(connection, new(), static _ => { }, cancellationToken).ConfigureAwait(false);
+    }
 
     /// <param name="scope">Names the broker groups that must run.</param>
     /// <param name="say">Receives the progress of a wait, on any thread.</param>
     internal static async Task<IReadOnlyList<DoctorFinding>> ExamineAsync(
-        RocketMQClientOptions options, AdminScope scope, Action<string> say, CancellationToken cancellationToken)
+        RocketMQConnection connection, AdminScope scope, Action<string> say, CancellationToken cancellationToken)
     {
-        var connection = new RocketMQConnection(options);
-        await using (connection.ConfigureAwait(false))
+        var collector = new FactsCollector(connection, TimeProvider.System, say);
+        var silent = new HashSet<string>();
+        var topology = await FindAsync(connection, scope, silent, cancellationToken).ConfigureAwait(false);
+        var facts = await collector.CollectAsync(topology, storesAreHere: false, cancellationToken).ConfigureAwait(false);
+        // A busy node can miss only the first request. The topology then lacks its brokers, or has guessed its settings.
+        if (facts.NameServers.Any(n => n.RegisteredBrokers is not null && silent.Contains(n.Address))
+            || facts.Brokers.Any(b => b.InForce is not null && silent.Contains(b.Node.Address)))
         {
-            var collector = new FactsCollector(connection, TimeProvider.System, say);
-            var silent = new HashSet<string>();
-            var topology = await FindAsync(connection, scope, silent, cancellationToken).ConfigureAwait(false);
-            var facts = await collector.CollectAsync(topology, storesAreHere: false, cancellationToken).ConfigureAwait(false);
-            // A busy node can miss only the first request. The topology then lacks its brokers, or has guessed its settings.
-            if (facts.NameServers.Any(n => n.RegisteredBrokers is not null && silent.Contains(n.Address))
-                || facts.Brokers.Any(b => b.InForce is not null && silent.Contains(b.Node.Address)))
-            {
-                topology = await FindAsync(connection, scope, silent, cancellationToken).ConfigureAwait(false);
-                facts = await collector.CollectAsync(topology, storesAreHere: false, cancellationToken).ConfigureAwait(false);
-            }
-
-            return DoctorChecks.Examine(facts with { IsGenerated = false, ExpectedGroups = [.. scope.Expected()] });
+            topology = await FindAsync(connection, scope, silent, cancellationToken).ConfigureAwait(false);
+            facts = await collector.CollectAsync(topology, storesAreHere: false, cancellationToken).ConfigureAwait(false);
         }
+
+        return DoctorChecks.Examine(facts with { IsGenerated = false, ExpectedGroups = [.. scope.Expected()] });
     }
 
     /// <summary>The cluster as its name servers see it all together; each broker's file is what it has in force.</summary>

@@ -136,12 +136,16 @@ internal sealed class ProblemFinder(ClusterMemory memory)
 
     private void FindBacklog(ClusterSnapshot now, AlertRules rules, List<Problem> problems)
     {
-        foreach (var group in _behindSince.Keys.Where(group => now.Backlog.GetValueOrDefault(group) == 0).ToList())
+        // Apache's table of all groups omits read-only queues, which only the row of such a group counts.
+        var backlogs = now.Backlog.ToDictionary();
+        foreach (var group in now.Shortened)
+            backlogs[group] = Math.Max(backlogs.GetValueOrDefault(group), now.GroupRows.GetValueOrDefault(group)?.Backlog ?? 0);
+        foreach (var group in _behindSince.Keys.Where(group => backlogs.GetValueOrDefault(group) == 0).ToList())
             _behindSince.Remove(group);
         var lastConsumed = now.Progress.Where(static row => row.LastConsumed is not null)
             .GroupBy(static row => row.Group, StringComparer.Ordinal)
             .ToDictionary(static rows => rows.Key, static rows => rows.Min(static row => row.LastConsumed!.Value), StringComparer.Ordinal);
-        foreach (var (group, backlog) in now.Backlog)
+        foreach (var (group, backlog) in backlogs)
         {
             if (backlog == 0 || ClusterSnapshot.IsSystemGroup(group) || IsIgnored(group, rules)) continue;
             // The age of the last consumed message stands in while that of the next one is unknown.

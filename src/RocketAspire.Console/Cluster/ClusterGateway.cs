@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using RocketAspire.Client;
 using RocketAspire.Client.Admin;
 using RocketAspire.Operations;
@@ -40,6 +41,9 @@ public sealed class ClusterGateway
 
     /// <summary>The broker groups that changes and pages expect because this console has seen them.</summary>
     internal SeenGroups Seen => Current.Seen;
+
+    /// <summary>The groups whose stopped nodes the next poll takes off the pages.</summary>
+    internal ConcurrentQueue<string> Forgotten { get; } = [];
 
     private (ClusterTarget Target, OperationContext Context, SeenGroups Seen) Current
     {
@@ -109,6 +113,7 @@ public sealed class ClusterGateway
     /// <summary>Stops expecting a broker group. If its file can't be deleted, the console's next start expects it again.</summary>
     internal void Forget(string group)
     {
+        Forgotten.Enqueue(group);
         try
         {
             Seen.Forget(group);

@@ -210,7 +210,8 @@ public sealed class ClusterReader(ClusterGateway gateway, TimeProvider time)
 
     private async Task<BrokerState[]> ReadBrokersAsync(BrokerView view, CancellationToken cancellationToken)
     {
-        _roster.KeepOnly([.. view.Groups]);
+        while (gateway.Forgotten.TryDequeue(out var group))
+            if (!view.Nodes.Any(node => node.BrokerName == group)) _roster.Forget(group);
         var registered = view.Nodes.DistinctBy(static node => (node.BrokerName, node.Address)).Select(static node =>
             new BrokerState { Cluster = node.Cluster, Group = node.BrokerName, Id = node.BrokerId, Address = node.Address });
         var listed = await Task.WhenAll(registered.Select(node => ReadNodeAsync(node, cancellationToken))).ConfigureAwait(false);

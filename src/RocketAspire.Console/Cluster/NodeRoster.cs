@@ -27,8 +27,7 @@ internal sealed class NodeRoster(IReadOnlyList<ExpectedNode> expected)
         where node.Health == BrokerHealth.Up && !listed.Any(one => one.Address == node.Address || IsSame(one, node))
         select node with { Id = node.IsElected ? NoRole : node.Id, SharedAddress = null };
 
-    /// <summary>Drops the nodes of each other group, which was drained or forgotten.</summary>
-    public void KeepOnly(IReadOnlyList<string> groups) => _seen.RemoveAll(seen => !groups.Contains(seen.Node.Group));
+    public void Forget(string group) => _seen.RemoveAll(seen => seen.Node.Group == group);
 
     /// <param name="listed">The result of asking each address that a name server lists.</param>
     /// <param name="unlisted">The result of asking <see cref="Unlisted"/>.</param>

@@ -27,7 +27,8 @@ internal sealed class RetryCounter(TimeProvider time)
             if (age >= 3 * Rest) return lag;
             // This count is short, and so cut on most busy clusters. That alone must not make each group's state unknown.
             var waiting = _last.Counts!.Of(TopicNames.Retry(group));
-            return lag with { WaitingRetries = waiting, MayHaveMoreRetries = waiting > 0 && !_last.Counts.IsComplete };
+            var isCut = !_last.Counts.IsComplete;
+            return lag with { WaitingRetries = waiting, MayHaveMoreRetries = waiting > 0 && isCut, IsRetryCountCut = isCut };
         }
     }
 

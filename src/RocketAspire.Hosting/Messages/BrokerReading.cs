@@ -1,6 +1,5 @@
 using RocketAspire.Clusters.Waits;
 using RocketAspire.Operations;
-using RocketAspire.Operations.Lag;
 using RocketAspire.Protocol.Bodies;
 using RocketAspire.Protocol.Messages;
 using RocketAspire.Protocol.Remoting;
@@ -60,7 +59,7 @@ internal sealed class BrokerReading(OperationContext call, string group, string 
             : Names.GroupOf(topic) is not null ? 1
             : Leads || TopicNames.IsSystem(topic) ? 0
             : throw new InvalidDataException($"it has no leader, and {name} doesn't know topic {topic}");
-        var queues = await LagRequests.MapAsync(Enumerable.Range(0, count), async id =>
+        var queues = await call.AskEachAsync(Enumerable.Range(0, count), async id =>
         {
             var end = await call.Admin.GetMaxOffsetAsync(address, topic, id, call.Token).ConfigureAwait(false);
             var first = end > 0 ? await call.Admin.GetMinOffsetAsync(address, topic, id, call.Token).ConfigureAwait(false) : 0;

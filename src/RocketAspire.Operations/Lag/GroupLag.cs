@@ -65,6 +65,9 @@ public sealed record GroupLag
     /// <summary>Whether brokers hold back more messages than were counted for <see cref="WaitingRetries"/>, or didn't show them.</summary>
     internal bool MayHaveMoreRetries { get; init; }
 
+    /// <summary>Whether a short count has found no retry before its limit. The state stays, and its advice says so.</summary>
+    internal bool IsRetryCountCut { get; init; }
+
     /// <summary>
     /// Apache's brokers may hold popped messages of the group for a retry. Their offsets pass a message when it is popped.
     /// </summary>

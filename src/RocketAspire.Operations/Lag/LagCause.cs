@@ -73,9 +73,12 @@ public static class LagCause
         if (lag.Backlog == 0)
         {
             // A message that fails leaves the backlog too, and waits elsewhere for its retry.
-            return OfHandlers(lag) ?? OfRetries(lag) ?? (isAlive
+            LagFinding quiet = isAlive
                 ? new(LagState.Healthy, "the group has consumed all messages")
-                : new(LagState.Idle, "no client is connected, and no message waits"));
+                : new(LagState.Idle, "no client is connected, and no message waits");
+            if (lag.IsRetryCountCut)
+                quiet = quiet with { Advice = "not all delayed messages were counted, so retries may wait; rocketmq group why counts more" };
+            return OfHandlers(lag) ?? OfRetries(lag) ?? quiet;
         }
         return isAlive ? OfQueues(lag) ?? OfHandlers(lag) ?? OfRates(lag) : OfAbsence(lag);
     }

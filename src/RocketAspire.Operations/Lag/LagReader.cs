@@ -26,7 +26,6 @@ internal sealed class LagReader(string group, TimeProvider time)
 {
     private const int MaxMembers = 100;
     private const int MaxQueues = 256;
-    private const int MaxTopics = 32;
 
     /// <summary>The next message of a queue that moves needn't be read at each poll.</summary>
     private static readonly TimeSpan NextInterval = TimeSpan.FromSeconds(10);
@@ -40,6 +39,9 @@ internal sealed class LagReader(string group, TimeProvider time)
     private bool _hadClients;
 
     public string Group { get; } = group;
+
+    /// <inheritdoc cref="LagRequests.Gaps"/>
+    public IReadOnlyDictionary<string, Exception> Gaps => _facts.Gaps;
 
     /// <summary>Also asks the clients of a group that keeps up, and reads messages and stacks. Stacks stop a Java client briefly.</summary>
     public bool IsDetailed { get; init; }
@@ -68,14 +70,15 @@ internal sealed class LagReader(string group, TimeProvider time)
     {
         var ask = new LagRequests(call, Group, source.Masters) { Reader = { Uneven = source.Uneven } };
         var facts = WithClients(_facts, await ask.Reader.ClientsAsync(Group).ConfigureAwait(false));
-        var omitted = source.IsShortened ? (await ask.Reader.ProgressAsync(Group).ConfigureAwait(false)).Value.Queues : [];
+        var omitted = source.IsShortened ? ask.Counted(await ask.Reader.ProgressAsync(Group).ConfigureAwait(false)).Queues : [];
         var parent = Explain(source, facts).LiteParent;
-        var unstarted = await LagRequests.MapAsync(NamedTopics(source, facts).Where(topic => topic != parent), ask.UnstartedAsync)
+        var unstarted = await ask.MapAsync(NamedTopics(source, facts).Where(topic => topic != parent), ask.UnstartedAsync)
             .ConfigureAwait(false);
         facts = facts with
         {
             Unobserved = [.. omitted, .. unstarted.SelectMany(static queues => queues)],
             Lite = parent is null ? null : await ask.LiteAsync().ConfigureAwait(false),
+            Gaps = ask.Gaps,
         };
         facts = await WithEndsAsync(ask, facts, parent).ConfigureAwait(false);
         facts = await WithWaitsAsync(ask, facts).ConfigureAwait(false);
@@ -136,7 +139,7 @@ internal sealed class LagReader(string group, TimeProvider time)
         {
             At = time.GetUtcNow(),
             Settings = source.Settings,
-            Missing = source.Missing,
+            Missing = [.. source.Missing.Union(facts.Gaps.Keys)],
             DeadLetters = source.DeadLetters,
             Clients = facts.Clients,
             Members = facts.Members,
@@ -191,8 +194,7 @@ internal sealed class LagReader(string group, TimeProvider time)
                     ? clients.Subscriptions.Select(static one => one.Topic)
                     : source.Settings.SelectMany(static one => one.SubscriptionDataSet ?? []).Select(static one => one.Topic ?? ""))
                 .Where(static topic => topic.Length > 0 && !topic.StartsWith(TopicNames.RetryPrefix, StringComparison.Ordinal))
-                .Except(_offsets.Select(static queue => queue.Key.Topic))
-                .Take(MaxTopics);
+                .Except(_offsets.Select(static queue => queue.Key.Topic));
 
     private IEnumerable<KeyValuePair<MessageQueue, ConsumeOffset>> AllQueues(Facts facts) =>
         _offsets.UnionBy(facts.Unobserved, static queue => queue.Key);
@@ -204,7 +206,7 @@ internal sealed class LagReader(string group, TimeProvider time)
     private async Task<Facts> WithEndsAsync(LagRequests ask, Facts facts, string? liteParent)
     {
         var suspects = _offsets.Where(queue => queue.Value.ConsumerOffset > queue.Value.BrokerOffset && queue.Key.Topic != liteParent);
-        var answers = await LagRequests.MapAsync(suspects.Take(MaxQueues), async queue =>
+        var answers = await ask.MapAsync(suspects.Take(MaxQueues), async queue =>
             (queue.Key, IsBeyond: await ask.EndAsync(queue.Key).ConfigureAwait(false) < queue.Value.ConsumerOffset)).ConfigureAwait(false);
         return facts with { BeyondEnd = [.. answers.Where(static one => one.IsBeyond).Select(static one => one.Key)] };
     }
@@ -221,7 +223,7 @@ internal sealed class LagReader(string group, TimeProvider time)
             .Select(static queue => (queue.Key.BrokerName, queue.Key.Topic))
             .Distinct()
             .Take(MaxQueues);
-        var answers = await LagRequests.MapAsync(due, one => ask.WaitsSinceAsync(one.BrokerName, one.Topic, time.GetUtcNow()))
+        var answers = await ask.MapAsync(due, one => ask.WaitsSinceAsync(one.BrokerName, one.Topic, time.GetUtcNow()))
             .ConfigureAwait(false);
         var times = answers.SelectMany(static answer => answer).DistinctBy(static one => one.Key).ToDictionary();
         foreach (var (queue, place) in behind)
@@ -236,7 +238,7 @@ internal sealed class LagReader(string group, TimeProvider time)
         var behind = Behind(facts).Where(queue => queue.Key.Topic != liteParent)
             .OrderByDescending(static queue => queue.Value.BrokerOffset - queue.Value.ConsumerOffset)
             .Take(MaxQueues);
-        var read = await LagRequests.MapAsync(behind, async queue =>
+        var read = await ask.MapAsync(behind, async queue =>
         {
             var at = queue.Value.ConsumerOffset;
             var isKnown = facts.Next.TryGetValue(queue.Key, out var known) && (known.Offset == at || now - known.ReadAt < NextInterval);
@@ -261,7 +263,7 @@ internal sealed class LagReader(string group, TimeProvider time)
             return facts with { Members = [], Held = [], Differences = isSame ? facts.Differences : [] };
 
         var places = AllQueues(facts).ToDictionary();
-        var members = await LagRequests.MapAsync(ids, id => ask.MemberAsync(id, withStacks: false)).ConfigureAwait(false);
+        var members = await ask.MapAsync(ids, id => ask.MemberAsync(id, withStacks: false)).ConfigureAwait(false);
         var held = members.SelectMany(member => (member.Info?.Queues ?? []).Select(queue => (queue.Key, Held: Hold(member, queue))))
             .GroupBy(static one => one.Key, static one => one.Held)
             .ToDictionary(static same => same.Key, static same => same.ToArray());
@@ -279,7 +281,7 @@ internal sealed class LagReader(string group, TimeProvider time)
             .Select(static one => one.Held!.ClientId).ToList();
         return next with
         {
-            Members = await LagRequests.MapAsync(members, async member => stuck.Contains(member.ClientId)
+            Members = await ask.MapAsync(members, async member => stuck.Contains(member.ClientId)
                 ? member with { Handlers = (await ask.MemberAsync(member.ClientId, withStacks: true).ConfigureAwait(false)).Handlers }
                 : member).ConfigureAwait(false),
         };
@@ -304,6 +306,8 @@ internal sealed class LagReader(string group, TimeProvider time)
 
         /// <summary>Queues that a table omits, and those in which the group has no offsets.</summary>
         public IReadOnlyList<KeyValuePair<MessageQueue, ConsumeOffset>> Unobserved { get; init; } = [];
+
+        public IReadOnlyDictionary<string, Exception> Gaps { get; init; } = new Dictionary<string, Exception>();
 
         public LiteLag? Lite { get; init; }
 

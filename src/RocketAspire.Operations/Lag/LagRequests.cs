@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using RocketAspire.Client;
 using RocketAspire.Client.Admin;
 using RocketAspire.Protocol.Bodies;
@@ -19,8 +20,18 @@ internal sealed class LagRequests(OperationContext call, string group, IReadOnly
     /// <summary>How many requests the cluster has received.</summary>
     public int Count => Reader.Requests + _reports;
 
-    public static Task<TResult[]> MapAsync<T, TResult>(IEnumerable<T> items, Func<T, Task<TResult>> read) =>
-        FewAtATime.SelectAsync(items, read, CancellationToken.None);
+    /// <summary>The broker groups whose part of the backlog is missing.</summary>
+    public ConcurrentDictionary<string, Exception> Gaps { get; } = new(StringComparer.Ordinal);
+
+    /// <summary>Returns a part of the backlog, and keeps its gaps.</summary>
+    public T Counted<T>(Gathered<T> part)
+    {
+        foreach (var (broker, reason) in part.Gaps) Gaps.TryAdd(broker, reason);
+        return part.Value;
+    }
+
+    public Task<TResult[]> MapAsync<T, TResult>(IEnumerable<T> items, Func<T, Task<TResult>> read) =>
+        FewAtATime.SelectAsync(items, read, call.Token);
 
     public async Task<GroupClient> MemberAsync(string clientId, bool withStacks)
     {
@@ -41,7 +52,7 @@ internal sealed class LagRequests(OperationContext call, string group, IReadOnly
     /// <summary>Returns the queues of a topic in which the group has no offsets. All their messages count as its backlog.</summary>
     public async Task<IReadOnlyList<KeyValuePair<MessageQueue, ConsumeOffset>>> UnstartedAsync(string topic)
     {
-        var queues = (await Reader.QueuesAsync(topic).ConfigureAwait(false)).Value;
+        var queues = Counted(await Reader.QueuesAsync(topic).ConfigureAwait(false));
         return
         [
             .. queues.Select(static one => KeyValuePair.Create(one.Key, new ConsumeOffset(one.Value.MaxOffset, one.Value.MinOffset, 0))),
@@ -81,6 +92,9 @@ internal sealed class LagRequests(OperationContext call, string group, IReadOnly
     {
         var answers = await Reader.FromEachAsync(node => call.Admin.Groups.GetLiteInfoAsync(node.Address, group, call.Token))
             .ConfigureAwait(false);
+        // A broker without the parent topic refuses the request, and has no part of the backlog.
+        foreach (var (broker, reason) in answers.Gaps.Where(static gap => gap.Value is not RocketMQResponseException))
+            Gaps.TryAdd(broker, reason);
         if (answers.Value.Values is not { Count: > 0 } parts) return null;
         var longest = parts.SelectMany(static part => part.Longest)
             .AggregateBy(static one => one.Key, 0L, static (sum, one) => sum + one.Value);

@@ -42,7 +42,7 @@ internal static class CheckCommands
             await using var session = connection.Read(line).Resolve(host).Open();
             var progress = TextWriter.Synchronized(host.Errors);
             var findings = await DoctorCommand
-                .ExamineAsync(session.Connection.Options, session.Admin.Calls.Scope, progress.WriteLine, cancellationToken)
+                .ExamineAsync(session.Connection, session.Admin.Calls.Scope, progress.WriteLine, cancellationToken)
                 .ConfigureAwait(false);
             if (line.GetValue(output) == RootCommands.Json) host.Output.WriteLine(JsonText.Of(DoctorOperation.ToTable(findings)));
             else

@@ -64,17 +64,21 @@ internal sealed class ConnectionOptions
     };
 
     /// <param name="host">For the names of contexts.</param>
-    public ConnectionOptions(ToolHost host) => _context.CompletionSources.Add(_ =>
+    public ConnectionOptions(ToolHost host)
     {
-        try
+        _expect.CompletionSources.Add(NameCompletion.Of(host, this, InputSubject.Broker));
+        _context.CompletionSources.Add(_ =>
         {
-            return new ContextFile(host.SettingsFolder).Read().Contexts.Keys.Select(static name => new CompletionItem(name));
-        }
-        catch (ToolException)
-        {
-            return [];
-        }
-    });
+            try
+            {
+                return new ContextFile(host.SettingsFolder).Read().Contexts.Keys.Select(static name => new CompletionItem(name));
+            }
+            catch (ToolException)
+            {
+                return [];
+            }
+        });
+    }
 
     /// <param name="seesAllClusters">The command looks at each cluster on the name servers.</param>
     public void AddTo(Command command, bool seesAllClusters = false)

@@ -1,5 +1,6 @@
 using System.CommandLine.Completions;
 using RocketAspire.Client;
+using RocketAspire.Client.Admin;
 using RocketAspire.Protocol.Messages;
 using RocketAspire.Remoting;
 using RocketAspire.Tool.Connections;
@@ -35,24 +36,23 @@ internal static class NameCompletion
     private static async Task<IReadOnlyList<string>> FindAsync(RocketMQClientOptions options, InputSubject subject)
     {
         using var limit = new CancellationTokenSource(LookupTimeout);
-        var session = new ClusterSession(options) { Name = "" };
-        await using (session.ConfigureAwait(false))
+        await using var connection = new RocketMQConnection(options);
+        var admin = new RocketMQAdmin(connection, AdminScope.OfService).WithAllGaps(static (_, _) => { });
+        return subject switch
         {
-            return subject switch
-            {
-                InputSubject.Topic => await TopicsAsync(session.Admin, limit.Token).ConfigureAwait(false),
-                InputSubject.Group => [.. (await session.Reader.Groups.ListAsync(limit.Token).ConfigureAwait(false))
-                    .Select(static group => group.Name).Where(static name => !GroupNames.IsSystem(name))],
-                _ => [.. (await session.Admin.Brokers.ListAsync(limit.Token).ConfigureAwait(false))
-                    .Select(static broker => broker.BrokerName).Distinct()],
-            };
-        }
+            InputSubject.Topic => await TopicsAsync(admin, limit.Token).ConfigureAwait(false),
+            InputSubject.Group => [.. (await admin.Groups.ListAsync(limit.Token).ConfigureAwait(false))
+                .Select(static group => group.Name).Where(static name => !GroupNames.IsSystem(name))],
+            _ => [.. (await admin.Views.ReadAsync(limit.Token).ConfigureAwait(false)).Groups],
+        };
     }
 
     private static async Task<IReadOnlyList<string>> TopicsAsync(RocketMQAdmin admin, CancellationToken cancellationToken)
     {
-        var own = await TopicOperations.OwnTopicsAsync(admin, cancellationToken).ConfigureAwait(false);
-        return [.. (await admin.GetTopicsAsync(cancellationToken).ConfigureAwait(false))
-            .Where(name => !name.StartsWith('%') && !TopicNames.IsInternal(name) && !own.Contains(name))];
+        // Both wait for a silent name server at the same time.
+        var (own, all) = (TopicOperations.OwnTopicsAsync(admin, cancellationToken), admin.GetTopicsAsync(cancellationToken));
+        await Task.WhenAll(own, all).ConfigureAwait(false);
+        return [.. (await all.ConfigureAwait(false)).Except(await own.ConfigureAwait(false))
+            .Where(static name => !name.StartsWith('%') && !TopicNames.IsInternal(name))];
     }
 }

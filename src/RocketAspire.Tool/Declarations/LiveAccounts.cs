@@ -27,7 +27,7 @@ internal sealed record LiveAccounts(int Version, IReadOnlyList<(string Address, 
 
     public static async Task<LiveAccounts> ReadAsync(OperationCall call)
     {
-        var (_, version) = await AccountOperations.AclOfAsync(call).ConfigureAwait(false);
+        var version = await AccountOperations.AclOfAsync(call).ConfigureAwait(false);
         var nodes = new List<(string, IReadOnlyList<ListedAccount>)>();
         var omitted = new List<(string, string)>();
         foreach (var node in version == 0 ? [] : await call.Admin.Brokers.ListAsync(call.Token).ConfigureAwait(false))

@@ -23,7 +23,7 @@ internal sealed class ClusterSurvey(ClusterSession session, string? cluster, Can
     public async Task<FoundNodes> RunAsync()
     {
         var view = await session.Admin.GetClusterInfoAsync(token).ConfigureAwait(false);
-        session.LastView!.Only([.. session.Expected.Select(static group => group.Name)]).DemandGroups();
+        session.LastView!.Only([.. session.Named, .. session.Seen?.Of(_cluster) ?? []]).DemandGroups();
         await AddBrokersAsync(view).ConfigureAwait(false);
         // Another name server can list further brokers, and those can know further name servers.
         for (var next = 0; next < _found.Brokers.Count; next++) await AddNameServersAsync(_found.Brokers[next]).ConfigureAwait(false);

@@ -93,7 +93,8 @@ internal sealed class ClusterTools(ChosenCluster cluster, bool allowsChanges, Ti
         if (isConfirmed && reason is null)
         {
             var result = await call.RunAsync(operation).ConfigureAwait(false);
-            return Result(Text(result, call.Session, isChange: true), isError: call.Session.ExitCode != ToolExit.Success);
+            var isDone = call.IsComplete && call.Session.ExitCode == ToolExit.Success;
+            return Result(Text(result, call.Session, isChange: true), isError: !isDone);
         }
 
         _previewed[key] = now;

@@ -133,6 +133,7 @@ internal static class MoveOperations
         var session = OpenTarget(call);
         await using (session.ConfigureAwait(false))
         {
+            session.GapFound += (_, reason) => call.Note($"in the target {session.Name}: {ClusterSession.TextOf(reason)}");
             var target = new OperationCall(session, call.Values, call.Host, call.Token);
             var export = await TopicExport.OpenAsync(call, topic).ConfigureAwait(false);
             var writer = await OpenAsync(target, toTopic).ConfigureAwait(false);

@@ -54,11 +54,9 @@ internal static class AccountOperations
     /// <summary>Each node stores its own accounts, so all are asked.</summary>
     private static async Task<IAnswer> ListAsync(OperationCall call)
     {
-        var (_, version) = await FindAclAsync(call).ConfigureAwait(false);
-        var nodes = await call.Admin.Brokers.ListAsync(call.Token).ConfigureAwait(false);
-        var reader = call.Admin.WithGaps((node, reason) => call.Session.AddGap($"{node.BrokerName} ({node.Address})", reason));
-        var lists = await reader.Calls.FromEachNodeAsync(nodes, async node =>
-            (node.Address, Answer: await RowsAsync(call, node.Address, version).ConfigureAwait(false))).ConfigureAwait(false);
+        var version = await FindAclAsync(call).ConfigureAwait(false);
+        var lists = await AccountOps.FromNodesAsync(call, async node =>
+            (Address: node, Answer: await RowsAsync(call, node, version).ConfigureAwait(false))).ConfigureAwait(false);
         var table = new AnswerTable("there is no account", "account", "admin", "enabled", "permissions", "missingOn");
         foreach (var same in lists.SelectMany(static list => list.Answer).GroupBy(static row => row[0]))
         {
@@ -106,7 +104,7 @@ internal static class AccountOperations
 
     private static async Task<PlannedChange> SaveAsync(OperationCall call, bool isNew)
     {
-        if ((await FindAclAsync(call).ConfigureAwait(false)).Version == 1)
+        if (await FindAclAsync(call).ConfigureAwait(false) == 1)
         {
             if (call.Has(Enabled)) throw ToolException.WrongArgument("--enabled: only ACL 2.0 has it; delete the account instead");
             if (!call.Has(Secret)) throw ToolException.WrongArgument("--secret is missing: brokers with ACL 1.0 want it with each change");
@@ -131,7 +129,7 @@ internal static class AccountOperations
     {
         var name = call.Need(Account);
         NoteOwn(call);
-        var change = (await FindAclAsync(call).ConfigureAwait(false)).Version == 1
+        var change = await FindAclAsync(call).ConfigureAwait(false) == 1
             ? await AccountOps.DeleteAccountAsync(call, name).ConfigureAwait(false)
             : await AccountOps.DeleteUserAsync(call, name).ConfigureAwait(false);
         return change.Present($"would delete account {name} on all brokers; its clients are refused then",
@@ -167,32 +165,32 @@ internal static class AccountOperations
     }
 
     private static async Task<(string Account, string Resource)> RuleAsync(OperationCall call) =>
-        (await FindAclAsync(call).ConfigureAwait(false)).Version == 2 ? (call.Need(Account), call.Need(Resource))
+        await FindAclAsync(call).ConfigureAwait(false) == 2 ? (call.Need(Account), call.Need(Resource))
         : throw new ToolException(ToolExit.Failed,
             "this cluster uses ACL 1.0, where permissions belong to the account; use rocketmq account update --topic --group");
 
     /// <summary>Finds out by its settings which access control the cluster uses.</summary>
     /// <exception cref="ToolException">The cluster has no accounts.</exception>
-    private static async Task<(string Broker, int Version)> FindAclAsync(OperationCall call) =>
-        await AclOfAsync(call).ConfigureAwait(false) is { Version: > 0 } found ? found
+    private static async Task<int> FindAclAsync(OperationCall call) =>
+        await AclOfAsync(call).ConfigureAwait(false) is > 0 and var version ? version
         : throw new ToolException(ToolExit.Failed, "the brokers have no accounts: all clients may do everything; "
             + "set authenticationEnabled=true (RocketMQ 5.3) or aclEnable=true in their broker.conf");
 
-    /// <summary>Returns the address of a broker that answers, and the version of its access control; 0 for none.</summary>
-    public static async Task<(string Broker, int Version)> AclOfAsync(OperationCall call)
+    /// <summary>Returns the version of the brokers' access control; 0 for none.</summary>
+    public static async Task<int> AclOfAsync(OperationCall call)
     {
         var nodes = await AccountOps.FromNodesAsync(call, async node =>
             (node, await AccountOps.AclVersionAsync(call, node).ConfigureAwait(false))).ConfigureAwait(false);
         var (broker, version) = nodes[0];
-        if (version > 0) return (broker, version);
+        if (version > 0) return version;
         // A broker inside a test has accounts without these settings.
         var users = call.Admin.Users.ListAsync(broker, cancellationToken: call.Token);
-        if (await AnswersAsync(users).ConfigureAwait(false)) return (broker, 2);
-        if (await AnswersAsync(call.Admin.Acl.GetAsync(broker, call.Token)).ConfigureAwait(false)) return (broker, 1);
+        if (await AnswersAsync(users).ConfigureAwait(false)) return 2;
+        if (await AnswersAsync(call.Admin.Acl.GetAsync(broker, call.Token)).ConfigureAwait(false)) return 1;
         var refusesStrangers = call.Connection.Options.Credentials is not null
             && await SignIn.TryAsync(call, broker, "rocketmq-no-such-account", "no-secret")
             .ConfigureAwait(false) == SignInAnswer.NoAccount;
-        return (broker, refusesStrangers ? 1 : 0);
+        return refusesStrangers ? 1 : 0;
     }
 
     private static async Task<bool> AnswersAsync<T>(Task<T> request)

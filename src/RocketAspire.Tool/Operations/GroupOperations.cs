@@ -1,5 +1,4 @@
 using RocketAspire.Client;
-using RocketAspire.Client.Admin;
 using RocketAspire.Operations;
 using RocketAspire.Operations.Lag;
 using RocketAspire.Protocol.Bodies;
@@ -68,8 +67,8 @@ internal static class GroupOperations
         if (names.Count > ProgressTable.FewGroups && figures.Uneven is { } uneven)
             await figures.LoadProgressAsync(uneven).ConfigureAwait(false);
         var rows = new RowReader(call);
-        var states = await FewAtATime
-            .SelectAsync(names, name => rows.TryAsync($"group {name}", () => StateAsync(figures, rows, name)), call.Token)
+        var states = await Pace.Reporting(call, "read", "groups", names.Count)
+            .AskEachAsync(names, name => rows.TryAsync($"group {name}", () => StateAsync(figures, rows, name)))
             .ConfigureAwait(false);
         rows.Report();
         var table = new AnswerTable("there is no consumer group", "group", "clients", "type", "backlog", "consumedPerSecond");

@@ -58,7 +58,7 @@ internal static class LagOperations
             var (rows, reading) = (new RowReader(call), figures.ProgressAsync(group.Name));
             reader.Observe((await rows.TakeAsync(reading).ConfigureAwait(false)).Queues);
             var gaps = (await reading.ConfigureAwait(false)).Gaps;
-            var masters = brokers.Where(one => one.IsMaster && !gaps.ContainsKey(one.BrokerName))
+            var masters = brokers.Where(one => one.IsMaster && !gaps.ContainsKey(one.BrokerName)).DistinctBy(static one => one.BrokerName)
                 .ToDictionary(static one => one.BrokerName, static one => one.Address, StringComparer.Ordinal);
             // An account may be refused the statistics of a topic that doesn't exist.
             var topic = TopicNames.Dlq(group.Name);
@@ -68,6 +68,7 @@ internal static class LagOperations
             List<string> missing = [.. brokers.Select(static one => one.BrokerName).Except(masters.Keys)];
             var read = new LagSource(masters, missing, [.. group.Configs.Values], DeadLetterStock.Of(letters)) { Uneven = figures.Uneven };
             await reader.AskAsync(call, read).ConfigureAwait(false);
+            foreach (var (broker, reason) in reader.Gaps) call.Session.AddGap(broker, reason);
             return read;
         }
     }
@@ -81,7 +82,7 @@ internal static class LagOperations
         return lag with
         {
             WaitingRetries = waiting.Of(TopicNames.Retry(group)),
-            MayHaveMoreRetries = !waiting.IsComplete || !call.IsComplete,
+            MayHaveMoreRetries = !waiting.HasAllLevels || !call.IsComplete,
             MayHavePops = waiting.HasPops(group),
         };
     }

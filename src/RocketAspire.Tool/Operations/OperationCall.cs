@@ -50,7 +50,8 @@ internal sealed record OperationCall : OperationContext
     /// <summary>Runs the operation or its preview, and notes the missing groups and masters that are no gaps of its answer.</summary>
     public async Task<IAnswer> RunAsync(Operation operation, bool isPreview = false)
     {
-        Session.Needs = operation.Needs;
+        // The change of an account fails only at its end, so its preview must show the gaps.
+        Session.Needs = isPreview && operation.Noun == "account" ? AnswerNeeds.EachMaster : operation.Needs;
         try
         {
             // A named broker belongs to one cluster.
@@ -114,8 +115,9 @@ internal sealed record OperationCall : OperationContext
     {
         var missing = Session.Missing.Select(static gap => $"{gap.Subject}: {ClusterSession.TextOf(gap.Reason)}")
             .Concat(Session.Gaps.Select(static gap => $"{gap.Key}: {gap.Value}")).FirstOrDefault();
-        if (failure is ToolException { ExitCode: ToolExit.NotFound } or OperationException { Refusal: Refusals.NoClient })
-            return missing is null ? null : $"the nodes that answer don't have it, but it may be on {missing}";
+        var isNotFound = failure is ToolException { ExitCode: ToolExit.NotFound } or OperationException { Refusal: Refusals.NoClient }
+            || (failure is OperationException { Refusal: Refusals.NoQueue } queue && Session.Gaps.Any(gap => gap.Key == queue.Fill("{2}")));
+        if (isNotFound) return missing is null ? null : $"the nodes that answer don't have it, but it may be on {missing}";
 
         // A slave that stands in for its master refuses with misleading reasons.
         if ((failure as RocketMQResponseException ?? failure.InnerException as RocketMQResponseException) is not { } refused

@@ -1,5 +1,6 @@
 using System.Text.Json;
 using RocketAspire.Operations;
+using RocketAspire.Tool.Connections;
 using RocketAspire.Tool.Output;
 
 namespace RocketAspire.Tool.Operations;
@@ -53,6 +54,8 @@ internal static class ResendOperations
         if (call.Has(AnyId) || call.Has(Topic)) throw ToolException.WrongArgument("--all takes neither an id nor --topic");
         var group = call.Get(OnlyGroup) ?? throw ToolException.WrongArgument("--all needs --group");
         await Lookup.GroupAsync(call, group).ConfigureAwait(false);
+        // A stopped broker group may have further letters.
+        call.Session.Needs = AnswerNeeds.EachGroup;
         var toTopic = call.Get(ToTopic);
         var (total, target) =
             (await DeadLetterOps.PreviewAsync(call, group, toTopic).ConfigureAwait(false), toTopic ? "their topics" : "the group");

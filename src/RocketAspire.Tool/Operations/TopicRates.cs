@@ -1,5 +1,5 @@
+using System.Collections.Concurrent;
 using RocketAspire.Client;
-using RocketAspire.Client.Admin;
 using RocketAspire.Operations;
 using RocketAspire.Operations.Lag;
 using RocketAspire.Protocol.Messages;
@@ -12,6 +12,7 @@ namespace RocketAspire.Tool.Operations;
 internal sealed class TopicRates(OperationCall call, FigureReader figures)
 {
     private readonly RowReader _rows = new(call);
+    private readonly ConcurrentDictionary<string, Task<Gathered<GroupProgress>>> _progress = [];
 
     public static async Task<IAnswer> ReadAsync(OperationCall call)
     {
@@ -32,7 +33,7 @@ internal sealed class TopicRates(OperationCall call, FigureReader figures)
         await figures.LoadTopicsAsync().ConfigureAwait(false);
         if (topics.Count > ProgressTable.FewGroups && figures.Uneven is { } uneven)
             await figures.LoadProgressAsync(uneven).ConfigureAwait(false);
-        var rows = await FewAtATime.SelectAsync(topics, RowsOfAsync, call.Token).ConfigureAwait(false);
+        var rows = await Pace.Reporting(call, "read", "topics", topics.Count).AskEachAsync(topics, RowsOfAsync).ConfigureAwait(false);
         _rows.Report();
         return [.. rows.SelectMany(static ofTopic => ofTopic)];
     }
@@ -82,7 +83,7 @@ internal sealed class TopicRates(OperationCall call, FigureReader figures)
 
     private async Task<Sums> OfGroupAsync(string topic, string group, TopicState state)
     {
-        var offsets = (await _rows.TakeAsync(figures.ProgressAsync(group)).ConfigureAwait(false)).Queues.ToDictionary();
+        var offsets = (await _rows.TakeAsync(_progress.GetOrAdd(group, figures.ProgressAsync)).ConfigureAwait(false)).Queues.ToDictionary();
         return new(
             await _rows.TakeAsync(figures.RateAsync("GROUP_GET_NUMS", $"{topic}@{group}", state.IsAt)).ConfigureAwait(false),
             state.Today.Sum(one => (one with { To = offsets.GetValueOrDefault(one.Queue)?.ConsumerOffset ?? 0 }).Skipped));

@@ -249,6 +249,11 @@ public sealed class CheckTests
         const string Gone = "no node of broker-c is registered: its messages can't be consumed";
         var facts = SoundFacts.Of();
         Fails("name servers", Gone, facts with { ExpectedGroups = [new("broker-a"), new("broker-c")] });
+        var mentioning = facts.NameServers.Select(static n => n with
+        {
+            RegisteredBrokers = n.RegisteredBrokers! with { ClusterAddrTable = new() { ["other"] = ["broker-c"] } },
+        });
+        Fails("name servers", Gone, facts with { NameServers = [.. mentioning] });
     }
 
     [Fact]

@@ -105,6 +105,7 @@ internal sealed class MatrixRun(MatrixCluster cluster) : IAsyncDisposable
         if (!namesCause) return "it fails without naming the cause";
         if (state.Account != MatrixCluster.Account) return result.ExitCode == ToolExit.NotFound ? "it says 'not found'" : null;
         if (result.ExitCode != ToolExit.Unreachable) return "it has another exit code than 3";
+        if (state.Expected is not [] && missed.Contains("a: resent letters")) return "it left the dead letters of the broker that runs";
         return missed.Contains("a: account NAME") ? "the change of access didn't reach the broker that runs" : null;
     }
 }

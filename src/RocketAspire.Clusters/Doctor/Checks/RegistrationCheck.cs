@@ -1,3 +1,4 @@
+using RocketAspire.Client.Admin;
 using RocketAspire.Clusters.Topology;
 using RocketAspire.Hosting.Doctor;
 using RocketAspire.Hosting.Topology;
@@ -25,7 +26,9 @@ internal static class RegistrationCheck
     {
         if (facts.Brokers.Length == 0 && facts.NameServers.Any(static n => n.RegisteredBrokers is not null))
             yield return DoctorFinding.Fail(Name, "no broker is registered", "start a broker whose namesrvAddr names these name servers");
-        foreach (var gone in facts.ExpectedGroups.ExceptBy(facts.Brokers.Select(static b => b.Node.BrokerName), static one => one.Name))
+        var expected = facts.ExpectedGroups.Concat(facts.NameServers.SelectMany(static n => n.RegisteredBrokers?.ClusterAddrTable ?? [])
+            .SelectMany(static cluster => cluster.Value).Select(static name => new ExpectedGroup(name)));
+        foreach (var gone in expected.ExceptBy(facts.Brokers.Select(static b => b.Node.BrokerName), static one => one.Name))
             yield return DoctorFinding.Fail(Name, $"no node of {gone.Name} is registered: its messages can't be consumed", gone.Advice);
         foreach (var group in facts.Brokers.Select(b => b.Node).GroupBy(b => b.BrokerName, StringComparer.Ordinal))
             foreach (var finding in Missing([.. group])) yield return finding;
