@@ -74,8 +74,7 @@ public sealed class UserAdmin
     /// <exception cref="Remoting.RemotingTimeoutException">All brokers failed, and the last one didn't answer in time.</exception>
     public async Task<(UserInfo User, AclInfo? Policies)?> FindAsync(string username, CancellationToken cancellationToken = default)
     {
-        var view = await _calls.Views.ReadAsync(cancellationToken).ConfigureAwait(false);
-        if (view.Nodes is []) view.DemandGroups();
+        var view = await _calls.AllNodesAsync(cancellationToken).ConfigureAwait(false);
         var nodes = _calls.SilentLast(view.Nodes).Select(static node => node.Address).ToList();
         for (var i = 0; ; i++)
         {

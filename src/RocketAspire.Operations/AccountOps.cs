@@ -19,8 +19,7 @@ internal static class AccountOps
     /// <summary>Each node stores its own accounts. A node that fails is only a gap here, so that a change reaches the others.</summary>
     public static async Task<IReadOnlyList<T>> FromNodesAsync<T>(OperationContext call, Func<string, Task<T>> read)
     {
-        var view = await call.ViewAsync().ConfigureAwait(false);
-        if (view.Nodes is []) view.DemandGroups();
+        var view = await call.Admin.Calls.AllNodesAsync(call.Token).ConfigureAwait(false);
         call.Admin.Calls.Report(view.Gaps);
         var lenient = call.Admin.WithAllGaps((node, reason) => call.Admin.Calls.Report([new(node.Address, reason)])).Calls;
         return await lenient.FromEachNodeAsync(view.Nodes, node => read(node.Address)).ConfigureAwait(false);
@@ -68,13 +67,21 @@ internal static class AccountOps
 
     public static async Task<PlannedChange> DeleteAccountAsync(OperationContext call, string name)
     {
-        if (!(await FromNodesAsync(call, HasAsync).ConfigureAwait(false)).Any(static has => has != false))
-            throw await MissingAsync(call, Refusals.NoAccount, name).ConfigureAwait(false);
+        var nodes = await FromNodesAsync(call, async node => (node, Has: await HasAsync(node).ConfigureAwait(false))).ConfigureAwait(false);
+        if (nodes.All(static one => one.Has == false)) throw await MissingAsync(call, Refusals.NoAccount, name).ConfigureAwait(false);
         // Brokers refuse the reading of the result when they have just deleted the account that asks.
-        return OnAllNodes(call, name, () => call.Admin.Acl.DeleteAccountAsync(name, call.Token), async node =>
+        return OnAllNodes(call, name, DeleteAsync, async node =>
             await (IsOwn(call, name) ? KnowsAsync(call, node, name) : HasAsync(node)).ConfigureAwait(false) == true
                 ? new(Refusals.StillThere, node, name)
                 : null, readsAsOther: true);
+
+        // Brokers refuse to delete an account that they lack, as they do when a user repeats a deletion that missed a node.
+        Task DeleteAsync() => call.Admin.Calls.OnAllNodesAsync(
+            $"account {name} was not deleted on all brokers",
+            node => nodes.Contains((node, false))
+                ? Task.CompletedTask
+                : call.Admin.Calls.DemandAsync(node, RequestCode.DeleteAclConfig, new() { { "accessKey", name } }, call.Token),
+            call.Token);
 
         async Task<bool?> HasAsync(string node) => await call.Admin.Acl.GetAsync(node, call.Token).ConfigureAwait(false) is { } list
             ? list.Accounts.Any(one => one.AccessKey == name)
@@ -202,10 +209,10 @@ internal static class AccountOps
     private static string Sorted(IEnumerable<string> texts) =>
         string.Join(',', texts.Select(static one => one.Trim()).Order(StringComparer.Ordinal));
 
-    /// <summary>A node that is down may have what the others lack, so "not found" needs each master and each registered node.</summary>
+    /// <summary>A node that is down may have what the others lack, so "not found" needs an answer from each.</summary>
     private static async Task<OperationException> MissingAsync(OperationContext call, string refusal, params string[] values)
     {
-        var view = await call.ViewAsync().ConfigureAwait(false);
+        var view = await call.Admin.Calls.AllNodesAsync(call.Token).ConfigureAwait(false);
         view.DemandMasters();
         await Task.WhenAll(view.Nodes.Select(node => AclVersionAsync(call, node.Address))).ConfigureAwait(false);
         return new(refusal, values);

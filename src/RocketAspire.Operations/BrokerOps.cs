@@ -12,9 +12,6 @@ internal static class BrokerOps
     public static async Task<PlannedChange> SetWritableAsync(OperationContext call, string brokerName, bool mayWrite)
     {
         var master = (await Lookup.AllMastersAsync(call, [brokerName]).ConfigureAwait(false))[0];
-        // Each name server must answer before the first one changes.
-        await Task.WhenAll(call.Connection.NameServers.Select(one => call.Admin.GetClusterInfoAsync(one, call.Token)))
-            .ConfigureAwait(false);
         if (mayWrite)
         {
             if (DrainMark.IsOn(await MasterTables.TopicsAsync(call, master.Address).ConfigureAwait(false)))

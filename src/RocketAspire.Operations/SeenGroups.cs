@@ -10,15 +10,15 @@ namespace RocketAspire.Operations;
 /// <summary>
 /// The broker groups that a saved context or the console has seen. Name servers forget a group whose nodes have all stopped.
 /// </summary>
-/// <remarks>Each group has a file with the name of its cluster, so that programs which run at the same time lose no entry.</remarks>
+/// <remarks>Each group has its own file, so that programs which run at the same time lose no entry.</remarks>
 internal sealed class SeenGroups
 {
     private const string Extension = ".group";
 
     private readonly string? _folder;
 
-    // The cluster of each group; empty while it is unknown.
-    private ImmutableDictionary<string, string> _groups = ImmutableDictionary<string, string>.Empty;
+    // The cluster of each group, which is empty while it is unknown, and the most nodes that were registered together.
+    private ImmutableDictionary<string, (string Cluster, int Nodes)> _groups = [];
 
     /// <param name="parent">The folder of the program's data; null keeps the groups in memory only.</param>
     /// <param name="owner">Tells apart the lists that share the folder.</param>
@@ -29,7 +29,10 @@ internal sealed class SeenGroups
         try
         {
             foreach (var file in Directory.Exists(_folder) ? Directory.GetFiles(_folder, "*" + Extension) : [])
-                if (File.ReadAllLines(file) is [var group, var cluster]) _groups = _groups.SetItem(group, cluster);
+            {
+                if (File.ReadAllLines(file) is [var group, var cluster, var count] && int.TryParse(count, out var nodes))
+                    _groups = _groups.SetItem(group, (cluster, nodes));
+            }
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
@@ -39,8 +42,10 @@ internal sealed class SeenGroups
 
     /// <param name="cluster">Null: the groups of all clusters.</param>
     public IReadOnlyList<string> Of(string? cluster) =>
-        [.. _groups.Where(one => cluster is null || one.Value == "" || one.Value == cluster).Select(static one => one.Key)
+        [.. _groups.Where(one => cluster is null || one.Value.Cluster == "" || one.Value.Cluster == cluster).Select(static one => one.Key)
             .Order(StringComparer.Ordinal)];
+
+    public int NodesOf(string group) => _groups.GetValueOrDefault(group).Nodes;
 
     /// <summary>Remembers the groups of these brokers. It forgets each drained group, because its user is about to remove it.</summary>
     /// <param name="warn">Receives why the groups can't be stored.</param>
@@ -52,7 +57,10 @@ internal sealed class SeenGroups
             var mark = await admin.GetRouteAsync(DrainMark.Topic, cancellationToken).ConfigureAwait(false);
             var drained = mark?.QueueDatas.Select(static one => one.BrokerName).ToList() ?? [];
             foreach (var group in drained) Forget(group);
-            foreach (var broker in brokers.ExceptBy(drained, static one => one.BrokerName)) Add(broker.BrokerName, broker.Cluster);
+            // A node that has changed its address or its role can be listed twice.
+            var nodes = brokers.Where(one => one.BrokerId != BrokerView.FormerMaster && !drained.Contains(one.BrokerName))
+                .DistinctBy(static one => (one.BrokerName, one.BrokerId)).DistinctBy(static one => (one.BrokerName, one.Address));
+            foreach (var group in nodes.GroupBy(static one => one.BrokerName)) Add(group.Key, group.First().Cluster, group.Count());
         }
         catch (Exception e) when (AdminCalls.IsRefusal(e))
         {
@@ -64,12 +72,13 @@ internal sealed class SeenGroups
         }
     }
 
-    public void Add(string group, string cluster)
+    public void Add(string group, string cluster, int nodes = 1)
     {
-        if (!ImmutableInterlocked.Update(ref _groups, groups => groups.SetItem(group, cluster)) || _folder is null) return;
+        nodes = Math.Max(nodes, NodesOf(group));
+        if (!ImmutableInterlocked.Update(ref _groups, groups => groups.SetItem(group, (cluster, nodes))) || _folder is null) return;
         Directory.CreateDirectory(_folder);
         var next = Path.Combine(_folder, $"{Guid.NewGuid():N}.tmp");
-        File.WriteAllLines(next, [group, cluster]);
+        File.WriteAllLines(next, [group, cluster, $"{nodes}"]);
         SystemFiles.Current.Replace(next, FileOf(group));
     }
 

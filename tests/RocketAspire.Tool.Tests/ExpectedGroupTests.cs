@@ -1,3 +1,4 @@
+using RocketAspire.Protocol.Bodies;
 using RocketAspire.Testing;
 using RocketAspire.TestSupport;
 
@@ -92,6 +93,50 @@ public sealed class ExpectedGroupTests : IAsyncLifetime
         await StopBAsync();
 
         Assert.Equal("", (await DoneAsync("topic list")).Errors);
+    }
+
+    [Fact]
+    public async Task The_deletion_of_an_account_succeeds_only_when_it_has_reached_a_stopped_slave_too()
+    {
+        await using var guarded = await RocketMQTestServer.StartAsync(
+            new() { SlavesPerMaster = 1, AclVersion = 2, Accounts = [new("leaked-one", "leaked-secret")] }, Ct);
+        await guarded.Admin.Users.CreateAsync(new("root-account", "root-secret", UserInfo.Super), Ct);
+        await DoneAsync("context add shop --access-key root-account --secret-key root-secret -n " + guarded.ConnectionString);
+        await DoneAsync("account list");
+        await guarded.Brokers[1].StopAsync();
+        await Eventually.TrueAsync("the slave's end", async () => await guarded.Admin.Brokers.ListAsync(Ct) is [_]);
+
+        (await RunAsync("account delete leaked-one")).Failed(3, "has 2 nodes", "done on " + guarded.Broker.Address);
+        await DoneAsync("topic list");
+        await guarded.Brokers[1].StartAsync(Ct);
+        await DoneAsync("account delete leaked-one");
+
+        Assert.Null(await guarded.Admin.Users.GetAsync(guarded.Brokers[1].Address, "leaked-one", Ct));
+    }
+
+    [Fact]
+    [Trait("Run", "Medium")]
+    public async Task A_tail_shows_only_the_new_messages_of_a_group_that_returns()
+    {
+        await DoneAsync("message send Orders earlier --count 4");
+        await StopBAsync();
+        using var stop = new CancellationTokenSource();
+        var (output, errors) = (new LineWatch(), new LineWatch());
+        var tail = ToolRun.OfAsync(
+            host => host with { SettingsFolder = _settings.Path, Output = output, Errors = errors, Stop = stop.Token },
+            "message", "tail", "Orders", "--timeout", "20");
+        await errors.WaitForAsync("broker-b", Ct);
+
+        await _server.Brokers[1].StartAsync(Ct);
+        await DoneAsync("topic update Orders --permission r --broker broker-a");
+        await Eventually.TrueAsync("the route", async () =>
+            (await _server.Admin.GetRouteAsync("Orders", Ct))!.QueueDatas.Any(static one => one.Perm == PermName.Read));
+        await DoneAsync("message send Orders later");
+        await output.WaitForAsync("later", Ct);
+        await stop.CancelAsync();
+        await tail;
+
+        Assert.DoesNotContain("earlier", output.Text, StringComparison.Ordinal);
     }
 
     [Fact]

@@ -70,6 +70,19 @@ internal sealed record AdminCalls(RocketMQConnection Connection, AdminScope Scop
         return view with { Gaps = [.. view.Gaps.IntersectBy(holders.Groups, static gap => gap.Group)] };
     }
 
+    /// <summary>Returns the view for what each node stores by itself. A missing slave of an expected group is a gap here too.</summary>
+    /// <exception cref="RocketMQBrokerNotFoundException">No broker is registered.</exception>
+    public async Task<BrokerView> AllNodesAsync(CancellationToken cancellationToken)
+    {
+        var view = await Views.ReadAsync(cancellationToken).ConfigureAwait(false);
+        if (view.Nodes is []) view.DemandGroups();
+        var reduced = Scope.Expected().Where(one => view.Only([one.Name]) is ({ } nodes, []) && nodes.Count < one.Nodes)
+            .DistinctBy(static one => one.Name)
+            .Select(static one => ClusterGap.Of(one.Name, $"has {one.Nodes} nodes, and one is not registered", one.Advice))
+            .Select(static gap => gap with { Group = "a node of " + gap.Group });
+        return view with { Gaps = [.. view.Gaps, .. reduced] };
+    }
+
     /// <summary>Returns the broker groups that hold the topic, or may hold it.</summary>
     public async Task<BrokerView> HoldersAsync(string topic, CancellationToken cancellationToken) =>
         (await Views.OfTopicAsync(topic, cancellationToken).ConfigureAwait(false)).View;
@@ -99,8 +112,7 @@ internal sealed record AdminCalls(RocketMQConnection Connection, AdminScope Scop
     /// <summary>Like <see cref="OnMastersAsync"/>, but the change also goes to each slave.</summary>
     public async Task OnAllNodesAsync(string change, Func<string, Task> make, CancellationToken cancellationToken)
     {
-        var view = await Views.ReadAsync(cancellationToken).ConfigureAwait(false);
-        if (view.Nodes is []) view.DemandGroups();
+        var view = await AllNodesAsync(cancellationToken).ConfigureAwait(false);
         await OnEachAsync(change, [.. view.Nodes.Select(static node => node.Address).Distinct()], make, view.Gaps).ConfigureAwait(false);
     }
 

@@ -1,8 +1,9 @@
 namespace RocketAspire.Client.Admin;
 
 /// <summary>A broker group that belongs to the cluster also while no name server lists it.</summary>
-/// <param name="Advice">What a user can do when the group is missing.</param>
-internal sealed record ExpectedGroup(string Name, string Advice = "start it");
+/// <param name="Advice">What a user can do when the group, or one of its nodes, is missing.</param>
+/// <param name="Nodes">How many nodes a change of accounts must reach, because each has its own copy.</param>
+internal sealed record ExpectedGroup(string Name, string Advice = "start it", int Nodes = 1);
 
 /// <summary>What an admin client takes for the cluster, and whom it tells about the parts that are missing.</summary>
 internal sealed record AdminScope

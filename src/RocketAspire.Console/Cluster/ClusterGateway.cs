@@ -42,6 +42,9 @@ public sealed class ClusterGateway
     /// <summary>The broker groups that changes and pages expect because this console has seen them.</summary>
     internal SeenGroups Seen => Current.Seen;
 
+    /// <summary>The running groups of the last poll, with the nodes that its pages show as gone.</summary>
+    internal (RocketMQConnection? Connection, IReadOnlyList<ExpectedGroup> Groups) Shown { get; set; } = (null, []);
+
     /// <summary>The groups whose stopped nodes the next poll takes off the pages.</summary>
     internal ConcurrentQueue<string> Forgotten { get; } = [];
 
@@ -147,7 +150,8 @@ public sealed class ClusterGateway
         var admin = new RocketMQAdmin(connection, AdminScope.Quiet with
         {
             Cluster = target.Cluster,
-            Expected = () => given.Concat(seen.Of(target.Cluster).Select(static name => new ExpectedGroup(name, ForgetAdvice))),
+            Expected = () => given.Concat(seen.Of(target.Cluster).Select(static name => new ExpectedGroup(name, ForgetAdvice)))
+                .Concat(Shown.Connection == connection ? Shown.Groups : []),
         });
         return (target, new(connection, admin, admin.WithGaps(static (_, _) => { }), "ROCKETASPIRE_CONSOLE", CancellationToken.None), seen);
     }

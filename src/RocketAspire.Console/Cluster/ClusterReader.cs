@@ -48,6 +48,8 @@ public sealed class ClusterReader(ClusterGateway gateway, TimeProvider time)
         var view = await gateway.ViewOfAsync(admin, [.. nameServers.Select(static n => n.Info).OfType<ClusterInfo>()], cancellationToken)
             .ConfigureAwait(false);
         var nodes = await ReadBrokersAsync(view, cancellationToken).ConfigureAwait(false);
+        var sizes = nodes.CountBy(static node => node.Group).Where(group => view.Nodes.Any(node => node.BrokerName == group.Key));
+        gateway.Shown = (admin.Calls.Connection, [.. sizes.Select(static group => new ExpectedGroup(group.Key, Nodes: group.Value))]);
         var cluster = gateway.Target.Cluster ?? nodes.FirstOrDefault()?.Cluster ?? "";
         var groups = nodes
             .GroupBy(static node => (node.Cluster, node.Group))

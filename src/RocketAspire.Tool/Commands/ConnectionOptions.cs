@@ -102,7 +102,7 @@ internal sealed class ConnectionOptions
         NameServers = line.GetValue(_nameServers),
         Context = line.GetValue(_context),
         Cluster = line.GetValue(_cluster),
-        Expect = [.. (line.GetValue(_expect) ?? []).Select(CheckGroup)],
+        Expect = [.. (line.GetValue(_expect) ?? []).SelectMany(static text => text.Split(',')).Select(CheckGroup)],
         AccessKey = line.GetValue(_accessKey),
         SecretKey = line.GetValue(_secretKey),
         Tls = line.GetValue(_tls),
@@ -111,7 +111,7 @@ internal sealed class ConnectionOptions
     };
 
     private static string CheckGroup(string name) =>
-        string.IsNullOrWhiteSpace(name) ? throw ToolException.WrongArgument("--expect is empty") : name;
+        string.IsNullOrWhiteSpace(name) ? throw ToolException.WrongArgument("--expect is empty") : name.Trim();
 
     private static TimeSpan ParseTimeout(string text) =>
         (double.TryParse(text, NumberStyles.AllowDecimalPoint, CultureInfo.InvariantCulture, out var seconds)

@@ -22,8 +22,8 @@ internal sealed record ChosenCluster(RocketMQClientOptions Options, string Name,
     public ClusterSession Open()
     {
         var seen = Context?.ReadGroups();
-        var remembered = seen?.Of(Cluster).Select(group =>
-            new ExpectedGroup(group, $"start it, or if it is gone for good: rocketmq context forget {Context?.Name} {group}"));
+        var remembered = seen?.Of(Cluster).Select(group => new ExpectedGroup(
+            group, $"start it, or if it is gone for good: rocketmq context forget {Context?.Name} {group}", seen.NodesOf(group)));
         return new(Options, Cluster)
         {
             Name = Name,

@@ -99,7 +99,7 @@ internal static class AccountOperations
         var name = call.Need(Account);
         NoteOwn(call);
         return (await SaveAsync(call, isNew: false).ConfigureAwait(false))
-            .Present($"would change account {name} on all brokers", new AnswerFacts($"changed account {name}").With("account", name));
+            .Present($"would change account {name} on all brokers", Reached(call, $"changed account {name}"));
     }
 
     private static async Task<PlannedChange> SaveAsync(OperationCall call, bool isNew)
@@ -133,7 +133,7 @@ internal static class AccountOperations
             ? await AccountOps.DeleteAccountAsync(call, name).ConfigureAwait(false)
             : await AccountOps.DeleteUserAsync(call, name).ConfigureAwait(false);
         return change.Present($"would delete account {name} on all brokers; its clients are refused then",
-            new AnswerFacts($"deleted account {name}").With("account", name));
+            Reached(call, $"deleted account {name}"));
     }
 
     private static async Task<Proposal> PutAsync(OperationCall call, string decision)
@@ -157,6 +157,10 @@ internal static class AccountOperations
         return (await AccountOps.RevokeAsync(call, name, resource).ConfigureAwait(false)).Present(
             $"would delete the rule of account {name} for {resource}", new AnswerFacts($"account {name} has no rule for {resource}"));
     }
+
+    /// <summary>Without a saved context, only this list shows that a stopped slave has missed the change.</summary>
+    private static AnswerFacts Reached(OperationCall call, string headline) => new AnswerFacts(headline)
+        .With("account", call.Need(Account)).With("nodes", call.Session.LastView!.Nodes.Select(static one => one.Address).ToList());
 
     private static void NoteOwn(OperationCall call)
     {

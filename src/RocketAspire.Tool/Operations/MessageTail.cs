@@ -22,6 +22,8 @@ internal sealed class MessageTail(OperationCall call, string topic)
     // A slow reader of our output slows the pulls instead of filling the memory.
     private readonly Channel<MessageRecord> _messages = Channel.CreateBounded<MessageRecord>(256);
     private readonly HashSet<(string Broker, int Queue)> _known = [];
+    private readonly HashSet<string> _followed = [];
+    private readonly DateTimeOffset _startedAt = DateTimeOffset.UtcNow;
 
     /// <param name="from">The first message's store time; null: only messages that arrive from now on.</param>
     public async IAsyncEnumerable<MessageRecord> ReadAsync(
@@ -29,8 +31,8 @@ internal sealed class MessageTail(OperationCall call, string topic)
     {
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         var route = await Lookup.TopicAsync(call, topic).ConfigureAwait(false);
-        await FollowAsync(route, from, isFirst: true, stop.Token).ConfigureAwait(false);
-        var watching = WatchRouteAsync(stop.Token);
+        await FollowAsync(route, from, stop.Token).ConfigureAwait(false);
+        var watching = WatchRouteAsync(from ?? _startedAt, stop.Token);
         try
         {
             await foreach (var message in _messages.Reader.ReadAllAsync(cancellationToken).ConfigureAwait(false)) yield return message;
@@ -42,7 +44,7 @@ internal sealed class MessageTail(OperationCall call, string topic)
         }
     }
 
-    private async Task WatchRouteAsync(CancellationToken cancellationToken)
+    private async Task WatchRouteAsync(DateTimeOffset since, CancellationToken cancellationToken)
     {
         while (true)
         {
@@ -50,7 +52,7 @@ internal sealed class MessageTail(OperationCall call, string topic)
             try
             {
                 if (await call.Admin.GetRouteAsync(topic, cancellationToken).ConfigureAwait(false) is { } route)
-                    await FollowAsync(route, null, isFirst: false, cancellationToken).ConfigureAwait(false);
+                    await FollowAsync(route, since, cancellationToken).ConfigureAwait(false);
             }
             catch (Exception e) when (IsOutage(e))
             {
@@ -59,22 +61,24 @@ internal sealed class MessageTail(OperationCall call, string topic)
         }
     }
 
-    private async Task FollowAsync(TopicRouteData route, DateTimeOffset? from, bool isFirst, CancellationToken cancellationToken)
+    private async Task FollowAsync(TopicRouteData route, DateTimeOffset? from, CancellationToken cancellationToken)
     {
         foreach (var queues in route.QueueDatas)
         {
             if (AddressOf(route, queues.BrokerName) is not { } address) continue;
+            var isFollowed = _followed.Contains(queues.BrokerName);
             for (var id = 0; id < queues.ReadQueueNums; id++)
             {
                 if (!_known.Add((queues.BrokerName, id))) continue;
                 try
                 {
-                    // What a new queue holds has arrived since the start.
-                    var start = !isFirst ? 0
+                    // What a new queue holds has arrived since the start. A broker that was away also has older messages.
+                    var start = isFollowed ? 0
                         : from is { } time ? await call.Admin.Topics.SearchOffsetAsync(address, topic, id, time, cancellationToken)
                             .ConfigureAwait(false)
                         : await call.Admin.GetMaxOffsetAsync(address, topic, id, cancellationToken).ConfigureAwait(false);
                     _ = PullAsync(queues.BrokerName, address, id, start, cancellationToken);
+                    if (id == queues.ReadQueueNums - 1) _followed.Add(queues.BrokerName);
                 }
                 catch (Exception e) when (IsOutage(e))
                 {
@@ -107,6 +111,9 @@ internal sealed class MessageTail(OperationCall call, string topic)
                 }
                 catch (Exception e) when (IsOutage(e))
                 {
+                    // Apache's brokers end an idle pull up to 5 s late, so its timeout alone shows no outage.
+                    if (e is RemotingTimeoutException && await AnswersAsync(address, queueId, cancellationToken).ConfigureAwait(false))
+                        continue;
                     call.Session.AddGap(brokerName, e);
                     await Task.Delay(RetryDelay, cancellationToken).ConfigureAwait(false);
                     // After an election another node of the group has the queue.
@@ -122,6 +129,13 @@ internal sealed class MessageTail(OperationCall call, string topic)
         {
             _messages.Writer.TryComplete(e);
         }
+    }
+
+    private async Task<bool> AnswersAsync(string address, int queueId, CancellationToken cancellationToken)
+    {
+        Task asking = call.Admin.GetMaxOffsetAsync(address, topic, queueId, cancellationToken);
+        await asking.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        return asking.IsCompletedSuccessfully;
     }
 
     private async Task<string?> AddressAsync(string brokerName, CancellationToken cancellationToken)
