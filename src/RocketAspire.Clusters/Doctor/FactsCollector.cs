@@ -5,7 +5,6 @@ using RocketAspire.Client.Common;
 using RocketAspire.Clusters.Doctor.Checks;
 using RocketAspire.Clusters.Doctor.Replication;
 using RocketAspire.Hosting.Topology;
-using RocketAspire.Operations;
 using RocketAspire.Protocol.Bodies;
 using RocketAspire.Protocol.Config;
 using RocketAspire.Protocol.Remoting;

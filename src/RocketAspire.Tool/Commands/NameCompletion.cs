@@ -3,7 +3,6 @@ using RocketAspire.Client;
 using RocketAspire.Client.Admin;
 using RocketAspire.Protocol.Messages;
 using RocketAspire.Remoting;
-using RocketAspire.Tool.Connections;
 using RocketAspire.Tool.Operations;
 
 namespace RocketAspire.Tool.Commands;
