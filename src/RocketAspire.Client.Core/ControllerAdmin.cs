@@ -26,15 +26,12 @@ public sealed class ControllerAdmin
     /// <exception cref="RocketMQResponseException">A name server or broker refused to return its settings.</exception>
     public async Task<IReadOnlyList<string>> FindAsync(CancellationToken cancellationToken = default)
     {
-        var answer = await _calls
-            .Connection.AskNameServersAsync(static () => RemotingCommand.CreateRequest(RequestCode.GetNamesrvConfig), cancellationToken)
-            .ConfigureAwait(false);
-        if (answer.Code != ResponseCode.Success)
-            throw new RocketMQResponseException("a name server", RequestCode.GetNamesrvConfig, answer.Code, answer.Remark);
-        var settings = AdminCalls.Properties(answer);
-        if (NameServerConf.EnableControllerInNamesrv.Parse(settings.GetValueOrDefault(NameServerConf.EnableControllerInNamesrv.Name)))
+        var all = await _calls.Views
+            .AskAllAsync(RequestCode.GetNamesrvConfig, static body => PropertiesFile.Parse(body), cancellationToken).ConfigureAwait(false);
+        var isInside = NameServerConf.EnableControllerInNamesrv;
+        foreach (var settings in all.Where(one => isInside.Parse(one.Get(isInside.Name))))
         {
-            var peers = PeerList.Read(settings.GetValueOrDefault(NameServerConf.ControllerDLegerPeers.Name) ?? "");
+            var peers = PeerList.Read(settings.Get(NameServerConf.ControllerDLegerPeers.Name) ?? "");
             List<string> inside = [.. peers.Select(static peer => string.Create(CultureInfo.InvariantCulture, $"{peer.Host}:{peer.Port}"))];
             if (inside.Count > 0) return inside;
         }

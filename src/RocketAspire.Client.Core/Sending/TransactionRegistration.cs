@@ -1,12 +1,12 @@
 using System.Collections.Concurrent;
 using Microsoft.Extensions.Logging;
+using RocketAspire.Client.Admin;
 using RocketAspire.Client.Common;
 using RocketAspire.Client.Messages;
 using RocketAspire.Client.Routing;
 using RocketAspire.Protocol.Bodies;
 using RocketAspire.Protocol.Headers;
 using RocketAspire.Protocol.Messages;
-using RocketAspire.Protocol.Remoting;
 
 namespace RocketAspire.Client.Sending;
 
@@ -82,11 +82,8 @@ internal sealed class TransactionRegistration : IAsyncDisposable
     /// <summary>False: a master or a topic is missing.</summary>
     private async Task<bool> RegisterAsync(CancellationToken cancellationToken)
     {
-        var (address, answer) = await _client.Connection
-            .AskAnyNameServerAsync(static () => RemotingCommand.CreateRequest(RequestCode.GetBrokerClusterInfo), cancellationToken)
-            .ConfigureAwait(false);
-        if (answer.Code != ResponseCode.Success) return await RegisterByTopicsAsync(cancellationToken).ConfigureAwait(false);
-        var brokers = ResponseBody.Read(address, RequestCode.GetBrokerClusterInfo, answer, ClusterInfo.Decode).BrokerAddrTable.Values;
+        var (_, brokers) = await AllBrokers.AskAsync(_client.Connection, cancellationToken).ConfigureAwait(false);
+        if (brokers is null) return await RegisterByTopicsAsync(cancellationToken).ConfigureAwait(false);
         Include(brokers);
         Report(null);
         return brokers.Count > 0 && brokers.All(static broker => broker.MasterAddress is not null);
