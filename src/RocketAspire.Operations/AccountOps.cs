@@ -1,3 +1,4 @@
+using RocketAspire.Client;
 using RocketAspire.Protocol.Bodies;
 using RocketAspire.Protocol.Headers;
 using RocketAspire.Protocol.Remoting;
@@ -153,10 +154,23 @@ internal static class AccountOps
     public static async Task<PlannedChange> RevokeAsync(OperationContext call, string name, string? resource, string? policyType = null)
     {
         await DemandUserAsync(call, name).ConfigureAwait(false);
-        if (resource is not null && !(await FromNodesAsync(call, HasAsync).ConfigureAwait(false)).Contains(true))
+        var nodes = await FromNodesAsync(call, async node => (node, Has: await HasAsync(node).ConfigureAwait(false))).ConfigureAwait(false);
+        if (resource is not null && !nodes.Any(static one => one.Has))
             throw await MissingAsync(call, Refusals.NoRule, name, resource).ConfigureAwait(false);
-        return OnAllNodes(call, name, () => call.Admin.Users.DeletePoliciesAsync(name, resource, policyType, call.Token),
+        return OnAllNodes(call, name, DeleteAsync,
             async node => await HasAsync(node).ConfigureAwait(false) ? new(Refusals.StillThere, node, resource ?? name) : null);
+
+        async Task DeleteAsync()
+        {
+            try
+            {
+                await call.Admin.Users.DeletePoliciesAsync(name, resource, policyType, call.Token).ConfigureAwait(false);
+            }
+            catch (RocketMQPartialChangeException e) when (e.Failed.All(one => nodes.Contains((one.Address, false))))
+            {
+                // A node without the user's policies refuses, as it does when a user repeats a change that missed another node.
+            }
+        }
 
         async Task<bool> HasAsync(string node) =>
             (await RulesAsync(call, node, name, resource is null ? null : policyType ?? AclInfo.Custom).ConfigureAwait(false))

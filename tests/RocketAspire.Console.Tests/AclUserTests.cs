@@ -1,6 +1,8 @@
 using System.Net;
 using Microsoft.Playwright;
+using RocketAspire.Client;
 using RocketAspire.Console.Cluster;
+using RocketAspire.Operations;
 using RocketAspire.Protocol.Bodies;
 using RocketAspire.TestSupport;
 using RocketAspire.TestSupport.Consoles;
@@ -52,6 +54,24 @@ public sealed class AclUserTests
         await page.GetByRole(AriaRole.Button, new() { Name = "Confirm" }).ClickAsync();
         await Assertions.Expect(users).Not.ToContainTextAsync("shop");
         Assert.Empty(browser.Errors);
+    }
+
+    [Fact]
+    public async Task An_edit_removes_a_permission_on_the_running_brokers_although_a_group_is_missing()
+    {
+        await using var cluster = await EmbeddedCluster.StartWithAsync(Settings);
+        await using var connection = new RocketMQConnection(
+            new() { NameServers = [cluster.NameServers], Credentials = new(Account[1], Account[3]), RequestTimeout = Eventually.Limit });
+        var admin = new RocketMQAdmin(connection, new() { Expected = static () => [new("broker-b")] });
+        var call = new OperationContext(connection, admin, admin, "tests", Ct);
+        PolicyEntryInfo[] rules = [new("Topic:kept", ["Pub"], [], AclInfo.Allow), new("Topic:removed", ["Pub"], [], AclInfo.Allow)];
+        var creation = new UserEdit(new("shop", "the-shops-secret", UserInfo.Normal), rules, [], null);
+        await Assert.ThrowsAsync<RocketMQPartialChangeException>(() => creation.SaveAsync(call));
+        var edit = creation with { Custom = [rules[0]], Before = new("shop", false, false, rules, [], [], false) };
+
+        await Assert.ThrowsAsync<RocketMQPartialChangeException>(() => edit.SaveAsync(call));
+
+        Assert.Equal("Topic:kept", Assert.Single(await AccountOps.RulesAsync(call, cluster.Address(), "shop", null)).Resource);
     }
 
     [Fact]

@@ -95,23 +95,26 @@ public sealed class ExpectedGroupTests : IAsyncLifetime
         Assert.Equal("", (await DoneAsync("topic list")).Errors);
     }
 
-    [Fact]
-    public async Task The_deletion_of_an_account_succeeds_only_when_it_has_reached_a_stopped_slave_too()
+    [Theory]
+    [InlineData("account delete leaked-one")]
+    [InlineData("account revoke leaked-one Topic:Granted")]
+    public async Task Closing_an_account_succeeds_only_when_it_has_reached_a_stopped_slave_too(string line)
     {
         await using var guarded = await RocketMQTestServer.StartAsync(
-            new() { SlavesPerMaster = 1, AclVersion = 2, Accounts = [new("leaked-one", "leaked-secret")] }, Ct);
+            new() { SlavesPerMaster = 1, AclVersion = 2, Accounts = [new("service", "service-secret")] }, Ct);
         await guarded.Admin.Users.CreateAsync(new("root-account", "root-secret", UserInfo.Super), Ct);
         await DoneAsync("context add shop --access-key root-account --secret-key root-secret -n " + guarded.ConnectionString);
-        await DoneAsync("account list");
+        await DoneAsync("account create leaked-one --secret leaked-secret");
+        await DoneAsync("account allow leaked-one Topic:Granted");
         await guarded.Brokers[1].StopAsync();
         await Eventually.TrueAsync("the slave's end", async () => await guarded.Admin.Brokers.ListAsync(Ct) is [_]);
 
-        (await RunAsync("account delete leaked-one")).Failed(3, "has 2 nodes", "done on " + guarded.Broker.Address);
+        (await RunAsync(line)).Failed(3, "has 2 nodes", "done on " + guarded.Broker.Address);
         await DoneAsync("topic list");
         await guarded.Brokers[1].StartAsync(Ct);
-        await DoneAsync("account delete leaked-one");
+        await DoneAsync(line);
 
-        Assert.Null(await guarded.Admin.Users.GetAsync(guarded.Brokers[1].Address, "leaked-one", Ct));
+        Assert.Empty(await guarded.Admin.Users.ListPoliciesAsync(guarded.Brokers[1].Address, "leaked-one", "Granted", Ct));
     }
 
     [Fact]
