@@ -52,7 +52,7 @@ public sealed class CatalogueTests
         "000- message copy Walked --to-topic Copied", "2222 message copy Walked", "4444 message copy Walked --to-topic Absent",
 
         "0003 broker list", "0000 broker show broker-a", "1111 broker epochs broker-a", "0000 broker config broker-a",
-            "0000 broker producers",
+            "0003 broker producers",
         "0003 broker stats", "0003 broker set broker-b fileReservedTime=48", "2222 broker set broker-a fileReservedTime=abc",
         "4444 broker set broker-a nosuchKey=1", "0003 broker writable broker-b off", "0003 broker writable broker-b on",
             "0003 ~broker clean queues",

@@ -62,7 +62,7 @@ internal sealed record OperationCall : OperationContext
                 Note($"the answer doesn't cover {gap.Subject}: {ClusterSession.TextOf(gap.Reason)}");
             return answer;
         }
-        catch (Exception e) when (CauseOf(e) is { } cause)
+        catch (Exception e) when (CauseOf(e, operation) is { } cause)
         {
             throw new ToolException(ToolExit.Unreachable, cause, e);
         }
@@ -111,11 +111,15 @@ internal sealed record OperationCall : OperationContext
     }
 
     /// <summary>Returns the text of a failure whose real cause is a missing node; null for each other failure.</summary>
-    private string? CauseOf(Exception failure)
+    private string? CauseOf(Exception failure, Operation operation)
     {
-        var missing = Session.Missing.Select(static gap => $"{gap.Subject}: {ClusterSession.TextOf(gap.Reason)}")
+        // Consumers connect to slaves too, but a slave may lack a message. A wrapped failure concerns the target of a copy.
+        var needsMaster = operation.Noun == "message" && failure is ToolException;
+        var missing = Session.Missing.Where(gap => needsMaster || !gap.HasStandIn)
+            .Select(static gap => $"{gap.Subject}: {ClusterSession.TextOf(gap.Reason)}")
             .Concat(Session.Gaps.Select(static gap => $"{gap.Key}: {gap.Value}")).FirstOrDefault();
-        var isNotFound = failure is ToolException { ExitCode: ToolExit.NotFound } or OperationException { Refusal: Refusals.NoClient }
+        var isNotFound = failure is ToolException { ExitCode: ToolExit.NotFound, InnerException: not OperationException }
+            || failure is OperationException { Refusal: Refusals.NoClient }
             || (failure is OperationException { Refusal: Refusals.NoQueue } queue && Session.Gaps.Any(gap => gap.Key == queue.Fill("{2}")));
         if (isNotFound) return missing is null ? null : $"the nodes that answer don't have it, but it may be on {missing}";
 
