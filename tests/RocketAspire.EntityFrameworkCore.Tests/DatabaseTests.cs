@@ -345,6 +345,8 @@ public abstract partial class DatabaseTests
         await site.RocketMQ.CreateTopicAsync("Orders", cancellationToken: Ct);
         await using var db = site.Open();
         if (createsTables) await db.Database.EnsureCreatedAsync(Ct);
+        // Only a file that EF Core creates gets a write-ahead log. Without one, an insert fails while the relay reads.
+        else if (db.Database.IsSqlite()) await db.GetService<IRelationalDatabaseCreator>().CreateAsync(Ct);
         return site;
     }
 }
