@@ -64,12 +64,12 @@ public sealed class NameServerRotationTests
         var alive = await cluster.ServeRouteAsync("T");
         var timeout = TimeSpan.FromMilliseconds(500);
         var options = new RocketMQClientOptions { NameServers = [silent, alive], RequestTimeout = timeout, Time = clock };
-        var route = new RocketMQAdmin(cluster.Connect(options)).GetRouteAsync("T", Ct);
+        var route = cluster.Connect(options).AskNameServersAsync(static () => RouteCache.RouteRequest("T"), Ct).AsTask();
         await asked.Task.WaitAsync(Eventually.Limit, Ct);
 
         clock.Advance(timeout);
 
-        Assert.NotNull(await route.WaitAsync(Eventually.Limit, Ct));
+        Assert.NotNull(RouteCache.ReadRoute(await route.WaitAsync(Eventually.Limit, Ct), alive));
 
         RemotingCommand? Ignore(RemotingCommand request)
         {

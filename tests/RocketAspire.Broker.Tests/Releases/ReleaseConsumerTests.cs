@@ -159,8 +159,10 @@ public sealed class ReleaseConsumerTests
         await broker.CommittedAsync(Group, "orders", 0, 1);
 
         Assert.Equal(ResponseCode.Success, await ResetAsync(broker));
-        await broker.CommittedAsync(Group, "orders", 0, 1);
+        var commit = new UpdateConsumerOffsetRequestHeader(Group, "orders", 0, 1);
+        var ignored = await broker.InvokeAsync(RequestCode.UpdateConsumerOffset, commit.ToExtFields());
 
+        Assert.Equal((ResponseCode.Success, "Offset has been previously reset"), (ignored.Code, ignored.Remark));
         Assert.Equal(0, OffsetOf(broker));
         var moved = await broker.PullAsync(PullHeader("orders", offset: 1));
         Assert.Equal((ResponseCode.PullOffsetMoved, "0"), (moved.Code, moved.ExtFields["nextBeginOffset"]));
