@@ -79,6 +79,9 @@ public sealed class SecurityTests : IDisposable
         var credentials = new AclCredentials(account.AccessKey, account.SecretKey);
         await using var producer = await ProducerAsync(server, credentials);
         await producer.SendAsync(Clients.Message("made-by-its-first-message", "one"), Ct);
+        // A consumer that gets the route of only one master finds the other with its next query, 30 s later.
+        await Eventually.TrueAsync("the route of both masters", async () =>
+            await server.Admin.GetRouteAsync("made-by-its-first-message", Ct) is { QueueDatas.Count: 2 });
         await using var consumer = await RocketMQConsumer.StartAsync(
             Clients.Consumer(server, "made-by-its-first-message", "any") with { Credentials = credentials },
             static (_, _) => ValueTask.FromResult(ConsumeResult.Success),
