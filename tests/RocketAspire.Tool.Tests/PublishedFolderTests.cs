@@ -67,5 +67,9 @@ public sealed class PublishedFolderTests
             folder["rocketmq-record.yml"], Regex.Replace(record, @"(?<=namesrvAddr\W+)\w[\w:;.-]+", server.ConnectionString), Ct);
 
         (await ToolRun.OfAsync(server, "apply", folder["topics.yml"])).Failed(3, "broker-b", "rocketmq-record.yml");
+
+        await File.WriteAllTextAsync(folder["rocketmq-record.yml"], "nodes: [", Ct);
+        var damaged = await ToolRun.DoneAsync(server, "apply", folder["topics.yml"]);
+        Assert.Contains("the record can't be read", damaged.Errors, StringComparison.Ordinal);
     }
 }

@@ -5,13 +5,13 @@ namespace RocketAspire.Client.Admin;
 /// <param name="Nodes">How many nodes a change of accounts must reach, because each has its own copy.</param>
 internal sealed record ExpectedGroup(string Name, string Advice = "start it", int Nodes = 1);
 
-/// <summary>What an admin client takes for the cluster, and whom it tells about the parts that are missing.</summary>
+/// <summary>The cluster and the expected broker groups of an admin client, with the callbacks that receive its gaps.</summary>
 internal sealed record AdminScope
 {
     /// <summary>For a program that shows the state of each node by itself.</summary>
     public static AdminScope Quiet { get; } = new() { OnGap = static _ => { }, OnSilentNameServer = static _ => { } };
 
-    /// <summary>For the work of a running service, which can't wait a whole timeout for a second opinion.</summary>
+    /// <summary>For the work of a running service, which can't wait a whole timeout for a second name server.</summary>
     public static AdminScope OfService { get; } = Quiet with { WaitsBriefly = true };
 
     /// <summary>The only cluster whose brokers the calls reach; null: all that the name servers know.</summary>

@@ -76,8 +76,8 @@ public static class LagCause
             LagFinding quiet = isAlive
                 ? new(LagState.Healthy, "the group has consumed all messages")
                 : new(LagState.Idle, "no client is connected, and no message waits");
-            if (lag.IsRetryCountCut)
-                quiet = quiet with { Advice = "not all delayed messages were counted, so retries may wait; rocketmq group why counts more" };
+            const string CutAdvice = "not all delayed messages were counted, so retries may wait; rocketmq group why counts more";
+            if (lag.IsRetryCountCut) quiet = quiet with { Advice = CutAdvice };
             return OfHandlers(lag) ?? OfRetries(lag) ?? quiet;
         }
         return isAlive ? OfQueues(lag) ?? OfHandlers(lag) ?? OfRates(lag) : OfAbsence(lag);

@@ -1,5 +1,6 @@
 using RocketAspire.Client.Admin;
 using RocketAspire.Clusters.Publishing.Records;
+using RocketAspire.Hosting;
 using RocketAspire.Protocol.Config;
 using RocketAspire.Tool.Operations;
 
@@ -14,14 +15,27 @@ internal static class RecordBeside
     public static async Task ExpectAsync(OperationCall call, string topicsFile)
     {
         var file = Path.Combine(Path.GetDirectoryName(topicsFile)!, RecordFile.Name);
-        if (!File.Exists(file)) return;
-        var published = RecordFile.Read(FormerFolder.ReadText(file), file).Active.Where(static node => !node.IsNameServer).ToList();
+        if (!File.Exists(file) || BrokersOf(call, file) is not [_, ..] published) return;
         var view = await call.ViewAsync().ConfigureAwait(false);
         if (published.Select(static node => node.Group!).Except(view.Groups).ToList() is not [_, ..] missing) return;
         if (await IsRecordedAsync(call, view, published).ConfigureAwait(false))
             call.Session.Expected = [.. call.Session.Expected, .. missing.Select(static name => new ExpectedGroup(name, Advice))];
         else
             call.Note($"the file was published for a cluster at other addresses, which also has {string.Join(", ", missing)}");
+    }
+
+    /// <summary>The topics file is complete without the record, so a record that can't be read doesn't stop the command.</summary>
+    private static List<RecordedNode> BrokersOf(OperationCall call, string file)
+    {
+        try
+        {
+            return [.. RecordFile.Read(FormerFolder.ReadText(file), file).Active.Where(static node => !node.IsNameServer)];
+        }
+        catch (Exception e) when (e is RocketMQSettingException or IOException or UnauthorizedAccessException)
+        {
+            call.Note($"a stopped broker group may go unnoticed, because the record can't be read: {e.Message}");
+            return [];
+        }
     }
 
     /// <summary>A container can register under another address than the recorded one, but it has the recorded name servers.</summary>

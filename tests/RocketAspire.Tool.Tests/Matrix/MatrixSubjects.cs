@@ -39,7 +39,7 @@ internal sealed class MatrixSubjects(MatrixCluster cluster, int number)
     public string MessageId => MessageProperties.Get(Message.Properties.Span, MessageProperties.UniqKey)!;
 
     /// <summary>The id of a connected client of the group, if it has one.</summary>
-    public string Client { get; set; } = "nobody";
+    public string Client { get; set; } = "no-client";
 
     private static CancellationToken Ct => TestContext.Current.CancellationToken;
 
