@@ -38,6 +38,13 @@ internal static class BrokerRuntime
         /// <summary>The used part of the commit log's disk, 0 to 1.</summary>
         public double? DiskUsed => First(runtime, "commitLogDiskRatio") is >= 0 and var used ? used : null;
 
+        /// <summary>Where the commit log ends, in bytes.</summary>
+        public long? LogEnd =>
+            long.TryParse(runtime.GetValueOrDefault("commitLogMaxOffset"), CultureInfo.InvariantCulture, out var end) ? end : null;
+
+        /// <inheritdoc cref="BrokerTroubles.Store"/>
+        public string? StoreProblem => runtime.GetValueOrDefault(BrokerTroubles.Store);
+
         /// <summary>The release that the broker names, such as <c>V5_3_3</c>.</summary>
         public ApacheRelease? Release => ApacheRelease.Find(runtime.GetValueOrDefault("brokerVersionDesc", "").Replace('_', '.'));
 

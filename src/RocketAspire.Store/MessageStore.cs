@@ -116,6 +116,9 @@ public sealed class MessageStore : IAsyncDisposable, IStoreListener
     /// <summary>A sync failed: nothing more is stored until a restart.</summary>
     public bool IsPoisoned => _commit.Poison is not null;
 
+    /// <summary>How the last write to the log's files ended, of a message or of a leader's bytes.</summary>
+    public AppendStatus LastWrite => _log.LastWrite;
+
     /// <summary>How far the log may be read.</summary>
     public long ConfirmOffset =>
         _options.Confirm == ConfirmMode.Manual ? Math.Min(_confirmed.Offset, _log.Max)

@@ -22,9 +22,6 @@ public sealed class MessageWriter(
     private static readonly string[] DeliveryTimes =
         [MessageProperties.TimerDeliverMs, MessageProperties.TimerDelaySec, MessageProperties.TimerDelayMs];
 
-    // How the last append failed; AppendStatus.Ok again after the next one that succeeds.
-    private volatile AppendStatus _failure;
-
     private readonly BrokerCounters _counters = measurements.Counters;
     private readonly EventMetrics _events = measurements.Events;
     private readonly DelayLevels _levels = new(liveOptions.Current.Store.DelayLevelsMs);
@@ -48,8 +45,8 @@ public sealed class MessageWriter(
         store.Invariants.Broken is { IsCompleted: true } broken ? $"an internal check has failed: {broken.Result}"
         : store.IsPoisoned ? $"the log in {disk.CommitLogFolder} could not be synced to its disk, and nothing is stored until a restart"
         : disk.Full is { } full ? full
-        : _failure == AppendStatus.DiskFull ? disk.ExplainNoRoom()
-        : _failure == AppendStatus.WriteFailed ? $"the last message could not be written to the log in {disk.CommitLogFolder}"
+        : store.LastWrite == AppendStatus.DiskFull ? disk.ExplainNoRoom()
+        : store.LastWrite == AppendStatus.WriteFailed ? $"the last message could not be written to the log in {disk.CommitLogFolder}"
         : null;
 
     /// <summary>Appends one message; one with a delay level goes to that level's queue and keeps its own topic in its properties.</summary>
@@ -156,7 +153,6 @@ public sealed class MessageWriter(
             var bytes = result.EndOffset - result.PhysicalOffset;
             _counters.Put(first.Topic, messages, bytes);
             _events.Stored(first, messages, bytes);
-            if (_failure != AppendStatus.Ok) _failure = AppendStatus.Ok;
         }
         else
         {
@@ -169,7 +165,6 @@ public sealed class MessageWriter(
     private void OnFailed(AppendStatus status)
     {
         _counters.PutFailed();
-        if (status is AppendStatus.DiskFull or AppendStatus.WriteFailed) _failure = status;
         replication.OnAppendFailed(status);
     }
 }

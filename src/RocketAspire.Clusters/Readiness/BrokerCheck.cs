@@ -23,7 +23,9 @@ internal interface IBrokerCheck
 }
 
 /// <summary>Checks a broker of any engine through the protocol: it must store one probe message and give it back.</summary>
-internal sealed class MessageCheck(RocketMQConnection connection, string brokerName) : IBrokerCheck
+/// <param name="reported">Receives the runtime information that the check reads, with the timestamp of its request.</param>
+internal sealed class MessageCheck(
+    RocketMQConnection connection, string brokerName, Action<IReadOnlyDictionary<string, string>, long>? reported = null) : IBrokerCheck
 {
     private static readonly TopicConfig Topic =
         new() { TopicName = TopicNames.Probe, ReadQueueNums = 1, WriteQueueNums = 1, Perm = PermName.ReadWrite };
@@ -49,8 +51,10 @@ internal sealed class MessageCheck(RocketMQConnection connection, string brokerN
         if (!setup.IsEngine) return null;
         try
         {
+            var askedAt = connection.Options.Time.GetTimestamp();
             var runtime = await _admin.GetBrokerRuntimeInfoAsync(address, cancellationToken).ConfigureAwait(false);
-            _storeProblem = runtime.GetValueOrDefault(BrokerTroubles.Store);
+            _storeProblem = runtime.StoreProblem;
+            reported?.Invoke(runtime, askedAt);
             var takeover = Protocol.Bodies.Takeover.Of(runtime);
             if (takeover?.Term != Takeover?.AsOfNow.Term) Takeover = takeover is null ? null : new(takeover);
         }

@@ -15,11 +15,11 @@ public sealed record ClusterCondition(string Text, string Colour)
         if (now.Refusal is not null) return new("refuses", "bad");
         if (now.Groups.Count == 0) return new("no broker", "bad");
         if (now.Groups.Any(static group => group.Master is null)) return new("no master", "bad");
-        if (now.Nodes.Any(static node => node.StoreProblem is not null)) return new("stores nothing", "bad");
+        if (now.Groups.Any(static group => group.Master!.StoreProblem is not null)) return new("stores nothing", "bad");
         if (now.Groups.Any(static group => group.IsClosed)) return new("writes stopped", "warn");
         var isDegraded = now.Gaps.Count > 0
             || now.NameServers.Any(static server => !server.Answers)
-            || now.Nodes.Any(static node => node.Health != BrokerHealth.Up)
+            || now.Nodes.Any(static node => !node.Works)
             || now.Controllers.Any(static controller => controller.Problem is not null)
             || now.LacksLeadingController;
         return isDegraded ? new("degraded", "warn") : new("up", "good");

@@ -16,6 +16,7 @@ public sealed class ClusterReader(ClusterGateway gateway, TimeProvider time)
     private readonly ProgressReader _progress = new(time);
     private readonly ControllerReader _controllers = new();
     private RocketMQConnection? _connection;
+    private readonly ReplicaMarks _replicas = new(time);
     private NodeRoster _roster = new([]);
     private TimelineRecorder _timeline = new();
 
@@ -47,13 +48,14 @@ public sealed class ClusterReader(ClusterGateway gateway, TimeProvider time)
 
         var view = await gateway.ViewOfAsync(admin, [.. nameServers.Select(static n => n.Info).OfType<ClusterInfo>()], cancellationToken)
             .ConfigureAwait(false);
+        var askedAt = time.GetTimestamp();
         var nodes = await ReadBrokersAsync(view, cancellationToken).ConfigureAwait(false);
         var sizes = nodes.CountBy(static node => node.Group).Where(group => view.Nodes.Any(node => node.BrokerName == group.Key));
         gateway.Shown = (admin.Calls.Connection, [.. sizes.Select(static group => new ExpectedGroup(group.Key, Nodes: group.Value))]);
         var cluster = gateway.Target.Cluster ?? nodes.FirstOrDefault()?.Cluster ?? "";
         var groups = nodes
             .GroupBy(static node => (node.Cluster, node.Group))
-            .Select(static g => new BrokerGroupState(g.Key.Cluster, g.Key.Group, [.. g]))
+            .Select(g => _replicas.AddTo(new(g.Key.Cluster, g.Key.Group, [.. g]), last, askedAt))
             .Concat(view.Groups.Except(nodes.Select(static node => node.Group)).Select(name => new BrokerGroupState(cluster, name, [])))
             .OrderBy(static group => group.Cluster, StringComparer.Ordinal)
             .ThenBy(static group => group.Name, StringComparer.Ordinal);
@@ -158,6 +160,7 @@ public sealed class ClusterReader(ClusterGateway gateway, TimeProvider time)
         _roster = new(gateway.Target.Among(Expected));
         _timeline = new();
         _runtime.Clear();
+        _replicas.Clear();
         _deadLetters.Clear();
         _progress.Clear();
         _controllers.Clear();

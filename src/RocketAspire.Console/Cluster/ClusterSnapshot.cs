@@ -116,7 +116,7 @@ public sealed record BrokerState
     public double? GetRate => Runtime.GetRate;
 
     /// <summary>The end offset of the commit log in bytes; null when unknown.</summary>
-    public long? LogEnd => Number("commitLogMaxOffset");
+    public long? LogEnd => Runtime.LogEnd;
 
     public long? PutToday => Number("msgPutTotalTodayNow") - Number("msgPutTotalTodayMorning");
 
@@ -130,7 +130,13 @@ public sealed record BrokerState
     public double? DiskUsed => Runtime.DiskUsed;
 
     /// <summary>The disk problem that prevents the broker from storing messages; else null. Apache's brokers don't report it.</summary>
-    public string? StoreProblem => Runtime.GetValueOrDefault(BrokerTroubles.Store);
+    public string? StoreProblem => Runtime.StoreProblem;
+
+    /// <summary>Why a slave or follower that answers doesn't keep up with its leader; else null.</summary>
+    internal string? WhyBehind { get; init; }
+
+    /// <summary>Whether the broker does its part: it answers, can store, and as a replica keeps up.</summary>
+    internal bool Works => Health == BrokerHealth.Up && StoreProblem is null && WhyBehind is null;
 
     /// <summary>Whether today's counts may lack messages, because the counters start anew with the broker.</summary>
     internal bool IsTodayPartial => !CountsSince("Today", days: 1);

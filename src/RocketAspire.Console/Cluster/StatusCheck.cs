@@ -180,12 +180,12 @@ public static class StatusCheck
                 )
             );
         }
-        if (group.Lag(node) > 16 * 1024 * 1024)
+        if (node is { WhyBehind: not null, StoreProblem: null } || group.Lag(node) > 16 * 1024 * 1024)
         {
             findings.Add(
                 new(
                     false,
-                    "replica is far behind:",
+                    node.WhyBehind is null ? "replica is far behind:" : "replica doesn't keep up:",
                     $"{node.Address} {Text.Format.Bytes(group.Lag(node))}",
                     "check its disk and network; if the master fails before the replica catches up, messages are lost"
                 )

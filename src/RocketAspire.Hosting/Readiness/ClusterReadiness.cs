@@ -28,9 +28,15 @@ internal sealed class ClusterReadiness : IResourceAnnotation
     private readonly TaskCompletionSource _firstReady = new(TaskCreationOptions.RunContinuationsAsynchronously);
     private readonly ConcurrentDictionary<IRocketMQNode, string> _impaired = [];
     private readonly ConcurrentDictionary<string, CurrentHealth> _checks = new(StringComparer.Ordinal);
+    private readonly ConcurrentDictionary<IRocketMQNode, bool> _fullDisks = [];
+    private readonly ReplicaWatch _replicas;
     private ExistingProbe? _existing;
 
-    private ClusterReadiness(RocketMQClusterResource cluster) => _cluster = cluster;
+    private ClusterReadiness(RocketMQClusterResource cluster)
+    {
+        _cluster = cluster;
+        _replicas = new(group => Masters.FirstOrDefault(master => master.Group == group)?.Node, _time);
+    }
 
     /// <summary>Raised when the status of a node has changed.</summary>
     public event Action? Changed;
@@ -39,7 +45,8 @@ internal sealed class ClusterReadiness : IResourceAnnotation
     public Task Started => _started.Task;
 
     public bool IsReady => _existing is null
-        ? _cluster.Nodes.Count > 0 && _impaired.IsEmpty && _cluster.Nodes.All(node => StatusOf(node).Whole is null)
+        ? _cluster.Nodes.Count > 0 && _impaired.IsEmpty
+            && _cluster.Nodes.All(node => StatusOf(node).Whole is null && WhyBehind(node) is null)
         : _existing.Problem is null;
 
     /// <summary>Completes when all nodes are ready at the same time, or when a master of an existing cluster answers.</summary>
@@ -93,6 +100,9 @@ internal sealed class ClusterReadiness : IResourceAnnotation
 
     public NodeStatus StatusOf(IRocketMQNode node) => Of(node).Status;
 
+    /// <summary>The bytes of its leader's log that a replica lacks; null for other nodes, and while it is unknown.</summary>
+    public long? LagOf(IRocketMQNode node) => StatusOf(node).Answers ? _replicas.LagOf(node.Name) : null;
+
     /// <summary>Null for a name server.</summary>
     public BrokerNode? BrokerOf(IRocketMQNode node) => _cluster.Topology?.Brokers.FirstOrDefault(b => b.Address == node.Address);
 
@@ -114,8 +124,13 @@ internal sealed class ClusterReadiness : IResourceAnnotation
     /// <inheritdoc cref="NodeReadiness.SetDown"/>
     public void SetDown(IRocketMQNode node, string? reason)
     {
-        if (Of(node).SetDown(reason)) AskNameServersAgain();
+        if (!Of(node).SetDown(reason)) return;
+        _replicas.Forget(node.Name);
+        AskNameServersAgain();
     }
+
+    /// <summary>Records the injected fault, which the node itself notices only at its next write.</summary>
+    public void SetFullDisk(IRocketMQNode node, bool isFull) => _fullDisks[node] = isFull;
 
     /// <summary>Records a fault under which the node may go on working. It counts for health, but not for the node's role.</summary>
     public void SetImpaired(IRocketMQNode node, string? reason)
@@ -159,12 +174,25 @@ internal sealed class ClusterReadiness : IResourceAnnotation
         AddCheck(options, _cluster, new(Health, () => !WasReady));
     }
 
-    public HealthCheckResult HealthOf(IRocketMQNode node) => Reason(node, StatusOf(node)) is { } reason
-        ? HealthCheckResult.Unhealthy($"{node.Name}: {reason}")
-        : HealthCheckResult.Healthy();
+    /// <summary>A replica that answers and doesn't keep up is degraded.</summary>
+    public HealthCheckResult HealthOf(IRocketMQNode node)
+    {
+        if (Reason(node, StatusOf(node)) is not { } reason) return HealthCheckResult.Healthy();
+        var isOnlyBehind = WhyBehind(node) is not null && !_impaired.ContainsKey(node);
+        return new(isOnlyBehind ? HealthStatus.Degraded : HealthStatus.Unhealthy, $"{node.Name}: {reason}");
+    }
+
+    /// <summary>Null during the first start, because services needn't wait until a replica has copied kept data.</summary>
+    private string? WhyBehind(IRocketMQNode node)
+    {
+        var status = StatusOf(node);
+        if (!WasAnnounced || !status.Answers || status is { Leads: true, Own: null }) return null;
+        var isFull = _fullDisks.GetValueOrDefault(node) && BrokerOf(node) is { IsMaster: false };
+        return isFull ? "stores nothing: " + _cluster.Faults.GetValueOrDefault(node.Name) : _replicas.WhyBehind(node.Name);
+    }
 
     private string? Reason(IRocketMQNode node, NodeStatus status) =>
-        status.Own is null ? _impaired.GetValueOrDefault(node)
+        status.Own is null ? _impaired.GetValueOrDefault(node) ?? WhyBehind(node)
         // A probe may miss the node before the control plane reports its end.
         : _cluster.KilledByCommand.ContainsKey(node.Name) ? NodeStates.KilledByCommand
         : _cluster.Refusals.GetValueOrDefault(node.Name) ?? _cluster.Faults.GetValueOrDefault(node.Name, status.Own);
@@ -220,7 +248,8 @@ internal sealed class ClusterReadiness : IResourceAnnotation
         var topology = _cluster.Topology!;
         // Until the control plane starts the first node no node could answer.
         await Started.WaitAsync(stopping).ConfigureAwait(false);
-        var probes = new ClusterProbes(topology, Connect(), ProbeAccount.Of(topology, _cluster.DataPath));
+        var connection = Connect();
+        var probes = new ClusterProbes(topology, connection, ProbeAccount.Of(topology, _cluster.DataPath));
         await using (probes.ConfigureAwait(false))
             await Task.WhenAll(_cluster.Nodes.Select(WatchAsync)).ConfigureAwait(false);
 
@@ -228,8 +257,15 @@ internal sealed class ClusterReadiness : IResourceAnnotation
         Task WatchAsync(IRocketMQNode node, int index)
         {
             Func<bool>? hasNetwork = node is RocketMQContainerResource ? () => LocalNetwork.Has(node.Address) : null;
-            var probe = BrokerOf(node) is { } broker ? probes.Of(broker, hasNetwork) : probes.Of(topology.NameServers[index], hasNetwork);
-            return Of(node).RunAsync(probe, stopping);
+            if (BrokerOf(node) is not { } broker) return Of(node).RunAsync(probes.Of(topology.NameServers[index], hasNetwork), stopping);
+            var hasReplicas = topology.Brokers.Count(other => other.BrokerName == broker.BrokerName) > 1;
+            if (!hasReplicas) return Of(node).RunAsync(probes.Of(broker, hasNetwork), stopping);
+            var check = new MessageCheck(connection, broker.BrokerName, (runtime, at) => _replicas.Note(node.Name, broker, runtime, at));
+            return Task.WhenAll(
+                Of(node).RunAsync(probes.Of(broker, hasNetwork, check), stopping),
+                _replicas.PollAsync(node.Name, broker, connection, MayAsk, stopping));
+
+            bool MayAsk() => WasAnnounced && StatusOf(node).Answers && hasNetwork?.Invoke() != false;
         }
     }
 }

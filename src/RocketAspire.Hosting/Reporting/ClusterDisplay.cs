@@ -99,6 +99,7 @@ internal sealed class ClusterDisplay : IClusterDisplay
         var isDown = NodeStates.HasEnded(described) || described.State?.Text == NodeStates.Paused || (isIsolated && IsCutOff(node));
         _readiness.SetDown(node, isDown ? fault ?? described.State!.Text.ToLowerInvariant() : null);
         _readiness.SetImpaired(node, isIsolated ? fault : null);
+        _readiness.SetFullDisk(node, FaultsOf(node).HasFullDisk);
         if (!ReferenceEquals(Describe(current.Snapshot), current.Snapshot))
             await _notifications.PublishUpdateAsync(node, current.ResourceId, Describe).ConfigureAwait(false);
 

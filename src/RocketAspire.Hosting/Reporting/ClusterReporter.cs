@@ -138,13 +138,13 @@ internal sealed partial class ClusterReporter
     private static string HealthOf(IRocketMQNode node, CustomResourceSnapshot snapshot)
     {
         var usersChecks = snapshot.HealthReports.Where(report => report.Name != ClusterReadiness.KeyOf(node));
-        return ClusterReadiness.Of(node.Cluster).HealthOf(node).Status == HealthStatus.Healthy
-            && usersChecks.All(static report => report.Status == HealthStatus.Healthy)
-                ? ReadyState
-                : "Unhealthy";
+        if (usersChecks.Any(static report => report.Status != HealthStatus.Healthy)) return nameof(HealthStatus.Unhealthy);
+        var own = ClusterReadiness.Of(node.Cluster).HealthOf(node).Status;
+        return own == HealthStatus.Healthy ? ReadyState : own.ToString();
     }
 
-    private static bool WasUp(NodeRow? before) => before?.State is ReadyState or "Unhealthy" or NodeStates.Paused or NodeStates.Isolated;
+    private static bool WasUp(NodeRow? before) =>
+        before?.State is ReadyState or "Unhealthy" or "Degraded" or NodeStates.Paused or NodeStates.Isolated;
 
     private async Task ShowEndAsync(IRocketMQNode node, ResourceEvent e, string state)
     {
@@ -258,6 +258,8 @@ internal sealed partial class ClusterReporter
     /// <summary>Allows a new problem every ten seconds. The pause doubles each time that the same problem repeats.</summary>
     private bool IsWorthALine(string missing)
     {
+        // A replica's lag is another number at each look.
+        missing = Bytes().Replace(missing, "");
         var isNews = missing != _hint.Missing;
         if (_sinceHint.Elapsed <= (isNews ? HintInterval : _hint.Pause)) return false;
         _hint = (missing, isNews ? HintInterval * 2 : _hint.Pause * 2);
@@ -339,4 +341,7 @@ internal sealed partial class ClusterReporter
     /// <summary>The timestamp that Aspire adds to each log line. The nodes print their own.</summary>
     [GeneratedRegex(@"^\d{4}-\d\d-\d\dT[\d:.]+Z ")]
     private static partial Regex TimeOfAspire();
+
+    [GeneratedRegex(@"\d+ bytes")]
+    private static partial Regex Bytes();
 }

@@ -16,6 +16,8 @@ internal sealed record FaultsInForce(string? Text, bool IsIsolated)
 
     public bool LacksNameServers { get; private init; }
 
+    public bool HasFullDisk { get; private init; }
+
     /// <param name="answer">Of fault control: <c>{"ok":true,"peers":{…},"disk":{…},"clock":{…}}</c>.</param>
     /// <param name="nodeOf">The name of a peer's node.</param>
     public static FaultsInForce Read(string answer, Func<string, string> nodeOf)
@@ -48,6 +50,7 @@ internal sealed record FaultsInForce(string? Text, bool IsIsolated)
         {
             LacksGroup = Lacks(NodeFaults.AllPeers),
             LacksNameServers = Lacks(NodeFaults.NameServers),
+            HasFullDisk = root.GetProperty("disk").GetProperty("full").GetBoolean(),
         };
 
         bool Lacks(string peer) => root.GetProperty("peers").TryGetProperty(peer, out var faults) && Isolation(faults, peer) is not null;

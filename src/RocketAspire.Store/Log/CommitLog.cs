@@ -31,6 +31,7 @@ internal sealed class CommitLog(
     // One past the last whole record. Written under the lock, after the bytes.
     private long _max;
     private AppendStatus _refusal = AppendStatus.Ok;
+    private volatile AppendStatus _lastWrite;
 
     // The term in which producers may append. Ungated: always, there is no consensus here. Shut: not at all. Guarded by Gate.
     private int _openTerm = Ungated;
@@ -145,7 +146,16 @@ internal sealed class CommitLog(
                 throw new ReplicaStreamException($"The master sends from {physicalOffset}, this log ends at {end}.");
 
             if (files.IsEmpty) Volatile.Write(ref _max, physicalOffset);
-            CopyLocked(physicalOffset, bytes);
+            try
+            {
+                CopyLocked(physicalOffset, bytes);
+            }
+            catch (IOException e) when (e is not StoreException)
+            {
+                // The next file of the log couldn't be created.
+                NoteFailure(e);
+                throw;
+            }
         }
 
         Publish();
@@ -167,6 +177,9 @@ internal sealed class CommitLog(
         Volatile.Write(ref _ownFrom, end);
         Volatile.Write(ref _max, end);
     }
+
+    /// <inheritdoc cref="MessageStore.LastWrite"/>
+    public AppendStatus LastWrite => _lastWrite;
 
     /// <summary>The table of next queue offsets; only under the lock.</summary>
     public QueueOffsets NextOffsets => next;
@@ -257,7 +270,7 @@ internal sealed class CommitLog(
         }
         catch (IOException e)
         {
-            return StatusOf(e);
+            return NoteFailure(e);
         }
     }
 
@@ -295,11 +308,12 @@ internal sealed class CommitLog(
         try
         {
             files.Write(offset, bytes);
+            if (_lastWrite != AppendStatus.Ok) _lastWrite = AppendStatus.Ok;
             return true;
         }
         catch (IOException e)
         {
-            status = StatusOf(e);
+            status = NoteFailure(e);
             try
             {
                 // The file may hold part of the write, even a whole record. Recovery must not find it, even after a power loss. The gate is
@@ -368,5 +382,9 @@ internal sealed class CommitLog(
     // Not the setting alone: it may have been larger when the record was written. No frame carries more than 16 MiB.
     private static int MaxRecordSizeOf(StoreOptions options) => Math.Max(options.MaxMessageSizeBytes, 1 << 24) + MaxOverhead;
 
-    private static AppendStatus StatusOf(IOException e) => e is StorageFullException ? AppendStatus.DiskFull : AppendStatus.WriteFailed;
+    private AppendStatus NoteFailure(IOException e)
+    {
+        _lastWrite = e is StorageFullException ? AppendStatus.DiskFull : AppendStatus.WriteFailed;
+        return _lastWrite;
+    }
 }

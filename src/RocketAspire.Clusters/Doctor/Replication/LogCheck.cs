@@ -1,14 +1,21 @@
 using RocketAspire.Client;
 using RocketAspire.Hosting.Doctor;
 using RocketAspire.Operations;
+using RocketAspire.Operations.Replicas;
 
 namespace RocketAspire.Clusters.Doctor.Replication;
 
-/// <summary>Checks that each replica has its leader's log and is connected, and that no master has less than its slave.</summary>
+/// <summary>
+/// Asks until each replica has passed or failed the <see cref="ReplicaCheck"/>. It also checks that each is connected, and that no master
+/// has less than its slave.
+/// </summary>
 internal sealed class LogCheck(RocketMQConnection connection, CancellationToken token)
 {
-    /// <summary>A replica that has the leader's messages this soon is in step with it.</summary>
-    private static readonly TimeSpan CatchUpLimit = TimeSpan.FromSeconds(5);
+    /// <summary>The used part of a disk above which Apache's brokers copy a leader's log, and take no messages themselves.</summary>
+    private const double FullDisk = 0.9;
+
+    private const string MakeRoom = "make room on its disk, or repair the disk";
+
     private static readonly TimeSpan BetweenLooks = TimeSpan.FromMilliseconds(200);
 
     private readonly BrokerQueries _queries = new(connection, token);
@@ -18,7 +25,8 @@ internal sealed class LogCheck(RocketMQConnection connection, CancellationToken 
     {
         if (group.Copies.Count == 0) return [];
         var faults = await Task.WhenAll(group.Copies.Select(copy => CompareAsync(copy, group.Leader))).ConfigureAwait(false);
-        var connections = await CheckConnectionsAsync(group).ConfigureAwait(false);
+        var keepingUp = group.Copies.Where((_, index) => faults[index] is null).Select(static copy => copy.Name).ToList();
+        var connections = await CheckConnectionsAsync(group.Leader, keepingUp).ConfigureAwait(false);
         return [.. faults.Append(connections).OfType<ReplicationFault>()];
     }
 
@@ -27,46 +35,55 @@ internal sealed class LogCheck(RocketMQConnection connection, CancellationToken 
         ReplicationFault.Unknown($"whether {copy.Name} has the log of {leader.Name}", $"{silent.Name} didn't tell where its log ends",
             silent == leader ? [] : [silent.Name]);
 
+    private static bool IsFull(ReplicaNode node) => node.Runtime is { DeclaresCapabilities: false, DiskUsed: > FullDisk };
+
+    /// <param name="latest">The replica's last answer; <paramref name="copy"/> has its first.</param>
+    private static ReplicationFault Behind(ReplicaNode copy, IReadOnlyDictionary<string, string> latest, string message)
+    {
+        if (latest.StoreProblem is not null) return ReplicationFault.Broken(message, MakeRoom, copy.Name);
+        return latest.LogEnd > copy.LogEnd
+            ? new(DoctorFinding.Warn(ReplicationFault.Check, message + " and follows", "wait until it has caught up"), copy.Name)
+            : ReplicationFault.Broken(message + " and doesn't follow", "look at what it logs of its connection to the leader", copy.Name);
+    }
+
     private async Task<ReplicationFault?> CompareAsync(ReplicaNode copy, ReplicaNode leader)
     {
         if (leader.LogEnd is not { } wanted) return Unknown(copy, leader, leader);
-        var end = copy.LogEnd;
-        for (var start = _time.GetTimestamp(); end < wanted && _time.GetElapsedTime(start) < CatchUpLimit;)
+        var check = new ReplicaCheck(_time);
+        check.Follow(leader.Name);
+        check.NoteLeader(leader.Runtime);
+        var runtime = copy.Runtime;
+        var why = check.WhyBehind(runtime, _time.GetTimestamp());
+        while (why is null && runtime.LogEnd < wanted)
         {
             await Task.Delay(BetweenLooks, _time, token).ConfigureAwait(false);
-            end = await LogEndAsync(copy).ConfigureAwait(false);
+            var askedAt = _time.GetTimestamp();
+            runtime = await RuntimeAsync(copy).ConfigureAwait(false);
+            why = check.WhyBehind(runtime, askedAt);
         }
 
-        if (end is null) return Unknown(copy, leader, copy);
-        if (end < wanted)
-        {
-            var lacks = $"{copy.Name} lacks {wanted - end} bytes of the log of {leader.Name}";
-            var wait = DoctorFinding.Warn(ReplicationFault.Check, lacks + " and follows", "wait until it has caught up");
-            return end > copy.LogEnd
-                ? new(wait, copy.Name)
-                : ReplicationFault.Broken(lacks + " and doesn't follow", "look at what it logs of its connection to the leader", copy.Name);
-        }
+        if (why is not null) return Behind(copy, runtime, $"{copy.Name} {why}");
+        if (runtime.LogEnd is not { } end) return Unknown(copy, leader, copy);
+        if (leader.Node.HasElectedMaster && IsFull(copy) && !IsFull(leader))
+            return ReplicationFault.Broken($"{copy.Name} would take no messages as the leader: its disk is full", MakeRoom, copy.Name);
 
         // A follower may hold entries that its group never committed.
         if (end == wanted || leader.Node.HasElectedMaster) return null;
         // Under traffic, the slave may only have answered later than its master.
-        if (await LogEndAsync(leader).ConfigureAwait(false) is not { } latest) return Unknown(copy, leader, leader);
+        if ((await RuntimeAsync(leader).ConfigureAwait(false)).LogEnd is not { } latest) return Unknown(copy, leader, leader);
         // A restart of either node would not help, so neither is a suspect.
         return end <= latest ? null : ReplicationFault.Broken(
             $"{leader.Name} has lost messages: the log of its slave {copy.Name} is {end - latest} bytes longer",
             "stop the master, and copy the slave's store to it");
     }
 
-    private async Task<long?> LogEndAsync(ReplicaNode node)
-    {
-        var answer = await NodeAnswer.OfAsync(_queries.RuntimeAsync(node.Address)).ConfigureAwait(false);
-        return answer.Value is { } runtime ? (node with { Runtime = runtime }).LogEnd : null;
-    }
+    /// <returns>Empty when the node doesn't tell.</returns>
+    private async Task<IReadOnlyDictionary<string, string>> RuntimeAsync(ReplicaNode node) =>
+        (await NodeAnswer.OfAsync(_queries.RuntimeAsync(node.Address)).ConfigureAwait(false)).Value ?? new Dictionary<string, string>();
 
     /// <summary>Equal logs don't prove a connection while no producer sends. RocketMQ 4 and DLedger don't tell their connections.</summary>
-    private async Task<ReplicationFault?> CheckConnectionsAsync(ReplicaGroup group)
+    private async Task<ReplicationFault?> CheckConnectionsAsync(ReplicaNode leader, List<string> copies)
     {
-        var (leader, copies) = (group.Leader, group.Copies.Select(static copy => copy.Name).ToList());
         if (leader.Node.IsDLedger || leader.Runtime is not ({ DeclaresCapabilities: true } or { Release.HasPop: true })) return null;
         try
         {

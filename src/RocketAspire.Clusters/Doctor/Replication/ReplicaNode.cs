@@ -1,4 +1,3 @@
-using System.Globalization;
 using RocketAspire.Hosting.Topology;
 using RocketAspire.Operations;
 using RocketAspire.Protocol.Config;
@@ -14,8 +13,7 @@ internal sealed record ReplicaNode(BrokerNode Node, string Address, string Regis
     public string Name => Node.Name;
 
     /// <summary>Where its log ends, in bytes; null when it didn't tell.</summary>
-    public long? LogEnd =>
-        long.TryParse(Runtime.GetValueOrDefault("commitLogMaxOffset"), CultureInfo.InvariantCulture, out var end) ? end : null;
+    public long? LogEnd => Runtime.LogEnd;
 
     public ApacheRelease? Release => Runtime.Release;
 
