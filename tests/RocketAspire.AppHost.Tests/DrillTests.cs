@@ -1,10 +1,11 @@
 using System.Text.Json.Nodes;
 using RocketAspire.Client;
 using RocketAspire.Hosting;
+using RocketAspire.TestSupport;
 
 namespace RocketAspire.AppHost.Tests;
 
-/// <summary>The cluster's command "Failover drill". <c>RocketMQ__Engine=distribution</c> runs these tests on Apache RocketMQ.</summary>
+/// <summary>The cluster's command "Failover drill". <c>RocketMQ__Engine=distribution</c> runs those without faults on Apache.</summary>
 [Trait("Run", "Long")]
 public sealed class DrillTests
 {
@@ -52,17 +53,55 @@ public sealed class DrillTests
     }
 
     [Fact]
-    public async Task With_a_paused_asynchronous_slave_messages_are_unreadable_and_none_is_lost()
+    public async Task A_follower_that_is_isolated_or_has_a_full_disk_degrades_the_cluster_and_keeps_its_leader_running()
+    {
+        await using var app = await RunningApplication.StartAsync(static cluster => cluster.WithTopology("dledger").WithNameServers(1));
+        var leader = await app.RocketMQ.GetLeaderAsync("broker-a", Ct);
+        var follower = app.RocketMQ.Nodes.First(node => !node.Resource.IsNameServer && node.Name != leader.Name).Name;
+        await using var connection = RocketMQConnection.Create(await app.ConnectionStringAsync("rocketmq"));
+        (string, string, string, string)[] faults =
+        [
+            ("full-disk", "heal-disk", "^Degraded.*disk is full", "stores nothing: the broker's disk is full"),
+            ("isolate", "heal", "isolated from its group", @"lacks \d+ bytes"),
+        ];
+        foreach (var (fault, remedy, health, reason) in faults)
+        {
+            await app.RunAsync(follower, fault);
+            Assert.Matches(health, app.Health(follower));
+
+            var refusal = await app.TryAsync("rocketmq", "drill");
+
+            Assert.False(refusal.Success);
+            Assert.Matches($"{leader} keeps running, .* Repair {follower} first: {follower} {reason}", refusal.Message);
+            Assert.Matches(health, app.Health(follower));
+            Assert.Matches($"^Degraded.*{follower}", app.Health("rocketmq"));
+            var message = new RocketMQMessage("RocketAspireProbe", "goes on"u8.ToArray());
+            var sent = await new MessageSender(connection).SendAsync(leader.Address, new(message.Topic, "broker-a", 0), message, Ct);
+            Assert.True(sent.IsAcknowledged);
+            await app.RunAsync(follower, remedy);
+            await app.RocketMQ.WaitUntilHealthyAsync(Ct);
+        }
+    }
+
+    [Fact]
+    public async Task A_slow_asynchronous_slave_leaves_messages_unreadable_and_one_that_copies_nothing_keeps_its_master_running()
     {
         await using var app = await RunningApplication.StartAsync(static cluster =>
             cluster.WithNameServers(1).WithMasterSlave(groups: 1, slavesPerMaster: 1, Replication.Async));
         await app.RocketMQ.WaitUntilHealthyAsync(Ct);
-        await app.RocketMQ.GetNode("broker-a-s").PauseAsync(Ct);
+        await app.RunAsync("broker-a", "slow-network", ("delay", "500ms"), ("to", "broker-a-s"));
 
-        var verdict = (await app.RunAsync("rocketmq", "drill"))!;
+        var verdict = (await app.RunAsync("rocketmq", "drill", ("group", "broker-a")))!;
 
-        Assert.InRange((int)verdict["unreadable"]!, 40, (int)verdict["acknowledged"]!);
+        Assert.InRange((int)verdict["unreadable"]!, 1, (int)verdict["acknowledged"]!);
         Assert.Equal((0, null, true), ((int?)verdict["lost"], (string?)verdict["successor"], (bool?)verdict["offsetKept"]));
         Assert.StartsWith("a slave serves reads and doesn't take over", (string?)verdict["promise"], StringComparison.Ordinal);
+        Assert.Contains("  lost           0", verdict["table"]!.AsArray().GetValues<string>());
+
+        await app.RocketMQ.WaitUntilHealthyAsync(Ct);
+        await app.RunAsync("broker-a", "isolate", ("from", "broker-a-s"));
+        Assert.Matches("broker-a keeps running, .* Repair broker-a-s first", (await app.TryAsync("rocketmq", "drill")).Message);
+        await Eventually.TrueAsync("the slave's health", () => app.Health("broker-a-s").StartsWith("Degraded", StringComparison.Ordinal));
+        Assert.Matches(@"lacks \d+ bytes of the log of broker-a", app.Health("broker-a-s"));
     }
 }

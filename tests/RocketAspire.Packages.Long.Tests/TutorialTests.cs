@@ -79,9 +79,7 @@ public sealed partial class TutorialTests : IDisposable
             using var run = Start(shell, command);
             var mustFail = expected.Any(static line => line.StartsWith("failed ", StringComparison.Ordinal));
             Assert.True(await run.ExitAsync(Limit) != 0 == mustFail, $"{command}\n{run.OutputAndErrors}");
-            // The AppHost's terminal shows the drill's verdict.
-            var output = command.Contains(" drill ", StringComparison.Ordinal) ? _appHost!.OutputAndErrors : run.OutputAndErrors;
-            Assert.True(Shows(output, expected), $"{command}\n{output}");
+            Assert.True(Shows(run.OutputAndErrors, expected), $"{command}\n{run.OutputAndErrors}");
         }
 
         TestContext.Current.TestOutputHelper!.WriteLine($"{since.Elapsed.TotalSeconds,6:0.0} s  {command}");

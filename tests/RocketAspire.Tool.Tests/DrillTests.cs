@@ -1,8 +1,9 @@
 using RocketAspire.Client;
+using RocketAspire.Clusters.Doctor.Replication;
+using RocketAspire.Clusters.Drills;
 using RocketAspire.Clusters.Publishing.Records;
 using RocketAspire.Hosting.Topology;
 using RocketAspire.Local;
-using RocketAspire.Operations.Drills;
 using RocketAspire.Testing;
 using RocketAspire.TestSupport;
 using RocketAspire.Tool.Deployments;
@@ -60,6 +61,7 @@ public sealed class DrillTests
     [InlineData("drill", 2, "--topology dledger")]
     [InlineData("drill out --topology dledger", 2, "leave out either it or the folder")]
     [InlineData("drill --topology dledger --with ssh", 2, "--with is for a published cluster")]
+    [InlineData("drill --topology dledger --close-topics", 2, "--close-topics is for a published cluster")]
     [InlineData("drill --topolgy dledger", 2, "knows no '--topolgy'; did you mean --topology?")]
     [InlineData("drill --topology ring", 2, "allowed: 2m-2s-sync")]
     [InlineData("drill --topology single --broker broker-x", 4, "there are broker-a")]
@@ -94,7 +96,7 @@ public sealed class DrillTests
         await EngineDeployment.RecordAsync(server, folder);
         using var deployment = new EngineDeployment(FormerFolder.Open(folder.Path), server) { FailingStarts = 1 };
         await using var cluster = await RunningCluster.LookAsync(deployment, new() { NameServers = [server.ConnectionString] }, Ct);
-        var nodes = new DeployedDrillNodes(deployment, cluster, "broker-a", new(Eventually.Limit, TimeProvider.System, Ignore), Ignore);
+        var nodes = new DeployedDrillNodes(deployment, cluster, "broker-a", new(Eventually.Limit), Ignore);
 
         var verdict = await new FailoverDrill(cluster.Session.Connection, nodes, Eventually.Limit, Ignore).RunAsync(Ct);
 
@@ -132,17 +134,65 @@ public sealed class DrillTests
     }
 
     [Fact]
-    public async Task A_group_that_would_lose_its_majority_keeps_its_leader()
+    [Trait("Run", "Long")]
+    public async Task On_a_published_cluster_topics_close_and_reopen_and_a_group_keeps_what_it_has_read_from_the_slave()
     {
-        await using var site = await Site.StartAsync("dledger");
+        await using var server = await RocketMQTestServer.StartAsync(new() { Masters = 2, SlavesPerMaster = 1, BehaveLike = "5.3" }, Ct);
+        await server.CreateTopicAsync("Orders", 1, Ct);
+        await server.CreateGroupAsync("Billing", cancellationToken: Ct);
+        var addresses = server.Brokers.ToDictionary(static one => one.Name, static one => one.Address);
+        using var folder = new TemporaryFolder();
+        await EngineDeployment.RecordAsync(server, folder);
+        using var deployment = new EngineDeployment(FormerFolder.Open(folder.Path), server);
+        deployment.Stopped = _ => deployment.CommitAtSlaveAsync(1);
+        await using var cluster = await RunningCluster.LookAsync(deployment, new() { NameServers = [server.ConnectionString] }, Ct);
+        await new MessageSender(cluster.Session.Connection)
+            .SendAsync(addresses["broker-a"], new("Orders", "broker-a", 0), new("Orders", "one"u8.ToArray()), Ct);
+        List<string> said = [];
+        var settings = new RestartSettings(Eventually.Limit) { ClosesTopics = true, RoutePoll = TimeSpan.FromMilliseconds(400) };
+        var nodes = new DeployedDrillNodes(deployment, cluster, "broker-a", settings, said.Add);
+
+        var verdict = await new FailoverDrill(cluster.Session.Connection, nodes, Eventually.Limit, said.Add).RunAsync(Ct);
+
+        Assert.True(verdict.IsPassed, verdict.Conclusion);
+        var steps = string.Join('\n', said);
+        Assert.Matches(@"(?s)closed 1 topic \(Orders\).*polled their routes.*stopping the master.*reopened 1 topic \(Orders\)", steps);
+        Assert.Equal(1, await server.Admin.Groups.GetOffsetAsync(addresses["broker-a"], "Orders", 0, "Billing", Ct));
+    }
+
+    [Theory]
+    [InlineData("dledger", "leader")]
+    [InlineData("controller", "leader")]
+    [InlineData("2m-2s-async", "node")]
+    [InlineData("2m-2s-sync", "node")]
+    public async Task A_group_that_would_lose_its_majority_or_its_last_node_keeps_its_leader(string topology, string lost)
+    {
+        await using var site = await Site.StartAsync(topology);
         var listed = (await new RocketMQAdmin(site.Connection).GetClusterInfoAsync(Ct)).BrokerAddrTable["broker-a"].BrokerAddrs;
         var follower = site.Cluster.Brokers.First(node => listed.Any(one => one.Key != 0 && one.Value == node.Address));
         await follower.StopAsync();
 
         var refusal = await Assert.ThrowsAsync<DrillException>(() => site.DrillAsync(Ct, static () => Assert.Fail("a node has stopped")));
 
-        Assert.EndsWith($"would have no working leader without {follower.Name}", refusal.Message, StringComparison.Ordinal);
+        Assert.Contains($"no working {lost} without {follower.Name}. Repair {follower.Name}", refusal.Message, StringComparison.Ordinal);
         Assert.Empty(await site.LeftoversAsync());
+    }
+
+    [Fact]
+    public async Task A_group_of_five_can_be_drilled_without_one_follower()
+    {
+        await using var server = await RocketMQTestServer.StartAsync(new() { DLedgerNodes = 5, BehaveLike = "5.3" }, Ct);
+        await server.WaitForLeaderAsync(cancellationToken: Ct);
+        using var folder = new TemporaryFolder();
+        await EngineDeployment.RecordAsync(server, folder);
+        await server.Brokers.First(static one => !one.IsMaster).KillAsync();
+        using var deployment = new EngineDeployment(FormerFolder.Open(folder.Path), server);
+        await using var cluster = await RunningCluster.LookAsync(deployment, new() { NameServers = [server.ConnectionString] }, Ct);
+        var nodes = new DeployedDrillNodes(deployment, cluster, "broker-a", new(Eventually.Limit), Ignore);
+
+        var verdict = await new FailoverDrill(cluster.Session.Connection, nodes, Eventually.Limit, Ignore).RunAsync(Ct);
+
+        Assert.True(verdict.IsPassed, verdict.Conclusion);
     }
 
     private static void Ignore(string progress)
@@ -171,7 +221,7 @@ public sealed class DrillTests
         {
             var admin = new RocketMQAdmin(Connection);
             var names = (await admin.GetTopicsAsync(Ct)).Concat((await admin.Groups.ListAsync(Ct)).Select(static group => group.Name));
-            return names.Where(static name => name.Contains(DrillQueue.Prefix, StringComparison.Ordinal));
+            return names.Where(static name => name.Contains(OffsetKey.DrillPrefix, StringComparison.Ordinal));
         }
 
         public async ValueTask DisposeAsync()

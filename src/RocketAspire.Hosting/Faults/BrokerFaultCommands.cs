@@ -240,7 +240,7 @@ internal sealed class BrokerFaultCommands(
         var arguments = new InteractionInputCollection([.. given.Select(static g => g.Argument.With(g.Value))]);
         var same = string.Concat(given.Select(static g => $" --{g.Argument.Input.Name} {g.Value}"));
         var command = Command(name, name, $"The same as {by}{same}.", (faults, _, cancellation) => fault(faults, arguments, cancellation));
-        return command with { IsReplaced = true };
+        return command with { Visibility = ResourceCommandVisibility.None };
     }
 
     private async Task<CommandOutcome> RunAsync(Fault fault, InteractionInputCollection arguments, CancellationToken cancellationToken)

@@ -1,7 +1,8 @@
 using System.Text.Json;
 using System.Text.Json.Nodes;
+using RocketAspire.Clusters.Drills;
+using RocketAspire.Clusters.Topology;
 using RocketAspire.Hosting.Readiness;
-using RocketAspire.Operations.Drills;
 
 namespace RocketAspire.Hosting.Faults;
 
@@ -23,7 +24,7 @@ internal sealed class ClusterDrill(RocketMQClusterHandle cluster)
         {
             var verdict = await MeasureAsync(group, token).ConfigureAwait(false);
             Say(string.Join(Environment.NewLine, verdict.Lines));
-            return new(verdict.Conclusion, verdict.Values.Select(AsJson)) { HasFailed = !verdict.IsPassed, IsReport = true };
+            return new(verdict.Conclusion, verdict.Values.Select(AsJson)) { HasFailed = !verdict.IsPassed, Table = [.. verdict.Lines] };
         }
         catch (Exception e) when (e is InvalidOperationException or TimeoutException)
         {
@@ -59,6 +60,19 @@ internal sealed class ClusterDrill(RocketMQClusterHandle cluster)
     private sealed record Nodes(RocketMQClusterHandle Cluster, string Group, IReadOnlyDictionary<string, string> Addresses) : IDrillNodes
     {
         public string StopVerb => "killed";
+
+        /// <summary>Only the engine without <c>behaveLike</c> elects a leader without a majority of the controllers.</summary>
+        public Task PrepareAsync(string node, CancellationToken token)
+        {
+            var (topology, readiness) = (Cluster.Resource.Topology!, ClusterReadiness.Of(Cluster.Resource));
+            var broker = readiness.BrokerOf(Cluster.GetNode(node).Resource)!;
+            if (!broker.IsControlled || topology.Abilities == BrokerAbilities.OfEngine) return Task.CompletedTask;
+            var controllers = topology.NameServers.Where(static one => ControllerRules.AddressOf(one.Conf) is not null).ToList();
+            var away = controllers.ExceptBy(readiness.NameServers, static one => one.Address).Select(static one => one.Name).ToList();
+            return away.Count == 0 || 2 * away.Count < controllers.Count
+                ? Task.CompletedTask
+                : throw DrillException.Keeps(node, $"the controllers have no majority. Repair {string.Join(" and ", away)} first");
+        }
 
         /// <summary>A kill that is cancelled may still take effect, after the start has found the node running.</summary>
         public Task StopAsync(string node, CancellationToken token) => Cluster.GetNode(node).KillAsync(CancellationToken.None);

@@ -17,8 +17,8 @@ internal sealed record CommandOutcome(string Done, params IEnumerable<KeyValuePa
     /// <summary>Whether the command has run to its end, and has found a fault.</summary>
     public bool HasFailed { get; init; }
 
-    /// <summary>Whether users run the command for its details, so that the dashboard opens them at once.</summary>
-    public bool IsReport { get; init; }
+    /// <summary>The details as lines for people, when users run the command for them; otherwise null.</summary>
+    public IReadOnlyList<string>? Table { get; init; }
 }
 
 /// <summary>A command of a node, a cluster, a topic or a group, on any engine.</summary>
@@ -40,6 +40,7 @@ internal sealed record NodeCommand(
 
     // Node names and apostrophes stay readable in a terminal.
     private static readonly JsonSerializerOptions Readable = new() { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping };
+    private static readonly JsonSerializerOptions Indented = new(Readable) { WriteIndented = true };
 
     /// <summary>
     /// The question that the dashboard asks for confirmation. A command with arguments needs none, because it opens a dialog.
@@ -50,8 +51,8 @@ internal sealed record NodeCommand(
 
     public IReadOnlyList<ICommandArgument> Arguments { get; init; } = [];
 
-    /// <summary>Works by name but is shown nowhere, because an argument of another command does the same.</summary>
-    public bool IsReplaced { get; init; }
+    /// <summary>Where Aspire lists the command. It works by name also where it isn't listed.</summary>
+    public ResourceCommandVisibility Visibility { get; init; } = ResourceCommandVisibility.UI | ResourceCommandVisibility.Api;
 
     /// <summary>A command of this name that the AppHost added stays instead.</summary>
     public void AddTo(IResourceBuilder<IRocketMQNode> node) =>
@@ -73,10 +74,24 @@ internal sealed record NodeCommand(
                 ConfirmationMessage = Confirmation,
                 Arguments = [.. Arguments.Select(static a => a.Input)],
                 ValidateArguments = Arguments.Count == 0 ? null : ValidateAsync,
-                Visibility = IsReplaced ? ResourceCommandVisibility.None : ResourceCommandVisibility.UI | ResourceCommandVisibility.Api,
+                Visibility = Visibility,
                 UpdateState = context => IsEnabled(context.ResourceSnapshot) ? ResourceCommandState.Enabled : ResourceCommandState.Disabled,
             }
         );
+    }
+
+    /// <summary>
+    /// The dashboard opens a table as text. People and programs share Aspire's command line tool, so its JSON has the table in lines.
+    /// </summary>
+    private static CommandResultData DataOf(CommandOutcome outcome, ExecuteCommandContext context)
+    {
+        var answer = new JsonObject([KeyValuePair.Create<string, JsonNode?>("done", outcome.Done), .. outcome.Details]);
+        if (outcome.Table is not { } table) return new() { Value = answer.ToJsonString(Readable), Format = CommandResultFormat.Json };
+        // Aspire offers interactions only to a command that the dashboard has started.
+        if (context.Services.GetRequiredService<IInteractionService>().IsAvailable)
+            return new() { Value = string.Join('\n', table), Format = CommandResultFormat.Text, DisplayImmediately = true };
+        answer["table"] = JsonSerializer.SerializeToNode(table);
+        return new() { Value = answer.ToJsonString(Indented), Format = CommandResultFormat.Json, DisplayImmediately = true };
     }
 
     /// <summary>Returns when the states and the health of the cluster show the command's effect.</summary>
@@ -98,13 +113,7 @@ internal sealed record NodeCommand(
         try
         {
             var outcome = await Run(context).ConfigureAwait(false);
-            var answer = new JsonObject([KeyValuePair.Create<string, JsonNode?>("done", outcome.Done), .. outcome.Details]);
-            var data = new CommandResultData
-            {
-                Value = answer.ToJsonString(Readable),
-                Format = CommandResultFormat.Json,
-                DisplayImmediately = outcome.IsReport,
-            };
+            var data = DataOf(outcome, context);
             return outcome.HasFailed ? CommandResults.Failure(outcome.Done, data) : CommandResults.Success(outcome.Done, data);
         }
         catch (Exception e) when (e is InvalidOperationException or RocketMQSettingException or TimeoutException or RocketMQException

@@ -5,7 +5,7 @@ using RocketAspire.Clusters.Publishing;
 using RocketAspire.Hosting.Readiness;
 using RocketAspire.Hosting.Topology;
 using RocketAspire.Operations;
-using RocketAspire.Operations.Drills;
+using RocketAspire.Clusters.Drills;
 using RocketAspire.Protocol.Config;
 
 namespace RocketAspire.Hosting.Lifetime;

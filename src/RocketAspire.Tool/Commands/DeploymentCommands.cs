@@ -17,8 +17,6 @@ internal static class DeploymentCommands
     /// <summary>For the programs that <c>verify</c> calls, which only read.</summary>
     private static readonly TimeSpan ReadLimit = TimeSpan.FromMinutes(1);
 
-    private static readonly TimeSpan LongestTimer = TimeSpan.FromDays(30);
-
     public static Command Verify(ToolHost host, ConnectionOptions connection, Option<string> output)
     {
         var (folder, with) = (Folder(), With());
@@ -52,34 +50,17 @@ internal static class DeploymentCommands
 
     public static Command Restart(ToolHost host, ConnectionOptions connection)
     {
-        var (folder, with) = (Folder(), With());
+        var (folder, shared) = (Folder(), new RestartOptions());
         var nodes =
             new Argument<string[]>("node") { Description = "Restart these, or proxy (default: each node whose files have changed)" };
         var all = new Option<bool>("--all") { Description = "Restart each node, also one whose files have not changed" };
-        var (wait, prefix) = (Wait(), Prefix());
-        var poll = new Option<string?>("--route-poll")
-        {
-            Description = "How long clients keep a route; the command waits for that between groups (default: 30s, with a proxy 50s)",
-            HelpName = "TIME",
-        };
-        var close = new Option<bool>("--close-topics")
-        {
-            Description = "Send producers to the other groups while one restarts; this moves sharding keys on topics not marked as ordered",
-        };
-        var command = new Command("restart", "Restarts a published cluster one node at a time, followers first")
-        {
-            folder, nodes, all, close, poll, wait, with, prefix,
-        };
+        var command = new Command("restart", "Restarts a published cluster one node at a time, followers first") { folder, nodes, all };
+        shared.AddTo(command);
         connection.AddWithoutClusterTo(command);
         command.SetAction(async (line, token) =>
         {
-            var limit = LimitOf(line, wait);
-            using var deployment = Deployment.Open(line.GetValue(folder)!, line.GetValue(with), limit, line.GetValue(prefix));
-            var settings = new RestartSettings(limit)
-            {
-                RoutePoll = DurationOf(line, poll) ?? RoutePolls.UsualPeriod(deployment.Record),
-                ClosesTopics = line.GetValue(close),
-            };
+            using var deployment = shared.Open(line, line.GetValue(folder)!);
+            var settings = shared.Read(line, deployment);
             var named = NodesOf(deployment.Record, line.GetValue(nodes) ?? [], line.GetValue(all));
             var options = await DeploymentConnection.OptionsAsync(deployment, connection.Read(line), host, token).ConfigureAwait(false);
             var restart = new RollingRestart(deployment, options, settings, text => Say(host.Output, text));
@@ -121,15 +102,6 @@ internal static class DeploymentCommands
         }
     }
 
-    /// <summary>A number without a unit counts seconds, as with <c>--timeout</c>.</summary>
-    private static TimeSpan? DurationOf(ParseResult line, Option<string?> option)
-    {
-        if (line.GetValue(option) is not { } text) return null;
-        var duration = TimeText.TryDuration(text) ?? TimeText.TryDuration(text + "s")
-            ?? throw ToolException.WrongArgument($"{option.Name}: '{text}' is not allowed; allowed: a time such as 90s or 1h");
-        return duration < LongestTimer ? duration : LongestTimer;
-    }
-
     private static async Task<IEnumerable<DoctorFinding>> ReplicationAsync(
         RunningCluster cluster, TextWriter progress, CancellationToken token)
     {
@@ -141,36 +113,14 @@ internal static class DeploymentCommands
 
     private static Argument<string> Folder() => new("folder") { Description = "The output folder of the cluster" };
 
-    public static Option<string?> Wait() => new("--wait")
-    {
-        Description = "How long a node may take to restart, and then to catch up (default: 10m)",
-        HelpName = "TIME",
-    };
-
-    public static TimeSpan LimitOf(ParseResult line, Option<string?> wait) => DurationOf(line, wait) ?? TimeSpan.FromMinutes(10);
-
-    public static Option<string?> Prefix() => new("--prefix")
-    {
-        Description = "The PREFIX of install.sh on the hosts; {host} is the address",
-        HelpName = "DIR",
-    };
-
     public static Option<string?> With() => new("--with")
     {
         Description = "The command that reaches the deployment (default: ssh root@{host}, docker compose or kubectl)",
         HelpName = "COMMAND",
     };
 
-    /// <exception cref="ToolException">The folder has only the record of an adoption.</exception>
-    public static void DemandFiles(ClusterRecord record)
-    {
-        if (record.Active.Any(static node => node.Revision is null))
-            throw ToolException.WrongArgument("the folder has no files for a restart yet; publish into it first");
-    }
-
     private static IEnumerable<string> NodesOf(ClusterRecord record, string[] named, bool all)
     {
-        DemandFiles(record);
         List<string> known =
             [.. record.Active.Select(static node => node.Name), .. record.Proxies.Take(1).Select(static _ => RollingRestart.Proxy)];
         return named.Except(known).FirstOrDefault() is { } unknown

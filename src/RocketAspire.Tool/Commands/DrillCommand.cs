@@ -1,8 +1,8 @@
 using System.CommandLine;
 using RocketAspire.Client;
+using RocketAspire.Clusters.Drills;
 using RocketAspire.Clusters.Settings;
 using RocketAspire.Hosting.Settings;
-using RocketAspire.Operations.Drills;
 using RocketAspire.Tool.Connections;
 using RocketAspire.Tool.Deployments;
 using RocketAspire.Tool.Local;
@@ -25,9 +25,7 @@ internal sealed class DrillCommand
     private readonly Option<string?> _behaveLike = SettingOption(ClusterOptions.BehaveLike, "The local cluster imitates this release");
     private readonly Option<string?> _group = new("--broker") { Description = "The broker group (default: the first)", HelpName = "GROUP" };
     private readonly Option<bool> _yes = new("--yes") { Description = "Stop a node of the published cluster without asking" };
-    private readonly Option<string?> _wait = DeploymentCommands.Wait();
-    private readonly Option<string?> _with = DeploymentCommands.With();
-    private readonly Option<string?> _prefix = DeploymentCommands.Prefix();
+    private readonly RestartOptions _restart = new();
     private readonly ToolHost _host;
     private readonly ConnectionOptions _connection;
     private readonly Option<string> _output;
@@ -40,8 +38,10 @@ internal sealed class DrillCommand
         var drill = new DrillCommand(host, connection, output);
         var command = new Command("drill", "Stops a master or leader while messages flow, and reports who took over and what was lost")
         {
-            drill._folder, drill._topology, drill._behaveLike, drill._group, drill._yes, drill._wait, drill._with, drill._prefix, output,
+            drill._folder, drill._topology, drill._behaveLike, drill._group, drill._yes,
         };
+        drill._restart.AddTo(command);
+        command.Add(output);
         connection.AddWithoutClusterTo(command);
         command.SetAction(drill.RunAsync);
         return command;
@@ -87,19 +87,20 @@ internal sealed class DrillCommand
 
     private async Task<int> OnPublishedAsync(ParseResult line, string folder, CancellationToken token)
     {
-        var limit = DeploymentCommands.LimitOf(line, _wait);
-        using var deployment = Deployment.Open(folder, line.GetValue(_with), limit, line.GetValue(_prefix));
-        DeploymentCommands.DemandFiles(deployment.Record);
+        using var deployment = _restart.Open(line, folder);
+        var settings = _restart.Read(line, deployment);
         var group = GroupOf(line, deployment.Record.Active.Select(static node => node.Group).OfType<string>());
         var options = await DeploymentConnection.OptionsAsync(deployment, _connection.Read(line), _host, token).ConfigureAwait(false);
         var cluster = await RunningCluster.LookAsync(deployment, options, token).ConfigureAwait(false);
         await using (cluster.ConfigureAwait(false))
         {
             var leader = LeaderOf(cluster, group);
-            if (!line.GetValue(_yes)) await ConfirmAsync(leader, cluster, token).ConfigureAwait(false);
+            var silent = cluster.Nodes.Where(static one => one.Failure is not null).Select(static one => one.Name).ToList();
+            if (silent.Count > 0) Say($"these nodes don't answer already: {string.Join(", ", silent)}");
+            if (!line.GetValue(_yes)) await ConfirmAsync(leader, token).ConfigureAwait(false);
             await deployment.PrepareAsync(token).ConfigureAwait(false);
-            var nodes = new DeployedDrillNodes(deployment, cluster, group, new(limit, options.Time, Say), Say);
-            return await ReportAsync(line, new(cluster.Session.Connection, nodes, limit, Say), token).ConfigureAwait(false);
+            var nodes = new DeployedDrillNodes(deployment, cluster, group, settings, Say);
+            return await ReportAsync(line, new(cluster.Session.Connection, nodes, settings.Limit, Say), token).ConfigureAwait(false);
         }
     }
 
@@ -125,11 +126,9 @@ internal sealed class DrillCommand
             : throw ToolException.NotFound($"there is no broker group {group}; there are {string.Join(", ", groups)}");
     }
 
-    private async Task ConfirmAsync(RunningNode leader, RunningCluster cluster, CancellationToken token)
+    private async Task ConfirmAsync(RunningNode leader, CancellationToken token)
     {
         var group = leader.Node.Group;
-        var silent = cluster.Nodes.Where(static one => one.Failure is not null).Select(static one => one.Name).ToList();
-        if (silent.Count > 0) Say($"these nodes don't answer already: {string.Join(", ", silent)}");
         _host.Errors.Write($"The drill stops the node that leads {group}, now {leader.Name}, and starts it again. Until {group} has a "
             + "master, sends of your services to it fail. Continue? [y/N] ");
         await _host.Errors.FlushAsync(token).ConfigureAwait(false);

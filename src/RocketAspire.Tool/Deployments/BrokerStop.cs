@@ -9,8 +9,17 @@ internal sealed class BrokerStop(Deployment deployment, RoutePolls polls, Limite
     /// <summary>A new leader registers at once. After this time the stop goes on, and an election follows.</summary>
     private static readonly TimeSpan ForNewLeader = TimeSpan.FromSeconds(20);
 
+    /// <summary>One for each master with slaves that has stopped. They outlast the restart by a route poll.</summary>
+    private readonly List<OffsetReturn> _returns = [];
+
+    /// <summary>That of the master which restarts now.</summary>
+    private OffsetReturn? _returning;
+
     /// <summary>What the broker that restarts now had before its stop.</summary>
     private FormerOffsets? _former;
+
+    /// <summary>False for a drill, which measures the election.</summary>
+    public bool HandsOverLead { get; init; } = true;
 
     /// <inheritdoc cref="FormerOffsets.CheckStartAsync"/>
     public Task CheckStartAsync(RunningCluster cluster, CancellationToken token) =>
@@ -21,8 +30,35 @@ internal sealed class BrokerStop(Deployment deployment, RoutePolls polls, Limite
     {
         if (_former is null) return null;
         var why = await _former.WhyNotKeptAsync(cluster, wait.Limit, token).ConfigureAwait(false);
-        if (why is null) _former = null;
-        return why;
+        if (_returning is not null) why ??= await _returning.WhyNotCopiedAsync().ConfigureAwait(false);
+        if (why is not null) return why;
+        _returning?.EndAfter(polls.Wait);
+        (_former, _returning) = (null, null);
+        return null;
+    }
+
+    /// <summary>Waits until the consumers that have used a slave know of their master's return.</summary>
+    public async Task AwaitConsumersAsync(CancellationToken token)
+    {
+        foreach (var offsets in _returns.Where(static one => one.AwaitsConsumers))
+        {
+            say($"waiting up to {polls.Wait.TotalSeconds:0} s, until all consumers have returned from its slaves to {offsets.Master}");
+            await offsets.WaitAsync(token).ConfigureAwait(false);
+        }
+    }
+
+    /// <summary>Gives each restarted master the last offsets of its slaves, and reports what it has got.</summary>
+    /// <param name="limited">How long a master may take to answer.</param>
+    public async Task FinishAsync(LimitedWait limited)
+    {
+        foreach (var offsets in _returns)
+        {
+            await using (offsets.ConfigureAwait(false))
+                await limited.TryAsync(offsets.WhyNotCopiedAsync, offsets.Master, default).ConfigureAwait(false);
+            offsets.Report(say);
+        }
+
+        _returns.Clear();
     }
 
     /// <summary>Notes the broker's offsets, gives a leader's offsets and role to its replicas, and says what producers will see.</summary>
@@ -43,9 +79,10 @@ internal sealed class BrokerStop(Deployment deployment, RoutePolls polls, Limite
         if (group is not null)
         {
             var notCopied = await CopyOffsetsAsync(cluster, group, leads, token).ConfigureAwait(false);
+            if (leads) notCopied ??= await WatchSlavesAsync(cluster, group, offsets.Value, token).ConfigureAwait(false);
             if (notCopied is not null) return notCopied;
             var isHandedOver = false;
-            if (leads) isHandedOver = await HandOverAsync(cluster, group, token).ConfigureAwait(false);
+            if (leads && HandsOverLead) isHandedOver = await HandOverAsync(cluster, group, token).ConfigureAwait(false);
             if (GroupPause.IsCausedBy(next.Name, group))
                 say("expect on open topics: " + GroupPause.Describe(next.Name, group, isHandedOver, polls.Period));
         }
@@ -74,6 +111,21 @@ internal sealed class BrokerStop(Deployment deployment, RoutePolls polls, Limite
 
         // A follower's restart can cause an election too. It may also be the cure for a follower that takes no offsets.
         if (group.Leader.Node.HasElectedMaster) await handover.TryAsync().ConfigureAwait(false);
+        return null;
+    }
+
+    /// <returns>Null when the master may stop; otherwise the reason for another look.</returns>
+    private async Task<string?> WatchSlavesAsync(
+        RunningCluster cluster, ReplicaGroup group, IReadOnlyDictionary<OffsetKey, long> ofMaster, CancellationToken token)
+    {
+        if (group.Leader.Node.HasElectedMaster || group.Copies.Count == 0) return null;
+        var connection = cluster.Session.Connection;
+        var queries = new BrokerQueries(connection, token);
+        var slaves = await NodeAnswer.OfAsync(Task.WhenAll(group.Copies.Select(copy => queries.OffsetsAsync(copy.Address))))
+            .ConfigureAwait(false);
+        if (slaves.Value is null) return $"a slave of {group.Name} doesn't tell its consumer offsets: {slaves.WhyNot}";
+        _returning = new(deployment, connection.Options, group, new(ofMaster, slaves.Value));
+        _returns.Add(_returning);
         return null;
     }
 

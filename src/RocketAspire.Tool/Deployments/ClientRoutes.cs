@@ -9,7 +9,7 @@ namespace RocketAspire.Tool.Deployments;
 
 /// <summary>Keeps a group in each client's routes that acknowledges messages, while a rolling restart pauses one after the other.</summary>
 /// <param name="say">Receives the progress.</param>
-internal sealed class ClientRoutes(RoutePolls polls, bool closesTopics, LimitedWait wait, Action<string> say)
+internal sealed class ClientRoutes(RoutePolls polls, bool closesTopics, LimitedWait wait, TimeProvider time, Action<string> say)
 {
     /// <summary>The groups whose masters have shown no closed topic since this run last closed one.</summary>
     private readonly HashSet<string> _open = [];
@@ -17,11 +17,31 @@ internal sealed class ClientRoutes(RoutePolls polls, bool closesTopics, LimitedW
     private bool _hasAdvised;
     private bool _hasReadPermissions;
 
+    /// <summary>How long the next stop has waited for route polls.</summary>
+    private TimeSpan _paused;
+
     /// <summary>The group whose topics this run has closed, or has begun to close.</summary>
     public string? ClosedGroup { get; private set; }
 
     /// <summary>Notes that clients may have lost a node's group, or with a name server any group.</summary>
-    public void NoteRestart(RecordedNode node) => polls.Forget(node.Group);
+    public void NoteRestart(RecordedNode node)
+    {
+        polls.Forget(node.Group);
+        _paused = TimeSpan.Zero;
+    }
+
+    /// <summary>Waits for the time that <see cref="PrepareAsync"/> has returned.</summary>
+    /// <exception cref="ToolException">The routes keep changing.</exception>
+    public async Task AwaitPollsAsync(string next, TimeSpan remaining, CancellationToken token)
+    {
+        if (_paused > wait.Limit + polls.Wait)
+            throw new ToolException(ToolExit.Failed, $"the masters have kept changing for {_paused.TotalSeconds:0} s");
+        // A timer may end a moment early, which would cost another look.
+        var pause = TimeSpan.FromSeconds(Math.Ceiling(remaining.TotalSeconds));
+        say($"waiting {pause.TotalSeconds} s before {next} stops, until all clients have polled their routes");
+        await Task.Delay(pause, time, token).ConfigureAwait(false);
+        _paused += pause;
+    }
 
     /// <summary>Reopens the topics that this or an earlier run has closed, on each group that has a master.</summary>
     /// <param name="except">A group that goes on restarting.</param>

@@ -35,7 +35,7 @@ internal sealed class ClosedTopics(
         foreach (var views in routes.GroupBy(static one => one.Topic, static one => one.Route))
         {
             var topic = master.Tables.Topics[views.Key];
-            if (!views.Any(IsWrittenHere)) continue;
+            if (!views.Any(IsWrittenHere) || views.Key.StartsWith(OffsetKey.DrillPrefix, StringComparison.Ordinal)) continue;
             var hasOtherWriter = views.All(route => DrainCluster.WritersOf(route).Intersect(others).Any());
             if (IsOrdered(master, topic, views)) ordered.Add(topic.TopicName);
             else if (!hasOtherWriter) alone.Add(topic.TopicName);

@@ -1,40 +1,76 @@
 using RocketAspire.Clusters.Doctor.Replication;
+using RocketAspire.Clusters.Drills;
 using RocketAspire.Clusters.Publishing.Records;
-using RocketAspire.Operations.Drills;
 
 namespace RocketAspire.Tool.Deployments;
 
-/// <summary>A broker group of a published cluster, for a drill.</summary>
-/// <param name="say">Receives the progress.</param>
-internal sealed class DeployedDrillNodes(Deployment deployment, RunningCluster cluster, string group, LimitedWait wait, Action<string> say)
-    : IDrillNodes
+/// <summary>
+/// A broker group of a published cluster, for a drill. The users' producers and consumers get the same care as in a rolling restart, but
+/// the leader keeps its role until it stops.
+/// </summary>
+internal sealed class DeployedDrillNodes : IDrillNodes
 {
-    private volatile IReadOnlyDictionary<string, string> _addresses =
-        cluster.Nodes.Where(one => one.Node.Group == group).ToDictionary(static one => one.Name, AddressOf);
-
+    private readonly Deployment _deployment;
+    private readonly RunningCluster _cluster;
+    private readonly Action<string> _say;
+    private readonly LimitedWait _wait;
+    private readonly ClientRoutes _routes;
+    private readonly BrokerStop _stop;
+    private volatile IReadOnlyDictionary<string, string> _addresses;
     private bool _mayHaveStopped;
 
-    public string Group => group;
+    /// <param name="say">Receives the progress.</param>
+    public DeployedDrillNodes(Deployment deployment, RunningCluster cluster, string group, RestartSettings settings, Action<string> say)
+    {
+        (_deployment, _cluster, Group, _say) = (deployment, cluster, group, say);
+        var time = cluster.Session.Connection.Options.Time;
+        var polls = new RoutePolls(settings.RoutePoll, time);
+        _wait = new(settings.Limit, time, say);
+        _routes = new(polls, settings.ClosesTopics, _wait, time, say);
+        _stop = new(deployment, polls, _wait, say) { HandsOverLead = false };
+        _addresses = cluster.Nodes.Where(one => one.Node.Group == group).ToDictionary(static one => one.Name, AddressOf);
+    }
+
+    public string Group { get; }
 
     public IReadOnlyDictionary<string, string> Addresses => _addresses;
 
     public string StopVerb => "stopped";
 
+    public async Task PrepareAsync(string node, CancellationToken token)
+    {
+        while (true)
+        {
+            var replicas = await LookAgainAsync(node, token).ConfigureAwait(false);
+            var (why, remaining) = await _routes.PrepareAsync(_cluster, Running(node), token).ConfigureAwait(false);
+            if (why is not null) throw DrillException.Keeps(node, why);
+            if (remaining > TimeSpan.Zero)
+            {
+                await _routes.AwaitPollsAsync(node, remaining, token).ConfigureAwait(false);
+                continue;
+            }
+
+            // The stop judges what is still missing. This wait only comes first, so that the drill's last check is recent.
+            await TableCopies.AwaitAsync(_cluster, replicas, _wait, token).ConfigureAwait(false);
+            return;
+        }
+    }
+
     public async Task StopAsync(string node, CancellationToken token)
     {
-        await cluster.LookAgainAsync(deployment, token).ConfigureAwait(false);
-        if (await WhyNotSparedAsync(node, token).ConfigureAwait(false) is { } why)
-            throw new DrillException($"{node} keeps running, because {why}");
+        await LookAgainAsync(node, token).ConfigureAwait(false);
+        var why = await _stop.PrepareAsync(_cluster, Running(node), token).ConfigureAwait(false);
+        if (why is not null) throw DrillException.Keeps(node, why);
 
         _mayHaveStopped = true;
         try
         {
-            await deployment.StopAsync(Find(node), token).ConfigureAwait(false);
+            await _deployment.StopAsync(Find(node), token).ConfigureAwait(false);
         }
         catch (Exception) when (token.IsCancellationRequested)
         {
             // Ctrl+C has ended the program too. A node that is still ending would count as running, and nothing would start it.
-            await deployment.StopAsync(Find(node), CancellationToken.None).ConfigureAwait(false);
+            await _deployment.StopAsync(Find(node), CancellationToken.None).ConfigureAwait(false);
         }
     }
 
@@ -42,48 +78,65 @@ internal sealed class DeployedDrillNodes(Deployment deployment, RunningCluster c
     public async Task StartAsync(string node, CancellationToken token)
     {
         if (!_mayHaveStopped) return;
-        if (await wait.TryAsync(() => WhyNotRunningAsync(node, token), node, token).ConfigureAwait(false) is { } why)
+        if (await _wait.TryAsync(() => WhyNotRunningAsync(node, token), node, token).ConfigureAwait(false) is { } why)
             throw new DrillException($"{node} may be stopped, so run rocketmq restart: {why}");
     }
 
-    public Task ReconnectAsync() => cluster.LookAgainAsync(deployment, CancellationToken.None);
+    public Task ReconnectAsync() => _cluster.LookAgainAsync(_deployment, CancellationToken.None);
+
+    public async Task<string?> WhyNotRestoredAsync(CancellationToken token)
+    {
+        try
+        {
+            await _wait.UntilAsync(WhyNotAsync, Group, token).ConfigureAwait(false);
+            await _stop.AwaitConsumersAsync(token).ConfigureAwait(false);
+            return null;
+        }
+        catch (ToolException e)
+        {
+            return e.Message;
+        }
+
+        async Task<string?> WhyNotAsync()
+        {
+            await _cluster.LookAgainAsync(_deployment, token).ConfigureAwait(false);
+            if (_cluster.ReplicasOf(Group) is null) return "the name servers don't agree on its master";
+            await _stop.CheckStartAsync(_cluster, token).ConfigureAwait(false);
+            return await _stop.WhyNotKeptAsync(_cluster, token).ConfigureAwait(false)
+                ?? await _routes.WhyNotReopenedAsync(_cluster, except: null, token).ConfigureAwait(false);
+        }
+    }
+
+    public Task CleanUpAsync(bool isInterrupted) =>
+        new RestartCleanup(_deployment, _cluster.Session.Connection.Options, _routes, _stop, _wait, _say).RunAsync(null, isInterrupted);
 
     /// <summary>A node that doesn't answer hasn't told with which address it registers.</summary>
     private static string AddressOf(RunningNode node) => node.Failure is null ? node.Registered : node.Address;
 
-    private RecordedNode Find(string node) => deployment.Record.Find(node)!;
+    private RecordedNode Find(string node) => _deployment.Record.Find(node)!;
 
-    /// <summary>The drill's own consumer group shows what the release would lose. The users' groups must not pay for that.</summary>
-    /// <returns>Null when the group's other nodes have all that they need; otherwise the reason.</returns>
-    private async Task<string?> WhyNotSparedAsync(string node, CancellationToken token)
+    private RunningNode Running(string node) => _cluster.Nodes.First(one => one.Name == node);
+
+    /// <exception cref="DrillException">The node no longer leads, or the rest of the cluster can't do without it.</exception>
+    private async Task<ReplicaGroup> LookAgainAsync(string node, CancellationToken token)
     {
-        if (cluster.ReplicasOf(group) is not { } replicas || replicas.Leader.Name != node)
-            return $"the name servers no longer agree that it leads {group}";
-        if (replicas.Leader.Node.HasElectedMaster && await WhyNoElectionAsync(replicas, token).ConfigureAwait(false) is { } why) return why;
+        await _cluster.LookAgainAsync(_deployment, token).ConfigureAwait(false);
+        if (_cluster.ReplicasOf(Group) is not { } replicas || replicas.Leader.Name != node)
+            throw DrillException.Keeps(node, $"the name servers no longer agree that it leads {Group}");
 
-        var handover = new OffsetHandover(cluster, replicas, say, token)
-        {
-            Skips = static key => key.Group.StartsWith(DrillQueue.Prefix, StringComparison.Ordinal),
-        };
-        return await handover.RunAsync(wait.Limit).ConfigureAwait(false);
-    }
+        var others = _cluster.Groups.Select(static one => one.Key).Where(name => name != Group).ToList();
+        if (others.Count > 0 && others.TrueForAll(name => _cluster.ReplicasOf(name) is null))
+            throw DrillException.Keeps(node, $"no other group has a master. Repair {string.Join(" or ", others)} first");
 
-    /// <summary>The next leader needs the log, and its tables replace those of all other nodes.</summary>
-    private async Task<string?> WhyNoElectionAsync(ReplicaGroup replicas, CancellationToken token)
-    {
-        var faults = await new LogCheck(cluster.Session.Connection, token).RunAsync(replicas).ConfigureAwait(false);
-        if (faults.FirstOrDefault() is { } fault) return fault.Finding.Message;
-
-        var needsController = replicas.Leader.Node.IsControlled && LeadHandover.IsNeeded(replicas);
-        var handover = new LeadHandover(deployment, cluster, replicas, token);
-        if (needsController && await handover.LeadingControllerAsync().ConfigureAwait(false) is null) return "no controller leads";
-        return await TableCopies.AwaitAsync(cluster, replicas, wait, token).ConfigureAwait(false);
+        if (!replicas.Leader.Node.IsControlled || !LeadHandover.IsNeeded(replicas)) return replicas;
+        var controller = await new LeadHandover(_deployment, _cluster, replicas, token).LeadingControllerAsync().ConfigureAwait(false);
+        return controller is null ? throw DrillException.Keeps(node, "no controller leads") : replicas;
     }
 
     private async Task<string?> WhyNotRunningAsync(string node, CancellationToken token)
     {
-        await cluster.LookAgainAsync(deployment, token).ConfigureAwait(false);
-        var seen = cluster.Nodes.First(one => one.Name == node);
+        await _cluster.LookAgainAsync(_deployment, token).ConfigureAwait(false);
+        var seen = Running(node);
         if (seen.Failure is null)
         {
             _addresses = new Dictionary<string, string>(_addresses) { [node] = seen.Registered };
@@ -92,7 +145,7 @@ internal sealed class DeployedDrillNodes(Deployment deployment, RunningCluster c
 
         try
         {
-            await deployment.StartAsync(seen.Node, token).ConfigureAwait(false);
+            await _deployment.StartAsync(seen.Node, token).ConfigureAwait(false);
             return seen.Failure.Message;
         }
         catch (ToolException e)

@@ -10,7 +10,7 @@ internal sealed class FormerOffsets(RecordedNode node, bool hasLed, IReadOnlyDic
     /// <summary>Running consumers commit every 5 s, which repairs what a killed broker had not written yet.</summary>
     private static readonly TimeSpan ForCommits = TimeSpan.FromSeconds(10);
 
-    private readonly Dictionary<OffsetKey, long> _before = offsets.Where(static one => !one.Key.IsSystem).ToDictionary();
+    private readonly Dictionary<OffsetKey, long> _before = offsets.Where(static one => one.Key.IsOfApplication).ToDictionary();
     private bool _hasStarted;
     private long? _firstMiss;
 

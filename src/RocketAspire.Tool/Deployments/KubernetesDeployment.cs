@@ -15,14 +15,28 @@ internal sealed partial class KubernetesDeployment(FormerFolder folder, OuterPro
 
     private readonly ConcurrentDictionary<(string Target, int Port), (Process Process, string Address)> _tunnels = new();
 
+    /// <summary>One caller at a time opens or closes the tunnels to a target.</summary>
+    private readonly ConcurrentDictionary<string, SemaphoreSlim> _gates = new();
+
     private OuterProgram Kubectl => Record.Project is null || program.Words.Any(static word => Namespace().IsMatch(word))
         ? program
         : program.With("-n", Record.Project);
 
     public override Task<string> ReachAsync(RecordedNode node, CancellationToken token) => ReachPeerPortAsync(node, node.Port, token);
 
-    public override Task<string> ReachPeerPortAsync(RecordedNode node, int port, CancellationToken token) =>
-        ForwardAsync("pod/" + PodOf(node), port, token);
+    public override async Task<string> ReachPeerPortAsync(RecordedNode node, int port, CancellationToken token)
+    {
+        var pod = "pod/" + PodOf(node);
+        var gate = await EnterAsync(pod, token).ConfigureAwait(false);
+        try
+        {
+            return await ForwardAsync(pod, port, token).ConfigureAwait(false);
+        }
+        finally
+        {
+            gate.Release();
+        }
+    }
 
     /// <summary>The user applies the folder, because an overlay of the user's may stand on it.</summary>
     public override async Task PrepareAsync(CancellationToken token)
@@ -55,7 +69,15 @@ internal sealed partial class KubernetesDeployment(FormerFolder folder, OuterPro
     {
         var pod = "pod/" + PodOf(node);
         await Kubectl.With("delete", pod, "--ignore-not-found").RunAsync(token).ConfigureAwait(false);
-        foreach (var key in _tunnels.Keys.Where(key => key.Target == pod)) Close(key);
+        var gate = await EnterAsync(pod, token).ConfigureAwait(false);
+        try
+        {
+            foreach (var key in _tunnels.Keys.Where(key => key.Target == pod)) Close(key);
+        }
+        finally
+        {
+            gate.Release();
+        }
     }
 
     /// <summary>A Deployment replaces changed pods by itself, one at a time.</summary>
@@ -100,13 +122,20 @@ internal sealed partial class KubernetesDeployment(FormerFolder folder, OuterPro
         process.WaitForExit(TimeSpan.FromSeconds(5));
     }
 
+    private async Task<SemaphoreSlim> EnterAsync(string target, CancellationToken token)
+    {
+        var gate = _gates.GetOrAdd(target, static _ => new(1));
+        await gate.WaitAsync(token).ConfigureAwait(false);
+        return gate;
+    }
+
     private async Task<string> GetAsync(string name, string path, CancellationToken token) =>
         (await Kubectl.With("get", name, "--ignore-not-found", "-o", $"jsonpath={{.{path}}}").RunAsync(token).ConfigureAwait(false)).Trim();
 
     private async Task<string> ForwardAsync(string target, int port, CancellationToken token)
     {
         var key = (target, port);
-        if (_tunnels.TryGetValue(key, out var open) && !open.Process.HasExited) return open.Address;
+        if (_tunnels.TryGetValue(key, out var open) && open.Address.Length > 0 && !open.Process.HasExited) return open.Address;
         Close(key);
         var process = Kubectl.With("port-forward", "--address", "127.0.0.1", target, $":{port}").Start();
         _tunnels[key] = (process, "");

@@ -26,8 +26,17 @@ internal sealed class OffsetHandover(RunningCluster cluster, ReplicaGroup group,
     private readonly TimeProvider _time = cluster.Session.Connection.Options.Time;
     private readonly ReplicaNode _leader = group.Leader;
 
-    /// <summary>The offsets that the replicas get only by their own copying.</summary>
-    public Func<OffsetKey, bool> Skips { get; init; } = static _ => false;
+    /// <summary>
+    /// RocketMQ 5 refuses an offset of an unknown group. When it is asked for the group's settings, it creates a system group, and each
+    /// other that it would create for a consumer.
+    /// </summary>
+    public static async Task CreateGroupAsync(
+        RocketMQConnection connection, ReplicaNode node, string name, CancellationToken cancellationToken = default)
+    {
+        if (node.Release?.HasPop != true) return;
+        var request = RemotingCommand.CreateRequest(RequestCode.GetSubscriptiongroupConfig, new GroupRequestHeader(name).ToExtFields());
+        await connection.AskAsync(node.Address, request, cancellationToken).ConfigureAwait(false);
+    }
 
     /// <param name="limit">The longest wait that the user allows.</param>
     /// <returns>Null when each replica has the offsets; otherwise the reason for another look at the cluster.</returns>
@@ -72,7 +81,7 @@ internal sealed class OffsetHandover(RunningCluster cluster, ReplicaGroup group,
     private async Task<NodeTables> LeadersTablesAsync()
     {
         var tables = await _queries.TablesAsync(_leader.Address).ConfigureAwait(false);
-        return tables with { Offsets = tables.Offsets.Where(one => !Skips(one.Key)).ToDictionary() };
+        return tables with { Offsets = tables.Offsets.Where(static one => !one.Key.IsOfDrill).ToDictionary() };
     }
 
     /// <summary>A replica that has just started may lack a group and refuse its offset, so the rounds go on while it may copy.</summary>
@@ -122,8 +131,9 @@ internal sealed class OffsetHandover(RunningCluster cluster, ReplicaGroup group,
         if (different.Count == 0) return CopyOutcome.Finished;
         var leaderNow = await cluster.AskForLeaderAsync(group.Name, token).ConfigureAwait(false);
         if (leaderNow != _leader.Name) return CopyOutcome.LeaderChanged;
-        await CreateSystemGroupsAsync(receiver.Node, different.Select(static one => one.Key.Group).Except(leader.Groups.Keys))
-            .ConfigureAwait(false);
+        // The group that revives popped messages is in no table.
+        foreach (var name in different.Select(static one => one.Key.Group).Except(leader.Groups.Keys).Where(GroupNames.IsSystem))
+            await CreateGroupAsync(cluster.Session.Connection, receiver.Node, name, token).ConfigureAwait(false);
         foreach (var batch in different.Chunk(ParallelWrites))
         {
             var refusals = await Task.WhenAll(batch.Select(one => WriteAsync(receiver.Node, one.Key, one.Value))).ConfigureAwait(false);
@@ -134,20 +144,6 @@ internal sealed class OffsetHandover(RunningCluster cluster, ReplicaGroup group,
         var after = await _queries.OffsetsAsync(receiver.Node.Address).ConfigureAwait(false);
         receiver.Missing.RemoveReached(after);
         return CopyOutcome.Finished;
-    }
-
-    /// <summary>
-    /// RocketMQ 5 refuses an offset of an unknown group, and the group that revives popped messages is in no table. A broker creates such
-    /// a system group when it is asked for the group's settings.
-    /// </summary>
-    private async Task CreateSystemGroupsAsync(ReplicaNode copy, IEnumerable<string> unknown)
-    {
-        if (copy.Release?.HasPop != true) return;
-        foreach (var name in unknown.Where(GroupNames.IsSystem))
-        {
-            var request = RemotingCommand.CreateRequest(RequestCode.GetSubscriptiongroupConfig, new GroupRequestHeader(name).ToExtFields());
-            await cluster.Session.Connection.AskAsync(copy.Address, request, token).ConfigureAwait(false);
-        }
     }
 
     /// <returns>Null when the replica has accepted the offset; otherwise its reason.</returns>

@@ -3,10 +3,10 @@ using RocketAspire.Clusters.Publishing.Records;
 
 namespace RocketAspire.Tool.Deployments;
 
-/// <summary>Leaves the cluster usable when a rolling restart fails or is interrupted. Only a second signal ends it.</summary>
+/// <summary>Leaves the cluster usable when a rolling restart or a drill fails or is interrupted. Only a second signal ends it.</summary>
 /// <param name="say">Receives the progress.</param>
 internal sealed class RestartCleanup(
-    Deployment deployment, RocketMQClientOptions options, ClientRoutes routes, LimitedWait wait, Action<string> say)
+    Deployment deployment, RocketMQClientOptions options, ClientRoutes routes, BrokerStop stop, LimitedWait wait, Action<string> say)
 {
     /// <summary>After a failure the time limit has passed once already.</summary>
     private static readonly TimeSpan AfterFailure = TimeSpan.FromSeconds(30);
@@ -28,8 +28,9 @@ internal sealed class RestartCleanup(
             say($"if {restarting.Name} has stopped, the next restart starts it");
         }
 
-        if (routes.ClosedGroup is not { } group) return;
         var limited = isInterrupted ? wait : wait.AtMost(AfterFailure);
+        await stop.FinishAsync(limited).ConfigureAwait(false);
+        if (routes.ClosedGroup is not { } group) return;
         var rounds = limited.Begin(group);
         while (true)
         {

@@ -21,7 +21,6 @@ internal sealed class RollingRestart
     private readonly RocketMQClientOptions _options;
     private readonly Action<string> _say;
     private readonly LimitedWait _wait;
-    private readonly RoutePolls _polls;
     private readonly ClientRoutes _routes;
     private readonly BrokerStop _stop;
     private readonly List<RecordedNode> _restarted = [];
@@ -39,9 +38,9 @@ internal sealed class RollingRestart
     {
         (_deployment, _options, _say) = (deployment, options, say);
         _wait = new(settings.Limit, options.Time, say);
-        _polls = new(settings.RoutePoll, options.Time);
-        _routes = new(_polls, settings.ClosesTopics, _wait, say);
-        _stop = new(deployment, _polls, _wait, say);
+        var polls = new RoutePolls(settings.RoutePoll, options.Time);
+        _routes = new(polls, settings.ClosesTopics, _wait, options.Time, say);
+        _stop = new(deployment, polls, _wait, say);
     }
 
     /// <summary>The nodes that the user has named and that have not restarted and caught up yet.</summary>
@@ -59,16 +58,18 @@ internal sealed class RollingRestart
         {
             await BeginAsync(token).ConfigureAwait(false);
             await RestartNodesAsync(token).ConfigureAwait(false);
+            await _stop.AwaitConsumersAsync(token).ConfigureAwait(false);
         }
         catch (Exception e) when (e is OperationCanceledException || FailureText.Of(e) is not null)
         {
-            await new RestartCleanup(_deployment, _options, _routes, _wait, _say).RunAsync(_restarting, token.IsCancellationRequested)
-                .ConfigureAwait(false);
+            await new RestartCleanup(_deployment, _options, _routes, _stop, _wait, _say)
+                .RunAsync(_restarting, token.IsCancellationRequested).ConfigureAwait(false);
             // A program that the same Ctrl+C has ended is no failure.
             token.ThrowIfCancellationRequested();
             throw;
         }
 
+        await _stop.FinishAsync(_wait).ConfigureAwait(false);
         if (!_takesOnlyNamed || Named.Contains(Proxy)) await RenewProxiesAsync(token).ConfigureAwait(false);
         Named.Clear();
         return _restarted.Count;
@@ -170,18 +171,11 @@ internal sealed class RollingRestart
     /// <returns>Null when all nodes have restarted.</returns>
     private async Task<RecordedNode?> NextAsync(CancellationToken token)
     {
-        var paused = TimeSpan.Zero;
         while (true)
         {
             var look = await AwaitSyncAsync(token).ConfigureAwait(false);
             if (look.State == LookState.Ready) return look.Next;
-            if (paused > _wait.Limit + _polls.Wait)
-                throw new ToolException(ToolExit.Failed, $"the masters have kept changing for {paused.TotalSeconds:0} s");
-            // A timer may end a moment early, which would cost another look.
-            var pause = TimeSpan.FromSeconds(Math.Ceiling(look.ForClients.TotalSeconds));
-            _say($"waiting {pause.TotalSeconds} s before {look.Next!.Name} stops, until all clients have polled their routes");
-            await Task.Delay(pause, _options.Time, token).ConfigureAwait(false);
-            paused += pause;
+            await _routes.AwaitPollsAsync(look.Next!.Name, look.ForClients, token).ConfigureAwait(false);
         }
     }
 
@@ -255,7 +249,8 @@ internal sealed class RollingRestart
 
         var isRunningBroker = !next.Node.IsNameServer && next.Failure is null;
         if (!isRunningBroker) return Look.Ready(next.Node);
-        var notPrepared = await _stop.PrepareAsync(cluster, next, token).ConfigureAwait(false);
+        var notPrepared = await TestMessage.WhyNotCopiedAsync(cluster, next, token).ConfigureAwait(false)
+            ?? await _stop.PrepareAsync(cluster, next, token).ConfigureAwait(false);
         return notPrepared is null ? Look.Ready(next.Node) : Look.Blocked(notPrepared);
     }
 

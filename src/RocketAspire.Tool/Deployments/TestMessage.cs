@@ -8,7 +8,7 @@ using RocketAspire.Tool.Connections;
 
 namespace RocketAspire.Tool.Deployments;
 
-/// <summary>A message on <see cref="UseChecks.Topic"/>, which shows whether a master acknowledges.</summary>
+/// <summary>A message on <see cref="UseChecks.Topic"/>, which shows whether a master acknowledges and its replicas copy.</summary>
 internal static class TestMessage
 {
     /// <param name="topics">The master's table, which gets the topic if it lacks it.</param>
@@ -27,6 +27,24 @@ internal static class TestMessage
         return (sent, body);
     }
 
+    /// <summary>In a group without traffic, a replica that is cut off or can't store has its leader's log until a message comes.</summary>
+    /// <param name="next">The node that is about to stop, and so needn't keep up.</param>
+    /// <returns>Null when the group's other replicas have copied a new message; otherwise the reason.</returns>
+    public static async Task<string?> WhyNotCopiedAsync(RunningCluster cluster, RunningNode next, CancellationToken token)
+    {
+        if (cluster.ReplicasOf(next.Node.Group!) is not { Leader: var leader } group) return null;
+        var others = group.Copies.Where(copy => copy.Name != next.Name).ToList();
+        if (others.Count == 0) return null;
+        var call = cluster.Context(token);
+        // The logs decide, and not the answer: a master may refuse sends on purpose.
+        await NodeAnswer.OfAsync(SendToAsync(call, group)).ConfigureAwait(false);
+        var after = await NodeAnswer.OfAsync(BrokerRuntime.ReadAsync(call.Connection, leader.Address, token)).ConfigureAwait(false);
+        if (after.Value is not { } runtime) return $"{leader.Name} doesn't tell where its log ends: {after.WhyNot}";
+        group = group with { Leader = leader with { Runtime = runtime }, Copies = others };
+        var faults = await new LogCheck(call.Connection, token).RunAsync(group).ConfigureAwait(false);
+        return faults.FirstOrDefault()?.Finding.Message;
+    }
+
     /// <summary>
     /// While a group gets no messages, its logs are equal also before the slave has connected, and RocketMQ 4 doesn't tell its connections.
     /// </summary>
@@ -37,8 +55,7 @@ internal static class TestMessage
         if (master.Node.Settings.Get(BrokerConf.BrokerRole) != BrokerRole.SyncMaster) return null;
         try
         {
-            var topics = await MasterTables.TopicsAsync(call, master.Address).ConfigureAwait(false);
-            var (sent, _) = await SendAsync(call, group.Name, master.Address, topics).ConfigureAwait(false);
+            var sent = await SendToAsync(call, group).ConfigureAwait(false);
             return sent.IsAcknowledged ? null : $"{master.Name} doesn't acknowledge messages yet: {sent.Status}";
         }
         catch (Exception e) when (FailureText.Of(e) is { } failure)
@@ -46,5 +63,11 @@ internal static class TestMessage
             // A master may refuse sends on purpose, which says nothing about its slave.
             return failure.ExitCode == ToolExit.Unreachable ? failure.Message : null;
         }
+    }
+
+    private static async Task<SendResult> SendToAsync(OperationContext call, ReplicaGroup group)
+    {
+        var topics = await MasterTables.TopicsAsync(call, group.Leader.Address).ConfigureAwait(false);
+        return (await SendAsync(call, group.Name, group.Leader.Address, topics).ConfigureAwait(false)).Sent;
     }
 }

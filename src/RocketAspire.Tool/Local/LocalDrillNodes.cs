@@ -1,5 +1,5 @@
+using RocketAspire.Clusters.Drills;
 using RocketAspire.Local;
-using RocketAspire.Operations.Drills;
 
 namespace RocketAspire.Tool.Local;
 

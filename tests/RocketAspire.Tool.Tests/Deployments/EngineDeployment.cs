@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using RocketAspire.Clusters.Publishing.Records;
 using RocketAspire.Hosting.Publishing;
 using RocketAspire.Protocol.Config;
@@ -11,11 +12,12 @@ namespace RocketAspire.Tool.Tests.Deployments;
 internal sealed class EngineDeployment(FormerFolder folder, RocketMQTestServer server) : Deployment(folder)
 {
     private readonly HashSet<string> _stopped = [];
+    private readonly ConcurrentDictionary<string, int> _reached = [];
 
     public List<string> Order { get; } = [];
 
     /// <summary>Runs between the stop and the start of a broker, with its name.</summary>
-    public Func<string, Task> Stopped { get; init; } = static _ => Task.CompletedTask;
+    public Func<string, Task> Stopped { get; set; } = static _ => Task.CompletedTask;
 
     /// <summary>Brokers that the scripts can neither stop nor start, until the test takes them out of this list.</summary>
     public List<string> StartedByHand { get; init; } = [];
@@ -41,7 +43,20 @@ internal sealed class EngineDeployment(FormerFolder folder, RocketMQTestServer s
         await File.WriteAllTextAsync(folder[RecordFile.Name], RecordFile.Write(new("engine", PublishTarget.Hosts, nodes)), token);
     }
 
-    public override Task<string> ReachAsync(RecordedNode node, CancellationToken token) => Task.FromResult(node.Address);
+    /// <summary>Stores an offset of Billing at the slave. A master in this process starts at once, so this waits for a reading.</summary>
+    public async Task CommitAtSlaveAsync(long offset)
+    {
+        var slave = Record.Find("broker-a-s")!;
+        await server.Admin.Groups.SetOffsetAsync(slave.Address, "Orders", 0, "Billing", offset, TestContext.Current.CancellationToken);
+        var before = _reached[slave.Name];
+        await Eventually.TrueAsync("a reading of the slave", () => _reached[slave.Name] > before + 1);
+    }
+
+    public override Task<string> ReachAsync(RecordedNode node, CancellationToken token)
+    {
+        _reached.AddOrUpdate(node.Name, 1, static (_, count) => count + 1);
+        return Task.FromResult(node.Address);
+    }
 
     public override Task PrepareAsync(CancellationToken token) => Task.CompletedTask;
 
@@ -58,13 +73,13 @@ internal sealed class EngineDeployment(FormerFolder folder, RocketMQTestServer s
         Order.Add(node.Name);
         await server.Brokers.Single(one => one.Name == node.Name).StopAsync();
         _stopped.Add(node.Name);
+        await Stopped(node.Name);
     }
 
     public override async Task RestartAsync(RecordedNode node, CancellationToken token)
     {
         await StopAsync(node, token);
         if (node.Broker!.HasElectedMaster) await server.WaitForLeaderAsync(cancellationToken: token);
-        await Stopped(node.Name);
         token.ThrowIfCancellationRequested();
         await StartAsync(node, token);
     }

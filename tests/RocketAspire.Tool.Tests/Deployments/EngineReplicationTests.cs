@@ -106,7 +106,25 @@ public sealed class EngineReplicationTests
         Assert.Equal(1, offsets[new("Billing", "Orders", 0)]);
     }
 
-    /// <summary>A group pulls one message, commits it and stops.</summary>
+    [Fact]
+    public async Task A_restart_stops_no_follower_of_an_idle_group_while_the_other_one_has_a_full_disk()
+    {
+        await using var server = await RocketMQTestServer.StartAsync(new() { DLedgerNodes = 3, BehaveLike = "5.3" }, Token);
+        await server.WaitForLeaderAsync(cancellationToken: Token);
+        using var folder = new TemporaryFolder();
+        await EngineDeployment.RecordAsync(server, folder);
+        var followers = server.Brokers.Where(static one => !one.IsMaster).ToList();
+        followers[0].Disk.IsFull = true;
+        using var deployment = new EngineDeployment(FormerFolder.Open(folder.Path), server);
+        var options = new RocketMQClientOptions { NameServers = [server.ConnectionString], RequestTimeout = Eventually.Limit };
+        var restart = new RollingRestart(deployment, options, new(TimeSpan.Zero), static _ => { }) { Named = { followers[1].Name } };
+
+        var stop = await Assert.ThrowsAsync<ToolException>(() => restart.RunAsync(Token));
+
+        Assert.Contains($"{followers[0].Name} stores nothing: the broker's disk is full", stop.Message, StringComparison.Ordinal);
+        Assert.Empty(deployment.Order);
+    }
+
     /// <summary>Gives the group Billing the offset 1 in Orders, after a pull.</summary>
     internal static async Task ConsumeAsync(RocketMQTestServer server)
     {

@@ -84,7 +84,9 @@ internal sealed class LogCheck(RocketMQConnection connection, CancellationToken 
     /// <summary>Equal logs don't prove a connection while no producer sends. RocketMQ 4 and DLedger don't tell their connections.</summary>
     private async Task<ReplicationFault?> CheckConnectionsAsync(ReplicaNode leader, List<string> copies)
     {
-        if (leader.Node.IsDLedger || leader.Runtime is not ({ DeclaresCapabilities: true } or { Release.HasPop: true })) return null;
+        // The engine replicates a group with controllers as it does a DLedger group.
+        var usesRaft = leader.Node.IsDLedger || (leader.Node.IsControlled && leader.Runtime.DeclaresCapabilities);
+        if (usesRaft || leader.Runtime is not ({ DeclaresCapabilities: true } or { Release.HasPop: true })) return null;
         try
         {
             var status = await new RocketMQAdmin(connection).Brokers.GetHaStatusAsync(leader.Address, token).ConfigureAwait(false);

@@ -6,6 +6,14 @@ namespace RocketAspire.Clusters.Doctor.Replication;
 /// <summary>Names the offset of one consumer group in one queue.</summary>
 internal readonly record struct OffsetKey(string Group, string Topic, int Queue)
 {
+    /// <summary>Begins the names of a drill's topic and group.</summary>
+    public const string DrillPrefix = "rocketaspire-drill-";
+
+    /// <summary>No tool may copy this offset, because it shows what the release itself would lose.</summary>
+    public bool IsOfDrill => Group.StartsWith(DrillPrefix, StringComparison.Ordinal);
+
+    public bool IsOfApplication => !IsSystem && !IsOfDrill;
+
     /// <summary>Whether the broker or a tool keeps it, and no application.</summary>
     public bool IsSystem => GroupNames.IsSystem(Group) || NodeTables.IsSystemTopic(Topic);
 

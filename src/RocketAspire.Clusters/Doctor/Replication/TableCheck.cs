@@ -26,6 +26,18 @@ internal sealed class TableCheck(ReplicaGroup group, RocketMQConnection connecti
     /// <summary>The leader's topics; empty when it didn't tell them.</summary>
     public IReadOnlyList<TopicConfig> Topics { get; private set; } = [];
 
+    /// <summary>The known defect that explains why a replica lacks a part of its leader's tables.</summary>
+    public static ReleaseDefect? CauseOf(ReplicaNode copy, ReplicaNode leader, bool lacksOffsets, bool lacksTopics)
+    {
+        (ReleaseDefect Defect, bool Fits)[] known =
+        [
+            (ReleaseDefects.UnsignedCopies, leader.AsksForAccount),
+            (ReleaseDefects.OffsetsNotCopied, lacksOffsets && !leader.IsRepaired),
+            (ReleaseDefects.TopicsNotCopied, lacksTopics),
+        ];
+        return known.Where(one => one.Fits && copy.Has(one.Defect)).Select(static one => one.Defect).FirstOrDefault();
+    }
+
     public async Task<List<ReplicationFault>> RunAsync()
     {
         var first = await NodeAnswer.OfAsync(_queries.TablesAsync(_leader.Address)).ConfigureAwait(false);
@@ -77,19 +89,8 @@ internal sealed class TableCheck(ReplicaGroup group, RocketMQConnection connecti
         if ((gap.WhyUnknown ?? _whyNoLeader) is { } why)
             return ReplicationFault.Unknown($"whether {name} has {Tables} of {_leader.Name}", why);
         var message = $"{name} hasn't copied {gap} from {_leader.Name} within {limit.TotalSeconds:0} s";
-        return CauseOf(gap) is { } cause
+        return CauseOf(gap.Copy, _leader, gap.Offsets.Keys.Count > 0, gap.Topics.Names.Count > 0) is { } cause
             ? ReplicationFault.Broken($"{message}; a defect of RocketMQ {gap.Copy.Release}: {cause.Symptom}", cause.WayOut)
             : ReplicationFault.Broken(message, $"look at what {name} logs of its requests to {_leader.Registered}");
-    }
-
-    private ReleaseDefect? CauseOf(TableGap gap)
-    {
-        (ReleaseDefect Defect, bool Fits)[] known =
-        [
-            (ReleaseDefects.UnsignedCopies, _leader.AsksForAccount),
-            (ReleaseDefects.OffsetsNotCopied, gap.Offsets.Keys.Count > 0 && !_leader.IsRepaired),
-            (ReleaseDefects.TopicsNotCopied, gap.Topics.Names.Count > 0),
-        ];
-        return known.Where(one => one.Fits && gap.Copy.Has(one.Defect)).Select(static one => one.Defect).FirstOrDefault();
     }
 }

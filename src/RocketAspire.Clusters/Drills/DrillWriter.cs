@@ -1,4 +1,4 @@
-namespace RocketAspire.Operations.Drills;
+namespace RocketAspire.Clusters.Drills;
 
 /// <summary>An acknowledged message.</summary>
 /// <param name="SentAt">The timestamp of the attempt that succeeded.</param>

@@ -1,4 +1,4 @@
-namespace RocketAspire.Operations.Drills;
+namespace RocketAspire.Clusters.Drills;
 
 /// <summary>The nodes of the broker group that a drill tries, with its caller's means to stop and start them.</summary>
 internal interface IDrillNodes
@@ -12,6 +12,10 @@ internal interface IDrillNodes
     /// <summary>How <see cref="StopAsync"/> ends a node, for the verdict: "killed" or "stopped".</summary>
     string StopVerb { get; }
 
+    /// <summary>Gets the rest of the cluster and its clients ready for the node's stop.</summary>
+    /// <exception cref="DrillException">They can't do without the node.</exception>
+    Task PrepareAsync(string node, CancellationToken token) => Task.CompletedTask;
+
     /// <summary>Returns when the node's process has ended.</summary>
     Task StopAsync(string node, CancellationToken token);
 
@@ -20,7 +24,18 @@ internal interface IDrillNodes
 
     /// <summary>Opens the way to the nodes again. Ctrl+C also ends the programs that forward ports.</summary>
     Task ReconnectAsync() => Task.CompletedTask;
+
+    /// <summary>Undoes the preparation after the node's return.</summary>
+    /// <returns>What the users' topics and consumer groups have lost; null when they have lost nothing.</returns>
+    Task<string?> WhyNotRestoredAsync(CancellationToken token) => Task.FromResult<string?>(null);
+
+    /// <summary>Undoes what is left of the preparation, however the drill has ended.</summary>
+    Task CleanUpAsync(bool isInterrupted) => Task.CompletedTask;
 }
 
 /// <summary>The drill couldn't measure. The message says why, and in which state the cluster is.</summary>
-internal sealed class DrillException(string message, Exception? cause = null) : InvalidOperationException(message, cause);
+internal sealed class DrillException(string message, Exception? cause = null) : InvalidOperationException(message, cause)
+{
+    /// <summary>The drill refuses to stop a node.</summary>
+    public static DrillException Keeps(string node, string why) => new($"{node} keeps running, because {why}");
+}

@@ -1,4 +1,4 @@
-namespace RocketAspire.Operations.Drills;
+namespace RocketAspire.Clusters.Drills;
 
 /// <summary>Repeats a question to the cluster until the answer is good or a limit has passed.</summary>
 internal sealed class DrillWait(TimeProvider time)

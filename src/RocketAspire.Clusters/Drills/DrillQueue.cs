@@ -2,24 +2,24 @@ using System.Globalization;
 using System.Text;
 using RocketAspire.Client;
 using RocketAspire.Client.Admin;
+using RocketAspire.Clusters.Doctor.Replication;
+using RocketAspire.Operations;
 using RocketAspire.Protocol.Bodies;
 using RocketAspire.Protocol.Config;
 using RocketAspire.Protocol.Messages;
 using RocketAspire.Remoting;
 using MessageQueue = RocketAspire.Client.MessageQueue;
 
-namespace RocketAspire.Operations.Drills;
+namespace RocketAspire.Clusters.Drills;
 
 /// <summary>The drill's own topic, which has one queue, and its consumer group of the same name.</summary>
 internal sealed class DrillQueue(RocketMQConnection connection, IDrillNodes nodes)
 {
-    public const string Prefix = "rocketaspire-drill-";
-
     private readonly RocketMQAdmin _admin = new(connection, AdminScope.OfService with { Needs = group => group == nodes.Group });
     private readonly MessageSender _sender = new(connection);
 
     /// <summary>Each drill has another name, because Apache's brokers keep the offsets of a deleted topic for a while.</summary>
-    public string Name { get; } = Prefix + Guid.NewGuid().ToString("N")[..8];
+    public string Name { get; } = OffsetKey.DrillPrefix + Guid.NewGuid().ToString("N")[..8];
 
     /// <summary>Whether a node or the network has failed a request, and not the drill itself.</summary>
     public static bool IsClusterFault(Exception e) =>

@@ -1,7 +1,8 @@
-using System.Globalization;
+using RocketAspire.Clusters.Doctor.Replication;
+using RocketAspire.Operations;
 using RocketAspire.Protocol.Config;
 
-namespace RocketAspire.Operations.Drills;
+namespace RocketAspire.Clusters.Drills;
 
 /// <summary>A consumer group that reads the first messages and stops, and later looks at what the nodes deliver.</summary>
 /// <param name="say">Receives the progress.</param>
@@ -22,21 +23,23 @@ internal sealed class DrillConsumer(DrillQueue queue, IDrillNodes nodes, TimePro
     public bool HasAskedReplica { get; private set; }
 
     /// <summary>Consumes what the queue has, stores the offset, and gives the replicas one copying interval to get it.</summary>
-    public async Task ConsumeAndStopAsync(string leader, BrokerSetup setup, GroupPromise promise, CancellationToken token)
+    public async Task ConsumeAndStopAsync(GroupLook look, CancellationToken token)
     {
+        var (leader, replicas) = (look.Leader, look.Replicas.Copies);
         var master = await queue.MasterAsync(token).ConfigureAwait(false);
-        await _wait.DemandAsync(WhyNotConsumedAsync, ForRequests, $"{leader} delivers no messages", token).ConfigureAwait(false);
+        await _wait.DemandAsync(WhyNotConsumedAsync, ForRequests, $"{leader.Name} delivers no messages", token).ConfigureAwait(false);
         await queue.CommitAsync(master, _offset, token).ConfigureAwait(false);
 
         // A master that is killed keeps only the offsets that it has saved. The engine sends each offset to its replicas at once.
-        var saving = Task.Delay(promise.Elects ? TimeSpan.Zero : SavingInterval(setup), time, token);
-        var interval = (setup.IsEngine ? TimeSpan.Zero : ReplicaCopies.SlowestInterval) + ForRequests;
-        var replicas = nodes.Addresses.Where(node => node.Key != leader).ToList();
+        var saving = Task.Delay(look.Promise.Elects ? TimeSpan.Zero : SavingInterval(leader), time, token);
+        var interval = leader.Runtime.DeclaresCapabilities || replicas.Count == 0
+            ? ForRequests
+            : replicas.Max(copy => CopyInterval.Of(copy, leader));
         if (replicas.Count > 0) say($"waiting up to {interval.TotalSeconds:0} s, one copying interval, for the replicas to get its offset");
-        var gaps = await Task.WhenAll(replicas.Select(node => _wait.TryAsync(() => WhyNoOffsetAsync(node.Value, token), interval, token)))
+        var gaps = await Task.WhenAll(replicas.Select(copy => _wait.TryAsync(() => WhyNoOffsetAsync(copy.Address, token), interval, token)))
             .ConfigureAwait(false);
         foreach (var (node, why) in replicas.Zip(gaps).Where(static pair => pair.Second is not null))
-            say($"{node.Key} hasn't got the offset {_offset}: {why}");
+            say($"{node.Name} hasn't got the offset {_offset}: {why}");
         await saving.ConfigureAwait(false);
 
         async Task<string?> WhyNotConsumedAsync()
@@ -48,9 +51,12 @@ internal sealed class DrillConsumer(DrillQueue queue, IDrillNodes nodes, TimePro
 
     /// <summary>Reads from the nodes that serve consumers while a node is stopped, and checks their offsets.</summary>
     /// <returns>How many of the expected messages none of them delivers.</returns>
-    public async Task<int> CountUnreadableAsync(IReadOnlyList<string> servers, IReadOnlyList<int> expected, CancellationToken token)
+    public async Task<int> CountUnreadableAsync(
+        IReadOnlyList<string> servers, IReadOnlyList<int> expected, GroupPromise promise, CancellationToken token)
     {
-        var readings = await Task.WhenAll(servers.Select(node => ReadAsync(node, expected, ForIndex, token))).ConfigureAwait(false);
+        // A busy machine must not look like a broken promise.
+        var limit = promise.IsComplete ? 2 * ForRequests : ForIndex;
+        var readings = await Task.WhenAll(servers.Select(node => ReadAsync(node, expected, limit, token))).ConfigureAwait(false);
         HasAskedReplica = readings.Any(static reading => reading.Offset is not null);
         if (servers.Count == 0) say($"the name servers list no other node of {nodes.Group} for consumers");
         foreach (var (node, reading) in servers.Zip(readings).Where(static pair => pair.Second.WhyNot is not null))
@@ -66,10 +72,9 @@ internal sealed class DrillConsumer(DrillQueue queue, IDrillNodes nodes, TimePro
         return numbers ?? throw new DrillException($"{leader} doesn't deliver the messages after the outage: {why}");
     }
 
-    private static TimeSpan SavingInterval(BrokerSetup setup)
+    private static TimeSpan SavingInterval(ReplicaNode master)
     {
-        var setting = setup.Settings.GetValueOrDefault(BrokerConf.FlushConsumerOffsetInterval.Name);
-        if (!int.TryParse(setting, NumberStyles.None, CultureInfo.InvariantCulture, out var ms)) return ForRequests;
+        var ms = master.Node.Settings.Get(BrokerConf.FlushConsumerOffsetInterval);
         return TimeSpan.FromMilliseconds(Math.Min(ms, ReplicaCopies.SlowestInterval.TotalMilliseconds)) + TimeSpan.FromSeconds(1);
     }
 

@@ -1,19 +1,19 @@
 using System.Globalization;
+using RocketAspire.Clusters.Doctor.Replication;
 using RocketAspire.Protocol.Config;
 
-namespace RocketAspire.Operations.Drills;
+namespace RocketAspire.Clusters.Drills;
 
 /// <summary>What a drill has measured.</summary>
-internal sealed record DrillVerdict
+/// <param name="Before">The group just before the stop.</param>
+/// <param name="StopVerb">See <see cref="IDrillNodes.StopVerb"/>.</param>
+internal sealed record DrillVerdict(GroupLook Before, string StopVerb)
 {
-    public required string Group { get; init; }
+    public string Group => Before.Replicas.Name;
 
-    public required GroupPromise Promise { get; init; }
+    public GroupPromise Promise => Before.Promise;
 
-    public required string Stopped { get; init; }
-
-    /// <inheritdoc cref="IDrillNodes.StopVerb"/>
-    public required string StopVerb { get; init; }
+    public string Stopped => Before.Leader.Name;
 
     /// <summary>The node that acknowledged messages during the outage; null when none did.</summary>
     public string? Successor { get; init; }
@@ -38,11 +38,11 @@ internal sealed record DrillVerdict
     /// <summary>Whether another node has reported the group's offset during the outage.</summary>
     public bool HasAskedReplica { get; init; }
 
-    /// <summary>Whether the stopped node has reported that it ran with the offsets repair.</summary>
-    public bool IsRepaired { get; init; }
+    /// <summary>Whether another node has delivered a message during the outage.</summary>
+    public bool HasDelivered { get; init; }
 
-    /// <summary>That of the stopped node; null for the embedded engine without <c>behaveLike</c>.</summary>
-    public ApacheRelease? Release { get; init; }
+    /// <summary>How the cluster is worse off than before, although the node is back; null when it isn't.</summary>
+    public string? Damage { get; init; }
 
     public bool IsPassed => Failures.Count == 0;
 
@@ -63,6 +63,7 @@ internal sealed record DrillVerdict
         Row("writes paused", Pause.TotalSeconds.ToString("0.00", CultureInfo.InvariantCulture) + " s" + UntilReturn),
         Row("offset", OffsetText),
         .. ReleaseNote is { } note ? [Row("release", note)] : Array.Empty<string>(),
+        .. NextStep is { } step ? [Row("next step", step)] : Array.Empty<string>(),
         Conclusion,
     ];
 
@@ -72,19 +73,28 @@ internal sealed record DrillVerdict
         ("passed", IsPassed), ("group", Group), ("promise", Promise.Text), ("stopped", Stopped), ("successor", Successor),
         ("acknowledged", Acknowledged), ("lost", Lost), ("repeated", Repeated), ("unreadable", Unreadable),
         ("writesPausedMs", (long)Pause.TotalMilliseconds), ("offsetKept", LostOffset is null),
-        ("offsetsRepair", IsRepaired), ("releaseNote", ReleaseNote),
+        ("offsetsRepair", Before.Leader.IsRepaired), ("releaseNote", ReleaseNote), ("nextStep", NextStep),
     ];
 
-    private string? ReleaseNote
+    /// <summary>The known defect of the release that explains the failure.</summary>
+    private ReleaseDefect? Defect
     {
         get
         {
-            if (IsRepaired) return $"{Stopped} ran with the offsets repair for RocketMQ 5.5.0; {OffsetsRepairState.Advice}";
-            var defect = ReleaseDefects.OffsetsNotCopied;
-            if (LostOffset is null || !HasAskedReplica || Release is not { } release || !defect.Affects(release)) return null;
-            return defect.Describe(release);
+            var leader = Before.Leader;
+            var lacksOffset = LostOffset is not null && HasAskedReplica;
+            var lacksTopic = Promise.Delivers && !HasDelivered;
+            return lacksOffset || lacksTopic ? TableCheck.CauseOf(leader, leader, lacksOffset, lacksTopic) : null;
         }
     }
+
+    private string? ReleaseNote => Defect?.Describe(Before.Leader.Release!.Value)
+        ?? (Before.Leader.IsRepaired ? $"{Stopped} ran with the offsets repair for RocketMQ 5.5.0; {OffsetsRepairState.Advice}" : null);
+
+    /// <summary>Null after a success, and when <see cref="ReleaseNote"/> has the remedy.</summary>
+    private string? NextStep => IsPassed || Defect is not null ? null
+        : Lost > 0 && Promise is { Elects: true, IsComplete: false } ? "change the setting that the promise names"
+        : $"no known defect explains this; run rocketmq doctor, and read the logs of the nodes of {Group}";
 
     private string OffsetText => LostOffset is not null ? "lost: " + LostOffset
         : "the stopped consumer group kept it" + (HasAskedReplica ? "" : $" at {Stopped}; no other node answered during the outage");
@@ -99,6 +109,9 @@ internal sealed record DrillVerdict
             if (Lost > 0) failures.Add($"{Group} lost {Lost} acknowledged messages");
             if (LostOffset is not null) failures.Add("a stopped consumer group lost its offset, so it would repeat or skip messages");
             if (Promise.Elects && Successor is null) failures.Add($"no other node of {Group} took over");
+            else if (Promise.Delivers && !HasDelivered) failures.Add($"no node of {Group} delivered messages during the outage");
+            else if (Promise.IsComplete && Unreadable > 0) failures.Add($"{Unreadable} acknowledged messages were unreadable");
+            if (Damage is not null) failures.Add(Damage);
             return failures;
         }
     }

@@ -1,7 +1,7 @@
 using RocketAspire.Client;
-using RocketAspire.Protocol.Config;
+using RocketAspire.Operations;
 
-namespace RocketAspire.Operations.Drills;
+namespace RocketAspire.Clusters.Drills;
 
 /// <summary>Stops the master or leader of a broker group while messages flow, starts it again, and counts what that has cost.</summary>
 internal sealed class FailoverDrill
@@ -11,6 +11,7 @@ internal sealed class FailoverDrill
 
     private static readonly TimeSpan ForRequests = TimeSpan.FromSeconds(15);
     private static readonly TimeSpan ForElection = TimeSpan.FromMinutes(1);
+    private static readonly TimeSpan BetweenChecks = TimeSpan.FromSeconds(1);
 
     private readonly RocketMQConnection _connection;
     private readonly IDrillNodes _nodes;
@@ -18,6 +19,7 @@ internal sealed class FailoverDrill
     private readonly Action<string> _say;
     private readonly TimeProvider _time;
     private readonly DrillQueue _queue;
+    private readonly DrillGroup _group;
     private readonly DrillWriter _writer;
     private readonly DrillConsumer _consumer;
     private readonly DrillWait _wait;
@@ -28,6 +30,7 @@ internal sealed class FailoverDrill
     {
         (_connection, _nodes, _startLimit, _say, _time) = (connection, nodes, startLimit, say, connection.Options.Time);
         _queue = new(connection, nodes);
+        _group = new(connection, nodes, _queue);
         _writer = new(_queue, _time);
         _consumer = new(_queue, nodes, _time, say);
         _wait = new(_time);
@@ -40,12 +43,14 @@ internal sealed class FailoverDrill
         var info = await Measured(new RocketMQAdmin(_connection).GetClusterInfoAsync(token)).ConfigureAwait(false);
         if (info.BrokerAddrTable.GetValueOrDefault(_nodes.Group)?.MasterAddress is null)
             throw new DrillException($"{_nodes.Group} has no master or leader; start its nodes first");
+        await Measured(_group.DemandSurvivorsAsync(token)).ConfigureAwait(false);
         try
         {
             return await Measured(MeasureAsync(token)).ConfigureAwait(false);
         }
         finally
         {
+            await _nodes.CleanUpAsync(token.IsCancellationRequested).ConfigureAwait(false);
             await RemoveAsync().ConfigureAwait(false);
         }
 
@@ -66,20 +71,20 @@ internal sealed class FailoverDrill
     {
         _say($"sending numbered messages to {_nodes.Group} on the topic {_queue.Name}; a consumer group reads the first ones and stops");
         await _queue.CreateAsync(token).ConfigureAwait(false);
-        await WhileWritingAsync(() => AwaitBatchAsync(ForRequests, token)).ConfigureAwait(false);
-        var (leader, setup) = await LeaderAsync(token).ConfigureAwait(false);
-        var promise = GroupPromise.Of(setup, _nodes.Addresses.Count);
-        await DemandSurvivorsAsync(leader, promise, token).ConfigureAwait(false);
-        await _consumer.ConsumeAndStopAsync(leader, setup, promise, token).ConfigureAwait(false);
+        var look = await WhileWritingAsync(() => DemandSurvivorsAsync(token)).ConfigureAwait(false);
+        foreach (var fault in look.Faults) _say($"{fault.Finding.Message}; {_nodes.Group} has enough other replicas");
+        await _consumer.ConsumeAndStopAsync(look, token).ConfigureAwait(false);
+        await _nodes.PrepareAsync(await _group.LeaderAsync(token).ConfigureAwait(false), token).ConfigureAwait(false);
 
-        DrillVerdict? verdict = null;
-        await WhileWritingAsync(async () => verdict = await FailOverAsync(promise, token).ConfigureAwait(false)).ConfigureAwait(false);
+        var verdict = await WhileWritingAsync(() => FailOverAsync(token)).ConfigureAwait(false);
 
         var acknowledged = _writer.Receipts.Select(static receipt => receipt.Number).ToList();
-        (leader, _) = await LeaderAsync(token).ConfigureAwait(false);
+        var leader = await _group.LeaderAsync(token).ConfigureAwait(false);
         var delivered = await _consumer.ReadAllAsync(leader, acknowledged, token).ConfigureAwait(false);
-        return verdict! with
+        return verdict with
         {
+            Damage = await WhyWeakerAsync(verdict.Before, token).ConfigureAwait(false)
+                ?? await _nodes.WhyNotRestoredAsync(token).ConfigureAwait(false),
             Acknowledged = acknowledged.Count,
             Lost = acknowledged.Except(delivered).Count(),
             Repeated = delivered.Count - delivered.Distinct().Count(),
@@ -89,24 +94,15 @@ internal sealed class FailoverDrill
     }
 
     /// <summary>Returns when the stopped node is back, and the group acknowledges messages.</summary>
-    private async Task<DrillVerdict> FailOverAsync(GroupPromise promise, CancellationToken token)
+    private async Task<DrillVerdict> FailOverAsync(CancellationToken token)
     {
-        await AwaitBatchAsync(ForRequests, token).ConfigureAwait(false);
         // The group may have lost a node, or elected another leader, during the wait for the replicas.
-        var (leader, setup) = await LeaderAsync(token).ConfigureAwait(false);
-        await DemandSurvivorsAsync(leader, promise, token).ConfigureAwait(false);
+        var look = await DemandSurvivorsAsync(token).ConfigureAwait(false);
+        var leader = look.Leader.Name;
         token.ThrowIfCancellationRequested();
 
-        _say($"stopping the {promise.Role} {leader}");
-        var verdict = new DrillVerdict
-        {
-            Group = _nodes.Group,
-            Promise = promise,
-            Stopped = leader,
-            StopVerb = _nodes.StopVerb,
-            IsRepaired = OffsetsRepairState.IsAppliedIn(setup.Settings),
-            Release = setup.Release,
-        };
+        _say($"stopping the {look.Promise.Role} {leader}");
+        var verdict = new DrillVerdict(look, _nodes.StopVerb);
         var stopBegan = _time.GetTimestamp();
         long stopEnded;
         try
@@ -123,7 +119,7 @@ internal sealed class FailoverDrill
             await _wait.DemandAsync(() => WhyNotBackAsync(leader), _startLimit, $"{leader} isn't back", default).ConfigureAwait(false);
         }
 
-        await AwaitBatchAsync(_startLimit, token).ConfigureAwait(false);
+        if (await WhyNoBatchAsync(_startLimit, token).ConfigureAwait(false) is { } why) throw new DrillException(why);
         return verdict with { Pause = _writer.PauseAround(stopBegan, stopEnded) };
     }
 
@@ -136,10 +132,10 @@ internal sealed class FailoverDrill
             _say($"no other node has taken over after {ForElection.TotalSeconds:0} s: {why}");
 
         var listed = await _queue.RouteAsync(token).ConfigureAwait(false);
-        var replicas = _nodes.Addresses.Where(node => node.Key != verdict.Stopped && listed.Values.Contains(node.Value));
-        List<string> servers = successor is null ? [.. replicas.Select(static node => node.Key)] : [successor];
-        var unreadable = await _consumer.CountUnreadableAsync(servers, before, token).ConfigureAwait(false);
-        return verdict with { Successor = successor, Unreadable = unreadable };
+        var replicas = verdict.Before.Replicas.Copies.Where(copy => listed.Values.Contains(copy.Registered));
+        List<string> servers = successor is null ? [.. replicas.Select(static copy => copy.Name)] : [successor];
+        var unreadable = await _consumer.CountUnreadableAsync(servers, before, verdict.Promise, token).ConfigureAwait(false);
+        return verdict with { Successor = successor, Unreadable = unreadable, HasDelivered = unreadable < before.Count };
 
         async Task<string?> WhyNoSuccessorAsync()
         {
@@ -151,13 +147,13 @@ internal sealed class FailoverDrill
         }
     }
 
-    private async Task WhileWritingAsync(Func<Task> steps)
+    private async Task<T> WhileWritingAsync<T>(Func<Task<T>> steps)
     {
         using var end = new CancellationTokenSource();
         var writing = _writer.RunAsync(end.Token);
         try
         {
-            await steps().ConfigureAwait(false);
+            return await steps().ConfigureAwait(false);
         }
         finally
         {
@@ -166,31 +162,45 @@ internal sealed class FailoverDrill
         }
     }
 
-    private Task AwaitBatchAsync(TimeSpan limit, CancellationToken token)
+    /// <returns>Null when the group has acknowledged another batch.</returns>
+    private Task<string?> WhyNoBatchAsync(TimeSpan limit, CancellationToken token)
     {
         var wanted = _writer.Receipts.Count + Batch;
-        return _wait.DemandAsync(WhyNotAsync, limit, $"{_nodes.Group} doesn't acknowledge messages", token);
+        return _wait.TryAsync(() => Task.FromResult(WhyNot()), limit, token);
 
-        Task<string?> WhyNotAsync() => Task.FromResult(_writer.Receipts.Count >= wanted ? null : _writer.LastFailure);
+        string? WhyNot() => _writer.Receipts.Count >= wanted ? null : $"{_nodes.Group} doesn't acknowledge messages: {_writer.LastFailure}";
     }
 
-    private async Task<(string Node, BrokerSetup Setup)> LeaderAsync(CancellationToken token)
+    /// <summary>Only new messages show whether a replica keeps up. One that doesn't may be why they aren't acknowledged.</summary>
+    private async Task<GroupLook> DemandSurvivorsAsync(CancellationToken token)
     {
-        var address = await _queue.MasterAsync(token).ConfigureAwait(false);
-        var node = await _queue.NodeAtAsync(address, token).ConfigureAwait(false);
-        return (node, await BrokerSetup.ReadAsync(_connection, address, token).ConfigureAwait(false));
+        var why = await WhyNoBatchAsync(ForRequests, token).ConfigureAwait(false);
+        var look = await _group.DemandSurvivorsAsync(token).ConfigureAwait(false);
+        return why is null ? look : throw new DrillException(why);
     }
 
-    /// <summary>The drill doesn't take away a group's majority.</summary>
-    private async Task DemandSurvivorsAsync(string leader, GroupPromise promise, CancellationToken token)
+    /// <summary>Waits until the group is as strong as the drill found it, so that the next drill or restart can begin.</summary>
+    /// <returns>Null when each node that kept up does so again; otherwise the fault.</returns>
+    private Task<string?> WhyWeakerAsync(GroupLook before, CancellationToken token)
     {
-        if (!promise.Elects) return;
-        var others = _nodes.Addresses.Keys.Where(node => node != leader).ToList();
-        var answers = await Task.WhenAll(others.Select(node => AnswersAsync(node, token))).ConfigureAwait(false);
-        var silent = others.Where((_, index) => !answers[index]).ToList();
-        if (others.Count - silent.Count >= promise.Survivors) return;
-        var cause = silent.Count > 0 ? $"without {string.Join(" and ", silent)}" : $"with only {_nodes.Addresses.Count} nodes";
-        throw new DrillException($"{leader} keeps running, because {_nodes.Group} would have no working leader {cause}");
+        var broken = before.Faults.SelectMany(static fault => fault.Suspects).ToList();
+        long? saidAt = null;
+        return _wait.TryAsync(WhyNotAsync, _startLimit, token);
+
+        async Task<string?> WhyNotAsync()
+        {
+            var (_, faults) = await _group.CheckAsync(token).ConfigureAwait(false);
+            var why = faults.Find(fault => fault.Suspects.Count == 0 || fault.Suspects.Except(broken).Any())?.Finding.Message;
+            if (why is null) return null;
+            if (saidAt is null || _time.GetElapsedTime(saidAt.Value) > ForRequests)
+            {
+                _say("waiting for the replicas: " + why);
+                saidAt = _time.GetTimestamp();
+            }
+
+            await Task.Delay(BetweenChecks, _time, token).ConfigureAwait(false);
+            return why;
+        }
     }
 
     private async Task<bool> AnswersAsync(string node, CancellationToken token) =>
@@ -208,7 +218,7 @@ internal sealed class FailoverDrill
         await AskAsync(node, default).ConfigureAwait(false);
         var listed = await _queue.RouteAsync(default).ConfigureAwait(false);
         if (listed.Values.Contains(_nodes.Addresses[node])) return null;
-        var (leader, _) = await LeaderAsync(default).ConfigureAwait(false);
+        var leader = await _group.LeaderAsync(default).ConfigureAwait(false);
         return leader == node ? null : "the name servers don't list it";
     }
 

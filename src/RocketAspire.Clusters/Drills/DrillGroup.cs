@@ -1,0 +1,87 @@
+using RocketAspire.Client;
+using RocketAspire.Clusters.Doctor.Replication;
+using RocketAspire.Clusters.Topology;
+using RocketAspire.Operations;
+using RocketAspire.Protocol.Config;
+
+namespace RocketAspire.Clusters.Drills;
+
+/// <summary>One look at the drilled group.</summary>
+/// <param name="Replicas">The leader, and the replicas that keep up.</param>
+/// <param name="Faults">What is wrong with the others.</param>
+internal sealed record GroupLook(ReplicaGroup Replicas, IReadOnlyList<ReplicationFault> Faults, GroupPromise Promise)
+{
+    public ReplicaNode Leader => Replicas.Leader;
+}
+
+/// <summary>Finds out which node leads the drilled group, and whether the group can do without it.</summary>
+internal sealed class DrillGroup(RocketMQConnection connection, IDrillNodes nodes, DrillQueue queue)
+{
+    private readonly RocketMQAdmin _admin = new(connection);
+
+    /// <exception cref="OperationException">The name servers list none.</exception>
+    public async Task<string> LeaderAsync(CancellationToken token)
+    {
+        var info = await _admin.GetClusterInfoAsync(token).ConfigureAwait(false);
+        var address = info.BrokerAddrTable.GetValueOrDefault(nodes.Group)?.MasterAddress
+            ?? throw new OperationException(Refusals.NoMaster, nodes.Group);
+        return await queue.NodeAtAsync(address, token).ConfigureAwait(false);
+    }
+
+    /// <exception cref="DrillException">The group would be left without a majority, or without a slave.</exception>
+    public async Task<GroupLook> DemandSurvivorsAsync(CancellationToken token)
+    {
+        var (replicas, faults) = await CheckAsync(token).ConfigureAwait(false);
+        var controllers = await ControllersAsync(replicas.Leader, token).ConfigureAwait(false);
+        var electsUnclean = controllers.Exists(static one => TableSettings.IsOn(one.Get("enableElectUncleanMaster") ?? ""));
+        var look = new GroupLook(replicas, faults, GroupPromise.Of(replicas, nodes.Addresses.Count, electsUnclean));
+        return WhyNotSpared(look) is { } why ? throw DrillException.Keeps(look.Leader.Name, why) : look;
+    }
+
+    /// <returns>The leader with the replicas that keep up, and the faults of the others.</returns>
+    public async Task<(ReplicaGroup Replicas, List<ReplicationFault> Faults)> CheckAsync(CancellationToken token)
+    {
+        var leader = await ReadAsync(await LeaderAsync(token).ConfigureAwait(false), token).ConfigureAwait(false);
+        var others = nodes.Addresses.Keys.Where(node => node != leader.Name).ToList();
+        var answers = await Task.WhenAll(others.Select(node => NodeAnswer.OfAsync(ReadAsync(node, token)))).ConfigureAwait(false);
+        var faults = others.Where((_, index) => answers[index].Value is null)
+            .Select(static node => ReplicationFault.Broken($"{node} doesn't answer", "start it, or look at its log", node)).ToList();
+        var group = new ReplicaGroup(leader, [.. answers.Select(static one => one.Value).OfType<ReplicaNode>()], faults.Count == 0);
+        faults.AddRange(await new LogCheck(connection, token).RunAsync(group).ConfigureAwait(false));
+        var keepingUp = group.Copies.Where(copy => !faults.Exists(fault => fault.Suspects.Contains(copy.Name)));
+        return (group with { Copies = [.. keepingUp] }, faults);
+    }
+
+    private string? WhyNotSpared(GroupLook look)
+    {
+        if (look.Faults.FirstOrDefault(static fault => fault.Suspects.Count == 0) is { } ofLeader) return Describe(ofLeader);
+        if (look.Replicas.Copies.Count >= look.Promise.Survivors) return null;
+        var loss = $"{nodes.Group} would have no working {(look.Promise.Elects ? "leader" : "node")}";
+        if (nodes.Addresses.Count <= look.Promise.Survivors) return $"{loss} with only {nodes.Addresses.Count} nodes";
+        var broken = string.Join(" and ", look.Faults.SelectMany(static fault => fault.Suspects));
+        return $"{loss} without {broken}. Repair {broken} first: {string.Join("; ", look.Faults.Select(Describe))}";
+
+        static string Describe(ReplicationFault fault) => $"{fault.Finding.Message} ({fault.Finding.NextStep})";
+    }
+
+    /// <summary>The settings of the name servers that answer and have a controller.</summary>
+    private async Task<List<PropertiesFile>> ControllersAsync(ReplicaNode leader, CancellationToken token)
+    {
+        if (!leader.Node.IsControlled) return [];
+        var answers = await Task.WhenAll(connection.Options.NameServers
+            .Select(address => NodeAnswer.OfAsync(_admin.NameServers.GetConfigAsync(address, token)))).ConfigureAwait(false);
+        var settings = answers.Where(static one => one.Value is not null).Select(static one => PropertiesFile.From(one.Value!));
+        return [.. settings.Where(static one => ControllerRules.AddressOf(one) is not null)];
+    }
+
+    private async Task<ReplicaNode> ReadAsync(string node, CancellationToken token)
+    {
+        var address = nodes.Addresses[node];
+        var setup = await BrokerSetup.ReadAsync(connection, address, token).ConfigureAwait(false);
+        var runtime = await BrokerRuntime.ReadAsync(connection, address, token).ConfigureAwait(false);
+        return new(new(node, address[..address.LastIndexOf(':')], PropertiesFile.From(setup.Settings)), address, address, runtime)
+        {
+            IsRepaired = OffsetsRepairState.IsAppliedIn(setup.Settings),
+        };
+    }
+}

@@ -1,0 +1,67 @@
+using System.CommandLine;
+using RocketAspire.Tool.Deployments;
+using RocketAspire.Tool.Operations;
+
+namespace RocketAspire.Tool.Commands;
+
+/// <summary>The options of the commands that stop a node of a published cluster: <c>restart</c> and <c>drill</c>.</summary>
+internal sealed class RestartOptions
+{
+    private static readonly TimeSpan LongestTimer = TimeSpan.FromDays(30);
+
+    private readonly Option<bool> _close = new("--close-topics")
+    {
+        Description = "Send producers to the other groups while one restarts; this moves sharding keys on topics not marked as ordered",
+    };
+
+    private readonly Option<string?> _poll = new("--route-poll")
+    {
+        Description = "How long clients keep a route; the command waits for that between groups (default: 30s, with a proxy 50s)",
+        HelpName = "TIME",
+    };
+
+    private readonly Option<string?> _wait = new("--wait")
+    {
+        Description = "How long a node may take to restart, and then to catch up (default: 10m)",
+        HelpName = "TIME",
+    };
+
+    private readonly Option<string?> _with = DeploymentCommands.With();
+
+    private readonly Option<string?> _prefix = new("--prefix")
+    {
+        Description = "The PREFIX of install.sh on the hosts; {host} is the address",
+        HelpName = "DIR",
+    };
+
+    public void AddTo(Command command)
+    {
+        foreach (var option in (Option[])[_close, _poll, _wait, _with, _prefix]) command.Add(option);
+    }
+
+    /// <exception cref="ToolException">The folder has no cluster, or only the record of an adoption.</exception>
+    public Deployment Open(ParseResult line, string folder)
+    {
+        var deployment = Deployment.Open(folder, line.GetValue(_with), LimitOf(line), line.GetValue(_prefix));
+        if (deployment.Record.Active.All(static node => node.Revision is not null)) return deployment;
+        deployment.Dispose();
+        throw ToolException.WrongArgument("the folder has no files for a restart yet; publish into it first");
+    }
+
+    public RestartSettings Read(ParseResult line, Deployment deployment) => new(LimitOf(line))
+    {
+        RoutePoll = DurationOf(line, _poll) ?? RoutePolls.UsualPeriod(deployment.Record),
+        ClosesTopics = line.GetValue(_close),
+    };
+
+    /// <summary>A number without a unit counts seconds, as with <c>--timeout</c>.</summary>
+    private static TimeSpan? DurationOf(ParseResult line, Option<string?> option)
+    {
+        if (line.GetValue(option) is not { } text) return null;
+        var duration = TimeText.TryDuration(text) ?? TimeText.TryDuration(text + "s")
+            ?? throw ToolException.WrongArgument($"{option.Name}: '{text}' is not allowed; allowed: a time such as 90s or 1h");
+        return duration < LongestTimer ? duration : LongestTimer;
+    }
+
+    private TimeSpan LimitOf(ParseResult line) => DurationOf(line, _wait) ?? TimeSpan.FromMinutes(10);
+}

@@ -1,0 +1,99 @@
+using RocketAspire.Clusters.Doctor.Replication;
+
+namespace RocketAspire.Tool.Deployments;
+
+/// <summary>An offset that a consumer group has reached on a slave, and that the master lacks.</summary>
+internal readonly record struct SlaveOffset(OffsetKey Key, long AtMaster, long AtSlave);
+
+/// <summary>
+/// Decides from readings of a master and its slaves which offsets the master should get back. In doubt the master keeps its own, because
+/// that repeats messages and skips none.
+/// </summary>
+internal sealed class SlaveProgress
+{
+    private readonly Lock _gate = new();
+    private readonly Dictionary<OffsetKey, long> _master;
+
+    /// <summary>The highest values, because a slave replaces its offsets with those of a master that has returned.</summary>
+    private readonly Dictionary<OffsetKey, long> _slaves = [];
+
+    /// <summary>The queues in which a slave's offset has grown since the handover.</summary>
+    private readonly HashSet<OffsetKey> _advanced = [];
+
+    /// <summary>The queues in which the master's offset has changed since a slave's last progress.</summary>
+    private readonly HashSet<OffsetKey> _changed = [];
+
+    /// <summary>The queues whose offsets the master keeps, whatever the slaves report.</summary>
+    private readonly HashSet<OffsetKey> _kept = [];
+
+    /// <summary>The groups that were committing to the master, and so may have done it once more after its last reading.</summary>
+    private readonly HashSet<string> _committing = [];
+    private bool _wasAway;
+
+    /// <summary>Takes the offsets as they are at the handover.</summary>
+    public SlaveProgress(IReadOnlyDictionary<OffsetKey, long> master, IEnumerable<IReadOnlyDictionary<OffsetKey, long>> slaves)
+    {
+        _master = new(master);
+        foreach (var offsets in slaves) NoteSlave(offsets);
+        _advanced.Clear();
+    }
+
+    /// <summary>What the master should get now.</summary>
+    public List<SlaveOffset> Due => AheadOfMaster(_advanced.Except(_changed).Except(_kept));
+
+    /// <summary>All progress that the master lacks, also where it keeps its own offset.</summary>
+    public List<SlaveOffset> Lacking => AheadOfMaster(_advanced);
+
+    public void NoteSlave(IReadOnlyDictionary<OffsetKey, long> offsets)
+    {
+        lock (_gate)
+        {
+            foreach (var (key, offset) in offsets.Where(one => one.Key.IsOfApplication && one.Value > _slaves.GetValueOrDefault(one.Key)))
+            {
+                _slaves[key] = offset;
+                _advanced.Add(key);
+                _changed.Remove(key);
+            }
+        }
+    }
+
+    /// <param name="offsets">Null when the master hasn't answered.</param>
+    public void NoteMaster(IReadOnlyDictionary<OffsetKey, long>? offsets)
+    {
+        lock (_gate)
+        {
+            foreach (var key in offsets?.Keys.Union(_master.Keys).ToList() ?? [])
+            {
+                var (before, now) = (_master.GetValueOrDefault(key, -1), offsets!.GetValueOrDefault(key, -1));
+                if (now == before) continue;
+                _master[key] = now;
+                // A reset or a deletion.
+                if (now < before) _kept.Add(key);
+                var isLastCommit = _wasAway && _committing.Contains(key.Group);
+                if (!isLastCommit) _changed.Add(key);
+                if (!_wasAway) _committing.Add(key.Group);
+            }
+
+            _wasAway = offsets is null;
+        }
+    }
+
+    public void NoteCopied(SlaveOffset offset)
+    {
+        lock (_gate) _master[offset.Key] = offset.AtSlave;
+    }
+
+    public void LeaveToMaster(OffsetKey key)
+    {
+        lock (_gate) _kept.Add(key);
+    }
+
+    private List<SlaveOffset> AheadOfMaster(IEnumerable<OffsetKey> keys)
+    {
+        lock (_gate)
+        {
+            var all = keys.Select(key => new SlaveOffset(key, Math.Max(0, _master.GetValueOrDefault(key)), _slaves[key]));
+            return [.. all.Where(static one => one.AtSlave > one.AtMaster)];
+        }
+    }
+}
