@@ -26,6 +26,22 @@ internal static class ClusterCommands
         yield return Command("Restart", "ArrowCounterclockwise", "Stops all nodes and starts them with their data.", cluster.RestartAsync,
             $"{name} is ready again.", NodeStates.IsRunning);
 
+        foreach (var command in OfGroups(cluster))
+        {
+            if (cluster.Groups is not [var only])
+            {
+                yield return command;
+                continue;
+            }
+
+            // The dashboard opens a dialog for any argument, and Aspire refuses a program's argument that the command lacks.
+            yield return command with { Visibility = ResourceCommandVisibility.Api };
+            yield return command with { Name = $"{command.Name}-{only}", Arguments = [], Visibility = ResourceCommandVisibility.UI };
+        }
+    }
+
+    private static IEnumerable<NodeCommand> OfGroups(RocketMQClusterHandle cluster)
+    {
         var groups = cluster.Groups;
         var group = CommandArguments.Choice("group", "Group", "The broker group.", [.. groups.Select(static (one, i) => (one, one, i))]);
         yield return new("kill-leader", "Kill leader", "Kills the leader or the master of a broker group.", async context =>
