@@ -54,14 +54,20 @@ internal sealed class DrillConsumer(DrillQueue queue, IDrillNodes nodes, TimePro
     public async Task<int> CountUnreadableAsync(
         IReadOnlyList<string> servers, IReadOnlyList<int> expected, GroupPromise promise, CancellationToken token)
     {
-        // A busy machine must not look like a broken promise.
-        var limit = promise.IsComplete ? 2 * ForRequests : ForIndex;
-        var readings = await Task.WhenAll(servers.Select(node => ReadAsync(node, expected, limit, token))).ConfigureAwait(false);
+        var readings = await Task.WhenAll(servers.Select(ReadPromisedAsync)).ConfigureAwait(false);
         HasAskedReplica = readings.Any(static reading => reading.Offset is not null);
         if (servers.Count == 0) say($"the name servers list no other node of {nodes.Group} for consumers");
         foreach (var (node, reading) in servers.Zip(readings).Where(static pair => pair.Second.WhyNot is not null))
             say($"{node} doesn't deliver all messages: {reading.WhyNot}");
         return expected.Except(readings.SelectMany(static reading => reading.Numbers ?? [])).Count();
+
+        // A busy machine must not look like a broken promise.
+        async Task<(List<int>? Numbers, long? Offset, string? WhyNot)> ReadPromisedAsync(string node)
+        {
+            var first = await ReadAsync(node, expected, ForIndex, token).ConfigureAwait(false);
+            var isEnough = promise.IsComplete ? first.WhyNot is null : !promise.Delivers || first.Numbers is [_, ..];
+            return isEnough ? first : await ReadAsync(node, expected, 2 * ForRequests, token).ConfigureAwait(false);
+        }
     }
 
     /// <summary>Reads from the node that leads after the outage, and checks its offset.</summary>

@@ -48,17 +48,19 @@ internal sealed class DrillGroup(RocketMQConnection connection, IDrillNodes node
             .Select(static node => ReplicationFault.Broken($"{node} doesn't answer", "start it, or look at its log", node)).ToList();
         var group = new ReplicaGroup(leader, [.. answers.Select(static one => one.Value).OfType<ReplicaNode>()], faults.Count == 0);
         faults.AddRange(await new LogCheck(connection, token).RunAsync(group).ConfigureAwait(false));
-        var keepingUp = group.Copies.Where(copy => !faults.Exists(fault => fault.Suspects.Contains(copy.Name)));
+        var keepingUp = group.Copies.Where(copy => !faults.Exists(fault => fault.Sound == 0 && fault.Suspects.Contains(copy.Name)));
         return (group with { Copies = [.. keepingUp] }, faults);
     }
 
     private string? WhyNotSpared(GroupLook look)
     {
         if (look.Faults.FirstOrDefault(static fault => fault.Suspects.Count == 0) is { } ofLeader) return Describe(ofLeader);
-        if (look.Replicas.Copies.Count >= look.Promise.Survivors) return null;
+        var sound = look.Faults.FirstOrDefault(static fault => fault.Sound > 0)?.Sound ?? look.Replicas.Copies.Count;
+        if (sound >= look.Promise.Survivors) return null;
         var loss = $"{nodes.Group} would have no working {(look.Promise.Elects ? "leader" : "node")}";
         if (nodes.Addresses.Count <= look.Promise.Survivors) return $"{loss} with only {nodes.Addresses.Count} nodes";
-        var broken = string.Join(" and ", look.Faults.SelectMany(static fault => fault.Suspects));
+        var suspects = look.Faults.Select(static fault => string.Join(fault.Sound > 0 ? " or " : " and ", fault.Suspects));
+        var broken = string.Join(" and ", suspects);
         return $"{loss} without {broken}. Repair {broken} first: {string.Join("; ", look.Faults.Select(Describe))}";
 
         static string Describe(ReplicationFault fault) => $"{fault.Finding.Message} ({fault.Finding.NextStep})";

@@ -31,15 +31,17 @@ internal sealed record GroupPromise(string Text, int Survivors)
         if (!leader.Node.HasElectedMaster) return OfSlaves(group);
         if (!leader.Node.IsControlled) return Election("a majority elects a leader that has each acknowledged message", majority, true);
 
-        const string Appointed = "the controllers appoint a replica that is in sync";
-        // The engine elects by majority also in controller mode. Apache's new master takes no messages with too few replicas.
-        if (leader.Runtime.DeclaresCapabilities) return Election(Appointed, majority, true);
         var settings = leader.Node.Settings;
         var (waitsForAll, least) = (settings.Get(BrokerConf.AllAckInSyncStateSet), settings.Get(BrokerConf.MinInSyncReplicas));
-        var survivors = waitsForAll ? least : Math.Max(least, settings.Get(BrokerConf.InSyncReplicas));
-        var risk = electsUnclean ? "with enableElectUncleanMaster=true" : waitsForAll ? null : "without allAckInSyncStateSet=true";
+        // The engine elects by majority also in controller mode. Apache's new master takes no messages with too few replicas.
+        var survivors = leader.Runtime.DeclaresCapabilities ? majority
+            : waitsForAll ? least
+            : Math.Max(least, settings.Get(BrokerConf.InSyncReplicas));
+        var risk = electsUnclean ? "with enableElectUncleanMaster=true"
+            : waitsForAll || leader.Runtime.DeclaresCapabilities ? null
+            : "without allAckInSyncStateSet=true";
         return risk is null
-            ? Election(Appointed, survivors, true)
+            ? Election("the controllers appoint a replica that is in sync", survivors, true)
             : Election($"the controllers appoint a replica, which may lack acknowledged messages {risk}", survivors, false);
     }
 

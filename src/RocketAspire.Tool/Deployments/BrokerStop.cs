@@ -18,8 +18,8 @@ internal sealed class BrokerStop(Deployment deployment, RoutePolls polls, Limite
     /// <summary>What the broker that restarts now had before its stop.</summary>
     private FormerOffsets? _former;
 
-    /// <summary>False for a drill, which measures the election.</summary>
-    public bool HandsOverLead { get; init; } = true;
+    /// <summary>A drill has checked the replicas with its own messages, and hands over no role, to measure the election.</summary>
+    public bool IsDrill { get; init; }
 
     /// <inheritdoc cref="FormerOffsets.CheckStartAsync"/>
     public Task CheckStartAsync(RunningCluster cluster, CancellationToken token) =>
@@ -54,7 +54,11 @@ internal sealed class BrokerStop(Deployment deployment, RoutePolls polls, Limite
         foreach (var offsets in _returns)
         {
             await using (offsets.ConfigureAwait(false))
-                await limited.TryAsync(offsets.WhyNotCopiedAsync, offsets.Master, default).ConfigureAwait(false);
+            {
+                if (!offsets.HasEnded) await limited.TryAsync(offsets.WhyNotCopiedAsync, offsets.Master, default).ConfigureAwait(false);
+                if (offsets.AwaitsConsumers) say($"a group that stops before it has returned to {offsets.Master} may repeat messages");
+            }
+
             offsets.Report(say);
         }
 
@@ -73,6 +77,9 @@ internal sealed class BrokerStop(Deployment deployment, RoutePolls polls, Limite
             if (unknownTables is not null) return unknownTables;
         }
 
+        var behind = IsDrill ? null : await TestMessage.WhyNotCopiedAsync(cluster, next, token).ConfigureAwait(false);
+        if (behind is not null) return behind;
+
         var queries = new BrokerQueries(cluster.Session.Connection, token);
         var offsets = await NodeAnswer.OfAsync(queries.OffsetsAsync(next.Address)).ConfigureAwait(false);
         if (offsets.Value is null) return $"{next.Name} doesn't tell its consumer offsets: {offsets.WhyNot}";
@@ -82,7 +89,7 @@ internal sealed class BrokerStop(Deployment deployment, RoutePolls polls, Limite
             if (leads) notCopied ??= await WatchSlavesAsync(cluster, group, offsets.Value, token).ConfigureAwait(false);
             if (notCopied is not null) return notCopied;
             var isHandedOver = false;
-            if (leads && HandsOverLead) isHandedOver = await HandOverAsync(cluster, group, token).ConfigureAwait(false);
+            if (leads && !IsDrill) isHandedOver = await HandOverAsync(cluster, group, token).ConfigureAwait(false);
             if (GroupPause.IsCausedBy(next.Name, group))
                 say("expect on open topics: " + GroupPause.Describe(next.Name, group, isHandedOver, polls.Period));
         }
@@ -124,7 +131,10 @@ internal sealed class BrokerStop(Deployment deployment, RoutePolls polls, Limite
         var slaves = await NodeAnswer.OfAsync(Task.WhenAll(group.Copies.Select(copy => queries.OffsetsAsync(copy.Address))))
             .ConfigureAwait(false);
         if (slaves.Value is null) return $"a slave of {group.Name} doesn't tell its consumer offsets: {slaves.WhyNot}";
-        _returning = new(deployment, connection.Options, group, new(ofMaster, slaves.Value));
+        var groups = ofMaster.Keys.Where(static key => key.IsOfApplication).Select(static key => key.Group).Distinct();
+        var connected = await NodeAnswer.OfAsync(queries.ConnectedAsync(group.Leader.Address, [.. groups])).ConfigureAwait(false);
+        if (connected.Value is null) return $"{group.Leader.Name} doesn't tell its consumers: {connected.WhyNot}";
+        _returning = new(deployment, connection.Options, group, new(ofMaster, slaves.Value, connected.Value));
         _returns.Add(_returning);
         return null;
     }

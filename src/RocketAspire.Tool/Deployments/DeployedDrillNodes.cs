@@ -27,7 +27,7 @@ internal sealed class DeployedDrillNodes : IDrillNodes
         var polls = new RoutePolls(settings.RoutePoll, time);
         _wait = new(settings.Limit, time, say);
         _routes = new(polls, settings.ClosesTopics, _wait, time, say);
-        _stop = new(deployment, polls, _wait, say) { HandsOverLead = false };
+        _stop = new(deployment, polls, _wait, say) { IsDrill = true };
         _addresses = cluster.Nodes.Where(one => one.Node.Group == group).ToDictionary(static one => one.Name, AddressOf);
     }
 
@@ -42,17 +42,11 @@ internal sealed class DeployedDrillNodes : IDrillNodes
         while (true)
         {
             var replicas = await LookAgainAsync(node, token).ConfigureAwait(false);
+            if (await WhyNoElectionAsync(replicas, token).ConfigureAwait(false) is { } gap) throw DrillException.Keeps(node, gap);
             var (why, remaining) = await _routes.PrepareAsync(_cluster, Running(node), token).ConfigureAwait(false);
             if (why is not null) throw DrillException.Keeps(node, why);
-            if (remaining > TimeSpan.Zero)
-            {
-                await _routes.AwaitPollsAsync(node, remaining, token).ConfigureAwait(false);
-                continue;
-            }
-
-            // The stop judges what is still missing. This wait only comes first, so that the drill's last check is recent.
-            await TableCopies.AwaitAsync(_cluster, replicas, _wait, token).ConfigureAwait(false);
-            return;
+            if (remaining == TimeSpan.Zero) return;
+            await _routes.AwaitPollsAsync(node, remaining, token).ConfigureAwait(false);
         }
     }
 
@@ -131,6 +125,15 @@ internal sealed class DeployedDrillNodes : IDrillNodes
         if (!replicas.Leader.Node.IsControlled || !LeadHandover.IsNeeded(replicas)) return replicas;
         var controller = await new LeadHandover(_deployment, _cluster, replicas, token).LeadingControllerAsync().ConfigureAwait(false);
         return controller is null ? throw DrillException.Keeps(node, "no controller leads") : replicas;
+    }
+
+    /// <summary>Any follower that runs may become the leader, and its tables then replace those of all other nodes.</summary>
+    private async Task<string?> WhyNoElectionAsync(ReplicaGroup replicas, CancellationToken token)
+    {
+        if (!replicas.Leader.Node.HasElectedMaster) return null;
+        var faults = await new LogCheck(_cluster.Session.Connection, token).RunAsync(replicas).ConfigureAwait(false);
+        if (faults.FirstOrDefault() is { } fault) return fault.Finding.Message;
+        return await TableCopies.AwaitAsync(_cluster, replicas, _wait, token).ConfigureAwait(false);
     }
 
     private async Task<string?> WhyNotRunningAsync(string node, CancellationToken token)

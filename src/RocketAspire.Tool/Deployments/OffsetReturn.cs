@@ -45,14 +45,16 @@ internal sealed class OffsetReturn : IAsyncDisposable
         _connection = new(options);
         _admin = new(_connection);
         _end = new(Timeout.InfiniteTimeSpan, options.Time);
-        var slaves = group.Copies.Select(slave => RepeatAsync(() => ReadAsync(slave)));
-        _watching = Task.WhenAll(slaves.Append(RepeatAsync(WriteAsync)));
+        _watching = WatchAsync();
     }
 
     public string Master => _group.Leader.Name;
 
-    /// <summary>Whether consumers have used a slave, and may not have returned to the master yet.</summary>
-    public bool AwaitsConsumers => !_copied.IsEmpty && !_end.IsCancellationRequested;
+    /// <summary>After the end, a slave's offsets are only its copies of the master's, and must not go back.</summary>
+    public bool HasEnded => _end.IsCancellationRequested;
+
+    /// <summary>Whether consumers may still read from a slave.</summary>
+    public bool AwaitsConsumers => _progress.HasConsumers && !HasEnded;
 
     /// <summary>Ends <paramref name="forClients"/> from now. The master is in the routes again.</summary>
     public void EndAfter(TimeSpan forClients) => _end.CancelAfter(forClients);
@@ -91,6 +93,13 @@ internal sealed class OffsetReturn : IAsyncDisposable
         await _connection.DisposeAsync().ConfigureAwait(false);
         _writing.Dispose();
         _end.Dispose();
+    }
+
+    private async Task WatchAsync()
+    {
+        var slaves = _group.Copies.Select(slave => RepeatAsync(() => ReadAsync(slave)));
+        await Task.WhenAll(slaves.Append(RepeatAsync(WriteAsync))).ConfigureAwait(false);
+        await WhyNotCopiedAsync().ConfigureAwait(false);
     }
 
     private async Task RepeatAsync(Func<Task> step)

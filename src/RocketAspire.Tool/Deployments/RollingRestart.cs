@@ -249,8 +249,7 @@ internal sealed class RollingRestart
 
         var isRunningBroker = !next.Node.IsNameServer && next.Failure is null;
         if (!isRunningBroker) return Look.Ready(next.Node);
-        var notPrepared = await TestMessage.WhyNotCopiedAsync(cluster, next, token).ConfigureAwait(false)
-            ?? await _stop.PrepareAsync(cluster, next, token).ConfigureAwait(false);
+        var notPrepared = await _stop.PrepareAsync(cluster, next, token).ConfigureAwait(false);
         return notPrepared is null ? Look.Ready(next.Node) : Look.Blocked(notPrepared);
     }
 

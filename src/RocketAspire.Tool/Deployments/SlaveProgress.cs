@@ -27,15 +27,28 @@ internal sealed class SlaveProgress
     private readonly HashSet<OffsetKey> _kept = [];
 
     /// <summary>The groups that were committing to the master, and so may have done it once more after its last reading.</summary>
-    private readonly HashSet<string> _committing = [];
+    private readonly HashSet<string> _committing;
     private bool _wasAway;
 
     /// <summary>Takes the offsets as they are at the handover.</summary>
-    public SlaveProgress(IReadOnlyDictionary<OffsetKey, long> master, IEnumerable<IReadOnlyDictionary<OffsetKey, long>> slaves)
+    /// <param name="connected">The groups that have clients at the master.</param>
+    public SlaveProgress(
+        IReadOnlyDictionary<OffsetKey, long> master, IEnumerable<IReadOnlyDictionary<OffsetKey, long>> slaves,
+        params IEnumerable<string> connected)
     {
+        _committing = [.. connected];
         _master = new(master);
         foreach (var offsets in slaves) NoteSlave(offsets);
         _advanced.Clear();
+    }
+
+    /// <summary>Whether any consumer group has been at work since the handover.</summary>
+    public bool HasConsumers
+    {
+        get
+        {
+            lock (_gate) return _committing.Count > 0 || _advanced.Count > 0;
+        }
     }
 
     /// <summary>What the master should get now.</summary>
@@ -62,7 +75,7 @@ internal sealed class SlaveProgress
     {
         lock (_gate)
         {
-            foreach (var key in offsets?.Keys.Union(_master.Keys).ToList() ?? [])
+            foreach (var key in offsets?.Keys.Union(_master.Keys).Where(static key => key.IsOfApplication).ToList() ?? [])
             {
                 var (before, now) = (_master.GetValueOrDefault(key, -1), offsets!.GetValueOrDefault(key, -1));
                 if (now == before) continue;

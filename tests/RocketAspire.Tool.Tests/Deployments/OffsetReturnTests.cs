@@ -41,6 +41,19 @@ public sealed class OffsetReturnTests
     }
 
     [Fact]
+    public void The_last_commit_of_a_connected_group_before_the_stop_is_no_change()
+    {
+        var progress = new SlaveProgress(At(10), [At(10)], Billing.Group);
+        Assert.True(progress.HasConsumers);
+
+        progress.NoteMaster(null);
+        progress.NoteSlave(At(9000));
+        progress.NoteMaster(At(12));
+
+        Assert.Equal([new(Billing, 12, 9000)], progress.Due);
+    }
+
+    [Fact]
     public void An_offset_that_the_slave_had_before_the_handover_is_no_progress()
     {
         var progress = new SlaveProgress(new Dictionary<OffsetKey, long>(), [At(50)]);

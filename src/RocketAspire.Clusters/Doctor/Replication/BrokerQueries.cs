@@ -1,4 +1,5 @@
 using RocketAspire.Client;
+using RocketAspire.Client.Admin;
 using RocketAspire.Operations;
 using RocketAspire.Protocol.Bodies;
 using RocketAspire.Protocol.Headers;
@@ -26,6 +27,20 @@ internal sealed class BrokerQueries(RocketMQConnection connection, CancellationT
         var offsets = await OffsetsAsync(address).ConfigureAwait(false);
         return new(
             offsets, TopicConfigAndVersion.Decode(topics.Span).TopicConfigTable, SubscriptionGroupAndVersion.Decode(groups.Span).Groups);
+    }
+
+    /// <summary>Those of the groups that have a client at a broker. It answers with an error for the others.</summary>
+    public async Task<List<string>> ConnectedAsync(string address, IReadOnlyList<string> groups)
+    {
+        var answers = await FewAtATime.SelectAsync(groups, IsConnectedAsync, token).ConfigureAwait(false);
+        return [.. groups.Where((_, index) => answers[index])];
+
+        async Task<bool> IsConnectedAsync(string group)
+        {
+            var header = new ConsumerGroupRequestHeader(group);
+            var request = RemotingCommand.CreateRequest(RequestCode.GetConsumerConnectionList, header.ToExtFields());
+            return (await connection.AskAsync(address, request, token).ConfigureAwait(false)).Code == ResponseCode.Success;
+        }
     }
 
     /// <summary>The offset of the next message in each queue of a topic.</summary>

@@ -91,8 +91,9 @@ internal sealed class LogCheck(RocketMQConnection connection, CancellationToken 
         {
             var status = await new RocketMQAdmin(connection).Brokers.GetHaStatusAsync(leader.Address, token).ConfigureAwait(false);
             var count = status?.Connections.Count(static one => one.InSync) ?? copies.Count;
-            return count >= copies.Count ? null : ReplicationFault.Broken(
-                $"{count} of {copies.Count} copies are in sync with {leader.Name}", "check that they reach its replication port", copies);
+            if (count >= copies.Count) return null;
+            var message = $"{count} of {copies.Count} copies are in sync with {leader.Name}";
+            return ReplicationFault.Broken(message, "check that they reach its replication port", copies) with { Sound = count };
         }
         catch (Exception e) when (NodeAnswer.IsMissing(e))
         {

@@ -8,6 +8,9 @@ internal sealed record ReplicationFault(DoctorFinding Finding, params IReadOnlyL
 {
     public const string Check = "replication";
 
+    /// <summary>How many of the suspects are sound, where a master tells only that number.</summary>
+    public int Sound { get; init; }
+
     public static ReplicationFault Broken(string message, string nextStep, params IReadOnlyList<string> suspects) =>
         new(DoctorFinding.Fail(Check, message, nextStep), suspects);
 
