@@ -38,7 +38,7 @@ public sealed class ContainerScriptsTests : IDisposable
     {
         var script = File.ReadAllText(_folder["health.sh"]);
         Assert.Equal(
-            [$"{RequestCode.GetBrokerConfig}", $"{RequestCode.GetNamesrvConfig}"],
+            [$"{RequestCode.GetBrokerClusterInfo}", $"{RequestCode.GetBrokerConfig}", $"{RequestCode.GetNamesrvConfig}"],
             Regex.Matches(script, "code=(\\d+)").Select(m => m.Groups[1].Value)
         );
     }
@@ -134,7 +134,7 @@ public sealed class ContainerScriptsTests : IDisposable
         (
             await Programs.RunAsync(
                 _folder.Path,
-                null,
+                new Dictionary<string, string> { ["HOME"] = _folder.Path },
                 "bash",
                 ["health.sh", protocol, port.ToString(CultureInfo.InvariantCulture), .. kind]
             )

@@ -13,6 +13,8 @@ shift 3
 
 # The node gets a copy of its file with the secrets, which it can also change at run time.
 if [ "$launcher" = mqbroker ]; then
+  # health.sh waits for the registration of this start.
+  date +%s >"$HOME/starting-since"
   write_settings mqbroker "$file" "$HOME/broker.properties" || exit 1
   file=$HOME/broker.properties
   carry_offsets "$file" || exit 1
