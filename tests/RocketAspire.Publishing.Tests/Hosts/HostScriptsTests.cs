@@ -155,9 +155,11 @@ public sealed class HostScriptsTests : IDisposable
         using (var held = new TcpListener(IPAddress.Loopback, Port(9876)))
         {
             held.Start();
-            const string Advice = "if that is this node, stop it the way it was started";
-            Assert.Equal((2, $"start.sh: port {Port(9876)} of namesrv-1 is taken by another process; {Advice}\n"),
-                await RunAsync("start.sh"));
+            var (status, said) = await RunAsync("start.sh");
+            Assert.Equal(2, status);
+            Assert.StartsWith($"start.sh: port {Port(9876)} of namesrv-1 is taken by another process (", said);
+            Assert.Contains($", id {Environment.ProcessId}); if that is this node, ", said);
+            Assert.Contains($"run 'kill {Environment.ProcessId}' (mqshutdown would end each node", said);
         }
 
         var store = Directory.CreateDirectory(_folder["root/data/rocketmq/broker-a/store"]).FullName;

@@ -44,6 +44,25 @@ await() {
   done
 }
 
+# The id of each process that listens on a TCP port. Only root sees those of other users.
+listeners_of() {
+  grep -hsE ":$(printf '%04X' "$1") [0-9A-F]*:0000 0A" /proc/net/tcp /proc/net/tcp6 | awk '{ print $10 }' | while read -r socket; do
+    find /proc/[0-9]*/fd -lname "socket:\[$socket\]" 2>/dev/null || true
+  done | cut -d / -f 3 | sort -un
+}
+
+# refuse_port NODE FILE PORT: says how to stop a node that was started by hand, and no other one.
+refuse_port() {
+  id=$(listeners_of "$3")
+  case $id in
+    '' | *[!0-9]*) holder="to find its ID, run as root: ss -ltnp sport = :$3, or fuser $3/tcp" id=ID ;;
+    *) holder="$(cat "/proc/$id/comm" 2>/dev/null || echo ended), id $id" ;;
+  esac
+  command=$(change_of_owner "$1" "$2")
+  die "port $3 of $1 is taken by another process ($holder); if that is this node, stop its service or run 'kill $id'" \
+    "(mqshutdown would end each node of its kind on this host)${command:+, wait for its end, and then run: $command}"
+}
+
 while read -r name launcher conf port; do
   is_wanted "$name" || continue
   ! is_left_out "$conf" || continue
@@ -51,10 +70,7 @@ while read -r name launcher conf port; do
     echo "$name runs already"
     continue
   fi
-  if listens "$port"; then
-    command=$(change_of_owner "$name" "$conf")
-    die "port $port of $name is taken by another process; if that is this node, stop it the way it was started${command:+, and then run: $command}"
-  fi
+  ! listens "$port" || refuse_port "$name" "$conf" "$port"
   # A broker that ends closes its port before its store, and Apache's brokers recover a store before they lock it.
   store=$(sed -n 's/^storePathRootDir=//p' "$etc/$conf" 2>/dev/null) || true
   if [ -f "$store/lock" ] && find /proc/[0-9]*/fd -lname "$(readlink -f "$store")/lock" 2>/dev/null | grep -q .; then
