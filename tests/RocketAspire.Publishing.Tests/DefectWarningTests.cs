@@ -1,3 +1,4 @@
+using RocketAspire.Clusters.Publishing.Adoption;
 using RocketAspire.Clusters.Publishing.Records;
 using RocketAspire.Clusters.Topology;
 using RocketAspire.Hosting.Topology;
@@ -95,6 +96,25 @@ public sealed class DefectWarningTests : IDisposable
 
         Assert.Equal(expected.Length == 0 ? 0 : 1, warnings.Count);
         Assert.All(warnings, line => Assert.Contains(expected, line));
+    }
+
+    [Theory]
+    [InlineData("dledger", "4.7.0", true, true)]
+    [InlineData("dledger", "4.8.0", true, true)]
+    [InlineData("dledger", "4.9.0", false, true)]
+    [InlineData("2m-2s-sync", "4.7.0", false, false)]
+    public void Publishing_and_adoption_name_the_defects_of_early_DLedger(string topology, string release, bool repeats, bool skipsFlush)
+    {
+        var publisher = new PlanPublisher(_folder["out"], "hosts") { Hosts = "10.0.0.1,10.0.0.2,10.0.0.3" };
+
+        var summary = publisher.Publish(ClusterPlan.Named(topology, "c")!, "image-tag=" + release);
+        var adopted = new AdoptedCluster(HandWrittenFiles.Read(_folder["out"], release));
+
+        Assert.All([summary, string.Concat(adopted.Defects)], text =>
+        {
+            Assert.Equal(repeats, text.Contains("repeats the delayed messages", StringComparison.Ordinal));
+            Assert.Equal(skipsFlush, text.Contains("even with SYNC_FLUSH", StringComparison.Ordinal));
+        });
     }
 
     private bool HasRepair() => Directory.EnumerateFiles(_folder["out"], "*", SearchOption.AllDirectories)

@@ -77,10 +77,19 @@ internal static class ReleaseDefects
             IsWarned = true,
         },
         new(
-            "4.9",
+            "4.7 to 4.9",
             ClusterTraits.DLedger,
             "Nodes acknowledge a message before they flush it to disk, even with SYNC_FLUSH.",
             "If messages must survive a power failure of the whole group, choose another topology.")
+        {
+            IsWarned = true,
+        },
+        // A follower copies delayOffset.json, but ScheduleMessageService.start loads that file only from 4.9.0 on.
+        new(
+            "before 4.9",
+            ClusterTraits.DLedger,
+            "Each new leader repeats the delayed messages and retries that other leaders delivered while it was a follower.",
+            "Use 4.9 or later. Until then, write your handlers to tolerate duplicates.")
         {
             IsWarned = true,
         },
@@ -111,7 +120,7 @@ internal static class ReleaseDefects
             "A filter with CONTAINS, STARTSWITH or ENDSWITH skips messages.",
             "Compare with = or IN. The .NET client rejects such a subscription on these brokers."),
         new(
-            "4.9",
+            "4.7 to 4.9",
             ClusterTraits.None,
             "When you delete a topic, the broker keeps the groups' offsets. If you create the topic again, groups can skip "
                 + "messages.",

@@ -95,6 +95,8 @@ internal static class AdoptCommand
         File.WriteAllText(file, RecordFile.Write(record));
         output.WriteLine($"{record.Name} is recorded in {file}:");
         foreach (var node in record.Nodes) output.WriteLine($"  {node.Name} ({node.Role}) at {node.Address}");
+        foreach (var (host, home) in record.Homes) output.WriteLine($"  {host} has RocketMQ in {home}");
+        foreach (var defect in cluster.Defects) output.WriteLine("WARNING: " + defect);
         foreach (var remark in cluster.Remarks) output.WriteLine("not expressed: " + remark);
         output.WriteLine("Put these lines into your AppHost, with using RocketAspire.Hosting.Publishing:");
         output.WriteLine($"\n{cluster.AppHostLines()}\n".ReplaceLineEndings(output.NewLine));

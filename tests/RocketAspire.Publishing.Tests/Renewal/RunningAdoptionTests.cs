@@ -14,7 +14,7 @@ public sealed class RunningAdoptionTests : IDisposable
     private const string DefaultsOf47 = "accessMessageInMemoryMaxRatio=40 bitMapLengthConsumeQueueExt=112 clientCallbackExecutorThreads=2 "
         + "clientCloseSocketIfTimeout=false clientSocketRcvBufSize=131072 endTransactionThreadPoolNums=12 fileReservedTime=72 "
         + "flushCommitLogTimed=false haListenPort=10912 heartbeatThreadPoolNums=2 processReplyMessageThreadPoolNums=20 "
-        + "pullMessageThreadPoolNums=20 queryMessageThreadPoolNums=10 registerBrokerTimeoutMills=6000 rocketmqHome=/opt/mq "
+        + "pullMessageThreadPoolNums=20 queryMessageThreadPoolNums=10 registerBrokerTimeoutMills=6000 "
         + "sendMessageThreadPoolNums=1 serverSocketSndBufSize=131072 transactionCheckInterval=60000 useTLS=false "
         + "useReentrantLockWhenPutMessage=false";
 
@@ -114,6 +114,36 @@ public sealed class RunningAdoptionTests : IDisposable
         var summary = publisher.Publish(PlanPublisher.Usual with { Groups = [.. PlanPublisher.Usual.Groups, new DLedgerGroup("c", 3)] });
 
         Assert.Contains("no node must restart", summary);
+    }
+
+    [Fact]
+    public void The_reported_home_reaches_the_installation_until_the_release_changes()
+    {
+        var adopted = Adopt(new(4, 7, 0), "rocketmqHome=/srv/rocketmq-4.7.0/", null);
+        File.WriteAllText(_folder[RecordFile.Name], RecordFile.Write(adopted.Record));
+        var publisher = new PlanPublisher(_folder.Path, "hosts") { Hosts = "10.0.0.1" };
+
+        publisher.Publish(adopted.Plan);
+        publisher.Publish(adopted.Plan);
+
+        Assert.Contains("ROCKETMQ_HOME=/srv/rocketmq-4.7.0", File.ReadAllLines(_folder["10.0.0.1/rocketmq.env"]));
+        Assert.DoesNotContain("/opt/rocketmq", File.ReadAllText(_folder["README.md"]));
+        Assert.DoesNotContain("rocketmqHome", adopted.AppHostLines() + File.ReadAllText(_folder["10.0.0.1/conf/a.properties"]));
+        publisher.Publish(adopted.Plan, "image-tag=4.9.8");
+        Assert.Contains("ROCKETMQ_HOME=/opt/rocketmq", File.ReadAllLines(_folder["10.0.0.1/rocketmq.env"]));
+    }
+
+    [Theory]
+    [InlineData("../mq")]
+    [InlineData("/opt/$(id)")]
+    public void A_home_that_a_script_would_misread_is_left_to_the_user(string home)
+    {
+        var adopted = Adopt(new(4, 7, 0), "rocketmqHome=" + home, null);
+
+        Assert.Empty(adopted.Record.Homes);
+        Assert.Contains("pass ROCKETMQ_HOME", string.Concat(adopted.Remarks));
+        var edited = RecordFile.Write(adopted.Record with { Homes = new Dictionary<string, string> { ["10.0.0.1"] = home } });
+        Assert.Throws<RocketMQSettingException>(() => RecordFile.Read(edited, "record"));
     }
 
     private static Dictionary<string, string> Pairs(string text) => text.Split(' ', StringSplitOptions.RemoveEmptyEntries)

@@ -2,6 +2,7 @@ using System.Text;
 using RocketAspire.Clusters.Publishing.Containers;
 using RocketAspire.Clusters.Publishing.Records;
 using RocketAspire.Clusters.Settings;
+using RocketAspire.Clusters.Topology;
 using RocketAspire.Hosting;
 using RocketAspire.Hosting.Publishing;
 using RocketAspire.Hosting.Topology;
@@ -36,6 +37,7 @@ internal sealed class AdoptedCluster
         {
             Release = found.Release,
             Hosts = [.. nodes.Select(static node => node.Host).Distinct()],
+            Homes = _nodes.Homes,
             Heap = heap is null ? null : Complete(heap),
         };
         var plan =
@@ -44,7 +46,8 @@ internal sealed class AdoptedCluster
         var published = PublishedCluster.Arrange(plan, request).Topology;
         foreach (var broker in published.Brokers) Compare(Record.Find(broker.Name)!, broker);
         // Refuses what the next publish would refuse.
-        PublishedCluster.Arrange(plan with { Settings = [.. _settings] }, request);
+        var adopted = PublishedCluster.Arrange(plan with { Settings = [.. _settings] }, request).Topology;
+        Defects = [.. PlannedDefects.Warnings(adopted.Abilities, PlannedDefects.TraitsOf(adopted.Brokers))];
         if (nodes.Exists(static node => node.IsNameServer && node.Settings.Get(NameServerConf.KvConfigPath.Name) is null))
         {
             found.Remarks.Add("name servers get a new file for their key-value settings; if you use those, copy "
@@ -71,6 +74,9 @@ internal sealed class AdoptedCluster
 
     /// <summary>What neither the record nor the calls express.</summary>
     public IEnumerable<string> Remarks => _found.Remarks.Distinct();
+
+    /// <summary>One line for each warned defect of the release that the brokers can meet.</summary>
+    public IReadOnlyList<string> Defects { get; }
 
     /// <summary>Statements of C#.</summary>
     public string AppHostLines()

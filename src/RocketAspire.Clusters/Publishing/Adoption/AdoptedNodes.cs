@@ -46,6 +46,9 @@ internal sealed class AdoptedNodes
     /// <summary>The keys of the brokers' secrets. Their values are in no record.</summary>
     public SortedSet<string> Secrets { get; } = new(StringComparer.Ordinal);
 
+    /// <inheritdoc cref="ClusterRecord.Homes"/>
+    public Dictionary<string, string> Homes { get; } = new(StringComparer.Ordinal);
+
     private static string ClusterOf(BrokerNode node) => node.Settings.Get(BrokerConf.BrokerClusterName);
 
     private void AddGroup(string name, List<(FoundNode Found, BrokerNode Node)> nodes)
@@ -92,7 +95,9 @@ internal sealed class AdoptedNodes
         {
             var value = found.Settings.Get(setting)!.Trim();
             var key = isNameServer ? NameServerConf.Find(setting) : BrokerConf.Find(setting);
-            if (WhyLeftOut(key, setting, value, isNameServer) is { } why)
+            if (setting == BrokerConf.RocketmqHome.Name)
+                AddHome(found.Host, value.TrimEnd('/'));
+            else if (WhyLeftOut(key, setting, value, isNameServer) is { } why)
                 _found.Remarks.Add($"{setting} {why}, and is left out");
             else if (SecretKeys.Has(setting) || SecretSettings.IsSecret(setting))
                 AddSecret(setting, value, isNameServer);
@@ -130,6 +135,22 @@ internal sealed class AdoptedNodes
         if (key.Versions == ConfVersions.Ours) return "has no effect in this file on Apache's nodes";
         if (_found.Release?.Reads(key) == false) return $"is ignored by RocketMQ {_found.Release}";
         return null;
+    }
+
+    /// <summary>Brokers are added last, so their folder wins: only their release is known.</summary>
+    private void AddHome(string host, string home)
+    {
+        const string WayOut = "pass ROCKETMQ_HOME to its install.sh";
+        if (home.Length == 0) return;
+        if (!PlainWords.IsPlainPath(home))
+        {
+            _found.Remarks.Add($"{host} has RocketMQ in '{home}', which is no plain full path; {WayOut}");
+            return;
+        }
+
+        if (Homes.TryGetValue(host, out var other) && other != home)
+            _found.Remarks.Add($"{host} has RocketMQ in {other} and in {home}, and its nodes will share one folder; to choose, {WayOut}");
+        Homes[host] = home;
     }
 
     private void AddSecret(string key, string value, bool isNameServer)

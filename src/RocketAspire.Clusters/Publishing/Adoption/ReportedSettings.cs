@@ -8,7 +8,7 @@ internal static class ReportedSettings
 {
     /// <summary>A node works these out from its installation and from other settings.</summary>
     private static readonly string[] Derived =
-        ["rocketmqHome", "brokerConfigPath", "configStorePath", "bitMapLengthConsumeQueueExt", "publishedRevision", OffsetsRepairState.Key];
+        ["brokerConfigPath", "configStorePath", "bitMapLengthConsumeQueueExt", "publishedRevision", OffsetsRepairState.Key];
 
     /// <summary>A reader of the record needs these, also with their defaults.</summary>
     private static readonly string[] Identity = ["brokerClusterName", "brokerId", "brokerRole", "listenPort"];

@@ -54,7 +54,7 @@ internal static class HostsPublisher
         yield return new($"{host}/release.txt", $"{cluster.Record.Release}\n");
         yield return new($"{host}/revisions.txt", string.Concat(nodes.Select(node =>
             $"{node.Name} {(node.IsProxy ? cluster.Record.ProxyRevision : cluster.Record.Find(node.Name)!.Revision)}\n")));
-        yield return new($"{host}/rocketmq.env", Environment(cluster.Request.Containers));
+        yield return new($"{host}/rocketmq.env", Environment(cluster.Record.HomeOf(host), cluster.Request.Containers));
         foreach (var node in nodes)
         {
             yield return new(
@@ -95,9 +95,9 @@ internal static class HostsPublisher
         return text.ToString();
     }
 
-    private static string Environment(ContainerSettings heaps) => $"""
+    private static string Environment(string home, ContainerSettings heaps) => $"""
         # Read by run-node.sh for each node of this host; install.sh keeps a line of the installed file until a publish changes it.
-        ROCKETMQ_HOME=/opt/rocketmq
+        ROCKETMQ_HOME={home}
         # Where Java is, when it isn't the javac of the PATH:
         #JAVA_HOME=/usr/lib/jvm/java-17-openjdk-amd64
 

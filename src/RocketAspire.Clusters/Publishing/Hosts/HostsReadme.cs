@@ -14,13 +14,15 @@ internal sealed class HostsReadme(Publication cluster, ClusterTopology topology,
 
     public string Write()
     {
+        var home = cluster.Record.HomeOf(nodes[0].Host);
+        var homes = nodes.All(node => cluster.Record.HomeOf(node.Host) == home) ? $"`{home}`" : "the folder that its `rocketmq.env` names";
         var text = new StringBuilder();
         Line(text, $"# {topology.ClusterName} on bare hosts");
         Line(text, $"Name servers, as clients take them: `{topology.NameServerList}`");
         Table(text, nodes);
         Line(text, $$"""
             ## Before
-            - Each host has an unpacked Apache RocketMQ ({{(_controller is null ? "4.7 or later" : "5.3 or later")}}; publish with its version as `--image-tag`) of the same version in `/opt/rocketmq`, or elsewhere with `ROCKETMQ_HOME` set for `install.sh`, and a JDK of 8 or later (RocketMQ's scripts look for `javac`).
+            - Each host has an unpacked Apache RocketMQ ({{(_controller is null ? "4.7 or later" : "5.3 or later")}}; publish with its version as `--image-tag`) of the same version in {{homes}}, or elsewhere with `ROCKETMQ_HOME` set for `install.sh`, and a JDK of 8 or later (RocketMQ's scripts look for `javac`).
             - Each store (`storePathRootDir`, by default below `/data/rocketmq`) has room for the messages of `fileReservedTime` hours; a new cluster keeps them for five days.
             - Brokers tell clients the addresses above. RocketMQ 4 has no proxy, and the scripts leave it out there.
             - The ports of each host's `firewall.txt` are open: `all` to clients and to every host, `cluster` to the hosts and to Prometheus only. For example: `awk '$2 == "all" { print $1 }' firewall.txt | xargs -I % ufw allow proto tcp from NETWORK to any port %`, with the network of your clients and hosts.
@@ -39,12 +41,12 @@ internal sealed class HostsReadme(Publication cluster, ClusterTopology topology,
             ## Checking
             `rocketmq verify .` in this folder compares the running cluster with it. With Apache's own tools{(cluster.Tls?.IsSpoken == true ? ", after `. /etc/rocketmq/tls.sh` as root" : "")}:
             ```
-            /opt/rocketmq/bin/mqadmin clusterList -n '{topology.NameServerList}'
-            /opt/rocketmq/bin/mqadmin getBrokerConfig -n '{topology.NameServerList}' -b {topology.Brokers[0].Address}
-            /opt/rocketmq/bin/mqadmin updateTopic -n '{topology.NameServerList}' -c {topology.ClusterName} -t Check
-            /opt/rocketmq/bin/mqadmin sendMessage -n '{topology.NameServerList}' -t Check -p hello
+            {home}/bin/mqadmin clusterList -n '{topology.NameServerList}'
+            {home}/bin/mqadmin getBrokerConfig -n '{topology.NameServerList}' -b {topology.Brokers[0].Address}
+            {home}/bin/mqadmin updateTopic -n '{topology.NameServerList}' -c {topology.ClusterName} -t Check
+            {home}/bin/mqadmin sendMessage -n '{topology.NameServerList}' -t Check -p hello
             ```
-            {(cluster.Secrets.Nodes is null ? "" : "These commands need an administrator's account in `/opt/rocketmq/conf/tools.yml`, as the lines `accessKey: administrator` and `secretKey: SECRET`. ")}`clusterList` must show {topology.Brokers.Length} brokers at the addresses of the table, and the same from each name server alone. `sendMessage` must say `SEND_OK`: any other status means stored but not safe.
+            {(cluster.Secrets.Nodes is null ? "" : "These commands need an administrator's account in `{home}/conf/tools.yml`, as the lines `accessKey: administrator` and `secretKey: SECRET`. ")}`clusterList` must show {topology.Brokers.Length} brokers at the addresses of the table, and the same from each name server alone. `sendMessage` must say `SEND_OK`: any other status means stored but not safe.
             """);
         Line(text, "## Notes\n" + string.Join('\n', PublishReview.Notes(cluster).Select(static line => "- " + line)));
         Line(text, """
@@ -64,6 +66,7 @@ internal sealed class HostsReadme(Publication cluster, ClusterTopology topology,
 
     public string WriteFor(string host)
     {
+        var home = cluster.Record.HomeOf(host);
         var here = nodes.Where(n => n.Host == host).ToList();
         var text = new StringBuilder();
         Line(text, $"# {host} of {topology.ClusterName}");
@@ -71,8 +74,8 @@ internal sealed class HostsReadme(Publication cluster, ClusterTopology topology,
         Table(text, here);
         Line(text, $"""
             1. Open the ports of `firewall.txt`.
-            2. Set the heaps in `rocketmq.env`, then `./install.sh` (`ROCKETMQ_HOME` says where Apache RocketMQ is, when not in `/opt/rocketmq`).
-            3. `./start.sh`, and when all hosts are started: `/opt/rocketmq/bin/mqadmin clusterList -n '{topology.NameServerList}'`
+            2. Set the heaps in `rocketmq.env`, then `./install.sh` (`ROCKETMQ_HOME` says where Apache RocketMQ is, when not in `{home}`).
+            3. `./start.sh`, and when all hosts are started: `{home}/bin/mqadmin clusterList -n '{topology.NameServerList}'`
             4. `./stop.sh` stops the nodes in the right order; `journalctl -u rocketmq-{here[^1].Name}` and `/var/lib/rocketmq/logs/rocketmqlogs` say what they do.
 
             The order over all hosts, restarts without an outage and changes are in the README.md above this folder where it was published.

@@ -39,6 +39,9 @@ internal sealed record ClusterRecord(string Name, PublishTarget Target, IReadOnl
     /// <summary>The machines, also those without a node.</summary>
     public IReadOnlyList<string> Hosts { get; init; } = [];
 
+    /// <summary>The folder of Apache's distribution on each host whose nodes have reported one at their adoption.</summary>
+    public IReadOnlyDictionary<string, string> Homes { get; init; } = new Dictionary<string, string>();
+
     /// <summary><c>host:port</c> of each proxy.</summary>
     public IReadOnlyList<string> Proxies { get; init; } = [];
 
@@ -53,6 +56,9 @@ internal sealed record ClusterRecord(string Name, PublishTarget Target, IReadOnl
 
     /// <summary>The nodes that are to run.</summary>
     public IEnumerable<RecordedNode> Active => Nodes.Where(static node => !node.IsRetired);
+
+    /// <summary>The <c>ROCKETMQ_HOME</c> of a host's first installation.</summary>
+    public string HomeOf(string host) => Homes.GetValueOrDefault(host, "/opt/rocketmq");
 
     public RecordedNode? Find(string name) => Nodes.FirstOrDefault(node => node.Name == name);
 }

@@ -11,7 +11,7 @@ namespace RocketAspire.Clusters.Publishing.Records;
 /// <summary>Reads and writes the record of a published folder.</summary>
 internal static class RecordFile
 {
-    public const string Name = "rocketmq-record.yml";
+    public const string Name = RecordedRelease.RecordName;
 
     private const string Header = """
         # The cluster that this folder deploys. The next publish, rocketmq verify and rocketmq restart read this file, so keep it
@@ -34,12 +34,13 @@ internal static class RecordFile
     private static readonly string[] Keys =
     [
         "version", "name", "kind", "release", "image", "project", "projectIsPinned", "portOffset", "hosts", "proxies", "proxyRevision",
-        "dashboard", "offsetsRepair", "heap", "brokerCpus", "proxyAddress", "secrets", "secretsRevision", "brokerSettings", "nodes",
+        "dashboard", "offsetsRepair", "heap", "brokerCpus", "proxyAddress", "secrets", "secretsRevision", "homes", "brokerSettings", "nodes",
     ];
 
     public static string Write(ClusterRecord record)
     {
         var common = record.Nodes.Where(static node => !node.IsNameServer).Select(OwnSettings).Aggregate(Enumerable.Intersect).ToList();
+        var homes = record.Hosts.Where(record.Homes.ContainsKey).Select(host => (host, (object?)record.Homes[host]));
         return Header.ReplaceLineEndings("\n") + EndAnnouncement + "\n" + Yaml.Write(Map(
             ("version", 1),
             ("name", record.Name),
@@ -50,6 +51,7 @@ internal static class RecordFile
             ("projectIsPinned", record.IsProjectPinned ? true : null),
             ("portOffset", record.PortOffset),
             ("hosts", OrNull(record.Hosts)),
+            ("homes", homes.Any() ? Map([.. homes]) : null),
             ("proxies", OrNull(record.Proxies)),
             ("proxyRevision", record.ProxyRevision),
             ("dashboard", record.HasDashboard ? true : null),
@@ -100,6 +102,7 @@ internal static class RecordFile
             IsProjectPinned = root.Truth("projectIsPinned") == true,
             PortOffset = root.Number("portOffset", 0, ushort.MaxValue) ?? 0,
             Hosts = root.Texts("hosts"),
+            Homes = ReadHomes(root),
             Proxies = root.Texts("proxies"),
             ProxyRevision = root.Text("proxyRevision"),
             HasDashboard = root.Truth("dashboard") == true,
@@ -117,6 +120,13 @@ internal static class RecordFile
         var text = root.Text("release");
         if (text is null) return null;
         return ApacheRelease.Find(text) ?? throw Unreadable(root, "release");
+    }
+
+    /// <summary>A host's scripts run these paths.</summary>
+    private static IReadOnlyDictionary<string, string> ReadHomes(YamlFields root)
+    {
+        var homes = root.Pairs("homes");
+        return homes.Values.All(PlainWords.IsPlainPath) ? homes : throw Unreadable(root, "homes");
     }
 
     private static string? ReadHeap(YamlFields root)

@@ -37,11 +37,19 @@ internal sealed class Recorder(Publication cluster)
             ProxyAddress = _request.ProxyAddress,
             PortOffset = _request.PortOffset,
             Hosts = _request.Hosts,
+            Homes = Homes(),
             Proxies = cluster.HasProxy ? [.. Proxies()] : [],
             ProxyRevision = cluster.HasProxy ? ProxyRevision() : null,
             Secrets = [.. cluster.Secrets.All.Select(static pair => pair.Name)],
             SecretsRevision = SecretsRevision(),
         };
+    }
+
+    /// <summary>The adopted folders hold the adopted release, so they don't outlast an upgrade.</summary>
+    private Dictionary<string, string> Homes()
+    {
+        var isOtherRelease = _old?.Release is { } before && before != _request.Release;
+        return _old is null || isOtherRelease ? [] : new(_old.Homes);
     }
 
     private RecordedNode Node(NodeFile node)
