@@ -8,6 +8,9 @@ namespace RocketAspire.Clusters.Lint;
 /// <summary>The rules for a broker's whole file: values without effect, and harmful combinations.</summary>
 internal static class BrokerRules
 {
+    public const string WaitsForNoSlave =
+        "SYNC_MASTER waits for no slave from 5.0 on unless inSyncReplicas=2 (with totalReplicas=2) is set too";
+
     /// <summary>Many guides give 300000 as a number of entries, but the key with the spelling "mapped" counts bytes.</summary>
     private const int EntriesOfOldGuides = 300_000;
 
@@ -54,7 +57,7 @@ internal static class BrokerRules
             yield return Warn(
                 file,
                 settings.IsSet(BrokerConf.InSyncReplicas) ? BrokerConf.InSyncReplicas : BrokerConf.BrokerRole,
-                "SYNC_MASTER waits for no slave from 5.0 on unless inSyncReplicas=2 (with totalReplicas=2) is set too"
+                WaitsForNoSlave
             );
         }
         if (role == BrokerRole.SyncMaster && inSync > Math.Max(settings.Get(BrokerConf.TotalReplicas), 1) && inSync >= 2)

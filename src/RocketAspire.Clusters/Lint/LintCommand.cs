@@ -1,4 +1,5 @@
 using System.ComponentModel;
+using RocketAspire.Clusters.Lint;
 using RocketAspire.Clusters.Settings;
 using RocketAspire.Protocol.Config;
 
@@ -78,7 +79,12 @@ public static class LintCommand
         }
 
         if (files.Count == 0) throw new RocketMQSettingException($"no file that ends in {string.Join(" or ", Endings)}");
-        return (RocketMQLint.Check([.. files.DistinctBy(f => f.Name)]), files.Count);
+        var remarks = RocketMQLint.Check([.. files.DistinctBy(f => f.Name)]);
+        return ([.. remarks.Where(Applies)], files.Count);
+
+        // Publishing adds the setting with the upgrade to a release that reads it.
+        bool Applies(LintRemark remark) => remark.Message != BrokerRules.WaitsForNoSlave
+            || RecordedRelease.Of(resolve(remark.File))?.Reads(BrokerConf.InSyncReplicas) != false;
     }
 
     /// <summary>Of a file that is too large, as much as shows it.</summary>

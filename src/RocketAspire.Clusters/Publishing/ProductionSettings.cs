@@ -18,6 +18,8 @@ internal static class ProductionSettings
 
     private const int OtherMetricsPortDistance = 500;
 
+    private const string LogPath = "storePathCommitLog";
+
     /// <summary>With these, a synchronous master acknowledges messages while its slave is gone.</summary>
     private static readonly (string Key, string Value)[] WithoutSlave =
     [
@@ -71,6 +73,7 @@ internal static class ProductionSettings
     {
         if (request.Target == PublishTarget.Hosts)
             yield return ("metricsPromExporterPort", MetricsPortOf(broker, topology).ToString(CultureInfo.InvariantCulture));
+        if (NeedsLogPath(broker, request)) yield return (LogPath, BoundSettings.ValueOf(broker.Conf, LogPath));
         if (!broker.IsSynchronousMaster) yield break;
         yield return (SharedDefaults.SlaveTimeout.Key, SharedDefaults.SlaveTimeout.Value);
         if (request.Release?.Major < 5) yield break;
@@ -78,6 +81,16 @@ internal static class ProductionSettings
         var recorded = request.Former.Record?.Find(broker.Name)?.Settings;
         var hasThem = Array.TrueForAll(WithoutSlave, pair => recorded?.Get(pair.Key) == pair.Value);
         foreach (var pair in hasThem || OneHostHitsAllGroups(topology, request) ? WithoutSlave : []) yield return pair;
+    }
+
+    /// <summary>
+    /// Early releases don't take the log's folder from the user's store, so the brokers of a host would share one log. A node that was
+    /// published without the setting has its messages in the default folder, and stays there.
+    /// </summary>
+    private static bool NeedsLogPath(BrokerNode broker, PublishRequest request)
+    {
+        var usesDefault = request.Former.Record?.Find(broker.Name) is { } recorded && recorded.Settings.Get(LogPath) is null;
+        return request.Release < ApacheDefaults.FirstWithLogInStore && broker.Conf.Get(LogPath) is null && !usesDefault;
     }
 
     /// <summary>The ports of adopted brokers can be closer to each other than those of a plan.</summary>

@@ -38,6 +38,10 @@ internal static class ProxyFile
             file["tlsTestModeEnable"] = false;
             file["tlsCertPath"] = certificate;
             file["tlsKeyPath"] = key;
+            // The names in 5.0.0.
+            file["grpcTlsTestModeEnable"] = false;
+            file["grpcTlsCertPath"] = certificate;
+            file["grpcTlsKeyPath"] = key;
         }
 
         if (metricsPort is { } port)
@@ -61,6 +65,9 @@ internal static class ProxyFile
         }
 
         if (users is not null || topology.Access is not null) file["enableAclRpcHookForClusterMode"] = true;
+        var release = topology.Abilities.Release;
+        var unread = file.Select(static pair => pair.Key).Where(name => !release.ProxyReads(name)).ToList();
+        foreach (var name in unread) file.Remove(name);
         return file.ToJsonString(Indented) + "\n";
     }
 }

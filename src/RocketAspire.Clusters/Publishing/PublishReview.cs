@@ -154,6 +154,14 @@ internal static class PublishReview
         if (cluster.HasProxy) yield return "the proxy creates no topic or group, so clients of RocketMQ 5 need declared ones";
         if (release is null) yield return "the release isn't known, so the settings are those of RocketMQ 5.3 and later (--image-tag)";
         else if (!release.Value.HasPop) yield return $"RocketMQ {release} has no proxy, delivery times, recall, pop or metrics";
+        if (cluster.HasProxy && release?.ProxyReads("remotingListenPort") == false)
+            yield return $"the proxy of RocketMQ {release} has no remoting port and no metrics";
+        if (release?.Reads(BrokerConf.SlaveTimeout) == false && topology.Brokers.Any(static broker => broker.IsSynchronousMaster))
+        {
+            yield return $"a master of RocketMQ {release} waits for a silent slave as long as for its disk (syncFlushTimeout, by default "
+                + "5 s), so a send can time out although its message is stored";
+        }
+
         if (release is null && !topology.Brokers.Any(static broker => broker.Settings.Get(BrokerConf.EnableRetryTopicV2)))
             yield return "without a release, enableRetryTopicV2 stays off, so group a on topic b_c shares pop retries with group a_b on c";
         if (release < ApacheRelease.FirstWithPriorities) yield return $"RocketMQ {release} has no priorities and no Lite topics";

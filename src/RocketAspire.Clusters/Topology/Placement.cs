@@ -46,7 +46,7 @@ public abstract class Placement
     /// <summary>
     /// Whether the nodes that are placed here look at a setting; one that they pass over isn't written, unless the user asked for it.
     /// </summary>
-    public virtual bool Reads(BrokerConfKey key) => true;
+    public virtual bool Reads(BrokerConfKey key) => Release?.Reads(key) != false;
 
     /// <summary>Whether the nodes are surely of our own engine, which appoints masters without Apache's controllers.</summary>
     internal virtual bool HasOwnEngine => false;

@@ -70,7 +70,7 @@ public sealed class TopologyPlanner
     }
 
     private static IEnumerable<string> WithoutControllers(ClusterPlan plan, Placement placement) =>
-        placement.Reads(BrokerConf.EnableControllerMode) && placement.Release?.HasPop != false
+        placement.Reads(BrokerConf.EnableControllerMode)
             ? []
             : plan.Groups.OfType<ControllerGroup>().Select(static group =>
                 $"controller group {group.Name}: this release of RocketMQ has no controllers; use 5.0 or later, or a DLedger group");
@@ -302,7 +302,7 @@ public sealed class TopologyPlanner
     {
         var key = BrokerConf.SlaveTimeout;
         if (_placement.IsPublished || !node.IsSynchronousMaster || node.Conf.Get(key.Name) is not null) return node;
-        if (!IsRead(key) || _placement.Release?.Reads(key) == false) return node;
+        if (!IsRead(key)) return node;
         var file = node.Conf.With(key.Name, SharedDefaults.SlaveTimeout.Value);
         return new BrokerNode(node.Name, node.Host, file) { LeaderPort = node.LeaderPort, Disk = node.Disk };
     }

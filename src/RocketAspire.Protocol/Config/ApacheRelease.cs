@@ -119,8 +119,10 @@ internal readonly record struct ApacheRelease(int Major, int Minor, int Patch) :
 
     /// <summary>Whether a broker or name server of this release reads the key. It ignores other keys without a warning.</summary>
     public bool Reads(BrokerConfKey key) =>
-        Major < 5 ? key.Versions.HasFlag(ConfVersions.V4)
-        : key.Versions.HasFlag(ConfVersions.V5) && !(Find(key.FirstRelease ?? "") > this) && !(Find(key.LastRelease ?? "") < this);
+        key.Versions.HasFlag(Major < 5 ? ConfVersions.V4 : ConfVersions.V5) && ApacheReleases.IsInRange(key.Name, this);
+
+    /// <summary>Whether its proxy reads a key that RocketAspire generates.</summary>
+    public bool ProxyReads(string key) => ApacheReleases.IsInRangeOfProxy(key, this);
 
     public int CompareTo(ApacheRelease other) => (Major, Minor, Patch).CompareTo((other.Major, other.Minor, other.Patch));
 

@@ -1,16 +1,16 @@
 namespace RocketAspire.Protocol.Config;
 
-/// <summary>Which releases of Apache RocketMQ 5 read a key, where not all do.</summary>
+/// <summary>Which releases of Apache RocketMQ read a key, where not all do.</summary>
 /// <remarks>
 /// By the setters of BrokerConfig, MessageStoreConfig, NettyServerConfig, NettyClientConfig, AuthConfig, NamesrvConfig and
-/// ControllerConfig at the tags <c>rocketmq-all-5.0.0</c> to <c>rocketmq-all-5.3.3</c> of <c>https://github.com/apache/rocketmq</c>, and
+/// ControllerConfig at the tags <c>rocketmq-all-4.7.0</c> to <c>rocketmq-all-5.3.3</c> of <c>https://github.com/apache/rocketmq</c>, and
 /// at its branch <c>develop</c> for later releases. 5.4.0 and later are told apart by the pull request that brought a key. A test
 /// compares the table with the jars of 5.5.0. Keys of MessageStoreConfig that came after 5.5.0 are missing.
 /// </remarks>
 internal static class ApacheReleases
 {
     /// <summary>The first release (<c>from</c>) or the last one (<c>to</c>), then the keys.</summary>
-    private const string Lines =
+    private const string LinesOf5 =
         """
         from 5.1.0 autoMessageVersionOnTopicLen batchDispatchRequestThreadPoolNums broadcastOffsetExpireMaxSecond
         from 5.1.0 broadcastOffsetExpireSecond brokerElectionPriority channelExpiredTimeout commitLogRollingInterval
@@ -97,24 +97,70 @@ internal static class ApacheReleases
         to 5.5.0 enableLiteEventMode
         """;
 
-    private static readonly Lazy<(Dictionary<string, string> First, Dictionary<string, string> Last)> Releases = new(Read);
+    /// <summary>RocketMQ 4 went on beside 5, so a key can have a first release in both.</summary>
+    private const string LinesOf4 =
+        """
+        from 4.7.1 autoDeleteUnusedStats
+        from 4.8.0 enableBatchPush preferredLeaderId
+        from 4.9.0 enableScheduleMessageStats
+        from 4.9.2 readOnlyCommitLogStorePaths
+        from 4.9.3 enableDetailStat enableLmq enableMultiDispatch enableScheduleAsyncDeliver isolateLogEnable maxLmqConsumeQueueNum
+        from 4.9.3 putMessageFutureThreadPoolNums putThreadPoolQueueCapacity scheduleAsyncDeliverMaxPendingLimit
+        from 4.9.3 scheduleAsyncDeliverMaxResendNum2Blocked serverSocketBacklog slaveTimeout writeBufferHighWaterMark
+        from 4.9.3 writeBufferLowWaterMark
+        from 4.9.4 storePathDLedgerCommitLog
+        from 4.9.8 configBlackList
+        """;
+
+    /// <summary>Only the keys that RocketAspire generates, by the setters of ProxyConfig and AuthConfig.</summary>
+    private const string LinesOfProxy =
+        """
+        from 5.1.0 enableAclRpcHookForClusterMode metricsExporterType metricsPromExporterHost metricsPromExporterPort proxyClusterName
+        from 5.1.0 remotingAccessAddr remotingListenPort tlsCertPath tlsKeyPath tlsTestModeEnable
+        from 5.3.0 authenticationEnabled authenticationMetadataProvider authorizationEnabled authorizationMetadataProvider
+        to 5.0.0 grpcTlsCertPath grpcTlsKeyPath grpcTlsTestModeEnable
+        to 5.3.2 enableACL
+        """;
+
+    private static readonly Lazy<KeyRanges> Of5 = new(static () => Read(LinesOf5));
+    private static readonly Lazy<KeyRanges> Of4 = new(static () => Read(LinesOf4));
+    private static readonly Lazy<KeyRanges> OfProxy = new(static () => Read(LinesOfProxy));
 
     /// <summary>Null when it was there in 5.0.0, or never.</summary>
-    public static string? FirstOf(string key) => Releases.Value.First.GetValueOrDefault(key);
+    public static string? FirstOf(string key) => Of5.Value.First.GetValueOrDefault(key);
 
     /// <summary>Null when it is still there, or never was.</summary>
-    public static string? LastOf(string key) => Releases.Value.Last.GetValueOrDefault(key);
+    public static string? LastOf(string key) => Of5.Value.Last.GetValueOrDefault(key);
 
-    private static (Dictionary<string, string> First, Dictionary<string, string> Last) Read()
+    /// <summary>Whether the release lies between the first and the last one of a broker's or name server's key.</summary>
+    public static bool IsInRange(string key, ApacheRelease release)
     {
-        var (first, last) =
-            (new Dictionary<string, string>(StringComparer.Ordinal), new Dictionary<string, string>(StringComparer.Ordinal));
-        foreach (var line in Lines.AsSpan().EnumerateLines())
+        var ranges = release.Major < 5 && Of4.Value.First.ContainsKey(key) ? Of4 : Of5;
+        return ranges.Value.Contains(key, release);
+    }
+
+    /// <summary>Whether the release lies between the first and the last one of a proxy's key.</summary>
+    public static bool IsInRangeOfProxy(string key, ApacheRelease release) => OfProxy.Value.Contains(key, release);
+
+    private static KeyRanges Read(string lines)
+    {
+        var ranges = new KeyRanges(new(StringComparer.Ordinal), new(StringComparer.Ordinal));
+        foreach (var line in lines.AsSpan().EnumerateLines())
         {
             var words = line.ToString().Split(' ');
-            foreach (var key in words.AsSpan(2)) (words[0] == "from" ? first : last)[key] = words[1];
+            foreach (var key in words.AsSpan(2)) (words[0] == "from" ? ranges.First : ranges.Last)[key] = words[1];
         }
 
-        return (first, last);
+        return ranges;
+    }
+
+    private sealed record KeyRanges(Dictionary<string, string> First, Dictionary<string, string> Last)
+    {
+        public bool Contains(string key, ApacheRelease release)
+        {
+            var isTooEarly = release < ApacheRelease.Find(First.GetValueOrDefault(key, ""));
+            var isTooLate = release > ApacheRelease.Find(Last.GetValueOrDefault(key, ""));
+            return !isTooEarly && !isTooLate;
+        }
     }
 }

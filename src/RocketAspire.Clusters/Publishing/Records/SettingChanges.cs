@@ -48,13 +48,8 @@ internal sealed class SettingChanges(ClusterRecord old, ClusterRecord now, IRead
         return ApacheDefaults.OfBroker(key, release ?? ApacheRelease.OfEngine);
     }
 
-    private static bool IsIgnoredByBrokers(string key, ApacheRelease? release)
-    {
-        if (release is not { } known) return false;
-        if (BrokerConf.Find(key) is not { } setting) return false;
-        if (!known.Reads(setting)) return true;
-        return known.Major < 5 && key.StartsWith("metrics", StringComparison.Ordinal);
-    }
+    private static bool IsIgnoredByBrokers(string key, ApacheRelease? release) =>
+        BrokerConf.Find(key) is { } setting && release?.Reads(setting) == false;
 
     /// <summary>A file can have generated settings that only a later release reads. They change when that release comes.</summary>
     private string? InForce(string key, RecordedNode node, ApacheRelease? release)
@@ -84,6 +79,10 @@ internal sealed class SettingChanges(ClusterRecord old, ClusterRecord now, IRead
 
         if (was is null && value is null)
         {
+            // The node's file changes, so the summary must explain its restart.
+            if (before.Settings.Get(key) is { } unread && node.Settings.Get(key) is null)
+                return ($"{unread} → left out", $"; RocketMQ {formerRelease} doesn't read it");
+
             var known = node.IsNameServer ? NameServerConf.Find(key) : BrokerConf.Find(key);
             var isRead = known is not null && old.Release?.Reads(known) == true && now.Release?.Reads(known) == true;
             if (!isRead || formerDefault == newDefault) return null;
