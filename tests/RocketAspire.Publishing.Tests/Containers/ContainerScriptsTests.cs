@@ -134,7 +134,8 @@ public sealed class ContainerScriptsTests : IDisposable
         (
             await Programs.RunAsync(
                 _folder.Path,
-                new Dictionary<string, string> { ["HOME"] = _folder.Path },
+                // Each container has its own home.
+                new Dictionary<string, string> { ["HOME"] = kind is ["broker"] ? _folder.Path : _folder["other"] },
                 "bash",
                 ["health.sh", protocol, port.ToString(CultureInfo.InvariantCulture), .. kind]
             )
