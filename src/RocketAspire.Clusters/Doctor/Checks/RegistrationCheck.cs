@@ -117,5 +117,10 @@ internal static class RegistrationCheck
                 "start the slave that is missing"
             );
         }
+        else if (group is [{ IsSynchronousMaster: true }])
+        {
+            // RocketMQ 4 has no totalReplicas.
+            yield return DoctorFinding.Warn(Name, $"{first.BrokerName} has a SYNC_MASTER and no slave", "start the slave that is missing");
+        }
     }
 }

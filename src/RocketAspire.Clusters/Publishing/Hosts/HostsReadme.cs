@@ -46,7 +46,7 @@ internal sealed class HostsReadme(Publication cluster, ClusterTopology topology,
             {home}/bin/mqadmin updateTopic -n '{topology.NameServerList}' -c {topology.ClusterName} -t Check
             {home}/bin/mqadmin sendMessage -n '{topology.NameServerList}' -t Check -p hello
             ```
-            {(cluster.Secrets.Nodes is null ? "" : "These commands need an administrator's account in `{home}/conf/tools.yml`, as the lines `accessKey: administrator` and `secretKey: SECRET`. ")}`clusterList` must show {topology.Brokers.Length} brokers at the addresses of the table, and the same from each name server alone. `sendMessage` must say `SEND_OK`: any other status means stored but not safe.
+            {(cluster.Secrets.Nodes is null ? "" : $"These commands need an administrator's account in `{home}/conf/tools.yml`, as the lines `accessKey: administrator` and `secretKey: SECRET`. ")}`clusterList` must show {topology.Brokers.Length} brokers at the addresses of the table, and the same from each name server alone. `sendMessage` must say `SEND_OK`: any other status means stored but not safe.
             """);
         Line(text, "## Notes\n" + string.Join('\n', PublishReview.Notes(cluster).Select(static line => "- " + line)));
         Line(text, """
