@@ -54,6 +54,14 @@ public sealed class DrillVerdictTests
         Assert.Contains(verdict.Lines, line => line.Contains(words, StringComparison.Ordinal));
     }
 
+    [Fact]
+    public void A_lost_message_on_DLedger_of_5_3_3_names_the_defect_of_its_queues()
+    {
+        var verdict = VerdictOf("5.3.3", "enableDLegerCommitLog=true", "") with { Lost = 2 };
+
+        Assert.Contains(verdict.Lines, static line => line.Contains("recheckReputOffsetFromCq", StringComparison.Ordinal));
+    }
+
     private static DrillVerdict VerdictOf(string release, string ofLeader, string ofReplica)
     {
         var group = new ReplicaGroup(Node("leader", ofLeader), [Node("replica", ofReplica)], IsComplete: true);

@@ -82,6 +82,9 @@ internal sealed record DrillVerdict(GroupLook Before, string StopVerb)
         get
         {
             var leader = Before.Leader;
+            var lacksMessages = Lost > 0 || (HasDelivered && Unreadable > 0);
+            var ofQueues = ReleaseDefects.QueuesLackMessages;
+            if (lacksMessages && leader.Node.IsDLedger && leader.Has(ofQueues)) return ofQueues;
             var lacksOffset = LostOffset is not null && HasAskedReplica;
             var lacksTopic = Promise.Delivers && !HasDelivered;
             return lacksOffset || lacksTopic ? TableCheck.CauseOf(leader, leader, lacksOffset, lacksTopic) : null;

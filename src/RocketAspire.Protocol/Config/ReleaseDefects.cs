@@ -50,6 +50,17 @@ internal static class ReleaseDefects
         IsWarned = true,
     };
 
+    public static ReleaseDefect QueuesLackMessages { get; } = new(
+        "5.3.3 to 5.5.0",
+        ClusterTraits.DLedger,
+        "After a kill, a node's queues can lack messages, and as the leader it assigns their offsets to new messages. "
+            + "Generated settings prevent this with recheckReputOffsetFromCq=true, except in a leader that is killed just after it "
+            + "has begun a log file, while the other nodes lack its last messages.",
+        "Use a group with controllers to avoid that case.")
+    {
+        IsWarned = true,
+    };
+
     /// <summary>In the order of the manual.</summary>
     public static IReadOnlyList<ReleaseDefect> All { get; } =
     [
@@ -66,16 +77,7 @@ internal static class ReleaseDefects
         // Replication and failover
         OffsetsNotCopied,
         TopicsNotCopied,
-        new(
-            "5.3.3 to 5.5.0",
-            ClusterTraits.DLedger,
-            "After a kill, a node's queues can lack messages, and as the leader it assigns their offsets to new messages. "
-                + "Generated settings prevent this with recheckReputOffsetFromCq=true, except in a leader that is killed just after it "
-                + "has begun a log file, while the other nodes lack its last messages.",
-            "Use a group with controllers to avoid that case.")
-        {
-            IsWarned = true,
-        },
+        QueuesLackMessages,
         new(
             "4.7 to 4.9",
             ClusterTraits.DLedger,
