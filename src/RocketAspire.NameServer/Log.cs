@@ -34,4 +34,7 @@ internal static partial class Log
 
     [LoggerMessage(9, LogLevel.Information, "Controller {Id} is ready on {Endpoints}")]
     public static partial void ControllerReady(ILogger logger, string id, string endpoints);
+
+    [LoggerMessage(10, LogLevel.Information, "Broker {BrokerName} at {Address} leads now, and clients reach it at {LeaderAddress}")]
+    public static partial void NodeLeads(ILogger logger, string brokerName, string address, string leaderAddress);
 }

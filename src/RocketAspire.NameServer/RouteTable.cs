@@ -39,10 +39,21 @@ internal sealed class RouteTable(TimeProvider time, TimeSpan heartbeatTimeout, S
     }
 
     /// <summary>The node says that it goes.</summary>
-    public void Unregister(string cluster, string address, string brokerName, string reason)
+    public void Unregister(string cluster, string address, string brokerName)
     {
         MinBrokerIdChange? change = null;
-        lock (_gate) UnregisterLocked(cluster, address, brokerName, reason, ref change);
+        lock (_gate)
+        {
+            // An election's winner registers the group's shared address, and then gives up its own over the same connection.
+            var connection = _lives.GetValueOrDefault((cluster, address))?.Connection;
+            var master = _groups.GetValueOrDefault(brokerName)?.Addresses.GetValueOrDefault(BrokerData.MasterId) ?? address;
+            var hasWon = master != address && connection is not null
+                && _lives.GetValueOrDefault((cluster, master))?.Connection == connection;
+            var wasKnown = UnregisterLocked(cluster, address, brokerName, ref change);
+            if (hasWon) Log.NodeLeads(logger, brokerName, address, master);
+            else if (wasKnown) Log.NodeGone(logger, brokerName, address, "it unregistered");
+        }
+
         if (change is not null) MinBrokerIdChanged?.Invoke(change);
     }
 
@@ -276,29 +287,31 @@ internal sealed class RouteTable(TimeProvider time, TimeSpan heartbeatTimeout, S
     private void Collect(BrokerLife life, string reason, List<MinBrokerIdChange> changes)
     {
         MinBrokerIdChange? change = null;
-        UnregisterLocked(life.Cluster, life.Address, life.BrokerName, reason, ref change);
+        var wasKnown = UnregisterLocked(life.Cluster, life.Address, life.BrokerName, ref change);
+        if (wasKnown) Log.NodeGone(logger, life.BrokerName, life.Address, reason);
         if (change is not null) changes.Add(change);
     }
 
-    private void UnregisterLocked(string cluster, string address, string brokerName, string reason, ref MinBrokerIdChange? change)
+    /// <returns>Whether the group had the address.</returns>
+    private bool UnregisterLocked(string cluster, string address, string brokerName, ref MinBrokerIdChange? change)
     {
         _lives.Remove((cluster, address));
         _filterServers.Remove((cluster, address));
-        if (!_groups.TryGetValue(brokerName, out var group) || group.Addresses.Count == 0) return;
+        if (!_groups.TryGetValue(brokerName, out var group) || group.Addresses.Count == 0) return false;
 
         // By address, not by id: a replaced master that says goodbye late must not take its successor with it.
         var oldMin = group.MinId;
-        if (!group.Remove(address)) return;
-        Log.NodeGone(logger, brokerName, address, reason);
+        if (!group.Remove(address)) return false;
         if (group.Addresses.Count == 0)
         {
             _groups.Remove(brokerName);
             _topics.RemoveBroker(brokerName);
-            return;
+            return true;
         }
 
         if (group.EnableActingMaster && !group.HasMaster) _topics.ChangePerm(brokerName, static perm => perm & ~PermName.Write);
         if (group.MinId != oldMin) change = Change(group, address, null);
+        return true;
     }
 
     private MinBrokerIdChange? Change(GroupMembers group, string? offline, string? haAddress)

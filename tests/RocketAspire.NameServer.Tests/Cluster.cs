@@ -1,4 +1,5 @@
 using System.Net;
+using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
 using RocketAspire.Protocol;
 using RocketAspire.Protocol.Bodies;
@@ -33,11 +34,12 @@ internal sealed class Cluster : IAsyncDisposable
 
     private string Address => Node.Endpoint.ToString();
 
-    public static async Task<Cluster> StartAsync(NameServerOptions? options = null)
+    public static async Task<Cluster> StartAsync(NameServerOptions? options = null, ILoggerFactory? logs = null)
     {
         var clock = new ManualTimeProvider();
         options = (options ?? new()) with { Listen = [new IPEndPoint(IPAddress.Loopback, 0)] };
-        return new Cluster(await EmbeddedNameServer.StartAsync(options, NullLoggerFactory.Instance, clock, CancellationToken.None), clock);
+        logs ??= NullLoggerFactory.Instance;
+        return new Cluster(await EmbeddedNameServer.StartAsync(options, logs, clock, CancellationToken.None), clock);
     }
 
     /// <summary>A connection of its own, as each broker has.</summary>

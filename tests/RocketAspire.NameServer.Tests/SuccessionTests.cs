@@ -1,4 +1,5 @@
 using RocketAspire.Protocol.Remoting;
+using RocketAspire.TestSupport;
 
 namespace RocketAspire.NameServer.Tests;
 
@@ -26,6 +27,24 @@ public sealed class SuccessionTests
 
         await cluster.RegisterAsync(old with { Client = cluster.NewClient(), Id = 1 });
         Assert.Equal([new(0, SlaveA), new(1, MasterA)], (await cluster.RouteAsync("TopicA"))!.BrokerDatas[0].BrokerAddrs);
+    }
+
+    [Fact]
+    public async Task The_log_tells_a_winner_that_moves_to_the_leaders_address_from_a_follower_that_goes()
+    {
+        using var logs = new CollectedLogs();
+        await using var cluster = await Cluster.StartAsync(logs: logs);
+        var winner = new EmbeddedBroker(cluster.NewClient(), "broker-a", 1, SlaveA);
+        var follower = new EmbeddedBroker(cluster.NewClient(), "broker-a", 2, "127.0.0.1:12911");
+        foreach (var node in (EmbeddedBroker[])[winner, follower, winner with { Id = 0, Address = MasterA }])
+            await cluster.RegisterAsync(node);
+
+        await cluster.AskAsync(RequestCode.UnregisterBroker, winner.Goodbye(), from: winner.Client);
+        await cluster.AskAsync(RequestCode.UnregisterBroker, follower.Goodbye(), from: follower.Client);
+
+        Assert.True(logs.Contains($"{SlaveA} leads now, and clients reach it at {MasterA}"), logs.ToString());
+        Assert.False(logs.Contains($"{SlaveA} is gone"));
+        Assert.True(logs.Contains($"{follower.Address} is gone: it unregistered"));
     }
 
     [Fact]

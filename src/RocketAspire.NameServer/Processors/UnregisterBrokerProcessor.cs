@@ -18,7 +18,7 @@ internal sealed class UnregisterBrokerProcessor(RouteTable routes) : IRequestPro
         var fields = new HeaderReader(request.ExtFields);
         var (name, address, cluster) = (fields.Text("brokerName"), fields.Text("brokerAddr"), fields.Text("clusterName"));
         if (fields.Problem is { } problem) return new(Answers.Refused(request, problem));
-        routes.Unregister(cluster, address, name, "it unregistered");
+        routes.Unregister(cluster, address, name);
         return new(Answers.Ok(request));
     }
 }
