@@ -223,20 +223,8 @@ internal sealed class MessageDispatch(RocketMQClient client, RocketMQProducerOpt
             {
                 // The route is from the middle of an election. The next query follows when a new leader may be registered.
                 var brokers = string.Join(',', queues.Route.BrokerDatas.Select(static broker => broker.BrokerName));
-                await FailedAsync(
-                        message,
-                        state,
-                        new(
-                            brokers,
-                            null,
-                            null,
-                            "no queue of the topic is writable: its broker groups have no master or accept no writes"
-                        ),
-                        null,
-                        true,
-                        cancellationToken
-                    )
-                    .ConfigureAwait(false);
+                const string Reason = "no queue of the topic is writable: its broker groups have no master or accept no writes";
+                await FailedAsync(message, state, new(brokers, null, null, Reason), null, true, cancellationToken).ConfigureAwait(false);
                 inTime =
                     state.Counted > options.MaxRetries || await state.PauseAsync(RouteDelay, cancellationToken).ConfigureAwait(false);
                 continue;
@@ -328,6 +316,7 @@ internal sealed class MessageDispatch(RocketMQClient client, RocketMQProducerOpt
         catch (RocketMQNotSupportedException e)
         {
             e.IsStoredBefore = state.MayBeStored;
+            state.Trace(e, queue.BrokerName, address);
             throw;
         }
         catch (OperationCanceledException) when (cancellationToken.IsCancellationRequested)
@@ -358,7 +347,12 @@ internal sealed class MessageDispatch(RocketMQClient client, RocketMQProducerOpt
             ? (ResponseCode.ServiceNotAvailable, "the proxy knows no master of the broker group")
             : (answer.Code, answer.Remark);
         var refused = new RocketMQResponseException(address, message.Code, code, remark) { IsStoredBefore = state.MayBeStored };
-        if (!SendCodes.Retried.Contains(code)) throw refused;
+        if (!SendCodes.Retried.Contains(code))
+        {
+            state.Trace(refused, queue.BrokerName, address);
+            throw refused;
+        }
+
         _failures.Failed(queue, refused);
         var waits = RefusedCodes.AreAboutReplicas(code, remark)
             ? await _failures.CountsReplicasFirstAsync(queue, LimitOf(state), cancellationToken).ConfigureAwait(false)
@@ -437,7 +431,7 @@ internal sealed class MessageDispatch(RocketMQClient client, RocketMQProducerOpt
     )
     {
         if (!waits || options.MaxRetries == 0 || _ending) state.Counted++;
-        state.Note(attempt);
+        state.Note(attempt, error);
         state.LastError = error;
         if (attempt.Code is not { } code || !SendCodes.OfTopic.Contains(code)) Faults.Failed(attempt.BrokerName);
         Log.SendRetried(logger, message.Topic, attempt.BrokerName, attempt.Reason);
@@ -478,10 +472,13 @@ internal sealed class MessageDispatch(RocketMQClient client, RocketMQProducerOpt
             }
             catch (TimeoutException e)
             {
+                state.Observation?.Events?.Add(new("", null, null, "no name server has told the topic's route in time"), e);
                 throw (Exception?)unavailable ?? OutOfTime(message, state, e);
             }
-            catch (RocketMQNameServersUnavailableException e) when (options.MaxRetries > 0 && !_ending)
+            catch (RocketMQNameServersUnavailableException e)
             {
+                state.Trace(e);
+                if (options.MaxRetries == 0 || _ending) throw;
                 unavailable = e;
                 // The send waits for name servers like for absent brokers.
                 if (!await state.PauseAsync(default, cancellationToken).ConfigureAwait(false)) throw;

@@ -74,8 +74,13 @@ internal sealed class SendState
                 : TimeSpan.FromMilliseconds(1)
             : most;
 
-    public void Note(SendAttempt attempt)
+    /// <summary>Shows a failure in the send's span that <see cref="Tried"/> doesn't list: a final refusal, or a missing route.</summary>
+    public void Trace(Exception error, string brokerName = "", string? address = null) =>
+        Observation?.Events?.Add(new(brokerName, address, null, error.Message), error);
+
+    public void Note(SendAttempt attempt, Exception? error = null)
     {
+        Observation?.Events?.Add(attempt, error);
         _tried ??= [];
         if (_tried.Count > 0 && _tried[^1] is var last && last with { Times = 1 } == attempt)
             _tried[^1] = last with { Times = last.Times + 1 };

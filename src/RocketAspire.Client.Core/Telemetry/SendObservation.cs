@@ -30,6 +30,9 @@ internal sealed class SendObservation(string group, string clientId, SendKind ki
 
     public int Attempts { get; set; }
 
+    /// <summary>Null unless a span records the send.</summary>
+    public AttemptEvents? Events { get; set; }
+
     public TimeSpan Took { get; set; }
 
     public SendResult? Result { get; set; }

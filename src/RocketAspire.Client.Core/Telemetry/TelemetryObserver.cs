@@ -28,6 +28,7 @@ internal sealed class TelemetryObserver : IClientObserver
         else tags.Add("messaging.message.body.size", message.Body.Length);
         var span = ClientTelemetry.Source.StartActivity($"send {message.Topic}", ActivityKind.Producer, default(ActivityContext), tags);
         send.Items[this] = span;
+        if (span is { IsAllDataRequested: true }) send.Events = new(span);
         // A trace that isn't sampled has no span for the send, but its baggage still travels.
         if (!message.HasTracedMessage) Inject(span ?? Activity.Current, message.Properties);
     }

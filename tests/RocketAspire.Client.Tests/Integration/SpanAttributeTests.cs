@@ -1,6 +1,9 @@
 using System.Collections.Concurrent;
 using System.Diagnostics;
 using System.Diagnostics.Metrics;
+using System.Text;
+using RocketAspire.Client.Telemetry;
+using RocketAspire.Protocol.Remoting;
 using RocketAspire.TestSupport;
 
 namespace RocketAspire.Client.Tests.Integration;
@@ -93,6 +96,57 @@ public sealed class SpanAttributeTests
         Assert.True(counted.Has("messaging.client.operation.duration", "receive"));
     }
 
+    [Fact]
+    public async Task Each_failed_attempt_is_an_event_with_its_broker_and_cause()
+    {
+        await using var stubs = new StubCluster();
+        var codes = new Queue<int>([ResponseCode.SystemError, ResponseCode.SystemError, ResponseCode.MessageIllegal]);
+        var broker = await stubs.ServeAsync((RequestCode.SendMessageV2, request => request.CreateResponse(codes.Dequeue(), "no way")));
+        var route = Encoding.UTF8.GetBytes($$$"""
+            {"brokerDatas":[{"cluster":"c","brokerName":"a","brokerAddrs":{"0":"{{{broker}}}"}}],
+             "queueDatas":[{"brokerName":"a","perm":6,"readQueueNums":1,"writeQueueNums":1}]}
+            """);
+        var server = await stubs.ServeAsync((RequestCode.GetRouteinfoByTopic, request => request.CreateResponse(0, body: route)));
+        using var spans = new SampledSpans();
+        await using var producer = await RocketMQProducer.StartAsync(
+            new() { NameServers = server, Group = "shop", SendTimeout = Eventually.Limit }, Ct);
+
+        await Assert.ThrowsAsync<RocketMQResponseException>(() => producer.SendAsync(new("Attempts", new byte[1]), Ct).AsTask());
+
+        var events = spans.EventsOf("send Attempts");
+        Assert.Equal(["1", "1", "13"], events.Select(static tags => (string?)tags["error.type"]));
+        Assert.All(events, tags =>
+        {
+            Assert.Equal(("a", broker), (tags["rocketmq.broker.name"], $"{tags["server.address"]}:{tags["server.port"]}"));
+            Assert.Contains("no way", (string?)tags["rocketmq.send.cause"], StringComparison.Ordinal);
+        });
+    }
+
+    [Fact]
+    public async Task A_send_without_a_route_has_an_event_that_names_no_broker()
+    {
+        await using var stubs = new StubCluster();
+        var server = await stubs.ServeRouteAsync("Other");
+        using var spans = new SampledSpans();
+        await using var producer = await RocketMQProducer.StartAsync(new() { NameServers = server, Group = "shop", MaxRetries = 0 }, Ct);
+        await stubs.StopAsync(server);
+
+        await Assert.ThrowsAnyAsync<RocketMQException>(() => producer.SendAsync(new("Unrouted", new byte[1]), Ct).AsTask());
+
+        Assert.Equal(["error.type", "rocketmq.send.cause"], Assert.Single(spans.EventsOf("send Unrouted")).Keys.Order());
+    }
+
+    [Fact]
+    public void A_span_counts_the_attempts_beyond_its_limit_of_events()
+    {
+        using var span = new Activity("send");
+        var events = new AttemptEvents(span);
+
+        for (var i = 0; i < 1000; i++) events.Add(new("a", null, null, "no master"), null);
+
+        Assert.Equal((128, 1000), (span.Events.Count(), span.GetTagItem("rocketmq.send.failed_attempts")));
+    }
+
     /// <summary>Samples all spans, and keeps the attributes that a sampler sees.</summary>
     private sealed class SampledSpans : IDisposable
     {
@@ -115,6 +169,9 @@ public sealed class SpanAttributeTests
         }
 
         public ConcurrentQueue<Activity> Ended { get; } = [];
+
+        public List<Dictionary<string, object?>> EventsOf(string name) =>
+            [.. Ended.Single(span => span.DisplayName == name).Events.Select(static one => one.Tags.ToDictionary())];
 
         public IEnumerable<Dictionary<string, object?>> Of(string name) =>
             _started.Where(span => span.Name == name).Select(static span => span.Tags);
