@@ -42,6 +42,19 @@ public sealed class LagTests
     }
 
     [Fact]
+    public void An_ordered_group_waits_for_the_master_of_queues_whose_backlog_a_slave_reports()
+    {
+        var unordered = Lag(Queue(100, 40, "a") with { WaitsSince = null }) with { Missing = ["broker-a"] };
+        var declared = unordered with { Settings = [new() { GroupName = "g", ConsumeMessageOrderly = true }] };
+        var report = new ConsumerRunningInfo { Properties = new Dictionary<string, string> { ["PROP_CONSUMEORDERLY"] = "true" } };
+
+        Assert.Equal((LagState.Stopped, "orders broker-a:0"), (LagCause.Of(declared).State, LagCause.Of(declared).Subject));
+        Assert.Equal(LagCause.Of(declared), LagCause.Of(unordered with { Members = [new("a", report)] }));
+        Assert.Equal(LagState.Unclear, LagCause.Of(unordered).State);
+        Assert.Equal(LagState.Unclear, LagCause.Of(declared with { Missing = ["broker-b"] }).State);
+    }
+
+    [Fact]
     public void A_few_failures_are_shown_as_a_share_of_the_calls()
     {
         var status = new Dictionary<string, ConsumeStatus> { ["orders"] = new(0, 0, 0, ConsumeOKTPS: 0.01, ConsumeFailedTPS: 0.03, 3) };

@@ -1,3 +1,4 @@
+using System.Text.Json;
 using RocketAspire.Client;
 using RocketAspire.Protocol.Remoting;
 using RocketAspire.Testing;
@@ -44,6 +45,8 @@ public sealed class GroupWhyTests(SharedCluster cluster)
         server.Brokers[1].Requests.Heal();
         server.Brokers[1].Requests.Refuse(ResponseCode.SystemBusy, null, RequestCode.GetAllSubscriptiongroupConfig);
         Assert.Equal((3, "unclear"), await WhyAsync());
+        var partial = await ToolRun.OfAsync(server, "group", "why", "resting", "-o", "json");
+        Assert.Equal(JsonValueKind.Null, partial.Json.GetProperty("inTrouble").ValueKind);
 
         async Task<(int, string?)> WhyAsync()
         {

@@ -80,7 +80,7 @@ public static class LagCause
             if (lag.IsRetryCountCut) quiet = quiet with { Advice = CutAdvice };
             return OfHandlers(lag) ?? OfRetries(lag) ?? quiet;
         }
-        return isAlive ? OfQueues(lag) ?? OfHandlers(lag) ?? OfRates(lag) : OfAbsence(lag);
+        return isAlive ? OfMissingMasters(lag) ?? OfQueues(lag) ?? OfHandlers(lag) ?? OfRates(lag) : OfAbsence(lag);
     }
 
     private static LagFinding OfAbsence(GroupLag lag)
@@ -90,6 +90,19 @@ public static class LagCause
         return lag.HasOffsets
             ? new(LagState.Stopped, "no client of the group is connected", Advice: Start)
             : new(LagState.Stopped, "the group has never run, and its topics have messages:", string.Join(", ", topics), Start);
+    }
+
+    /// <summary>A slave reports the backlog of such queues. Other groups read it from the slave.</summary>
+    private static LagFinding? OfMissingMasters(GroupLag lag)
+    {
+        var isOrdered = lag.Settings.Any(static group => group.ConsumeMessageOrderly)
+            || lag.Members.Any(static member => member.Info?.Properties.GetValueOrDefault("PROP_CONSUMEORDERLY") == "true");
+        var waiting = lag.Queues.Where(queue => queue.Backlog > 0 && lag.Missing.Contains(queue.Queue.BrokerName)).ToList();
+        return !isOrdered || waiting.Count == 0 ? null : new(
+            LagState.Stopped,
+            "the group consumes in order, so it waits for the master of these queues:",
+            NamesOf(waiting),
+            "start the master; ordered consumers lock their queues only there");
     }
 
     private static LagFinding? OfQueues(GroupLag lag)
