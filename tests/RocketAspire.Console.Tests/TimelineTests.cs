@@ -24,6 +24,32 @@ public sealed class TimelineTests
     }
 
     [Fact]
+    public void A_loss_that_was_noticed_late_gets_the_time_that_fits_the_measured_gap()
+    {
+        Look(10, true, Leader("n0", 1, ageMs: 5000), new("n1", true));
+        var noticed = Assert.Single(_timeline.Look(At(14), true, [new("n0", false), new("n1", true)]));
+
+        var events = _timeline.Look(At(16), true, [new("n0", false), Leader("n1", 2, ageMs: 2500, gapMs: 2000)]);
+
+        Assert.Equal([("n0", At(11.5)), ("n1", At(13.5))], events.Select(static entry => (entry.Node, entry.At)));
+        Assert.Same(noticed, events[0].Corrects);
+        Assert.Equal((EventTexts.MeasuredGap, TimeSpan.FromSeconds(2)), events[1].Gap);
+
+        static DateTimeOffset At(double seconds) => DateTimeOffset.UnixEpoch.AddSeconds(seconds);
+    }
+
+    [Fact]
+    public void A_leader_that_stepped_down_before_its_loss_keeps_the_time_of_its_loss()
+    {
+        Look(10, true, Leader("n0", 1, ageMs: 5000), new("n1", true));
+        Look(12, true, new("n0", true), new("n1", true));
+        Look(20, true, new("n0", false), new("n1", true));
+        Assert.Equal(
+            ["n1 leads a since 21; the group had no leader for 10.00 s"],
+            Look(22, true, new("n0", false), Leader("n1", 2, ageMs: 1000, gapMs: 10_000)));
+    }
+
+    [Fact]
     public void A_leader_that_slept_through_the_gap_does_not_shorten_it()
     {
         Look(10, true, Leader("n0", 1, ageMs: 5000), new("n1", true));

@@ -93,6 +93,9 @@ public sealed record BrokerState
     /// <summary>Whether <see cref="Runtime"/> is the answer to an earlier poll, because the broker takes long for it.</summary>
     public bool IsRuntimeLate { get; init; }
 
+    /// <summary>When <see cref="Runtime"/> arrived.</summary>
+    internal DateTimeOffset? RuntimeAt { get; init; }
+
     /// <summary>How far the broker's clock is ahead of the console's; null when unknown.</summary>
     public TimeSpan? ClockAhead { get; init; }
 

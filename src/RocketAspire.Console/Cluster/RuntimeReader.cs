@@ -44,6 +44,7 @@ internal sealed class RuntimeReader(TimeProvider time)
         Runtime = reading?.Runtime ?? node.Runtime,
         ClockAhead = reading?.ClockAhead,
         RuntimeProblem = reading?.Problem,
+        RuntimeAt = reading?.At,
         IsRuntimeLate = isLate,
     };
 
@@ -56,15 +57,15 @@ internal sealed class RuntimeReader(TimeProvider time)
             var answered = time.GetUtcNow();
             // A slow broker rests for as long as it has worked, so that the console doesn't keep one of its cores busy.
             var took = answered - asked;
-            return new(runtime, BrokerClock.Ahead(runtime, asked, answered), null, took > PollWait ? answered + took : null);
+            return new(runtime, BrokerClock.Ahead(runtime, asked, answered), null, took > PollWait ? answered + took : null, answered);
         }
         catch (Exception e) when (ClusterReader.IsClusterFault(e))
         {
-            return new(null, null, e.Message, null);
+            return new(null, null, e.Message, null, null);
         }
     }
 
     /// <param name="NextAt">The earliest time for the next request; null: the next poll.</param>
     private sealed record Reading(
-        IReadOnlyDictionary<string, string>? Runtime, TimeSpan? ClockAhead, string? Problem, DateTimeOffset? NextAt);
+        IReadOnlyDictionary<string, string>? Runtime, TimeSpan? ClockAhead, string? Problem, DateTimeOffset? NextAt, DateTimeOffset? At);
 }

@@ -22,16 +22,19 @@ internal sealed class TimelineRecorder
         {
             var key = (group.Cluster, group.Name);
             if (!_groups.TryGetValue(key, out var timeline)) _groups[key] = timeline = new(group.Name);
-            news.AddRange(timeline.Look(now.At, group.Elects, [.. group.Nodes.Select(See)]));
+            news.AddRange(timeline.Look(now.At, group.Elects, [.. group.Nodes.Select(node => See(node, now.At))]));
         }
 
-        if (news.Count > 0) _events = [.. _events.Concat(news).OrderBy(static entry => entry.At).TakeLast(MostEvents)];
+        var kept = _events.Where(entry => !news.Exists(one => ReferenceEquals(one.Corrects, entry)));
+        if (news.Count > 0) _events = [.. kept.Concat(news).OrderBy(static entry => entry.At).TakeLast(MostEvents)];
         return now with { Events = _events };
     }
 
-    private static SeenNode See(BrokerState node)
+    private static SeenNode See(BrokerState node, DateTimeOffset now)
     {
         var takeover = node.IsRuntimeLate ? null : Takeover.Of(node.Runtime);
+        // A poll that waits for a silent node ends seconds after the leader's answer.
+        if (takeover is not null && now - node.RuntimeAt is { } waited) takeover = takeover with { Age = takeover.Age + waited };
         return new(node.Name, node.Answers || node.StillRuns, node.IsMaster, takeover);
     }
 }

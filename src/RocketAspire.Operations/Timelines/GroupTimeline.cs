@@ -14,12 +14,18 @@ internal sealed class GroupTimeline(string group)
     /// <summary>How late a leader's report can arrive on a busy machine.</summary>
     private static readonly TimeSpan Tolerance = TimeSpan.FromSeconds(2);
 
+    /// <summary>Readers see whole seconds, so a loss that was noticed within this time needs no correction.</summary>
+    private static readonly TimeSpan Rounding = TimeSpan.FromMilliseconds(500);
+
     private readonly Dictionary<string, bool> _answers = new(StringComparer.Ordinal);
     private SeenNode? _leader;
     private DateTimeOffset? _lookedAt;
     private DateTimeOffset? _leaderlessSince;
     private DateTimeOffset _lostAt;
     private bool _wasLeaderLost;
+
+    // The loss with which the present time without a leader began.
+    private NodeEvent? _loss;
 
     /// <param name="elects">Whether any node of the group can become its leader.</param>
     /// <returns>What has changed since the last look, the oldest first.</returns>
@@ -28,8 +34,10 @@ internal sealed class GroupTimeline(string group)
         // For a moment after a change, the former leader may not have been asked again.
         var leaders = nodes.Where(static node => node is { Answers: true, Leads: true }).ToList();
         var next = leaders is [var one] && IsNew(one) ? one : null;
+        var correction = CorrectLoss(next?.Takeover, now);
+        if (correction is not null) _lostAt = correction.At;
         var change = next is null ? null : ChangeTo(next, now, elects);
-        var events = nodes.Select(node => ChangeOf(node, now, change)).OfType<NodeEvent>().ToList();
+        var events = nodes.Select(node => ChangeOf(node, now, change)).Prepend(correction).OfType<NodeEvent>().ToList();
         if (change is not null) events.Add(change);
 
         foreach (var node in nodes) _answers[node.Name] = node.Answers;
@@ -39,6 +47,7 @@ internal sealed class GroupTimeline(string group)
             _leader = leader with { Takeover = leader.Takeover ?? (next is null ? _leader?.Takeover : null) };
             _leaderlessSince = null;
             _wasLeaderLost = false;
+            _loss = null;
         }
 
         _lookedAt = now;
@@ -56,6 +65,14 @@ internal sealed class GroupTimeline(string group)
         return (_leader.Takeover, leader.Takeover) is ({ } before, { } now) ? before.Term != now.Term : _wasLeaderLost;
     }
 
+    /// <summary>A look notices a loss late. The next leader knows when it last heard of the former one.</summary>
+    private NodeEvent? CorrectLoss(Takeover? takeover, DateTimeOffset now)
+    {
+        if (_loss is null || takeover is not { Gap: { } gap }) return null;
+        var lostAt = now - takeover.Age - gap;
+        return _loss.At - lostAt > Rounding ? _loss with { At = lostAt, Corrects = _loss } : null;
+    }
+
     private NodeEvent? ChangeTo(SeenNode leader, DateTimeOffset now, bool elects)
     {
         var seenGap = now - _leaderlessSince;
@@ -71,8 +88,9 @@ internal sealed class GroupTimeline(string group)
             var since = now - takeover.Age > _lostAt ? now - takeover.Age : _lostAt;
             // A node that was frozen reads the former leader's last heartbeat when it wakes, and so measures too little.
             var least = _wasLeaderLost ? since - _lostAt - Tolerance : TimeSpan.Zero;
-            var gap = takeover.Gap is { } measured && measured >= least ? (EventTexts.MeasuredGap, measured) : ObservedGap(now);
-            return new(since, EventTexts.LeadsSince, leader.Name, group) { Gap = gap };
+            var observed = ObservedGap(_leaderlessSince is null ? now : since);
+            var gap = takeover.Gap is { } measured && measured >= least ? (EventTexts.MeasuredGap, measured) : observed;
+            return new(since, EventTexts.LeadsSince, leader.Name, group) { Gap = gap, Term = takeover.Term };
         }
 
         return new(now, _lookedAt is null ? EventTexts.Leads : EventTexts.LeadsSince, leader.Name, group) { Gap = ObservedGap(now) };
@@ -94,6 +112,8 @@ internal sealed class GroupTimeline(string group)
         if (node.Name != _leader?.Name) return new(now, EventTexts.Lost, node.Name, group);
         _wasLeaderLost = true;
         _lostAt = change?.Gap is (EventTexts.MeasuredGap, var gap) ? change.At - gap : now;
-        return new(_lostAt, EventTexts.Lost, node.Name, group);
+        var loss = new NodeEvent(_lostAt, EventTexts.Lost, node.Name, group);
+        if (_leaderlessSince is null) _loss = loss;
+        return loss;
     }
 }

@@ -10,6 +10,12 @@ public sealed record NodeEvent(DateTimeOffset At, string Text, string Node, stri
     /// <summary>For a new leader: one of <see cref="EventTexts"/> about the time without one, and that time.</summary>
     public (string Text, TimeSpan Length)? Gap { get; init; }
 
+    /// <summary>The term of a new leader. Apache's brokers report none.</summary>
+    internal int? Term { get; init; }
+
+    /// <summary>The earlier entry about the same loss, which has the time at which the loss was noticed.</summary>
+    internal NodeEvent? Corrects { get; init; }
+
     public bool IsLoss => Text is EventTexts.Lost or EventTexts.Down;
 
     /// <summary>False for a state that was found at the first look, and began at an unknown time.</summary>
