@@ -1,3 +1,5 @@
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Logging;
 using RocketAspire.Client;
 using RocketAspire.Hosting;
 
@@ -17,6 +19,9 @@ internal static class OrderSample
             .WithSubscription(orders).WithSubscription(payments).WithOrderedDelivery();
         var notifiers = rocketmq.AddConsumerGroup("notifiers", "order-notifier").WithSubscription(notices);
 
+        // Without the dashboard, Aspire would log a stack for each health check of a service that is still starting.
+        rocketmq.ApplicationBuilder.Services.AddLogging(
+            static logging => logging.AddFilter("Microsoft.Extensions.Diagnostics.HealthChecks", LogLevel.None));
         var notifier = AddService<Notifier>(rocketmq, "order-notifier", firstPort + 2)
             .WithReference(notifiers).WaitFor(notifiers);
         var worker = AddService<Worker>(rocketmq, "order-worker", firstPort + 1)
@@ -33,6 +38,8 @@ internal static class OrderSample
     {
         var app = rocketmq.ApplicationBuilder;
         return app.AddProject<TProject>(name)
+            // The services use plain HTTP, so Aspire needn't ask for a trusted development certificate.
+            .WithoutHttpsCertificate()
             // Let the console show the path of each message.
             .WithEnvironment("Aspire__RocketMQ__Client__EnableMessageTrace", "true")
             .WithHttpEndpoint(port, isProxied: false).WithHttpHealthCheck("/health")
