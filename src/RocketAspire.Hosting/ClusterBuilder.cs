@@ -170,6 +170,7 @@ internal sealed class ClusterBuilder : IResourceAnnotation
         ContainerClients.Attach(cluster, () => builder.Engine.ClientNetwork, prepare);
         StandaloneHost.Attach(app, () => caretaker.AllEndedUnreported);
         ClusterReporter.Attach(app);
+        QuietHealthService.AddTo(app.Services, ClusterReadiness.Of(cluster.Resource));
         ClusterDisplay.Attach(cluster);
         ClusterDoctor.Attach(app, builder._settings.Doctor);
         return cluster;
