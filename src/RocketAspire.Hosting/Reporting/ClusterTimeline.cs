@@ -3,15 +3,17 @@ using Aspire.Hosting.ApplicationModel;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using RocketAspire.Hosting.Readiness;
+using RocketAspire.Hosting.Telemetry;
 using RocketAspire.Operations.Timelines;
 
 namespace RocketAspire.Hosting.Reporting;
 
-/// <summary>Says in the terminal and in the cluster's log when a node was lost, which one leads, and how long none did.</summary>
+/// <summary>Says in the terminal and in the dashboard when a node was lost, which one leads, and how long none did.</summary>
 internal sealed class ClusterTimeline(RocketMQClusterResource cluster, IServiceProvider services)
 {
     private readonly ClusterReadiness _readiness = ClusterReadiness.Of(cluster);
     private readonly Dictionary<string, GroupTimeline> _groups = [];
+    private readonly FailoverRecord _record = new();
     private bool _isStopped;
 
     /// <summary>Names the leaders at once, and then follows each change.</summary>
@@ -20,11 +22,14 @@ internal sealed class ClusterTimeline(RocketMQClusterResource cluster, IServiceP
         var loop = new PassLoop(services, "the time line", LookAsync);
         await loop.PassAsync(CancellationToken.None).ConfigureAwait(false);
         loop.Start(cluster);
+        if (!DashboardEndpoint.Exists(services)) return;
+        HostTask.Start(services, "the export of telemetry", token => FailoverExporter.RunAsync(cluster.Name, _record, services, token));
     }
 
     private Task LookAsync()
     {
         if (services.GetRequiredService<IHostApplicationLifetime>().ApplicationStopping.IsCancellationRequested) return Task.CompletedTask;
+        _record.Brokers = [.. cluster.Nodes.Select(Sample).OfType<BrokerSample>()];
         // The nodes of a cluster that the user stops aren't lost. The time line begins anew when the cluster is ready again.
         _isStopped = !IsRunning() || (_isStopped && !_readiness.IsReady);
         if (_isStopped)
@@ -33,6 +38,7 @@ internal sealed class ClusterTimeline(RocketMQClusterResource cluster, IServiceP
             return Task.CompletedTask;
         }
 
+        var isFirstLook = _groups.Count == 0;
         foreach (var nodes in cluster.Nodes.GroupBy(node => _readiness.BrokerOf(node)?.BrokerName ?? ""))
         {
             if (!_groups.TryGetValue(nodes.Key, out var timeline)) _groups[nodes.Key] = timeline = new(nodes.Key);
@@ -40,7 +46,9 @@ internal sealed class ClusterTimeline(RocketMQClusterResource cluster, IServiceP
             foreach (var entry in timeline.Look(DateTimeOffset.Now, elects, [.. nodes.Select(See)]))
             {
                 var time = entry.At.ToString("HH:mm:ss", CultureInfo.InvariantCulture);
-                cluster.Notices.SayInTimeline(entry.Describe(time, static text => text));
+                var line = (entry.Corrects is null ? "" : "correction: ") + entry.Describe(time, static text => text);
+                cluster.Notices.SayInTimeline(line);
+                _record.Add(entry, line, isFirstLook);
             }
         }
 
@@ -50,6 +58,10 @@ internal sealed class ClusterTimeline(RocketMQClusterResource cluster, IServiceP
     private bool IsRunning() =>
         services.GetRequiredService<ResourceNotificationService>().TryGetCurrentState(cluster.Name, out var current)
         && NodeStates.IsRunning(current.Snapshot);
+
+    private BrokerSample? Sample(IRocketMQNode node) => _readiness.BrokerOf(node) is { } broker
+        ? new(broker.BrokerName, node.Name, See(node).Leads, _readiness.LagOf(node))
+        : null;
 
     private SeenNode See(IRocketMQNode node)
     {

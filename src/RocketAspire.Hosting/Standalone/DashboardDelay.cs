@@ -1,6 +1,7 @@
 using Aspire.Hosting.ApplicationModel;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
+using RocketAspire.Hosting.Telemetry;
 
 namespace RocketAspire.Hosting.Standalone;
 
@@ -9,14 +10,12 @@ namespace RocketAspire.Hosting.Standalone;
 /// </summary>
 internal static class DashboardDelay
 {
-    private const string Dashboard = "aspire-dashboard";
-
     /// <summary>The user needs the dashboard to examine a cluster that takes longer.</summary>
     private static readonly TimeSpan LongestWait = TimeSpan.FromSeconds(4);
 
     public static async Task WaitAsync(BeforeResourceStartedEvent e, CancellationToken cancellationToken)
     {
-        if (e.Resource.Name != Dashboard) return;
+        if (e.Resource.Name != DashboardEndpoint.ResourceName) return;
         var notifications = e.Services.GetRequiredService<ResourceNotificationService>();
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         limit.CancelAfter(LongestWait);

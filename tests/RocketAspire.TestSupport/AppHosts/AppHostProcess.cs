@@ -28,13 +28,14 @@ public sealed class AppHostProcess : IAsyncDisposable
     public static AppHostProcess StartNodes(params string[] args) =>
         Start(["--console", "false", "--dashboard", "false", "--proxy", "false", "--port-offset", "auto", .. args]);
 
-    public static AppHostProcess StartProgram(string executable, params string[] args)
+    public static AppHostProcess StartProgram(string executable, params string[] args) => Start(new ProcessStartInfo(executable, args));
+
+    public static AppHostProcess Start(ProcessStartInfo start)
     {
-        var start = new ProcessStartInfo(executable, args);
         // As the launch profile of an AppHost does that has no developer certificate.
         start.Environment["ASPIRE_ALLOW_UNSECURED_TRANSPORT"] = "true";
         // The AppHost would read all authorities of the machine at each start. Only that of a fresh clone needs them, to restore packages.
-        if (OperatingSystem.IsLinux() && executable.StartsWith(Checkout.Root, StringComparison.Ordinal))
+        if (OperatingSystem.IsLinux() && start.FileName.StartsWith(Checkout.Root, StringComparison.Ordinal))
             start.Environment["SSL_CERT_FILE"] = start.Environment["SSL_CERT_DIR"] = "/dev/null";
         return new AppHostProcess(new RunningProgram(start.Stoppable()));
     }

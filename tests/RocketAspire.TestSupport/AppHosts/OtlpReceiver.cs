@@ -2,12 +2,11 @@ using System.Collections.Concurrent;
 using System.Globalization;
 using System.Net;
 using System.Text;
-using RocketAspire.TestSupport;
 
-namespace RocketAspire.AppHost.Tests;
+namespace RocketAspire.TestSupport.AppHosts;
 
 /// <summary>Takes telemetry by OTLP over HTTP, as Aspire's dashboard does.</summary>
-internal sealed class OtlpReceiver : IDisposable
+public sealed class OtlpReceiver : IDisposable
 {
     private readonly HttpListener _listener = new();
     private readonly ConcurrentQueue<(string Kind, string Service, byte[] Body)> _received = [];
@@ -22,9 +21,13 @@ internal sealed class OtlpReceiver : IDisposable
 
     public string Address { get; }
 
+    public HttpStatusCode Status { get; set; } = HttpStatusCode.OK;
+
     /// <summary>Whether a service sent something of a kind (<c>logs</c>, <c>metrics</c>, <c>traces</c>) in which a text occurs.</summary>
     public bool Has(string service, string kind, string text) =>
         _received.Any(r => r.Kind == kind && r.Service == service && r.Body.AsSpan().IndexOf(Encoding.UTF8.GetBytes(text)) >= 0);
+
+    public void Clear() => _received.Clear();
 
     public void Dispose() => _listener.Close();
 
@@ -38,6 +41,7 @@ internal sealed class OtlpReceiver : IDisposable
                 using var body = new MemoryStream();
                 await context.Request.InputStream.CopyToAsync(body);
                 _received.Enqueue((context.Request.Url!.Segments[^1], ServiceOf(body.ToArray()), body.ToArray()));
+                context.Response.StatusCode = (int)Status;
                 context.Response.ContentType = "application/x-protobuf";
                 context.Response.Close();
             }
