@@ -1,4 +1,3 @@
-using System.Text.Json;
 using RocketAspire.Client;
 using RocketAspire.Protocol.Remoting;
 using RocketAspire.Testing;
@@ -46,7 +45,7 @@ public sealed class GroupWhyTests(SharedCluster cluster)
         server.Brokers[1].Requests.Refuse(ResponseCode.SystemBusy, null, RequestCode.GetAllSubscriptiongroupConfig);
         Assert.Equal((3, "unclear"), await WhyAsync());
         var partial = await ToolRun.OfAsync(server, "group", "why", "resting", "-o", "json");
-        Assert.Equal(JsonValueKind.Null, partial.Json.GetProperty("inTrouble").ValueKind);
+        Assert.True(partial.Json.GetProperty("inTrouble").GetBoolean());
 
         async Task<(int, string?)> WhyAsync()
         {

@@ -103,7 +103,7 @@ internal static class LagOperations
         var facts = new AnswerFacts($"{cause.Text} {cause.Subject}".TrimEnd())
             .With("group", group)
             .With("state", char.ToLowerInvariant(cause.State.ToString()[0]) + cause.State.ToString()[1..])
-            .With("inTrouble", cause.IsTrouble || lag.Missing.Count == 0 ? cause.IsTrouble : null)
+            .With("inTrouble", cause.IsTrouble || lag.Missing.Count > 0)
             .With("advice", cause.Advice)
             .With("clients", Known(lag.Clients?.Connections.Count))
             .With("backlog", lag.Backlog is { } backlog ? AtLeast.Of(backlog, isComplete) : null)
