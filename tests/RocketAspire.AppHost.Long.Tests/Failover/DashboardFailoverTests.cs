@@ -30,6 +30,8 @@ public sealed partial class DashboardFailoverTests
         var drill = await AspireAsync(home, "resource", "rocketmq", "drill", "--apphost", "RocketAspire.AppHost");
 
         Assert.True(drill.Code == 0, drill.Output);
+        Assert.Matches(@"(?m)^ +""  lost +0"",$", drill.Output);
+        TestContext.Current.TestOutputHelper!.WriteLine(drill.Output);
         var login = new Uri(LoginLink().Match(host.Output).Value);
         await using var browser = await BrowserSession.StartAsync(new Uri(login, "/"));
         var page = browser.Page;
@@ -46,6 +48,7 @@ public sealed partial class DashboardFailoverTests
 
         await page.GotoAsync("/metrics/resource/rocketmq?meter=RocketAspire.Hosting&instrument=rocketmq.cluster.elections&view=Table");
         await page.GetByText("rocketmq.cluster.leader").First.WaitForAsync();
+        await page.GetByText("rocketmq.cluster.replica.lag").First.WaitForAsync();
         // A busy machine may cause further elections.
         await Eventually.TrueAsync("the count of the terminal's elections", async () =>
         {
@@ -53,6 +56,15 @@ public sealed partial class DashboardFailoverTests
             return (await page.Locator("#metric-table-container td span").AllInnerTextsAsync()).Contains($"{elections}");
         });
         await BrowserSession.ScreenshotAsync(page, "aspire-metrics");
+
+        // With one group, no dialog comes between the menu and the table.
+        await page.GotoAsync("/");
+        var row = page.GetByRole(AriaRole.Row).Filter(new() { Has = page.GetByText("rocketmq", new() { Exact = true }) }).First;
+        await row.GetByTitle("Actions").First.ClickAsync();
+        await page.GetByText("Failover drill").ClickAsync();
+        await page.GetByText("writes paused").First.WaitForAsync();
+        Assert.Equal(0, await page.GetByText("writesPausedMs").CountAsync());
+        await BrowserSession.ScreenshotAsync(page, "aspire-drill");
         Assert.Equal(0, await host.InterruptAsync());
     }
 
