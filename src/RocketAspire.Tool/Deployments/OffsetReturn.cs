@@ -19,8 +19,6 @@ internal sealed class OffsetReturn : IAsyncDisposable
     /// <summary>A broker with a large table rests this many times as long as it has worked on it.</summary>
     private const int RestFactor = 4;
 
-    private const int MostLines = 50;
-
     private static readonly TimeSpan ShortestPause = TimeSpan.FromMilliseconds(100);
     private static readonly TimeSpan LongestPause = TimeSpan.FromSeconds(2);
 
@@ -69,21 +67,14 @@ internal sealed class OffsetReturn : IAsyncDisposable
         return _progress.Due.Count == 0 ? null : _failures[Master];
     }
 
-    /// <summary>Says what the master has got, and each offset that it lacks, so that the user can still set it.</summary>
+    /// <summary>Says what the master has got, and what it lacks.</summary>
     public void Report(Action<string> say)
     {
         if (!_copied.IsEmpty) say($"copied {OffsetKey.Describe([.. _copied.Keys])} back to {Master}, which groups had reached on a slave");
         foreach (var (slave, why) in _failures.Where(one => one.Key != Master && one.Value is not null))
             say($"groups may repeat what they have read from {slave}, because it doesn't tell its offsets: {why}");
-        var lacking = _progress.Lacking;
-        foreach (var (key, atMaster, atSlave) in lacking.Take(MostLines))
-        {
-            var why = _refusals.GetValueOrDefault(key) ?? _failures.GetValueOrDefault(Master) ?? "a reset or a consumer has changed it";
-            say($"{key.Group} may repeat messages in queue {key.Queue} of {key.Topic}: it has reached {atSlave} on a slave, and {Master} "
-                + $"keeps {atMaster}: {why}");
-        }
-
-        if (lacking.Count > MostLines) say($"{Master} lacks {lacking.Count - MostLines} further offsets of its slaves");
+        var usual = _failures.GetValueOrDefault(Master) ?? "a reset or a consumer has changed it";
+        SlaveOffset.List(_progress.Lacking, Master, key => _refusals.GetValueOrDefault(key, usual), say);
     }
 
     public async ValueTask DisposeAsync()
@@ -97,7 +88,7 @@ internal sealed class OffsetReturn : IAsyncDisposable
 
     private async Task WatchAsync()
     {
-        var slaves = _group.Copies.Select(slave => RepeatAsync(() => ReadAsync(slave)));
+        var slaves = _group.Copies.Select((slave, index) => RepeatAsync(() => ReadAsync(slave, index)));
         await Task.WhenAll(slaves.Append(RepeatAsync(WriteAsync))).ConfigureAwait(false);
         await WhyNotCopiedAsync().ConfigureAwait(false);
     }
@@ -115,8 +106,8 @@ internal sealed class OffsetReturn : IAsyncDisposable
         }
     }
 
-    private Task<bool> ReadAsync(ReplicaNode slave) =>
-        TryAsync(slave.Name, async address => _progress.NoteSlave(await OffsetsAsync(address).ConfigureAwait(false)));
+    private Task<bool> ReadAsync(ReplicaNode slave, int index) =>
+        TryAsync(slave.Name, async address => _progress.NoteSlave(await OffsetsAsync(address).ConfigureAwait(false), index));
 
     private async Task WriteAsync()
     {

@@ -23,6 +23,7 @@ internal sealed class RollingRestart
     private readonly LimitedWait _wait;
     private readonly ClientRoutes _routes;
     private readonly BrokerStop _stop;
+    private readonly UnwatchedOutages _outages;
     private readonly List<RecordedNode> _restarted = [];
     private bool _takesOnlyNamed;
     private long _began;
@@ -41,6 +42,7 @@ internal sealed class RollingRestart
         var polls = new RoutePolls(settings.RoutePoll, options.Time);
         _routes = new(polls, settings.ClosesTopics, _wait, options.Time, say);
         _stop = new(deployment, polls, _wait, say);
+        _outages = new(say);
     }
 
     /// <summary>The nodes that the user has named and that have not restarted and caught up yet.</summary>
@@ -104,6 +106,7 @@ internal sealed class RollingRestart
             await _routes.WhyNotReopenedAsync(cluster, except: null, token).ConfigureAwait(false);
             await _deployment.PrepareAsync(token).ConfigureAwait(false);
             CheckNodes(cluster);
+            await _outages.ReadSlavesAsync(cluster, token).ConfigureAwait(false);
 
             // The nodes of a new group need each other, so all start before any is awaited.
             foreach (var node in cluster.Nodes.Where(static one => one.Failure is not null))
@@ -200,6 +203,7 @@ internal sealed class RollingRestart
         await using (cluster.ConfigureAwait(false))
         {
             CheckRevisionOfRestarted(cluster);
+            await _outages.ReportAsync(cluster, token).ConfigureAwait(false);
             await _stop.CheckStartAsync(cluster, token).ConfigureAwait(false);
 
             var faults = await FaultsAsync(cluster, token).ConfigureAwait(false);

@@ -3,7 +3,22 @@ using RocketAspire.Clusters.Doctor.Replication;
 namespace RocketAspire.Tool.Deployments;
 
 /// <summary>An offset that a consumer group has reached on a slave, and that the master lacks.</summary>
-internal readonly record struct SlaveOffset(OffsetKey Key, long AtMaster, long AtSlave);
+internal readonly record struct SlaveOffset(OffsetKey Key, long AtMaster, long AtSlave)
+{
+    private const int MostLines = 50;
+
+    /// <summary>Says each offset with its values, so that the user can still set it.</summary>
+    public static void List(List<SlaveOffset> lacking, string master, Func<OffsetKey, string> why, Action<string> say)
+    {
+        foreach (var (key, atMaster, atSlave) in lacking.Take(MostLines))
+        {
+            say($"{key.Group} may repeat messages in queue {key.Queue} of {key.Topic}: it has reached {atSlave} on a slave, and {master} "
+                + $"keeps {atMaster}: {why(key)}");
+        }
+
+        if (lacking.Count > MostLines) say($"{master} lacks {lacking.Count - MostLines} further offsets of its slaves");
+    }
+}
 
 /// <summary>
 /// Decides from readings of a master and its slaves which offsets the master should get back. In doubt the master keeps its own, because
@@ -28,6 +43,10 @@ internal sealed class SlaveProgress
 
     /// <summary>The groups that were committing to the master, and so may have done it once more after its last reading.</summary>
     private readonly HashSet<string> _committing;
+
+    /// <summary>Where a slave's offset fell during the outage: a consumer's seek, or a copy of a master that has just returned.</summary>
+    private readonly Dictionary<OffsetKey, long> _lowered = [];
+    private readonly Dictionary<int, IReadOnlyDictionary<OffsetKey, long>> _lastReadings = [];
     private bool _wasAway;
 
     /// <summary>Takes the offsets as they are at the handover.</summary>
@@ -38,7 +57,7 @@ internal sealed class SlaveProgress
     {
         _committing = [.. connected];
         _master = new(master);
-        foreach (var offsets in slaves) NoteSlave(offsets);
+        foreach (var (index, offsets) in slaves.Index()) NoteSlave(offsets, index);
         _advanced.Clear();
     }
 
@@ -57,10 +76,15 @@ internal sealed class SlaveProgress
     /// <summary>All progress that the master lacks, also where it keeps its own offset.</summary>
     public List<SlaveOffset> Lacking => AheadOfMaster(_advanced);
 
-    public void NoteSlave(IReadOnlyDictionary<OffsetKey, long> offsets)
+    /// <param name="slave">Its place among the group's slaves.</param>
+    public void NoteSlave(IReadOnlyDictionary<OffsetKey, long> offsets, int slave = 0)
     {
         lock (_gate)
         {
+            var last = _lastReadings.GetValueOrDefault(slave, offsets);
+            foreach (var (key, offset) in offsets.Where(one => _wasAway && one.Value < last.GetValueOrDefault(one.Key)))
+                _lowered.TryAdd(key, offset);
+            _lastReadings[slave] = offsets;
             foreach (var (key, offset) in offsets.Where(one => one.Key.IsOfApplication && one.Value > _slaves.GetValueOrDefault(one.Key)))
             {
                 _slaves[key] = offset;
@@ -88,6 +112,9 @@ internal sealed class SlaveProgress
             }
 
             _wasAway = offsets is null;
+            if (_wasAway) return;
+            _kept.UnionWith(_lowered.Keys.Where(key => _lowered[key] != _master.GetValueOrDefault(key, -1)));
+            _lowered.Clear();
         }
     }
 

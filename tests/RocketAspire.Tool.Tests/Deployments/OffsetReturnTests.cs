@@ -21,6 +21,7 @@ public sealed class OffsetReturnTests
     [InlineData("m11 away s50 m12", 50L)]
     [InlineData("away m10 s50 m10", 50L)]
     [InlineData("away s10 m10", null)]
+    [InlineData("away s50 s5 s10 m10", null)]
     [InlineData("away s50 m30", null)]
     [InlineData("away s50 m60", null)]
     [InlineData("away s50 m0 s60 m0", null)]
@@ -93,6 +94,30 @@ public sealed class OffsetReturnTests
         Assert.True(isInterrupted ? failure is OperationCanceledException : failure is null, failure?.ToString());
         Assert.Equal(kept, await server.Admin.Groups.GetOffsetAsync(master.Address, "Orders", 0, "Billing", Ct));
         Assert.Contains(said, one => one.Contains(line, StringComparison.Ordinal));
+    }
+
+    [Fact]
+    [Trait("Run", "Medium")]
+    public async Task A_restart_that_finds_the_master_stopped_lists_what_the_slave_is_ahead_and_copies_nothing()
+    {
+        await using var server = await RocketMQTestServer.StartAsync(new() { SlavesPerMaster = 1, BehaveLike = "5.3" }, Ct);
+        await EngineReplicationTests.ConsumeAsync(server);
+        await server.SendAsync(new("Orders", "more"u8.ToArray()), Ct);
+        using var folder = new TemporaryFolder();
+        await EngineDeployment.RecordAsync(server, folder);
+        using var deployment = new EngineDeployment(FormerFolder.Open(folder.Path), server);
+        var (master, slave) = (deployment.Record.Find("broker-a")!, deployment.Record.Find("broker-a-s")!);
+        await Eventually.TrueAsync("the slave's copy", async () =>
+            await server.Admin.Groups.GetOffsetAsync(slave.Address, "Orders", 0, "Billing", Ct) == 1);
+        await deployment.StopAsync(master, Ct);
+        await server.Admin.Groups.SetOffsetAsync(slave.Address, "Orders", 0, "Billing", 2, Ct);
+        var options = new RocketMQClientOptions { NameServers = [server.ConnectionString], RequestTimeout = Eventually.Limit };
+        List<string> said = [];
+
+        await new RollingRestart(deployment, options, new(Eventually.Limit), said.Add).RunAsync(Ct);
+
+        Assert.Contains(said, static line => line.Contains("reached 2 on a slave, and broker-a keeps 1", StringComparison.Ordinal));
+        Assert.Equal(1, await server.Admin.Groups.GetOffsetAsync(master.Address, "Orders", 0, "Billing", Ct));
     }
 
     private static Dictionary<OffsetKey, long> At(long offset) => new() { [Billing] = offset };
