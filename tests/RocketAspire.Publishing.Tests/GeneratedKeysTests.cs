@@ -2,6 +2,7 @@ using System.Text.Json.Nodes;
 using RocketAspire.Clusters.Publishing;
 using RocketAspire.Clusters.Publishing.Records;
 using RocketAspire.Clusters.Topology;
+using RocketAspire.Hosting;
 using RocketAspire.Hosting.Lint;
 using RocketAspire.Hosting.Publishing;
 using RocketAspire.Hosting.Topology;
@@ -98,12 +99,16 @@ public sealed class GeneratedKeysTests : IDisposable
         BrokerSetting[] unread = [new("broker-a", "slaveTimeout", "1000"), new(null, "enableLmq", "true")];
         publisher.Publish(PlanPublisher.Usual with { Settings = [.. unread] }, "image-tag=4.7.0");
         var places = publisher.Places();
+        var revisions = publisher.Record.Nodes.Select(static node => node.Revision).ToList();
 
         Assert.Contains("slaveTimeout: 1000 → left out for broker-a; RocketMQ 4.7.0 doesn't read", publisher.Publish(PlanPublisher.Usual));
 
         Assert.Equal(places, publisher.Places());
+        publisher.Publish(PlanPublisher.Usual);
+        Assert.Equal(revisions, publisher.Record.Nodes.Select(static node => node.Revision));
         Assert.Contains("inSyncReplicas: default → 2", publisher.Publish(PlanPublisher.Usual, "image-tag=5.3.3"));
         Assert.Null(publisher.Record.Find("broker-a")!.Settings.Get("enableLmq"));
+        Assert.Empty(revisions.Intersect(publisher.Record.Nodes.Select(static node => node.Revision)));
     }
 
     [Fact]
@@ -120,6 +125,21 @@ public sealed class GeneratedKeysTests : IDisposable
         publisher.Publish(plan);
 
         Assert.Null(publisher.Record.Find("broker-a")!.Settings.Get("storePathCommitLog"));
+        var upgrade = Assert.Throws<RocketMQSettingException>(() => publisher.Publish(plan, "image-tag=5.3.3"));
+        Assert.Contains("could start with an empty one", upgrade.Message);
+        Assert.Throws<RocketMQSettingException>(() => publisher.Publish(PlanPublisher.Usual));
+    }
+
+    [Fact]
+    public void A_node_that_goes_back_to_an_early_release_keeps_the_log_in_its_store()
+    {
+        var publisher = new PlanPublisher(_folder.Path, "hosts");
+        var plan = PlanPublisher.Usual with { Settings = [new("broker-a", "storePathRootDir", "/disk/a")] };
+        publisher.Publish(plan, "image-tag=4.9.8");
+
+        publisher.Publish(plan, "image-tag=4.7.0");
+
+        Assert.Equal("/disk/a/commitlog", publisher.Record.Find("broker-a")!.Settings.Get("storePathCommitLog"));
     }
 
     [Theory]

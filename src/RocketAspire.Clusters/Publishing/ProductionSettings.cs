@@ -89,7 +89,9 @@ internal static class ProductionSettings
     /// </summary>
     private static bool NeedsLogPath(BrokerNode broker, PublishRequest request)
     {
-        var usesDefault = request.Former.Record?.Find(broker.Name) is { } recorded && recorded.Settings.Get(LogPath) is null;
+        var record = request.Former.Record;
+        var usesDefault = (record?.Release ?? request.Release) < ApacheDefaults.FirstWithLogInStore
+            && record?.Find(broker.Name) is { } recorded && recorded.Settings.Get(LogPath) is null;
         return request.Release < ApacheDefaults.FirstWithLogInStore && broker.Conf.Get(LogPath) is null && !usesDefault;
     }
 

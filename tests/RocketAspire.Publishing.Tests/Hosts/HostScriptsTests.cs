@@ -174,6 +174,22 @@ public sealed class HostScriptsTests : IDisposable
         Assert.Equal("no Java here\n", File.ReadAllText(_folder["root/var/lib/rocketmq/run/broker-a.out"]));
     }
 
+    [Fact]
+    public async Task Settings_for_RocketMQ_4_are_not_installed_for_RocketMQ_5()
+    {
+        Assert.SkipUnless(OperatingSystem.IsLinux(), "the scripts are for Linux");
+        Publish();
+        OwnNodes.MakeDistribution(_folder["rocketmq"]);
+        File.WriteAllText(Path.Combine(Directory.CreateDirectory(_folder["rocketmq/lib"]).FullName, "rocketmq-common-5.3.3.jar"), "");
+        File.WriteAllText(Path.Combine(Host, "release.txt"), "4.7.0\n");
+        var variables = new Dictionary<string, string>(Prefix) { ["ROCKETMQ_HOME"] = _folder["rocketmq"] };
+
+        var (code, output) = await Programs.RunAsync(Host, variables, "sh", "install.sh");
+
+        Assert.Equal(2, code);
+        Assert.Contains("these settings are for RocketMQ 4", output, StringComparison.Ordinal);
+    }
+
     [Theory]
     [InlineData("4.9.8", "authenticationEnabled")]
     [InlineData("5.3.3", "aclEnable")]

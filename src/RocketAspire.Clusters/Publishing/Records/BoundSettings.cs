@@ -180,6 +180,6 @@ internal static class BoundSettings
     private static int Levels(BrokerNode node) =>
         ValueOf(node.Conf, BrokerConf.MessageDelayLevel.Name).Split(' ', StringSplitOptions.RemoveEmptyEntries).Length;
 
-    private static bool IsSet(ClusterPlan plan, BrokerNode node, string key) => plan.Settings.Any(setting => setting.Key == key
+    public static bool IsSet(ClusterPlan plan, BrokerNode node, string key) => plan.Settings.Any(setting => setting.Key == key
         && (setting.Broker is null || setting.Broker == node.Name || (node.HasElectedMaster && setting.Broker == node.BrokerName)));
 }

@@ -29,12 +29,16 @@ internal static class RecordFile
         [("group", BrokerConf.BrokerName.Name), ("port", BrokerConf.ListenPort.Name), ("store", BrokerConf.StorePathRootDir.Name)];
 
     private static readonly string[] NodeKeys =
-        ["name", "role", "retired", "host", "group", "port", "store", "volume", "claimSize", "claimClass", "revision", "settings"];
+    [
+        "name", "role", "retired", "host", "group", "port", "store", "volume", "claimSize", "claimClass", "revision", "filesRevision",
+        "settings",
+    ];
 
     private static readonly string[] Keys =
     [
         "version", "name", "kind", "release", "image", "project", "projectIsPinned", "portOffset", "hosts", "proxies", "proxyRevision",
-        "dashboard", "offsetsRepair", "heap", "brokerCpus", "proxyAddress", "secrets", "secretsRevision", "homes", "brokerSettings", "nodes",
+        "dashboard", "offsetsRepair", "heap", "brokerCpus", "proxyAddress", "secrets", "secretsRevision", "homes", "brokerSettings",
+        "nodes",
     ];
 
     public static string Write(ClusterRecord record)
@@ -74,6 +78,7 @@ internal static class RecordFile
                 ("claimSize", node.ClaimSize),
                 ("claimClass", node.ClaimClass),
                 ("revision", node.Revision),
+                ("filesRevision", node.FilesRevision),
                 ("settings", Map([.. OwnSettings(node).Except(node.IsNameServer ? [] : common)])))).ToArray()))) + End + "\n";
     }
 
@@ -156,6 +161,7 @@ internal static class RecordFile
             ClaimSize = fields.Text("claimSize"),
             ClaimClass = fields.Text("claimClass"),
             Revision = fields.Text("revision"),
+            FilesRevision = fields.Text("filesRevision"),
             IsRetired = fields.Truth("retired") == true,
         };
     }

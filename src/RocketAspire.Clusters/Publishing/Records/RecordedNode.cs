@@ -25,6 +25,9 @@ internal sealed record RecordedNode(string Name, string Host, bool IsNameServer,
     /// <summary>A hash of what the node reads when it starts. Null for a node that was adopted, or published without a record.</summary>
     public string? Revision { get; init; }
 
+    /// <summary>The revision of its present files, where they differ from those of <see cref="Revision"/> without any effect.</summary>
+    public string? FilesRevision { get; init; }
+
     /// <summary>Whether a publish has removed it. Its store stays, so no other node may take its place.</summary>
     public bool IsRetired { get; init; }
 

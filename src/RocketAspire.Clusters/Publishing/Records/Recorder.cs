@@ -3,6 +3,7 @@ using System.Text;
 using RocketAspire.Clusters.Publishing.Containers;
 using RocketAspire.Clusters.Publishing.Kubernetes;
 using RocketAspire.Hosting.Publishing;
+using RocketAspire.Protocol.Config;
 
 namespace RocketAspire.Clusters.Publishing.Records;
 
@@ -56,16 +57,15 @@ internal sealed class Recorder(Publication cluster)
     {
         var recorded = new RecordedNode(node.Name, node.Host, node.IsNameServer, node.Conf);
         if (_request.Target != PublishTarget.Kubernetes)
-            return recorded with { Volume = _request.Target == PublishTarget.Compose ? node.Name : null, Revision = RevisionOf([node]) };
+            return WithRevision(recorded, [node]) with { Volume = _request.Target == PublishTarget.Compose ? node.Name : null };
 
         // The pods of a set have one template, and Kubernetes can't change its claims.
         var former = _old?.Nodes.FirstOrDefault(one => one.Group == node.Group);
-        return recorded with
+        return WithRevision(recorded, [.. cluster.Nodes.Where(one => one.Group == node.Group)]) with
         {
             Volume = $"{PodParts.Data}-{KubernetesPublisher.PodOf(node.Host)}",
             ClaimSize = former?.ClaimSize ?? NewClaimSize(node),
             ClaimClass = former is null ? _request.ClaimClass : former.ClaimClass,
-            Revision = RevisionOf([.. cluster.Nodes.Where(one => one.Group == node.Group)]),
         };
     }
 
@@ -76,11 +76,28 @@ internal sealed class Recorder(Publication cluster)
         return cluster.Topology.HasControllers ? "4Gi" : "1Gi";
     }
 
-    private string RevisionOf(List<NodeFile> nodes)
+    /// <summary>A broker whose file only loses settings that its release ignores keeps its revision, and so needs no restart.</summary>
+    /// <param name="nodes">Those that share the revision.</param>
+    private RecordedNode WithRevision(RecordedNode recorded, List<NodeFile> nodes)
     {
-        var settings = string.Concat(
-            nodes.SelectMany(static node =>
-                node.Conf.Lines.Select(static line => $"{line.Key}={line.Value}\n").Order(StringComparer.Ordinal)));
+        var revision = RevisionOf(nodes, withDropped: false);
+        var old = _old?.Find(nodes[0].Name);
+        var runsAlike = old?.Revision != revision && (old?.FilesRevision ?? old?.Revision) == RevisionOf(nodes, withDropped: true);
+        return runsAlike ? recorded with { Revision = old!.Revision, FilesRevision = revision } : recorded with { Revision = revision };
+    }
+
+    /// <param name="withDropped">Adds the lines of the last publish that the file has lost, and that only other releases read.</param>
+    private IEnumerable<string> LinesOf(NodeFile node, bool withDropped)
+    {
+        var former = withDropped && !node.IsNameServer ? _old?.Find(node.Name)?.Settings.Lines : null;
+        var dropped = former?.Where(line => node.Conf.Get(line.Key) is null && BrokerConf.Find(line.Key) is { } key
+            && key.Versions.HasFlag(ConfVersions.V5) && _request.Release?.Reads(key) == false);
+        return node.Conf.Lines.Concat(dropped ?? []).Select(static line => $"{line.Key}={line.Value}\n").Order(StringComparer.Ordinal);
+    }
+
+    private string RevisionOf(List<NodeFile> nodes, bool withDropped)
+    {
+        var settings = string.Concat(nodes.SelectMany(node => LinesOf(node, withDropped)));
         // The repair takes effect only when a broker restarts.
         if (cluster.RepairsOffsets && !nodes[0].IsNameServer) settings += "offsets repair\n";
         return nodes[0].IsNameServer

@@ -33,7 +33,7 @@ internal static class RenewalRules
         if (request.Former.Record is not { } record) return null;
         return OfGroups(plan, request, record).Concat(OfHosts(plan, request, record)).Concat(OfSecrets(request, record))
             .Concat(OfEditedSecret(request)).Concat(OfLiteTopics(request))
-            .Concat(ReleaseChange.Problems(record, request)).Concat(OfUnknownLogs(request, record))
+            .Concat(ReleaseChange.Problems(record, request)).Concat(OfUnknownLogs(plan, request, record))
             .FirstOrDefault();
     }
 
@@ -45,17 +45,27 @@ internal static class RenewalRules
     }
 
     /// <summary>A broker that finds no log deletes its queues.</summary>
-    private static IEnumerable<string> OfUnknownLogs(PublishRequest request, ClusterRecord record)
+    private static IEnumerable<string> OfUnknownLogs(ClusterPlan plan, PublishRequest request, ClusterRecord record)
     {
         var key = BrokerConf.StorePathCommitLog.Name;
-        if (!request.Former.IsAdopted) yield break;
         if ((record.Release ?? request.Release) is not { } release) yield break;
         if (release >= ApacheDefaults.FirstWithLogInStore) yield break;
         foreach (var node in record.Active.Where(node => node.Broker is { IsDLedger: false } && node.Settings.Get(key) is null))
         {
+            if (!request.Former.IsAdopted && !MovesDefaultLog(node, plan, request)) continue;
             yield return $"the record has no {key} of {node.Name}, and RocketMQ {release} keeps its log outside of the store by default, "
                 + "so it could start with an empty one; adopt the running cluster again with rocketmq adopt -n";
         }
+    }
+
+    /// <summary>Whether a published node, which has its log in its user's home folder, would look for it in its store.</summary>
+    private static bool MovesDefaultLog(RecordedNode node, ClusterPlan plan, PublishRequest request)
+    {
+        var storeInHome = request.Target == PublishTarget.Hosts ? "/var/lib/rocketmq/store" : "/home/rocketmq/store";
+        if (node.Broker!.StoreDirectory.TrimEnd('/') == storeInHome || request.Drained.Contains(node.Group!)) return false;
+        return request.Release >= ApacheDefaults.FirstWithLogInStore
+            || !BoundSettings.IsSet(plan, node.Broker, BrokerConf.StorePathRootDir.Name)
+            || BoundSettings.IsSet(plan, node.Broker, BrokerConf.StorePathCommitLog.Name);
     }
 
     private static IEnumerable<string> OfGroups(ClusterPlan plan, PublishRequest request, ClusterRecord record)

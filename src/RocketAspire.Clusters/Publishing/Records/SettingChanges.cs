@@ -79,7 +79,6 @@ internal sealed class SettingChanges(ClusterRecord old, ClusterRecord now, IRead
 
         if (was is null && value is null)
         {
-            // The node's file changes, so the summary must explain its restart.
             if (before.Settings.Get(key) is { } unread && node.Settings.Get(key) is null)
                 return ($"{unread} → left out", $"; RocketMQ {formerRelease} doesn't read it");
 

@@ -68,6 +68,10 @@ esac
 if [ -n "$lacks" ] && grep -qiE "^($lacks)=true" "$here"/conf/*; then
   die "RocketMQ $release would ignore the accounts of these settings; publish again with --image-tag $release"
 fi
+# Without inSyncReplicas, which RocketMQ 4 doesn't have, a synchronous master of RocketMQ 5 waits for no slave.
+case "$(cat "$here/release.txt") $release" in
+  4.*' '5.*) die "these settings are for RocketMQ 4, and $release could lose messages with them; publish again with --image-tag $release" ;;
+esac
 # Git ignores keys too.
 if [ -f "$here/tls.properties" ]; then
   sed -n 's/^tls\..*Path=//p' "$here/tls.properties" | while read -r file; do

@@ -53,6 +53,9 @@ listeners_of() {
 
 # refuse_port NODE FILE PORT: says how to stop a node that was started by hand, and no other one.
 refuse_port() {
+  # The user must not stop a node that couldn't start again. Its stores can change their owner only afterwards.
+  why=$(as_node "$1" /bin/sh "$programs/run-node.sh" --check "$etc/$2" 2>&1) || true
+  case $why in *"it can't read"*) die "$1 would not start as the user $ROCKETMQ_USER: $why; correct that, and run install.sh again" ;; esac
   id=$(listeners_of "$3")
   case $id in
     '' | *[!0-9]*) holder="to find its ID, run as root: ss -ltnp sport = :$3, or fuser $3/tcp" id=ID ;;
