@@ -62,7 +62,7 @@ public sealed class DrillTests
         (string, string, string, string)[] faults =
         [
             ("full-disk", "heal-disk", "^Degraded.*disk is full", "stores nothing: the broker's disk is full"),
-            ("isolate", "heal", "isolated from its group", @"lacks \d+ bytes"),
+            ("isolate", "heal", "isolated from its group", @"(is cut off: isolated|lacks \d+ bytes)"),
         ];
         foreach (var (fault, remedy, health, reason) in faults)
         {
@@ -81,6 +81,11 @@ public sealed class DrillTests
             await app.RunAsync(follower, remedy);
             await app.RocketMQ.WaitUntilHealthyAsync(Ct);
         }
+
+        // Both followers keep up, and couldn't elect one of them.
+        var other = app.RocketMQ.Nodes.Single(node => !node.Resource.IsNameServer && node.Name != leader.Name && node.Name != follower);
+        await app.RunAsync(follower, "isolate", ("from", other.Name));
+        Assert.Matches($"Repair {follower} first: .*isolated from {other}", (await app.TryAsync("rocketmq", "drill")).Message);
     }
 
     [Fact]

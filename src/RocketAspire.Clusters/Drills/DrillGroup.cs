@@ -48,6 +48,14 @@ internal sealed class DrillGroup(RocketMQConnection connection, IDrillNodes node
             .Select(static node => ReplicationFault.Broken($"{node} doesn't answer", "start it, or look at its log", node)).ToList();
         var group = new ReplicaGroup(leader, [.. answers.Select(static one => one.Value).OfType<ReplicaNode>()], faults.Count == 0);
         faults.AddRange(await new LogCheck(connection, token).RunAsync(group).ConfigureAwait(false));
+        var info = await _admin.GetClusterInfoAsync(token).ConfigureAwait(false);
+        var listed = info.BrokerAddrTable.GetValueOrDefault(nodes.Group)?.BrokerAddrs ?? [];
+        foreach (var copy in group.Copies.ExceptBy(faults.SelectMany(static one => one.Suspects), static one => one.Name).ToList())
+        {
+            var why = nodes.IsolationOf(copy.Name) ?? (listed.ContainsValue(copy.Registered) ? null : "the name servers don't list it");
+            if (why is not null) faults.Add(ReplicationFault.Broken($"{copy.Name} is cut off: {why}", "repair its network", copy.Name));
+        }
+
         var keepingUp = group.Copies.Where(copy => !faults.Exists(fault => fault.Sound == 0 && fault.Suspects.Contains(copy.Name)));
         return (group with { Copies = [.. keepingUp] }, faults);
     }
@@ -57,7 +65,7 @@ internal sealed class DrillGroup(RocketMQConnection connection, IDrillNodes node
         if (look.Faults.FirstOrDefault(static fault => fault.Suspects.Count == 0) is { } ofLeader) return Describe(ofLeader);
         var sound = look.Faults.FirstOrDefault(static fault => fault.Sound > 0)?.Sound ?? look.Replicas.Copies.Count;
         if (sound >= look.Promise.Survivors) return null;
-        var loss = $"{nodes.Group} would have no working {(look.Promise.Elects ? "leader" : "node")}";
+        var loss = $"the group {nodes.Group} would have no working {(look.Promise.Elects ? "leader" : "node")}";
         if (nodes.Addresses.Count <= look.Promise.Survivors) return $"{loss} with only {nodes.Addresses.Count} nodes";
         var suspects = look.Faults.Select(static fault => string.Join(fault.Sound > 0 ? " or " : " and ", fault.Suspects));
         var broken = string.Join(" and ", suspects);

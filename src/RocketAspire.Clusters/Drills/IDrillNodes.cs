@@ -12,6 +12,9 @@ internal interface IDrillNodes
     /// <summary>How <see cref="StopAsync"/> ends a node, for the verdict: "killed" or "stopped".</summary>
     string StopVerb { get; }
 
+    /// <summary>An isolation that the caller knows of. Two followers can keep up with their leader and not reach each other.</summary>
+    string? IsolationOf(string node) => null;
+
     /// <summary>Gets the rest of the cluster and its clients ready for the node's stop.</summary>
     /// <exception cref="DrillException">They can't do without the node.</exception>
     Task PrepareAsync(string node, CancellationToken token) => Task.CompletedTask;

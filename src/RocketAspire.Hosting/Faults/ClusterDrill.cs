@@ -29,6 +29,9 @@ internal sealed class ClusterDrill(RocketMQClusterHandle cluster)
         catch (Exception e) when (e is InvalidOperationException or TimeoutException)
         {
             var failure = "the drill couldn't measure: " + e.Message;
+            // These lines name the command that ends each injected fault.
+            var faults = cluster.Resource.Faults.Select(static fault => $"{fault.Key}: {fault.Value}").ToList();
+            if (faults.Count > 0) failure += ". Faults in force: " + string.Join("; ", faults);
             cluster.Resource.Notices.SayOfPart(failure);
             throw new InvalidOperationException(failure, e);
         }
@@ -45,8 +48,11 @@ internal sealed class ClusterDrill(RocketMQClusterHandle cluster)
     {
         // A kill before the first readiness would count as a failed start.
         if (!_readiness.WasAnnounced) await cluster.WaitUntilHealthyAsync(token).ConfigureAwait(false);
-        var addresses = cluster.Nodes.Where(node => _readiness.BrokerOf(node.Resource)?.BrokerName == group)
-            .ToDictionary(static node => node.Name, static node => node.Address);
+        // A test may have injected a fault a moment ago, without a command.
+        var display = IClusterDisplay.Of(cluster.Resource);
+        var members = cluster.Resource.Nodes.Where(node => _readiness.BrokerOf(node)?.BrokerName == group).ToList();
+        await Task.WhenAll(members.Select(node => display.ShowAsync(node, token))).ConfigureAwait(false);
+        var addresses = members.ToDictionary(static node => node.Name, static node => node.Address);
         var connection = _readiness.Connect(RequestTimeout);
         await using (connection.ConfigureAwait(false))
         {
@@ -60,6 +66,8 @@ internal sealed class ClusterDrill(RocketMQClusterHandle cluster)
     private sealed record Nodes(RocketMQClusterHandle Cluster, string Group, IReadOnlyDictionary<string, string> Addresses) : IDrillNodes
     {
         public string StopVerb => "killed";
+
+        public string? IsolationOf(string node) => ClusterReadiness.Of(Cluster.Resource).ImpairmentOf(Cluster.GetNode(node).Resource);
 
         /// <summary>Only the engine without <c>behaveLike</c> elects a leader without a majority of the controllers.</summary>
         public Task PrepareAsync(string node, CancellationToken token)

@@ -1,11 +1,11 @@
 using System.Collections.Concurrent;
 using Aspire.Hosting.ApplicationModel;
 using RocketAspire.Client;
+using RocketAspire.Clusters.Drills;
 using RocketAspire.Clusters.Publishing;
 using RocketAspire.Hosting.Readiness;
 using RocketAspire.Hosting.Topology;
 using RocketAspire.Operations;
-using RocketAspire.Clusters.Drills;
 using RocketAspire.Protocol.Config;
 
 namespace RocketAspire.Hosting.Lifetime;

@@ -100,7 +100,7 @@ internal sealed class ClusterReadiness : IResourceAnnotation
 
     public NodeStatus StatusOf(IRocketMQNode node) => Of(node).Status;
 
-    /// <summary>The bytes of its leader's log that a replica lacks; null for other nodes, and while it is unknown.</summary>
+    /// <summary>The bytes of its leader's log that a replica lacks; 0 for the leader, and null while it is unknown.</summary>
     public long? LagOf(IRocketMQNode node) => StatusOf(node).Answers ? _replicas.LagOf(node.Name) : null;
 
     /// <summary>Null for a name server.</summary>
@@ -138,6 +138,9 @@ internal sealed class ClusterReadiness : IResourceAnnotation
         if (reason is not null) _impaired[node] = reason;
         else if (_impaired.TryRemove(node, out _)) OnChanged();
     }
+
+    /// <summary>The fault of <see cref="SetImpaired"/>; null without one.</summary>
+    public string? ImpairmentOf(IRocketMQNode node) => _impaired.GetValueOrDefault(node);
 
     /// <inheritdoc cref="NodeReadiness.AskAgainAsync"/>
     public Task AskAgainAsync(IRocketMQNode node, CancellationToken cancellationToken) => Of(node).AskAgainAsync(cancellationToken);
@@ -192,7 +195,7 @@ internal sealed class ClusterReadiness : IResourceAnnotation
     }
 
     private string? Reason(IRocketMQNode node, NodeStatus status) =>
-        status.Own is null ? _impaired.GetValueOrDefault(node) ?? WhyBehind(node)
+        status.Own is null ? ImpairmentOf(node) ?? WhyBehind(node)
         // A probe may miss the node before the control plane reports its end.
         : _cluster.KilledByCommand.ContainsKey(node.Name) ? NodeStates.KilledByCommand
         : _cluster.Refusals.GetValueOrDefault(node.Name) ?? _cluster.Faults.GetValueOrDefault(node.Name, status.Own);

@@ -38,7 +38,7 @@ internal sealed class ReplicaWatch(Func<string, string?> leaderOf, TimeProvider 
             if (leads) check.NoteLeader(runtime);
             var report = new Report(runtime.DeclaresCapabilities);
             _reports[node] = leads || broker.IsMaster
-                ? report
+                ? report with { LagBytes = 0 }
                 : report with { WhyBehind = check.WhyBehind(runtime, askedAt), LagBytes = check.LagOf(runtime) };
         }
     }
@@ -56,7 +56,8 @@ internal sealed class ReplicaWatch(Func<string, string?> leaderOf, TimeProvider 
             var askedAt = time.GetTimestamp();
             var answer = await NodeAnswer.OfAsync(BrokerRuntime.ReadAsync(connection, broker.Address, token)).ConfigureAwait(false);
             if (answer.Value is { } runtime) Note(node, broker, runtime, askedAt);
-            var rest = RestFactor * time.GetElapsedTime(askedAt);
+            // Users wait for the recovery of a degraded replica.
+            var rest = (WhyBehind(node) is null ? RestFactor : 1) * time.GetElapsedTime(askedAt);
             pause = TimeSpan.FromTicks(Math.Clamp(rest.Ticks, ShortestPause.Ticks, LongestPause.Ticks));
         }
     }

@@ -4,7 +4,7 @@ using RocketAspire.Operations.Timelines;
 namespace RocketAspire.Hosting.Telemetry;
 
 /// <summary>A broker at the time line's last look.</summary>
-/// <param name="LagBytes">Null for a leader, and while it is unknown.</param>
+/// <param name="LagBytes">Null while it is unknown. A leader has 0, because the dashboard draws a late series from the start.</param>
 internal sealed record BrokerSample(string Group, string Node, bool Leads, long? LagBytes);
 
 /// <summary>An event of the time line as a log entry.</summary>

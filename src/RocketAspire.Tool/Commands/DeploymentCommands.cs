@@ -6,7 +6,6 @@ using RocketAspire.Hosting.Doctor;
 using RocketAspire.Tool.Connections;
 using RocketAspire.Tool.Deployments;
 using RocketAspire.Tool.Mcp;
-using RocketAspire.Tool.Operations;
 using RocketAspire.Tool.Output;
 
 namespace RocketAspire.Tool.Commands;
