@@ -60,14 +60,14 @@ public sealed class FailoverExporterTests : IDisposable
     [Fact]
     public void Neither_the_first_leader_nor_a_masters_return_counts_as_an_election()
     {
-        Add(EventTexts.LeadsSince, isFirstLook: true);
+        Add(EventTexts.LeadsSince, isAtStart: true);
         foreach (var text in (string[])[EventTexts.Lost, EventTexts.LeadsSince, EventTexts.Back, EventTexts.MasterAgain]) Add(text);
 
         Assert.Equal(1, _record.Elections["a"]);
         Assert.Equal(["leader", "loss", "election", "return", "return"], Enumerable.Range(0, 5).Select(_ => _record.Take()!.Kind));
     }
 
-    private void Add(string text, bool isFirstLook = false) => _record.Add(new(DateTimeOffset.Now, text, "n0", "a"), text, isFirstLook);
+    private void Add(string text, bool isAtStart = false) => _record.Add(new(DateTimeOffset.Now, text, "n0", "a"), text, isAtStart);
 
     private FailoverExporter ExporterOf(string cluster, FailoverRecord record) =>
         new(cluster, record, new(new(_dashboard.Address), IsGrpc: false, Headers: null));

@@ -38,17 +38,17 @@ internal sealed class ClusterTimeline(RocketMQClusterResource cluster, IServiceP
             return Task.CompletedTask;
         }
 
-        var isFirstLook = _groups.Count == 0;
         foreach (var nodes in cluster.Nodes.GroupBy(node => _readiness.BrokerOf(node)?.BrokerName ?? ""))
         {
             if (!_groups.TryGetValue(nodes.Key, out var timeline)) _groups[nodes.Key] = timeline = new(nodes.Key);
             var elects = _readiness.BrokerOf(nodes.First()) is { HasElectedMaster: true };
+            var isAtStart = !timeline.HasSeenLeader;
             foreach (var entry in timeline.Look(DateTimeOffset.Now, elects, [.. nodes.Select(See)]))
             {
                 var time = entry.At.ToString("HH:mm:ss", CultureInfo.InvariantCulture);
                 var line = (entry.Corrects is null ? "" : "correction: ") + entry.Describe(time, static text => text);
                 cluster.Notices.SayInTimeline(line);
-                _record.Add(entry, line, isFirstLook);
+                _record.Add(entry, line, isAtStart);
             }
         }
 

@@ -24,14 +24,14 @@ internal sealed class FailoverRecord
     /// <summary>The count for each group that elects. The leader with which a cluster becomes ready doesn't count.</summary>
     public IReadOnlyDictionary<string, long> Elections => _elections;
 
-    /// <param name="isFirstLook">Whether the event describes the cluster as it became ready.</param>
-    public void Add(NodeEvent entry, string line, bool isFirstLook)
+    /// <param name="isAtStart">Whether the time line had seen no leader of the group before.</param>
+    public void Add(NodeEvent entry, string line, bool isAtStart)
     {
         var kind = entry.IsLoss ? "loss" : "return";
         if (entry.Text is EventTexts.Leads or EventTexts.LeadsSince)
         {
-            kind = isFirstLook ? "leader" : "election";
-            _elections[entry.Group] = _elections.GetValueOrDefault(entry.Group) + (isFirstLook ? 0 : 1);
+            kind = isAtStart ? "leader" : "election";
+            _elections[entry.Group] = _elections.GetValueOrDefault(entry.Group) + (isAtStart ? 0 : 1);
         }
 
         _entries.Enqueue(new(entry, entry.Corrects is null ? kind : "correction", line));

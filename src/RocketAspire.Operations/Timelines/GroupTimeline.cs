@@ -27,6 +27,9 @@ internal sealed class GroupTimeline(string group)
     // The loss with which the present time without a leader began.
     private NodeEvent? _loss;
 
+    /// <summary>Whether a look has found a leader. At the first look, its probe may still take it for a follower.</summary>
+    public bool HasSeenLeader => _leader is not null;
+
     /// <param name="elects">Whether any node of the group can become its leader.</param>
     /// <returns>What has changed since the last look, the oldest first.</returns>
     public IReadOnlyList<NodeEvent> Look(DateTimeOffset now, bool elects, IReadOnlyList<SeenNode> nodes)

@@ -53,7 +53,9 @@ public sealed partial class DashboardFailoverTests
         await Eventually.TrueAsync("the count of the terminal's elections", async () =>
         {
             var elections = TimelineLine().Matches(host.Output).Count(static line => line.Groups[1].Value == "leads") - 1;
-            return (await page.Locator("#metric-table-container td span").AllInnerTextsAsync()).Contains($"{elections}");
+            // The first row has the newest time and value.
+            var cells = await page.Locator("#metric-table-container td").AllInnerTextsAsync();
+            return cells is [_, var newest, ..] && newest.Trim() == $"{elections}";
         });
         await BrowserSession.ScreenshotAsync(page, "aspire-metrics");
 
