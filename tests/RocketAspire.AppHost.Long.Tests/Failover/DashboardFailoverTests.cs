@@ -36,7 +36,9 @@ public sealed partial class DashboardFailoverTests
         await using var browser = await BrowserSession.StartAsync(new Uri(login, "/"));
         var page = browser.Page;
         page.SetDefaultTimeout(LimitMs);
-        await page.GotoAsync(login.ToString());
+        // Aspire's proxy holds the request of a dashboard that has failed to start, and only the terminal says why.
+        var silence = await Record.ExceptionAsync(() => page.GotoAsync(login.ToString()));
+        Assert.True(silence is null, $"{silence?.Message}\n{host.Output}");
         await page.GotoAsync("/structuredlogs/resource/rocketmq");
         await host.SaidAsync(" is back since ");
         // The first line is older than the dashboard.
