@@ -62,6 +62,14 @@ public sealed class DrillVerdictTests
         Assert.Contains(verdict.Lines, static line => line.Contains("recheckReputOffsetFromCq", StringComparison.Ordinal));
     }
 
+    [Fact]
+    public void A_missing_election_is_not_blamed_on_the_copying_of_topics()
+    {
+        var verdict = VerdictOf("5.3.3", Controlled, "") with { Successor = null, HasDelivered = false, Unreadable = 40 };
+
+        Assert.Contains(verdict.Lines, static line => line.Contains("no known defect explains this", StringComparison.Ordinal));
+    }
+
     private static DrillVerdict VerdictOf(string release, string ofLeader, string ofReplica)
     {
         var group = new ReplicaGroup(Node("leader", ofLeader), [Node("replica", ofReplica)], IsComplete: true);

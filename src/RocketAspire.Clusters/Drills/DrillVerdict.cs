@@ -86,7 +86,8 @@ internal sealed record DrillVerdict(GroupLook Before, string StopVerb)
             var ofQueues = ReleaseDefects.QueuesLackMessages;
             if (lacksMessages && leader.Node.IsDLedger && leader.Has(ofQueues)) return ofQueues;
             var lacksOffset = LostOffset is not null && HasAskedReplica;
-            var lacksTopic = Promise.Delivers && !HasDelivered;
+            // Without an election, no node was due to deliver.
+            var lacksTopic = Promise.Delivers && !HasDelivered && (!Promise.Elects || Successor is not null);
             return lacksOffset || lacksTopic ? TableCheck.CauseOf(leader, leader, lacksOffset, lacksTopic) : null;
         }
     }

@@ -80,7 +80,7 @@ internal sealed record FaultsInForce(string? Text, bool IsIsolated)
         if (disk.GetProperty("slowMs").GetInt32() is > 0 and var slow)
             yield return string.Create(CultureInfo.InvariantCulture, $"each flush to disk takes {slow} ms longer");
         if (disk.GetProperty("full").GetBoolean()) yield return "its disk is full";
-        if (disk.GetProperty("failFlush").GetBoolean()) yield return "each flush to disk fails";
+        if (disk.GetProperty("failFlush").GetBoolean()) yield return "each flush to disk fails, and the node then needs a restart";
     }
 
     private static IEnumerable<string> Messages(JsonElement shares)

@@ -25,7 +25,8 @@ brokers_at() {
   local code=106 certificate
   if [ "$1" = tcp ]; then
     certificate=$(setting tls.client.certPath)
-    request $code | timeout 2 openssl s_client -quiet -connect "$2" ${certificate:+-cert "$certificate" -key "$(setting tls.client.keyPath)"}
+    request $code |
+      timeout 2 openssl s_client -quiet -connect "$2" ${certificate:+-cert "$certificate" -key "$(setting tls.client.keyPath)"}
   else
     # shellcheck disable=SC2016 # The inner shell expands it.
     request $code | timeout 2 bash -c 'exec 3<>"/dev/tcp/${1%:*}/${1##*:}" && cat >&3 && exec cat <&3' - "$2"
