@@ -1,36 +1,56 @@
 using RocketAspire.Client.Messages;
+using RocketAspire.Protocol.Remoting;
 using RocketAspire.TestSupport;
 
 namespace RocketAspire.Client.Tests;
 
-/// <summary>The characters of properties, keys, tags and sharding keys arrive intact, or the send throws.</summary>
+/// <summary>Whole characters of properties, keys, tags and sharding keys arrive intact, or the send throws.</summary>
 public sealed class PropertyCharacterTests
 {
     private static CancellationToken Ct => TestContext.Current.CancellationToken;
 
-    [Fact]
-    public void Separators_and_halves_of_surrogate_pairs_are_refused()
+    [Theory]
+    [InlineData('\u0001')]
+    [InlineData('\u0002')]
+    public void A_separator_is_refused(char separator)
     {
-        string[] texts = ["a\u0001b", "a\u0002b", "a\ud83d", "\ude00a", "\ude00\ud83d", "😀\ud83da"];
-        foreach (var message in texts.SelectMany(static text => MessagesWith("T", text)))
-        {
-            Assert.Throws<ArgumentException>(() => MessageRules.PropertiesOf(message, "id"));
-            Assert.Throws<ArgumentException>(() => MessageRules.CheckForOutbox(message, 100));
-        }
-
-        foreach (var text in texts) Assert.Throws<ArgumentException>(() => MessageRules.CheckProperty("name", text));
+        var text = $"a{separator}b";
+        foreach (var message in MessagesWith("T", text)) Assert.Throws<ArgumentException>(() => MessageRules.PropertiesOf(message, "id"));
+        Assert.Throws<ArgumentException>(() => MessageRules.CheckProperty("name", text));
     }
 
     [Fact]
-    public void Only_the_outbox_refuses_the_character_that_only_some_brokers_accept()
+    public void The_client_leaves_it_to_the_broker_whether_it_accepts_a_zero()
     {
         foreach (var message in MessagesWith("T", "a\0b"))
         {
             MessageRules.CheckForProducer(message, 100);
             Assert.Contains("a\0b", MessageRules.Text(MessageRules.PropertiesOf(message, "id")), StringComparison.Ordinal);
-            var refusal = Assert.Throws<ArgumentException>(() => MessageRules.CheckForOutbox(message, 100));
-            Assert.Contains("U+0000", refusal.Message, StringComparison.Ordinal);
         }
+    }
+
+    [Theory]
+    [InlineData(SerializeType.Json, false)]
+    [InlineData(SerializeType.RocketMQ, false)]
+    [InlineData(SerializeType.RocketMQ, true)]
+    public async Task Half_of_a_character_arrives_as_the_replacement_character(SerializeType headers, bool asBatch)
+    {
+        const string Cut = "\ude00a😀\ud83dz\ud83d";
+        const string Read = "\ufffda😀\ufffdz\ufffd";
+        await using var cluster = await EmbeddedCluster.StartAsync();
+        var topic = await cluster.TopicAsync(1);
+        await using var producer = await RocketMQProducer.StartAsync(cluster.Producer() with { SerializeType = headers }, Ct);
+        MessageRules.CheckProperty(Cut, Cut);
+        foreach (var message in MessagesWith(topic, Cut))
+        {
+            if (asBatch) await producer.SendBatchAsync([message], Ct);
+            else await producer.SendAsync(message, Ct);
+        }
+
+        var stored = (await cluster.ReadAsync(topic, 5)).ToList();
+
+        Assert.Equal("value", stored[0].Property(Read));
+        Assert.Equal([Read, Read, Read, Read], [stored[1].Property("name"), stored[2].Keys[0], stored[3].Tag, stored[4].ShardingKey]);
     }
 
     [Fact]
@@ -40,11 +60,7 @@ public sealed class PropertyCharacterTests
         await using var cluster = await EmbeddedCluster.StartAsync();
         var topic = await cluster.TopicAsync(1);
         await using var producer = await RocketMQProducer.StartAsync(cluster.Producer(), Ct);
-        foreach (var message in MessagesWith(topic, Text))
-        {
-            MessageRules.CheckForOutbox(message, 100);
-            await producer.SendAsync(message, Ct);
-        }
+        foreach (var message in MessagesWith(topic, Text)) await producer.SendAsync(message, Ct);
 
         var stored = (await cluster.ReadAsync(topic, 5)).ToList();
 

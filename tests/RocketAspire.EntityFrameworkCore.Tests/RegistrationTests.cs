@@ -117,10 +117,13 @@ public sealed class RegistrationTests
         Assert.Throws<ArgumentException>(() => db.Publish(message with { Topic = "a b" }));
         Assert.Throws<ArgumentException>(() => db.Publish(message with { Body = new byte[5 << 20] }));
         Assert.Throws<ArgumentException>(() => db.Publish(message with { Keys = [new string('k', 40_000)] }));
-        Assert.Throws<ArgumentException>(() => db.Publish(message with { Keys = ["a\0b"] }));
+        Assert.Throws<ArgumentException>(() => db.Publish(message with { Keys = ["a\u0001b"] }));
         Assert.Throws<ArgumentException>(() => db.Publish(message with { WaitUntilStored = false }));
         Assert.Throws<ArgumentException>(() => db.Publish(message with { ShardingKey = "ann" }, "bob"));
         Assert.False(db.ChangeTracker.HasChanges());
+
+        db.Publish(message with { Keys = ["a\0b", "cut\ud83d"], Properties = new Dictionary<string, string> { ["\ud83d"] = "\ud83d" } });
+        Assert.True(db.ChangeTracker.HasChanges());
     }
 
     [Fact]

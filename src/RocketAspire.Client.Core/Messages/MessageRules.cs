@@ -95,23 +95,6 @@ internal static class MessageRules
             throw new ArgumentException("a message with a Priority can't have a ShardingKey or a delay", nameof(message));
     }
 
-    /// <summary>
-    /// Like <see cref="CheckForProducer"/>, for a message that is stored now and sent later, when no caller sees a refusal. Apache's
-    /// brokers deliver U+0000, so producers allow it. RocketAspire's broker refuses it, which would block the later messages of the key.
-    /// </summary>
-    /// <exception cref="ArgumentException">A broker may refuse such a message, or it uses a reserved topic or property.</exception>
-    public static void CheckForOutbox(RocketMQMessage message, int maxBytes)
-    {
-        CheckForProducer(message, maxBytes);
-        foreach (var (name, value) in PropertiesOf(message, message.MessageId ?? ""))
-        {
-            if (!name.Contains('\0', StringComparison.Ordinal) && !value.Contains('\0', StringComparison.Ordinal)) continue;
-            throw new ArgumentException(
-                $"{Describe(name)} contains the character U+0000, which not every broker accepts: remove it, or encode the text",
-                nameof(message));
-        }
-    }
-
     private static void CheckProperties(RocketMQMessage message)
     {
         foreach (var (name, value) in message.Properties)
@@ -125,35 +108,7 @@ internal static class MessageRules
     {
         if (WhyUnusable(name, value) is { } problem) throw new ArgumentException(problem, nameof(name));
         if (IsBroken(name, value)) throw new ArgumentException(Broken(name), nameof(name));
-        CheckEncodable(name, value);
     }
-
-    /// <summary>UTF-8 has no bytes for half of a surrogate pair, so consumers would get a replacement character.</summary>
-    private static void CheckEncodable(string name, string value)
-    {
-        if (!HasLoneSurrogate(name) && !HasLoneSurrogate(value)) return;
-        throw new ArgumentException(
-            $"{Describe(name)} contains half of a surrogate pair, which UTF-8 can't encode: don't cut a text inside a character");
-    }
-
-    private static bool HasLoneSurrogate(ReadOnlySpan<char> text)
-    {
-        while (text.IndexOfAnyInRange('\ud800', '\udfff') is >= 0 and var at)
-        {
-            if (at + 1 == text.Length || !char.IsSurrogatePair(text[at], text[at + 1])) return true;
-            text = text[(at + 2)..];
-        }
-
-        return false;
-    }
-
-    private static string Describe(string property) => property switch
-    {
-        MessageProperties.Keys => "a key",
-        MessageProperties.Tags => "the tag",
-        MessageProperties.ShardingKey => "the sharding key",
-        _ => $"the property '{property.Replace('\0', '?')}'",
-    };
 
     private static string? WhyUnusable(string name, string? value) =>
         value is null ? $"the property {name} is null"
@@ -181,7 +136,7 @@ internal static class MessageRules
         : null;
 
     /// <summary>Returns the properties in their wire order, in a list of the caller's own.</summary>
-    /// <exception cref="ArgumentException">A property is empty, or contains a separator or half of a surrogate pair.</exception>
+    /// <exception cref="ArgumentException">A property is empty or contains a separator.</exception>
     public static List<KeyValuePair<string, string>> PropertiesOf(RocketMQMessage message, string id)
     {
         var own = message.Properties.Count;
@@ -204,7 +159,6 @@ internal static class MessageRules
         if (message.DelayLevel is { } level) AddNumber(MessageProperties.Delay, level);
         if (message.DeliverAt is { } at) AddNumber(MessageProperties.TimerDeliverMs, at.ToUnixTimeMilliseconds());
         if (message.DeliverAfter is { } after) AddNumber(MessageProperties.TimerDelayMs, (long)after.TotalMilliseconds);
-        foreach (var (name, value) in properties) CheckEncodable(name, value);
         return properties;
 
         void Add(string name, string value) => properties.Add(new(name, value));

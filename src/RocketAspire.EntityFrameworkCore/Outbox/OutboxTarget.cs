@@ -63,7 +63,7 @@ internal sealed class OutboxTarget
     /// <exception cref="ArgumentException">Brokers don't accept such a message.</exception>
     public OutboxRow RowOf(RocketMQMessage message)
     {
-        MessageRules.CheckForOutbox(message, Client?.MaxMessageBytes ?? int.MaxValue);
+        MessageRules.CheckForProducer(message, Client?.MaxMessageBytes ?? int.MaxValue);
         // The row gets a copy of the body, which the relay's producer doesn't recognize.
         Warnings.Report(message.Body);
         return OutboxCodec.Write(message, message.MessageId ?? _ids.Next(), Connection, Time.GetUtcNow());

@@ -63,7 +63,7 @@ internal static class ContextOutboxes
 
     private static OutboxRow UnassignedRowOf(RocketMQMessage message, string? connection)
     {
-        MessageRules.CheckForOutbox(message, int.MaxValue);
+        MessageRules.CheckForProducer(message, int.MaxValue);
         return OutboxCodec.Write(message, message.MessageId ?? Ids.Next(), UnassignedRows.NameFor(connection), DateTimeOffset.UtcNow);
     }
 
