@@ -38,15 +38,15 @@ public sealed record RocketMQChaosOptions
 
     /// <summary>
     /// How long each method of a run may wait before it throws a <see cref="TimeoutException"/>. The default is 30 seconds. It doesn't
-    /// interrupt a callback of the test, or the start of a host that such a callback created.
+    /// interrupt a callback of the test. A service's factory and the start of its host together get three times as long.
     /// </summary>
     public TimeSpan Timeout { get; init; } = TimeSpan.FromSeconds(30);
 
     /// <summary>
-    /// How long a request or call of the test may keep failing while all instances and brokers are running. After that, or after
-    /// <see cref="Timeout"/> if that comes first, the run fails with a <see cref="TimeoutException"/>. The default is 5 seconds.
+    /// How long a request or call of the test may keep failing while all instances and brokers are running. If you set it, the run then
+    /// fails with a <see cref="TimeoutException"/>. By default it warns after 5 seconds, and fails only after <see cref="Timeout"/>.
     /// </summary>
-    public TimeSpan RecoveryTime { get; init; } = TimeSpan.FromSeconds(5);
+    public TimeSpan RecoveryTime { get => RecoveryLimit ?? TimeSpan.FromSeconds(5); init => RecoveryLimit = value; }
 
     /// <summary>
     /// The message property that holds a message's type, so that the report can distinguish types that share a topic and tag. The test
@@ -60,9 +60,18 @@ public sealed record RocketMQChaosOptions
     /// </summary>
     public TimeSpan QuietTime { get; init; } = TimeSpan.FromMilliseconds(50);
 
-    /// <summary>Receives one line of text after each run, and warnings about the options. The default is null.</summary>
+    /// <summary>Receives one line of text after each run, and warnings. The default is null.</summary>
     public Action<string>? Progress { get; init; }
 
     /// <summary>Cancels the current run and all remaining runs.</summary>
     public CancellationToken CancellationToken { get; init; }
+
+    /// <summary>Null: the test hasn't set <see cref="RecoveryTime"/>.</summary>
+    internal TimeSpan? RecoveryLimit { get; private init; }
+
+    internal void Warn(string warning)
+    {
+        Progress?.Invoke(warning);
+        Console.Error.WriteLine(warning);
+    }
 }

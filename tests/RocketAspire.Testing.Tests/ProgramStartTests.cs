@@ -67,13 +67,13 @@ public sealed class ProgramStartTests
         Write(root.Path, ".git");
         Write(root.Path, "other/RocketAspire.Testing.Tests.csproj");
 
-        var folder = ProjectFolder.Of(typeof(ProgramStartTests), root.Path);
+        var folder = ProjectFolder.Of(typeof(ProgramStartTests), root.Path, Assert.Fail);
 
         Assert.True(File.Exists(Path.Combine(folder, "ProgramStartTests.cs")), folder);
     }
 
     [Fact]
-    public void Without_symbols_a_project_is_found_by_its_assembly_name_and_settings_of_unknown_origin_are_refused()
+    public void Without_symbols_a_project_is_found_by_its_assembly_name_and_settings_of_unknown_origin_get_a_warning()
     {
         using var root = new TemporaryFolder();
         Write(root.Path, ".git");
@@ -82,10 +82,39 @@ public sealed class ProgramStartTests
         var output = Write(root.Path, "tests/bin/appsettings.json");
         Write(output, "Worker.runtimeconfig.json");
 
-        Assert.Equal(project, ProjectFolder.ByName("Shop.Api", output));
-        Assert.Equal(output, ProjectFolder.ByName("Worker", output));
-        var refusal = Assert.Throws<InvalidOperationException>(() => ProjectFolder.ByName("Billing", output));
-        Assert.Contains("may be those of Worker. Set the service's ContentRoot", refusal.Message, StringComparison.Ordinal);
+        Assert.Equal(project, ProjectFolder.ByName("Shop.Api", output, Assert.Fail));
+        Assert.Equal(output, ProjectFolder.ByName("Worker", output, Assert.Fail));
+        List<string> warnings = [];
+        Assert.Equal(output, ProjectFolder.ByName("Billing", output, warnings.Add));
+        Assert.Contains("may be those of Worker. Set the service's ContentRoot", Assert.Single(warnings), StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("factory")]
+    [InlineData("constructor")]
+    [InlineData("start")]
+    public async Task A_host_of_a_factory_that_never_starts_fails_the_run(string hangsIn)
+    {
+        var end = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+
+        var failure = await Record.ExceptionAsync(() => RocketMQChaos
+            .RunAsync(new() { Timeout = TimeSpan.FromMilliseconds(200) }, run => run.StartServiceAsync("shop", 1, Create))
+            .WaitAsync(Eventually.LongestHold, TestContext.Current.CancellationToken));
+        end.SetResult();
+
+        Assert.Matches("The host of shop.* hasn't started in 0.6 s", failure?.Message);
+
+        IHost Create(string connectionString)
+        {
+            if (hangsIn == "factory") end.Task.Wait();
+            var builder = Host.CreateEmptyApplicationBuilder(null);
+            builder.Services.AddHostedService(_ =>
+            {
+                if (hangsIn == "constructor") end.Task.Wait();
+                return new LateStart(end.Task);
+            });
+            return builder.Build();
+        }
     }
 
     /// <summary>Returns the file's folder.</summary>
@@ -118,5 +147,12 @@ public sealed class ProgramStartTests
         var builder = Host.CreateEmptyApplicationBuilder(new() { Args = args });
         if (_bootstrapLogger != own) throw new InvalidOperationException("The logger is already frozen.");
         builder.Build().Run();
+    }
+
+    private sealed class LateStart(Task start) : IHostedService
+    {
+        public Task StartAsync(CancellationToken cancellationToken) => start;
+
+        public Task StopAsync(CancellationToken cancellationToken) => Task.CompletedTask;
     }
 }

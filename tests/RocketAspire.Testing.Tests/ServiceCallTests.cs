@@ -87,6 +87,20 @@ public sealed class ServiceCallTests
         Assert.Equal(1, report.Fired[RocketMQFaults.FailedCommit]);
     }
 
+    [Fact]
+    [Trait("Run", "Long")]
+    public async Task Without_a_recovery_time_a_failing_request_gets_a_warning_and_fails_at_the_timeout()
+    {
+        List<string> lines = [];
+        var options = new RocketMQChaosOptions { Faults = RocketMQFaults.CrashAtCommit, Timeout = TimeSpan.FromSeconds(12) };
+
+        var verdict = await Assert.ThrowsAsync<RocketMQChaosException>(
+            () => RocketMQChaos.RunAsync(options with { Progress = lines.Add }, InsertAsync));
+
+        Assert.Contains("more than 12 s to recover, raise Timeout", verdict.Message, StringComparison.Ordinal);
+        Assert.Contains(lines, static line => line.Contains("set RecoveryTime to fail sooner", StringComparison.Ordinal));
+    }
+
     /// <summary>The repeat of a request that was committed violates the primary key.</summary>
     private static async Task InsertAsync(RocketMQChaosRun run)
     {
@@ -105,13 +119,13 @@ public sealed class ServiceCallTests
     {
         [Fact]
         [Trait("Run", "Long")]
-        public Task A_request_that_keeps_getting_500_is_reported_within_20_s() =>
+        public Task A_request_that_keeps_getting_500_for_its_recovery_time_is_reported_within_20_s() =>
             Promptly.WithinAsync("The verdict", TimeSpan.FromSeconds(20), static async () =>
             {
+                var options = new RocketMQChaosOptions { Faults = RocketMQFaults.CrashAtCommit, RecoveryTime = TimeSpan.FromSeconds(5) };
                 var started = Stopwatch.GetTimestamp();
 
-                var verdict = await Assert.ThrowsAsync<RocketMQChaosException>(
-                    () => RocketMQChaos.RunAsync(new() { Faults = RocketMQFaults.CrashAtCommit }, InsertAsync));
+                var verdict = await Assert.ThrowsAsync<RocketMQChaosException>(() => RocketMQChaos.RunAsync(options, InsertAsync));
 
                 Assert.StartsWith("CrashAtMark of POST /orders/* #", Assert.Single(verdict.Replay), StringComparison.Ordinal);
                 Assert.Contains("although all instances and brokers run. The status is 500", verdict.Message, StringComparison.Ordinal);

@@ -18,22 +18,24 @@ internal sealed class Repetition(Settling settling, RocketMQChaosOptions options
     public string? FailingCall { get; private set; }
 
     /// <summary>Repeats a send of the test. Its failures say nothing about a service, so only the run's timeout ends it.</summary>
-    public Task SendAsync(string what, Func<Task<bool>> attempt) => RunAsync(what, attempt, TimeSpan.MaxValue);
+    public Task SendAsync(string what, Func<Task<bool>> attempt) => RunAsync(what, attempt, TimeSpan.MaxValue, isLimit: false);
 
     /// <summary>Repeats a call that returns false or meets a fault. Without faults, each exception ends it at once.</summary>
-    public Task CallAsync(string what, Func<Task<bool>> attempt) =>
+    public Task CallAsync(string what, Func<Task<bool>> attempt) => what == suspect
         // A verdict takes about ten further runs, and the first one has shown that waiting doesn't help this call.
-        RunAsync(what, attempt, what == suspect ? options.RecoveryTime / 10 : options.RecoveryTime);
+        ? RunAsync(what, attempt, options.RecoveryTime / 10, isLimit: true)
+        : RunAsync(what, attempt, options.RecoveryTime, isLimit: options.RecoveryLimit is not null);
 
     private static bool MayComeFromFault(Exception? e) =>
         e is RocketMQException or RocketMQTestServerException
             or HttpRequestException { StatusCode: null or >= HttpStatusCode.InternalServerError }
         || (e is not null && (CommitFailure.IsInjected(e) || MayComeFromFault(e.InnerException)));
 
-    private async Task RunAsync(string what, Func<Task<bool>> attempt, TimeSpan recoveryTime)
+    /// <param name="isLimit">False: the end of the recovery time only causes a warning, because a circuit breaker may need longer.</param>
+    private async Task RunAsync(string what, Func<Task<bool>> attempt, TimeSpan recoveryTime, bool isLimit)
     {
         var started = Stopwatch.GetTimestamp();
-        var (calmSince, failures) = (started, 0);
+        var (calmSince, failures, hasWarned) = (started, 0, false);
         while (true)
         {
             var (isDone, failure) = await TryAsync(attempt).ConfigureAwait(false);
@@ -41,16 +43,26 @@ internal sealed class Repetition(Settling settling, RocketMQChaosOptions options
             await settling.ThrowIfBrokenAsync().ConfigureAwait(false);
             failures = failure is null || settling.IsRestarting ? 0 : failures + 1;
             if (failures <= 1) calmSince = Stopwatch.GetTimestamp();
-            if (failures >= MinFailures && Stopwatch.GetElapsedTime(calmSince) > recoveryTime)
+            var keepsFailing = failures >= MinFailures && Stopwatch.GetElapsedTime(calmSince) > recoveryTime;
+            var isOverdue = Stopwatch.GetElapsedTime(started) > options.Timeout;
+            if (keepsFailing && (isLimit || isOverdue))
             {
                 FailingCall = what;
+                var (limit, option) = options.RecoveryLimit is { } own ? (own, "RecoveryTime") : (options.Timeout, "Timeout");
                 throw new TimeoutException(
                     $"Repeated {what} in vain, although all instances and brokers run. {failure!.Message}{Environment.NewLine}"
-                    + $"If the service needs more than {options.RecoveryTime.TotalSeconds:0.###} s to recover, raise RecoveryTime.",
+                    + $"If the service needs more than {limit.TotalSeconds:0.###} s to recover, raise {option}.",
                     failure);
             }
 
-            if (Stopwatch.GetElapsedTime(started) > options.Timeout)
+            if (keepsFailing && !hasWarned)
+            {
+                hasWarned = true;
+                options.Warn($"The run has repeated {what} for {recoveryTime.TotalSeconds:0.###} s, although all instances and brokers "
+                    + $"run. It goes on until its Timeout; set RecoveryTime to fail sooner. {failure!.Message}");
+            }
+
+            if (isOverdue)
             {
                 throw new TimeoutException(
                     $"Repeated {what} for {options.Timeout.TotalSeconds:0.###} s in vain. {failure?.Message}", failure);

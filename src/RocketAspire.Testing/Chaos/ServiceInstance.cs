@@ -80,11 +80,11 @@ internal sealed class ServiceInstance : ClientScope
 
     public OperationCanceledException Crashed() => new($"{Name} has crashed");
 
-    public async Task StartAsync(TimeSpan timeout, CancellationToken cancellationToken)
+    public async Task StartAsync(RocketMQChaosOptions options)
     {
         // A replacement starts from the handler that has crashed.
         (Current, MessageCause.Current) = (this, null);
-        await Host.StartAsync(Name, timeout, cancellationToken).ConfigureAwait(false);
+        await Host.StartAsync(Name, options.Timeout, options.Warn, options.CancellationToken).ConfigureAwait(false);
     }
 
     public override Task<SendResult> SendAsync(

@@ -56,7 +56,7 @@ internal sealed class ServiceInstances(
             _all.Add(instance = new ServiceInstance($"{prefix}instance {_all.Count + 1}", this, definition, server, topics));
         }
 
-        return instance.StartAsync(options.Timeout, options.CancellationToken);
+        return instance.StartAsync(options);
     }
 
     public void BeginWork()

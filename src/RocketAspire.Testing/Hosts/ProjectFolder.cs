@@ -16,12 +16,12 @@ internal static partial class ProjectFolder
 
     /// <param name="program">The type that has the entry point.</param>
     /// <param name="output">The test's output folder.</param>
-    /// <exception cref="InvalidOperationException">The project is missing, and the output may have another program's settings.</exception>
-    public static string Of(Type program, string output) =>
-        BySource(program) ?? ByName(program.Assembly.GetName().Name!, output);
+    /// <param name="warn">Learns that the project is missing, and that the output may have another program's settings.</param>
+    public static string Of(Type program, string output, Action<string> warn) =>
+        BySource(program) ?? ByName(program.Assembly.GetName().Name!, output, warn);
 
     /// <summary>For a program whose symbols are missing or name the paths of another machine.</summary>
-    public static string ByName(string assembly, string output)
+    public static string ByName(string assembly, string output, Action<string> warn)
     {
         var search = new EnumerationOptions { RecurseSubdirectories = true, MaxRecursionDepth = MaxLevelsDown };
         var folder = new DirectoryInfo(output);
@@ -36,9 +36,9 @@ internal static partial class ProjectFolder
             .Select(static file => Path.GetFileName(file)[..^RuntimeConfig.Length])
             .FirstOrDefault(name => name != assembly && name != Assembly.GetEntryAssembly()?.GetName().Name);
         if (other is null || !Directory.EnumerateFiles(output, "appsettings*.json").Any()) return output;
-        throw new InvalidOperationException(
-            $"The run can't find the project of {assembly}, and the settings in {output} may be those of {other}. "
+        warn($"The run can't find the project of {assembly}, and the settings in {output} may be those of {other}. "
             + "Set the service's ContentRoot to the folder with its appsettings.json.");
+        return output;
     }
 
     private static string? BySource(Type program)

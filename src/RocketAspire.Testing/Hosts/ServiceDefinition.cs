@@ -27,13 +27,13 @@ internal sealed record ServiceDefinition(Func<string, IHost>? Create, MethodInfo
                 + "project, such as one of its handlers.");
 
     /// <summary>Runs the program until it ends.</summary>
-    public void RunProgram()
+    public void RunProgram(Action<string> warn)
     {
         var name = EntryPoint!.Module.Assembly.GetName().Name!;
         if (Options!.ContentRoot is { } root && !Directory.Exists(root))
             throw new DirectoryNotFoundException($"The ContentRoot {Path.GetFullPath(root)} doesn't exist.");
         var folder = Options.ContentRoot
-            ?? ProjectFolders.GetOrAdd(EntryPoint.DeclaringType!, static program => ProjectFolder.Of(program, AppContext.BaseDirectory));
+            ?? ProjectFolders.GetOrAdd(EntryPoint.DeclaringType!, program => ProjectFolder.Of(program, AppContext.BaseDirectory, warn));
         string[] arguments =
         [
             $"--applicationName={name}", $"--contentRoot={Path.GetFullPath(folder)}",

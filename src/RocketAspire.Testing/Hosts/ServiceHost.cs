@@ -10,6 +10,9 @@ namespace RocketAspire.Testing.Hosts;
 /// <param name="beginRequest">See <see cref="WebServer.OnRequest"/>.</param>
 internal sealed class ServiceHost(ServiceDefinition definition, RocketMQTestServer server, Action<string?> beginRequest)
 {
+    // Released tests have chosen their timeout without counting a factory's work, such as a migration.
+    private const int TimeoutsForFactory = 3;
+
     public static readonly TimeSpan StopTime = TimeSpan.FromSeconds(2);
 
     // The host that the current thread or task builds. The generic host announces each build, also inside a program.
@@ -49,27 +52,17 @@ internal sealed class ServiceHost(ServiceDefinition definition, RocketMQTestServ
         work.WaitAsync(limit, CancellationToken.None).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
 
     /// <param name="name">Names the instance in an exception.</param>
-    /// <param name="timeout">For a program.</param>
-    public async Task StartAsync(string name, TimeSpan timeout, CancellationToken cancellationToken)
+    public async Task StartAsync(string name, TimeSpan timeout, Action<string> warn, CancellationToken cancellationToken)
     {
         _ = Builds.Value;
         Building.Value = this;
         if (definition.Create is { } create)
         {
-            var host = create(server.ConnectionString) ?? throw new InvalidOperationException("The service's factory returned no host.");
-            _host = host;
-            if (host.Services.GetRequiredService<IHostApplicationLifetime>().ApplicationStarted.IsCancellationRequested)
-                throw new InvalidOperationException("The service's factory returned a started host. Return a new host in each call.");
-            OutboxTimers.Apply(definition.OutboxSettings, host.Services.GetService<IConfiguration>());
-            Watch(host);
-            await host.StartAsync(cancellationToken).ConfigureAwait(false);
-            // A host of the test's own making may have other services after its start, and announce nothing.
-            if (!IsStarted) NoteStart(host);
-            await _started.Task.ConfigureAwait(false);
+            await StartFromFactoryAsync(name, create, timeout, cancellationToken).ConfigureAwait(false);
             return;
         }
 
-        var isBuilt = await BuildProgramAsync(timeout, cancellationToken).ConfigureAwait(false);
+        var isBuilt = await BuildProgramAsync(timeout, warn, cancellationToken).ConfigureAwait(false);
         if (isBuilt) await WaitForProgramAsync(_started.Task, timeout, cancellationToken);
         cancellationToken.ThrowIfCancellationRequested();
         if (IsStarted) return;
@@ -100,15 +93,59 @@ internal sealed class ServiceHost(ServiceDefinition definition, RocketMQTestServ
         }
     }
 
+    /// <summary>Blocks until the work's first await, as a direct call does, so that factories don't run side by side.</summary>
+    private static Task CallInterruptibly(Func<Task> work, CancellationToken cancellationToken)
+    {
+        var call = Task.Factory.StartNew(work, CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default);
+        call.Wait(cancellationToken);
+        return call.Unwrap().WaitAsync(cancellationToken);
+    }
+
+    private async Task StartFromFactoryAsync(string name, Func<string, IHost> create, TimeSpan timeout, CancellationToken cancellationToken)
+    {
+        var limit = TimeSpan.FromMilliseconds(Math.Min(timeout.TotalMilliseconds * TimeoutsForFactory, int.MaxValue));
+        using var deadline = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        deadline.CancelAfter(limit);
+        var token = deadline.Token;
+        try
+        {
+            await CallInterruptibly(() => CreateAndStartAsync(create, token), token).ConfigureAwait(false);
+        }
+        catch (OperationCanceledException) when (token.IsCancellationRequested)
+        {
+            cancellationToken.ThrowIfCancellationRequested();
+            var cause = _host is null ? "its factory" : "the StartAsync of a hosted service";
+            throw new TimeoutException($"The host of {name} hasn't started in {limit.TotalSeconds:0.###} s, because {cause} hasn't "
+                + "returned. If it needs more time, raise Timeout.");
+        }
+    }
+
+    private async Task CreateAndStartAsync(Func<string, IHost> create, CancellationToken cancellationToken)
+    {
+        var host = create(server.ConnectionString) ?? throw new InvalidOperationException("The service's factory returned no host.");
+        // Nothing would stop a host that comes after the time limit.
+        if (cancellationToken.IsCancellationRequested) host.Dispose();
+        cancellationToken.ThrowIfCancellationRequested();
+        _host = host;
+        if (host.Services.GetRequiredService<IHostApplicationLifetime>().ApplicationStarted.IsCancellationRequested)
+            throw new InvalidOperationException("The service's factory returned a started host. Return a new host in each call.");
+        OutboxTimers.Apply(definition.OutboxSettings, host.Services.GetService<IConfiguration>());
+        Watch(host);
+        await host.StartAsync(cancellationToken).ConfigureAwait(false);
+        // A host of the test's own making may have other services after its start, and announce nothing.
+        if (!IsStarted) NoteStart(host);
+        await _started.Task.ConfigureAwait(false);
+    }
+
     /// <summary>False: the program has ended before it built a host, or its time is over.</summary>
-    private async Task<bool> BuildProgramAsync(TimeSpan timeout, CancellationToken cancellationToken)
+    private async Task<bool> BuildProgramAsync(TimeSpan timeout, Action<string> warn, CancellationToken cancellationToken)
     {
         await BuildTurn.WaitAsync(cancellationToken).ConfigureAwait(false);
         try
         {
             // The program blocks its thread until the host ends.
             _program = Task.Factory.StartNew(
-                definition.RunProgram, CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default);
+                () => definition.RunProgram(warn), CancellationToken.None, TaskCreationOptions.LongRunning, TaskScheduler.Default);
             await WaitForProgramAsync(_built.Task, timeout, cancellationToken);
             return _built.Task.IsCompleted;
         }
