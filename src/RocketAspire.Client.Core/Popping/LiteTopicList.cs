@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Collections.Immutable;
 using Microsoft.Extensions.Logging;
 using RocketAspire.Client.Common;
@@ -15,6 +16,8 @@ namespace RocketAspire.Client.Popping;
 /// </summary>
 internal sealed class LiteTopicList
 {
+    private const int MaxLeft = 10_000;
+
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(5);
 
     // Brokers must receive the changes in their order.
@@ -24,11 +27,11 @@ internal sealed class LiteTopicList
     private readonly ILogger _logger;
     private readonly WakeableLoop _repeat;
     private readonly GroupSettings _group;
+    private readonly ConcurrentQueue<string> _left = new();
     private ImmutableHashSet<string> _names;
 
     // A broker may deliver from this Lite topic before all brokers have confirmed the subscription.
     private volatile string? _adding;
-    private volatile bool _hasSubscribed;
     private volatile SubscriptionGroupConfig? _settings;
 
     /// <exception cref="ArgumentException">A name is invalid.</exception>
@@ -36,7 +39,6 @@ internal sealed class LiteTopicList
     {
         (_session, _parent, _logger) = (session, parent, logger);
         _names = [.. first.Select(Checked)];
-        _hasSubscribed = _names.Count > 0;
         _group = new GroupSettings(session.Client, session.Settings.Group);
         // A broker keeps one list for each client id.
         ClientId = ownsClient ? session.Client.ClientId : $"{session.Client.ClientId}@{session.Settings.Group}";
@@ -46,9 +48,6 @@ internal sealed class LiteTopicList
     public string ClientId { get; }
 
     public IReadOnlySet<string> Names => Volatile.Read(ref _names);
-
-    /// <summary>Without the group's settings, a receiver that has never subscribed counts as a member of a wildcard group.</summary>
-    private bool ReadsAll => _settings is { } settings ? GroupAttributes.ReadsAllLiteTopics(settings) : !_hasSubscribed;
 
     /// <exception cref="RocketMQResponseException">The parent has no Lite topics, or the group isn't bound to it.</exception>
     public async Task StartAsync(CancellationToken cancellationToken)
@@ -71,7 +70,9 @@ internal sealed class LiteTopicList
         await _turn.WaitAsync(cancellationToken).ConfigureAwait(false);
         try
         {
-            if (isWanted) (_adding, _hasSubscribed) = (name, true);
+            if (isWanted) _adding = name;
+            // A subscription that fails may have reached some of the brokers, so it counts too.
+            NoteLeft(name);
             await TellAsync(isWanted ? LiteAction.PartialAdd : LiteAction.PartialRemove, [name], cancellationToken).ConfigureAwait(false);
             ImmutableInterlocked.Update(ref _names, names => isWanted ? names.Add(name) : names.Remove(name));
         }
@@ -83,7 +84,9 @@ internal sealed class LiteTopicList
     }
 
     /// <summary>Whether the message belongs to another member. It sends no request.</summary>
-    public bool IsForeign(RocketMQReceivedMessage message) => !IsSubscribed(message) && !ReadsAll;
+    /// <remarks>Without the group's settings, a Lite topic that this member has never named counts as one of a wildcard group.</remarks>
+    public bool IsForeign(RocketMQReceivedMessage message) =>
+        !IsSubscribed(message) && (_settings is { } group ? !GroupAttributes.ReadsAllLiteTopics(group) : _left.Contains(message.LiteTopic));
 
     /// <summary>
     /// The same for a message that has just arrived. Apache's broker keeps the events of a Lite topic that a client has left, and delivers
@@ -102,6 +105,7 @@ internal sealed class LiteTopicList
 
     public void Lose(string name)
     {
+        NoteLeft(name);
         if (ImmutableInterlocked.Update(ref _names, names => names.Remove(name)))
             PopLog.LiteTopicLost(_logger, _session.Settings.Group, name);
     }
@@ -122,6 +126,12 @@ internal sealed class LiteTopicList
     }
 
     private static string Checked(string name) => LiteTopics.WhyInvalid(name) is { } reason ? throw new ArgumentException(reason) : name;
+
+    private void NoteLeft(string name)
+    {
+        _left.Enqueue(name);
+        if (_left.Count > MaxLeft) _left.TryDequeue(out _);
+    }
 
     private bool IsSubscribed(RocketMQReceivedMessage message) =>
         message.LiteTopic is { } name && (name == _adding || Names.Contains(name));

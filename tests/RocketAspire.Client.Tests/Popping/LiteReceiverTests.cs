@@ -86,7 +86,7 @@ public sealed class LiteReceiverTests
         var apache = await cluster.AsApacheAsync(request => request.Code == RequestCode.GetSubscriptiongroupConfig && hidesSettings
             ? request.CreateResponse(ResponseCode.NoPermission)
             : null);
-        var receiver = await cluster.JoinAsync(options with { NameServers = apache, LiteTopics = hidesSettings ? [] : ["other"] });
+        var receiver = await cluster.JoinAsync(options with { NameServers = apache, LiteTopics = ["other"] });
 
         await SendAsync(cluster, "a");
 
