@@ -122,7 +122,7 @@ public sealed class JsonPayloadSerializer : IPayloadSerializer
     {
         var payload = JsonSerializer.Deserialize(body.Span, typeInfo)
             ?? throw new JsonException($"the body is null, not a {typeof(T).Name}");
-        PayloadWarnings.Mark(body, DeclaredLosses.WhenReading(typeInfo));
+        PayloadWarnings.Mark(body, DeclaredLosses.WhenReading(typeInfo, body));
         return payload;
     }
 

@@ -8,15 +8,15 @@ namespace RocketAspire.Client.Payloads;
 internal static class DeclaredLosses
 {
     private static readonly ConditionalWeakTable<JsonTypeInfo, List<PayloadLoss>?> OfWriters = [];
-    private static readonly ConditionalWeakTable<JsonTypeInfo, List<PayloadLoss>?> OfReaders = [];
+    private static readonly ConditionalWeakTable<JsonTypeInfo, ReadLosses?> OfReaders = [];
 
     /// <summary>Null: writing loses nothing.</summary>
     public static List<PayloadLoss>? WhenWriting(JsonTypeInfo payload) =>
         OfWriters.GetValue(payload, static info => Search(info, isRead: false));
 
     /// <summary>Null: reading loses nothing.</summary>
-    public static List<PayloadLoss>? WhenReading(JsonTypeInfo payload) =>
-        OfReaders.GetValue(payload, static info => Search(info, isRead: true));
+    public static List<PayloadLoss>? WhenReading(JsonTypeInfo payload, ReadOnlyMemory<byte> body) =>
+        OfReaders.GetValue(payload, static info => Search(info, isRead: true) is { } possible ? new(info, possible) : null)?.After(body);
 
     private static List<PayloadLoss>? Search(JsonTypeInfo payload, bool isRead)
     {

@@ -7,9 +7,12 @@ using Microsoft.Extensions.Logging;
 
 namespace RocketAspire.Client.Payloads;
 
+/// <param name="MayBeConstant">It has no setter at all, so the reader's constructor may give it the sender's value.</param>
+internal sealed record UnreadProperty(string Name, string JsonName, bool MayBeConstant);
+
 /// <summary>The properties of one type that its JSON contains and that reading skips, such as those with a private setter.</summary>
 [UnconditionalSuppressMessage("Trimming", "IL2075", Justification = "A trimmed property only goes without a warning.")]
-internal sealed record UnreadProperties(Type Type, string Names) : PayloadLoss(Type)
+internal sealed record UnreadProperties(Type Type, IReadOnlyList<UnreadProperty> Properties) : PayloadLoss(Type)
 {
     /// <summary>Null: reading sets each property that stores a value.</summary>
     public static UnreadProperties? Of(JsonTypeInfo info)
@@ -17,11 +20,11 @@ internal sealed record UnreadProperties(Type Type, string Names) : PayloadLoss(T
         if (!LostFields.HasMembers(info) || info.Type.IsAbstract || info.Options.IgnoreReadOnlyProperties) return null;
         try
         {
-            var names = info.Type.GetProperties(BindingFlags.Instance | BindingFlags.Public)
+            var unread = info.Type.GetProperties(BindingFlags.Instance | BindingFlags.Public)
                 .Where(property => StoresValue(property) && !IsIgnored(property) && IsSkipped(property, info))
-                .Select(static property => property.Name)
+                .Select(property => new UnreadProperty(property.Name, MemberOf(property, info)!.Name, property.SetMethod is null))
                 .ToList();
-            return names.Count == 0 ? null : new(info.Type, string.Join(", ", names));
+            return unread.Count == 0 ? null : new(info.Type, unread);
         }
         catch (Exception e) when (e is TypeLoadException or IOException)
         {
@@ -35,7 +38,8 @@ internal sealed record UnreadProperties(Type Type, string Names) : PayloadLoss(T
         member is { Set: null, AttributeProvider: PropertyInfo property }
         && !StoresValue(property) && !IsPopulated(member, info) && !IsParameter(property, info);
 
-    public override void Warn(ILogger logger) => Log.PayloadPropertiesUnread(logger, NameOf(Type), Names);
+    public override void Warn(ILogger logger) =>
+        Log.PayloadPropertiesUnread(logger, NameOf(Type), string.Join(", ", Properties.Select(static one => one.Name)));
 
     /// <summary>False for a property that computes its value from other members.</summary>
     private static bool StoresValue(PropertyInfo property) =>
@@ -46,11 +50,11 @@ internal sealed record UnreadProperties(Type Type, string Names) : PayloadLoss(T
         property.DeclaringType!.GetFields(BindingFlags.Instance | BindingFlags.NonPublic)
             .Any(field => field.Name.TrimStart('_').Equals(property.Name, StringComparison.OrdinalIgnoreCase));
 
-    private static bool IsSkipped(PropertyInfo property, JsonTypeInfo info)
-    {
-        var member = info.Properties.FirstOrDefault(one => Describes(one, property));
-        return member is { Get: not null, Set: null } && !IsPopulated(member, info) && !IsParameter(property, info);
-    }
+    private static bool IsSkipped(PropertyInfo property, JsonTypeInfo info) =>
+        MemberOf(property, info) is { Get: not null, Set: null } member && !IsPopulated(member, info) && !IsParameter(property, info);
+
+    private static JsonPropertyInfo? MemberOf(PropertyInfo property, JsonTypeInfo info) =>
+        info.Properties.FirstOrDefault(one => Describes(one, property));
 
     /// <summary>On .NET 8, a generated context tells only a member's name in JSON.</summary>
     private static bool Describes(JsonPropertyInfo member, PropertyInfo property) =>

@@ -36,6 +36,8 @@ public sealed partial class UnreadPropertyTests
     public void A_payload_that_keeps_its_values_gets_no_warning(bool isGenerated)
     {
         Keeps<Constructed>("""{"id":7,"twice":{"amount":14}}""");
+        Keeps<Paid>("""{"id":7,"event_type":"paid","version":2,"twice":14}""");
+        Keeps<List<Paid>>("""[{"id":7,"event_type":"paid","version":2,"twice":14}]""");
         Keeps<Price>("""{"amount":7}""");
         Keeps<Filled>("""{"lines":[1]}""");
         Keeps<Included>("""{"id":7}""");
@@ -48,6 +50,20 @@ public sealed partial class UnreadPropertyTests
             Assert.Empty(warnings);
         }
     }
+
+    [Fact]
+    public void A_constant_gets_a_warning_when_a_later_sender_has_another_value()
+    {
+        for (var i = 0; i < 150; i++) Assert.Empty(ReadAndWrite<Paid[]>("""[{"Version":2,"unknown":1}]""", isGenerated: false).Warnings);
+
+        var later = Enumerable.Range(0, 100).SelectMany(static _ => ReadAndWrite<Paid[]>("""[{"Version":3}]""", false).Warnings);
+
+        Assert.Contains("properties Version, so", later.First(), StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public void A_getter_that_throws_does_not_fail_the_read() =>
+        Assert.Equal(0, JsonPayloadSerializer.Default.Deserialize<Share>("""{"people":0}"""u8.ToArray()).People);
 
     [Fact]
     public async Task The_receiver_warns_once_and_the_sender_does_not()
@@ -118,6 +134,23 @@ public sealed partial class UnreadPropertyTests
         public int Number { get; } = Random.Shared.Next(10, 100);
     }
 
+    internal sealed record Paid(int Id)
+    {
+        [JsonPropertyName("event_type")]
+        public string Type { get; } = "paid";
+
+        public int Version { get; } = 2;
+
+        public int Twice { get; } = 2 * Id;
+    }
+
+    internal sealed record Share(int People)
+    {
+        public int Total { get; } = 100;
+
+        public int Each => Total / People;
+    }
+
     internal sealed class Constructed(int id)
     {
         public int Id { get; } = id;
@@ -148,6 +181,7 @@ public sealed partial class UnreadPropertyTests
 
     [JsonSourceGenerationOptions(PropertyNamingPolicy = JsonKnownNamingPolicy.CamelCase)]
     [JsonSerializable(typeof(List<Guarded>))]
+    [JsonSerializable(typeof(List<Paid>))]
     [JsonSerializable(typeof(Derived))]
     [JsonSerializable(typeof(Basket))]
     [JsonSerializable(typeof(Wrapped))]
