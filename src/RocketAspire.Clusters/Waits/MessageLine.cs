@@ -1,6 +1,7 @@
 using System.Text;
 using System.Text.Unicode;
 using RocketAspire.Client;
+using RocketAspire.Operations;
 
 namespace RocketAspire.Clusters.Waits;
 
@@ -13,10 +14,11 @@ internal static class MessageLine
 
     public static string Of(ReadOnlySpan<byte> body, string? tag, IReadOnlyList<string> keys)
     {
-        var text = Utf8.IsValid(body) ? Encoding.UTF8.GetString(body).ReplaceLineEndings(" ") : "";
+        var text = Utf8.IsValid(body) ? JsonEscapes.Resolve(Encoding.UTF8.GetString(body)).ReplaceLineEndings(" ") : "";
         if (text.Length == 0 || text.Any(char.IsControl)) text = $"{body.Length} bytes";
         return Shorten(text, MaxLength) + (tag is null ? "" : $", tag {tag}") + (keys.Count == 0 ? "" : $", keys {string.Join(' ', keys)}");
     }
 
-    public static string Shorten(string text, int length) => text.Length <= length ? text : text[..length] + "…";
+    public static string Shorten(string text, int length) =>
+        text.Length <= length ? text : text[..(char.IsLowSurrogate(text[length]) ? length - 1 : length)] + "…";
 }

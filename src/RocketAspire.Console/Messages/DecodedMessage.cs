@@ -26,7 +26,7 @@ public sealed class DecodedMessage(MessageRecord record) : StoredMessage(record)
     /// <summary>The first <see cref="MaxShownBytes"/> bytes without the application's own compression and encoding.</summary>
     public ReadableBody Readable => field ??= ReadableBody.Read(Body, MaxShownBytes);
 
-    public string Text => Readable.Text ?? Encoding.UTF8.GetString(Start(MaxShownBytes));
+    public string Text => field ??= JsonEscapes.Resolve(Readable.Text ?? Encoding.UTF8.GetString(Start(MaxShownBytes)));
 
     /// <summary>The body as indented JSON; null when it is no JSON or too long.</summary>
     public string? Json
@@ -38,7 +38,7 @@ public sealed class DecodedMessage(MessageRecord record) : StoredMessage(record)
             try
             {
                 using var document = JsonDocument.Parse(text);
-                return JsonSerializer.Serialize(document, Indented);
+                return JsonEscapes.Resolve(JsonSerializer.Serialize(document, Indented));
             }
             catch (JsonException)
             {

@@ -83,7 +83,7 @@ public sealed record MessageRow
     {
         var start = ReadableBody.Read(body, MaxStartBytes);
         return start.Text is { } text
-            ? string.Join(' ', text.Split((char[]?)null, StringSplitOptions.RemoveEmptyEntries))
+            ? string.Join(' ', JsonEscapes.Resolve(text).Split((char[]?)null, StringSplitOptions.RemoveEmptyEntries))
             : Convert.ToHexStringLower(start.Bytes.Span[..Math.Min(start.Bytes.Length, 24)]);
     }
 

@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Text;
+using RocketAspire.Operations;
 
 namespace RocketAspire.Tool.Output;
 
@@ -16,7 +17,7 @@ internal static class CellText
     {
         null => Missing,
         AtLeast sum => sum.Value == 0 ? "unknown" : Of(sum.Value) + "+",
-        LongText text => OneLine(Cut(text, MostCharacters).Text),
+        LongText text => OfBody(text, MostCharacters),
         bool truth => truth ? "yes" : "no",
         DateTimeOffset time => time.ToLocalTime().ToString("yyyy-MM-dd HH:mm:ss.fff", CultureInfo.InvariantCulture),
         double number => number.ToString("0.##", CultureInfo.InvariantCulture),
@@ -24,6 +25,8 @@ internal static class CellText
         IFormattable other => other.ToString(null, CultureInfo.InvariantCulture),
         _ => OneLine(value.ToString()!),
     };
+
+    public static string OfBody(LongText body, int most) => OneLine(Cut(body with { Text = JsonEscapes.Resolve(body.Text) }, most).Text);
 
     /// <summary><c>lastUpdate</c> becomes "last update".</summary>
     public static string Heading(string name) =>

@@ -18,7 +18,7 @@ internal static class TerminalTable
     {
         var headings = table.Columns.Select(CellText.Heading).ToList();
         var rows = table.Rows.Select(static row =>
-            row.Select(static cell => CellText.Of(cell is LongText text ? CellText.Cut(text, MostCharacters) : cell)).ToList()).ToList();
+            row.Select(static cell => cell is LongText text ? CellText.OfBody(text, MostCharacters) : CellText.Of(cell)).ToList()).ToList();
         var widths = headings.Select((heading, i) => rows.Max(row => Math.Max(heading.Length, row[i].Length))).ToList();
         // One column may wrap, usually a message's body.
         var (widest, room) = (widths.IndexOf(widths.Max()), console.Profile.Width);
