@@ -19,7 +19,7 @@ internal static class McpTools
 
     private static readonly TimeSpan Limit = TimeSpan.FromSeconds(60);
 
-    public static async Task<PublicApi> ListAsync(Programs programs)
+    public static async Task<PublicApi> ListAsync(Executables programs)
     {
         string[] arguments = ["mcp", "--allow-changes", "--name-servers", $"127.0.0.1:{FreePorts.Next()}"];
         using var server = new RunningProgram(new ProcessStartInfo(programs[Package], arguments));

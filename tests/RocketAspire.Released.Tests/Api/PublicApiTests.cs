@@ -22,7 +22,7 @@ public sealed class PublicApiTests
         var released = PublicApi.Read(FileOf(release, package));
         Assert.NotEmpty(released.Types);
 
-        var today = package == McpTools.Package ? await McpTools.ListAsync(Programs.Today) : PublicApi.Offered(Assembly.Load(package));
+        var today = package == McpTools.Package ? await McpTools.ListAsync(Executables.Today) : PublicApi.Offered(Assembly.Load(package));
         var breaks = ApiComparison.Breaks(released, today).ToList();
 
         Assert.True(breaks.Count == 0, $"{package} no longer keeps what {release} promised:\n{string.Join('\n', breaks)}");
@@ -71,10 +71,10 @@ public sealed class PublicApiTests
     public async Task Record_public_api()
     {
         // An older release has fewer packages.
-        foreach (var package in Packages.Where(static package => Programs.FindReleased(package) is not null))
+        foreach (var package in Packages.Where(static package => Executables.FindReleased(package) is not null))
         {
             var isTool = package == McpTools.Package;
-            var api = isTool ? await McpTools.ListAsync(Programs.Released) : PublicApi.Declared(new ReleasedAssemblies().Load(package));
+            var api = isTool ? await McpTools.ListAsync(Executables.Released) : PublicApi.Declared(new ReleasedAssemblies().Load(package));
             Assert.NotEmpty(api.Types);
             var title = isTool ? "Tools of rocketmq mcp with their parameters." : $"Public types of {package} with what they declare.";
             api.Write(FileOf(Releases.Recorded, package), title);

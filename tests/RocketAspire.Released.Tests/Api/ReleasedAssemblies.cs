@@ -10,5 +10,5 @@ internal sealed class ReleasedAssemblies : AssemblyLoadContext
 
     /// <summary>Null, and so today's, for what isn't the release's own.</summary>
     protected override Assembly? Load(AssemblyName assemblyName) =>
-        Programs.FindReleased(assemblyName.Name!) is { } path ? LoadFromAssemblyPath(path) : null;
+        Executables.FindReleased(assemblyName.Name!) is { } path ? LoadFromAssemblyPath(path) : null;
 }

@@ -20,7 +20,7 @@ public sealed class CommandLineTests
             transcript = new([.. transcript.Steps.Where(static step => !step.Line.Contains(" -- git ", StringComparison.Ordinal))]);
         Assert.NotEmpty(transcript.Commands);
 
-        var said = await RunAsync(transcript, Programs.Today);
+        var said = await RunAsync(transcript, Executables.Today);
 
         var changed = transcript.Commands.Select(command => (command.Line, Differences: Difference.Find(command, said[command])))
             .Where(static command => command.Differences.Count > 0)
@@ -64,7 +64,7 @@ public sealed class CommandLineTests
         foreach (var path in paths)
         {
             var transcript = Transcript.Read(path);
-            var said = await RunAsync(transcript, Programs.Released);
+            var said = await RunAsync(transcript, Executables.Released);
             var steps = transcript.Steps
                 .Select(step => said.TryGetValue(step, out var lines) ? step with { More = Difference.Promised(step, lines) } : step);
             new Transcript([.. steps]).Write(path);
@@ -86,7 +86,7 @@ public sealed class CommandLineTests
     }
 
     /// <summary>Runs the commands of each stage side by side, and returns what each said.</summary>
-    private static async Task<IReadOnlyDictionary<Step, IReadOnlyList<string>>> RunAsync(Transcript transcript, Programs programs)
+    private static async Task<IReadOnlyDictionary<Step, IReadOnlyList<string>>> RunAsync(Transcript transcript, Executables programs)
     {
         using var runner = new CommandRunner(programs, transcript);
         await runner.StartServersAsync();

@@ -13,7 +13,7 @@ namespace RocketAspire.Released.Tests.Commands;
 /// Runs a transcript's commands, each in a folder of its own, and writes down what they say, with names in place of what differs
 /// from run to run.
 /// </summary>
-internal sealed partial class CommandRunner(Programs programs, Transcript transcript) : IDisposable
+internal sealed partial class CommandRunner(Executables programs, Transcript transcript) : IDisposable
 {
     private const string Until = "until ";
 

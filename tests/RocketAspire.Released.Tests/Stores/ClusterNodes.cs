@@ -11,14 +11,14 @@ internal sealed class ClusterNodes : IAsyncDisposable
 {
     private static readonly TimeSpan Limit = TimeSpan.FromSeconds(60);
 
-    private readonly Programs _programs;
+    private readonly Executables _programs;
     private readonly string _folder;
     private readonly Dictionary<string, RunningProgram> _running = new(StringComparer.Ordinal);
 
     /// <param name="programs">Whose server runs the nodes.</param>
     /// <param name="topology">One of <see cref="ClusterPlan.Names"/>.</param>
     /// <param name="settings">Lines of each <c>broker.conf</c>.</param>
-    public ClusterNodes(Programs programs, string topology, string folder, IEnumerable<KeyValuePair<string, string>> settings)
+    public ClusterNodes(Executables programs, string topology, string folder, IEnumerable<KeyValuePair<string, string>> settings)
     {
         (_programs, _folder) = (programs, folder);
         var plan = ClusterPlan.Named(topology, "released-cluster")! with

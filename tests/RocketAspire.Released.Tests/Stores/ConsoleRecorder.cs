@@ -40,7 +40,7 @@ public sealed class ConsoleRecorder
     public async Task Record_console()
     {
         using var folder = new TemporaryFolder();
-        await using var cluster = new ClusterNodes(Programs.Released, "single", folder["cluster"], Contents.Settings);
+        await using var cluster = new ClusterNodes(Executables.Released, "single", folder["cluster"], Contents.Settings);
         await cluster.StartAsync();
         var (data, address) = (folder["console/data"], $"http://127.0.0.1:{FreePorts.Next()}");
         var nameServers = cluster.Topology.NameServerList;
@@ -110,5 +110,5 @@ public sealed class ConsoleRecorder
     private static T Same<T>(T value) => value;
 
     private static RunningProgram Run(string[] arguments, string? input = null) =>
-        RunningProgram.WithClosedInput(new ProcessStartInfo(Programs.Released["RocketAspire.Console"], arguments).Stoppable(), input);
+        RunningProgram.WithClosedInput(new ProcessStartInfo(Executables.Released["RocketAspire.Console"], arguments).Stoppable(), input);
 }

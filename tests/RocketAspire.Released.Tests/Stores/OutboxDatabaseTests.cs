@@ -41,7 +41,7 @@ public sealed class OutboxDatabaseTests : IDisposable
     public async Task The_relay_sends_the_message_that_the_release_saved(string release)
     {
         await ReleasedStore.ExtractAsync(release, Name, _folder["released"]);
-        await using var cluster = new ClusterNodes(Programs.Today, "single", _folder["cluster"], Contents.Settings);
+        await using var cluster = new ClusterNodes(Executables.Today, "single", _folder["cluster"], Contents.Settings);
         await cluster.StartAsync();
         var master = new BrokerReader(cluster.Connection, Assert.Single(await cluster.MastersAsync()));
         using var shop = Shop(_folder["released"], cluster.Topology.NameServerList);

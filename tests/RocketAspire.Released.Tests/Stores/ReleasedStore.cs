@@ -16,7 +16,7 @@ public class ReleasedStore(string release, string name, string topology, bool ha
         await ExtractAsync(release, name, _folder["used"]);
         // Open transactions are asked about soon, and for as long as it takes a producer to be there.
         var settings = Contents.SettingsOf(hasLmq).Concat([new("transactionCheckInterval", "500"), new("transactionCheckMax", "1000")]);
-        _cluster = new ClusterNodes(Programs.Today, topology, _folder["used"], settings);
+        _cluster = new ClusterNodes(Executables.Today, topology, _folder["used"], settings);
         await _cluster.StartAsync();
     }
 

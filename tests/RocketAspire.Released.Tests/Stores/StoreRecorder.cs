@@ -21,7 +21,7 @@ public sealed class StoreRecorder
     {
         Assert.SkipUnless(release == Releases.Recorded, $"the checkout is not at {release}");
         using var folder = new TemporaryFolder();
-        await using var cluster = new ClusterNodes(Programs.Released, topology, folder.Path, Contents.SettingsOf(hasLmq));
+        await using var cluster = new ClusterNodes(Executables.Released, topology, folder.Path, Contents.SettingsOf(hasLmq));
         Assert.Contains(cluster.Topology.Brokers, node => node.Name.StartsWith(killed, StringComparison.Ordinal));
         await cluster.StartAsync();
         if (release is not (Releases.First or Releases.Second)) await RetryContentsWriter.WriteAsync(cluster);

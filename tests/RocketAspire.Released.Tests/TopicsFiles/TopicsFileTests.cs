@@ -27,7 +27,7 @@ public sealed class TopicsFileTests
         await PublishedShop.PublishAsync("compose", folder["out"], PublishedShop.Secrets);
         File.Copy(folder[$"out/{PublishedShop.Cluster}/topics.yml"], PathOf(release, "published.yml"), overwrite: true);
 
-        await using var cluster = new ClusterNodes(Programs.Released, "single", folder["cluster"], Contents.Settings);
+        await using var cluster = new ClusterNodes(Executables.Released, "single", folder["cluster"], Contents.Settings);
         await cluster.StartAsync();
         await RunToolAsync(cluster, "apply", PathOf(release, "written.yml"));
         await File.WriteAllTextAsync(PathOf(release, "exported.yml"), await RunToolAsync(cluster, "export"), ct);
@@ -78,7 +78,7 @@ public sealed class TopicsFileTests
     private static async Task<string> RunToolAsync(ClusterNodes cluster, params string[] arguments)
     {
         var start = new ProcessStartInfo(
-            Programs.Released["RocketAspire.Tool"], [.. arguments, "-n", cluster.Topology.NameServerList, "--timeout", "30"]);
+            Executables.Released["RocketAspire.Tool"], [.. arguments, "-n", cluster.Topology.NameServerList, "--timeout", "30"]);
         foreach (var account in (string[])["OPERATOR", "VISITOR", "SHOP_SERVICE"])
             start.Environment["ROCKETMQ_SECRET_OF_" + account] = "dummy-secret";
         using var tool = RunningProgram.WithClosedInput(start);

@@ -3,18 +3,18 @@ using System.Reflection;
 namespace RocketAspire.Released.Tests;
 
 /// <summary>The executables of one version of the product, by their names.</summary>
-internal sealed class Programs
+internal sealed class Executables
 {
     private readonly Func<string, string?> _find;
 
-    private Programs(Func<string, string?> find) => _find = find;
+    private Executables(Func<string, string?> find) => _find = find;
 
     /// <summary>Built with these tests.</summary>
-    public static Programs Today { get; } = new(static name =>
-        typeof(Programs).Assembly.GetCustomAttributes<AssemblyMetadataAttribute>().FirstOrDefault(a => a.Key == name)?.Value);
+    public static Executables Today { get; } = new(static name =>
+        typeof(Executables).Assembly.GetCustomAttributes<AssemblyMetadataAttribute>().FirstOrDefault(a => a.Key == name)?.Value);
 
     /// <summary>Of the release that is recorded.</summary>
-    public static Programs Released { get; } = new(FindReleased);
+    public static Executables Released { get; } = new(FindReleased);
 
     /// <summary>The executable's path.</summary>
     public string this[string name]
