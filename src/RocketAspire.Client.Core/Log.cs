@@ -212,6 +212,13 @@ internal static partial class Log
         + "which this consumer doesn't read. Set ReadPopRetries to receive them")]
     public static partial void PopRetriesUnread(ILogger logger, string group, long count, string topic, string broker);
 
+    [LoggerMessage(150, LogLevel.Warning, "Group {Group} is declared as ordered, but this consumer isn't Orderly, so the messages of a key "
+        + "can overtake each other. Stop all of the group's unordered instances, and then start them with Orderly = true")]
+    public static partial void DeclaredOrderIgnored(ILogger logger, string group);
+
+    [LoggerMessage(151, LogLevel.Debug, "The consumer couldn't ask whether group {Group} is declared as ordered")]
+    public static partial void DeclaredOrderUnknown(ILogger logger, string group, Exception error);
+
     [LoggerMessage(70, LogLevel.Error, "Message {MessageId} of {Topic} holds no {Payload} and goes to the dead letters of group {Group}")]
     public static partial void PayloadUnreadable(
         ILogger logger, string messageId, string topic, string payload, string group, Exception error);

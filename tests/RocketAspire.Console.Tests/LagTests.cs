@@ -148,6 +148,26 @@ public sealed class LagTests
     }
 
     [Fact]
+    public async Task The_list_of_groups_remembers_the_only_client_that_ignores_the_order_until_it_leaves()
+    {
+        await using var cluster = await EmbeddedCluster.StartAsync();
+        var options = cluster.Consumer(await cluster.TopicAsync(queues: 1), "parcels");
+        await using var consumer = await RocketMQConsumer.StartAsync(options, static (_, _) => new(ConsumeResult.Success), Ct);
+        var masters = new Dictionary<string, string> { ["broker-a"] = cluster.Address() };
+        var source = new LagSource(masters, [], [new() { ConsumeMessageOrderly = true }], null);
+        var call = new OperationContext(cluster.Connection, cluster.Admin, cluster.Admin, "tests", Ct);
+        var reader = new LagReader("parcels", TimeProvider.System);
+
+        var first = await reader.AskAsync(call, source);
+        Assert.Equal(first - 1, await reader.AskAsync(call, source));
+        Assert.Equal(LagState.Unordered, LagCause.Of(reader.Explain(source)).State);
+
+        await consumer.DisposeAsync();
+        await reader.AskAsync(call, source);
+        Assert.Empty(reader.Explain(source).UnorderedClients);
+    }
+
+    [Fact]
     public async Task A_handler_that_hangs_on_one_message_of_a_busy_topic_is_stuck()
     {
         await using var cluster = await EmbeddedCluster.StartAsync();

@@ -74,6 +74,29 @@ public sealed class GroupWhyTests(SharedCluster cluster)
         Assert.Equal(("failing", true), (why.GetProperty("state").GetString(), why.GetProperty("inTrouble").GetBoolean()));
     }
 
+    [Theory]
+    [InlineData(true, false, true)]
+    [InlineData(true, true, false)]
+    [InlineData(false, false, false)]
+    [InlineData(false, true, false)]
+    public async Task A_client_that_ignores_the_declared_order_is_named_without_a_backlog(bool isDeclared, bool isOrderly, bool isNamed)
+    {
+        var token = TestContext.Current.CancellationToken;
+        await using var server = await RocketMQTestServer.StartAsync(cancellationToken: token);
+        await server.CreateTopicAsync("Orders", cancellationToken: token);
+        if (isDeclared) await server.CreateGroupAsync("parcels", isOrdered: true, cancellationToken: token);
+        await using var consumer = await RocketMQConsumer.StartAsync(
+            new() { NameServers = server.ConnectionString, Group = "parcels", Subscriptions = ["Orders"], Orderly = isOrderly },
+            static (_, _) => new(ConsumeResult.Success), token);
+        await consumer.WaitUntilAssignedAsync(token);
+
+        var why = (await ToolRun.DoneAsync(server, "group", "why", "parcels", "-o", "json")).Json;
+
+        Assert.Equal(isNamed ? "unordered" : "healthy", why.GetProperty("state").GetString());
+        Assert.Equal(isNamed, why.GetProperty("message").GetString()!.EndsWith(consumer.Client.ClientId, StringComparison.Ordinal));
+        Assert.Equal(isNamed, why.TryGetProperty("unorderedClients", out _));
+    }
+
     [Fact]
     public async Task An_offset_beyond_the_end_is_trouble_for_group_why_and_the_doctor()
     {

@@ -9,6 +9,15 @@ public sealed record GroupClient(string ClientId, ConsumerRunningInfo? Info, str
 {
     /// <summary>The threads that are inside a handler, of a client that makes no progress. Only Java clients report stacks.</summary>
     public IReadOnlyList<ThreadStack> Handlers { get; init; } = [];
+
+    /// <summary>
+    /// An application that pulls decides on the order itself. A report without a thread pool comes from a proxy, which applies the
+    /// group's order for its gRPC clients.
+    /// </summary>
+    internal bool IgnoresOrder => Info?.Properties is { } report
+        && report.GetValueOrDefault("PROP_CONSUMEORDERLY") == "false"
+        && report.GetValueOrDefault("PROP_CONSUME_TYPE") != "CONSUME_ACTIVELY"
+        && report.ContainsKey("PROP_THREADPOOL_CORE_SIZE");
 }
 
 /// <summary>Different subscriptions to a topic within a group.</summary>
@@ -77,6 +86,9 @@ public sealed record GroupLag
     public IReadOnlyList<string> DuplicateIds { get; init; } = [];
 
     public IReadOnlyList<SubscriptionDifference> Differences { get; init; } = [];
+
+    /// <summary>The ids of the clients that don't consume in order, although the group is declared as ordered.</summary>
+    public IReadOnlyList<string> UnorderedClients { get; init; } = [];
 
     /// <summary>Messages per second that arrived in the group's topics; null until they were measured for some seconds.</summary>
     public double? ArrivalRate { get; init; }

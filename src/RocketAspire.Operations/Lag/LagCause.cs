@@ -24,6 +24,7 @@ public static class LagCause
                 "messages have become dead letters in the last ten minutes",
                 Advice: "see the exceptions in the log of the application");
         }
+        if (OfOrder(lag) is { } unordered) return unordered;
         return lag.Missing.Count == 0
             ? found
             : new(LagState.Unclear, "the figures lack these brokers, which have no master that answers:", string.Join(", ", lag.Missing));
@@ -43,6 +44,12 @@ public static class LagCause
             "give all clients of the group the same subscriptions, or use several groups"),
         _ => null,
     };
+
+    private static LagFinding? OfOrder(GroupLag lag) => lag.UnorderedClients.Count == 0 ? null : new(
+        LagState.Unordered,
+        "the group is declared as ordered, but these clients don't consume in order:",
+        FirstOf(lag.UnorderedClients),
+        "stop all of them, and then start them with Orderly, or in Java with a MessageListenerOrderly");
 
     private static LagFinding? OfOffsets(GroupLag lag) =>
         lag.IsBroadcast || lag.Queues.Where(static queue => queue.IsBeyondEnd).ToList() is not [_, ..] beyond ? null : new(
@@ -212,8 +219,10 @@ public static class LagCause
 
     private static IEnumerable<ConsumeStatus> StatusOf(GroupLag lag) => lag.Members.SelectMany(static one => one.Info?.Status.Values ?? []);
 
-    private static string NamesOf(List<QueueLag> queues) =>
-        string.Join(", ", queues.Take(4).Select(static queue => NameOf(queue.Queue))) + (queues.Count > 4 ? $" +{queues.Count - 4}" : "");
+    private static string NamesOf(List<QueueLag> queues) => FirstOf(queues.ConvertAll(static queue => NameOf(queue.Queue)));
+
+    private static string FirstOf(IReadOnlyList<string> names) =>
+        string.Join(", ", names.Take(4)) + (names.Count > 4 ? $" +{names.Count - 4}" : "");
 
     private static string NameOf(MessageQueue queue) =>
         string.Create(CultureInfo.InvariantCulture, $"{queue.Topic} {queue.BrokerName}:{queue.QueueId}");

@@ -18,6 +18,9 @@ public enum LagState
     /// <summary>Messages arrive faster than the group consumes them.</summary>
     Slow,
 
+    /// <summary>The group is declared as ordered, and a client doesn't consume in order.</summary>
+    Unordered,
+
     /// <summary>A figure that would decide is missing.</summary>
     Unclear,
 

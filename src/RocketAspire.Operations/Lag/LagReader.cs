@@ -18,6 +18,9 @@ internal sealed record LagSource(
 
     /// <summary>Whether the observed offsets come from a <see cref="ProgressTable"/> that omits queues of the group.</summary>
     public bool IsShortened { get; init; }
+
+    /// <summary>Whether the group's clients must ask for the order that it declares. Lite topics always arrive in order.</summary>
+    public bool NeedsOrderlyClients => Settings.Any(static one => one.ConsumeMessageOrderly && GroupAttributes.LiteTopicOf(one) is null);
 }
 
 /// <summary>Collects what explains the backlog of a consumer group. Rates and a handler that hangs show after several readings.</summary>
@@ -30,7 +33,7 @@ internal sealed class LagReader(string group, TimeProvider time)
     /// <summary>The next message of a queue that moves needn't be read at each poll.</summary>
     private static readonly TimeSpan NextInterval = TimeSpan.FromSeconds(10);
 
-    /// <summary>The clients of a group that keeps up are asked only to compare their subscriptions.</summary>
+    /// <summary>The clients of a group that keeps up are asked only to compare their subscriptions and their order.</summary>
     private static readonly TimeSpan CompareInterval = TimeSpan.FromMinutes(5);
 
     private volatile Facts _facts = new();
@@ -145,6 +148,7 @@ internal sealed class LagReader(string group, TimeProvider time)
             Members = facts.Members,
             DuplicateIds = facts.DuplicateIds,
             Differences = facts.Differences,
+            UnorderedClients = source.NeedsOrderlyClients ? facts.Unordered : [],
             Lite = facts.Lite,
             HasOneReport = facts.IsFirstReport && queues.Exists(static queue => queue.Held is { Info.CachedMsgCount: > 0 }),
             HasOffsets = facts.Lite is not null || _offsets.Count > 0 || source.IsShortened,
@@ -259,8 +263,12 @@ internal sealed class LagReader(string group, TimeProvider time)
         var isSame = ids.SequenceEqual(facts.MemberIds);
         var isNeeded = IsDetailed || Explain(source, facts).Delay > QueueLag.ShortDelay / 2 || HasNewRetries(now);
         if (isNeeded && isSame && facts.Members.Count == ids.Count && now - facts.MembersAt < MembersInterval) return facts;
-        if (!isNeeded && (ids.Count < 2 || (isSame && now - facts.MembersAt < CompareInterval)))
-            return facts with { Members = [], Held = [], Differences = isSame ? facts.Differences : [] };
+        var canDisagree = ids.Count >= (source.NeedsOrderlyClients ? 1 : 2);
+        if (!isNeeded && (!canDisagree || (isSame && now - facts.MembersAt < CompareInterval)))
+        {
+            var kept = isSame ? facts : facts with { MemberIds = [], Differences = [], Unordered = [] };
+            return kept with { Members = [], Held = [] };
+        }
 
         var places = AllQueues(facts).ToDictionary();
         var members = await ask.MapAsync(ids, id => ask.MemberAsync(id, withStacks: false)).ConfigureAwait(false);
@@ -275,6 +283,7 @@ internal sealed class LagReader(string group, TimeProvider time)
             IsFirstReport = facts.Held.Count == 0,
             Held = held,
             Differences = DifferencesOf(members),
+            Unordered = [.. members.Where(static member => member.IgnoresOrder).Select(static member => member.ClientId)],
         };
         if (!IsDetailed) return next;
         var stuck = Explain(source, next).Queues.Where(queue => queue.Stuck(now) is not null)
@@ -329,5 +338,7 @@ internal sealed class LagReader(string group, TimeProvider time)
         public Dictionary<MessageQueue, HeldQueue[]> Held { get; init; } = [];
 
         public IReadOnlyList<SubscriptionDifference> Differences { get; init; } = [];
+
+        public IReadOnlyList<string> Unordered { get; init; } = [];
     }
 }

@@ -114,6 +114,7 @@ internal static class LagOperations
             .With("queuesWithBacklog", behind.Count)
             .With("queues", queues);
         if (lag.Missing.Count > 0) facts.With("missingBrokers", lag.Missing);
+        if (lag.UnorderedClients.Count > 0) facts.With("unorderedClients", lag.UnorderedClients);
         if (lag.Lite is { } lite)
         {
             var table = new AnswerTable(none, "liteTopic", "backlog");
