@@ -142,6 +142,7 @@ internal sealed class ClusterBuilder : IResourceAnnotation
         {
             cluster.Resource.Notices.Start(cluster.Resource, e.Services);
             if (builder._runs) builder.Complete();
+            else HostKinds.ReaderOf(app).CheckSections(app.Configuration, refuses: false, cluster.Resource.Notices.Warn);
             ServiceConnections.Adapt(app, cluster.Resource);
             ProxyClients.WarnOfMissingProxy(app, cluster.Resource);
             return Task.CompletedTask;

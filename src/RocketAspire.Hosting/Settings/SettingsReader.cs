@@ -28,6 +28,9 @@ internal sealed class SettingsReader
         ClusterOptions.TemporaryData, ClusterOptions.OffsetsRepair,
     ];
 
+    /// <summary>What users expect to be settings. A key that took effect now would change a cluster that is already published.</summary>
+    private static readonly string[] OnlyCalls = ["Authentication", "Release"];
+
     private readonly HashSet<string> _remarks = [];
     private readonly HashSet<string> _clusters = new(StringComparer.OrdinalIgnoreCase);
 
@@ -52,8 +55,8 @@ internal sealed class SettingsReader
         static void Refuse(string problem, bool isNear) => throw new RocketMQSettingException(problem);
     }
 
-    /// <summary>Reads the settings of one cluster in any AppHost, and leaves other names to the application.</summary>
-    /// <param name="remark">Gets one line for each name that is almost the name of an option, and for each ignored value.</param>
+    /// <summary>Reads the settings of one cluster in any AppHost, and leaves other switches to the application.</summary>
+    /// <param name="remark">Gets one line for each unknown key, each switch that resembles an option, and each ignored value.</param>
     /// <returns>The general settings, then those of the section <c>RocketMQ:NAME</c>. A later one wins.</returns>
     /// <exception cref="RocketMQSettingException">A value is missing.</exception>
     public List<GivenSetting> ReadOwn(ConfigurationManager configuration, string cluster, Action<string> remark)
@@ -61,23 +64,36 @@ internal sealed class SettingsReader
         _clusters.Add(cluster);
         return [.. General(configuration, Remark, isShared: true), .. Keys(configuration.GetSection($"{Section}:{cluster}"), Remark)];
 
-        void Remark(string problem, bool isNear)
+        void Remark(string problem, bool isOurs)
         {
-            if (isNear && _remarks.Add(problem)) remark(problem);
+            if (isOurs && _remarks.Add(problem)) remark(problem);
         }
     }
 
-    /// <summary>Reports a section that has options of a cluster, but the name of none.</summary>
-    /// <exception cref="RocketMQSettingException">There is one, and <paramref name="refuses"/> is true.</exception>
+    /// <summary>Reports each section that has the name of no cluster, or that is inside the section of one.</summary>
+    /// <exception cref="RocketMQSettingException">One has options of a cluster, and <paramref name="refuses"/> is true.</exception>
     public void CheckSections(ConfigurationManager configuration, bool refuses, Action<string> remark)
     {
-        foreach (var section in configuration.GetSection(Section).GetChildren().Where(one => !_clusters.Contains(one.Key)))
+        foreach (var section in SectionsOf(configuration.GetSection(Section)))
         {
-            if (!Keys(section, static (_, _) => { }).Any()) continue;
+            if (_clusters.Contains(section.Key))
+            {
+                foreach (var inner in SectionsOf(section)) Remark(UnknownKey(inner));
+                continue;
+            }
+
             var problem = $"{section.Path}: there is no such cluster; there is {string.Join(", ", _clusters)}";
-            if (refuses) throw new RocketMQSettingException(problem);
+            if (refuses && Keys(section, static (_, _) => { }).Any()) throw new RocketMQSettingException(problem);
+            Remark(CallFor(section.Key) is null && OptionOf(section) is null ? problem : UnknownKey(section));
+        }
+
+        void Remark(string problem)
+        {
             if (_remarks.Add(problem)) remark(problem);
         }
+
+        static IEnumerable<IConfigurationSection> SectionsOf(IConfigurationSection parent) =>
+            parent.GetChildren().Where(static child => child.GetChildren().Any());
     }
 
     /// <summary>Records the parsed command line with Aspire's switches in front, so that clusters don't parse it again.</summary>
@@ -109,12 +125,20 @@ internal sealed class SettingsReader
         // A child with keys of its own is the section of one cluster.
         foreach (var child in section.GetChildren().Where(static child => !child.GetChildren().Any()))
         {
-            var key = child.Key.Replace("-", "", StringComparison.Ordinal);
-            if (ClusterOptions.All.FirstOrDefault(one => one.Key.Equals(key, StringComparison.OrdinalIgnoreCase)) is not { } option)
-                Unknown($"{section.Path}:{child.Key}", child.Key, ClusterOptions.All.Select(static o => o.Key), "", onUnknown);
+            if (OptionOf(child) is not { } option) onUnknown(UnknownKey(child), child.Value is not null);
             else if (child.Value is { } value) yield return Given(option, $"{section.Path}:{option.Key}", value);
         }
     }
+
+    private static ClusterOption? OptionOf(IConfigurationSection key) => ClusterOptions.All
+        .FirstOrDefault(one => one.Key.Equals(key.Key.Replace("-", "", StringComparison.Ordinal), StringComparison.OrdinalIgnoreCase));
+
+    private static string? CallFor(string key) => UnknownKeys.Nearest(key, OnlyCalls) is { } name ? "With" + name : null;
+
+    private static string UnknownKey(IConfigurationSection key) =>
+        OptionOf(key) is not null ? $"{key.Path}: is ignored; write one value instead of a section or list"
+        : CallFor(key.Key) is { } call ? $"{key.Path}: there is no such setting; call {call} in the AppHost"
+        : Unknown(key.Path, key.Key, ClusterOptions.All.Select(static o => o.Key), "").Problem;
 
     private static IEnumerable<GivenSetting> Switches(List<string> args, Action<string, bool> onUnknown, bool isShared, bool hasImage)
     {
@@ -139,7 +163,8 @@ internal sealed class SettingsReader
             if (option is null && !Foreign.Contains(bare, StringComparer.OrdinalIgnoreCase)
                 && !bare.Contains(':', StringComparison.Ordinal))
             {
-                Unknown(name, bare, ClusterOptions.All.Select(static o => o.Name), "--", onUnknown);
+                var (unknown, isNear) = Unknown(name, bare, ClusterOptions.All.Select(static o => o.Name), "--");
+                onUnknown(unknown, isNear);
             }
             var value = equals >= 0 ? args[i][(equals + 1)..]
                 : i + 1 < args.Count && !args[i + 1].StartsWith("--", StringComparison.Ordinal) ? args[++i]
@@ -180,11 +205,11 @@ internal sealed class SettingsReader
             : null;
     }
 
-    private static void Unknown(string shown, string word, IEnumerable<string> names, string prefix, Action<string, bool> onUnknown)
+    private static (string Problem, bool IsNear) Unknown(string shown, string word, IEnumerable<string> names, string prefix)
     {
         var all = names.ToList();
         var near = UnknownKeys.Nearest(word, all);
-        onUnknown(near is null
+        return (near is null
             ? $"{shown}: there is no such setting; there are {string.Join(", ", all.Select(n => prefix + n))}"
             : $"{shown}: there is no such setting; did you mean {prefix}{near}?",
             // An application's own --help is no slip of --heap.
