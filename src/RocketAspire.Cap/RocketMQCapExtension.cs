@@ -2,6 +2,8 @@ using DotNetCore.CAP;
 using DotNetCore.CAP.Transport;
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Options;
+using RocketAspire.Client.Binding;
 using RocketAspire.Client.DependencyInjection;
 
 namespace RocketAspire.Cap;
@@ -20,6 +22,10 @@ internal sealed class RocketMQCapExtension(string? connection, Action<RocketMQCa
 
     public void AddServices(IServiceCollection services)
     {
+        services.AddSingleton(provider => ReaderOf(provider, CapKeys.Transport));
+        services.AddSingleton(provider => ReaderOf(provider, CapKeys.Producer) with { Preview = PreviewProducer });
+        services.AddSingleton(provider => ReaderOf(provider, CapKeys.Consumer));
+        SettingsReportService.AddTo(services);
         if (!ServiceCalls.Add<SharedProducer, RocketMQCapExtension>(services, null, this)) return;
         OpenTelemetryBaggage.Enable();
         services.AddSingleton(new CapMessageQueueMakerService("RocketMQ"));
@@ -34,17 +40,26 @@ internal sealed class RocketMQCapExtension(string? connection, Action<RocketMQCa
         TransportHealthCheck.Register(services);
     }
 
-    /// <exception cref="InvalidOperationException">Two calls contradict each other.</exception>
+    /// <summary>With a function of the application, the producer reports its options at its first use.</summary>
+    private static void PreviewProducer(IServiceProvider provider)
+    {
+        if (provider.GetRequiredService<IOptions<RocketMQCapOptions>>().Value.ConfigureProducer is null)
+            CapKeys.Configure(provider, CapKeys.Producer, SharedClients.Blank, null);
+    }
+
     private static void Configure(RocketMQCapOptions options, IServiceProvider provider)
     {
         var calls = provider.GetServices<RocketMQCapExtension>().ToList();
-        if (calls is [var only])
-        {
-            only.Change(only.Read(options, provider));
-            return;
-        }
+        var configured = CapKeys.Read(provider, CapKeys.Transport, new RocketMQCapOptions());
+        if (calls is [var only]) configured.RunCode(only.Read(options, provider), only.Change);
+        else MergeInto(options, calls, calls.ConvertAll(call => call.ByCode(provider, configured)));
+        configured.Apply(new(), options);
+    }
 
-        var changes = calls.ConvertAll(call => call.ByCode(provider));
+    /// <exception cref="InvalidOperationException">Two calls contradict each other.</exception>
+    private static void MergeInto(
+        RocketMQCapOptions options, List<RocketMQCapExtension> calls, List<CallChange<RocketMQCapOptions>> changes)
+    {
         var named = calls.Zip(changes).Where(static pair => pair.First.Connection is not null)
             .DistinctBy(static pair => pair.First.Connection).Select(static pair => pair.Second).ToList();
         if (named.Find(call => !ClusterIdentity.AreSame(named[0].After, call.After)) is { } other)
@@ -52,11 +67,14 @@ internal sealed class RocketMQCapExtension(string? connection, Action<RocketMQCa
         Merge.Settings(options, changes);
     }
 
-    private CallChange<RocketMQCapOptions> ByCode(IServiceProvider provider)
+    private SectionReader ReaderOf(IServiceProvider provider, ClientKeys keys) =>
+        new(provider.GetService<IConfiguration>() ?? new ConfigurationBuilder().Build(), IsAddress ? null : connection, keys);
+
+    private CallChange<RocketMQCapOptions> ByCode(IServiceProvider provider, ConfiguredOptions<RocketMQCapOptions> configured)
     {
         // A connection string with keys can contain a secret.
         var argument = connection is null || connection.Contains('=', StringComparison.Ordinal) ? "…" : $"\"{connection}\"";
-        return new($"UseRocketMQ({argument})", configure, Read(new(), provider), Change(Read(new(), provider)));
+        return new($"UseRocketMQ({argument})", configure, Read(new(), provider), configured.RunCode(Read(new(), provider), Change));
     }
 
     private RocketMQCapOptions Read(RocketMQCapOptions options, IServiceProvider provider)

@@ -144,7 +144,7 @@ internal sealed class RocketMQConsumerClient(
             MaxReconsumeTimes = int.MaxValue,
             LoggerFactory = _logs,
         });
-        made = _options.ConfigureConsumer?.Invoke(made) ?? made;
+        made = CapKeys.Configure(services, CapKeys.Consumer, made, _options.ConfigureConsumer);
         lock (_gate) return made with { Client = _client ??= made.CreateClient() };
     }
 

@@ -14,7 +14,7 @@ internal sealed class SharedProducer : IAsyncDisposable
     private readonly Lazy<RocketMQProducerOptions> _options;
     private readonly Lazy<Task<RocketMQProducer>> _producer;
 
-    public SharedProducer(IOptions<RocketMQCapOptions> options, IOptions<CapOptions> cap, ILoggerFactory logs)
+    public SharedProducer(IOptions<RocketMQCapOptions> options, IOptions<CapOptions> cap, ILoggerFactory logs, IServiceProvider services)
     {
         _options = new(() =>
         {
@@ -25,7 +25,7 @@ internal sealed class SharedProducer : IAsyncDisposable
                 NewTopicQueues = options.Value.QueuesPerBroker,
                 LoggerFactory = logs,
             });
-            return options.Value.ConfigureProducer?.Invoke(made) ?? made;
+            return CapKeys.Configure(services, CapKeys.Producer, made, options.Value.ConfigureProducer);
         });
         _producer = new(async () => await RocketMQProducer.StartAsync(Options).ConfigureAwait(false));
     }

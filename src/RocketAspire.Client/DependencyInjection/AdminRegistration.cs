@@ -1,6 +1,7 @@
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
+using RocketAspire.Client.Binding;
 
 namespace RocketAspire.Client.DependencyInjection;
 
@@ -14,15 +15,16 @@ internal static class AdminRegistration
         IServiceCollection collection, IConfiguration configuration, string name, object? key, Action<RocketMQClientSettings>? configure)
     {
         var settings = new SettingsSource<RocketMQClientSettings>(
-            key is null ? "AddRocketMQAdmin" : "AddKeyedRocketMQAdmin", configuration, name, configure, static (from, to) => from.Bind(to));
-        Registration.AddObservability(collection, settings, name);
+            key is null ? "AddRocketMQAdmin" : "AddKeyedRocketMQAdmin", configuration, name, configure, static (from, to) => from.Bind(to),
+            ClientKeys.Admin);
+        Registration.AddObservability(collection, settings, name, services => Configured(services, key));
         if (!ServiceCalls.Add<RocketMQAdmin, SettingsSource<RocketMQClientSettings>>(collection, key, settings))
         {
             StartCheck.Add(collection, services => SettingsOf(services, key));
             return;
         }
 
-        collection.AddKeyedSingleton(key, static (services, key) => Connect(SettingsOf(services, key), services));
+        collection.AddKeyedSingleton(key, static (services, key) => Connect(services, key));
         collection.AddKeyedSingleton(
             key, static (services, key) => new RocketMQAdmin(services.GetRequiredKeyedService<RocketMQConnection>(key)));
     }
@@ -30,9 +32,17 @@ internal static class AdminRegistration
     private static RocketMQClientSettings SettingsOf(IServiceProvider services, object? key) =>
         ServiceCalls.Merge(Merge, [.. services.GetKeyedServices<SettingsSource<RocketMQClientSettings>>(key)]);
 
-    private static RocketMQConnection Connect(RocketMQClientSettings settings, IServiceProvider services)
+    private static RocketMQClientOptions Configured(IServiceProvider services, object? key)
     {
-        var options = new RocketMQClientOptions
+        var readers = services.GetKeyedServices<SettingsSource<RocketMQClientSettings>>(key).Select(static call => call.Reader);
+        var blank = new RocketMQClientOptions { NameServers = [] };
+        return new ConfiguredOptions<RocketMQClientOptions>(services, readers, blank).Apply(blank, blank);
+    }
+
+    private static RocketMQConnection Connect(IServiceProvider services, object? key)
+    {
+        var settings = SettingsOf(services, key);
+        var options = Configured(services, key) with
         {
             NameServers = settings.NameServers(),
             NamespaceV2 = settings.NamespaceV2,

@@ -3,6 +3,7 @@ using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.DependencyInjection.Extensions;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
+using RocketAspire.Client.Binding;
 
 namespace RocketAspire.Client.DependencyInjection;
 
@@ -18,8 +19,8 @@ internal static class ProducerRegistration
     {
         var settings = new SettingsSource<RocketMQProducerSettings>(
             key is null ? "AddRocketMQProducer" : "AddKeyedRocketMQProducer", configuration, name, configureSettings,
-            static (from, to) => from.Bind(to));
-        Registration.AddObservability(collection, settings, name);
+            static (from, to) => from.Bind(to), ClientKeys.Producer);
+        Registration.AddObservability(collection, settings, name, services => Preview(services, key));
         Registration.AddMemberServices(collection);
         collection.TryAddSingleton<RunningProducers>();
         // Only these options can contain a checker.
@@ -53,6 +54,17 @@ internal static class ProducerRegistration
         return producer;
     }
 
+    /// <summary>A producer whose code changes its options starts with the application, and reports them then.</summary>
+    private static void Preview(IServiceProvider services, object? key)
+    {
+        var calls = services.GetKeyedServices<Call>(key).ToList();
+        if (calls.TrueForAll(static call => call.Configure is null))
+            Configured(services, calls).Apply(SharedClients.Blank, SharedClients.Blank);
+    }
+
+    private static ConfiguredOptions<RocketMQProducerOptions> Configured(IServiceProvider services, List<Call> calls) =>
+        new(services, calls.Select(static call => call.Settings.Reader), SharedClients.Blank);
+
     private static RocketMQProducerSettings SettingsOf(List<Call> calls) =>
         ServiceCalls.Merge(Merge, calls.ConvertAll(static call => call.Settings));
 
@@ -60,10 +72,11 @@ internal static class ProducerRegistration
     private static Merged OptionsOf(IServiceProvider services, object? key)
     {
         var calls = services.GetKeyedServices<Call>(key).ToList();
+        var configured = Configured(services, calls);
         var settings = SettingsOf(calls);
         var made = Make(services, settings);
-        var changes = calls.ConvertAll(call =>
-            new CallChange<RocketMQProducerOptions>(call.Settings.Text, call.Configure, made, call.Change(services, made)));
+        var changes = calls.ConvertAll(call => new CallChange<RocketMQProducerOptions>(
+            call.Settings.Text, call.Configure, made, configured.RunCode(made, shown => call.Configure?.Invoke(services, shown))));
         var (first, options) = (changes[0].Call, changes[0].After);
         if (changes.Find(change => change.Call != first && !ClusterIdentity.AreSame(options, change.After)) is { } other)
             throw ServiceCalls.OtherCluster(Merge, first, other.Call);
@@ -86,7 +99,7 @@ internal static class ProducerRegistration
         }
 
         services.GetRequiredService<MemberConflicts>().Add(first, options, calls is [var only] ? only.Configure : null);
-        return new(services.GetRequiredService<SharedClients>().Share(settings, made, options));
+        return new(services.GetRequiredService<SharedClients>().Share(settings, configured.Overlay(made), configured.Apply(made, options)));
     }
 
     private static RocketMQProducerOptions Make(IServiceProvider services, RocketMQProducerSettings settings)
@@ -110,11 +123,7 @@ internal static class ProducerRegistration
 
     private sealed record Call(
         SettingsSource<RocketMQProducerSettings> Settings,
-        Func<IServiceProvider, RocketMQProducerOptions, RocketMQProducerOptions>? Configure)
-    {
-        public RocketMQProducerOptions Change(IServiceProvider services, RocketMQProducerOptions made) =>
-            Configure?.Invoke(services, made) ?? made;
-    }
+        Func<IServiceProvider, RocketMQProducerOptions, RocketMQProducerOptions>? Configure);
 
     /// <summary>A service of its own, so that the check at the start and the producer call the application's functions once.</summary>
     private sealed record Merged(RocketMQProducerOptions Options);

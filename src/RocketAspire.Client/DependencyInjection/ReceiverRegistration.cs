@@ -2,6 +2,7 @@ using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.DependencyInjection.Extensions;
 using Microsoft.Extensions.Logging;
+using RocketAspire.Client.Binding;
 
 namespace RocketAspire.Client.DependencyInjection;
 
@@ -15,7 +16,7 @@ internal static class ReceiverRegistration
     {
         var settings = new SettingsSource<RocketMQReceiverSettings>(
             key is null ? "AddRocketMQReceiver" : "AddKeyedRocketMQReceiver", configuration, name, configureSettings,
-            static (from, to) => from.Bind(to));
+            static (from, to) => from.Bind(to), ClientKeys.Receiver);
         if (!ServiceCalls.Add<RocketMQReceiver, SettingsSource<RocketMQReceiverSettings>>(collection, key, settings))
         {
             // The second would hide the first, whose group would then have a member that receives nothing.
@@ -55,8 +56,9 @@ internal static class ReceiverRegistration
             InvisibleTime = settings.InvisibleTime ?? made.InvisibleTime,
             MaxReconsumeTimes = settings.MaxReconsumeTimes,
         };
-        var options = configure?.Invoke(services, made) ?? made;
+        var configured = new ConfiguredOptions<RocketMQReceiverOptions>(services, [source.Reader], made);
+        var options = configured.Apply(made, configured.RunCode(made, shown => configure?.Invoke(services, shown)));
         services.GetRequiredService<MemberConflicts>().Add(source.Text, options);
-        return services.GetRequiredService<SharedClients>().Share(settings, made, options);
+        return services.GetRequiredService<SharedClients>().Share(settings, configured.Overlay(made), options);
     }
 }

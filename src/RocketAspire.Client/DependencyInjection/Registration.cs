@@ -3,13 +3,14 @@ using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.DependencyInjection.Extensions;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
 using Microsoft.Extensions.Logging;
+using RocketAspire.Client.Binding;
 
 namespace RocketAspire.Client.DependencyInjection;
 
 /// <summary>What all registrations share: their configuration, health checks, traces and metrics.</summary>
 internal static class Registration
 {
-    public const string Section = "Aspire:RocketMQ:Client";
+    public const string Section = ClientKeys.Section;
 
     /// <summary>Sets what the configuration contains for a connection.</summary>
     /// <param name="settings">The settings to change.</param>
@@ -38,10 +39,14 @@ internal static class Registration
         foreach (var subscription in withHandler.Subscriptions) subscription.IsDeclared = true;
     }
 
-    public static void AddObservability<T>(IServiceCollection collection, SettingsSource<T> source, string name)
+    /// <param name="preview">See <see cref="SectionReader.Preview"/>.</param>
+    public static void AddObservability<T>(
+        IServiceCollection collection, SettingsSource<T> source, string name, Action<IServiceProvider>? preview = null)
         where T : RocketMQClientSettings, new()
     {
         var settings = source.AtRegistration;
+        collection.AddSingleton(source.Reader with { Preview = preview });
+        SettingsReportService.AddTo(collection);
         OpenTelemetryBaggage.Enable();
         collection.TryAddSingleton(static services => new SharedClients(services.GetService<ILoggerFactory>()));
         if (!settings.DisableTracing) collection.AddOpenTelemetry().WithTracing(static tracing => tracing.AddSource(ClientTelemetry.Name));
@@ -51,8 +56,7 @@ internal static class Registration
         var check = $"RocketMQ_{name}";
         if (collection.Any(service => service.ServiceType == typeof(RocketMQHealthCheck) && Equals(service.ServiceKey, check))) return;
         collection.AddKeyedSingleton(check, (services, _) => new RocketMQHealthCheck(
-            () => services.GetRequiredService<SharedClients>().Get(source.Merged ?? source.Final), name,
-            services.GetService<RunningConsumers>(), services.GetService<RunningProducers>()));
+            ClientOfCheck(services, source), name, services.GetService<RunningConsumers>(), services.GetService<RunningProducers>()));
         collection.AddHealthChecks().Add(new HealthCheckRegistration(
             check, services => services.GetRequiredKeyedService<RocketMQHealthCheck>(check), null, null));
         collection.Configure<HealthCheckServiceOptions>(options =>
@@ -66,5 +70,14 @@ internal static class Registration
     {
         collection.TryAddSingleton<MemberConflicts>();
         collection.TryAddSingleton(services => new RegisteredSerializer(services, collection));
+    }
+
+    /// <summary>The check connects with the same configured options as producers and consumers, and so shares their client.</summary>
+    private static Func<RocketMQClient> ClientOfCheck<T>(IServiceProvider services, SettingsSource<T> source)
+        where T : RocketMQClientSettings, new()
+    {
+        var reader = source.Reader with { Keys = ClientKeys.Producer };
+        var options = new ConfiguredOptions<RocketMQProducerOptions>(services, [reader], SharedClients.Blank).Overlay(SharedClients.Blank);
+        return () => services.GetRequiredService<SharedClients>().Get(source.Merged ?? source.Final, options);
     }
 }

@@ -1,4 +1,5 @@
 using Microsoft.Extensions.Configuration;
+using RocketAspire.Client.Binding;
 
 namespace RocketAspire.Client.DependencyInjection;
 
@@ -16,8 +17,10 @@ internal sealed class SettingsSource<T>
     /// <param name="method">The method that the application called, with its type arguments.</param>
     /// <param name="name">The connection string's name.</param>
     /// <param name="bind">Binds a section. The callers do it, because the generator of binding code needs the settings' type.</param>
-    public SettingsSource(string method, IConfiguration configuration, string name, Action<T>? configure, Action<IConfiguration, T> bind)
+    public SettingsSource(
+        string method, IConfiguration configuration, string name, Action<T>? configure, Action<IConfiguration, T> bind, ClientKeys keys)
     {
+        Reader = new(configuration, name, keys);
         (Text, Name, Configure) = ($"{method}(\"{name}\")", name, configure);
         _read = () =>
         {
@@ -34,6 +37,8 @@ internal sealed class SettingsSource<T>
     public string Text { get; }
 
     public string Name { get; }
+
+    public SectionReader Reader { get; }
 
     public Action<T>? Configure { get; }
 

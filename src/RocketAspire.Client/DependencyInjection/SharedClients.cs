@@ -1,5 +1,6 @@
 using Microsoft.Extensions.Logging;
 using RocketAspire.Client.Messages;
+using RocketAspire.Protocol.Remoting;
 
 namespace RocketAspire.Client.DependencyInjection;
 
@@ -9,32 +10,37 @@ namespace RocketAspire.Client.DependencyInjection;
 /// </summary>
 internal sealed class SharedClients(ILoggerFactory? loggerFactory = null) : IAsyncDisposable
 {
+    /// <summary>The defaults.</summary>
+    public static readonly RocketMQProducerOptions Blank = new() { Group = "none" };
+
     private readonly Lock _lock = new();
     private readonly Dictionary<ConnectionKey, Shared> _clients = [];
+    private readonly Dictionary<string, int> _clientsByName = [];
 
     /// <summary>The client for calls that belong to no group.</summary>
     /// <exception cref="InvalidOperationException">A setting is missing or wrong.</exception>
-    public RocketMQClient Get(RocketMQClientSettings settings)
+    public RocketMQClient Get(RocketMQClientSettings settings, RocketMQProducerOptions? configured = null)
     {
-        var key = ConnectionKey.Of(settings);
-        lock (_lock)
-            return (_clients.GetValueOrDefault(key) ?? Open(key, settings.Apply(new RocketMQProducerOptions { Group = "none" }))).Client;
+        configured ??= Blank;
+        var key = ConnectionKey.Of(settings, configured);
+        lock (_lock) return (_clients.GetValueOrDefault(key) ?? Open(key, settings.Apply(configured))).Client;
     }
 
     /// <summary>Returns the options with the shared client, unless they need one of their own.</summary>
     /// <param name="settings">The settings that the options were made from.</param>
-    /// <param name="made">The options as they followed from the settings.</param>
+    /// <param name="made">The options as they followed from the settings and the configuration.</param>
     /// <param name="options">The options after the application changed them.</param>
     public T Share<T>(RocketMQClientSettings settings, T made, T options)
         where T : RocketMQEndpointOptions
     {
-        if (options.Client is not null || !HasSameConnection(made, options)) return options;
+        if (options.Client is not null) return options;
         var member =
             $"{(options is RocketMQProducerOptions ? "producer" : "consumer")} {Namespaces.Wrap(options.Namespace, options.Group)}";
         lock (_lock)
         {
-            var shared = Open(ConnectionKey.Of(settings), made);
-            return shared.Members.Add(member) ? options with { Client = shared.Client } : options;
+            var shared = HasSameConnection(made, options) ? Open(ConnectionKey.Of(settings, made), made) : null;
+            if (shared?.Members.Add(member) == true) return options with { Client = shared.Client };
+            return ReferenceEquals(options.InstanceName, made.InstanceName) ? Numbered(options) : options;
         }
     }
 
@@ -64,12 +70,21 @@ internal sealed class SharedClients(ILoggerFactory? loggerFactory = null) : IAsy
         && options.SerializeType == made.SerializeType
         && options.Time == made.Time
         && options.LoggerFactory == made.LoggerFactory
-        && (options as RocketMQProducerOptions)?.MaxMessageBytes == (made as RocketMQProducerOptions)?.MaxMessageBytes;
+        && (options as RocketMQProducerOptions ?? Blank).MaxMessageBytes == Blank.MaxMessageBytes;
+
+    /// <summary>A configured InstanceName reaches all clients of the application, but brokers tell them apart by it.</summary>
+    private T Numbered<T>(T options)
+        where T : RocketMQEndpointOptions
+    {
+        if (options.InstanceName is not { } name) return options;
+        var number = _clientsByName[name] = _clientsByName.GetValueOrDefault(name) + 1;
+        return number == 1 ? options : options with { InstanceName = $"{name}#{number}" };
+    }
 
     private Shared Open(ConnectionKey key, RocketMQEndpointOptions options)
     {
         if (!_clients.TryGetValue(key, out var shared))
-            _clients.Add(key, shared = new Shared((options with { LoggerFactory = loggerFactory }).OpenClient().Client));
+            _clients.Add(key, shared = new Shared(Numbered(options with { LoggerFactory = loggerFactory }).OpenClient().Client));
         return shared;
     }
 
@@ -82,11 +97,13 @@ internal sealed class SharedClients(ILoggerFactory? loggerFactory = null) : IAsy
     /// <summary>What a connection depends on.</summary>
     private sealed record ConnectionKey(
         string? NameServers, string? AccessKey, string? SecretKey, string? SecurityToken, Delegate? CredentialsProvider, bool Tls,
-        string? Roots, bool TrustAny, TimeSpan? RequestTimeout, string? NamespaceV2, (bool, string?, string?) NameCheckAndCertificate)
+        string? Roots, bool TrustAny, TimeSpan? RequestTimeout, string? NamespaceV2, (bool, string?, string?) NameCheckAndCertificate,
+        (string?, TimeSpan, TimeSpan, TimeSpan, SerializeType) Options)
     {
-        public static ConnectionKey Of(RocketMQClientSettings settings) => new(
+        public static ConnectionKey Of(RocketMQClientSettings settings, RocketMQEndpointOptions options) => new(
             settings.ConnectionString, settings.AccessKey, settings.SecretKey, settings.SecurityToken, settings.CredentialsProvider,
             settings.UseTls, settings.TlsTrustCertPath, settings.TlsTrustAny, settings.RequestTimeout, settings.NamespaceV2,
-            (settings.TlsCheckName, settings.TlsCertPath, settings.TlsKeyPath));
+            (settings.TlsCheckName, settings.TlsCertPath, settings.TlsKeyPath),
+            (options.InstanceName, options.ConnectTimeout, options.RouteInterval, options.HeartbeatInterval, options.SerializeType));
     }
 }

@@ -2,6 +2,7 @@ using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.DependencyInjection.Extensions;
 using Microsoft.Extensions.Logging;
+using RocketAspire.Client.Binding;
 using RocketAspire.Client.DependencyInjection;
 
 namespace RocketAspire.Client.Handlers;
@@ -16,7 +17,8 @@ internal sealed record ConsumerRegistration(
         Func<IServiceProvider, RocketMQConsumerOptions, RocketMQConsumerOptions>? configureOptions, HandlerType type)
     {
         var call = new ConsumerRegistration(
-            type, new(type.Method, configuration, name, configureSettings, static (from, to) => from.Bind(to)), configureOptions);
+            type, new(type.Method, configuration, name, configureSettings, static (from, to) => from.Bind(to), ClientKeys.Consumer),
+            configureOptions);
         Registration.AddObservability(collection, call.Settings, name);
         Registration.AddMemberServices(collection);
         collection.TryAddSingleton(static services => new RunningConsumers(services.GetService<ILogger<RocketMQConsumer>>()));

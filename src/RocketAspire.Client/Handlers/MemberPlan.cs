@@ -1,6 +1,7 @@
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
+using RocketAspire.Client.Binding;
 using RocketAspire.Client.DependencyInjection;
 
 namespace RocketAspire.Client.Handlers;
@@ -13,6 +14,7 @@ internal sealed class MemberPlan(IServiceProvider services, ILogger<RocketMQCons
 {
     private readonly Lock _gate = new();
     private readonly List<ConsumerRegistration> _calls = [];
+    private readonly HashSet<string?> _offsetFiles = [];
     private Dictionary<ConsumerRegistration, HostedMember>? _members;
 
     /// <summary>
@@ -73,6 +75,7 @@ internal sealed class MemberPlan(IServiceProvider services, ILogger<RocketMQCons
     private Dictionary<ConsumerRegistration, HostedMember> Plan()
     {
         var handlers = _calls.ConvertAll(call => new RegisteredHandler(call, services, logger));
+        _offsetFiles.UnionWith(handlers.Select(static one => one.Options.OffsetFile));
         Dictionary<ConsumerRegistration, HostedMember> members = [];
         foreach (var group in Partition(handlers, static (first, second) => ShareMember(first.Options, second.Options)))
         {
@@ -109,16 +112,24 @@ internal sealed class MemberPlan(IServiceProvider services, ILogger<RocketMQCons
             options = merge.Options(made, changes, byCode);
         }
 
-        options = options with
+        var configured = new ConfiguredOptions<RocketMQConsumerOptions>(handlers.ConvertAll(static one => one.Configured));
+        options = configured.Apply(made, options, static name => name != nameof(options.ConsumeBatchSize), WhyTaken) with
         {
             Subscriptions = Filters.Union(handlers.SelectMany(static one => one.Subscriptions)),
             ConsumeBatchSize = handlers.Max(static one => one.Options.ConsumeBatchSize),
         };
+        _offsetFiles.Add(options.OffsetFile);
         services.GetRequiredService<MemberConflicts>().Add(handlers[0].Text, options);
         return new HostedMember(
-            services.GetRequiredService<SharedClients>().Share(settings, made, options), handlers, logger,
+            services.GetRequiredService<SharedClients>().Share(settings, configured.Overlay(made), options), handlers, logger,
             services.GetService<IHostApplicationLifetime>()?.ApplicationStopping ?? default);
     }
+
+    /// <summary>Two members would overwrite each other's progress in one file.</summary>
+    private string? WhyTaken(string option, object value) =>
+        option == nameof(RocketMQConsumerOptions.OffsetFile) && _offsetFiles.Contains((string)value)
+            ? "only the first consumer uses this file, so give each of the others its own"
+            : null;
 
     /// <summary>UseInbox applies to one registration, although it stands among the settings that all handlers of a group share.</summary>
     private void ReportMissingInboxes(List<RegisteredHandler> handlers)

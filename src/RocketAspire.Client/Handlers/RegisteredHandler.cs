@@ -1,5 +1,6 @@
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
+using RocketAspire.Client.Binding;
 using RocketAspire.Client.DependencyInjection;
 using RocketAspire.Client.Messages;
 
@@ -26,7 +27,10 @@ internal sealed class RegisteredHandler
         }
 
         Made = ConsumerRegistration.Make(services, Settings) with { ConsumeBatchSize = call.Type.TakesBatches ? DefaultBatchSize : 1 };
-        Options = call.Configure?.Invoke(services, Made) ?? Made;
+        Configured = new(services, [call.Settings.Reader], Made);
+        Options = Configured.RunCode(Made, shown => call.Configure?.Invoke(services, shown));
+        if (call.Type.TakesBatches) Options = Configured.Apply(Made, Options, static name => name == nameof(Options.ConsumeBatchSize));
+        else Configured.Decline(nameof(Options.ConsumeBatchSize), "it needs AddRocketMQBatchConsumer");
         CheckSerializer();
         var taken = Subscriptions = Options.Subscriptions;
         if (TypeBinding.Of(call.Type.Payload?.Type) is { } bound)
@@ -52,6 +56,9 @@ internal sealed class RegisteredHandler
 
     /// <summary>The options as they follow from the settings.</summary>
     public RocketMQConsumerOptions Made { get; }
+
+    /// <summary>The configured options. The batch size belongs to this handler, and the others to its member.</summary>
+    public ConfiguredOptions<RocketMQConsumerOptions> Configured { get; }
 
     /// <summary>The options after the application changed them.</summary>
     public RocketMQConsumerOptions Options { get; }

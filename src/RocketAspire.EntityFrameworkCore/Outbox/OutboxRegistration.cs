@@ -5,6 +5,7 @@ using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
+using RocketAspire.Client.Binding;
 using RocketAspire.EntityFrameworkCore.Tables;
 
 namespace RocketAspire.EntityFrameworkCore.Outbox;
@@ -40,6 +41,7 @@ internal sealed class OutboxRegistration(Type context, string connection, string
         var call = new OutboxRegistration(typeof(TContext), connection, key);
         call.RefuseRepetition(collection);
         collection.AddSingleton(call);
+        SettingsReportService.AddTo(collection);
         collection.AddKeyedSingleton(call, (services, _) =>
             call.CreateTarget(services, Configured(settings, configuration, services), typeof(RocketMQOutbox<TContext>)));
         collection.AddKeyedSingleton(key, (services, _) => new RocketMQOutbox<TContext>(call.TargetIn(services)));
@@ -57,7 +59,12 @@ internal sealed class OutboxRegistration(Type context, string connection, string
         try
         {
             foreach (var configuration in (IConfiguration?[])[given, services.GetService<IConfiguration>()])
-                configuration?.GetSection(Section).Bind(settings, static binder => binder.ErrorOnUnknownConfiguration = true);
+            {
+                if (configuration?.GetSection(Section) is not { } section) continue;
+                section.Bind(settings);
+                SectionCheck.CheckPlain(section, settings.GetType().GetProperties(), services.GetRequiredService<SettingsReport>());
+            }
+
             return settings;
         }
         catch (TargetInvocationException e) when (e.InnerException is ArgumentException refusal)

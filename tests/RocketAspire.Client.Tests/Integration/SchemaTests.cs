@@ -1,5 +1,6 @@
 using System.Text.Json.Nodes;
 using NJsonSchema;
+using RocketAspire.Client.Binding;
 
 namespace RocketAspire.Client.Tests.Integration;
 
@@ -15,12 +16,16 @@ public sealed class SchemaTests
             .AsObject()
             .Select(static p => p.Key)
             .Order();
-        var settings = new[] { typeof(RocketMQProducerSettings), typeof(RocketMQConsumerSettings), typeof(RocketMQReceiverSettings) }
-            .SelectMany(static t => t.GetProperties())
+        string[] ofCap = ["CreateTopics", "QueuesPerBroker"];
+        var settings = new[] { ClientKeys.Producer, ClientKeys.Consumer, ClientKeys.Receiver, ClientKeys.Admin }
+            .SelectMany(static keys => keys.All)
             .Select(static p => p.Name)
+            .Concat(ofCap)
             .Distinct()
             .Order();
         Assert.Equal(settings, described);
+        // Every other name counts as the section of a connection.
+        Assert.Equal(settings, File.ReadAllText(SchemaPath).Split("^(?!(")[1].Split(')')[0].Split('|').Order());
     }
 
     [Theory]
@@ -28,6 +33,7 @@ public sealed class SchemaTests
         """{"ConnectionString":"127.0.0.1:9876","Concurrency":4,"RequestTimeout":"00:00:05","shop":{"Group":"shop","Subscriptions":[{"Topic":"Orders","Expression":"a > 1","ExpressionType":"SQL92"}]}}""",
         0
     )]
+    [InlineData("""{"Pop":true,"CombineSends":false,"shop":{"MinRollbackAge":"00:05:00"}}""", 0)]
     [InlineData("""{"Concurrency":0}""", 1)]
     [InlineData("""{"RequestTimeout":"soon"}""", 1)]
     [InlineData("""{"shop":{"Subscriptions":[{"Expression":"*"}]}}""", 1)]

@@ -1,0 +1,44 @@
+using RocketAspire.Protocol.Messages;
+
+namespace RocketAspire.Client.Binding;
+
+/// <summary>What an option's setter doesn't check, and what a client would refuse or ignore at its start.</summary>
+internal static class OptionRules
+{
+    public static string? WhyInvalid(string name, object value) => (name, value) switch
+    {
+        (nameof(RocketMQReceiverOptions.LiteTopics), string[] names) when names.Any(static one => LiteTopics.WhyInvalid(one) is not null) =>
+            "one of its names isn't valid for a Lite topic",
+        (nameof(RocketMQConsumerOptions.OffsetFile), string path) when !IsUsable(path) => "it names a folder, or a file that can't be read",
+        _ => null,
+    };
+
+    /// <summary>Why the option can't be set beside the others; null: it can.</summary>
+    public static string? WhyUnsuitable(object options, string name) => (name, options) switch
+    {
+        (nameof(RocketMQConsumerOptions.ConsumeFromTime),
+            RocketMQConsumerOptions { ConsumeFromWhere: not ConsumeFromWhere.Timestamp }
+            or RocketMQReceiverOptions { ConsumeFromWhere: not ConsumeFromWhere.Timestamp }) => "it needs ConsumeFromWhere=Timestamp",
+        (nameof(RocketMQReceiverOptions.LiteTopics), RocketMQReceiverOptions { LiteParent: null }) => "it needs a LiteParent",
+        (nameof(RocketMQConsumerOptions.OffsetFile), RocketMQConsumerOptions { MessageModel: MessageModel.Clustering }) =>
+            "it needs Broadcasting",
+        (nameof(RocketMQEndpointOptions.InstanceName) or nameof(RocketMQEndpointOptions.ConnectTimeout)
+            or nameof(RocketMQEndpointOptions.RouteInterval) or nameof(RocketMQEndpointOptions.HeartbeatInterval)
+            or nameof(RocketMQEndpointOptions.SerializeType), RocketMQEndpointOptions { Client: not null }) =>
+            "the code passes a Client with options of its own",
+        _ => null,
+    };
+
+    private static bool IsUsable(string path)
+    {
+        try
+        {
+            if (Path.Exists(Path.GetFullPath(path))) File.OpenRead(path).Dispose();
+            return !Path.EndsInDirectorySeparator(path);
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException or ArgumentException)
+        {
+            return false;
+        }
+    }
+}

@@ -1,0 +1,34 @@
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.DependencyInjection.Extensions;
+using Microsoft.Extensions.Hosting;
+
+namespace RocketAspire.Client.Binding;
+
+/// <summary>Makes an application report its keys at its start, even if it uses its clients only later.</summary>
+internal sealed class SettingsReportService(IServiceProvider services, SettingsReport report) : IHostedLifecycleService
+{
+    public static void AddTo(IServiceCollection collection)
+    {
+        collection.TryAddSingleton(SettingsReport.Create);
+        collection.AddHostedService<SettingsReportService>();
+    }
+
+    /// <summary>Without a host, the application starts its services itself and calls only this method.</summary>
+    public Task StartAsync(CancellationToken cancellationToken) =>
+        services.GetService<IHostApplicationLifetime>() is null ? StartedAsync(cancellationToken) : Task.CompletedTask;
+
+    public Task StartedAsync(CancellationToken cancellationToken)
+    {
+        foreach (var reader in services.GetServices<SectionReader>()) reader.Preview?.Invoke(services);
+        report.Started();
+        return Task.CompletedTask;
+    }
+
+    public Task StartingAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+
+    public Task StoppingAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+
+    public Task StopAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+
+    public Task StoppedAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+}
