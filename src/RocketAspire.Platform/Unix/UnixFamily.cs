@@ -23,7 +23,8 @@ internal sealed partial class UnixFamily(Process first, Func<IEnumerable<int>> m
     /// </summary>
     private static readonly TimeSpan SignalWindow = TimeSpan.FromMilliseconds(100);
 
-    private readonly Lock _gate = new();
+    // .NET 8 has no Lock.
+    private readonly object _gate = new();
     private readonly HashSet<PosixSignal> _pending = [];
 
     // The members that have had SIGTERM. Many programs take a second one as "stop at once".
