@@ -63,6 +63,10 @@ internal static partial class Log
         + "changes or skips its duplicates: call UseInbox in its registration too, unless it saves by itself and tolerates duplicates")]
     public static partial void HandlerWithoutInbox(ILogger logger, string group, string with, string without);
 
+    [LoggerMessage(239, LogLevel.Warning, "In group {Group}, {Handler} has handled message {MessageId} and left unsaved changes in "
+        + "{Context}, which are lost. Call UseInbox in its registration, or SaveChanges in the handler")]
+    public static partial void ChangesNotSaved(ILogger logger, string group, string handler, string messageId, string context);
+
     [LoggerMessage(14, LogLevel.Debug, "The consumer releases queue {Queue}")]
     public static partial void QueueReleased(ILogger logger, MessageQueue queue);
 

@@ -14,8 +14,12 @@ internal static class ContextOptions
     /// Registers an open generic service. Tests replace a database by removing the one configuration of their context, so a second one for
     /// that type would either break their search or be removed too.
     /// </summary>
-    public static void Extend(IServiceCollection services) =>
+    public static void Extend(IServiceCollection services)
+    {
+        // A compiled model doesn't call AddRocketMQTables.
+        UnsavedContexts.WatchHandlers();
         services.TryAddEnumerable(ServiceDescriptor.Singleton(typeof(IDbContextOptionsConfiguration<>), typeof(Configuration<>)));
+    }
 
     /// <summary>Adds the interceptors of the outbox and the inbox to the contexts that have one.</summary>
     private sealed class Configuration<TContext> : IDbContextOptionsConfiguration<TContext>

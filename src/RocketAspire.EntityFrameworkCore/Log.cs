@@ -70,10 +70,32 @@ internal static partial class Log
     public static partial void ForeignTransactionInMemory(ILogger logger, OutboxTarget outbox);
 
     [LoggerMessage(18, LogLevel.Warning, "{Context} commits without message {MessageId} for {Topic}, which ChangeTracker.Clear() or a "
-        + "savepoint has withdrawn, although it was published for changes that stay. Call SaveChanges right after Publish")]
+        + "savepoint has withdrawn, although it may announce changes that stay. Call SaveChanges right after Publish")]
     public static partial void MessageDropped(ILogger logger, string context, string messageId, string topic);
 
     [LoggerMessage(19, LogLevel.Warning, "The handlers and requests of {Context} share one SQLite connection, so they fail when their "
         + "transactions overlap. Let the test use a SQLite file")]
     public static partial void ConnectionShared(ILogger logger, string context);
+
+    [LoggerMessage(20, LogLevel.Warning, "{Context} has saved changes without message {MessageId} for {Topic}, which a rollback has "
+        + "withdrawn. If it announces these changes, publish it after the rollback; otherwise call ChangeTracker.Clear() before the "
+        + "rollback")]
+    public static partial void MessageWithdrawn(ILogger logger, string context, string messageId, string topic);
+
+    [LoggerMessage(21, LogLevel.Warning, "{Context} has saved message {MessageId} of failed work together with a newer one for {Topic}. "
+        + "If they are the same event, it has two effects; otherwise the older one may announce a change that isn't stored. Call "
+        + "ChangeTracker.Clear() before you publish again")]
+    public static partial void MessageMayRepeat(ILogger logger, string context, string messageId, string topic);
+
+    [LoggerMessage(22, LogLevel.Warning, "{Context} rolls back to a savepoint and keeps message {MessageId} for {Topic}, which was "
+        + "published before it. If it announces a change after the savepoint, publish it there; otherwise call SaveChanges before the "
+        + "savepoint")]
+    public static partial void SavepointKeptMessage(ILogger logger, string context, string messageId, string topic);
+
+    [LoggerMessage(23, LogLevel.Warning, "Messages can fail, because {Reason}")]
+    public static partial void ModelMayFail(ILogger logger, string reason);
+
+    [LoggerMessage(24, LogLevel.Warning, "A rollback leaves {Context} without message {MessageId} for {Topic}, which was published before "
+        + "the transaction that saved it. Publish and save a message in the transaction of its data")]
+    public static partial void EarlierMessageUndone(ILogger logger, string context, string messageId, string topic);
 }

@@ -13,7 +13,7 @@ public static class RocketMQDbContextExtensions
     /// the relay then sends it.
     /// </summary>
     /// <remarks>
-    /// A commit throws if the context has other unsaved changes too. Only a commit through EF stores the message by itself, so call
+    /// A commit through EF stores the message if nothing else is unsaved, and otherwise leaves it for the next save. Call
     /// <c>SaveChanges</c> before you complete a <c>TransactionScope</c> or commit a <c>DbTransaction</c> directly.
     /// </remarks>
     /// <param name="payload">It is serialized now, so it can't contain a key that the database generates later.</param>
@@ -28,7 +28,7 @@ public static class RocketMQDbContextExtensions
 
     /// <summary>Adds a message to the change tracker. The next save or commit stores it, and the relay then sends it.</summary>
     /// <remarks>
-    /// A commit throws if the context has other unsaved changes too. Only a commit through EF stores the message by itself, so call
+    /// A commit through EF stores the message if nothing else is unsaved, and otherwise leaves it for the next save. Call
     /// <c>SaveChanges</c> before you complete a <c>TransactionScope</c> or commit a <c>DbTransaction</c> directly.
     /// </remarks>
     /// <returns>The id with which the relay sends the message.</returns>

@@ -1,5 +1,6 @@
 using Microsoft.EntityFrameworkCore.Metadata.Builders;
 using RocketAspire.Client.Messages;
+using RocketAspire.EntityFrameworkCore.Inbox;
 using RocketAspire.EntityFrameworkCore.Tables;
 
 namespace Microsoft.EntityFrameworkCore;
@@ -21,6 +22,7 @@ public static class RocketMQModelBuilderExtensions
     {
         ArgumentNullException.ThrowIfNull(modelBuilder);
         ArgumentNullException.ThrowIfNull(prefix);
+        UnsavedContexts.WatchHandlers();
         var outbox = Table<OutboxRow>("Outbox");
         outbox.HasKey(static row => row.Id);
         outbox.Property(static row => row.Id).ValueGeneratedOnAdd();

@@ -7,7 +7,7 @@ using RocketAspire.EntityFrameworkCore.Tests.Support;
 
 namespace RocketAspire.EntityFrameworkCore.Tests;
 
-/// <summary>Conventions for a whole model with which the tables can't work, and the remedies that their refusals name.</summary>
+/// <summary>Conventions for a whole model with which the tables can fail, and the remedies that the start names.</summary>
 public sealed class ConventionTests
 {
     private static readonly Dictionary<string, Action<IMutableProperty>> Conventions = new()
@@ -15,6 +15,7 @@ public sealed class ConventionTests
         ["length"] = static property => OfText(property)?.SetMaxLength(200),
         ["large length"] = static property => OfText(property)?.SetMaxLength(4000),
         ["column type"] = static property => OfText(property)?.SetColumnType("varchar(100)"),
+        ["tiny column type"] = static property => OfText(property)?.SetColumnType("varchar(20)"),
         ["own keys"] = static property => property.ValueGenerated = ValueGenerated.Never,
     };
 
@@ -22,10 +23,10 @@ public sealed class ConventionTests
     [InlineData("length", "Property(\"Headers\").HasMaxLength(-1)")]
     [InlineData("column type", "limits OutboxRow.Headers to a length of 100")]
     [InlineData("own keys", "call AddRocketMQTables() after the code that configures all keys")]
-    public void A_convention_that_breaks_the_outbox_is_refused_with_the_line_to_change(string convention, string remedy)
+    public void A_convention_that_can_break_the_outbox_causes_a_warning_with_the_line_to_change(string convention, string remedy)
     {
         using var db = ContextOf(model => Apply(model.AddRocketMQTables(), convention));
-        Assert.Contains(remedy, Assert.Throws<InvalidOperationException>(() => ModelCheck.Outbox(db)).Message);
+        Assert.Contains(remedy, Assert.Single(ModelCheck.Outbox(db)));
     }
 
     [Theory]
@@ -34,17 +35,17 @@ public sealed class ConventionTests
     public void A_later_call_restores_the_tables(string convention)
     {
         using var db = ContextOf(model => Apply(model.AddRocketMQTables(), convention).AddRocketMQTables());
-        Assert.Null(Record.Exception(() => ModelCheck.Outbox(db)));
+        Assert.Empty(ModelCheck.Outbox(db));
     }
 
     [Fact]
     public void The_lines_of_one_refusal_restore_all_columns()
     {
-        using var refused = ContextOf(static model => Apply(model.AddRocketMQTables(), "column type"));
+        using var refused = ContextOf(static model => Apply(model.AddRocketMQTables(), "tiny column type"));
         var refusal = Assert.Throws<InvalidOperationException>(() => ModelCheck.Outbox(refused));
         using var cured = ContextOf(model =>
         {
-            Apply(model.AddRocketMQTables(), "column type");
+            Apply(model.AddRocketMQTables(), "tiny column type");
             // Each line names a type, a property and a length.
             var lines = refusal.Message.Split(Environment.NewLine)[1..];
             foreach (var parts in lines.Select(static line => line.Split('<', '>', '"', '(', ')')))
@@ -53,7 +54,7 @@ public sealed class ConventionTests
                     .HasMaxLength(int.Parse(parts[9], CultureInfo.InvariantCulture)).HasColumnType(null);
             }
         });
-        Assert.Null(Record.Exception(() => ModelCheck.Outbox(cured)));
+        Assert.Empty(ModelCheck.Outbox(cured));
     }
 
     [Fact]
@@ -67,12 +68,21 @@ public sealed class ConventionTests
     }
 
     [Fact]
-    public void A_required_reference_in_each_table_is_refused()
+    public void A_short_limit_cuts_an_error_and_refuses_a_longer_topic()
+    {
+        using var db = ContextOf(static model => Apply(model.AddRocketMQTables(), "column type"));
+        db.Publish(new OrderPlaced(1));
+        Assert.Equal(100, ModelCheck.Cut<OutboxRow>(db, nameof(OutboxRow.Error), new string('e', 300)).Length);
+        var refusal = Assert.Throws<InvalidOperationException>(() => db.Publish(RocketMQMessage.Of(new string('T', 101), 1)));
+        Assert.Contains("OutboxRow.Topic", refusal.Message);
+    }
+
+    [Fact]
+    public void A_required_reference_in_each_table_causes_a_warning()
     {
         using var db = ContextOf(static model =>
             model.AddRocketMQTables().Entity<InboxRow>().HasOne<Order>().WithMany().HasForeignKey("OwnerId").IsRequired());
-        var refusal = Assert.Throws<InvalidOperationException>(() => ModelCheck.Inbox(db));
-        Assert.Contains("Property(\"OwnerId\").IsRequired(false)", refusal.Message);
+        Assert.Contains("Property(\"OwnerId\").IsRequired(false)", ModelCheck.Inbox(db));
     }
 
     /// <summary>The code of a compiled model names each class, and a migration's snapshot each name.</summary>

@@ -2,6 +2,7 @@ using Microsoft.EntityFrameworkCore;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using RocketAspire.Client;
+using RocketAspire.EntityFrameworkCore.Tables;
 using RocketAspire.EntityFrameworkCore.Tests.Laws;
 using RocketAspire.EntityFrameworkCore.Tests.Support;
 using RocketAspire.TestSupport;
@@ -11,19 +12,19 @@ namespace RocketAspire.EntityFrameworkCore.Tests;
 /// <summary>This part checks the two laws with drawn sequences of calls, and with the sequences that people write most often.</summary>
 public abstract partial class DatabaseTests
 {
-    private static int LawSeeds => int.TryParse(Environment.GetEnvironmentVariable("OUTBOX_SEEDS"), out var seeds) ? seeds : 150;
+    private static int LawSeeds => int.TryParse(Environment.GetEnvironmentVariable("OUTBOX_SEEDS"), out var seeds) ? seeds : 400;
 
     [Fact]
-    public async Task When_EF_commits_each_published_message_is_stored_unless_it_was_withdrawn()
+    public async Task No_message_is_lost_or_stored_without_its_data_in_silence_in_any_order_of_registration()
     {
         await using var site = await StartAsync();
-        var shop = await site.StartAsync(WithEvents, static outbox => outbox.DisableRelay = true);
+        IHost[] shops = [await StartWithEventsAsync(site, isOutboxFirst: true), await StartWithEventsAsync(site, isOutboxFirst: false)];
         await using var reader = site.Open();
         for (var seed = 1; seed <= LawSeeds; seed++)
         {
             site.Logs.Clear();
             OutboxSequence sequence = null!;
-            await shop.RequestAsync<ShopDb>(db =>
+            await shops[new Random(~seed).Next(shops.Length)].RequestAsync<ShopDb>(db =>
             {
                 sequence = new(db, seed);
                 return db.Database.CreateExecutionStrategy().ExecuteAsync(sequence.RunAsync);
@@ -31,6 +32,8 @@ public abstract partial class DatabaseTests
 
             var stored = (await reader.GetOutboxMessagesAsync(Ct)).Select(static message => message.Read<OrderPlaced>().Id);
             sequence.Check([.. stored], await reader.Orders.Select(static order => order.Id).ToListAsync(Ct), site.Logs.Warnings);
+            await reader.Set<OutboxRow>().ExecuteDeleteAsync(Ct);
+            await reader.Orders.ExecuteDeleteAsync(Ct);
         }
     }
 
@@ -41,7 +44,7 @@ public abstract partial class DatabaseTests
     public async Task Each_message_has_its_effect_once_wherever_a_middleware_repeats_its_handler(string retries)
     {
         await using var site = await StartAsync();
-        List<int> ids = [.. Enumerable.Range(1, LawSeeds / 8)];
+        List<int> ids = [.. Enumerable.Range(1, LawSeeds / 20)];
         foreach (var id in ids.Concat(ids)) await site.RocketMQ.SendAsync(Placed(id), Ct);
         await site.StartAsync(Consume, static outbox => outbox.DisableRelay = true);
 
@@ -78,6 +81,8 @@ public abstract partial class DatabaseTests
         var sent = await site.RocketMQ.WaitForMessagesAsync("Orders", cancellationToken: Ct);
         Assert.Equal(1, Assert.Single(sent).Read<OrderPlaced>().Id);
         Assert.Equal([1], await own.Orders.Select(static order => order.Id).ToListAsync(Ct));
+        await own.DisposeAsync();
+        Assert.True(site.Logs.Contains("ends with 1 published messages"));
 
         static Task PlaceAsync(ShopDb db) => db.Database.CreateExecutionStrategy().ExecuteAsync(async () =>
         {
@@ -90,8 +95,7 @@ public abstract partial class DatabaseTests
             await using var second = await db.Database.BeginTransactionAsync(Ct);
             db.Add(new Order(2));
             db.Publish(new OrderPlaced(2));
-            var refusal = await Assert.ThrowsAsync<InvalidOperationException>(() => second.CommitAsync(Ct));
-            Assert.Contains("call SaveChanges before the commit", refusal.Message);
+            await second.CommitAsync(Ct);
         });
     }
 

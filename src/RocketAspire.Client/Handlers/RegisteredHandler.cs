@@ -14,11 +14,13 @@ internal sealed class RegisteredHandler
 
     private readonly IServiceScopeFactory _scopes;
     private readonly ILogger _logger;
+    private readonly ForgottenInbox _forgottenInbox;
 
     /// <exception cref="InvalidOperationException">A setting is missing or wrong.</exception>
     public RegisteredHandler(ConsumerRegistration call, IServiceProvider services, ILogger logger)
     {
         (Call, _scopes, _logger) = (call, services.GetRequiredService<IServiceScopeFactory>(), logger);
+        _forgottenInbox = new(logger);
         if (string.IsNullOrWhiteSpace(Settings.Group))
         {
             var otherwise = Settings.ConnectionString is null ? Settings.ConfigurationHint : "pass it as group, or set it in the settings";
@@ -88,7 +90,10 @@ internal sealed class RegisteredHandler
             var handling = Call.Type.Payload is { } payload
                 ? ReadAndRunAsync(context, payload, cancellationToken)
                 : RunAsync(context, static _ => null, cancellationToken);
-            return await handling.ConfigureAwait(false);
+            var result = await handling.ConfigureAwait(false);
+            if (result.Action == ConsumeAction.Success && Settings.InboxChecks is [])
+                _forgottenInbox.CheckAfterSuccess(context, Call.Type.Type);
+            return result;
         }
     }
 

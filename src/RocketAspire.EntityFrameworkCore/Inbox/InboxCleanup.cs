@@ -17,10 +17,8 @@ internal sealed class InboxCleanup<TContext>(IServiceProvider services, ILogger<
 
     public override async Task StartAsync(CancellationToken cancellationToken)
     {
+        await _contexts.CheckAsync(Check).ConfigureAwait(false);
         await InboxSetup<TContext>.CheckAsync(services).ConfigureAwait(false);
-        var isShared = await _contexts.RunAsync(static db => Task.FromResult(Providers.IsSqlite(db) && Providers.IsTestDatabase(db)))
-            .ConfigureAwait(false);
-        if (isShared) Log.ConnectionShared(logger, _contexts.Name);
         await base.StartAsync(cancellationToken).ConfigureAwait(false);
     }
 
@@ -41,6 +39,12 @@ internal sealed class InboxCleanup<TContext>(IServiceProvider services, ILogger<
 
             await Task.Delay(Interval, _time, stoppingToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
+    }
+
+    private void Check(DbContext db)
+    {
+        if (ModelCheck.Inbox(db) is { } warning) Log.ModelMayFail(logger, warning);
+        if (Providers.IsSqlite(db) && Providers.IsTestDatabase(db)) Log.ConnectionShared(logger, _contexts.Name);
     }
 
     /// <summary>Deletes by primary key, because a delete of a range would lock the gaps into which handlers insert.</summary>

@@ -33,7 +33,7 @@ internal static class InboxKeys
     public static async Task<List<InboxRow>> BeginAsync(DbContext db, List<InboxRow> rows, CancellationToken token)
     {
         // PostgreSQL checks and inserts in one statement, which saves one of the four round trips of a message.
-        if (rows is [var row] && Providers.IsPostgreSql(db))
+        if (rows is [var row] && Providers.IsPostgreSql(db) && !RowInsert.NeedsSave<InboxRow>(db))
         {
             await db.Database.BeginTransactionAsync(token).ConfigureAwait(false);
             var isNew = await RowInsert.UnlessKnownAsync(db, row, token).ConfigureAwait(false);

@@ -3,7 +3,6 @@ using Microsoft.EntityFrameworkCore;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using RocketAspire.Client;
-using RocketAspire.EntityFrameworkCore.Tables;
 
 namespace RocketAspire.EntityFrameworkCore.Inbox;
 
@@ -38,7 +37,6 @@ internal sealed class InboxSetup<TContext>(RocketMQConsumerSettings consumer)
     /// <exception cref="InvalidOperationException">With this registration, the inbox would lose effects.</exception>
     public static async Task CheckAsync(IServiceProvider services)
     {
-        await new ContextSource(services, typeof(TContext)).CheckAsync(ModelCheck.Inbox).ConfigureAwait(false);
         var (scope, other) = (services.CreateAsyncScope(), services.CreateAsyncScope());
         await using (scope.ConfigureAwait(false))
         await using (other.ConfigureAwait(false))

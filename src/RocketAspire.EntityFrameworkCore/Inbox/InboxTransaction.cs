@@ -62,16 +62,13 @@ internal sealed class InboxTransaction<TContext>(ILogger<RocketMQInbox<TContext>
             {
                 Id = InboxKeys.IdOf(call.Group, key),
                 ConsumerGroup = call.Group,
-                MessageKey = StartOf(key, ModelCheck.LimitOf(db, typeof(InboxRow), nameof(InboxRow.MessageKey))),
+                MessageKey = ModelCheck.Cut<InboxRow>(db, nameof(InboxRow.MessageKey), DeadLetters.Fit(key)),
                 HandledAtMs = nowMs,
                 ExpiresAtMs = nowMs + (long)retention.TotalMilliseconds,
             }
             : throw new InvalidOperationException(
                 $"the inbox key of message {message.MessageId} is empty: let the function of UseInbox return a key for each message");
     }
-
-    private static string StartOf(string key, int limit) =>
-        key.Length <= limit ? DeadLetters.Fit(key) : DeadLetters.Fit(key[..(char.IsHighSurrogate(key[limit - 1]) ? limit - 1 : limit)]);
 
     private async Task<ConsumeResult> AttemptAsync(
         TContext db, RocketMQHandlerContext call, RocketMQHandlerDelegate next, List<(RocketMQReceivedMessage Message, InboxRow Row)> keys,
@@ -89,7 +86,7 @@ internal sealed class InboxTransaction<TContext>(ILogger<RocketMQInbox<TContext>
             }
 
             // No message of the handler announces the key.
-            UncommittedSaves.Forget(db);
+            WatchedContext.Find(db)?.Current()?.HasWritten = false;
             var key = new OpenKey(db, fresh[0], call.Messages[0].MessageId);
             var result = await HandleAsync(db, key, call, next, token).ConfigureAwait(false);
             if (result.Action != ConsumeAction.Success) return result;
@@ -135,7 +132,7 @@ internal sealed class InboxTransaction<TContext>(ILogger<RocketMQInbox<TContext>
         db.Database.AutoSavepointsEnabled = false;
         try
         {
-            for (var saves = 0; saves < PublishedRows.MostSavesPerCommit; saves++)
+            for (var saves = 0; saves < WatchedContext.MostSavesPerCommit; saves++)
             {
                 var written = await db.SaveChangesAsync(token).ConfigureAwait(false);
                 if (!db.ChangeTracker.HasChanges()) return written > 0;
@@ -147,7 +144,7 @@ internal sealed class InboxTransaction<TContext>(ILogger<RocketMQInbox<TContext>
         }
 
         throw new InvalidOperationException(
-            $"{typeof(TContext).Name} still has changes after {PublishedRows.MostSavesPerCommit} saves, so the inbox can't commit: let no "
+            $"{typeof(TContext).Name} still has changes after {WatchedContext.MostSavesPerCommit} saves, so the inbox can't commit: let no "
             + "interceptor change entities after each save");
     }
 }

@@ -58,7 +58,8 @@ internal sealed class KnownQueues(OutboxTarget target)
 
     private static async Task WriteAsync(DbContext db, string name, KeyedGroup group, CancellationToken token)
     {
-        if (name.Length > RocketMQModelBuilderExtensions.MaxConnectionLength) return;
+        var limit = ModelCheck.LimitOf(db, typeof(OutboxLeaseRow), nameof(OutboxLeaseRow.Connection));
+        if (name.Length > Math.Min(limit, RocketMQModelBuilderExtensions.MaxConnectionLength)) return;
         var (queues, seenAtMs) = (group.Queues.ToString(CultureInfo.InvariantCulture), group.SeenAt.ToUnixTimeMilliseconds());
         var stored = db.Rows<OutboxLeaseRow>().Where(row => row.Connection == name);
         if (!await stored.AnyAsync(token).ConfigureAwait(false))

@@ -25,6 +25,12 @@ internal sealed class OutboxMonitor(OutboxTarget target, IServiceProvider servic
         await base.StartAsync(cancellationToken).ConfigureAwait(false);
     }
 
+    public override void Dispose()
+    {
+        RunningOutboxes.Remove(target);
+        base.Dispose();
+    }
+
     protected override async Task ExecuteAsync(CancellationToken stoppingToken)
     {
         var meter = services.GetRequiredService<IMeterFactory>().Create(MeterName);
@@ -59,7 +65,8 @@ internal sealed class OutboxMonitor(OutboxTarget target, IServiceProvider servic
 
     private void Check(DbContext db)
     {
-        ModelCheck.Outbox(db);
+        foreach (var warning in ModelCheck.Outbox(db)) Log.ModelMayFail(target.Logger, warning);
+        RunningOutboxes.Add(target, db);
         target.ChooseStore(db);
     }
 

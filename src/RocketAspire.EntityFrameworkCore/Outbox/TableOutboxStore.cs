@@ -57,18 +57,21 @@ internal sealed class TableOutboxStore(ContextSource contexts, string connection
     public Task FailAsync(IReadOnlyList<PendingMessage> messages, string error, bool isRefused, TimeSpan delay, CancellationToken token)
     {
         var (attempts, retryAtMs) = (messages[0].Attempts + 1, (time.GetUtcNow() + delay).ToUnixTimeMilliseconds());
-        (string, object)[] values =
-        [
-            (nameof(OutboxRow.Attempts), attempts), (nameof(OutboxRow.RetryAtMs), retryAtMs), (nameof(OutboxRow.Error), error),
-            (nameof(OutboxRow.IsRefused), isRefused),
-        ];
-        return contexts.RunAsync(db => MySqlStatements.AreNeeded(db)
-            ? MySqlStatements.HoldAsync(db, messages, values, token)
-            : Only(db, messages).ExecuteUpdateAsync(
+        return contexts.RunAsync(db =>
+        {
+            var text = ModelCheck.Cut<OutboxRow>(db, nameof(OutboxRow.Error), error);
+            (string, object)[] values =
+            [
+                (nameof(OutboxRow.Attempts), attempts), (nameof(OutboxRow.RetryAtMs), retryAtMs), (nameof(OutboxRow.Error), text),
+                (nameof(OutboxRow.IsRefused), isRefused),
+            ];
+            if (MySqlStatements.AreNeeded(db)) return MySqlStatements.HoldAsync(db, messages, values, token);
+            return Only(db, messages).ExecuteUpdateAsync(
                 set => set.SetProperty(static row => row.HeldKey, static row => row.KeyHash)
                     .SetProperty(static row => row.Attempts, attempts).SetProperty(static row => row.RetryAtMs, retryAtMs)
-                    .SetProperty(static row => row.Error, error).SetProperty(static row => row.IsRefused, isRefused),
-                token));
+                    .SetProperty(static row => row.Error, text).SetProperty(static row => row.IsRefused, isRefused),
+                token);
+        });
     }
 
     public async Task CheckTablesAsync(CancellationToken token)

@@ -2,7 +2,6 @@ using Microsoft.EntityFrameworkCore;
 using Microsoft.EntityFrameworkCore.Infrastructure;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
-using Microsoft.Extensions.Logging;
 using RocketAspire.Client;
 using RocketAspire.Client.Messages;
 using RocketAspire.EntityFrameworkCore.Outbox;
@@ -39,15 +38,7 @@ internal static class ContextOutboxes
         target?.ChooseStore(db);
         var row = target?.RowOf(message) ?? UnassignedRowOf(message, connection);
         ModelCheck.Fits(db, row);
-        var rows = PublishedRows.Of(db) ?? Watch(db, target);
-        if (!IsConfigured(db) && UncommittedSaves.TransactionOf(db) is { } transaction)
-        {
-            // Nothing reports the statements of such a context.
-            rows.Enter(transaction);
-            UncommittedSaves.Wrote(db, transaction);
-        }
-
-        return rows.Add(target, row);
+        return WatchedContext.Of(db).Publish(target, row);
     }
 
     private static OutboxTarget[] TargetsOf(DbContext db)
@@ -66,14 +57,4 @@ internal static class ContextOutboxes
         MessageRules.CheckForProducer(message, int.MaxValue);
         return OutboxCodec.Write(message, message.MessageId ?? Ids.Next(), UnassignedRows.NameFor(connection), DateTimeOffset.UtcNow);
     }
-
-    private static PublishedRows Watch(DbContext db, OutboxTarget? target)
-    {
-        var rows = PublishedRows.Begin(db, target?.Logger ?? db.GetService<ILoggerFactory>().CreateLogger(OutboxMonitor.MeterName));
-        if (IsConfigured(db)) OutboxExtension.WatchEnd(db, rows);
-        else UnconfiguredContexts.Watch(db);
-        return rows;
-    }
-
-    private static bool IsConfigured(DbContext db) => db.GetService<IDbContextOptions>().FindExtension<OutboxExtension>() is not null;
 }

@@ -1,4 +1,4 @@
-using Microsoft.EntityFrameworkCore;
+using Microsoft.EntityFrameworkCore.Storage;
 using RocketAspire.EntityFrameworkCore.Tables;
 
 namespace RocketAspire.EntityFrameworkCore.Publishing;
@@ -8,50 +8,115 @@ namespace RocketAspire.EntityFrameworkCore.Publishing;
 /// entities again without effect, because the context still tracks them. So the equal message of the failed attempt stands for the new one,
 /// which would have another id and an effect of its own.
 /// </summary>
-internal sealed class FailedWork(DbContext db)
+internal sealed class FailedWork(TrackedChanges changes, IEnumerable<PublishedRow> unsaved)
 {
-    // The rows that stand for an equal new message.
-    private List<PublishedRow> _repeatable = [];
+    // The rows from before the last failure, by their content. A key with a strategy leaves out the time stamps.
+    private readonly Dictionary<(object? Strategy, string Content), LinkedList<PublishedRow>> _earlier = [];
+    private readonly Stack<(LinkedList<PublishedRow> From, PublishedRow Row)> _taken = [];
+    private readonly List<PublishedRow> _newer = [.. unsaved];
+    private readonly HashSet<PublishedRow> _withdrawn = [];
 
-    // The rows that were published before a transaction that didn't commit. An equal new message may or may not repeat one.
-    private List<PublishedRow> _earlier = [];
+    // The entities whose changes were part of the failed saves.
+    private readonly HashSet<object> _entities = new(ReferenceEqualityComparer.Instance);
+    private object? _strategy;
 
-    // The entities whose changes were part of the last failed save.
-    private List<object> _changes = [];
+    // Rows up to these steps stand for an equal message, and precede a transaction whose changes are undone.
+    private long _failedStep;
+    private long _undoneStep;
 
-    /// <summary>Whether messages of the failed attempt remain that the application hasn't published again.</summary>
-    public bool HasUnrepeatedRows => _repeatable.Count > 0;
+    /// <summary>Whether the execution strategy of the failed transaction is still running.</summary>
+    public bool IsRepeated => _strategy is not null && _strategy == ExecutionStrategy.Current;
 
-    /// <summary>Returns the row that stands for this new message, and uses each row only once.</summary>
+    /// <summary>A message that a rollback has withdrawn, and that the application hasn't published again.</summary>
+    public PublishedRow? Withdrawn => _withdrawn.FirstOrDefault();
+
+    public void Add(PublishedRow row) => _newer.Add(row);
+
+    public PublishedRow? FindNewer(List<PublishedRow> rows) => _newer.Intersect(rows).FirstOrDefault();
+
+    public void Withdraw(PublishedRow row)
+    {
+        changes.Detach(row);
+        row.Distrust(Doubt.Withdrawn);
+        _withdrawn.Add(row);
+    }
+
+    public void SaveFailed(long lastStep)
+    {
+        _entities.UnionWith(changes.Others());
+        _failedStep = lastStep;
+        Index(isFailure: true);
+    }
+
+    /// <param name="step">The transaction has lost all that followed this step.</param>
+    /// <param name="hadMessages">False: an equal new message may or may not repeat an earlier one.</param>
+    public void TransactionFailed(WatchedTransaction transaction, long step, long lastStep, bool hadMessages)
+    {
+        if (step == transaction.FirstStep)
+        {
+            _strategy = transaction.Strategy;
+            if (transaction.HasWritten) _undoneStep = step;
+            // The repeated code may begin before its transaction.
+            if (hadMessages) _failedStep = lastStep;
+        }
+
+        Index(hadMessages, after: step == transaction.FirstStep ? 0 : step);
+    }
+
+    /// <summary>Returns the row that stands for this new message, and uses each row once for each failure.</summary>
     /// <returns>Null: the message is new.</returns>
     public PublishedRow? TakeRowFor(OutboxRow message)
     {
-        var repeated = _repeatable.Find(row => row.HasContentOf(message) && db.IsAdded(row));
-        if (repeated is not null) _repeatable.Remove(repeated);
-        return repeated;
+        var row = Take((null, RowContent.Of(message)), static _ => true);
+        if (row is null && ExecutionStrategy.Current is { } strategy)
+            row = Take((strategy, RowContent.WithoutTimes(message)), old => HasFailed(old) && RowContent.HasNewTimes(old.Row, message));
+        if (row is null) return null;
+        var wasWithdrawn = _withdrawn.Remove(row);
+        if (wasWithdrawn || !HasFailed(row))
+        {
+            row.Distrust(Doubt.UndoneChanges);
+            return null;
+        }
+
+        (row.Row.Body, row.Row.CreatedAtMs) = (message.Body, message.CreatedAtMs);
+        return row;
     }
 
-    /// <summary>Returns the rows from before the failed transaction that this new message may repeat.</summary>
-    public IEnumerable<PublishedRow> EarlierRowsLike(OutboxRow message) => _earlier.Where(row => row.HasContentOf(message));
-
-    /// <summary>Whether the application has reloaded or detached an entity of the failed save.</summary>
-    public bool HasLostChange(IEnumerable<object> currentChanges) =>
-        _changes.Except(currentChanges, ReferenceEqualityComparer.Instance).Any();
-
-    public void SaveFailed(IEnumerable<PublishedRow> rows, IEnumerable<object> changes)
+    /// <summary>After a reload, a detachment or a rollback, a message may announce a change that the application has given up.</summary>
+    public void Distrust(List<PublishedRow> rows)
     {
-        _repeatable = [.. rows];
-        _changes = [.. changes];
+        var hasLostChange = _entities.Count > 0 && !_entities.IsSubsetOf(changes.Others());
+        if (hasLostChange) _entities.Clear();
+        foreach (var row in rows.Where(row => (hasLostChange && row.Doubt != Doubt.None) || IsBeforeUndone(row)))
+            row.Distrust(Doubt.UndoneChanges);
+
+        bool IsBeforeUndone(PublishedRow row) => row is { Transaction: null, Announces: Announced.Unknown } && row.Step < _undoneStep;
     }
 
-    /// <summary>A transaction that had messages has ended without a commit.</summary>
-    public void TransactionFailed(IEnumerable<PublishedRow> rows) => _repeatable = [.. rows];
+    private bool HasFailed(PublishedRow row) => row.Step <= _failedStep || row.Doubt != Doubt.None;
 
-    /// <summary>A transaction that had no messages has ended without a commit.</summary>
-    public void TransactionFailedAfter(IEnumerable<PublishedRow> earlier) => _earlier = [.. earlier];
+    private PublishedRow? Take((object?, string) key, Func<PublishedRow, bool> fits)
+    {
+        var rows = _earlier.GetValueOrDefault(key);
+        while (rows?.First?.Value is { } gone && !changes.IsAdded(gone) && !_withdrawn.Contains(gone)) rows.RemoveFirst();
+        if (rows?.First?.Value is not { } row || !fits(row)) return null;
+        rows.RemoveFirst();
+        _taken.Push((rows, row));
+        return row;
+    }
 
-    public void RolledBack(IEnumerable<PublishedRow> undone, IEnumerable<PublishedRow> withdrawn) =>
-        _repeatable = [.. _repeatable.Union(undone).Except(withdrawn)];
+    private void Index(bool isFailure, long after = 0)
+    {
+        while (isFailure && _taken.TryPeek(out var taken) && taken.Row.Step > after) taken.From.AddFirst(_taken.Pop().Row);
+        var first = _newer.FindLastIndex(row => row.Step <= after) + 1;
+        foreach (var row in _newer[first..])
+        {
+            RowsOf((null, RowContent.Of(row.Row))).AddLast(row);
+            if (row.Strategy is not null) RowsOf((row.Strategy, RowContent.WithoutTimes(row.Row))).AddLast(row);
+        }
 
-    public void Forget() => (_repeatable, _earlier, _changes) = ([], [], []);
+        _newer.RemoveRange(first, _newer.Count - first);
+
+        LinkedList<PublishedRow> RowsOf((object?, string) key) => _earlier.TryGetValue(key, out var rows) ? rows : _earlier[key] = [];
+    }
 }

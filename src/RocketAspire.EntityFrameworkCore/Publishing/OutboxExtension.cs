@@ -13,14 +13,17 @@ internal sealed class OutboxExtension(OutboxTarget[] targets) : IDbContextOption
 
     public DbContextOptionsExtensionInfo Info => new Description(this);
 
+    public static OutboxExtension? Of(DbContext db) => db.GetService<IDbContextOptions>().FindExtension<OutboxExtension>();
+
     public static void AddTo(DbContextOptionsBuilder options, OutboxTarget[] targets)
     {
         ((IDbContextOptionsBuilderInfrastructure)options).AddOrUpdateExtension(new OutboxExtension(targets));
-        options.AddInterceptors(new SaveWatch(), new TransactionWatch(), new RollbackWatch(), new CommitCheck());
+        options.AddInterceptors(new LastCheck());
+        ContextEvents.Listen();
     }
 
     /// <summary>Makes the end of a context report its unsaved messages. With UseInternalServiceProvider, it does nothing.</summary>
-    public static void WatchEnd(DbContext db, PublishedRows rows) => db.GetInfrastructure().GetService<ContextEnd>()?.Rows = rows;
+    public static void WatchEnd(DbContext db, WatchedContext watched) => db.GetInfrastructure().GetService<ContextEnd>()?.Watched = watched;
 
     public void ApplyServices(IServiceCollection services)
     {
@@ -35,17 +38,16 @@ internal sealed class OutboxExtension(OutboxTarget[] targets) : IDbContextOption
     }
 
     /// <summary>EF disposes this service with its context, and resets it when the context returns to a pool.</summary>
-    private sealed class ContextEnd(ICurrentDbContext current) : IResettableService, IDisposable
+    private sealed class ContextEnd : IResettableService, IDisposable
     {
-        public PublishedRows? Rows { get; set; }
+        public WatchedContext? Watched { get; set; }
 
         public void Dispose() => ResetState();
 
         public void ResetState()
         {
-            Rows?.End();
-            Rows = null;
-            UncommittedSaves.Forget(current.Context);
+            Watched?.End();
+            Watched = null;
         }
 
         public Task ResetStateAsync(CancellationToken cancellationToken = default)

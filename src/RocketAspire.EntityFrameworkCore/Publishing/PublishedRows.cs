@@ -1,7 +1,5 @@
-using System.Runtime.CompilerServices;
-using System.Transactions;
 using Microsoft.EntityFrameworkCore;
-using Microsoft.EntityFrameworkCore.ChangeTracking;
+using Microsoft.EntityFrameworkCore.Storage;
 using Microsoft.Extensions.Logging;
 using RocketAspire.EntityFrameworkCore.Outbox;
 using RocketAspire.EntityFrameworkCore.Tables;
@@ -9,271 +7,255 @@ using RocketAspire.EntityFrameworkCore.Tables;
 namespace RocketAspire.EntityFrameworkCore.Publishing;
 
 /// <summary>
-/// Follows the messages of one context from Publish to their commit, so that none is lost or stored without its data in silence. The change
-/// tracker decides what is saved, and the application can clear it without any event. So each step first asks it for the rows' states.
+/// Applies the outbox's rules to the unsaved messages of one context, so that none is lost or stored without its data in silence. Only a
+/// save passes over all of them. Each other event looks at the messages that it concerns.
 /// </summary>
-internal sealed class PublishedRows
+internal sealed class PublishedRows(DbContext db, TrackedChanges changes, ILogger logger)
 {
-    /// <summary>Each save can make an interceptor publish again, so a commit may need several.</summary>
-    public const int MostSavesPerCommit = 10;
+    private readonly List<PublishedRow> _unsaved = [];
 
-    private static readonly ConditionalWeakTable<DbContext, PublishedRows> All = [];
+    // The saved rows that the context may still track.
+    private readonly List<PublishedRow> _saved = [];
+    private FailedWork? _failed;
 
-    private readonly DbContext _db;
-    private readonly ChangeTracker _tracker;
-    private readonly ILogger _logger;
-    private readonly List<PublishedRow> _rows = [];
-    private readonly FailedWork _failed;
+    // The message that the last savepoint has saved, if it may announce a later change.
+    private PublishedRow? _savedBySavepoint;
 
-    // Whether a statement has been matched with the unsaved rows since the last save.
-    private bool _hasSeenStatement;
+    // The step of the last message, and of the last one that a commit has left unsaved.
+    private long _lastStep;
+    private long _leftStep;
 
-    // The last transaction that the rows have seen, until it commits.
-    private object? _transaction;
+    /// <summary>Whether the last rollback has withdrawn messages that the interceptors of its saves published.</summary>
+    public bool HasWithdrawnEvents { get; private set; }
 
-    // A message that is gone, although the current transaction may still commit what it announces.
-    private OutboxRow? _dropped;
-
-    private PublishedRows(DbContext db, ILogger logger) => (_db, _tracker, _logger, _failed) = (db, db.ChangeTracker, logger, new(db));
-
-    private string Context => _db.GetType().Name;
-
-    /// <summary>Null: the context hasn't published since it was created or taken from its pool.</summary>
-    public static PublishedRows? Of(DbContext? db) => db is not null && All.TryGetValue(db, out var rows) ? rows : null;
-
-    public static PublishedRows Begin(DbContext db, ILogger logger) => All.GetValue(db, db => new(db, logger));
+    private FailedWork Failed => _failed ??= new(changes, _unsaved);
 
     /// <summary>Adds a message to the context, unless it repeats one of a failed attempt.</summary>
     /// <returns>The id of the message that the context will save.</returns>
-    /// <exception cref="InvalidOperationException">The context still tracks what a failed transaction has saved.</exception>
-    public string Add(OutboxTarget? target, OutboxRow row)
+    public string Add(OutboxTarget? target, OutboxRow row, WatchedTransaction? transaction, long step, bool isAfterSave)
     {
-        UncommittedSaves.ThrowIfLost(_db);
-        var transaction = UncommittedSaves.TransactionOf(_db);
-        Enter(transaction);
-        var published = _failed.TakeRowFor(row);
+        var announces = isAfterSave ? Announced.InterceptedSave : Announced.Unknown;
+        if (!isAfterSave && transaction is not null && !FollowsMessageOf(transaction) && !changes.HasOthers())
+            announces = transaction.LastSaveStep > 0 ? Announced.EarlierSave : Announced.Statement;
+        var published = _failed?.TakeRowFor(row);
         if (published is null)
         {
-            Distrust(_failed.EarlierRowsLike(row));
-            published = new(target, row) { IsNewerThanFailure = _failed.HasUnrepeatedRows, AnnouncesWrite = FollowsWrite(transaction) };
-            AddedColumns.Fill(_db.Add(row));
-            _rows.Add(published);
+            published = new(target, row) { Strategy = ExecutionStrategy.Current };
+            changes.Add(published);
+            _unsaved.Add(published);
+            _failed?.Add(published);
         }
 
-        (published.Transaction, published.Savepoints, published.Doubt) = (transaction, UncommittedSaves.SavepointsOf(_db), Doubt.None);
+        (published.Step, published.Transaction, published.Announces, published.Doubt) = (step, transaction, announces, Doubt.None);
+        transaction?.Unsaved.Push(published);
+        _lastStep = step;
         return published.Row.MessageId;
-    }
-
-    /// <summary>Notes the current transaction. EF reports neither a disposal nor a commit outside of EF, so this finds them.</summary>
-    public void Enter(object? transaction)
-    {
-        var ended = _transaction;
-        _transaction = transaction;
-        if (ended is null || ended.Equals(transaction)) return;
-        _dropped = null;
-        _rows.RemoveAll(row => !_db.IsAdded(row));
-        var hasUndoneChanges = UncommittedSaves.HasWritten(_db, ended);
-        if (hasUndoneChanges) Distrust(_rows.Where(static row => row.Transaction is null));
-        var lost = _rows.FindAll(row => ended.Equals(row.Transaction));
-        foreach (var row in lost) row.LoseTransaction(hasUndoneChanges);
-        // The repeated code may begin before its transaction.
-        if (lost.Count > 0) _failed.TransactionFailed(_rows);
-        else _failed.TransactionFailedAfter(_rows);
-    }
-
-    /// <summary>A message may also precede the statement that it announces.</summary>
-    public void Wrote(object transaction)
-    {
-        Enter(transaction);
-        if (_hasSeenStatement || _rows is not [.., { SavedId: null } last] || !transaction.Equals(last.Transaction)) return;
-        _hasSeenStatement = true;
-        last.AnnouncesWrite |= !_db.ChangesBeside(_rows).Any();
     }
 
     /// <exception cref="InvalidOperationException">The save would store a message without its data.</exception>
     public void Saving()
     {
-        Enter(UncommittedSaves.TransactionOf(_db));
-        var unsaved = Unsaved();
-        var failed = unsaved.FindAll(static row => row.Doubt == Doubt.FailedSave);
-        // After a reload or a detachment, the message may announce a change that the application has given up.
-        if (failed.Count > 0 && _failed.HasLostChange(_db.ChangesBeside(_rows))) Distrust(failed);
-        if (unsaved.Count > 0) UncommittedSaves.ThrowIfLost(_db);
-        if (unsaved.Find(static row => row.Doubt == Doubt.UndoneChanges) is not { Row: var orphan }) return;
-        throw new InvalidOperationException(
-            $"{Context} still tracks message {orphan.MessageId} for {orphan.Topic}, but EF didn't commit the changes of its transaction: "
-            + "call ChangeTracker.Clear() to withdraw the message, or publish it again");
+        ReleaseSaved();
+        ForgetCleared();
+        if (_unsaved.Find(static row => row.Doubt == Doubt.UndoneSave) is { Row: var orphan })
+            throw StaleEntities.Refusal(db, $"message {orphan.MessageId} for {orphan.Topic}");
+        _failed?.Distrust(_unsaved);
     }
 
     public void SaveFailed()
     {
-        var unsaved = Unsaved();
-        _failed.SaveFailed(unsaved, _db.ChangesBeside(_rows));
-        foreach (var row in unsaved.Where(static row => row.Doubt == Doubt.None)) row.Doubt = Doubt.FailedSave;
+        foreach (var row in _unsaved) row.Distrust(Doubt.FailedSave);
+        if (_unsaved.Count > 0) Failed.SaveFailed(_lastStep);
     }
 
-    public void Saved()
+    /// <returns>The number of messages among the saved entities.</returns>
+    public int Saved(WatchedTransaction? transaction, long step, int entities)
     {
-        var transaction = UncommittedSaves.TransactionOf(_db);
-        ForgetCleared();
-        var saved = _rows.FindAll(row => row.SavedId is null && _db.HasId(row));
-        WarnOfDoubts(saved);
-        _failed.Forget();
-        _hasSeenStatement = false;
-        var savepoints = UncommittedSaves.SavepointsOf(_db);
-        foreach (var row in saved)
+        List<(long Step, long Id, PublishedRow Message)> saved = [];
+        foreach (var row in _unsaved)
         {
-            row.SavedId = _db.IdOf(row);
-            row.IsOlderThanSavepoint = row.Savepoints < savepoints;
-            (row.Transaction, row.Savepoints, row.Doubt) = (transaction, savepoints, Doubt.None);
+            if (changes.IdOf(row) is { } id) saved.Add((step, id, row));
         }
 
-        if (transaction is null) Committed();
-        if (UncommittedSaves.IsForeign(_db, transaction)) saved.ForEach(static row => row.Target?.MayCommit(row.SavedId!.Value));
-        if (transaction is not Transaction ambient) return;
-        var ids = IdsOf(saved);
-        ambient.TransactionCompleted += (_, end) =>
+        var rows = saved.ConvertAll(static one => one.Message);
+        _unsaved.RemoveAll(rows.ToHashSet().Contains);
+        _saved.AddRange(rows);
+        WarnOfDoubts(rows, entities > rows.Count);
+        _failed = null;
+        if (transaction is null)
         {
-            if (end.Transaction?.TransactionInformation.Status == TransactionStatus.Committed) Announce(ids);
-        };
-    }
-
-    /// <summary>Returns whether the context must save before its transaction commits.</summary>
-    /// <param name="saves">The number of saves that this commit has caused.</param>
-    /// <exception cref="InvalidOperationException">A save would store more than the messages, or one that may be outdated.</exception>
-    public bool MustSaveBeforeCommit(int saves)
-    {
-        // At the commit of a save's own transaction, the rows still count as added, but they have their ids.
-        var unsaved = Unsaved().FindAll(row => !_db.HasId(row));
-        if (unsaved.Count == 0) return false;
-        if (saves < MostSavesPerCommit && _db.CanSaveAlone(unsaved))
-        {
-            if (unsaved.Find(static row => row.Transaction is null) is { Row: var earlier })
-                Log.EarlierMessageCommitted(_logger, Context, earlier.MessageId, earlier.Topic);
-            return true;
+            WatchedTransaction.WakeRelays(saved);
+            return saved.Count;
         }
 
-        throw new InvalidOperationException(
-            $"{Context} hasn't saved message {unsaved[0].Row.MessageId} for {unsaved[0].Row.Topic}, so the commit would lose it: call "
-            + "SaveChanges before the commit, or ChangeTracker.Clear() to withdraw the message");
+        transaction.Unsaved.Clear();
+        _unsaved.ForEach(transaction.Unsaved.Push);
+        saved.ForEach(transaction.Saved.Push);
+        if (transaction.IsForeign) saved.ForEach(static one => one.Message.Target?.MayCommit(one.Id));
+        // No entity shares the fate of these messages.
+        if (entities == rows.Count) rows.ForEach(static row => row.Announces = Announced.Statement);
+        return saved.Count;
     }
 
-    /// <summary>Returns the rows to save now, because a rollback to a new savepoint would undo them and keep what they announce.</summary>
-    public List<PublishedRow> ToSaveBeforeSavepoint()
+    public bool MustSaveBeforeSavepoint(WatchedTransaction transaction)
     {
-        if (UncommittedSaves.IsSaving(_db) || !_rows.Exists(static row => row is { AnnouncesWrite: true, SavedId: null })) return [];
-        var unsaved = Unsaved();
-        return _db.CanSaveAlone(unsaved) ? unsaved : [];
+        if (!FollowsMessageOf(transaction) || !AreOnlyChanges() || _unsaved.Exists(static row => row.Doubt != Doubt.None)) return false;
+        _savedBySavepoint = _unsaved.Find(row => row.Announces != Announced.InterceptedSave && row.Step > transaction.LastReleaseStep);
+        return true;
     }
 
-    /// <summary>Each later save would look at these rows again, which is slow in a loop with a savepoint for each item.</summary>
-    public void StopTracking(List<PublishedRow> saved)
+    /// <summary>A commit saves messages if nothing else is unsaved. It leaves those of failed work for the application's save.</summary>
+    public IEnumerable<DbContext> SavesBeforeCommit(WatchedTransaction transaction)
     {
-        foreach (var row in saved.Where(static row => row.SavedId is not null)) _db.Detach(row);
+        // At the commit of a save's own transaction, its rows still count as added, but they have their ids.
+        while (_unsaved is [.., var last] && !(changes.IsAdded(last) && changes.IdOf(last) is not null))
+        {
+            if (!changes.IsAdded(last)) ForgetCleared();
+            if (!AreOnlyChanges()) yield break;
+            var aside = _unsaved.FindAll(static row => row.Doubt != Doubt.None);
+            // A strategy has repeated the work without publishing again.
+            if (aside.Count == _unsaved.Count && _failed is { IsRepeated: true }) aside = [];
+            if (aside.Count == _unsaved.Count) yield break;
+            _unsaved.RemoveAll(aside.ToHashSet().Contains);
+            if (_unsaved.Find(row => row.Transaction != transaction) is { } earlier) Warn(Log.EarlierMessageCommitted, earlier.Row);
+            aside.ForEach(changes.Detach);
+            try
+            {
+                yield return db;
+            }
+            finally
+            {
+                aside.ForEach(changes.Add);
+                aside.ForEach(static row => row.Distrust(Doubt.UndoneChanges));
+                _unsaved.InsertRange(0, aside);
+            }
+        }
     }
 
-    public void Committed()
+    /// <summary>The data of the messages that this commit has left unsaved may be stored now.</summary>
+    public void Committed() => _leftStep = _lastStep;
+
+    /// <summary>Handles the loss of all that a transaction did after a step: its first one, or that of a savepoint.</summary>
+    /// <param name="isRollback">False: the transaction has ended earlier, without an event.</param>
+    public void Undo(WatchedTransaction transaction, long step, bool isRollback)
     {
-        ForgetCleared();
-        if (_dropped is not null) Log.MessageDropped(_logger, Context, _dropped.MessageId, _dropped.Topic);
-        _dropped = null;
-        Announce(IdsOf(_rows));
-        _rows.RemoveAll(static row => row.SavedId is not null);
-        foreach (var row in _rows) row.Transaction = null;
-        _transaction = null;
+        List<PublishedRow> rows = [];
+        while (transaction.Unsaved.TryPeek(out var row) && row.Step > step) rows.Add(transaction.Unsaved.Pop());
+        var hasWritten = transaction.HasWritten || step > transaction.FirstStep;
+        // With other changes, the next save stores both, as it does with any row.
+        var withdraws = isRollback && rows.Count > 0 && !changes.HasOthers();
+        foreach (var row in rows.Where(changes.IsAdded))
+        {
+            var followsSave = row.Announces == Announced.InterceptedSave || (row.Announces == Announced.EarlierSave && !isRollback);
+            if (withdraws) Failed.Withdraw(row);
+            else if (followsSave && (isRollback || !transaction.IsForeign)) row.Distrust(Doubt.UndoneSave);
+            else if (hasWritten) row.Distrust(Doubt.UndoneChanges);
+            else if (isRollback || row.Doubt == Doubt.None || row.Announces != Announced.Unknown) row.Distrust(Doubt.EndedTransaction);
+        }
+
+        if (transaction.LastSaveStep > step)
+            HasWithdrawnEvents = rows.Exists(static row => row is { Announces: Announced.InterceptedSave, Doubt: Doubt.Withdrawn });
+        if (transaction.Dropped?.Step > step) transaction.Dropped = null;
+        if (isRollback || !transaction.IsForeign) rows.AddRange(UndoSaves(transaction, step));
+        foreach (var row in rows) (row.Transaction, row.Announces) = (null, Announced.Unknown);
+        if (_unsaved.Count > 0) Failed.TransactionFailed(transaction, step, _lastStep, hadMessages: rows.Count > 0);
     }
 
-    public void RolledBack(object transaction)
+    /// <summary>Called when the context is disposed or returns to its pool.</summary>
+    public void End(WatchedTransaction? last)
     {
-        var undone = _rows.FindAll(row => transaction.Equals(row.Transaction));
-        Undo(undone, UncommittedSaves.HasWritten(_db, transaction));
-        Distrust(undone.Where(static row => row.Doubt == Doubt.FailedSave));
-        if (undone.Count > 0) _failed.TransactionFailed(Unsaved());
-    }
+        if (last is { Id: Guid, IsForeign: false }) ReportEarlier(last, last.Saved.Select(static saved => saved.Message));
+        if (_unsaved.Count == 0) return;
+        var added = changes.Entries().Where(static entry => entry.State == EntityState.Added).Select(static entry => entry.Entity)
+            .ToHashSet(ReferenceEqualityComparer.Instance);
+        ReportCleared(_unsaved.Where(row => !added.Contains(row.Row)));
+        if (_unsaved.FindAll(row => added.Contains(row.Row) && !IsGivenUp(row)) is [var first, ..] lost)
+            Log.MessagesNotSaved(logger, db.GetType().Name, lost.Count, first.Row.MessageId, first.Row.Topic);
 
-    /// <summary>EF doesn't tell the savepoint's name, so this takes the last one, and doubts the messages after the others.</summary>
-    public void RolledBackToSavepoint()
-    {
-        // A failed save undoes only its own statements.
-        if (UncommittedSaves.IsAtSavepointOfSave(_db)) return;
-        var last = UncommittedSaves.SavepointsOf(_db);
-        var inside = _rows.FindAll(row => row.Savepoints > 0 && row.Transaction?.Equals(_transaction) == true);
-        Distrust(inside.Where(row => row.Savepoints < last));
-        var undone = inside.FindAll(row => row.Savepoints >= last);
-        _dropped ??= undone.Find(static row => row.AnnouncesWrite && row.IsOlderThanSavepoint)?.Row;
-        Undo(undone, hasUndoneChanges: true);
-    }
-
-    /// <summary>The messages after a released savepoint now depend on the one before it.</summary>
-    public void ReleasedSavepoint()
-    {
-        var left = UncommittedSaves.SavepointsOf(_db);
-        foreach (var row in _rows) row.Savepoints = Math.Min(row.Savepoints, left);
-    }
-
-    /// <summary>Called when the context is disposed or returns to its pool. Only its change tracker can still be used.</summary>
-    public void End()
-    {
-        All.Remove(_db);
         // After a failed save, the application has got an exception.
-        var unsaved = _rows.Where(static row => row is { SavedId: null, Doubt: not Doubt.FailedSave })
-            .Select(static row => row.Row).ToList();
-        if (unsaved.Count == 0) return;
-        _tracker.AutoDetectChangesEnabled = false;
-        var tracked = _tracker.Entries<OutboxRow>().Where(static entry => entry.State == EntityState.Added);
-        if (unsaved.Intersect(tracked.Select(static entry => entry.Entity)).ToList() is [var first, ..] lost)
-            Log.MessagesNotSaved(_logger, Context, lost.Count, first.MessageId, first.Topic);
+        bool IsGivenUp(PublishedRow row) => row.Doubt == Doubt.FailedSave && (row.Transaction is { IsCommitted: false } || !IsOwed(row));
     }
 
-    private static List<(PublishedRow Message, long Id)> IdsOf(List<PublishedRow> rows) =>
-        [.. rows.Where(static row => row.SavedId is not null).Select(static row => (row, row.SavedId!.Value))];
+    public void Warn(Action<ILogger, string, string, string> log, OutboxRow row) =>
+        log(logger, db.GetType().Name, row.MessageId, row.Topic);
 
-    private static void Announce(List<(PublishedRow Message, long Id)> committed)
+    /// <returns>The rows that the context saves again, because it hasn't accepted them.</returns>
+    private List<PublishedRow> UndoSaves(WatchedTransaction transaction, long step)
     {
-        foreach (var same in committed.GroupBy(static one => one.Message.Target))
-            same.Key?.Committed([.. same.Select(static one => (one.Id, one.Message.Row))]);
+        var isSavepoint = step > transaction.FirstStep;
+        List<PublishedRow> undone = [];
+        while (transaction.Saved.TryPeek(out var saved) && saved.Step > step) undone.Add(transaction.Saved.Pop().Message);
+        var kept = undone.Count == 0 ? [] : _saved.Intersect(undone).Where(changes.IsAdded).ToList();
+        ReportEarlier(transaction, undone.Except(kept));
+        if (isSavepoint) transaction.Dropped ??= undone.Except(kept).LastOrDefault(row => row.Step < step);
+        if (isSavepoint && _savedBySavepoint is { } guessed && guessed.Transaction == transaction && guessed.Step < step)
+            Warn(Log.SavepointKeptMessage, guessed.Row);
+        _savedBySavepoint = null;
+        if (kept.Count == 0) return kept;
+        kept.ForEach(static row => row.Distrust(Doubt.FailedSave));
+        kept.ForEach(Failed.Add);
+        _saved.RemoveAll(kept.ToHashSet().Contains);
+        _unsaved.InsertRange(0, kept);
+        return kept;
     }
 
-    private static void Distrust(IEnumerable<PublishedRow> rows)
+    private void WarnOfDoubts(List<PublishedRow> saved, bool hasOtherChanges)
     {
-        foreach (var row in rows) row.Distrust();
+        if (_failed?.Withdrawn is { } withdrawn) Warn(Log.MessageWithdrawn, withdrawn.Row);
+        // A save or a strategy that only tries again stores the same changes and messages.
+        var newer = _failed?.FindNewer(saved);
+        var harmless = _failed is { IsRepeated: true } && hasOtherChanges ? Doubt.EndedTransaction : Doubt.FailedSave;
+        var outdated = saved.Find(row => row.Doubt > (newer is null ? harmless : Doubt.None) || MayBeUndone(row));
+        if (outdated is null) return;
+        Warn(newer?.Row.Topic == outdated.Row.Topic ? Log.MessageMayRepeat : Log.OutdatedMessageSaved, outdated.Row);
+
+        static bool MayBeUndone(PublishedRow row) =>
+            row.Transaction?.MaybeUndone is var (after, until) && after < row.Step && row.Step < until;
     }
 
-    /// <summary>A rollback withdraws its messages, unless a later save could store them with other unsaved changes.</summary>
-    private void Undo(List<PublishedRow> undone, bool hasUndoneChanges)
+    /// <summary>Whether a save would store unsaved messages and nothing else.</summary>
+    private bool AreOnlyChanges()
     {
-        if (undone.Count == 0) return;
-        var kept = undone.FindAll(_db.IsAdded);
-        var withdrawn = _db.ChangesBeside(_rows).Any() ? [] : kept.FindAll(static row => row.SavedId is null);
-        foreach (var row in withdrawn) _db.Detach(row);
-        foreach (var row in kept) row.LoseTransaction(hasUndoneChanges);
-        var gone = undone.Where(row => !_db.IsAdded(row)).ToHashSet();
-        _rows.RemoveAll(gone.Contains);
-        _failed.RolledBack(undone, gone);
+        if (_unsaved.Count == 0 || changes.HasOthers()) return false;
+        ForgetCleared();
+        _failed?.Distrust(_unsaved);
+        return _unsaved.Count > 0 && _unsaved.TrueForAll(row => changes.IdOf(row) is null) && !_saved.Exists(changes.IsAdded);
     }
 
-    private void WarnOfDoubts(List<PublishedRow> saved)
+    /// <summary>Each later save would pass over these rows again, and a long transaction would keep their bodies in memory.</summary>
+    private void ReleaseSaved()
     {
-        // A save that is only tried again stores the same changes and messages.
-        var hasNewMessage = saved.Exists(static row => row.IsNewerThanFailure);
-        var outdated = saved.Find(row => row.Doubt == Doubt.EndedTransaction || (row.Doubt == Doubt.FailedSave && hasNewMessage));
-        if (outdated is not null) Log.OutdatedMessageSaved(_logger, Context, outdated.Row.MessageId, outdated.Row.Topic);
+        var accepted = _saved.Where(row => !changes.IsAdded(row)).ToHashSet();
+        foreach (var row in accepted)
+        {
+            changes.Detach(row);
+            if (row.Target is not { UsesTables: false }) row.Row.Body = [];
+        }
+
+        _saved.RemoveAll(accepted.Contains);
     }
 
     private void ForgetCleared()
     {
-        var cleared = _rows.Where(row => row.SavedId is null && _db.IsDetached(row)).ToHashSet();
-        _dropped ??= cleared.FirstOrDefault(row => row.AnnouncesWrite && row.Transaction?.Equals(_transaction) == true)?.Row;
-        _rows.RemoveAll(cleared.Contains);
+        if (_unsaved.TrueForAll(changes.IsAdded)) return;
+        ReportCleared(_unsaved.Where(row => !changes.IsAdded(row)));
+        _unsaved.RemoveAll(row => !changes.IsAdded(row));
     }
 
-    /// <summary>It asks the change tracker only for the first message after a save, because that looks at each entity.</summary>
-    private bool FollowsWrite(object? transaction)
+    private void ReportEarlier(WatchedTransaction failed, IEnumerable<PublishedRow> undone)
     {
-        if (transaction is null || !UncommittedSaves.HasWritten(_db, transaction)) return false;
-        var followsMessage = _rows is [.., var last] && _db.IsAdded(last);
-        return !followsMessage && !_tracker.HasChanges();
+        if (undone.FirstOrDefault(row => row.Step < failed.FirstStep && IsOwed(row)) is { } row) Warn(Log.EarlierMessageUndone, row.Row);
     }
 
-    private List<PublishedRow> Unsaved() => _rows.FindAll(row => row.SavedId is null && _db.IsAdded(row));
+    private void ReportCleared(IEnumerable<PublishedRow> cleared)
+    {
+        if (cleared.FirstOrDefault(IsOwed) is not { } row) return;
+        if (row.Transaction is { IsCommitted: false, IsForeign: false } open) open.Dropped ??= row;
+        else Warn(Log.MessageDropped, row.Row);
+    }
+
+    /// <summary>Whether the data of a message may be stored without it.</summary>
+    private bool IsOwed(PublishedRow row) => row.Announces != Announced.Unknown || (row.Step <= _leftStep && row.Doubt != Doubt.Withdrawn);
+
+    private bool FollowsMessageOf(WatchedTransaction transaction) => transaction.Unsaved.TryPeek(out var last) && changes.IsAdded(last);
 }

@@ -7,7 +7,12 @@ namespace RocketAspire.EntityFrameworkCore.Tables;
 /// <summary>Gives values to the required columns that the application adds to all tables, such as those for an audit.</summary>
 internal static class AddedColumns
 {
-    public static IEnumerable<IProperty> Of(IEntityType rows) => rows.GetProperties().Where(NeedsValue);
+    public static IProperty[] Of(IEntityType rows) =>
+        rows.GetOrAddRuntimeAnnotationValue("RocketMQ:Added", static rows => rows!.GetProperties().Where(NeedsValue).ToArray(), rows);
+
+    /// <summary>Returns a column for which only the application has a value; null: none.</summary>
+    public static IProperty? FindWithoutValue(IEntityType rows) =>
+        Array.Find(Of(rows), static column => column.IsForeignKey() || ValueOf(column) is null || NeedsDistinctValues(column));
 
     /// <summary>Fills a row that the application saves. Its interceptors can still replace the values.</summary>
     public static void Fill(EntityEntry row)
@@ -33,6 +38,10 @@ internal static class AddedColumns
     private static bool HasTimeZone(IProperty column) =>
         column.FindRelationalTypeMapping()?.StoreType is { } type
         && (type.Contains("with time zone", StringComparison.Ordinal) || type.StartsWith("timestamptz", StringComparison.Ordinal));
+
+    private static bool NeedsDistinctValues(IProperty column) =>
+        column.ClrType != typeof(Guid)
+        && column.GetContainingIndexes().Any(static index => index.IsUnique && index.Properties.All(static one => one.IsShadowProperty()));
 
     private static bool NeedsValue(IProperty column) => column.IsShadowProperty() && !column.IsNullable && !IsFilledByDatabase(column);
 

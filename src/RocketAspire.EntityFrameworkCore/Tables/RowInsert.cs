@@ -29,9 +29,18 @@ internal sealed class RowInsert
     /// <summary>Providers and their libraries report a duplicate key differently, so only the table can tell whether it was one.</summary>
     public static bool MayBeDuplicate(Exception error) => error is DbException or DbUpdateException;
 
+    /// <summary>Whether the table has a required column that only the application's SaveChanges can fill.</summary>
+    public static bool NeedsSave<T>(DbContext db) => AddedColumns.FindWithoutValue(db.Model.FindEntityType(typeof(T))!) is not null;
+
     public static async Task RunAsync<T>(DbContext db, IEnumerable<T> rows, CancellationToken token)
         where T : RocketMQRow
     {
+        if (NeedsSave<T>(db))
+        {
+            await SaveAsync(db, rows, token).ConfigureAwait(false);
+            return;
+        }
+
         foreach (var part in rows.Chunk(RowsPerStatement)) await Of<T>(db).ExecuteAsync(db, part, "", token).ConfigureAwait(false);
     }
 
@@ -41,6 +50,19 @@ internal sealed class RowInsert
     {
         var insert = Of<T>(db);
         return await insert.ExecuteAsync(db, [row], insert._unlessKnown, token).ConfigureAwait(false) > 0;
+    }
+
+    private static async Task SaveAsync(DbContext db, IEnumerable<object> rows, CancellationToken token)
+    {
+        var entries = rows.Select(db.Add).ToList();
+        try
+        {
+            await db.SaveChangesAsync(token).ConfigureAwait(false);
+        }
+        finally
+        {
+            entries.ForEach(static entry => entry.State = EntityState.Detached);
+        }
     }
 
     private static RowInsert Of<T>(DbContext db) => db.Model.FindEntityType(typeof(T))!

@@ -17,6 +17,11 @@ internal sealed class OutboxSequence(ShopDb db, int seed)
     // Each message notes the epoch of its last change. A transaction and a savepoint begin a new one.
     private int _epoch;
     private int _transactionEpoch;
+    private int _lastId = seed * 100;
+    private bool _hasUndoneWork;
+
+    // EF doesn't name savepoints in its events, so the outbox can only warn after a call for another one than the last.
+    private bool _hasSkippedSavepoint;
 
     private enum State
     {
@@ -38,9 +43,8 @@ internal sealed class OutboxSequence(ShopDb db, int seed)
 
     public async Task RunAsync()
     {
-        // The events also report the saves that a commit causes.
-        db.SavedChanges += (_, _) => Change(State.Tracked, IsInTransaction ? State.Saved : State.Committed, static one => one.IsInSave);
-        db.SavingChanges += (_, _) => _messages.ForEach(static one => one.IsInSave = true);
+        // The event also reports the saves that a commit causes.
+        db.SavedChanges += (_, _) => NoteSaved();
         for (var count = _random.Next(4, 20); count > 0; count--)
         {
             var (name, step) = Draw();
@@ -52,6 +56,8 @@ internal sealed class OutboxSequence(ShopDb db, int seed)
             catch (InvalidOperationException e) when (e.Message.Contains("ChangeTracker.Clear()", StringComparison.Ordinal))
             {
                 _steps.Add("(refused)");
+                Assert.True(_hasUndoneWork, $"seed {seed}: a guard throws without a rollback, after {string.Join(", ", _steps)}");
+                NoteSaved();
             }
         }
 
@@ -70,21 +76,28 @@ internal sealed class OutboxSequence(ShopDb db, int seed)
             Require(message.State != State.Committed || copies == 1, "is lost at a commit");
             Require(!(message.HasEntity && hasOrder) || copies == 1, "is lost, and its entity is stored");
             Require(copies == 0 || hasOrder || Warns("may announce a change"), "is stored without its order, and without a warning");
+            Require(!message.FollowsSave || copies == 0 || hasOrder || _hasSkippedSavepoint, "is stored, and its save is undone");
+            Require(!message.FollowsSave || copies == 1 || !hasOrder || IsLossReported(), "is lost after its save, without a warning");
+            Require(!message.IsLeftByCommit || copies == 1 || !hasOrder || IsLossReported(), "is lost after a commit, without a warning");
             Require(message.State != State.Tracked || message.HasFailed || Warns("hasn't saved"), "ends unsaved, and without a warning");
 
             void Require(bool holds, string otherwise) =>
                 Assert.True(holds, $"seed {seed}: message {message.Id} {otherwise}, after {string.Join(", ", _steps)}");
         }
 
+        bool IsLossReported() => Warns("hasn't saved") || Warns("without message");
+
         bool Warns(string text) => warnings.Any(line => line.Contains(text, StringComparison.Ordinal));
     }
 
-    private (string Name, Func<Task> Step) Draw() => _random.Next(19) switch
+    private (string Name, Func<Task> Step) Draw() => _random.Next(23) switch
     {
+        19 => ("entity with an event before its save", () => RunNow(() => AddWithEvent(isAfterSave: false))),
+        20 or 21 => ("entity with an event after its save", () => RunNow(() => AddWithEvent(isAfterSave: true))),
         0 or 1 => ("entity", () => RunNow(() => Publish(hasEntity: true))),
         2 or 3 => ("statement", PublishAfterStatementAsync),
         4 => ("event", () => RunNow(() => DomainEvents.Raise(db, () => Publish(hasEntity: true)))),
-        5 => ("save", () => db.SaveChangesAsync()),
+        5 or 22 => ("save", () => db.SaveChangesAsync()),
         6 => ("synchronous save", () => RunNow(() => db.SaveChanges())),
         7 => ("failed save", FailToSaveAsync),
         8 => _random.Next(2) == 0 ? ("clear", () => RunNow(Clear)) : ("update", UpdateAsync),
@@ -110,12 +123,29 @@ internal sealed class OutboxSequence(ShopDb db, int seed)
 
     private int Publish(bool hasEntity)
     {
-        var id = (seed * 100) + _messages.Count + 1;
-        db.Publish(new OrderPlaced(id));
-        if (hasEntity) db.Add(new Order(id));
-        _messages.Add(new(id, hasEntity) { Epoch = _epoch });
-        return id;
+        _lastId++;
+        Publish(_lastId, hasEntity, followsSave: false);
+        if (hasEntity) db.Add(new Order(_lastId));
+        return _lastId;
     }
+
+    private void Publish(int id, bool hasEntity, bool followsSave)
+    {
+        var messageId = db.Publish(new OrderPlaced(id));
+        var row = db.ChangeTracker.Entries<OutboxRow>().Single(entry => entry.Entity.MessageId == messageId).Entity;
+        _messages.Add(new(id, row, hasEntity, followsSave) { Epoch = _epoch });
+    }
+
+    private void AddWithEvent(bool isAfterSave)
+    {
+        _lastId++;
+        var order = db.Add(new Order(_lastId)).Entity;
+        Action<DbContext, Action> raise = isAfterSave ? DomainEvents.Raise : DomainEvents.RaiseBeforeSave;
+        raise(db, () => Publish(order.Id, hasEntity: !isAfterSave, followsSave: isAfterSave));
+    }
+
+    /// <summary>The database gives a row its id.</summary>
+    private void NoteSaved() => Change(State.Tracked, IsInTransaction ? State.Saved : State.Committed, static one => one.Row.Id > 0);
 
     private Task<int> PublishAfterStatementAsync() => InsertOrderAsync(db, Publish(hasEntity: false));
 
@@ -142,6 +172,7 @@ internal sealed class OutboxSequence(ShopDb db, int seed)
     private void Clear()
     {
         db.ChangeTracker.Clear();
+        DomainEvents.Forget(db);
         Change(State.Tracked, State.Withdrawn, static _ => true);
     }
 
@@ -156,7 +187,10 @@ internal sealed class OutboxSequence(ShopDb db, int seed)
     private async Task CommitAsync(Task commit)
     {
         await commit;
-        Change(State.Tracked, State.Committed, static _ => true);
+        // A commit leaves its messages for the next save only if other changes are unsaved, or if they belong to failed work.
+        if (!db.ChangeTracker.Entries<Order>().Any(static order => order.State == EntityState.Added))
+            Change(State.Tracked, State.Committed, static one => !one.HasFailed && !one.PrecedesFailure);
+        foreach (var left in _messages.Where(static one => one.State == State.Tracked)) left.IsLeftByCommit = true;
         Change(State.Saved, State.Committed, static _ => true);
     }
 
@@ -166,6 +200,7 @@ internal sealed class OutboxSequence(ShopDb db, int seed)
         if (rollsBack) await transaction.RollbackAsync();
         await transaction.DisposeAsync();
         WithdrawSince(_transactionEpoch);
+        _messages.ForEach(static one => one.PrecedesFailure = true);
     }
 
     private async Task CreateSavepointAsync()
@@ -179,17 +214,20 @@ internal sealed class OutboxSequence(ShopDb db, int seed)
     {
         await db.Database.CurrentTransaction!.RollbackToSavepointAsync($"drawn{_savepoints[index]}");
         WithdrawSince(_savepoints[index]);
+        _hasSkippedSavepoint |= index < _savepoints.Count - 1;
         _savepoints.RemoveRange(index + 1, _savepoints.Count - index - 1);
     }
 
     private async Task ReleaseSavepointAsync(int index)
     {
         await db.Database.CurrentTransaction!.ReleaseSavepointAsync($"drawn{_savepoints[index]}");
+        _hasSkippedSavepoint |= index < _savepoints.Count - 1;
         _savepoints.RemoveRange(index, _savepoints.Count - index);
     }
 
     private void WithdrawSince(int epoch)
     {
+        _hasUndoneWork = true;
         Change(State.Tracked, State.Withdrawn, one => one.Epoch >= epoch);
         Change(State.Saved, State.Withdrawn, one => one.Epoch >= epoch);
     }
@@ -199,14 +237,16 @@ internal sealed class OutboxSequence(ShopDb db, int seed)
         foreach (var message in _messages.Where(one => one.State == from && isMeant(one))) (message.State, message.Epoch) = (to, _epoch);
     }
 
-    private sealed record Message(int Id, bool HasEntity)
+    /// <param name="FollowsSave">An interceptor has published it after the save of its order.</param>
+    private sealed record Message(int Id, OutboxRow Row, bool HasEntity, bool FollowsSave)
     {
         public State State { get; set; }
 
         public int Epoch { get; set; }
 
-        /// <summary>False for a message that an event has published after the last save wrote.</summary>
-        public bool IsInSave { get; set; }
+        public bool IsLeftByCommit { get; set; }
+
+        public bool PrecedesFailure { get; set; }
 
         public bool HasFailed { get; set; }
     }

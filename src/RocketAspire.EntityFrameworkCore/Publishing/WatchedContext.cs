@@ -1,0 +1,183 @@
+using System.Runtime.CompilerServices;
+using System.Transactions;
+using Microsoft.EntityFrameworkCore;
+using RocketAspire.EntityFrameworkCore.Outbox;
+using RocketAspire.EntityFrameworkCore.Tables;
+
+namespace RocketAspire.EntityFrameworkCore.Publishing;
+
+/// <summary>Follows the saves, transactions and savepoints of a context until it is disposed or returns to its pool.</summary>
+internal sealed class WatchedContext(DbContext db)
+{
+    /// <summary>Each save can make an interceptor publish again, so a commit may need several.</summary>
+    public const int MostSavesPerCommit = 10;
+
+    private static readonly ConditionalWeakTable<DbContext, StrongBox<WatchedContext?>> All = [];
+
+    private readonly int _lease = db.ContextId.Lease;
+    private readonly TrackedChanges _changes = new(db);
+    private readonly StaleEntities _stale = new(db);
+    private WatchedTransaction? _transaction;
+    private PublishedRows? _rows;
+    private long _step = 1;
+
+    // A transaction is still the current one for the interceptors of its commit or rollback.
+    private object? _endedId;
+
+    // During a save, the number of the application's own savepoints.
+    private int? _savepointsBeforeSave;
+
+    // True while the interceptors and event handlers run that follow an accepted save of the application's entities.
+    private bool _isAfterSave;
+
+    public bool HasInterceptor { get; } = OutboxExtension.Of(db) is not null;
+
+    public static WatchedContext? Find(DbContext? db) =>
+        db is not null && All.TryGetValue(db, out var box) && box.Value?._lease == db.ContextId.Lease ? box.Value : null;
+
+    public static WatchedContext Of(DbContext db) => Find(db) ?? (All.GetOrCreateValue(db).Value = new(db));
+
+    public static object? TransactionIdOf(DbContext db) =>
+        (object?)db.Database.CurrentTransaction?.TransactionId ?? db.Database.GetEnlistedTransaction() ?? Transaction.Current;
+
+    /// <returns>The id of the message that the context will save.</returns>
+    /// <exception cref="InvalidOperationException">The context still tracks what a failed transaction has saved.</exception>
+    public string Publish(OutboxTarget? target, OutboxRow row)
+    {
+        var transaction = Current();
+        _rows ??= BeginPublishing(target, transaction);
+        // Nothing reports the statements of such a context.
+        if (!HasInterceptor) transaction?.HasWritten = true;
+        if (_stale.ExistIn(transaction) && !GoesOnWithOtherData()) throw StaleEntities.Refusal(db, "this message");
+        _step++;
+        return _rows.Add(target, row, transaction, _step, _isAfterSave);
+
+        bool GoesOnWithOtherData() => _rows.HasWithdrawnEvents && (_isAfterSave || transaction?.LastSaveStep > 0 || _changes.HasOthers());
+    }
+
+    /// <summary>Returns the current transaction. EF reports neither a disposal nor a commit outside of EF, so this finds them.</summary>
+    public WatchedTransaction? Current() => Enter(TransactionIdOf(db));
+
+    public WatchedTransaction? Enter(object? id)
+    {
+        if (Equals(id, _endedId)) id = null;
+        if (Equals(id, _transaction?.Id)) return _transaction;
+        if (_transaction is { IsCommitted: false } ended) _rows?.Undo(ended, ended.FirstStep, isRollback: false);
+        _step++;
+        _savepointsBeforeSave = null;
+        var begun = _transaction = id is null ? null : new(id, _step);
+        if (id is not Transaction ambient) return begun;
+        ambient.TransactionCompleted += (_, end) =>
+        {
+            if (end.Transaction?.TransactionInformation.Status == TransactionStatus.Committed) Commit(begun!);
+        };
+        return begun;
+    }
+
+    public void Saving()
+    {
+        var transaction = Current();
+        _isAfterSave = false;
+        _rows?.Saving();
+        _savepointsBeforeSave = transaction?.Savepoints.Count;
+    }
+
+    public void Saved(int entities)
+    {
+        EndSave();
+        var transaction = Current();
+        _step++;
+        var messages = _rows?.Saved(transaction, _step, entities) ?? 0;
+        if (entities == 0 || !_changes.AreAccepted()) return;
+        transaction?.HasWritten = true;
+        if (entities == messages) return;
+        _isAfterSave = true;
+        db.SavedChanges += OnSaveEnded;
+        if (transaction is not { IsForeign: false }) return;
+        transaction.LastSaveStep = _step;
+        _stale.Saved(transaction, _changes.AnyEntity());
+    }
+
+    /// <param name="isConflict">EF still undoes such a save, and then reports its end only by an event.</param>
+    public void SaveFailed(bool isConflict)
+    {
+        _rows?.SaveFailed();
+        if (isConflict) db.SaveChangesFailed += OnSaveEnded;
+        else EndSave();
+    }
+
+    /// <summary>A rollback to the new savepoint would undo messages that a later save stores, and keep their data.</summary>
+    public IEnumerable<DbContext> SavesBeforeSavepoint() =>
+        Current() is { HasWritten: true } open && _savepointsBeforeSave is null && _rows?.MustSaveBeforeSavepoint(open) == true ? [db] : [];
+
+    /// <summary>Returns the context once for each save that the commit needs.</summary>
+    public IEnumerable<DbContext> SavesBeforeCommit() =>
+        _rows is not null && Current() is { } open ? _rows.SavesBeforeCommit(open).Take(MostSavesPerCommit) : [];
+
+    public void CreatedSavepoint()
+    {
+        var transaction = Current();
+        _step++;
+        transaction?.Savepoints.Add(_step);
+    }
+
+    public void ReleasedSavepoint()
+    {
+        if (_transaction?.Savepoints is [_, ..] savepoints) savepoints.RemoveAt(savepoints.Count - 1);
+        _transaction?.LastReleaseStep = _step;
+    }
+
+    public void RolledBackToSavepoint()
+    {
+        // A failed save undoes only its own statements.
+        if (Current() is not { } transaction || transaction.Savepoints.Count > _savepointsBeforeSave) return;
+        var last = transaction.Savepoints.LastOrDefault(transaction.FirstStep);
+        if (transaction.Savepoints is [var first, _, ..]) transaction.MaybeUndone = (Math.Min(first, transaction.MaybeUndone.After), last);
+        if (transaction.LastSaveStep > last) _stale.RolledBackToSavepoint();
+        _rows?.Undo(transaction, last, isRollback: true);
+    }
+
+    public void TransactionEnded(object id, bool isCommitted)
+    {
+        if (Enter(id) is not { } transaction) return;
+        (_transaction, _endedId) = (null, id);
+        if (isCommitted) Commit(transaction);
+        else _rows?.Undo(transaction, transaction.FirstStep, isRollback: true);
+    }
+
+    public void End()
+    {
+        All.GetOrCreateValue(db).Value = null;
+        _rows?.End(_transaction);
+    }
+
+    private PublishedRows BeginPublishing(OutboxTarget? target, WatchedTransaction? transaction)
+    {
+        ContextEvents.Listen();
+        OutboxExtension.WatchEnd(db, this);
+        // Nothing has reported the earlier saves of such a context.
+        if (!HasInterceptor) transaction?.LastSaveStep = _step;
+        return new(db, _changes, target?.Logger ?? RunningOutboxes.LoggerFor(db));
+    }
+
+    private void Commit(WatchedTransaction transaction)
+    {
+        var dropped = transaction.Commit();
+        _rows?.Committed();
+        if (dropped is not null) _rows!.Warn(Log.MessageDropped, dropped);
+    }
+
+    private void OnSaveEnded(object? sender, EventArgs end)
+    {
+        db.SavedChanges -= OnSaveEnded;
+        db.SaveChangesFailed -= OnSaveEnded;
+        EndSave();
+    }
+
+    /// <summary>SQL Server releases no savepoint, so EF reports no end of the one that a save creates.</summary>
+    private void EndSave()
+    {
+        while (_transaction?.Savepoints.Count > _savepointsBeforeSave) ReleasedSavepoint();
+        (_savepointsBeforeSave, _isAfterSave) = (null, false);
+    }
+}
