@@ -77,8 +77,8 @@ internal static partial class Log
         + "transactions overlap. Let the test use a SQLite file")]
     public static partial void ConnectionShared(ILogger logger, string context);
 
-    [LoggerMessage(20, LogLevel.Warning, "{Context} has saved changes without message {MessageId} for {Topic}, which a rollback has "
-        + "withdrawn. If it announces these changes, publish it after the rollback; otherwise call ChangeTracker.Clear() before the "
+    [LoggerMessage(20, LogLevel.Warning, "{Context} saves without message {MessageId} for {Topic}, which a rollback has "
+        + "withdrawn. If it is meant for this save, publish it after the rollback; otherwise call ChangeTracker.Clear() before the "
         + "rollback")]
     public static partial void MessageWithdrawn(ILogger logger, string context, string messageId, string topic);
 

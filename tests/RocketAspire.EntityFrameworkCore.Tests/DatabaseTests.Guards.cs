@@ -112,6 +112,7 @@ public abstract partial class DatabaseTests
         await using var site = await StartAsync();
         await site.StartBareAsync(builder =>
         {
+            builder.Services.AddDbContext<BillingDb>(static _ => throw new InvalidOperationException("only a request has a tenant"));
             builder.AddRocketMQConsumer<PlainHandler, OrderPlaced>("rocketmq", "parcels");
             builder.Services.AddSingleton<Func<ShopDb, Task>>(db => saves ? db.SaveChangesAsync() : Task.CompletedTask);
         });
@@ -119,6 +120,50 @@ public abstract partial class DatabaseTests
 
         await site.RocketMQ.WaitUntilConsumedAsync("Orders", "parcels", cancellationToken: Ct);
         Assert.Equal(!saves, site.Logs.Contains("left unsaved changes in ShopDb"));
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task A_retry_that_decides_otherwise_stores_the_first_message_only_by_its_own_save_and_with_a_warning(bool saves)
+    {
+        await using var site = await StartAsync();
+        var (shop, attempts) = (await StartWithEventsAsync(site, isOutboxFirst: false), 0);
+        await shop.RequestAsync<ShopDb>(db => db.Database.CreateExecutionStrategy().ExecuteAsync(async () =>
+        {
+            await using var transaction = await db.Database.BeginTransactionAsync(Ct);
+            attempts++;
+            if (attempts == 1)
+            {
+                await DapperSnippets.PackAsync(db, 1);
+                db.Publish(new OrderPlaced(1));
+                throw new TimeoutException();
+            }
+
+            if (saves) db.Add(new Order(2));
+            if (saves) await db.SaveChangesAsync(Ct);
+            await transaction.CommitAsync(Ct);
+        }));
+
+        Assert.Equal(saves ? 1 : 0, (await shop.Outbox().GetStatusAsync(Ct)).Pending);
+        Assert.Equal(saves, site.Logs.Contains("may announce a change"));
+    }
+
+    [Fact]
+    public async Task Clear_reports_an_event_that_follows_the_save_of_another_interceptor()
+    {
+        await using var site = await StartAsync();
+        var shop = await StartWithEventsAsync(site, isOutboxFirst: false);
+        await shop.RequestAsync<ShopDb>(static async db =>
+        {
+            db.Add(new Order(1));
+            DomainEvents.Raise(db, () => db.SaveChanges());
+            DomainEvents.Raise(db, () => db.Publish(new OrderPlaced(1)));
+            await db.SaveChangesAsync(Ct);
+            db.ChangeTracker.Clear();
+        });
+
+        Assert.True(site.Logs.Contains("commits without message"));
     }
 
     private static Task<IHost> StartWithEventsAsync(Site site, bool isOutboxFirst) => site.StartBareAsync(builder =>

@@ -48,6 +48,23 @@ public sealed class RepetitionTests : IAsyncLifetime
         Assert.True(_site.Logs.Contains("may announce a change"));
     }
 
+    [Fact]
+    public async Task The_different_messages_of_two_failed_saves_cause_a_warning()
+    {
+        await _shop.RequestAsync<ShopDb>(static async db =>
+        {
+            foreach (var id in (int[])[1, 2])
+            {
+                db.Publish(new OrderPlaced(id));
+                await Assert.ThrowsAnyAsync<OperationCanceledException>(() => db.SaveChangesAsync(new CancellationToken(canceled: true)));
+            }
+
+            await db.SaveChangesAsync(Ct);
+        });
+
+        Assert.True(_site.Logs.Contains("it has two effects"));
+    }
+
     [Theory]
     [InlineData("statement after the message")]
     [InlineData("deletion before the message")]

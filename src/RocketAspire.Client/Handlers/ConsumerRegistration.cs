@@ -24,6 +24,7 @@ internal sealed record ConsumerRegistration(
         collection.TryAddSingleton(static services => new RunningConsumers(services.GetService<ILogger<RocketMQConsumer>>()));
         collection.TryAddSingleton<IRocketMQConsumers>(static services => services.GetRequiredService<RunningConsumers>());
         collection.TryAddSingleton<MemberPlan>();
+        collection.TryAddSingleton(new ScopedTypes(collection));
         call.Settings.AtRegistration.AddMiddlewareServices?.Invoke(collection);
         MemberStarter.AddTo(collection, (services, isLast) => new ConsumerService(
             services.GetRequiredService<MemberPlan>().Add(call), services.GetRequiredService<RunningConsumers>(),

@@ -13,27 +13,27 @@ internal static class UnsavedContexts
 
     public static void WatchHandlers() => ForgottenInbox.Enable(Find);
 
-    private static string? Find(IServiceProvider scope)
+    private static string? Find(IServiceProvider scope) =>
+        TypesByApplication.GetValue(scope.GetRequiredService<IServiceScopeFactory>(), _ => TypesOf(scope))
+            .Find(type => Holds(() => ((DbContext)scope.GetRequiredService(type)).ChangeTracker.HasChanges()))?.Name;
+
+    /// <summary>Takes only scoped contexts, because another thread may be using a singleton.</summary>
+    private static List<Type> TypesOf(IServiceProvider scope) =>
+    [
+        .. scope.GetRequiredService<ScopedTypes>().All.Where(static type => type.IsAssignableTo(typeof(DbContext)))
+            .Where(type => Holds(() => ((DbContext)scope.GetRequiredService(type)).Model.FindEntityType(typeof(InboxRow)) is not null)),
+    ];
+
+    private static bool Holds(Func<bool> condition)
     {
         try
         {
-            return TypesByApplication.GetValue(scope.GetRequiredService<IServiceScopeFactory>(), scopes => TypesOf(scope, scopes))
-                .Find(type => ((DbContext)scope.GetRequiredService(type)).ChangeTracker.HasChanges())?.Name;
+            return condition();
         }
         catch (Exception)
         {
             // The handler has succeeded. It may have disposed its context, and another context may need a request.
-            return null;
+            return false;
         }
-    }
-
-    /// <summary>Leaves out singletons, which another thread may be using.</summary>
-    private static List<Type> TypesOf(IServiceProvider scope, IServiceScopeFactory scopes)
-    {
-        using var other = scopes.CreateScope();
-        return [.. scope.GetServices<DbContextOptions>().Select(static options => options.ContextType).Distinct().Where(CouldHaveInbox)];
-
-        bool CouldHaveInbox(Type type) => scope.GetService(type) is DbContext db && db != other.ServiceProvider.GetService(type)
-            && db.Model.FindEntityType(typeof(InboxRow)) is not null;
     }
 }

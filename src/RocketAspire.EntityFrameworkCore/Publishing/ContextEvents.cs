@@ -18,6 +18,7 @@ internal sealed class ContextEvents : IObserver<DiagnosticListener>, IObserver<K
         [CoreEventId.SaveChangesFailed.Name!] = static (db, _) => db.SaveFailed(isConflict: false),
         [CoreEventId.SaveChangesCanceled.Name!] = static (db, _) => db.SaveFailed(isConflict: false),
         [CoreEventId.OptimisticConcurrencyException.Name!] = static (db, _) => db.SaveFailed(isConflict: true),
+        [CoreEventId.ContextDisposed.Name!] = static (db, _) => db.End(),
         [RelationalEventId.TransactionStarted.Name!] = static (db, e) => db.Enter(IdOf(e)),
         [RelationalEventId.TransactionUsed.Name!] = static (db, e) => db.Enter(IdOf(e))?.IsForeign = true,
         [RelationalEventId.TransactionCommitted.Name!] = static (db, e) => db.TransactionEnded(IdOf(e), isCommitted: true),
@@ -32,7 +33,6 @@ internal sealed class ContextEvents : IObserver<DiagnosticListener>, IObserver<K
     {
         [CoreEventId.SaveChangesStarting.Name!] = static (db, _) => db.Saving(),
         [CoreEventId.SaveChangesFailed.Name!] = static (_, e) => Check.SaveChangesFailed((DbContextErrorEventData)e),
-        [CoreEventId.ContextDisposed.Name!] = static (db, _) => db.End(),
         [RelationalEventId.TransactionCommitting.Name!] = static (db, _) => LastCheck.Save(db.SavesBeforeCommit()),
         [RelationalEventId.CreatingTransactionSavepoint.Name!] = static (db, _) => LastCheck.Save(db.SavesBeforeSavepoint()),
     };

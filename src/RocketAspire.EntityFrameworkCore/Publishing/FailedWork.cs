@@ -24,6 +24,8 @@ internal sealed class FailedWork(TrackedChanges changes, IEnumerable<PublishedRo
     private long _failedStep;
     private long _undoneStep;
 
+    public int Count { get; private set; }
+
     /// <summary>Whether the execution strategy of the failed transaction is still running.</summary>
     public bool IsRepeated => _strategy is not null && _strategy == ExecutionStrategy.Current;
 
@@ -31,8 +33,6 @@ internal sealed class FailedWork(TrackedChanges changes, IEnumerable<PublishedRo
     public PublishedRow? Withdrawn => _withdrawn.FirstOrDefault();
 
     public void Add(PublishedRow row) => _newer.Add(row);
-
-    public PublishedRow? FindNewer(List<PublishedRow> rows) => _newer.Intersect(rows).FirstOrDefault();
 
     public void Withdraw(PublishedRow row)
     {
@@ -107,6 +107,7 @@ internal sealed class FailedWork(TrackedChanges changes, IEnumerable<PublishedRo
 
     private void Index(bool isFailure, long after = 0)
     {
+        Count++;
         while (isFailure && _taken.TryPeek(out var taken) && taken.Row.Step > after) taken.From.AddFirst(_taken.Pop().Row);
         var first = _newer.FindLastIndex(row => row.Step <= after) + 1;
         foreach (var row in _newer[first..])

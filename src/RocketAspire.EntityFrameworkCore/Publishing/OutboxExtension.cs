@@ -22,7 +22,7 @@ internal sealed class OutboxExtension(OutboxTarget[] targets) : IDbContextOption
         ContextEvents.Listen();
     }
 
-    /// <summary>Makes the end of a context report its unsaved messages. With UseInternalServiceProvider, it does nothing.</summary>
+    /// <summary>Makes a pooled context report its unsaved messages. With UseInternalServiceProvider, it does nothing.</summary>
     public static void WatchEnd(DbContext db, WatchedContext watched) => db.GetInfrastructure().GetService<ContextEnd>()?.Watched = watched;
 
     public void ApplyServices(IServiceCollection services)
@@ -37,12 +37,10 @@ internal sealed class OutboxExtension(OutboxTarget[] targets) : IDbContextOption
     {
     }
 
-    /// <summary>EF disposes this service with its context, and resets it when the context returns to a pool.</summary>
-    private sealed class ContextEnd : IResettableService, IDisposable
+    /// <summary>EF resets this service when its context returns to a pool, for which it raises no event.</summary>
+    private sealed class ContextEnd : IResettableService
     {
         public WatchedContext? Watched { get; set; }
-
-        public void Dispose() => ResetState();
 
         public void ResetState()
         {

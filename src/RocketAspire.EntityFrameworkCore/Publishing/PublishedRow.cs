@@ -61,5 +61,8 @@ internal sealed class PublishedRow(OutboxTarget? target, OutboxRow row)
     /// <summary>The execution strategy that ran its first Publish; null: none.</summary>
     public required object? Strategy { get; init; }
 
+    /// <summary>The number of failures between the last successful save and its first Publish.</summary>
+    public required int Failures { get; init; }
+
     public void Distrust(Doubt doubt) => Doubt = doubt > Doubt ? doubt : Doubt;
 }

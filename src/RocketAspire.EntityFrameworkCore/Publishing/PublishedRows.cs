@@ -40,7 +40,7 @@ internal sealed class PublishedRows(DbContext db, TrackedChanges changes, ILogge
         var published = _failed?.TakeRowFor(row);
         if (published is null)
         {
-            published = new(target, row) { Strategy = ExecutionStrategy.Current };
+            published = new(target, row) { Strategy = ExecutionStrategy.Current, Failures = _failed?.Count ?? 0 };
             changes.Add(published);
             _unsaved.Add(published);
             _failed?.Add(published);
@@ -62,8 +62,14 @@ internal sealed class PublishedRows(DbContext db, TrackedChanges changes, ILogge
         _failed?.Distrust(_unsaved);
     }
 
-    public void SaveFailed()
+    /// <param name="hasSeenWrite">False: the messages of the transaction more likely announce the changes of this save.</param>
+    public void SaveFailed(WatchedTransaction? transaction, bool hasSeenWrite)
     {
+        if (transaction is not null && !hasSeenWrite && changes.HasOthers())
+        {
+            foreach (var row in transaction.Unsaved.Where(changes.IsAdded)) row.Announces = Announced.Unknown;
+        }
+
         foreach (var row in _unsaved) row.Distrust(Doubt.FailedSave);
         if (_unsaved.Count > 0) Failed.SaveFailed(_lastStep);
     }
@@ -113,8 +119,8 @@ internal sealed class PublishedRows(DbContext db, TrackedChanges changes, ILogge
             if (!changes.IsAdded(last)) ForgetCleared();
             if (!AreOnlyChanges()) yield break;
             var aside = _unsaved.FindAll(static row => row.Doubt != Doubt.None);
-            // A strategy has repeated the work without publishing again.
-            if (aside.Count == _unsaved.Count && _failed is { IsRepeated: true }) aside = [];
+            // A message from before a strategy's work holds for each attempt.
+            if (aside.Count == _unsaved.Count && _failed is { IsRepeated: true }) aside.RemoveAll(static row => row.Strategy is null);
             if (aside.Count == _unsaved.Count) yield break;
             _unsaved.RemoveAll(aside.ToHashSet().Contains);
             if (_unsaved.Find(row => row.Transaction != transaction) is { } earlier) Warn(Log.EarlierMessageCommitted, earlier.Row);
@@ -149,8 +155,8 @@ internal sealed class PublishedRows(DbContext db, TrackedChanges changes, ILogge
             var followsSave = row.Announces == Announced.InterceptedSave || (row.Announces == Announced.EarlierSave && !isRollback);
             if (withdraws) Failed.Withdraw(row);
             else if (followsSave && (isRollback || !transaction.IsForeign)) row.Distrust(Doubt.UndoneSave);
-            else if (hasWritten) row.Distrust(Doubt.UndoneChanges);
-            else if (isRollback || row.Doubt == Doubt.None || row.Announces != Announced.Unknown) row.Distrust(Doubt.EndedTransaction);
+            else if (hasWritten || row.Announces != Announced.Unknown) row.Distrust(Doubt.UndoneChanges);
+            else if (isRollback || row.Doubt == Doubt.None) row.Distrust(Doubt.EndedTransaction);
         }
 
         if (transaction.LastSaveStep > step)
@@ -203,7 +209,7 @@ internal sealed class PublishedRows(DbContext db, TrackedChanges changes, ILogge
     {
         if (_failed?.Withdrawn is { } withdrawn) Warn(Log.MessageWithdrawn, withdrawn.Row);
         // A save or a strategy that only tries again stores the same changes and messages.
-        var newer = _failed?.FindNewer(saved);
+        var newer = saved.Find(row => row.Failures > saved[0].Failures);
         var harmless = _failed is { IsRepeated: true } && hasOtherChanges ? Doubt.EndedTransaction : Doubt.FailedSave;
         var outdated = saved.Find(row => row.Doubt > (newer is null ? harmless : Doubt.None) || MayBeUndone(row));
         if (outdated is null) return;
@@ -249,7 +255,7 @@ internal sealed class PublishedRows(DbContext db, TrackedChanges changes, ILogge
 
     private void ReportCleared(IEnumerable<PublishedRow> cleared)
     {
-        if (cleared.FirstOrDefault(IsOwed) is not { } row) return;
+        if (cleared.FirstOrDefault(one => IsOwed(one) || one is { Doubt: Doubt.None, Transaction.HasWritten: true }) is not { } row) return;
         if (row.Transaction is { IsCommitted: false, IsForeign: false } open) open.Dropped ??= row;
         else Warn(Log.MessageDropped, row.Row);
     }

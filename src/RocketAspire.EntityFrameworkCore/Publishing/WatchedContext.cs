@@ -27,10 +27,12 @@ internal sealed class WatchedContext(DbContext db)
     // During a save, the number of the application's own savepoints.
     private int? _savepointsBeforeSave;
 
-    // True while the interceptors and event handlers run that follow an accepted save of the application's entities.
-    private bool _isAfterSave;
+    // Positive while the interceptors and event handlers run that follow an accepted save of entities. Their own saves count too.
+    private int _endingSaves;
 
     public bool HasInterceptor { get; } = OutboxExtension.Of(db) is not null;
+
+    private bool IsAfterSave => _endingSaves > 0;
 
     public static WatchedContext? Find(DbContext? db) =>
         db is not null && All.TryGetValue(db, out var box) && box.Value?._lease == db.ContextId.Lease ? box.Value : null;
@@ -50,9 +52,9 @@ internal sealed class WatchedContext(DbContext db)
         if (!HasInterceptor) transaction?.HasWritten = true;
         if (_stale.ExistIn(transaction) && !GoesOnWithOtherData()) throw StaleEntities.Refusal(db, "this message");
         _step++;
-        return _rows.Add(target, row, transaction, _step, _isAfterSave);
+        return _rows.Add(target, row, transaction, _step, IsAfterSave);
 
-        bool GoesOnWithOtherData() => _rows.HasWithdrawnEvents && (_isAfterSave || transaction?.LastSaveStep > 0 || _changes.HasOthers());
+        bool GoesOnWithOtherData() => _rows.HasWithdrawnEvents && (IsAfterSave || transaction?.LastSaveStep > 0 || _changes.HasOthers());
     }
 
     /// <summary>Returns the current transaction. EF reports neither a disposal nor a commit outside of EF, so this finds them.</summary>
@@ -77,7 +79,6 @@ internal sealed class WatchedContext(DbContext db)
     public void Saving()
     {
         var transaction = Current();
-        _isAfterSave = false;
         _rows?.Saving();
         _savepointsBeforeSave = transaction?.Savepoints.Count;
     }
@@ -88,12 +89,12 @@ internal sealed class WatchedContext(DbContext db)
         var transaction = Current();
         _step++;
         var messages = _rows?.Saved(transaction, _step, entities) ?? 0;
-        if (entities == 0 || !_changes.AreAccepted()) return;
-        transaction?.HasWritten = true;
-        if (entities == messages) return;
-        _isAfterSave = true;
-        db.SavedChanges += OnSaveEnded;
-        if (transaction is not { IsForeign: false }) return;
+        var isAccepted = entities > 0 && _changes.AreAccepted();
+        var hasData = isAccepted && entities > messages;
+        if (hasData && !IsAfterSave) db.SavedChanges += OnSaveEnded;
+        if (hasData || IsAfterSave) _endingSaves++;
+        if (isAccepted) transaction?.HasWritten = true;
+        if (!hasData || transaction is not { IsForeign: false }) return;
         transaction.LastSaveStep = _step;
         _stale.Saved(transaction, _changes.AnyEntity());
     }
@@ -101,8 +102,11 @@ internal sealed class WatchedContext(DbContext db)
     /// <param name="isConflict">EF still undoes such a save, and then reports its end only by an event.</param>
     public void SaveFailed(bool isConflict)
     {
-        _rows?.SaveFailed();
-        if (isConflict) db.SaveChangesFailed += OnSaveEnded;
+        var hasSeenWrite = IsAfterSave || (HasInterceptor && _transaction?.HasWritten == true);
+        _rows?.SaveFailed(_transaction, hasSeenWrite);
+        _endingSaves = 0;
+        db.SavedChanges -= OnSaveEnded;
+        if (isConflict) db.SaveChangesFailed += OnConflictEnded;
         else EndSave();
     }
 
@@ -156,7 +160,7 @@ internal sealed class WatchedContext(DbContext db)
         ContextEvents.Listen();
         OutboxExtension.WatchEnd(db, this);
         // Nothing has reported the earlier saves of such a context.
-        if (!HasInterceptor) transaction?.LastSaveStep = _step;
+        if (!HasInterceptor && _changes.AnyEntity() is not null) transaction?.LastSaveStep = _step;
         return new(db, _changes, target?.Logger ?? RunningOutboxes.LoggerFor(db));
     }
 
@@ -169,8 +173,13 @@ internal sealed class WatchedContext(DbContext db)
 
     private void OnSaveEnded(object? sender, EventArgs end)
     {
-        db.SavedChanges -= OnSaveEnded;
-        db.SaveChangesFailed -= OnSaveEnded;
+        _endingSaves = Math.Max(0, _endingSaves - 1);
+        if (!IsAfterSave) db.SavedChanges -= OnSaveEnded;
+    }
+
+    private void OnConflictEnded(object? sender, EventArgs end)
+    {
+        db.SaveChangesFailed -= OnConflictEnded;
         EndSave();
     }
 
@@ -178,6 +187,6 @@ internal sealed class WatchedContext(DbContext db)
     private void EndSave()
     {
         while (_transaction?.Savepoints.Count > _savepointsBeforeSave) ReleasedSavepoint();
-        (_savepointsBeforeSave, _isAfterSave) = (null, false);
+        _savepointsBeforeSave = null;
     }
 }
