@@ -72,7 +72,7 @@ internal sealed class LiteTopicList
         {
             if (isWanted) _adding = name;
             // A subscription that fails may have reached some of the brokers, so it counts too.
-            NoteLeft(name);
+            if (isWanted || Names.Contains(name)) NoteLeft(name);
             await TellAsync(isWanted ? LiteAction.PartialAdd : LiteAction.PartialRemove, [name], cancellationToken).ConfigureAwait(false);
             ImmutableInterlocked.Update(ref _names, names => isWanted ? names.Add(name) : names.Remove(name));
         }

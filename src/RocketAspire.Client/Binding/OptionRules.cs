@@ -22,6 +22,10 @@ internal static class OptionRules
         (nameof(RocketMQReceiverOptions.LiteTopics), RocketMQReceiverOptions { LiteParent: null }) => "it needs a LiteParent",
         (nameof(RocketMQConsumerOptions.OffsetFile), RocketMQConsumerOptions { MessageModel: MessageModel.Clustering }) =>
             "it needs Broadcasting",
+        (nameof(RocketMQConsumerOptions.PrefetchSpan), RocketMQConsumerOptions { Orderly: true }) => "it has no effect with Orderly",
+        (nameof(RocketMQConsumerOptions.PrefetchSpan) or nameof(RocketMQConsumerOptions.RebalanceInterval)
+            or nameof(RocketMQConsumerOptions.PrefetchBytes) or nameof(RocketMQConsumerOptions.TotalPrefetchBytes),
+            RocketMQConsumerOptions { Pop: true }) => "it has no effect with Pop",
         (nameof(RocketMQEndpointOptions.InstanceName) or nameof(RocketMQEndpointOptions.ConnectTimeout)
             or nameof(RocketMQEndpointOptions.RouteInterval) or nameof(RocketMQEndpointOptions.HeartbeatInterval)
             or nameof(RocketMQEndpointOptions.SerializeType), RocketMQEndpointOptions { Client: not null }) =>

@@ -58,6 +58,7 @@ internal static class PlainValues
     private static string? WhyAbsurd(string name, object value, string text) => value switch
     {
         TimeSpan { Days: > 0 } when !text.Split(':')[0].Contains('.') => $".NET reads its first number as days; {TimeForm}",
+        TimeSpan { Ticks: > 0 } when text.Split(':').Length == 2 => $".NET reads its two numbers as hours and minutes; {TimeForm}",
         TimeSpan time => WhyAbsurd(name, time),
         < 0 or < 0L => "it is negative",
         < 1024 or < 1024L when name.EndsWith("Bytes", StringComparison.Ordinal) && name != "CompressFromBytes" =>

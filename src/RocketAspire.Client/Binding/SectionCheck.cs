@@ -37,6 +37,7 @@ internal sealed class SectionCheck(IConfiguration configuration, IReadOnlyList<S
 
         foreach (var name in _connections) CheckConnection(configuration.GetSection($"{ClientKeys.Section}:{name}"));
         var general = configuration.GetSection(ClientKeys.Section);
+        if (!string.IsNullOrWhiteSpace(general.Value)) report.Unknown(general.Path, "Client:ConnectionString");
         foreach (var key in KeysOf(general))
         {
             var isSection = key.GetChildren().Any();

@@ -24,9 +24,8 @@ public static class LagCause
                 "messages have become dead letters in the last ten minutes",
                 Advice: "see the exceptions in the log of the application");
         }
-        if (OfOrder(lag) is { } unordered) return unordered;
         return lag.Missing.Count == 0
-            ? found
+            ? OfOrder(lag) ?? found
             : new(LagState.Unclear, "the figures lack these brokers, which have no master that answers:", string.Join(", ", lag.Missing));
     }
 
