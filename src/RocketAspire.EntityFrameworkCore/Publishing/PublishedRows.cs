@@ -231,6 +231,7 @@ internal sealed class PublishedRows(DbContext db, TrackedChanges changes, ILogge
     /// <summary>Each later save would pass over these rows again, and a long transaction would keep their bodies in memory.</summary>
     private void ReleaseSaved()
     {
+        if (_saved.Count == 0) return;
         var accepted = _saved.Where(row => !changes.IsAdded(row)).ToHashSet();
         foreach (var row in accepted)
         {

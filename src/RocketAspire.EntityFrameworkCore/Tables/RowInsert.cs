@@ -21,7 +21,7 @@ internal sealed class RowInsert
         var (rows, names) = (db.Model.FindEntityType(row)!, new SqlNames(db, row));
         _columns = [.. rows.GetProperties().Where(static column => !column.IsShadowProperty()), .. AddedColumns.Of(rows)];
         _start = $"INSERT INTO {names.Table} ({NamesOf(_columns)}) VALUES ";
-        _unlessKnown = $" ON CONFLICT ({NamesOf(rows.FindPrimaryKey()!.Properties)}) DO NOTHING";
+        _unlessKnown = $"{SqlFor(1)} ON CONFLICT ({NamesOf(rows.FindPrimaryKey()!.Properties)}) DO NOTHING";
 
         string NamesOf(IEnumerable<IProperty> columns) => string.Join(", ", columns.Select(column => names.Column(column.Name)));
     }
@@ -41,7 +41,9 @@ internal sealed class RowInsert
             return;
         }
 
-        foreach (var part in rows.Chunk(RowsPerStatement)) await Of<T>(db).ExecuteAsync(db, part, "", token).ConfigureAwait(false);
+        var insert = Of<T>(db);
+        foreach (var part in rows.Chunk(RowsPerStatement))
+            await insert.ExecuteAsync(db, part, insert.SqlFor(part.Length), token).ConfigureAwait(false);
     }
 
     /// <summary>Only for PostgreSQL. False: the table has a row with this primary key.</summary>
@@ -68,23 +70,30 @@ internal sealed class RowInsert
     private static RowInsert Of<T>(DbContext db) => db.Model.FindEntityType(typeof(T))!
         .GetOrAddRuntimeAnnotationValue("RocketMQ:Insert", static db => new RowInsert(db!, typeof(T)), db);
 
-    private async Task<int> ExecuteAsync(DbContext db, RocketMQRow[] rows, string end, CancellationToken token)
+    private static object ParameterOf(DbContext db, RocketMQRow row, IProperty column, int index)
     {
-        var command = db.Database.GetDbConnection().CreateCommand();
-        await using var disposal = command.ConfigureAwait(false);
-        List<object> parameters = [];
+        var value = column.PropertyInfo is { } member ? member.GetValue(row) : AddedColumns.ValueOf(column);
+        var mapping = column.GetRelationalTypeMapping();
+        // EF maps these texts and numbers by itself, and would copy a parameter.
+        if (value is not null && column.PropertyInfo is not null && mapping.Converter is null) return value;
+        using var command = db.Database.GetDbConnection().CreateCommand();
+        return mapping.CreateParameter(command, $"column{index}", value, column.IsNullable);
+    }
+
+    private string SqlFor(int rows)
+    {
+        var places = Enumerable.Range(0, rows * _columns.Length).Select(static i => $"{{{i}}}").Chunk(_columns.Length);
+        return _start + string.Join(", ", places.Select(static row => $"({string.Join(", ", row)})"));
+    }
+
+    private Task<int> ExecuteAsync(DbContext db, RocketMQRow[] rows, string sql, CancellationToken token)
+    {
+        List<object> parameters = new(rows.Length * _columns.Length);
         foreach (var row in rows)
         {
-            foreach (var column in _columns)
-            {
-                var value = column.PropertyInfo is { } member ? member.GetValue(row) : AddedColumns.ValueOf(column);
-                var mapping = column.GetRelationalTypeMapping();
-                parameters.Add(mapping.CreateParameter(command, $"p{parameters.Count}", value, column.IsNullable));
-            }
+            foreach (var column in _columns) parameters.Add(ParameterOf(db, row, column, parameters.Count));
         }
 
-        var places = Enumerable.Range(0, parameters.Count).Select(static i => $"{{{i}}}").Chunk(_columns.Length);
-        var sql = _start + string.Join(", ", places.Select(static row => $"({string.Join(", ", row)})")) + end;
-        return await db.Database.ExecuteSqlRawAsync(sql, parameters, token).ConfigureAwait(false);
+        return db.Database.ExecuteSqlRawAsync(sql, parameters, token);
     }
 }
