@@ -66,6 +66,23 @@ public sealed class RepetitionTests : IAsyncLifetime
     }
 
     [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task A_message_that_follows_a_save_is_reported_when_the_change_tracker_drops_it(bool isAccepted)
+    {
+        await _shop.RequestAsync<ShopDb>(async db =>
+        {
+            db.Add(new Order(1));
+            await db.SaveChangesAsync(isAccepted, Ct);
+            db.Publish(new OrderPlaced(1));
+            if (isAccepted) db.ChangeTracker.Clear();
+            else db.ChangeTracker.AcceptAllChanges();
+        });
+
+        Assert.True(_site.Logs.Contains("commits without message"));
+    }
+
+    [Theory]
     [InlineData("statement after the message")]
     [InlineData("deletion before the message")]
     public async Task A_message_survives_a_rollback_to_a_later_savepoint(string write)

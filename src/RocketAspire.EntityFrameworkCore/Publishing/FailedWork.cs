@@ -90,7 +90,8 @@ internal sealed class FailedWork(TrackedChanges changes, IEnumerable<PublishedRo
         foreach (var row in rows.Where(row => (hasLostChange && row.Doubt != Doubt.None) || IsBeforeUndone(row)))
             row.Distrust(Doubt.UndoneChanges);
 
-        bool IsBeforeUndone(PublishedRow row) => row is { Transaction: null, Announces: Announced.Unknown } && row.Step < _undoneStep;
+        bool IsBeforeUndone(PublishedRow row) => row is { Transaction: null, Announces: not Announced.InterceptedSave }
+            && row.Step < _undoneStep;
     }
 
     private bool HasFailed(PublishedRow row) => row.Step <= _failedStep || row.Doubt != Doubt.None;

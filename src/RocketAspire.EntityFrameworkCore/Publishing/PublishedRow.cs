@@ -12,7 +12,7 @@ internal enum Announced
     /// <summary>A statement of its transaction, because the context had no changes.</summary>
     Statement,
 
-    /// <summary>An earlier save of its transaction, because the context had no changes.</summary>
+    /// <summary>An earlier save, because the context had no changes.</summary>
     EarlierSave,
 
     /// <summary>The save whose interceptor has published it.</summary>

@@ -32,11 +32,8 @@ internal sealed class PublishedRows(DbContext db, TrackedChanges changes, ILogge
 
     /// <summary>Adds a message to the context, unless it repeats one of a failed attempt.</summary>
     /// <returns>The id of the message that the context will save.</returns>
-    public string Add(OutboxTarget? target, OutboxRow row, WatchedTransaction? transaction, long step, bool isAfterSave)
+    public string Add(OutboxTarget? target, OutboxRow row, WatchedTransaction? transaction, long step, Announced announces)
     {
-        var announces = isAfterSave ? Announced.InterceptedSave : Announced.Unknown;
-        if (!isAfterSave && transaction is not null && !FollowsMessageOf(transaction) && !changes.HasOthers())
-            announces = transaction.LastSaveStep > 0 ? Announced.EarlierSave : Announced.Statement;
         var published = _failed?.TakeRowFor(row);
         if (published is null)
         {
@@ -102,6 +99,8 @@ internal sealed class PublishedRows(DbContext db, TrackedChanges changes, ILogge
         if (entities == rows.Count) rows.ForEach(static row => row.Announces = Announced.Statement);
         return saved.Count;
     }
+
+    public bool FollowsMessageOf(WatchedTransaction transaction) => transaction.Unsaved.TryPeek(out var last) && changes.IsAdded(last);
 
     public bool MustSaveBeforeSavepoint(WatchedTransaction transaction)
     {
@@ -263,6 +262,4 @@ internal sealed class PublishedRows(DbContext db, TrackedChanges changes, ILogge
 
     /// <summary>Whether the data of a message may be stored without it.</summary>
     private bool IsOwed(PublishedRow row) => row.Announces != Announced.Unknown || (row.Step <= _leftStep && row.Doubt != Doubt.Withdrawn);
-
-    private bool FollowsMessageOf(WatchedTransaction transaction) => transaction.Unsaved.TryPeek(out var last) && changes.IsAdded(last);
 }

@@ -16,7 +16,8 @@ internal sealed class StaleEntities(DbContext db)
 
     public static InvalidOperationException Refusal(DbContext db, string message) => new(
         $"{db.GetType().Name} still tracks changes that it saved in a transaction that wasn't committed, so it could store {message} "
-        + "without them: call ChangeTracker.Clear() at the start of each attempt, and load the entities again");
+        + "without them: call ChangeTracker.Clear() after a rollback, also to a savepoint, or at the start of each attempt, and load the "
+        + "entities again");
 
     public bool ExistIn(WatchedTransaction? current)
     {

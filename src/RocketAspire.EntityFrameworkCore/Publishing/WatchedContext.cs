@@ -20,6 +20,7 @@ internal sealed class WatchedContext(DbContext db)
     private WatchedTransaction? _transaction;
     private PublishedRows? _rows;
     private long _step = 1;
+    private (long Step, bool IsAccepted) _lastSave;
 
     // A transaction is still the current one for the interceptors of its commit or rollback.
     private object? _endedId;
@@ -51,8 +52,9 @@ internal sealed class WatchedContext(DbContext db)
         // Nothing reports the statements of such a context.
         if (!HasInterceptor) transaction?.HasWritten = true;
         if (_stale.ExistIn(transaction) && !GoesOnWithOtherData()) throw StaleEntities.Refusal(db, "this message");
+        var announces = IsAfterSave ? Announced.InterceptedSave : Guess(transaction);
         _step++;
-        return _rows.Add(target, row, transaction, _step, IsAfterSave);
+        return _rows.Add(target, row, transaction, _step, announces);
 
         bool GoesOnWithOtherData() => _rows.HasWithdrawnEvents && (IsAfterSave || transaction?.LastSaveStep > 0 || _changes.HasOthers());
     }
@@ -90,6 +92,7 @@ internal sealed class WatchedContext(DbContext db)
         _step++;
         var messages = _rows?.Saved(transaction, _step, entities) ?? 0;
         var isAccepted = entities > 0 && _changes.AreAccepted();
+        if (entities > messages) _lastSave = (_step, isAccepted);
         var hasData = isAccepted && entities > messages;
         if (hasData && !IsAfterSave) db.SavedChanges += OnSaveEnded;
         if (hasData || IsAfterSave) _endingSaves++;
@@ -153,6 +156,15 @@ internal sealed class WatchedContext(DbContext db)
     {
         All.GetOrCreateValue(db).Value = null;
         _rows?.End(_transaction);
+    }
+
+    /// <summary>It asks the change tracker only for the first message after a save, because that looks at each entity.</summary>
+    private Announced Guess(WatchedTransaction? transaction)
+    {
+        if (transaction is null)
+            return _lastSave.Step == _step && !(_lastSave.IsAccepted && _changes.HasOthers()) ? Announced.EarlierSave : Announced.Unknown;
+        if (_rows!.FollowsMessageOf(transaction) || _changes.HasOthers()) return Announced.Unknown;
+        return transaction.LastSaveStep > 0 ? Announced.EarlierSave : Announced.Statement;
     }
 
     private PublishedRows BeginPublishing(OutboxTarget? target, WatchedTransaction? transaction)
