@@ -10,7 +10,7 @@ internal sealed class ForgottenInbox(ILogger logger)
 
     private static Func<IServiceProvider, string?>? _findUnsaved;
     private int _calls;
-    private bool _isReported;
+    private int _findings;
 
     /// <summary>Called by the package for EF Core, which a service without outbox and inbox uses only in its model.</summary>
     /// <param name="findUnsaved">Returns the name of a context of the scope that has unsaved changes; null: none.</param>
@@ -21,7 +21,7 @@ internal sealed class ForgottenInbox(ILogger logger)
         if (Volatile.Read(ref _findUnsaved) is not { } findUnsaved || Volatile.Read(ref _calls) >= CheckedCalls) return;
         Interlocked.Increment(ref _calls);
         if (findUnsaved(call.Services) is not { } context) return;
-        var wasReported = Interlocked.Exchange(ref _isReported, true);
-        if (!wasReported) Log.ChangesNotSaved(logger, call.Group, handler.Name, call.Messages[0].MessageId, context);
+        var isFirst = Interlocked.Increment(ref _findings) == 1;
+        if (isFirst) Log.ChangesNotSaved(logger, call.Group, handler.Name, call.Messages[0].MessageId, context);
     }
 }
