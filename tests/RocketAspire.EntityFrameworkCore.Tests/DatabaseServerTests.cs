@@ -32,6 +32,32 @@ public abstract class DatabaseServerTests : DatabaseTests
     }
 
     [Fact]
+    public async Task A_counter_in_an_inner_transaction_scope_leaves_the_message_of_the_outer_one()
+    {
+        await using var site = await StartAsync();
+        var shop = await site.StartAsync();
+        await shop.RequestAsync<ShopDb>(static db => db.Database.CreateExecutionStrategy().ExecuteAsync(async () =>
+        {
+            using var outer = new TransactionScope(TransactionScopeAsyncFlowOption.Enabled);
+            db.Add(new Order(1));
+            await db.SaveChangesAsync(Ct);
+            db.Publish(new OrderPlaced(1));
+            using (var inner = new TransactionScope(TransactionScopeOption.RequiresNew, TransactionScopeAsyncFlowOption.Enabled))
+            {
+                await db.Parcels.ExecuteDeleteAsync(Ct);
+                inner.Complete();
+            }
+
+            await db.SaveChangesAsync(Ct);
+            outer.Complete();
+        }));
+
+        await shop.WaitForAsync(0);
+        Assert.Equal([1], await site.IdsAsync());
+        Assert.False(site.Logs.Contains("may announce a change"));
+    }
+
+    [Fact]
     public async Task A_running_handler_does_not_block_the_removal_of_other_keys()
     {
         await using var site = await StartAsync();

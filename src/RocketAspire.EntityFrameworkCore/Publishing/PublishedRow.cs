@@ -46,7 +46,7 @@ internal sealed class PublishedRow(OutboxTarget? target, OutboxRow row)
 {
     public OutboxTarget? Target => target;
 
-    public OutboxRow Row => row;
+    public OutboxRow Row { get; private set; } = row;
 
     /// <summary>The context's step at its last Publish.</summary>
     public long Step { get; set; }
@@ -63,6 +63,9 @@ internal sealed class PublishedRow(OutboxTarget? target, OutboxRow row)
 
     /// <summary>The number of failures between the last successful save and its first Publish.</summary>
     public required int Failures { get; init; }
+
+    /// <summary>Keeps what a warning names. The application may still hold the entity, so this doesn't change it.</summary>
+    public void ForgetContent() => Row = new() { Connection = "", MessageId = Row.MessageId, Topic = Row.Topic, Headers = "", Body = [] };
 
     public void Distrust(Doubt doubt) => Doubt = doubt > Doubt ? doubt : Doubt;
 }

@@ -83,7 +83,7 @@ internal sealed class PublishedRows(DbContext db, TrackedChanges changes, ILogge
         var rows = saved.ConvertAll(static one => one.Message);
         _unsaved.RemoveAll(rows.ToHashSet().Contains);
         _saved.AddRange(rows);
-        WarnOfDoubts(rows, entities > rows.Count);
+        WarnOfDoubts(rows, transaction, entities > rows.Count);
         _failed = null;
         if (transaction is null)
         {
@@ -204,7 +204,7 @@ internal sealed class PublishedRows(DbContext db, TrackedChanges changes, ILogge
         return kept;
     }
 
-    private void WarnOfDoubts(List<PublishedRow> saved, bool hasOtherChanges)
+    private void WarnOfDoubts(List<PublishedRow> saved, WatchedTransaction? transaction, bool hasOtherChanges)
     {
         if (_failed?.Withdrawn is { } withdrawn) Warn(Log.MessageWithdrawn, withdrawn.Row);
         // A save or a strategy that only tries again stores the same changes and messages.
@@ -214,8 +214,9 @@ internal sealed class PublishedRows(DbContext db, TrackedChanges changes, ILogge
         if (outdated is null) return;
         Warn(newer?.Row.Topic == outdated.Row.Topic ? Log.MessageMayRepeat : Log.OutdatedMessageSaved, outdated.Row);
 
-        static bool MayBeUndone(PublishedRow row) =>
-            row.Transaction?.MaybeUndone is var (after, until) && after < row.Step && row.Step < until;
+        // A rollback may have gone to an earlier savepoint, and an outer scope may still fail.
+        bool MayBeUndone(PublishedRow row) => row.Transaction is { MaybeUndone: var (after, until) } own
+            && ((after < row.Step && row.Step < until) || (own.IsOpenScope && own != transaction));
     }
 
     /// <summary>Whether a save would store unsaved messages and nothing else.</summary>
@@ -235,7 +236,7 @@ internal sealed class PublishedRows(DbContext db, TrackedChanges changes, ILogge
         foreach (var row in accepted)
         {
             changes.Detach(row);
-            if (row.Target is not { UsesTables: false }) row.Row.Body = [];
+            if (row.Target is not { UsesTables: false }) row.ForgetContent();
         }
 
         _saved.RemoveAll(accepted.Contains);

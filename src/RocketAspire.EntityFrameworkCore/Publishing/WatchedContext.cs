@@ -17,6 +17,9 @@ internal sealed class WatchedContext(DbContext db)
     private readonly int _lease = db.ContextId.Lease;
     private readonly TrackedChanges _changes = new(db);
     private readonly StaleEntities _stale = new(db);
+
+    // The transactions that the context has left. That of a TransactionScope stays open while an inner scope runs.
+    private readonly List<WatchedTransaction> _left = [];
     private WatchedTransaction? _transaction;
     private PublishedRows? _rows;
     private long _step = 1;
@@ -65,17 +68,15 @@ internal sealed class WatchedContext(DbContext db)
     public WatchedTransaction? Enter(object? id)
     {
         if (Equals(id, _endedId)) id = null;
-        if (Equals(id, _transaction?.Id)) return _transaction;
-        if (_transaction is { IsCommitted: false } ended) _rows?.Undo(ended, ended.FirstStep, isRollback: false);
-        _step++;
-        _savepointsBeforeSave = null;
-        var begun = _transaction = id is null ? null : new(id, _step);
-        if (id is not Transaction ambient) return begun;
-        ambient.TransactionCompleted += (_, end) =>
+        if (Equals(id, _transaction?.Id) && _left.Count == 0) return _transaction;
+        if (!Equals(id, _transaction?.Id)) SwitchTo(id);
+        foreach (var ended in _left.FindAll(static one => !one.IsOpenScope))
         {
-            if (end.Transaction?.TransactionInformation.Status == TransactionStatus.Committed) Commit(begun!);
-        };
-        return begun;
+            _left.Remove(ended);
+            if (!ended.IsCommitted) _rows?.Undo(ended, ended.FirstStep, isRollback: false);
+        }
+
+        return _transaction;
     }
 
     public void Saving()
@@ -156,6 +157,26 @@ internal sealed class WatchedContext(DbContext db)
     {
         All.GetOrCreateValue(db).Value = null;
         _rows?.End(_transaction);
+    }
+
+    private void SwitchTo(object? id)
+    {
+        if (_transaction is not null) _left.Add(_transaction);
+        _step++;
+        _savepointsBeforeSave = null;
+        _transaction = id is null ? null : _left.Find(one => one.Id.Equals(id)) ?? Begin(id);
+        if (_transaction is not null) _left.Remove(_transaction);
+    }
+
+    private WatchedTransaction Begin(object id)
+    {
+        var begun = new WatchedTransaction(id, _step) { IsOpenScope = id is Transaction };
+        (id as Transaction)?.TransactionCompleted += (_, end) =>
+        {
+            if (end.Transaction?.TransactionInformation.Status == TransactionStatus.Committed) Commit(begun);
+            begun.IsOpenScope = false;
+        };
+        return begun;
     }
 
     /// <summary>It asks the change tracker only for the first message after a save, because that looks at each entity.</summary>

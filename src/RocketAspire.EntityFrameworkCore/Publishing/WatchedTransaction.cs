@@ -16,6 +16,8 @@ internal sealed class WatchedTransaction(object id, long firstStep)
     /// <summary>The application may commit it outside of EF, so its result is unknown.</summary>
     public bool IsForeign { get; set; }
 
+    public bool IsOpenScope { get; set; }
+
     public bool IsCommitted { get; private set; }
 
     /// <summary>Whether it has a change that the context won't repeat by itself: a statement, or an accepted save.</summary>
