@@ -52,13 +52,17 @@ public sealed partial class DashboardFailoverTests
         await page.GetByText("rocketmq.cluster.leader").First.WaitForAsync();
         await page.GetByText("rocketmq.cluster.replica.lag").First.WaitForAsync();
         // A busy machine may cause further elections.
-        await Eventually.TrueAsync("the count of the terminal's elections", async () =>
+        var mismatch = await Record.ExceptionAsync(() => Eventually.TrueAsync("the count of the terminal's elections", async () =>
         {
+            // Aspire 13.6 sometimes disposes this table while Blazor sets it up, which ends the page before it shows a value.
+            var hasCrashed = await page.GetByText("An unhandled error has occurred").IsVisibleAsync();
+            if (hasCrashed && host.Output.Contains("VirtualizeJsInterop", StringComparison.Ordinal)) await page.ReloadAsync();
             var elections = TimelineLine().Matches(host.Output).Count(static line => line.Groups[1].Value == "leads") - 1;
             // The first row has the newest time and value.
             var cells = await page.Locator("#metric-table-container td").AllInnerTextsAsync();
             return cells is [_, var newest, ..] && newest.Trim() == $"{elections}";
-        });
+        }));
+        Assert.True(mismatch is null, $"{mismatch?.Message}\n{page.Url}\n{await page.InnerTextAsync("body")}\n{host.Output}");
         await BrowserSession.ScreenshotAsync(page, "aspire-metrics");
 
         // With one group, no dialog comes between the menu and the table.
