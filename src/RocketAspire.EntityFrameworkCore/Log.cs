@@ -70,7 +70,8 @@ internal static partial class Log
     public static partial void ForeignTransactionInMemory(ILogger logger, OutboxTarget outbox);
 
     [LoggerMessage(18, LogLevel.Warning, "{Context} commits without message {MessageId} for {Topic}, which ChangeTracker.Clear(), "
-        + "AcceptAllChanges() or a savepoint has withdrawn, although it may announce changes that stay. Call SaveChanges right after Publish")]
+        + "AcceptAllChanges() or a savepoint has withdrawn, although it may announce changes that stay. "
+        + "Call SaveChanges right after Publish")]
     public static partial void MessageDropped(ILogger logger, string context, string messageId, string topic);
 
     [LoggerMessage(19, LogLevel.Warning, "The handlers and requests of {Context} share one SQLite connection, so they fail when their "

@@ -4,7 +4,7 @@ namespace RocketAspire.Client.Consuming;
 
 /// <summary>
 /// Warns once when a member doesn't consume in order although its group is declared as ordered. The opposite gets no warning, because a
-/// broker also calls each group unordered that nobody has declared.
+/// broker also reports each automatically created group as unordered.
 /// </summary>
 internal sealed class DeclaredOrderCheck(GroupSession session, ILogger logger)
 {
