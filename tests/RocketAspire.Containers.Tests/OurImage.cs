@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using RocketAspire.Clusters.Programs;
 using RocketAspire.Hosting;
 using RocketAspire.Hosting.Engines.Containers;
 using RocketAspire.TestSupport;
@@ -17,7 +18,7 @@ internal static class OurImage
     private static readonly Lazy<(ContainerProgram? Program, string? WhyNot)> Built = new(Build);
 
     /// <summary>Has the engine do something.</summary>
-    public static Task<ContainerAnswer> RunAsync(params string[] arguments) =>
+    public static Task<ProgramAnswer> RunAsync(params string[] arguments) =>
         Built.Value.Program!.RunAsync(arguments, TestContext.Current.CancellationToken);
 
     /// <summary>Skips the test where no engine answers or the machine has nothing to build from.</summary>

@@ -1,4 +1,5 @@
 using System.Text.Json;
+using RocketAspire.Clusters.Programs;
 using RocketAspire.Clusters.Publishing;
 
 namespace RocketAspire.Hosting.Deploying;
@@ -18,12 +19,12 @@ internal sealed record ComposeState(IReadOnlyList<ComposeContainer> Containers, 
 
     public bool IsEmpty => Containers.Count == 0 && Volumes.Count == 0;
 
-    public static async Task<ComposeState> ReadAsync(TargetProgram engine, string project)
+    public static async Task<ComposeState> ReadAsync(OuterProgram engine, string project)
     {
         string[] ofProject = ["--quiet", "--filter", $"label={Label}project={project}"];
-        var ids = TargetProgram.Lines(await engine.RunAsync(["ps", "--all", .. ofProject]).ConfigureAwait(false));
-        var volumes = TargetProgram.Lines(await engine.RunAsync(["volume", "ls", .. ofProject]).ConfigureAwait(false));
-        var details = ids.Length == 0 ? "" : await engine.RunAsync(["container", "inspect", .. ids]).ConfigureAwait(false);
+        var ids = ProgramAnswer.Lines(await engine.DemandAsync(["ps", "--all", .. ofProject]).ConfigureAwait(false));
+        var volumes = ProgramAnswer.Lines(await engine.DemandAsync(["volume", "ls", .. ofProject]).ConfigureAwait(false));
+        var details = ids.Length == 0 ? "" : await engine.DemandAsync(["container", "inspect", .. ids]).ConfigureAwait(false);
         using var json = JsonDocument.Parse(string.IsNullOrWhiteSpace(details) ? "[]" : details);
         var prefix = project + "_";
         return new(

@@ -1,6 +1,7 @@
 using Aspire.Hosting.Pipelines;
 using Aspire.Hosting.Publishing;
 using Microsoft.Extensions.DependencyInjection;
+using RocketAspire.Clusters.Programs;
 using RocketAspire.Clusters.Publishing;
 using RocketAspire.Clusters.Publishing.Compose;
 
@@ -16,7 +17,7 @@ namespace RocketAspire.Hosting.Deploying;
 /// <param name="needsNetwork">Whether the services find the nodes by their names on the project's network.</param>
 internal sealed class ComposeTarget(DeployedCluster cluster, bool needsNetwork) : DeployTarget(cluster)
 {
-    private TargetProgram _engine = null!;
+    private OuterProgram _engine = null!;
     private ComposeState _state = null!;
     private string? _owner;
 
@@ -27,7 +28,7 @@ internal sealed class ComposeTarget(DeployedCluster cluster, bool needsNetwork) 
 
     private string OwnProject => $"give this one its own with RocketMQ:{Cluster.Name}:ComposeProject, and other ports with PortOffset";
 
-    private TargetProgram Compose =>
+    private OuterProgram Compose =>
         _engine.With("compose", "-p", Cluster.Project).With(ComposeProject.FileOptions(Cluster.Folder));
 
     public override async Task DeployAsync(PipelineStepContext context)
@@ -79,7 +80,7 @@ internal sealed class ComposeTarget(DeployedCluster cluster, bool needsNetwork) 
         _state = await ComposeState.ReadAsync(_engine, Cluster.Project).ConfigureAwait(false);
         var label = await _engine.AskAsync("volume", "inspect", "--format", $"{{{{index .Labels \"{OwnerKey}\"}}}}", OwnerVolume)
             .ConfigureAwait(false);
-        _owner = label.IsGood ? TargetProgram.Lines(label.Output).FirstOrDefault() : null;
+        _owner = label.IsGood ? ProgramAnswer.Lines(label.Output).FirstOrDefault() : null;
         if (_state.IsEmpty) return;
 
         if (_owner is not null && !Cluster.Application.Owns(_owner))
@@ -103,7 +104,7 @@ internal sealed class ComposeTarget(DeployedCluster cluster, bool needsNetwork) 
         DemandKnownNodes(Place, stores.Select(static name => (name, (string?)null)), static node => node.Name);
     }
 
-    private static async Task<TargetProgram> FindEngineAsync(PipelineStepContext context)
+    private static async Task<OuterProgram> FindEngineAsync(PipelineStepContext context)
     {
         var resolver = context.Services.GetRequiredService<IContainerRuntimeResolver>();
         var runtime = await resolver.ResolveAsync(context.CancellationToken).ConfigureAwait(false);
@@ -133,8 +134,8 @@ internal sealed class ComposeTarget(DeployedCluster cluster, bool needsNetwork) 
     private async Task MarkAsync(string application)
     {
         if (_owner == application) return;
-        if (_owner is not null) await _engine.RunAsync("volume", "rm", OwnerVolume).ConfigureAwait(false);
-        await _engine.RunAsync("volume", "create", "--label", $"{OwnerKey}={application}", OwnerVolume).ConfigureAwait(false);
+        if (_owner is not null) await _engine.DemandAsync("volume", "rm", OwnerVolume).ConfigureAwait(false);
+        await _engine.DemandAsync("volume", "create", "--label", $"{OwnerKey}={application}", OwnerVolume).ConfigureAwait(false);
     }
 
     private async Task StartAsync(PipelineStepContext context, bool isRunning)
@@ -143,21 +144,21 @@ internal sealed class ComposeTarget(DeployedCluster cluster, bool needsNetwork) 
         await ShowAsync(context, $"{(isRunning ? "Checking" : "Starting")} the nodes of {Cluster.Name}", async () =>
         {
             // Its former container wouldn't know new volumes and secrets.
-            await Compose.RunAsync("rm", "--force", ComposePublisher.Prepare).ConfigureAwait(false);
-            await Compose.RunAsync([.. up, .. keep, .. Cluster.Record.Active.Select(static node => node.Name)]).ConfigureAwait(false);
+            await Compose.DemandAsync("rm", "--force", ComposePublisher.Prepare).ConfigureAwait(false);
+            await Compose.DemandAsync([.. up, .. keep, .. Cluster.Record.Active.Select(static node => node.Name)]).ConfigureAwait(false);
         }).ConfigureAwait(false);
 
         if (File.Exists(Path.Combine(Cluster.Folder, SetupScript.Name)))
         {
             await ShowAsync(context, $"Setting up the topics, groups and accounts of {Cluster.Name}", report =>
-                (Compose with { OnLine = report }).RunAsync("run", "--rm", "--no-deps", "-T", ComposePublisher.Setup))
+                (Compose with { OnLine = report }).DemandAsync("run", "--rm", "--no-deps", "-T", ComposePublisher.Setup))
                 .ConfigureAwait(false);
         }
 
         if (Cluster.Record.Proxies.Count > 0)
         {
             await ShowAsync(context, $"Starting the proxy of {Cluster.Name}", () =>
-                Compose.RunAsync([.. up, .. keep, "--no-deps", ComposePublisher.ProxyName])).ConfigureAwait(false);
+                Compose.DemandAsync([.. up, .. keep, "--no-deps", ComposePublisher.ProxyName])).ConfigureAwait(false);
             var proxy = _state.Containers.FirstOrDefault(static one => one.Service == ComposePublisher.ProxyName);
             if (isRunning && proxy is not null && proxy.Revision != Cluster.Record.ProxyRevision)
                 await WarnAsync(context, $"the proxy of {Cluster.Name} needs rocketmq restart for its new settings").ConfigureAwait(false);

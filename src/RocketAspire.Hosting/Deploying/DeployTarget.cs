@@ -1,6 +1,7 @@
 using Aspire.Hosting.Pipelines;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
+using RocketAspire.Clusters.Programs;
 using RocketAspire.Clusters.Publishing;
 using RocketAspire.Clusters.Publishing.Records;
 
@@ -34,6 +35,9 @@ internal abstract class DeployTarget(DeployedCluster cluster)
     /// <summary>The key of the label or annotation that names the application whose cluster this is.</summary>
     protected const string OwnerKey = "rocketaspire.application";
 
+    /// <summary>A first start pulls images, and the set-up starts a JVM for each change.</summary>
+    protected static readonly TimeSpan WorkLimit = TimeSpan.FromMinutes(30);
+
     private Task? _check;
 
     public string Folder => cluster.Folder;
@@ -62,8 +66,8 @@ internal abstract class DeployTarget(DeployedCluster cluster)
 
     protected abstract Task LookAsync(PipelineStepContext context);
 
-    protected static TargetProgram ProgramOf(PipelineStepContext context, params string[] words) =>
-        new(context.Services.GetService<CommandRunner>() ?? TargetProgram.RunProcessAsync, words, context.CancellationToken);
+    protected static OuterProgram ProgramOf(PipelineStepContext context, params string[] words) =>
+        new(words, WorkLimit) { Runner = context.Services.GetService<CommandRunner>(), Token = context.CancellationToken };
 
     /// <summary>Shows the work as a task of the step.</summary>
     protected static Task ShowAsync(PipelineStepContext context, string title, Func<Task> work) => ShowAsync(context, title, _ => work());

@@ -4,6 +4,7 @@ using System.Text;
 using System.Text.RegularExpressions;
 using Aspire.Hosting.ApplicationModel;
 using Aspire.Hosting.Pipelines;
+using RocketAspire.Clusters.Programs;
 using RocketAspire.Clusters.Publishing;
 using RocketAspire.Clusters.Publishing.Kubernetes;
 
@@ -19,14 +20,14 @@ internal sealed partial class KubernetesTarget(DeployedCluster cluster, IReadOnl
     /// <summary>Between two waits, the step looks whether the Job has failed.</summary>
     private const string OneWait = "--timeout=15s";
 
-    private static readonly string WholeWait = $"--timeout={TargetProgram.Limit.TotalMinutes - 1}m";
+    private static readonly string WholeWait = $"--timeout={WorkLimit.TotalMinutes - 1}m";
 
-    private TargetProgram _kubectl = null!;
+    private OuterProgram _kubectl = null!;
     private string? _whyLeftAlone;
 
     public override string Place => "the namespace " + Cluster.Project;
 
-    private TargetProgram InNamespace => _kubectl.With("-n", Cluster.Project);
+    private OuterProgram InNamespace => _kubectl.With("-n", Cluster.Project);
 
     public override async Task DeployAsync(PipelineStepContext context)
     {
@@ -39,11 +40,11 @@ internal sealed partial class KubernetesTarget(DeployedCluster cluster, IReadOnl
         await ShowAsync(context, $"Applying {Cluster.Name} to {Place}", async () =>
         {
             await CreateNamespaceAsync(Cluster.Project).ConfigureAwait(false);
-            await _kubectl.RunAsync("annotate", "--overwrite", "namespace", Cluster.Project, $"{OwnerKey}={Cluster.Application.Mark}")
+            await _kubectl.DemandAsync("annotate", "--overwrite", "namespace", Cluster.Project, $"{OwnerKey}={Cluster.Application.Mark}")
                 .ConfigureAwait(false);
             // Kubernetes doesn't run a Job again while it keeps a finished one of that name.
-            if (JobName() is { } job) await InNamespace.RunAsync("delete", job, "--ignore-not-found").ConfigureAwait(false);
-            await InNamespace.RunAsync("apply", "-k", Cluster.Folder).ConfigureAwait(false);
+            if (JobName() is { } job) await InNamespace.DemandAsync("delete", job, "--ignore-not-found").ConfigureAwait(false);
+            await InNamespace.DemandAsync("apply", "-k", Cluster.Folder).ConfigureAwait(false);
         }).ConfigureAwait(false);
         await DemandCurrentAsync().ConfigureAwait(false);
         await ShowAsync(context, $"Waiting for the nodes and the set-up of {Cluster.Name}", AwaitAsync).ConfigureAwait(false);
@@ -52,7 +53,7 @@ internal sealed partial class KubernetesTarget(DeployedCluster cluster, IReadOnl
         {
             var name = await HelmEnvironment.NamespaceOfAsync(environment, context.CancellationToken).ConfigureAwait(false);
             await CreateNamespaceAsync(name).ConfigureAwait(false);
-            await _kubectl.RunAsync("label", "--overwrite", "namespace", name, NetworkRules.LabelOf(Cluster.Project) + "=true")
+            await _kubectl.DemandAsync("label", "--overwrite", "namespace", name, NetworkRules.LabelOf(Cluster.Project) + "=true")
                 .ConfigureAwait(false);
         }
     }
@@ -66,14 +67,14 @@ internal sealed partial class KubernetesTarget(DeployedCluster cluster, IReadOnl
         if (!found.IsGood)
         {
             // A pipeline that deploys only the services may have Helm alone, or no rights in this namespace.
-            var isBarred = found.Error.Contains("Forbidden", StringComparison.Ordinal) || found.Reason == TargetProgram.Missing("kubectl");
+            var isBarred = found.Error.Contains("Forbidden", StringComparison.Ordinal) || found.IsMissing;
             _whyLeftAlone = isBarred && Cluster.Former.Record is not null ? $"kubectl can't read {Place}: {found.Reason}"
                 : throw new RocketMQSettingException(
                     $"kubectl can't read {Place}: {found.Reason}; to deploy only the services, call WithoutDeployment on {Cluster.Name}");
             return;
         }
 
-        if (TargetProgram.Lines(found.Output).Length == 0) return;
+        if (ProgramAnswer.Lines(found.Output).Length == 0) return;
         var path = "{.metadata.annotations." + OwnerKey.Replace(".", @"\.", StringComparison.Ordinal) + "}";
         var annotation = await _kubectl.AskAsync("get", "namespace", Cluster.Project, "-o", "jsonpath=" + path).ConfigureAwait(false);
         var owner = annotation.IsGood ? annotation.Output.Trim() : "";
@@ -100,7 +101,7 @@ internal sealed partial class KubernetesTarget(DeployedCluster cluster, IReadOnl
     {
         const string Revision = $".spec.containers[0].env[?(@.name=='{Publication.RevisionVariable}')].value";
         const string OfSets = "app.kubernetes.io/name=rocketmq,statefulset.kubernetes.io/pod-name";
-        var pods = await InNamespace.RunAsync(
+        var pods = await InNamespace.DemandAsync(
             "get", "pods", "-l", OfSets, "-o", $"jsonpath={{range .items[*]}}{{.metadata.name}}={{{Revision}}} {{end}}")
             .ConfigureAwait(false);
         return
@@ -112,7 +113,7 @@ internal sealed partial class KubernetesTarget(DeployedCluster cluster, IReadOnl
 
     private async Task CreateNamespaceAsync(string name)
     {
-        var found = await _kubectl.RunAsync("get", "namespace", name, "--ignore-not-found", "-o", "name").ConfigureAwait(false);
+        var found = await _kubectl.DemandAsync("get", "namespace", name, "--ignore-not-found", "-o", "name").ConfigureAwait(false);
         if (found.Trim().Length > 0) return;
         var created = await _kubectl.AskAsync("create", "namespace", name).ConfigureAwait(false);
         // The step of another cluster may have been faster.
@@ -149,13 +150,13 @@ internal sealed partial class KubernetesTarget(DeployedCluster cluster, IReadOnl
         {
             foreach (var set in Cluster.Record.Active.GroupBy(static node => node.Group ?? KubernetesPlacement.NameServers))
             {
-                await InNamespace.RunAsync("wait", WholeWait, $"--for=jsonpath={{.status.readyReplicas}}={set.Count()}",
+                await InNamespace.DemandAsync("wait", WholeWait, $"--for=jsonpath={{.status.readyReplicas}}={set.Count()}",
                     "statefulset/" + set.Key).ConfigureAwait(false);
             }
         }
 
         if (Cluster.Record.Proxies.Count > 0)
-            await InNamespace.RunAsync("rollout", "status", WholeWait, "deployment/" + KubernetesPublisher.Proxy).ConfigureAwait(false);
+            await InNamespace.DemandAsync("rollout", "status", WholeWait, "deployment/" + KubernetesPublisher.Proxy).ConfigureAwait(false);
     }
 
     private async Task AwaitJobAsync(string job)
@@ -163,19 +164,19 @@ internal sealed partial class KubernetesTarget(DeployedCluster cluster, IReadOnl
         var since = Stopwatch.GetTimestamp();
         while (!(await InNamespace.AskAsync("wait", OneWait, "--for=condition=complete", job).ConfigureAwait(false)).IsGood)
         {
-            var failed = await InNamespace.RunAsync("get", job, "-o", "jsonpath={.status.conditions[?(@.type=='Failed')].status}")
+            var failed = await InNamespace.DemandAsync("get", job, "-o", "jsonpath={.status.conditions[?(@.type=='Failed')].status}")
                 .ConfigureAwait(false);
             if (failed.Trim() == "True")
             {
                 var log = await InNamespace.AskAsync("logs", "--tail=3", job).ConfigureAwait(false);
-                var lines = string.Join("; ", TargetProgram.Lines(log.Output));
+                var lines = string.Join("; ", ProgramAnswer.Lines(log.Output));
                 throw new RocketMQSettingException($"the set-up of {Cluster.Name} failed: {lines}", RocketMQSettingException.Machine);
             }
 
-            if (Stopwatch.GetElapsedTime(since) > TargetProgram.Limit)
+            if (Stopwatch.GetElapsedTime(since) > WorkLimit)
             {
                 throw new RocketMQSettingException(
-                    $"the set-up of {Cluster.Name} didn't end within {TargetProgram.Limit.TotalMinutes} minutes; see kubectl get pods -n "
+                    $"the set-up of {Cluster.Name} didn't end within {WorkLimit.TotalMinutes} minutes; see kubectl get pods -n "
                     + Cluster.Project, RocketMQSettingException.Machine);
             }
         }

@@ -1,3 +1,4 @@
+using RocketAspire.Clusters.Programs;
 using RocketAspire.Clusters.Publishing.Compose;
 using RocketAspire.Clusters.Publishing.Records;
 

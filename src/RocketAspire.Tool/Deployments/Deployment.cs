@@ -21,10 +21,10 @@ internal abstract class Deployment(FormerFolder folder) : IDisposable
         {
             null => throw ToolException.WrongArgument(
                 $"{path} has no {RecordFile.Name}; name the folder of one published cluster, or make a record with rocketmq adopt"),
-            PublishTarget.Hosts => new HostsDeployment(folder, OuterProgram.Parse(command ?? HostsDeployment.Ssh, limit), prefix),
+            PublishTarget.Hosts => new HostsDeployment(folder, ToolPrograms.Parse(command ?? HostsDeployment.Ssh, limit), prefix),
             _ when prefix is not null => throw ToolException.WrongArgument("--prefix: only hosts have one"),
-            PublishTarget.Compose => new ComposeDeployment(folder, OuterProgram.Parse(command ?? "docker compose", limit)),
-            _ => new KubernetesDeployment(folder, OuterProgram.Parse(command ?? "kubectl", limit)),
+            PublishTarget.Compose => new ComposeDeployment(folder, ToolPrograms.Parse(command ?? "docker compose", limit)),
+            _ => new KubernetesDeployment(folder, ToolPrograms.Parse(command ?? "kubectl", limit)),
         };
     }
 

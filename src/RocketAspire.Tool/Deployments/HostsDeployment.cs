@@ -1,4 +1,5 @@
 using System.Text.RegularExpressions;
+using RocketAspire.Clusters.Programs;
 using RocketAspire.Clusters.Publishing.Records;
 
 namespace RocketAspire.Tool.Deployments;

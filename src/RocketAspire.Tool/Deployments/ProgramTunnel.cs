@@ -1,5 +1,6 @@
 using System.Net;
 using System.Net.Sockets;
+using RocketAspire.Clusters.Programs;
 
 namespace RocketAspire.Tool.Deployments;
 

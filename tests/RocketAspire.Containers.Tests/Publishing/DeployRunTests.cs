@@ -2,10 +2,9 @@ using Aspire.Hosting.Pipelines;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
 using RocketAspire.Client;
+using RocketAspire.Clusters.Programs;
 using RocketAspire.Clusters.Publishing;
 using RocketAspire.Hosting;
-using RocketAspire.Hosting.Deploying;
-using RocketAspire.Hosting.Engines.Containers;
 using RocketAspire.TestSupport;
 using static RocketAspire.Containers.Tests.Publishing.PublishedShop;
 
@@ -94,7 +93,7 @@ public sealed class DeployRunTests : IAsyncDisposable
     }
 
     /// <summary>This machine may have Podman, and Compose as a program of its own.</summary>
-    private async Task<ContainerAnswer> RunAsync(IReadOnlyList<string> words, Func<string, Task>? onLine, CancellationToken token)
+    private async Task<ProgramAnswer> RunAsync(IReadOnlyList<string> words, Func<string, Task>? onLine, CancellationToken token)
     {
         if (words[1] != "compose") return await OurImage.RunAsync([.. words.Skip(1)]);
         var (code, output) = await _compose.AskAsync([.. words.Skip(2)]);

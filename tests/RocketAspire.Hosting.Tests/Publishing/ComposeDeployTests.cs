@@ -1,8 +1,8 @@
 using System.Text.Json;
+using RocketAspire.Clusters.Programs;
 using RocketAspire.Clusters.Publishing;
 using RocketAspire.Clusters.Publishing.Records;
 using RocketAspire.Hosting.Deploying;
-using RocketAspire.Hosting.Engines.Containers;
 using static RocketAspire.Hosting.Tests.Publishing.TestDeployment;
 
 namespace RocketAspire.Hosting.Tests.Publishing;
@@ -224,7 +224,7 @@ public sealed class ComposeDeployTests : IDisposable
         await azure.DeploysAsync("--Parameters:rocketmq-name-servers=192.0.2.1:9876");
     }
 
-    private ContainerAnswer Answer(string call)
+    private ProgramAnswer Answer(string call)
     {
         if (_failing is not null && call.EndsWith(_failing, StringComparison.Ordinal)) return new(1, "", "no space left\n");
         switch (call.Split(' ')[1..])

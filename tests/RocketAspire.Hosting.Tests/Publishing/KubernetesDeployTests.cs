@@ -1,4 +1,4 @@
-using RocketAspire.Hosting.Engines.Containers;
+using RocketAspire.Clusters.Programs;
 using static RocketAspire.Hosting.Tests.Publishing.TestDeployment;
 
 namespace RocketAspire.Hosting.Tests.Publishing;
@@ -10,7 +10,7 @@ public sealed class KubernetesDeployTests : IDisposable
     private readonly TestDeployment _deployment;
 
     /// <summary>The answer to each call that contains the key.</summary>
-    private readonly Dictionary<string, ContainerAnswer> _answers = [];
+    private readonly Dictionary<string, ProgramAnswer> _answers = [];
 
     public KubernetesDeployTests() => _deployment = new(
         static () => new KubernetesEnvironmentResource(),
@@ -105,7 +105,7 @@ public sealed class KubernetesDeployTests : IDisposable
     [Fact]
     public async Task Without_kubectl_only_a_cluster_that_was_published_before_is_taken_to_run()
     {
-        _answers["kubectl"] = new(-1, "", "kubectl is not in PATH");
+        _answers["kubectl"] = ProgramAnswer.Missing("kubectl");
         await _deployment.RefusesAsync("kubectl is not in PATH; to deploy only the services, call WithoutDeployment");
         await _deployment.RunAsync("publish");
         Assert.Contains("leaves rocketmq as it is: kubectl can't read", await _deployment.RunAsync(), StringComparison.Ordinal);

@@ -1,7 +1,6 @@
 using Aspire.Hosting.Pipelines;
 using Microsoft.Extensions.DependencyInjection;
-using RocketAspire.Hosting.Deploying;
-using RocketAspire.Hosting.Engines.Containers;
+using RocketAspire.Clusters.Programs;
 using RocketAspire.TestSupport;
 
 #pragma warning disable ASPIREPIPELINES001
@@ -10,7 +9,7 @@ namespace RocketAspire.Hosting.Tests.Publishing;
 
 /// <summary>Runs <c>aspire deploy</c> with an environment that only notes its turn, and with programs that a test answers for.</summary>
 /// <param name="answer">Gets a command line, and returns what the program says.</param>
-internal sealed class TestDeployment(Func<IResource> environment, Func<string, ContainerAnswer> answer) : IDisposable
+internal sealed class TestDeployment(Func<IResource> environment, Func<string, ProgramAnswer> answer) : IDisposable
 {
     /// <summary>The call that stands for the deployment of the services.</summary>
     public const string Services = "services";
@@ -43,7 +42,7 @@ internal sealed class TestDeployment(Func<IResource> environment, Func<string, C
 
     public string ClusterFolder => Path.Combine(Folder[Output], "rocketmq");
 
-    public static ContainerAnswer Says(string output = "") => new(0, output, "");
+    public static ProgramAnswer Says(string output = "") => new(0, output, "");
 
     public void Dispose() => Folder.Dispose();
 

@@ -1,23 +1,8 @@
-using System.ComponentModel;
-using System.Diagnostics;
 using System.Net;
-using System.Text;
+using RocketAspire.Clusters.Programs;
 using RocketAspire.Platform;
 
 namespace RocketAspire.Hosting.Engines.Containers;
-
-/// <summary>What <c>docker</c> or <c>podman</c> answered.</summary>
-internal sealed record ContainerAnswer(int ExitCode, string Output, string Error)
-{
-    public bool IsGood => ExitCode == 0;
-
-    /// <summary>The last line of output that is neither empty nor Docker's advice to read its help.</summary>
-    public string Reason =>
-        (Error.Length > 0 ? Error : Output)
-            .Split('\n', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries)
-            .LastOrDefault(static line => !line.Contains(" --help'", StringComparison.Ordinal))
-        ?? $"exit code {ExitCode}";
-}
 
 /// <summary>The program <c>docker</c> or <c>podman</c>; both take the same commands.</summary>
 /// <param name="Name"><c>docker</c> or <c>podman</c>.</param>
@@ -53,52 +38,19 @@ internal sealed record ContainerProgram(string Name)
     }
 
     /// <exception cref="RocketMQSettingException">It can't be started any more.</exception>
-    public Task<ContainerAnswer> RunAsync(IEnumerable<string> arguments, CancellationToken cancellationToken = default) =>
+    public Task<ProgramAnswer> RunAsync(IEnumerable<string> arguments, CancellationToken cancellationToken = default) =>
         RunAsync(arguments, Limit, cancellationToken);
 
     /// <exception cref="RocketMQSettingException">It can't be started any more.</exception>
-    public Task<ContainerAnswer> RunAsync(IEnumerable<string> arguments, TimeSpan limit, CancellationToken cancellationToken = default) =>
-        RunAsync(arguments, limit, null, cancellationToken);
-
-    /// <param name="onLine">Gets each line of the output while the program runs.</param>
-    /// <exception cref="RocketMQSettingException">It can't be started any more.</exception>
-    public async Task<ContainerAnswer> RunAsync(
-        IEnumerable<string> arguments, TimeSpan limit, Func<string, Task>? onLine, CancellationToken cancellationToken)
+    public async Task<ProgramAnswer> RunAsync(IEnumerable<string> arguments, TimeSpan limit, CancellationToken cancellationToken = default)
     {
-        using var process = Start(arguments)
-            ?? throw new RocketMQSettingException($"--engine container: {Name} is gone", RocketMQSettingException.Machine);
-        using var either = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        either.CancelAfter(limit);
-        var output = onLine is null
-            ? process.StandardOutput.ReadToEndAsync(CancellationToken.None)
-            : ReadLinesAsync(process.StandardOutput, onLine);
-        var error = process.StandardError.ReadToEndAsync(CancellationToken.None);
-        try
-        {
-            await process.WaitForExitAsync(either.Token).ConfigureAwait(false);
-        }
-        catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
-        {
-            process.Kill();
-            return new(-1, "", $"'{Name} {string.Join(' ', arguments)}' took longer than {limit.TotalSeconds:0} s");
-        }
-        return new(process.ExitCode, await output.ConfigureAwait(false), await error.ConfigureAwait(false));
+        var answer = await new OuterProgram([Name], limit) { Token = cancellationToken }.AskAsync(arguments).ConfigureAwait(false);
+        if (answer.IsMissing) throw new RocketMQSettingException($"--engine container: {Name} is gone", RocketMQSettingException.Machine);
+        return answer;
     }
 
     /// <summary>Blocks the caller. Use it only while the model is built, which is synchronous.</summary>
-    public ContainerAnswer Run(params IEnumerable<string> arguments) => Task.Run(() => RunAsync(arguments)).GetAwaiter().GetResult();
-
-    private static async Task<string> ReadLinesAsync(StreamReader reader, Func<string, Task> onLine)
-    {
-        List<string> lines = [];
-        while (await reader.ReadLineAsync().ConfigureAwait(false) is { } line)
-        {
-            lines.Add(line);
-            await onLine(line).ConfigureAwait(false);
-        }
-
-        return string.Join('\n', lines);
-    }
+    public ProgramAnswer Run(params IEnumerable<string> arguments) => Task.Run(() => RunAsync(arguments)).GetAwaiter().GetResult();
 
     // Null when it answers; empty when there is no such program.
     private string? Ask(out bool isLocal, out string? dockerRelease)
@@ -108,7 +60,7 @@ internal sealed record ContainerProgram(string Name)
         var format = Name == "podman"
             ? "{{.Host.Security.Rootless}} {{.Host.ServiceIsRemote}}"
             : "{{.ServerVersion}} {{.OperatingSystem}} {{.SecurityOptions}} [{{.Name}}]";
-        using (var probe = Start(["--version"]))
+        using (var probe = new OuterProgram([Name, "--version"], Limit).TryStart())
         {
             if (probe is null) return "";
         }
@@ -132,25 +84,4 @@ internal sealed record ContainerProgram(string Name)
         problem.Contains("permission denied", StringComparison.OrdinalIgnoreCase)
             ? "let this user use it (group docker), or use --engine embedded"
             : "start it, or use --engine embedded, which needs neither";
-
-    private Process? Start(IEnumerable<string> arguments)
-    {
-        try
-        {
-            return Process.Start(
-                new ProcessStartInfo(Name, arguments)
-                {
-                    RedirectStandardOutput = true,
-                    RedirectStandardError = true,
-                    RedirectStandardInput = true,
-                    StandardOutputEncoding = Encoding.UTF8,
-                    StandardErrorEncoding = Encoding.UTF8,
-                }
-            );
-        }
-        catch (Win32Exception)
-        {
-            return null;
-        }
-    }
 }
