@@ -13,7 +13,6 @@ internal sealed class DrillConsumer(DrillQueue queue, IDrillNodes nodes, TimePro
 
     private static readonly TimeSpan ForRequests = TimeSpan.FromSeconds(5);
 
-    private readonly DrillWait _wait = new(time);
     private long _offset;
 
     /// <inheritdoc cref="DrillVerdict.LostOffset"/>
@@ -27,7 +26,8 @@ internal sealed class DrillConsumer(DrillQueue queue, IDrillNodes nodes, TimePro
     {
         var (leader, replicas) = (look.Leader, look.Replicas.Copies);
         var master = await queue.MasterAsync(token).ConfigureAwait(false);
-        await _wait.DemandAsync(WhyNotConsumedAsync, ForRequests, $"{leader.Name} delivers no messages", token).ConfigureAwait(false);
+        var notConsumed = await queue.WaitAsync(WhyNotConsumedAsync, ForRequests, token).ConfigureAwait(false);
+        if (notConsumed is not null) throw new DrillException($"{leader.Name} delivers no messages: {notConsumed}");
         await queue.CommitAsync(master, _offset, token).ConfigureAwait(false);
 
         // A master that is killed keeps only the offsets that it has saved. The engine sends each offset to its replicas at once.
@@ -36,8 +36,8 @@ internal sealed class DrillConsumer(DrillQueue queue, IDrillNodes nodes, TimePro
             ? ForRequests
             : replicas.Max(copy => CopyInterval.Of(copy, leader));
         if (replicas.Count > 0) say($"waiting up to {interval.TotalSeconds:0} s, one copying interval, for the replicas to get its offset");
-        var gaps = await Task.WhenAll(replicas.Select(copy => _wait.TryAsync(() => WhyNoOffsetAsync(copy.Address, token), interval, token)))
-            .ConfigureAwait(false);
+        var waits = replicas.Select(copy => queue.WaitAsync(() => WhyNoOffsetAsync(copy.Address, token), interval, token));
+        var gaps = await Task.WhenAll(waits).ConfigureAwait(false);
         foreach (var (node, why) in replicas.Zip(gaps).Where(static pair => pair.Second is not null))
             say($"{node.Name} hasn't got the offset {_offset}: {why}");
         await saving.ConfigureAwait(false);
@@ -90,7 +90,7 @@ internal sealed class DrillConsumer(DrillQueue queue, IDrillNodes nodes, TimePro
     {
         List<int>? numbers = null;
         long? offset = null;
-        var why = await _wait.TryAsync(WhyNotCompleteAsync, limit, token).ConfigureAwait(false);
+        var why = await queue.WaitAsync(WhyNotCompleteAsync, limit, token).ConfigureAwait(false);
         if (offset is not null && offset != _offset) LostOffset ??= $"{node} had {offset} instead of {_offset}";
         return (numbers, offset, why);
 

@@ -3,6 +3,7 @@ using System.Text;
 using RocketAspire.Client;
 using RocketAspire.Client.Admin;
 using RocketAspire.Clusters.Doctor.Replication;
+using RocketAspire.Clusters.Waits;
 using RocketAspire.Operations;
 using RocketAspire.Protocol.Bodies;
 using RocketAspire.Protocol.Config;
@@ -15,6 +16,8 @@ namespace RocketAspire.Clusters.Drills;
 /// <summary>The drill's own topic, which has one queue, and its consumer group of the same name.</summary>
 internal sealed class DrillQueue(RocketMQConnection connection, IDrillNodes nodes)
 {
+    private static readonly TimeSpan BetweenAttempts = TimeSpan.FromMilliseconds(100);
+
     private readonly RocketMQAdmin _admin = new(connection, AdminScope.OfService with { Needs = group => group == nodes.Group });
     private readonly MessageSender _sender = new(connection);
 
@@ -24,6 +27,23 @@ internal sealed class DrillQueue(RocketMQConnection connection, IDrillNodes node
     /// <summary>Whether a node or the network has failed a request, and not the drill itself.</summary>
     public static bool IsClusterFault(Exception e) =>
         e is RocketMQException or RemotingConnectException or RemotingSendException or RemotingTimeoutException;
+
+    /// <summary>Asks once. A failed request is a reason too.</summary>
+    public static async Task<string?> ReasonAsync(Func<Task<string?>> whyNot)
+    {
+        try
+        {
+            return await whyNot().ConfigureAwait(false);
+        }
+        catch (Exception e) when (IsClusterFault(e))
+        {
+            return e.Message;
+        }
+    }
+
+    /// <inheritdoc cref="LimitedWait.TryAsync"/>
+    public Task<string?> WaitAsync(Func<Task<string?>> whyNot, TimeSpan limit, CancellationToken token) =>
+        new LimitedWait(limit, connection.Options.Time) { BetweenLooks = BetweenAttempts }.TryAsync(() => ReasonAsync(whyNot), Name, token);
 
     public async Task CreateAsync(CancellationToken token)
     {

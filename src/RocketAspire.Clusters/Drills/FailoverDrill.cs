@@ -22,7 +22,6 @@ internal sealed class FailoverDrill
     private readonly DrillGroup _group;
     private readonly DrillWriter _writer;
     private readonly DrillConsumer _consumer;
-    private readonly DrillWait _wait;
 
     /// <param name="startLimit">How long the stopped node may take to come back.</param>
     /// <param name="say">Receives the progress.</param>
@@ -33,7 +32,6 @@ internal sealed class FailoverDrill
         _group = new(connection, nodes, _queue);
         _writer = new(_queue, _time);
         _consumer = new(_queue, nodes, _time, say);
-        _wait = new(_time);
     }
 
     /// <summary>Starts the stopped node and removes the drill's topic and group also after a failure or a cancellation.</summary>
@@ -114,13 +112,19 @@ internal sealed class FailoverDrill
         }
         finally
         {
-            _say($"starting {leader} again");
-            await _nodes.StartAsync(leader, CancellationToken.None).ConfigureAwait(false);
-            await _wait.DemandAsync(() => WhyNotBackAsync(leader), _startLimit, $"{leader} isn't back", default).ConfigureAwait(false);
+            await StartAgainAsync(leader).ConfigureAwait(false);
         }
 
         if (await WhyNoBatchAsync(_startLimit, token).ConfigureAwait(false) is { } why) throw new DrillException(why);
         return verdict with { Pause = _writer.PauseAround(stopBegan, stopEnded) };
+    }
+
+    private async Task StartAgainAsync(string node)
+    {
+        _say($"starting {node} again");
+        await _nodes.StartAsync(node, CancellationToken.None).ConfigureAwait(false);
+        var why = await _queue.WaitAsync(() => WhyNotBackAsync(node), _startLimit, default).ConfigureAwait(false);
+        if (why is not null) throw new DrillException($"{node} isn't back: {why}");
     }
 
     /// <summary>Waits for a new leader where the group elects one, and reads from the nodes that consumers would use.</summary>
@@ -128,7 +132,7 @@ internal sealed class FailoverDrill
     {
         var before = _writer.Receipts.Where(receipt => receipt.At < stopEnded).Select(static receipt => receipt.Number).ToList();
         string? successor = null;
-        if (verdict.Promise.Elects && await _wait.TryAsync(WhyNoSuccessorAsync, ForElection, token).ConfigureAwait(false) is { } why)
+        if (verdict.Promise.Elects && await _queue.WaitAsync(WhyNoSuccessorAsync, ForElection, token).ConfigureAwait(false) is { } why)
             _say($"no other node has taken over after {ForElection.TotalSeconds:0} s: {why}");
 
         var listed = await _queue.RouteAsync(token).ConfigureAwait(false);
@@ -166,7 +170,7 @@ internal sealed class FailoverDrill
     private Task<string?> WhyNoBatchAsync(TimeSpan limit, CancellationToken token)
     {
         var wanted = _writer.Receipts.Count + Batch;
-        return _wait.TryAsync(() => Task.FromResult(WhyNot()), limit, token);
+        return _queue.WaitAsync(() => Task.FromResult(WhyNot()), limit, token);
 
         string? WhyNot() => _writer.Receipts.Count >= wanted ? null : $"{_nodes.Group} doesn't acknowledge messages: {_writer.LastFailure}";
     }
@@ -185,7 +189,7 @@ internal sealed class FailoverDrill
     {
         var broken = before.Faults.SelectMany(static fault => fault.Suspects).ToList();
         long? saidAt = null;
-        return _wait.TryAsync(WhyNotAsync, _startLimit, token);
+        return _queue.WaitAsync(WhyNotAsync, _startLimit, token);
 
         async Task<string?> WhyNotAsync()
         {
@@ -204,7 +208,7 @@ internal sealed class FailoverDrill
     }
 
     private async Task<bool> AnswersAsync(string node, CancellationToken token) =>
-        await DrillWait.AskAsync(() => AskAsync(node, token)).ConfigureAwait(false) is null;
+        await DrillQueue.ReasonAsync(() => AskAsync(node, token)).ConfigureAwait(false) is null;
 
     private async Task<string?> AskAsync(string node, CancellationToken token)
     {
@@ -224,7 +228,7 @@ internal sealed class FailoverDrill
 
     private async Task RemoveAsync()
     {
-        if (await _wait.TryAsync(WhyNotRemovedAsync, ForRequests, default).ConfigureAwait(false) is { } why)
+        if (await _queue.WaitAsync(WhyNotRemovedAsync, ForRequests, default).ConfigureAwait(false) is { } why)
             _say($"the topic and the consumer group {_queue.Name} may remain, so delete them later: {why}");
 
         async Task<string?> WhyNotRemovedAsync()

@@ -1,4 +1,5 @@
 using RocketAspire.Clusters.Doctor.Replication;
+using RocketAspire.Clusters.Waits;
 
 namespace RocketAspire.Tool.Deployments;
 

@@ -1,5 +1,6 @@
 using RocketAspire.Clusters.Doctor.Replication;
 using RocketAspire.Clusters.Publishing.Records;
+using RocketAspire.Clusters.Waits;
 using RocketAspire.Operations;
 using RocketAspire.Protocol.Bodies;
 using RocketAspire.Protocol.Config;

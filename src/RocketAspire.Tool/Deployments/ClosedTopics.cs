@@ -1,6 +1,7 @@
 using RocketAspire.Client;
 using RocketAspire.Clusters.Doctor;
 using RocketAspire.Clusters.Doctor.Replication;
+using RocketAspire.Clusters.Waits;
 using RocketAspire.Operations;
 using RocketAspire.Operations.Draining;
 using RocketAspire.Protocol.Bodies;

@@ -1,6 +1,7 @@
 using RocketAspire.Clusters.Doctor.Replication;
 using RocketAspire.Clusters.Drills;
 using RocketAspire.Clusters.Publishing.Records;
+using RocketAspire.Clusters.Waits;
 
 namespace RocketAspire.Tool.Deployments;
 

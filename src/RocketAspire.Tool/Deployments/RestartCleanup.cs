@@ -1,5 +1,6 @@
 using RocketAspire.Client;
 using RocketAspire.Clusters.Publishing.Records;
+using RocketAspire.Clusters.Waits;
 
 namespace RocketAspire.Tool.Deployments;
 

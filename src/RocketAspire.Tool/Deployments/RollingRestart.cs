@@ -1,6 +1,7 @@
 using RocketAspire.Client;
 using RocketAspire.Clusters.Doctor.Replication;
 using RocketAspire.Clusters.Publishing.Records;
+using RocketAspire.Clusters.Waits;
 using RocketAspire.Protocol.Config;
 using RocketAspire.Tool.Connections;
 
