@@ -42,12 +42,12 @@ internal sealed record ClusterRequest(RocketMQSettings Settings, bool MayPublish
         Action<string> remark = kind == HostKind.Application ? cluster.Notices.Warn : static _ => { };
         var given = SettingsReader.Latest([.. chosen, .. HostKinds.ReaderOf(app).ReadOwn(app.Configuration, cluster.Name, remark)]);
         // A user who switches to Apache's nodes no longer wants the imitation that the AppHost's code asks for.
-        if (given.Exists(s => s.Name == ClusterOptions.Engine.Name && s.Value != "embedded" && !chosen.Contains(s)))
-            given.RemoveAll(s => s.Name == ClusterOptions.BehaveLike.Name && chosen.Contains(s));
+        if (given.Exists(s => s.Name == ClusterOptions.Engine.Name && s.Value != "embedded" && s.Source != SettingSource.Code))
+            given.RemoveAll(s => s.Name == ClusterOptions.BehaveLike.Name && s.Source == SettingSource.Code);
         var settings = RocketMQSettings.Read(given);
         if (settings.Get(ClusterOptions.TemporaryData) == true)
         {
-            if (given.Find(static s => s.Name == ClusterOptions.DataPath.Name && s.Shown.StartsWith('-')) is { } kept)
+            if (given.Find(static s => s.Name == ClusterOptions.DataPath.Name && s.Source == SettingSource.Switch) is { } kept)
                 throw new RocketMQSettingException($"{kept.Shown}: keeps the data, and --temporary-data removes it; leave one of them out");
             settings = settings with { DataPath = null };
         }
@@ -64,6 +64,6 @@ internal sealed record ClusterRequest(RocketMQSettings Settings, bool MayPublish
             HasOwnPorts = IsOwn(ClusterOptions.PortOffset),
         };
 
-        bool IsOwn(ClusterOption option) => given.Exists(s => s.Name == option.Name && s.Shown.Count(static c => c == ':') == 2);
+        bool IsOwn(ClusterOption option) => given.Exists(s => s.Name == option.Name && s.Source == SettingSource.ClusterSection);
     }
 }

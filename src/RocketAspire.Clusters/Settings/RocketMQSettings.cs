@@ -158,4 +158,7 @@ public sealed record RocketMQSettings
 /// <param name="Name">Its name in lower case with hyphens: <c>data-path</c>.</param>
 /// <param name="Shown">As the user wrote it: <c>--data-path</c>, <c>RocketMQ:DataPath</c>.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
-public sealed record GivenSetting(string Name, string Shown, string Value);
+public sealed record GivenSetting(string Name, string Shown, string Value)
+{
+    internal SettingSource Source { get; init; }
+}

@@ -49,7 +49,7 @@ internal sealed class SettingsReader
     public RocketMQSettings ReadAll(ConfigurationManager configuration)
     {
         var general = General(configuration, Refuse, isShared: false);
-        foreach (var cluster in configuration.GetSection(Section).GetChildren()) RocketMQSettings.Read([.. Keys(cluster, Refuse)]);
+        foreach (var cluster in configuration.GetSection(Section).GetChildren()) RocketMQSettings.Read([.. OwnKeys(cluster, Refuse)]);
         return RocketMQSettings.Read(Latest(general));
 
         static void Refuse(string problem, bool isNear) => throw new RocketMQSettingException(problem);
@@ -62,7 +62,7 @@ internal sealed class SettingsReader
     public List<GivenSetting> ReadOwn(ConfigurationManager configuration, string cluster, Action<string> remark)
     {
         _clusters.Add(cluster);
-        return [.. General(configuration, Remark, isShared: true), .. Keys(configuration.GetSection($"{Section}:{cluster}"), Remark)];
+        return [.. General(configuration, Remark, isShared: true), .. OwnKeys(configuration.GetSection($"{Section}:{cluster}"), Remark)];
 
         void Remark(string problem, bool isOurs)
         {
@@ -83,7 +83,7 @@ internal sealed class SettingsReader
             }
 
             var problem = $"{section.Path}: there is no such cluster; there is {string.Join(", ", _clusters)}";
-            if (refuses && Keys(section, static (_, _) => { }).Any()) throw new RocketMQSettingException(problem);
+            if (refuses && OwnKeys(section, static (_, _) => { }).Any()) throw new RocketMQSettingException(problem);
             Remark(CallFor(section.Key) is null && OptionOf(section) is null ? problem : UnknownKey(section));
         }
 
@@ -106,7 +106,7 @@ internal sealed class SettingsReader
     /// <param name="isShared">Whether the command line may also have the application's switches.</param>
     private List<GivenSetting> General(ConfigurationManager configuration, Action<string, bool> onUnknown, bool isShared)
     {
-        List<GivenSetting> keys = [.. Keys(configuration.GetSection(Section), onUnknown)];
+        List<GivenSetting> keys = [.. Keys(configuration.GetSection(Section), SettingSource.GeneralSection, onUnknown)];
         if (IgnoresSwitches) return keys;
         // The configuration would read a switch without its dashes too, and take the environment's HOST for one.
         var args = ((IConfigurationBuilder)configuration)
@@ -120,13 +120,16 @@ internal sealed class SettingsReader
         return [.. keys, .. _switches];
     }
 
-    private static IEnumerable<GivenSetting> Keys(IConfigurationSection section, Action<string, bool> onUnknown)
+    private static IEnumerable<GivenSetting> OwnKeys(IConfigurationSection cluster, Action<string, bool> onUnknown) =>
+        Keys(cluster, SettingSource.ClusterSection, onUnknown);
+
+    private static IEnumerable<GivenSetting> Keys(IConfigurationSection section, SettingSource source, Action<string, bool> onUnknown)
     {
         // A child with keys of its own is the section of one cluster.
         foreach (var child in section.GetChildren().Where(static child => !child.GetChildren().Any()))
         {
             if (OptionOf(child) is not { } option) onUnknown(UnknownKey(child), child.Value is not null);
-            else if (child.Value is { } value) yield return Given(option, $"{section.Path}:{option.Key}", value);
+            else if (child.Value is { } value) yield return Given(option, source, $"{section.Path}:{option.Key}", value);
         }
     }
 
@@ -170,7 +173,7 @@ internal sealed class SettingsReader
                 : i + 1 < args.Count && !args[i + 1].StartsWith("--", StringComparison.Ordinal) ? args[++i]
                 : null;
             if (option is null) continue;
-            var setting = Given(option, name, value ?? "true");
+            var setting = Given(option, SettingSource.Switch, name, value ?? "true");
             var problem = value is null && !option.IsFlag ? $"{name}: a value is missing" : null;
             var reason = problem is null ? WhyNotOurs(option, setting, hasImage) : "it has no value";
             if (isShared && !OnlyOurs.Contains(option) && reason is not null)
@@ -183,8 +186,11 @@ internal sealed class SettingsReader
     }
 
     /// <summary>.NET's configuration turns the <c>true</c> of a JSON file into <c>True</c>.</summary>
-    private static GivenSetting Given(ClusterOption option, string shown, string value) =>
-        new(option.Name, shown, option is ClusterOption<bool?> && bool.TryParse(value, out var isOn) ? isOn ? "true" : "false" : value);
+    private static GivenSetting Given(ClusterOption option, SettingSource source, string shown, string value) =>
+        new(option.Name, shown, option is ClusterOption<bool?> && bool.TryParse(value, out var isOn) ? isOn ? "true" : "false" : value)
+        {
+            Source = source,
+        };
 
     /// <summary>Why a switch with a common name can't be meant for a cluster; null when it can.</summary>
     private static string? WhyNotOurs(ClusterOption option, GivenSetting setting, bool hasImage)
