@@ -61,6 +61,20 @@ public sealed class StartFilesTests : IDisposable
         Assert.False(File.Exists(_data["namesrv-1/container/probe"]));
     }
 
+    [Theory]
+    [InlineData("false")]
+    [InlineData("true")]
+    public async Task Containers_keep_the_images_user_when_no_user_returns_a_private_file(string program)
+    {
+        Assert.SkipWhen(OperatingSystem.IsWindows(), "Windows has no such programs");
+        var files = new StartFiles(new(program));
+
+        Assert.NotNull(await files.ChooseUserAsync(_data.Path, "namesrv-1", "image", [], TestContext.Current.CancellationToken));
+
+        Assert.DoesNotContain("--user", files.Options(_data.Path, "broker-a"));
+        Assert.Equal("/etc/rocketmq/run-node.sh", files.Command("mqbroker", "-c", "broker-a.conf")[1]);
+    }
+
     [Fact]
     public void The_start_script_has_the_offsets_repair_only_while_it_is_on()
     {

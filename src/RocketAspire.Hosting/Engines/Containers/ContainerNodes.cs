@@ -120,13 +120,17 @@ internal sealed class ContainerNodes : NodeEngine
         // Podman removes it only after the containers that use its network.
         if (_shared is not null) await _slot.ClaimContainersAsync([SharedNetwork.Name], cancellationToken).ConfigureAwait(false);
         if (_network.Reach != ContainerReach.Host) await _slot.CreateNetworkAsync(cancellationToken).ConfigureAwait(false);
-        ContainerStores.OpenFolders(topology, dataPath);
+        ContainerStores.CreateFolders(topology, dataPath);
         await WriteFilesAsync(topology, dataPath, cancellationToken).ConfigureAwait(false);
         if (_volumeOf is { } volumeOf)
         {
             string[] volumes = [.. names.Select(volumeOf)];
             await _slot.CreateVolumesAsync(volumes, _keepsVolumes, cancellationToken).ConfigureAwait(false);
             await ContainerStores.OpenVolumesAsync(_program, _image.Name, volumes, cancellationToken).ConfigureAwait(false);
+        }
+        else if (!_files.RunsAsOwner)
+        {
+            ContainerStores.OpenFolders(topology, dataPath);
         }
 
         if (_shared is not null) await _shared.StartAsync(_image.Name, SharedPorts(topology), cancellationToken).ConfigureAwait(false);
@@ -162,6 +166,7 @@ internal sealed class ContainerNodes : NodeEngine
         {
             var (first, admitsPeers) = (topology.NameServers[0].Name, _network.Reach == ContainerReach.OwnAddress);
             await _files.ProbeAsync(dataPath, first, _image.Name, _slot.Label, cancellationToken).ConfigureAwait(false);
+            await ChooseUserAsync(dataPath, first, cancellationToken).ConfigureAwait(false);
             _files.Write(topology, dataPath, ClusterBuilder.Of(_cluster).SecretSettings, proxy, admitsPeers, TriesOffsetsRepair(topology));
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
@@ -169,6 +174,17 @@ internal sealed class ContainerNodes : NodeEngine
             throw new RocketMQSettingException(
                 $"the containers' settings can't be written: {e.Message.ReplaceLineEndings(" ")}", RocketMQSettingException.Machine);
         }
+    }
+
+    /// <summary>Root can use the files of each user, so its nodes keep the image's user, who has fewer rights.</summary>
+    private async Task ChooseUserAsync(string dataPath, string node, CancellationToken cancellationToken)
+    {
+        if (_volumeOf is not null || Environment.IsPrivilegedProcess) return;
+        var whyNot = await _files.ChooseUserAsync(dataPath, node, _image.Name, _slot.Label, cancellationToken).ConfigureAwait(false);
+        if (whyNot is null) return;
+        _cluster.Notices.Warn(
+            $"the containers can't write to {dataPath} as your user, so you won't own their data: {whyNot}; "
+                + "keep it in volumes with WithDataVolume");
     }
 
     /// <summary>The ports that clients use. Proxy and dashboard lose only themselves when theirs is taken.</summary>
@@ -194,7 +210,7 @@ internal sealed class ContainerNodes : NodeEngine
     private void ChooseStores(RocketMQClusterResource cluster)
     {
         _keepsVolumes = cluster.DataVolume is not null;
-        // Only root could remove the files of a container's user from a folder, and a virtual machine may not see that folder.
+        // A volume works with each engine, also with one that doesn't see the folder or can't write there as the user.
         var isTemporary = cluster.IsDataTemporary
             && (_settings.Containers.Volumes ?? !(Environment.IsPrivilegedProcess && _program.IsLocal));
         _volumeOf = cluster.DataVolume is { } volume ? node => $"{volume}-{node}" : isTemporary ? _slot.VolumeName : null;

@@ -14,25 +14,14 @@ internal static class ContainerStores
     public static string FolderOf(string dataPath, string node, bool isNameServer) =>
         Path.Combine(dataPath, node, isNameServer ? "namesrv" : "store");
 
-    /// <summary>
-    /// Creates the folders and makes them writable for the containers' user. Root changes the owner; another user opens them to all.
-    /// </summary>
-    /// <exception cref="RocketMQSettingException">A folder can't be created or opened.</exception>
-    public static void OpenFolders(ClusterTopology topology, string dataPath)
-    {
-        try
-        {
-            foreach (var node in topology.NameServers) Open(FolderOf(dataPath, node.Name, isNameServer: true));
-            foreach (var node in topology.Brokers) Open(FolderOf(dataPath, node.Name, isNameServer: false));
-        }
-        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
-        {
-            throw new RocketMQSettingException(
-                $"--data-path {dataPath}: can't be made writable for the containers' user {RocketMQImages.UserId}: "
-                    + $"{e.Message.ReplaceLineEndings(" ")}"
-            );
-        }
-    }
+    /// <exception cref="RocketMQSettingException">A folder can't be created.</exception>
+    public static void CreateFolders(ClusterTopology topology, string dataPath) =>
+        ChangeFolders(topology, dataPath, "the containers", static folder => Directory.CreateDirectory(folder));
+
+    /// <summary>Makes the folders writable for the image's user. Root changes the owner; another user opens them to all.</summary>
+    /// <exception cref="RocketMQSettingException">A folder can't be opened.</exception>
+    public static void OpenFolders(ClusterTopology topology, string dataPath) =>
+        ChangeFolders(topology, dataPath, $"the containers' user {RocketMQImages.UserId}", Open);
 
     /// <summary>Makes the containers' user the owner of new volumes, which belong to root at first.</summary>
     /// <exception cref="RocketMQSettingException">The image's tools can't do that.</exception>
@@ -62,9 +51,22 @@ internal static class ContainerStores
         }
     }
 
+    private static void ChangeFolders(ClusterTopology topology, string dataPath, string writer, Action<string> change)
+    {
+        try
+        {
+            foreach (var node in topology.NameServers) change(FolderOf(dataPath, node.Name, isNameServer: true));
+            foreach (var node in topology.Brokers) change(FolderOf(dataPath, node.Name, isNameServer: false));
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            throw new RocketMQSettingException(
+                $"--data-path {dataPath}: can't be made writable for {writer}: {e.Message.ReplaceLineEndings(" ")}");
+        }
+    }
+
     private static void Open(string folder)
     {
-        Directory.CreateDirectory(folder);
         if (!Environment.IsPrivilegedProcess)
         {
             SystemFiles.Current.SetMode(folder, OpenToAll);

@@ -1,4 +1,5 @@
 using System.Text;
+using RocketAspire.Clusters.Programs;
 using RocketAspire.Clusters.Publishing;
 using RocketAspire.Clusters.Publishing.Containers;
 using RocketAspire.Clusters.Readiness;
@@ -18,6 +19,8 @@ internal sealed class StartFiles(ContainerProgram program)
     public static readonly string[] MountOptions = Directory.Exists("/sys/fs/selinux") ? ["--security-opt", "label=disable"] : [];
 
     private const string FolderName = "container";
+    private const string OwnerScript = "as-owner.sh";
+    private const string ProbeFile = "probe";
     private const string UnpackedFolder = "/tmp/rocketmq";
     private const string Variable = "ROCKETMQ_START";
     private const string Unpack = $"echo ${Variable} | base64 -d >/tmp/start.sh && . /tmp/start.sh";
@@ -26,18 +29,31 @@ internal sealed class StartFiles(ContainerProgram program)
     private const UnixFileMode Readable = (UnixFileMode)0b110_100_100;
     private const UnixFileMode Listable = (UnixFileMode)0b111_101_101;
 
+    private static readonly string[] AsRoot = ["--user", "0:0"];
+    private static readonly string[] AsOwner = ["sh", $"{ContainerFiles.ConfigFolder}/{OwnerScript}"];
+    private static readonly string[] ReadProbe = ["cat", $"{ContainerFiles.ConfigFolder}/{ProbeFile}"];
+
     private string? _whyNotMounted;
+
+    /// <summary>Whether the containers run as the AppHost's user instead of the image's. See <see cref="ChooseUserAsync"/>.</summary>
+    public bool RunsAsOwner { get; private set; }
 
     public static string FileOf(string node) => node + ".conf";
 
     /// <summary>Runs the script that published containers run.</summary>
-    public string[] Command(string launcher, string option, string file) => _whyNotMounted is null
-        ? ["sh", $"{ContainerFiles.ConfigFolder}/{ContainerFiles.RunScript}", launcher, option, $"{ContainerFiles.ConfigFolder}/{file}"]
-        : ["sh", "-c", Unpack, "sh", launcher, option, $"{UnpackedFolder}/{file}"];
+    public string[] Command(string launcher, string option, string file)
+    {
+        if (_whyNotMounted is not null) return ["sh", "-c", Unpack, "sh", launcher, option, $"{UnpackedFolder}/{file}"];
+        const string Folder = ContainerFiles.ConfigFolder;
+        return [.. RunsAsOwner ? AsOwner : [], "sh", $"{Folder}/{ContainerFiles.RunScript}", launcher, option, $"{Folder}/{file}"];
+    }
 
     /// <summary>The engine's options for one container. They depend on <see cref="ProbeAsync"/>, so read them when it starts.</summary>
     public string[] Options(string dataPath, string node) =>
-        [.. MountOptions, .. _whyNotMounted is null ? Mount(FolderOf(dataPath, node)) : [], "--env-file", EnvironmentOf(dataPath, node)];
+    [
+        .. MountOptions, .. _whyNotMounted is null ? Mount(FolderOf(dataPath, node)) : [], .. RunsAsOwner ? AsRoot : [],
+        "--env-file", EnvironmentOf(dataPath, node),
+    ];
 
     /// <summary>One line that tells the user where the files are.</summary>
     public string Describe(string dataPath) => _whyNotMounted is null
@@ -53,14 +69,33 @@ internal sealed class StartFiles(ContainerProgram program)
     public async Task ProbeAsync(string dataPath, string node, string image, string[] options, CancellationToken cancellationToken)
     {
         var (folder, token) = (FolderOf(dataPath, node), Guid.NewGuid().ToString("N"));
-        Replace(folder, [("probe", token)]);
-        var answer = await program.RunAsync(
-            [
-                "run", "--rm", "--no-healthcheck", "--network", "none", .. options, .. MountOptions, .. Mount(folder),
-                "--entrypoint", "cat", image, ContainerFiles.ConfigFolder + "/probe",
-            ],
-            cancellationToken).ConfigureAwait(false);
+        Replace(folder, [(ProbeFile, token)]);
+        var answer = await RunAsync(folder, image, options, ReadProbe, cancellationToken).ConfigureAwait(false);
         _whyNotMounted = !answer.IsGood ? answer.Reason : answer.Output.Trim() == token ? null : "a container sees another folder there";
+    }
+
+    /// <summary>
+    /// Finds the user of a container who can read a private file of the AppHost's user, and so writes files that belong to them.
+    /// Call it after <see cref="ProbeAsync"/>.
+    /// </summary>
+    /// <param name="options">More options of the container.</param>
+    /// <returns>Why there is no such user; null when there is one.</returns>
+    /// <exception cref="IOException">The file can't be written.</exception>
+    public async Task<string?> ChooseUserAsync(
+        string dataPath, string node, string image, string[] options, CancellationToken cancellationToken)
+    {
+        if (_whyNotMounted is not null) return _whyNotMounted;
+        var (folder, token) = (FolderOf(dataPath, node), Guid.NewGuid().ToString("N"));
+        Replace(folder, [OwnerFile()]);
+        SystemFiles.Current.WritePrivateText(Path.Combine(folder, ProbeFile), token);
+        // The file sharing of a desktop engine may act as the AppHost's user for each user of a container.
+        var asImagesUser = await RunAsync(folder, image, options, ReadProbe, cancellationToken).ConfigureAwait(false);
+        // With the service of Podman 4, Docker's program exits with 0 also after a failed command.
+        if (asImagesUser.Output.Trim() == token) return null;
+        var asOwner = await RunAsync(folder, image, [.. options, .. AsRoot], [.. AsOwner, .. ReadProbe], cancellationToken)
+            .ConfigureAwait(false);
+        RunsAsOwner = asOwner.Output.Trim() == token;
+        return RunsAsOwner ? null : asOwner.Reason;
     }
 
     /// <summary>Writes the files of each node, and of the proxy.</summary>
@@ -92,6 +127,7 @@ internal sealed class StartFiles(ContainerProgram program)
         bool offsetsRepair = false)
     {
         files.AddRange(ContainerFiles.ScriptsWith(offsetsRepair).Where(static file => file.Name != ContainerFiles.HealthScript));
+        if (RunsAsOwner) files.Add(OwnerFile());
         Replace(FolderOf(dataPath, node), files);
         if (_whyNotMounted is not null)
         {
@@ -102,6 +138,21 @@ internal sealed class StartFiles(ContainerProgram program)
 
         var lines = variables.Select(static variable => $"{variable.Name}={variable.Value}\n");
         SystemFiles.Current.WritePrivateText(EnvironmentOf(dataPath, node), string.Concat(lines));
+    }
+
+    private Task<ProgramAnswer> RunAsync(
+        string folder, string image, string[] options, string[] command, CancellationToken cancellationToken) =>
+        program.RunAsync(
+            [
+                "run", "--rm", "--no-healthcheck", "--network", "none", .. options, .. MountOptions, .. Mount(folder),
+                "--entrypoint", command[0], image, .. command[1..],
+            ],
+            cancellationToken);
+
+    internal static (string Name, string Text) OwnerFile()
+    {
+        using var reader = new StreamReader(typeof(StartFiles).Assembly.GetManifestResourceStream(typeof(StartFiles), OwnerScript)!);
+        return (OwnerScript, reader.ReadToEnd().ReplaceLineEndings("\n"));
     }
 
     /// <summary>Removes the files of an earlier run, because the script turns on ACL 1.0 when it finds its accounts.</summary>
