@@ -147,7 +147,7 @@ internal sealed class ClusterBuilder : IResourceAnnotation
             ProxyClients.WarnOfMissingProxy(app, cluster.Resource);
             return Task.CompletedTask;
         });
-        if (app.ExecutionContext.IsPublishMode) return PublishStep.Attach(cluster, builder);
+        if (app.ExecutionContext.IsPublishMode) return ClusterPipeline.Attach(cluster);
         if (!builder._runs) return PublishCommand.Attach(cluster);
         // Also for a folder that is kept: the nodes end before the AppHost does.
         var caretaker = Caretaker.Of(app);
@@ -280,34 +280,44 @@ internal sealed class ClusterBuilder : IResourceAnnotation
     /// <summary>What <c>--publish</c> writes into the folder.</summary>
     /// <exception cref="RocketMQSettingException">What was asked for doesn't make a cluster that could work.</exception>
     public PublishedCluster ToPublish(FormerFolder folder) =>
-        Publish(_publish!.With(Publishing.Over(_settings)).Beside(_hasOwnPorts ? 0 : Number), folder);
+        Publish(_publish!.With(Publishing.Over(_settings)).Beside(_hasOwnPorts ? 0 : Number).Into(folder));
 
     /// <summary>What is to be published with the application.</summary>
     /// <param name="environment">Where the application is to run; null when no cluster can run there.</param>
     /// <exception cref="RocketMQSettingException">What was asked for doesn't make a cluster that could work.</exception>
-    public PublishedCluster BesideApplication(PublishTarget? environment, FormerFolder folder)
+    public PublishRequest BesideApplication(PublishTarget? environment)
     {
         if (_settingsProblem is not null) throw _settingsProblem;
         var usual = environment ?? PublishTarget.Compose;
-        return Publish(PublishRequest.BesideApplication(Publishing.Over(_settings), usual, Name, Number * PortBlock.Step), folder);
+        return PublishRequest.BesideApplication(Publishing.Over(_settings), usual, Name, Number * PortBlock.Step);
     }
 
     /// <summary>Makes the secrets of the folder the values of their parameters. Only the first call has an effect.</summary>
     public IReadOnlyCollection<string> KeepSecrets(FormerFolder folder, DeploymentCache? cache = null) =>
         _generatedSecrets ??= KeptSecrets.Apply(_cluster.Resource, _app.Configuration, folder.EditedSecrets, cache);
 
-    private PublishedCluster Publish(PublishRequest request, FormerFolder folder)
+    /// <param name="request">With its folder.</param>
+    /// <exception cref="RocketMQSettingException">What was asked for doesn't make a cluster that could work.</exception>
+    public PublishedCluster Publish(PublishRequest request)
     {
         var clusters = _app.Resources.OfType<RocketMQClusterResource>();
-        if (request.Target == PublishTarget.Compose && _settings.Get(ClusterOptions.ComposeProject) is { } project
-            && clusters.Count(one => Of(one)._settings.Get(ClusterOptions.ComposeProject) == project) > 1)
+        var (option, key) = request.Target == PublishTarget.Compose
+            ? (ClusterOptions.ComposeProject, nameof(ClusterOptions.ComposeProject))
+            : (ClusterOptions.KubernetesNamespace, nameof(ClusterOptions.KubernetesNamespace));
+        string? ProjectOf(RocketMQClusterResource one) =>
+            Of(one)._settings.Get(option) ?? (request.Target == PublishTarget.Kubernetes ? one.Name.ToLowerInvariant() : null);
+        if (request.Target != PublishTarget.Hosts && _settings.Get(option) is { } project
+            && clusters.Count(one => ProjectOf(one) == project) > 1)
         {
             throw new RocketMQSettingException(
-                $"--compose-project {project}: two clusters would share their volumes; set RocketMQ:{Name}:ComposeProject for each");
+                $"--{option.Name} {project}: two clusters would share their volumes; set RocketMQ:{Name}:{key} for each");
         }
 
-        request = Publishing.Describe(request, _settings).Into(folder);
-        request = request with { GeneratedSecrets = KeepSecrets(folder), SecretParameters = KeptSecrets.ParametersOf(_cluster.Resource) };
+        request = Publishing.Describe(request, _settings) with
+        {
+            GeneratedSecrets = KeepSecrets(request.Former),
+            SecretParameters = KeptSecrets.ParametersOf(_cluster.Resource),
+        };
         return PublishedCluster.Make(request, Completed());
     }
 

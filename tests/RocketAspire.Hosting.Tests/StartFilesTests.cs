@@ -30,7 +30,7 @@ public sealed class StartFilesTests : IDisposable
         Assert.Equal(release == "4.9.8" ? "hidden-shop" : null, variables.GetValueOrDefault("SHOP_SECRET"));
         var settings = Encoding.ASCII.GetString(Convert.FromBase64String(variables["ROCKETMQ_SECRET_SETTINGS"]));
         Assert.Equal("broker-a.conf:regionId=hidden-region\n", settings);
-        Assert.DoesNotContain("ROCKETMQ_START", variables.Keys);
+        Assert.DoesNotContain("ROCKETMQ_FILE_1", variables.Keys);
         if (OperatingSystem.IsWindows()) return;
         foreach (var file in mounted) Assert.True(File.GetUnixFileMode(file).HasFlag(UnixFileMode.OtherRead), file);
         Assert.Equal(UnixFileMode.UserRead | UnixFileMode.UserWrite, File.GetUnixFileMode(_data["broker-a/container.env"]));
@@ -57,7 +57,7 @@ public sealed class StartFilesTests : IDisposable
 
         Assert.EndsWith("can't mount it: " + reason, files.Describe(_data.Path), StringComparison.Ordinal);
         Assert.DoesNotContain("--mount", files.Options(_data.Path, "broker-a"));
-        Assert.Contains("ROCKETMQ_START=", File.ReadAllText(_data["broker-a/container.env"]), StringComparison.Ordinal);
+        Assert.Contains("ROCKETMQ_FILE_1=", File.ReadAllText(_data["broker-a/container.env"]), StringComparison.Ordinal);
         Assert.False(File.Exists(_data["namesrv-1/container/probe"]));
     }
 

@@ -22,6 +22,8 @@ public sealed class NothingIgnoredTests : IDisposable
         ["node-hosts"] = "broker-a=10.0.0.2",
         ["drained"] = "broker-x",
         ["compose-project"] = "shop",
+        ["kubernetes-namespace"] = "staging",
+        ["shared-machines"] = "true",
         ["claim-size"] = "50Gi",
         ["claim-class"] = "fast",
         ["proxy-address"] = "mq.example.com",

@@ -100,6 +100,37 @@ public sealed partial class SetupTests : IDisposable
     }
 
     [Fact]
+    public async Task Old_rights_stay_on_request_beside_the_new_ones_and_a_replaced_secret_is_named()
+    {
+        await using var server = await RocketMQTestServer.StartAsync(
+            new() { Masters = 2, AclVersion = 2, Accounts = [new("nodes-test", "nodes-secret")] }, Ct);
+        await server.Admin.Users.UpdateAsync(new("nodes-test", UserType: UserInfo.Super), Ct);
+        (string, string)[] nodes = [(PublishedSecrets.KeyVariable, "nodes-test"), (PublishedSecrets.SecretVariable, "nodes-secret")];
+        await PublishAsync(server, static cluster => cluster.WithAuthentication());
+        var script = File.ReadLines(_folder["out/setup.sh"]).Where(static line => line.Split(' ')[0] is not ("user" or "allow")).ToList();
+        Declare("user service-old Normal secret-0", "user service-shop Normal secret-1", "allow service-shop Pub Topic:Orders,Topic:Old");
+        await RunAsync(nodes);
+        Declare("user service-shop Normal secret-2", "allow service-shop Sub Topic:Orders");
+
+        var (code, output) = await TryAsync([.. nodes, ("SETUP_KEEPS_RIGHTS", "yes")]);
+        Assert.True(code == 0, output);
+        Assert.Matches("(?s)\nreplacing the secret of service-shop\n.*\nold rights stay", output);
+        Assert.Equal(["Topic:Old Pub", "Topic:Orders Pub,Sub"], await RightsAsync());
+        Assert.NotNull(await server.Admin.Users.GetAsync(server.Broker.Address, "service-old", Ct));
+
+        await RunAsync(nodes);
+        Assert.Equal(["Topic:Orders Sub"], await RightsAsync());
+        Assert.Null(await server.Admin.Users.GetAsync(server.Broker.Address, "service-old", Ct));
+
+        void Declare(params string[] lines) => File.WriteAllLines(_folder["out/setup.sh"], [.. script[..^1], .. lines, script[^1]]);
+
+        async Task<IEnumerable<string>> RightsAsync() =>
+            (await server.Admin.Users.GetPoliciesAsync(server.Broker.Address, "service-shop", Ct))!.Policies!
+            .SelectMany(static policy => policy.Entries!)
+            .Select(static one => $"{one.Resource} {string.Join(',', one.Actions!.Order())}").Order();
+    }
+
+    [Fact]
     public async Task A_Lite_topic_waits_until_each_broker_runs_with_both_settings()
     {
         var settings = new Dictionary<string, string> { ["enableLmq"] = "true" };

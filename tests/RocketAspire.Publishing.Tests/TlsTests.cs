@@ -36,6 +36,18 @@ public sealed class TlsTests : IDisposable
     }
 
     [Fact]
+    public void Git_ignores_the_only_copy_of_the_key_that_a_deployment_carries_to_its_volume()
+    {
+        new PlanPublisher(_folder["out"], "compose") { CarriesFiles = true }.Publish(Enforcing("first", "first"));
+
+        var files = Published.Files(_folder["out"]);
+        var key = Convert.ToBase64String(File.ReadAllBytes(_folder["out/tls/server.key.pem"]));
+        Assert.Equal("carried/prepare.env", Assert.Single(files, file => file.Text.Contains(key)).Path);
+        Assert.Contains((".gitignore", "server.key.pem\nprepare.env\n"), files);
+        Assert.DoesNotContain("./", File.ReadAllText(_folder["out/docker-compose.yml"]));
+    }
+
+    [Fact]
     public void What_would_leave_a_node_unprotected_is_refused()
     {
         var publisher = new PlanPublisher(Directory.CreateDirectory(_folder["out"]).FullName, "compose");

@@ -29,7 +29,10 @@ internal sealed record OuterProgram(IReadOnlyList<string> Words, TimeSpan Limit)
 
     public OuterProgram With(params IEnumerable<string> arguments) => this with { Words = [.. Words, .. arguments] };
 
-    public override string ToString() => string.Join(' ', Words);
+    public override string ToString() => string.Join(' ', Words.Select(static word => word.Contains(' ') ? $"\"{word}\"" : word));
+
+    /// <summary>The whole command as one argument for bash and PowerShell, such as the value of <c>--with</c>.</summary>
+    public string AsArgument() => ToString().Contains('"') ? $"'{this}'" : $"\"{this}\"";
 
     /// <summary>Runs the program. A failure, a missing program and a timeout are answers too.</summary>
     public async Task<ProgramAnswer> AskAsync(params IEnumerable<string> arguments)

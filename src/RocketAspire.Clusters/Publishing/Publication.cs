@@ -74,7 +74,8 @@ internal sealed class Publication
         ProxyFile.Write(Topology, portOffset, metricsPort, remotingHost ?? Request.ProxyAddress, Tls?.Server);
 
     /// <summary>The files beside each format's own.</summary>
-    public IEnumerable<PublishedFile> CommonFiles()
+    /// <param name="ofFormat">Git must ignore the private ones.</param>
+    public IEnumerable<PublishedFile> CommonFiles(IEnumerable<PublishedFile> ofFormat)
     {
         yield return new(".gitattributes", "# Linux reads these files, also after a checkout on Windows.\n* text=auto eol=lf\n");
         yield return AlertRulesFile.Of(this);
@@ -84,8 +85,8 @@ internal sealed class Publication
             yield return new(TopicsName, TopicsFile.Write(new(OrNull(Plan.Topics), OrNull(Plan.ConsumerGroups), OrNull(accounts))));
         yield return new(RecordFile.Name, RecordFile.Write(Record));
         if (Secrets.All.Count > 0) yield return Secrets.FileFor(Request.Target);
-        var ignored = (Tls?.Files.Where(static file => file.IsPrivate).Select(static file => file.Path) ?? [])
-            .Concat(Secrets.All.Count > 0 ? [PublishedSecrets.FileName(Request.Target)] : []);
+        var ignored = ofFormat.Where(static file => file.IsPrivate).Select(static file => Path.GetFileName(file.Path))
+            .Union(Secrets.All.Count > 0 ? [PublishedSecrets.FileName(Request.Target)] : []);
         if (string.Concat(ignored.Select(static name => name + "\n")) is { Length: > 0 } lines) yield return new(".gitignore", lines);
     }
 

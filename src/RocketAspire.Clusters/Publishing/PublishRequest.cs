@@ -52,6 +52,18 @@ internal sealed record PublishRequest(
     /// <summary>Empty unless for Compose.</summary>
     public (string Name, bool IsPinned) ComposeProject { get; private init; } = ("", false);
 
+    /// <summary>The Compose project for a folder whose name must not decide it.</summary>
+    public string? UsualProject { get; init; }
+
+    /// <inheritdoc cref="ClusterRecord.Environment"/>
+    public string? Environment { get; init; }
+
+    /// <summary>Whether the containers of Compose carry their settings and scripts, instead of mounting them from the folder.</summary>
+    public bool CarriesFiles { get; init; }
+
+    /// <summary>Whether Kubernetes may put several pods of a group on one machine.</summary>
+    public bool SharesMachines { get; init; }
+
     public string? ClaimSize { get; init; }
 
     public string? ClaimClass { get; init; }
@@ -73,6 +85,24 @@ internal sealed record PublishRequest(
 
     /// <summary>Where the cluster is to run in Kubernetes.</summary>
     public string Namespace { get; init; } = "rocketmq";
+
+    /// <summary>The Compose project or the namespace that the user has chosen for this publish.</summary>
+    public string? GivenProject
+    {
+        get
+        {
+            var option = Target == PublishTarget.Kubernetes ? ClusterOptions.KubernetesNamespace : ClusterOptions.ComposeProject;
+            return Given.LastOrDefault(one => one.Name == option.Name)?.Value;
+        }
+    }
+
+    /// <summary>The Compose project or the namespace; null for hosts.</summary>
+    public string? Project => Target switch
+    {
+        PublishTarget.Compose => ComposeProject.Name,
+        PublishTarget.Kubernetes => Namespace,
+        _ => null,
+    };
 
     /// <summary>As the user wrote it, for messages.</summary>
     public string Shown => "--publish " + RocketMQSettings.PublishTargets[(int)Target];
@@ -158,7 +188,8 @@ internal sealed record PublishRequest(
     {
         var record = folder.Record;
         RenewalRules.CheckKind(Target, record);
-        var project = Given.LastOrDefault(static one => one.Name == ClusterOptions.ComposeProject.Name)?.Value;
+        if (Target == PublishTarget.Kubernetes) RenewalRules.CheckNamespace(GivenProject, record);
+        var project = GivenProject ?? UsualProject;
         var request = this with
         {
             Former = folder,
@@ -169,6 +200,9 @@ internal sealed record PublishRequest(
             : Containers;
         return record is null ? request : request with
         {
+            Environment = Environment ?? record.Environment,
+            CarriesFiles = CarriesFiles || record.CarriesFiles,
+            SharesMachines = IsGiven(ClusterOptions.SharedMachines) ? SharesMachines : record.SharesMachines,
             BrokerCpus = BrokerCpus ?? record.BrokerCpus,
             ProxyAddress = IsGiven(ClusterOptions.ProxyAddress) ? ProxyAddress : record.ProxyAddress,
             Hosts = Hosts.IsEmpty ? [.. record.Hosts] : Hosts,
@@ -185,6 +219,19 @@ internal sealed record PublishRequest(
         };
     }
 
+    /// <summary>Plans all nodes anew, with the choices that <see cref="Into"/> has taken from the record.</summary>
+    public PublishRequest StartingOver() => this with
+    {
+        Former = Former.WithoutRecord(),
+        ClaimSize = ClaimSize ?? Former.Record?.Active.Last(static node => !node.IsNameServer).ClaimSize,
+        ClaimClass = ClaimClass ?? Former.Record?.Active.Last().ClaimClass,
+        Containers = Containers with
+        {
+            Dashboard = HasDashboard,
+            OffsetsRepair = Containers.OffsetsRepair ?? Former.Record?.RepairsOffsets,
+        },
+    };
+
     public bool IsGiven(ClusterOption option) => Given.Any(one => one.Name == option.Name);
 
     public PublishRequest With(RocketMQSettings settings) => this with
@@ -195,6 +242,8 @@ internal sealed record PublishRequest(
         Given = settings.Given,
         NodeHosts = settings.Get(ClusterOptions.NodeHosts) ?? NodeHosts,
         Drained = settings.Get(ClusterOptions.Drained) ?? [],
+        Namespace = settings.Get(ClusterOptions.KubernetesNamespace) ?? Namespace,
+        SharesMachines = Target == PublishTarget.Kubernetes && settings.Get(ClusterOptions.SharedMachines) == true,
         ClaimSize = settings.Get(ClusterOptions.ClaimSize),
         ClaimClass = settings.Get(ClusterOptions.ClaimClass),
         BrokerCpus = settings.Get(ClusterOptions.BrokerCpus),

@@ -22,6 +22,15 @@ internal sealed record PublishedCluster(IReadOnlyList<PublishedFile> Files, IRea
     /// <summary>Null until <see cref="Make"/> has completed the files of a format.</summary>
     public ClusterRecord? Record { get; private init; }
 
+    /// <summary>The <see cref="NextStep"/> of a cluster that has never run.</summary>
+    public string FirstStep { get; private init; } = "";
+
+    /// <summary>The content of the secrets file.</summary>
+    public IReadOnlyList<(string Name, string Value)> Secrets { get; private init; } = [];
+
+    /// <summary>The Job that sets the cluster up; null unless on Kubernetes, and when nothing is declared.</summary>
+    public SetupJob? SetupJob { get; init; }
+
     /// <summary>The environment that alone knows these names; null when they are addresses, which all clients reach.</summary>
     public PublishTarget? KnownIn { get; init; }
 
@@ -51,15 +60,20 @@ internal sealed record PublishedCluster(IReadOnlyList<PublishedFile> Files, IRea
             PublishTarget.Compose => ComposePublisher.Make(cluster),
             _ => KubernetesPublisher.Make(cluster),
         };
-        List<PublishedFile> files = [.. made.Files, .. cluster.CommonFiles()];
+        List<PublishedFile> files = [.. made.Files, .. cluster.CommonFiles(made.Files)];
         List<string> notes =
-            [.. PublishReview.Notes(cluster), .. SettingsReview.Notes(cluster, plan), .. RenewalNotes.Of(cluster, plan, files)];
+        [
+            .. made.Notes, .. PublishReview.Notes(cluster), .. SettingsReview.Notes(cluster, plan),
+            .. RenewalNotes.Of(cluster, plan, files),
+        ];
         return made with
         {
             Files = files,
             Record = cluster.Record,
+            Secrets = cluster.Secrets.All,
             Summary = [.. made.Summary, .. notes],
             Notes = notes,
+            FirstStep = made.NextStep,
             NextStep = request.Former.Record is null ? made.NextStep : RenewalNotes.NextStep(cluster),
         };
     }

@@ -12,6 +12,7 @@ internal static class RenewalNotes
 {
     private const string NoRestart = "no node must restart";
     private const string Restarts = "must restart: ";
+    private const string NotCompared = "the secrets were not compared with the running ones";
 
     /// <param name="plan">With the settings of the user only.</param>
     public static IEnumerable<string> Of(Publication cluster, ClusterPlan plan, IReadOnlyList<PublishedFile> files)
@@ -43,7 +44,8 @@ internal static class RenewalNotes
         ];
     }
 
-    public static bool IsAboutRestarts(string note) => note == NoRestart || note.StartsWith(Restarts, StringComparison.Ordinal);
+    public static bool IsAboutRunningNodes(string note) =>
+        note == NoRestart || note.StartsWith(Restarts, StringComparison.Ordinal) || note.EndsWith(NotCompared, StringComparison.Ordinal);
 
     public static string NextStep(Publication cluster)
     {
@@ -151,7 +153,7 @@ internal static class RenewalNotes
         if (now.Secrets.Intersect(old.Secrets).Any() && !request.Former.Secrets.ContainsKey(PublishedSecrets.SecretVariable)
             && cluster.Secrets.Nodes is not null)
         {
-            yield return $"the folder had no {PublishedSecrets.FileName(now.Target)}, so the secrets were not compared with the running ones";
+            yield return $"the folder had no {PublishedSecrets.FileName(now.Target)}, so {NotCompared}";
         }
 
         var claims = now.Active.Where(node => node.ClaimSize is not null && ((request.ClaimClass ?? node.ClaimClass) != node.ClaimClass

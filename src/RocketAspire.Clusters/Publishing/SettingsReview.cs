@@ -40,6 +40,7 @@ internal static class SettingsReview
         if (Is(ClusterOptions.Hosts, ClusterOptions.NodeHosts)) return request.Target == PublishTarget.Hosts;
         if (Is(ClusterOptions.ClaimSize, ClusterOptions.ClaimClass, ClusterOptions.ProxyAddress))
             return request.Target == PublishTarget.Kubernetes;
+        if (Is(ClusterOptions.KubernetesNamespace, ClusterOptions.SharedMachines)) return request.Target == PublishTarget.Kubernetes;
         if (Is(ClusterOptions.ComposeProject)) return request.Target == PublishTarget.Compose;
         if (Is(ClusterOptions.Host)) return request.AdvertisedHost is not null;
         if (Is(ClusterOptions.PortOffset)) return request.Target != PublishTarget.Kubernetes && setting.Value != "auto";

@@ -74,6 +74,14 @@ internal static class ClusterOptions
             && text.All(static c => char.IsAsciiLetterLower(c) || char.IsAsciiDigit(c) || c is '-' or '_')),
         "The project of a published Compose file, which names its volumes (default: the name of its folder)", InPublish);
 
+    public static readonly ClusterOption<string?> KubernetesNamespace = Add("kubernetes-namespace",
+        Text("NAME", "up to 63 lower-case letters and digits, with - between them", static text => text.Length is > 0 and <= 63
+            && text == text.Trim('-') && text.All(static c => char.IsAsciiLetterLower(c) || char.IsAsciiDigit(c) || c == '-')),
+        "The namespace of a new cluster on Kubernetes (default: the cluster's name; with --publish, rocketmq)", InPublish);
+
+    public static readonly ClusterOption<bool?> SharedMachines = Add("shared-machines", TrueOrFalse,
+        "Lets Kubernetes put several replicas of a group on one machine (default: false, or as in the last publish)", InPublish);
+
     public static readonly ClusterOption<string?> ClaimSize = Add("claim-size",
         Text("SIZE", "a size such as 100Gi or 2Ti", static text => text is [>= '1' and <= '9', .., 'G' or 'T', 'i']
             && text[..^2].All(char.IsAsciiDigit)),

@@ -11,13 +11,16 @@ namespace RocketAspire.Hosting.Deploying;
 /// <summary>Joins the services that refer to a cluster to its network, in the Compose files that Aspire has published.</summary>
 internal sealed class ComposeNetworks(PipelineStepContext context, DeployedCluster cluster)
 {
+    /// <summary>Follows the name of a project in the name of its network.</summary>
+    public const string Suffix = "_default";
+
     private const string FileName = "docker-compose.yaml";
     private const string Networks = "networks";
 
     // The steps of several clusters run at the same time.
     private static readonly Lock Gate = new();
 
-    public string Network => cluster.Project + "_default";
+    public string Network => cluster.Project + Suffix;
 
     /// <summary>Whether the AppHost's own code has put the network into a file.</summary>
     public bool IsJoined()

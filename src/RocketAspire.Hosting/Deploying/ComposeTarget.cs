@@ -1,12 +1,12 @@
 using Aspire.Hosting.Pipelines;
-using Aspire.Hosting.Publishing;
-using Microsoft.Extensions.DependencyInjection;
 using RocketAspire.Clusters.Programs;
 using RocketAspire.Clusters.Publishing;
 using RocketAspire.Clusters.Publishing.Compose;
+using RocketAspire.Clusters.Publishing.Containers;
+using RocketAspire.Clusters.Publishing.Records;
 
-// Aspire marks these APIs as experimental, so a later version may change them.
-#pragma warning disable ASPIREPIPELINES001, ASPIRECONTAINERRUNTIME001
+// Aspire marks its pipeline API as experimental, so a later version may change it.
+#pragma warning disable ASPIREPIPELINES001
 
 namespace RocketAspire.Hosting.Deploying;
 
@@ -14,101 +14,147 @@ namespace RocketAspire.Hosting.Deploying;
 /// Deploys a cluster as a Compose project of its own. In the application's project, Aspire would recreate all changed nodes at once, and
 /// remove groups that aren't drained.
 /// </summary>
-/// <param name="needsNetwork">Whether the services find the nodes by their names on the project's network.</param>
-internal sealed class ComposeTarget(DeployedCluster cluster, bool needsNetwork) : DeployTarget(cluster)
+internal sealed class ComposeTarget(DeployedCluster cluster) : DeployTarget(cluster)
 {
+    // Each step connects with its own cancellation.
+    private ComposeSite _site = null!;
     private OuterProgram _engine = null!;
     private ComposeState _state = null!;
-    private string? _owner;
 
     public override string Place => "the Compose project " + Cluster.Project;
 
-    /// <summary>An empty volume, whose label names the application. A label on the nodes would make Compose recreate them.</summary>
-    private string OwnerVolume => Cluster.Project + "_application";
+    /// <summary>Whether the services find the nodes by their names on the project's network.</summary>
+    private bool NeedsNetwork => Cluster.Content.KnownIn is not null;
 
-    private string OwnProject => $"give this one its own with RocketMQ:{Cluster.Name}:ComposeProject, and other ports with PortOffset";
+    private string OwnerVolume => ComposeSite.OwnerVolume(Cluster.Project);
 
-    private OuterProgram Compose =>
-        _engine.With("compose", "-p", Cluster.Project).With(ComposeProject.FileOptions(Cluster.Folder));
+    private string OwnProject =>
+        $"give this one its own with RocketMQ:{Cluster.Name}:ComposeProject, and other ports with RocketMQ:{Cluster.Name}:PortOffset"
+        + (Cluster.Former.Record is null ? "" : ", and deploy with -o into a new folder");
 
-    public override async Task DeployAsync(PipelineStepContext context)
+    private string RestartOptions => _engine.Words[0] == "docker" ? "" : $" --with \"{_engine} compose\"";
+
+    private List<string> NodeNames => [.. Cluster.Record.Active.Select(static node => node.Name)];
+
+    private OuterProgram Compose => (_engine with { Limit = DeploySite.WorkLimit })
+        .With("compose", "-p", Cluster.Project).With(ComposeProject.FileOptions(Cluster.Folder));
+
+    public override async Task CheckAsync(PipelineStepContext context)
+    {
+        await ConnectAsync(context).ConfigureAwait(false);
+        _state = await _site.StateAsync(Cluster.Project).ConfigureAwait(false);
+        if (!_state.IsEmpty) DemandOwnCluster();
+    }
+
+    public override async Task RemoveEmptyNodesAsync(PipelineStepContext context)
+    {
+        var patient = _engine with { Limit = DeploySite.WorkLimit };
+        var ids = _state.Containers.Select(static one => one.Id).ToList();
+        var running = _state.Containers.Where(static one => one.IsRunning).Select(static one => one.Id).ToList();
+        var isEmpty = false;
+        try
+        {
+            if (ids.Count > 0) await patient.DemandAsync(["stop", .. ids]).ConfigureAwait(false);
+            isEmpty = await _site.HoldsNoMessagesAsync(Cluster.Former).ConfigureAwait(false);
+        }
+        finally
+        {
+            if (!isEmpty && running.Count > 0)
+                await (_engine with { Token = CancellationToken.None }).DemandAsync(["start", .. running]).ConfigureAwait(false);
+        }
+
+        if (!isEmpty) throw NoLongerEmpty();
+        if (ids.Count > 0) await patient.DemandAsync(["rm", "--force", .. ids]).ConfigureAwait(false);
+        _state = _state with { Containers = [] };
+    }
+
+    public override async Task DeployAsync(PipelineStepContext context, bool keepsRights)
     {
         var networks = new ComposeNetworks(context, Cluster);
-        if (_owner is null && OtherFolder() is { } other)
+        if (_state.Owner is null && OtherFolder() is { } other)
         {
             // A pipeline that starts the cluster by itself also joins its network by itself.
-            if (needsNetwork && !networks.IsJoined())
+            if (NeedsNetwork && !networks.IsJoined())
                 throw new RocketMQSettingException($"{Place} runs from {other}; deploy with -o into that folder's parent, or {OwnProject}");
             await WarnAsync(context, $"{Place} runs from {other}, so this deployment leaves {Cluster.Name} as it is").ConfigureAwait(false);
             return;
         }
 
-        var nodes = _state.Containers.Where(one => Cluster.Record.Find(one.Service) is { IsRetired: false }).ToList();
+        var nodes = _state.Containers.Where(one => NodeNames.Contains(one.Service)).ToList();
         var isRunning = nodes.Exists(static node => node.IsRunning);
         if (isRunning) DemandCurrent(nodes);
-        await MarkAsync(Cluster.Application.Mark).ConfigureAwait(false);
-        try
-        {
-            await StartAsync(context, isRunning).ConfigureAwait(false);
-        }
-        catch (RocketMQSettingException e) when (_state.IsEmpty && Cluster.Former.Record is null)
-        {
-            // The folder has recorded the ports already, and a later publish would keep them.
-            var engine = _engine.Words[0];
-            var removal = $"{engine} compose -p {Cluster.Project} down --volumes, and {engine} volume rm {OwnerVolume}";
-            throw new RocketMQSettingException(
-                $"{e.Message}; deploy again, or to start over with another PortOffset, run {removal}, and delete {Cluster.Folder}",
-                RocketMQSettingException.Machine);
-        }
+        await CheckMountsAsync(context, isRunning).ConfigureAwait(false);
+        await new ComposeServices(context, _site, Cluster.Services).WarnOfSecondSetsAsync(Cluster).ConfigureAwait(false);
+        await MarkAsync().ConfigureAwait(false);
+        await StartAsync(context, isRunning, keepsRights).ConfigureAwait(false);
+        if (NeedsNetwork) await networks.JoinAsync().ConfigureAwait(false);
+    }
 
-        if (needsNetwork) await networks.JoinAsync().ConfigureAwait(false);
+    public override async Task JoinServicesAsync(PipelineStepContext context)
+    {
+        if (!NeedsNetwork) return;
+        // A released pipeline may connect its services in another way, and Compose would refuse them without this network.
+        if (Cluster.Record.Environment is null) await AdmitServicesAsync(context).ConfigureAwait(false);
+        else await new ComposeNetworks(context, Cluster).JoinAsync().ConfigureAwait(false);
     }
 
     public override async Task AdmitServicesAsync(PipelineStepContext context)
     {
+        await ConnectAsync(context).ConfigureAwait(false);
         var networks = new ComposeNetworks(context, Cluster);
-        if (!needsNetwork || networks.IsJoined()) return;
-        var engine = await FindEngineAsync(context).ConfigureAwait(false);
-        var network = await engine.AskAsync("network", "inspect", networks.Network).ConfigureAwait(false);
+        if (!NeedsNetwork || networks.IsJoined()) return;
+        var network = await _engine.AskAsync("network", "inspect", networks.Network).ConfigureAwait(false);
         if (network.IsGood) await networks.JoinAsync().ConfigureAwait(false);
-        else await WarnAsync(context, $"the services can't reach {Cluster.Name}: start {Place}, and deploy again").ConfigureAwait(false);
+        else await WarnAsync(context, $"the services can't reach {Cluster.Name}: start {Place}, and run this again").ConfigureAwait(false);
     }
 
-    protected override async Task LookAsync(PipelineStepContext context)
+    protected override async Task RunSetupAsync(PipelineStepContext context, bool keepsRights, Func<string, Task> onLine)
     {
-        _engine = await FindEngineAsync(context).ConfigureAwait(false);
-        _state = await ComposeState.ReadAsync(_engine, Cluster.Project).ConfigureAwait(false);
-        var label = await _engine.AskAsync("volume", "inspect", "--format", $"{{{{index .Labels \"{OwnerKey}\"}}}}", OwnerVolume)
-            .ConfigureAwait(false);
-        _owner = label.IsGood ? ProgramAnswer.Lines(label.Output).FirstOrDefault() : null;
-        if (_state.IsEmpty) return;
-
-        if (_owner is not null && !Cluster.Application.Owns(_owner))
+        await ConnectAsync(context).ConfigureAwait(false);
+        // The container outlives Compose, and that of a killed deployment may still apply its own declarations.
+        var name = Cluster.Project + "-deployment-setup";
+        var removal = (_engine with { Token = CancellationToken.None }).With("rm", "--force", name);
+        await removal.AskAsync().ConfigureAwait(false);
+        var setup = (Compose with { OnLine = onLine }).With("run", "--rm", "--no-deps", "--name", name)
+            .With(keepsRights ? ["-e", KeepsRightsVariable + "=yes"] : []).With("-T", ComposePublisher.Setup);
+        try
         {
-            throw new RocketMQSettingException(
-                $"{Place} belongs to {_owner}; {OwnProject}. "
-                + $"After a renaming, remove the volume {OwnerVolume} and deploy into the same folder");
+            await new ComposeWatch(_site, Cluster.Project, NodeNames).RunAsync(setup).ConfigureAwait(false);
+        }
+        catch
+        {
+            await removal.AskAsync().ConfigureAwait(false);
+            throw;
+        }
+    }
+
+    private async Task ConnectAsync(PipelineStepContext context)
+    {
+        _site = new(context.Services, context.CancellationToken);
+        _engine = await _site.EngineAsync().ConfigureAwait(false);
+    }
+
+    private void DemandOwnCluster()
+    {
+        if (_state.Owner is { } owner && !Cluster.Application.Owns(owner))
+        {
+            var renaming = Cluster.Application.HasEnvironmentOf(owner)
+                ? $". If you have renamed the AppHost, run {_engine} volume rm {OwnerVolume} and "
+                    + $"{_engine} volume create --label {DeploySite.OwnerKey}={Cluster.Application.Mark} {OwnerVolume}"
+                : "";
+            throw new RocketMQSettingException($"{Place} belongs to {owner}; {OwnProject}{renaming}");
         }
 
-        DemandKnownSecrets(Place);
-        var nodes = _state.Containers.Where(static one => one.Revision is not null && one.Service != ComposePublisher.ProxyName).ToList();
-        foreach (var secret in nodes.Select(static node => node.Variables.GetValueOrDefault(PublishedSecrets.SecretVariable)))
-            if (secret is not null) DemandKnownNodesSecret(Place, secret);
-        if (_owner is null && OtherFolder() is not null) return;
+        DemandKnownSecrets();
+        foreach (var node in _state.Nodes) DemandSecretsOfNodes(node.Variables);
+        if (_state.Owner is null && OtherFolder() is not null) return;
 
-        DemandKnownNodes(Place, nodes.Select(static node => (node.Service, node.Revision)), static node => node.Name);
+        DemandKnownNodes(_state.Nodes.Select(static node => (node.Service, node.Revision)), static node => node.Name);
         if (Cluster.Former.Record is not null) return;
-        if (_owner is null && _state.Containers.Count == 0)
+        if (_state.Owner is null && _state.Containers.Count == 0)
             throw new RocketMQSettingException($"{Place} has volumes; deploy with -o into the folder that published them, or {OwnProject}");
         var stores = _state.Volumes.Except([PublishedTls.FolderName, ComposePublisher.DashboardName]);
-        DemandKnownNodes(Place, stores.Select(static name => (name, (string?)null)), static node => node.Name);
-    }
-
-    private static async Task<OuterProgram> FindEngineAsync(PipelineStepContext context)
-    {
-        var resolver = context.Services.GetRequiredService<IContainerRuntimeResolver>();
-        var runtime = await resolver.ResolveAsync(context.CancellationToken).ConfigureAwait(false);
-        return ProgramOf(context, runtime.Name.ToLowerInvariant());
+        DemandKnownNodes(stores.Select(static name => (name, (string?)null)), static node => node.Name);
     }
 
     /// <returns>The folder from which the containers were made; null when it is this deployment's, or when there are none.</returns>
@@ -120,56 +166,83 @@ internal sealed class ComposeTarget(DeployedCluster cluster, bool needsNetwork) 
 
     private void DemandCurrent(List<ComposeContainer> nodes)
     {
-        var outdated = nodes.Where(node => node.Revision != Cluster.Record.Find(node.Service)!.Revision).ToList();
+        var outdated = nodes.FindAll(node => !Revisions.AreAlike(node.Revision, Cluster.Record.Find(node.Service)!.Revision));
         if (outdated.Count == 0) return;
-        var engine = _engine.Words[0];
         // Restarted nodes sign with the new account, so the others must know it first.
         var setup = Cluster.Record.Secrets.Contains(PublishedSecrets.FormerKeyVariable)
-            ? $"run {engine} compose -f {{folder}}/{ComposePublisher.FileName} run --rm --no-deps {ComposePublisher.Setup}, "
+            ? $"run {_engine} compose -f {{folder}}/{ComposePublisher.FileName} run --rm --no-deps -e {KeepsRightsVariable}=yes "
+                + $"{ComposePublisher.Setup}, "
             : "";
-        var names = outdated.Select(static node => node.Service).Distinct().Order(StringComparer.Ordinal);
-        throw MustRestart(names, setup, engine == "docker" ? "" : $" --with \"{engine} compose\"");
+        throw MustRestart(NamesOf(outdated), setup, RestartOptions);
     }
 
-    private async Task MarkAsync(string application)
+    /// <summary>A container that mounts a deleted file goes on running, but the engine can't start it again.</summary>
+    private async Task CheckMountsAsync(PipelineStepContext context, bool isRunning)
     {
-        if (_owner == application) return;
-        if (_owner is not null) await _engine.DemandAsync("volume", "rm", OwnerVolume).ConfigureAwait(false);
-        await _engine.DemandAsync("volume", "create", "--label", $"{OwnerKey}={application}", OwnerVolume).ConfigureAwait(false);
-    }
-
-    private async Task StartAsync(PipelineStepContext context, bool isRunning)
-    {
-        string[] up = ["up", "--detach", "--wait"], keep = isRunning ? ["--no-recreate"] : [];
-        await ShowAsync(context, $"{(isRunning ? "Checking" : "Starting")} the nodes of {Cluster.Name}", async () =>
+        List<string> kept = isRunning ? [.. NodeNames, .. Cluster.Record.Proxies.Select(static _ => ComposePublisher.ProxyName)] : [];
+        var mounting = _state.Containers.Where(one => kept.Contains(one.Service) && !Revisions.IsCarried(one.Revision))
+            .GroupBy(one => one.Folder ?? Cluster.Folder).ToList();
+        var way = (Cluster.Record.CarriesFiles ? "" : "run aspire deploy, then ") + RestartCommand("", RestartOptions);
+        foreach (var same in mounting)
         {
-            // Its former container wouldn't know new volumes and secrets.
-            await Compose.DemandAsync("rm", "--force", ComposePublisher.Prepare).ConfigureAwait(false);
-            await Compose.DemandAsync([.. up, .. keep, .. Cluster.Record.Active.Select(static node => node.Name)]).ConfigureAwait(false);
-        }).ConfigureAwait(false);
+            var subject = $"{string.Join(", ", NamesOf(same))} of {Cluster.Name}";
+            if (!File.Exists(Path.Combine(same.Key, ContainerFiles.RunScript)))
+            {
+                throw new RocketMQSettingException(
+                    $"{subject} can't start again without the folder {same.Key}, which this machine doesn't have, so no service was "
+                    + $"deployed; {way}, and deploy again");
+            }
 
-        if (File.Exists(Path.Combine(Cluster.Folder, SetupScript.Name)))
-        {
-            await ShowAsync(context, $"Setting up the topics, groups and accounts of {Cluster.Name}", report =>
-                (Compose with { OnLine = report }).DemandAsync("run", "--rm", "--no-deps", "-T", ComposePublisher.Setup))
+            await WarnAsync(context, $"{subject} can't start again without the folder {same.Key}; before you delete it, {way}")
                 .ConfigureAwait(false);
         }
 
-        if (Cluster.Record.Proxies.Count > 0)
+        if (mounting.Count > 0 || Cluster.Record.CarriesFiles) return;
+        await WarnAsync(context, $"{Cluster.Name} needs the folder {Cluster.Folder}; before you delete it, {way}").ConfigureAwait(false);
+    }
+
+    private static IEnumerable<string> NamesOf(IEnumerable<ComposeContainer> containers) =>
+        containers.Select(static one => one.Service).Distinct().Order(StringComparer.Ordinal);
+
+    private async Task MarkAsync()
+    {
+        var mark = Cluster.Application.Mark;
+        if (_state.Owner == mark) return;
+        if (_state.Owner is not null) await _engine.DemandAsync("volume", "rm", OwnerVolume).ConfigureAwait(false);
+        await _engine.DemandAsync("volume", "create", "--label", $"{DeploySite.OwnerKey}={mark}", OwnerVolume).ConfigureAwait(false);
+    }
+
+    private async Task StartAsync(PipelineStepContext context, bool isRunning, bool keepsRights)
+    {
+        var up = Compose.With("up", "--detach", "--wait").With(isRunning ? ["--no-recreate"] : []);
+        var hasSetup = Cluster.Content.Files.Any(static file => file.Path == SetupScript.Name);
+        await ShowAsync(context, $"{(isRunning ? "Checking" : "Starting")} the nodes of {Cluster.Name}", async () =>
         {
-            await ShowAsync(context, $"Starting the proxy of {Cluster.Name}", () =>
-                Compose.DemandAsync([.. up, .. keep, "--no-deps", ComposePublisher.ProxyName])).ConfigureAwait(false);
-            var proxy = _state.Containers.FirstOrDefault(static one => one.Service == ComposePublisher.ProxyName);
-            if (isRunning && proxy is not null && proxy.Revision != Cluster.Record.ProxyRevision)
-                await WarnAsync(context, $"the proxy of {Cluster.Name} needs rocketmq restart for its new settings").ConfigureAwait(false);
-        }
+            // Their former containers wouldn't know new volumes and secrets.
+            await Compose.With("rm", "--force", ComposePublisher.Prepare).DemandAsync(hasSetup ? [ComposePublisher.Setup] : [])
+                .ConfigureAwait(false);
+            await new ComposeWatch(_site, Cluster.Project, NodeNames).RunAsync(up.With(NodeNames)).ConfigureAwait(false);
+        }).ConfigureAwait(false);
+
+        if (hasSetup) await SetUpAsync(context, keepsRights).ConfigureAwait(false);
+        if (Cluster.Record.Proxies.Count > 0) await StartProxyAsync(context, isRunning).ConfigureAwait(false);
 
         // No service needs the dashboard.
-        if (Cluster.Record.HasDashboard
-            && await Compose.AskAsync("up", "--detach", "--no-deps", ComposePublisher.DashboardName).ConfigureAwait(false)
-                is { IsGood: false } refused)
-        {
-            await WarnAsync(context, $"Apache's dashboard of {Cluster.Name} didn't start: {refused.Reason}").ConfigureAwait(false);
-        }
+        if (!Cluster.Record.HasDashboard) return;
+        var dashboard = await Compose.AskAsync("up", "--detach", "--no-deps", ComposePublisher.DashboardName).ConfigureAwait(false);
+        if (!dashboard.IsGood)
+            await WarnAsync(context, $"Apache's dashboard of {Cluster.Name} didn't start: {dashboard.Reason}").ConfigureAwait(false);
+    }
+
+    private async Task StartProxyAsync(PipelineStepContext context, bool isRunning)
+    {
+        const string Proxy = ComposePublisher.ProxyName;
+        var serving = _state.Containers.FirstOrDefault(one => isRunning && one is { Service: Proxy, IsHealthy: true });
+        var up = Compose.With("up", "--detach", "--wait").With(serving is null ? [] : ["--no-recreate"]).With("--no-deps", Proxy);
+        var watch = new ComposeWatch(_site, Cluster.Project, [Proxy]);
+        await ShowAsync(context, $"Starting the proxy of {Cluster.Name}", () => watch.RunAsync(up)).ConfigureAwait(false);
+        if (serving is null || Revisions.AreAlike(serving.Revision, Cluster.Record.ProxyRevision)) return;
+        await WarnAsync(context, $"the proxy of {Cluster.Name} has its former settings; {RestartCommand("", RestartOptions)}")
+            .ConfigureAwait(false);
     }
 }

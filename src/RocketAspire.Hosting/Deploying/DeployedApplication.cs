@@ -12,6 +12,11 @@ internal sealed record DeployedApplication(string Name, string? Id)
     /// <summary>The text with which a deployment marks the cluster.</summary>
     public string Mark => Id is null ? Name : $"{Name}/{Id}";
 
+    /// <summary>The name of its Aspire environment, in lower case.</summary>
+    public string Environment => EnvironmentOf(Name)!;
+
+    public static string? EnvironmentOf(string mark) => mark.Split('/').ElementAtOrDefault(1);
+
     public static DeployedApplication Of(IDistributedApplicationBuilder app)
     {
         // A file-based AppHost derives its id from its path, which differs between runners. That id is no GUID.
@@ -22,4 +27,6 @@ internal sealed record DeployedApplication(string Name, string? Id)
 
     /// <summary>The project may have got its id after it marked the cluster.</summary>
     public bool Owns(string mark) => mark == Mark || mark == Name;
+
+    public bool HasEnvironmentOf(string mark) => EnvironmentOf(mark) == Environment;
 }

@@ -1,10 +1,6 @@
 using Aspire.Hosting;
 using Aspire.Hosting.ApplicationModel;
 using Aspire.Hosting.Pipelines;
-using Microsoft.Extensions.DependencyInjection;
-using Microsoft.Extensions.Options;
-using RocketAspire.Clusters.Publishing;
-using RocketAspire.Clusters.Publishing.Records;
 using RocketAspire.Hosting.Connections;
 using RocketAspire.Hosting.Deploying;
 
@@ -14,113 +10,68 @@ using RocketAspire.Hosting.Deploying;
 namespace RocketAspire.Hosting.Publishing;
 
 /// <summary>The step of <c>aspire deploy</c> that deploys a cluster, before any environment deploys the services.</summary>
-internal sealed class DeployStep(IResourceBuilder<RocketMQClusterResource> cluster)
+internal sealed class DeployStep(IResourceBuilder<RocketMQClusterResource> cluster, ParameterResource nameServers, PublishPlan plan)
 {
-    private DeployTarget? _target;
-    private string? _warning;
-    private string? _derived;
-
-    private string Name => "deploy-" + cluster.Resource.Name;
-
-    /// <summary>Whether <c>aspire deploy</c> would deploy the cluster.</summary>
-    public bool CanDeploy => IsOn && _target is not null;
-
     private bool IsOn => PublishStep.Publishes(cluster.Resource) && !ClusterBuilder.Of(cluster).Publishing.IsDeploymentOff;
 
-    public void Attach(ParameterResource nameServers)
+    /// <param name="includesFinish">Whether this run of the pipeline reaches the step that removes old rights.</param>
+    public async Task RunAsync(PipelineStepContext context, bool includesFinish)
     {
-        cluster.WithPipelineStepFactory(
-            Name,
-            context => RunAsync(context, nameServers),
-            dependsOn: [WellKnownPipelineSteps.Publish, WellKnownPipelineSteps.DeployPrereq],
-            requiredBy: [WellKnownPipelineSteps.Deploy],
-            description: $"Starts the RocketMQ cluster {cluster.Resource.Name} with Docker Compose or on Kubernetes, and sets it up.");
-        cluster.WithPipelineStepFactory(
-            "keep-" + cluster.Resource.Name,
-            ReportKeptAsync,
-            requiredBy: [WellKnownPipelineSteps.Destroy],
-            description: $"Reports that the RocketMQ cluster {cluster.Resource.Name} stays with its messages.");
-        cluster.WithPipelineConfiguration(context =>
+        await DemandOwnServicesAsync(context).ConfigureAwait(false);
+        if (plan is { IsReached: true, Content: { } content })
+            await DeploymentCache.NoteDerivedAsync(context, nameServers.Name, content.NameServers).ConfigureAwait(false);
+        if (plan.Target is { } target)
         {
-            if (!PublishStep.Publishes(cluster.Resource)) return;
-            var ofEnvironments = context.Model.Resources.OfType<IComputeEnvironmentResource>().SelectMany(context.GetSteps);
-            foreach (var step in ofEnvironments.Where(static step => step.RequiredBySteps.Contains(WellKnownPipelineSteps.Deploy)))
-                step.DependsOn(Name);
-        });
-    }
-
-    /// <summary>Chooses the target of a cluster whose addresses the services get. A cluster on hosts has none.</summary>
-    /// <param name="unchosen">The variables of the secrets that no parameter gives.</param>
-    public void Plan(DistributedApplicationModel model, FormerFolder folder, PublishedCluster content, IEnumerable<string> unchosen)
-    {
-        var record = content.Record!;
-        _derived = content.NameServers;
-        if (record.Target == PublishTarget.Hosts) return;
-        var parameters = KeptSecrets.ParametersOf(cluster.Resource);
-        var deployed = new DeployedCluster(
-            cluster.Resource.Name,
-            folder,
-            record,
-            [.. unchosen.Except(folder.EditedSecrets.Keys).Select(name => parameters[name])],
-            [.. ServiceConnections.ServicesOf(cluster.ApplicationBuilder, cluster.Resource).Select(static service => service.Name)])
-        {
-            Application = DeployedApplication.Of(cluster.ApplicationBuilder),
-            NodesSecret = cluster.Resource.Accounts?.Resolve().NodesSecret,
-        };
-        List<IResource> environments = [.. model.Resources.OfType<IComputeEnvironmentResource>()];
-        var isOneKubernetes = environments.TrueForAll(HelmEnvironment.IsPlain)
-            && environments.DistinctBy(HelmEnvironment.KubeConfigOf).Count() == 1;
-        _target = ApplicationEnvironment.Of(model) != record.Target ? null
-            : record.Target == PublishTarget.Compose ? new ComposeTarget(deployed, needsNetwork: content.KnownIn is not null)
-            : isOneKubernetes ? new KubernetesTarget(deployed, environments)
-            : null;
-        if (_target is null)
-        {
-            _warning = $"this environment doesn't deploy {deployed.Name}; the services need it to run, so "
-                + PublishedOutput.NextStepIn(content.NextStep, folder.Path);
-        }
-    }
-
-    /// <summary>Whether this run of the pipeline is known to reach the step, and the step deploys the cluster.</summary>
-    public bool Follows(PipelineStepContext context)
-    {
-        var asked = context.Services.GetRequiredService<IOptions<PipelineOptions>>().Value.Step;
-        return CanDeploy && (asked == WellKnownPipelineSteps.Deploy || asked == Name);
-    }
-
-    /// <summary>A refused deployment must leave no folder with new secrets, which the next one would take for the cluster's.</summary>
-    public Task CheckBeforePublishAsync(PipelineStepContext context) =>
-        Follows(context) ? _target!.CheckAsync(context) : Task.CompletedTask;
-
-    private async Task RunAsync(PipelineStepContext context, ParameterResource nameServers)
-    {
-        if (_derived is not null) await DeploymentCache.NoteDerivedAsync(context, nameServers.Name, _derived).ConfigureAwait(false);
-        if (_target is not null && cluster.Resource.Accounts is not null) IgnoreRules.ForServiceSecrets(_target.Folder);
-        if (!IsOn)
-        {
-            if (_target is not null) await _target.AdmitServicesAsync(context).ConfigureAwait(false);
+            await (IsOn ? DeployAsync(context, target, includesFinish) : target.AdmitServicesAsync(context)).ConfigureAwait(false);
             return;
         }
 
-        if (_warning is not null) await DeployTarget.WarnAsync(context, _warning).ConfigureAwait(false);
-        if (_target is null)
-        {
-            var hasServices = ServiceConnections.ServicesOf(cluster.ApplicationBuilder, cluster.Resource).Any();
-            if (hasServices) await DemandValueAsync(nameServers, context.CancellationToken).ConfigureAwait(false);
-            return;
-        }
-
-        await _target.CheckAsync(context).ConfigureAwait(false);
-        await _target.DeployAsync(context).ConfigureAwait(false);
+        if (!IsOn) return;
+        if (plan.DeployWarning is not null) await DeployTarget.WarnAsync(context, plan.DeployWarning).ConfigureAwait(false);
+        var hasServices = ServiceConnections.ServicesOf(cluster.ApplicationBuilder, cluster.Resource).Any();
+        if (hasServices) await DemandValueAsync(context.CancellationToken).ConfigureAwait(false);
     }
 
-    private Task ReportKeptAsync(PipelineStepContext context)
+    /// <summary>Staging must not replace the services of production, wherever its cluster runs.</summary>
+    public async Task DemandOwnServicesAsync(PipelineStepContext context)
     {
-        if (CanDeploy) context.Summary.Add(cluster.Resource.Name, $"aspire destroy keeps {_target!.Place} with its nodes and messages");
+        var app = cluster.ApplicationBuilder;
+        if (ApplicationEnvironment.Of(context.Model) != PublishTarget.Compose) return;
+        if (AskedStep.Of(context.Services, cluster.Resource).IsClusterAlone) return;
+        var services = ServiceConnections.ServicesOf(app, cluster.Resource).ConvertAll(static service => service.Name);
+        await new ComposeServices(context, new(context.Services, context.CancellationToken), services)
+            .DemandOwnAsync(DeployedApplication.Of(app).Environment).ConfigureAwait(false);
+    }
+
+    public Task ReportKeptAsync(PipelineStepContext context)
+    {
+        if (IsOn && plan.Target is { } target)
+            context.Summary.Add(cluster.Resource.Name, $"aspire destroy keeps {target.Place} with its nodes and messages");
         return Task.CompletedTask;
     }
 
-    private async Task DemandValueAsync(ParameterResource nameServers, CancellationToken token)
+    private async Task DeployAsync(PipelineStepContext context, DeployTarget target, bool includesFinish)
+    {
+        // The target may have changed while the images were built.
+        await target.CheckAsync(context).ConfigureAwait(false);
+        if (target.Cluster.StartsOver)
+        {
+            await target.RemoveEmptyNodesAsync(context).ConfigureAwait(false);
+            await DeployTarget.WarnAsync(context,
+                $"{target.Place} holds no message, so all its nodes are replaced; its volumes stay, but a node with a new name lacks "
+                + "the topics and accounts that you made by hand").ConfigureAwait(false);
+        }
+
+        if (plan.WritesLate) await new PublishStep(cluster, nameServers, plan).WriteAsync(context, isDeployed: true).ConfigureAwait(false);
+        var servicesFollow = !AskedStep.Of(context.Services, cluster.Resource).IsClusterAlone;
+        await target.DeployAsync(context, keepsRights: servicesFollow).ConfigureAwait(false);
+        if (includesFinish || !target.HasOldRights) return;
+        await DeployTarget.WarnAsync(context,
+            $"old accounts or permissions stay in {target.Cluster.Name}; when the services are replaced, run aspire do "
+            + $"deploy-{target.Cluster.Name} with the same -o and -e").ConfigureAwait(false);
+    }
+
+    private async Task DemandValueAsync(CancellationToken token)
     {
         try
         {

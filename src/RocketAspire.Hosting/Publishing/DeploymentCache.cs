@@ -41,6 +41,8 @@ internal sealed class DeploymentCache(IConfigurationRoot configuration, IConfigu
 
     public bool Is(IConfigurationProvider other) => other == provider;
 
+    public string? ValueOf(string parameter) => ParameterKeys.LastValue([provider], parameter);
+
     /// <summary>The parameter gets the user's value, or else its default.</summary>
     public void Forget(string parameter) => provider.Set(ParameterKeys.Of(parameter), ChosenValue(parameter));
 

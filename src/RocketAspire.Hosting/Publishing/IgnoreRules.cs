@@ -7,7 +7,11 @@ internal static class IgnoreRules
     private static readonly Lock Gate = new();
 
     /// <summary>Aspire writes the application's chart to the output folder itself, and Helm packs each file below it.</summary>
-    public static void ForChart(string clusterFolder) => Add(clusterFolder, ".helmignore", $"/{Path.GetFileName(clusterFolder)}/");
+    public static void ForChart(string clusterFolder)
+    {
+        Add(clusterFolder, ".helmignore", $"/{Path.GetFileName(clusterFolder)}/");
+        Add(clusterFolder, ".helmignore", $"/{Path.GetFileName(clusterFolder)}.*/");
+    }
 
     /// <summary>A deployment writes the services' secrets to these files of Aspire, beside a folder that users commit.</summary>
     public static void ForServiceSecrets(string clusterFolder)

@@ -17,28 +17,33 @@ internal static class PublishedConnection
     private const string Description = "Name servers of the RocketMQ cluster that the application runs on: ip:port;ip:port.";
 
     /// <returns>The parameter.</returns>
-    public static ParameterResource Attach(IResourceBuilder<RocketMQClusterResource> cluster, ClusterBuilder plan, DeployStep deployment)
+    public static ParameterResource Add(IResourceBuilder<RocketMQClusterResource> cluster)
     {
         var app = cluster.ApplicationBuilder;
         var nameServers = app.AddParameter(cluster.Resource.Name + Suffix)
             .WithDescription(Description + " PublishAsExisting names them in the AppHost instead.").Resource;
         cluster.Resource.Published = ReferenceExpression.Create($"{nameServers}");
-        // At this event the cluster and its environment are complete, and nothing has read the parameter yet.
-        app.Eventing.Subscribe<BeforeStartEvent>(async (e, token) =>
-        {
-            if (cluster.Resource.Existing is not null) return;
-            var cache = await DeploymentCache.FindAsync(app.Configuration, e.Services, token).ConfigureAwait(false);
-            var reached = Suggest(cluster.Resource, nameServers, plan, e, cache);
-            if (reached is null) cache?.PreferUser(nameServers.Name);
-            else cache?.Forget(nameServers.Name);
-            var given = ParameterKeys.LastValue(((IConfigurationRoot)app.Configuration).Providers, nameServers.Name);
-            AddProperties(cluster, given, reached, cache);
-            // Given name servers belong to a cluster that the user runs.
-            if (reached is null || given is not null) return;
-            var folder = PublishStep.FolderOf(cluster.Resource, e.Services);
-            deployment.Plan(e.Model, folder, reached, plan.KeepSecrets(folder));
-        });
         return nameServers;
+    }
+
+    /// <summary>Gives the parameter its default, and adds the other variables.</summary>
+    /// <param name="reached">The published cluster, if the application reaches it.</param>
+    public static void Complete(
+        IResourceBuilder<RocketMQClusterResource> cluster, ParameterResource nameServers, PublishedCluster? reached, DeploymentCache? cache)
+    {
+        if (reached is null)
+        {
+            cache?.PreferUser(nameServers.Name);
+        }
+        else
+        {
+            cache?.Forget(nameServers.Name);
+            nameServers.Default = new KnownValue(reached.NameServers);
+            nameServers.Description = $"{Description} Default: the cluster that is published with the application{Condition(reached)}.";
+        }
+
+        var given = ParameterKeys.LastValue(((IConfigurationRoot)cluster.ApplicationBuilder.Configuration).Providers, nameServers.Name);
+        AddProperties(cluster, given, reached, cache);
     }
 
     /// <summary>Removes the parameter, because the AppHost names an existing cluster.</summary>
@@ -74,33 +79,6 @@ internal static class PublishedConnection
                 .WithDescription($"{description} of {cluster.Resource.Name}.");
             cluster.Resource.PublishedProperties.Add(new(property, ReferenceExpression.Create($"{parameter}")));
         }
-    }
-
-    /// <returns>The published cluster, if it has become the default.</returns>
-    private static PublishedCluster? Suggest(
-        RocketMQClusterResource cluster, ParameterResource nameServers, ClusterBuilder plan, BeforeStartEvent start, DeploymentCache? cache)
-    {
-        var (model, environment) = (start.Model, ApplicationEnvironment.Of(start.Model));
-        PublishedCluster content;
-        try
-        {
-            var folder = PublishStep.FolderOf(cluster, start.Services);
-            plan.KeepSecrets(folder, cache);
-            if (!PublishStep.Publishes(cluster)) return null;
-            content = plan.BesideApplication(environment, folder);
-        }
-        catch (RocketMQSettingException)
-        {
-            // The step that writes the cluster tells the reason.
-            return null;
-        }
-
-        if (content.KnownIn is { } place && place != environment) return null;
-        // Several clusters on one network have the same service names, so no default would be right.
-        if (content.KnownIn == PublishTarget.Compose && model.Resources.OfType<RocketMQClusterResource>().Count() > 1) return null;
-        nameServers.Default = new KnownValue(content.NameServers);
-        nameServers.Description = $"{Description} Default: the cluster that is published with the application{Condition(content)}.";
-        return content;
     }
 
     private static string Condition(PublishedCluster content) => content.KnownIn switch

@@ -1,38 +1,45 @@
+using System.Globalization;
 using RocketAspire.Clusters.Programs;
 using RocketAspire.Clusters.Publishing.Compose;
 using RocketAspire.Clusters.Publishing.Records;
 
 namespace RocketAspire.Tool.Deployments;
 
-/// <summary>Replaces one container at a time with Compose, on the machine that runs them.</summary>
+/// <summary>Replaces one container at a time with Compose.</summary>
 internal sealed class ComposeDeployment(FormerFolder folder, OuterProgram program) : Deployment(folder)
 {
     private const string Proxy = ComposePublisher.ProxyName;
+    private const string NotRunning = "its container doesn't run";
 
-    private readonly List<ProgramTunnel> _tunnels = [];
+    private readonly Dictionary<(string Service, int Port), ProgramTunnel> _tunnels = [];
+    private readonly EngineLocation _engine = new(program, [.. folder.Record!.Active.Select(static node => node.Port)]);
 
     private OuterProgram Compose => program.With(ComposeProject.FileOptions(Folder.Path));
 
-    public override Task<string> ReachAsync(RecordedNode node, CancellationToken token) => Task.FromResult($"127.0.0.1:{node.Port}");
-
-    /// <summary>Compose doesn't publish these ports, so a shell in the container passes the bytes on.</summary>
-    public override Task<string> ReachPeerPortAsync(RecordedNode node, int port, CancellationToken token)
+    public override async Task<string> ReachAsync(RecordedNode node, CancellationToken token)
     {
-        var script = $"exec 3<>/dev/tcp/{node.Host}/{port} || exit; cat <&3 & cat >&3; kill $!";
-        _tunnels.Add(new(Compose.With("exec", "-T", node.Name, "bash", "-c", script)));
-        return Task.FromResult(_tunnels[^1].Address);
+        if (await IsLocalAsync(token).ConfigureAwait(false)) return $"127.0.0.1:{node.Port}";
+        if (await IsRunningAsync(node.Name, token).ConfigureAwait(false)) return TunnelTo(node.Name, node.Port);
+        throw new ToolException(ToolExit.Unreachable, NotRunning);
     }
+
+    /// <summary>Compose doesn't publish these ports.</summary>
+    public override Task<string> ReachPeerPortAsync(RecordedNode node, int port, CancellationToken token) =>
+        Task.FromResult(TunnelTo(node.Name, port));
 
     public override async Task PrepareAsync(CancellationToken token)
     {
         // Otherwise each node would start as a new one, with an empty volume, beside a cluster that runs under another project.
         var known = await Compose.With("ps", "--all", "--services").RunAsync(token).ConfigureAwait(false);
-        if (!Lines(known).Intersect(Record.Active.Select(static node => node.Name)).Any())
+        if (!ProgramAnswer.Lines(known).Intersect(Record.Active.Select(static node => node.Name)).Any())
         {
             throw new ToolException(ToolExit.Failed,
                 "Compose has no container of this project; start a new cluster with docker compose up, or look for it with docker compose ls");
         }
 
+        // A start of all containers would run the former preparation, with the certificates that it carries or with missing mounts.
+        if (Record.CarriesFiles)
+            await Compose.With("up", "--no-start", "--no-deps", ComposePublisher.Prepare).RunAsync(token).ConfigureAwait(false);
         await Compose.With("run", "--rm", "--no-deps", "-T", ComposePublisher.Prepare).RunAsync(token).ConfigureAwait(false);
     }
 
@@ -47,24 +54,42 @@ internal sealed class ComposeDeployment(FormerFolder folder, OuterProgram progra
 
     public override Task RenewProxyAsync(string proxy, bool always, CancellationToken token) => UpAsync(Proxy, always, token);
 
-    public override async Task<string?> WhyNoProxyAsync(string proxy, CancellationToken token) =>
-        await IsRunningAsync(Proxy, token).ConfigureAwait(false)
-            ? await ProxyProbe.WhyNotAsync("127.0.0.1:" + proxy.Split(':')[^1], token).ConfigureAwait(false)
-            : "its container doesn't run";
+    public override async Task<string?> WhyNoProxyAsync(string proxy, CancellationToken token)
+    {
+        if (!await IsRunningAsync(Proxy, token).ConfigureAwait(false)) return NotRunning;
+        var port = int.Parse(proxy.Split(':')[^1], CultureInfo.InvariantCulture);
+        var address = await IsLocalAsync(token).ConfigureAwait(false) ? $"127.0.0.1:{port}" : TunnelTo(Proxy, port);
+        return await ProxyProbe.WhyNotAsync(address, token).ConfigureAwait(false);
+    }
 
     public override void Dispose()
     {
-        foreach (var tunnel in _tunnels) tunnel.Dispose();
+        foreach (var tunnel in _tunnels.Values) tunnel.Dispose();
         base.Dispose();
     }
 
     /// <summary>A container that is stopping still counts as running, and nothing would start it afterwards.</summary>
     protected override Task FinishRestartAsync(RecordedNode node, CancellationToken token) => RestartAsync(node, token);
 
-    private static string[] Lines(string text) => text.Split('\n', StringSplitOptions.TrimEntries);
+    /// <summary>Containers that mount the folder run on its machine.</summary>
+    private Task<bool> IsLocalAsync(CancellationToken token) => Record.CarriesFiles ? _engine.IsLocalAsync(token) : Task.FromResult(true);
+
+    /// <summary>A shell in the container passes the bytes on.</summary>
+    private string TunnelTo(string service, int port)
+    {
+        // The cat of BusyBox holds an answer back while it waits for the next one.
+        var script = $"exec 3<>/dev/tcp/{service}/{port} || exit; dd bs=64k <&3 & dd bs=64k >&3; kill $!";
+        lock (_tunnels)
+        {
+            if (!_tunnels.ContainsKey((service, port)))
+                _tunnels[(service, port)] = new(Compose.With("exec", "-T", service, "bash", "-c", script));
+            return _tunnels[(service, port)].Address;
+        }
+    }
 
     private async Task<bool> IsRunningAsync(string service, CancellationToken token) =>
-        Lines(await Compose.With("ps", "--status", "running", "--services").RunAsync(token).ConfigureAwait(false)).Contains(service);
+        ProgramAnswer.Lines(await Compose.With("ps", "--status", "running", "--services").RunAsync(token).ConfigureAwait(false))
+            .Contains(service);
 
     private Task<string> UpAsync(string service, bool always, CancellationToken token) =>
         Compose.With("up", "--detach", "--no-deps").With(always ? ["--force-recreate"] : []).With(service).RunAsync(token);

@@ -91,6 +91,13 @@ internal sealed class RecordChecks(RunningCluster cluster, ClusterRecord record,
             .Select(one =>
                 $"{one.Key} of {node.Name} is {(one.Running is null or "" ? "not set" : one.Running)}, and the record has {one.Recorded}")
             .Concat(different.Count > MostDifferences ? [$"{different.Count - MostDifferences} more settings differ"] : []);
+        var revision = node.Settings.GetValueOrDefault(BrokerConf.PublishedRevision.Name);
+        if (node.IsOutdated && different.Count == 0 && revision == Revisions.WithoutMark(node.Node.Revision))
+        {
+            return DoctorFinding.Warn("settings", $"{node.Name} can't start again without the folder from which its container was made",
+                "run rocketmq restart");
+        }
+
         if (node.IsOutdated)
         {
             return DoctorFinding.Fail("settings", string.Join("; ", texts.Prepend($"{node.Name} has not started with this publish")),

@@ -25,7 +25,7 @@ public sealed class DeployRunTests : IAsyncDisposable
     private static CancellationToken Ct => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task Deployments_start_the_cluster_add_a_topic_and_stop_until_its_nodes_have_restarted()
+    public async Task Deployments_start_and_change_a_cluster_that_returns_without_its_folder()
     {
         OurImage.Need();
         await _compose.ConnectAsync();
@@ -39,8 +39,12 @@ public sealed class DeployRunTests : IAsyncDisposable
 
         Assert.False(await DeployAsync(nameServers: 2, "Orders", "Refunds"));
         Assert.Equal(broker, await BrokerIdAsync());
-        Assert.Equal(0, (await ToolAsync("restart", _compose.Output, [.. _compose.ToolOptions, "--route-poll", "0"])).Code);
+        // The tool then takes the engine for a remote one, and reaches the nodes through it.
+        var remote = _compose.ToolOptions[1].Replace("env ", "env UNUSED=tcp://127.0.0.1 ", StringComparison.Ordinal);
+        var restart = await ToolAsync("restart", _compose.Output, "--with", remote, "--route-poll", "0");
+        Assert.True(restart.Code == 0, restart.ToString());
         Assert.True(await DeployAsync(nameServers: 2, "Orders", "Refunds"));
+        await RebootWithoutFolderAsync();
         await SendAsync("Orders", offset: 1);
         Assert.Equal(secrets, SecretsFile.Read(_compose.Output));
     }
@@ -50,6 +54,27 @@ public sealed class DeployRunTests : IAsyncDisposable
         await _compose.DisposeAsync();
         if (_compose.IsUp) await OurImage.RunAsync("volume", "rm", _compose.Project + "_application");
         _homes.Dispose();
+    }
+
+    private async Task RebootWithoutFolderAsync()
+    {
+        string[] containers = [.. ((string[])["prepare", "namesrv-1", "namesrv-2", "broker-a", "proxy"]).Select(_compose.ContainerOf)];
+        await _compose.RunAsync("stop");
+        Directory.Move(_compose.Output, _compose.Output + "-gone");
+        try
+        {
+            var start = await OurImage.RunAsync(["start", .. containers]);
+            Assert.True(start.IsGood, start.Reason);
+            await Eventually.TrueAsync("healthy containers", async () =>
+            {
+                var states = await OurImage.RunAsync(["inspect", "--format", "{{.State.Health.Status}}", .. containers[1..]]);
+                return ProgramAnswer.Lines(states.Output).Distinct().SequenceEqual(["healthy"]);
+            }, TimeSpan.FromMinutes(3));
+        }
+        finally
+        {
+            Directory.Move(_compose.Output + "-gone", _compose.Output);
+        }
     }
 
     private async Task<string> BrokerIdAsync() =>

@@ -52,7 +52,7 @@ public sealed class PublishStepTests : IDisposable
         }
 
         var rules = File.ReadAllLines(_folder[".helmignore"]).Order(StringComparer.Ordinal);
-        Assert.Equal(["# mine", "*.bak", "/archive/", "/audit/", "/orders/"], rules);
+        Assert.Equal(["# mine", "*.bak", "/archive.*/", "/archive/", "/audit.*/", "/audit/", "/orders.*/", "/orders/"], rules);
     }
 
     [Fact]

@@ -22,6 +22,9 @@ internal sealed class TestDeployment(Func<IResource> environment, Func<string, P
 
     public string Output { get; set; } = "out";
 
+    /// <summary>Has Aspire's deployment cache.</summary>
+    public string Home { get; set; } = "home";
+
     /// <summary>The Compose file that the environment publishes.</summary>
     public string ApplicationFile { get; set; } = """
         services:
@@ -50,7 +53,7 @@ internal sealed class TestDeployment(Func<IResource> environment, Func<string, P
     public async Task<string> RunAsync(string step = "deploy", params string[] args)
     {
         Calls.Clear();
-        string[] usual = ["--ASPIRE_HOME=" + Folder["home"], "--ASPIRE_CONTAINER_RUNTIME=docker", "--ASPIRE_INTERACTIVITY_ENABLED=false"];
+        string[] usual = ["--ASPIRE_HOME=" + Folder[Home], "--ASPIRE_CONTAINER_RUNTIME=docker", "--ASPIRE_INTERACTIVITY_ENABLED=false"];
         var said = await Pipeline.RunAsync(Folder[Output], step, [.. usual, .. args], Compose);
         return string.Join('\n', said.Where(static line => line.Split(':')[0] is "Error" or "Warning"));
     }
@@ -69,19 +72,25 @@ internal sealed class TestDeployment(Func<IResource> environment, Func<string, P
         Assert.Equal(Services, Calls[^1]);
     }
 
+    public async Task<ProgramAnswer> AnswerAsync(IReadOnlyList<string> words, Func<string, Task>? onLine, CancellationToken token)
+    {
+        var call = string.Join(' ', words).Replace(ClusterFolder, "OUT", StringComparison.Ordinal).Replace(@"OUT\", "OUT/");
+        Calls.Add(call);
+        var said = answer(call);
+        if (onLine is null) return said;
+        foreach (var line in ProgramAnswer.Lines(said.Output)) await onLine(line).WaitAsync(token);
+        return said;
+    }
+
     private void Compose(IDistributedApplicationBuilder builder)
     {
-        builder.Services.AddSingleton<CommandRunner>((words, _, _) =>
-        {
-            var line = string.Join(' ', words).Replace(ClusterFolder, "OUT", StringComparison.Ordinal).Replace(@"OUT\", "OUT/");
-            Calls.Add(line);
-            return Task.FromResult(answer(line));
-        });
+        builder.Services.AddSingleton<CommandRunner>(AnswerAsync);
         var cluster = builder.AddRocketMQ("rocketmq").WithTopology("single").WithNameServers(1);
         Shape(cluster);
         builder.AddContainer("shop", "localhost/shop").WithReference(cluster.AddTopic("orders"));
         builder.AddResource(Environment())
             .WithPipelineStepFactory("publish-env", WriteAsync, requiredBy: [WellKnownPipelineSteps.Publish])
+            .WithPipelineStepFactory("prepare-env", static _ => Task.CompletedTask, [WellKnownPipelineSteps.Publish])
             .WithPipelineStepFactory("up-env", UpAsync, [WellKnownPipelineSteps.DeployPrereq], [WellKnownPipelineSteps.Deploy]);
     }
 

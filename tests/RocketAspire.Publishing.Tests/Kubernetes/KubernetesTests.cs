@@ -12,6 +12,24 @@ public sealed class KubernetesTests : IDisposable
 
     public void Dispose() => _folder.Dispose();
 
+    [Fact]
+    public void Namespace_and_shared_machines_last_until_a_publish_says_otherwise()
+    {
+        string[] usual = ["--publish", "kubernetes", "--topology", "dledger"];
+        string[] chosen = ["--kubernetes-namespace", "staging", "--shared-machines", "true"];
+        foreach (var (switches, shares) in new[] { (chosen, true), ([], true), (["--shared-machines", "false"], false) })
+        {
+            var summary = Published.To(_folder["out"], [.. usual, .. switches], null);
+            var files = Published.Files(_folder["out"]).ToDictionary(static file => file.Path, static file => file.Text);
+            Assert.Equal(shares, summary.Contains("the loss of that machine"));
+            Assert.Equal(shares, files["README.md"].Contains("the loss of that machine"));
+            Assert.Equal(!shares, files["broker-a.yaml"].Contains("requiredDuringScheduling"));
+            Assert.Contains("kubernetes.io/hostname", files["broker-a.yaml"]);
+            Assert.Contains("rocketmq-client/staging", files["network.yaml"]);
+            Assert.Contains("namesrv-0.namesrv.staging:9876", files["README.md"]);
+        }
+    }
+
     [Theory]
     [InlineData("2m-2s-sync", "broker-a 2, broker-b 2, namesrv 2")]
     [InlineData("controller", "broker-a 3, namesrv 3")]

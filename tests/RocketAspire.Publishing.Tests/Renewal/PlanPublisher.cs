@@ -17,6 +17,9 @@ internal sealed class PlanPublisher(string folder, string kind)
     /// <summary>What hosts get unless a switch names others.</summary>
     public string Hosts { get; set; } = "10.0.0.1,10.0.0.2";
 
+    /// <summary>Whether it publishes as a deployment does.</summary>
+    public bool CarriesFiles { get; init; }
+
     /// <param name="switches">Each of the form <c>name=value</c>.</param>
     /// <returns>The summary.</returns>
     public string Publish(ClusterPlan plan, params string[] switches)
@@ -24,6 +27,7 @@ internal sealed class PlanPublisher(string folder, string kind)
         string[] all = ["publish=" + kind, "output-path=" + folder, .. kind == "hosts" ? ["hosts=" + Hosts] : (string[])[], .. switches];
         var request = PublishRequest.From(RocketMQSettings.Read(
             [.. all.Select(static one => one.Split('=', 2)).Select(static pair => new GivenSetting(pair[0], "--" + pair[0], pair[1]))]))!;
+        request = request with { CarriesFiles = CarriesFiles };
         var said = new StringWriter();
         PublishedOutput.Write(folder, folder, [("rocketmq", former => PublishedCluster.Make(request.Into(former), plan))], said);
         return said.ToString();

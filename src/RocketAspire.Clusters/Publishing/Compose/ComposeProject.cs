@@ -18,6 +18,8 @@ internal static class ComposeProject
     public static IEnumerable<string> FileOptions(string folder) =>
         FileNames.Select(name => Path.Combine(folder, name)).Where(File.Exists).SelectMany(static file => (string[])["-f", file]);
 
+    public static bool HasOverride(string folder) => FileNames.Skip(1).Any(name => File.Exists(Path.Combine(folder, name)));
+
     /// <summary>The name that Compose takes in this folder when its file names none.</summary>
     public static string OfFolder(string folder) => SecretsFile.Read(folder).GetValueOrDefault(Variable) ?? string.Concat(
         Path.GetFileName(Path.TrimEndingDirectorySeparator(folder)).ToLowerInvariant()
@@ -35,11 +37,12 @@ internal static class ComposeProject
             throw new RocketMQSettingException($"{Variable} in .env is {usual}, and would win over the project {named}; remove that line");
         }
 
-        if (former.Record is { IsProjectPinned: true })
+        // A deployment has used the recorded project, also when the file names none.
+        if (former.Record is { IsProjectPinned: true } || (given is not null && former.Record is { CarriesFiles: true }))
         {
             return given is null || given == recorded ? (recorded!, true) : throw new RocketMQSettingException(
                 $"--compose-project {given}: the volumes belong to the project {recorded}, and {given} would be an empty cluster; "
-                + "leave the setting out");
+                + "leave the setting out, or publish a new cluster into another folder");
         }
 
         if (given is not null) return (given, true);

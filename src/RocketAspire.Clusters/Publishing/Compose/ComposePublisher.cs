@@ -18,6 +18,9 @@ internal sealed class ComposePublisher(Publication cluster)
 
     private const string Loopback = "127.0.0.1";
 
+    private const string CarriedNote =
+        "# Containers get their settings and scripts from the copies in carried/, so make your changes in the AppHost.\n";
+
     private readonly ClusterTopology _topology = cluster.Topology;
     private readonly PublishRequest _request = cluster.Request;
     private readonly IReadOnlyList<NodeFile> _nodes = cluster.Nodes;
@@ -52,22 +55,36 @@ internal sealed class ComposePublisher(Publication cluster)
         };
     }
 
+    private bool IsCarried => cluster.Record.CarriesFiles;
+
+    private IEnumerable<PublishedFile> CommonFiles => ContainerFiles.Of(cluster).Select(Script);
+
+    private ServiceFiles PrepareFiles => new(Prepare, IsCarried, [.. cluster.TlsFiles()]);
+
+    private ServiceFiles SetupFiles => new(Setup, IsCarried, [Script((SetupScript.Name, cluster.Setup!)), .. CommonFiles]);
+
+    private ServiceFiles ProxyFiles => new(ProxyName, IsCarried,
+    [
+        new("conf/" + ProxyFile.Name, cluster.ProxySettings(cluster.ProxyOffset, ProductionSettings.MetricsPort)), .. CommonFiles,
+        Script(ContainerFiles.ProxyScript),
+    ]);
+
+    private ServiceFiles DashboardFiles =>
+        new(DashboardName, IsCarried, [.. CommonFiles.Where(static file => file.Path == ContainerFiles.HealthScript)]);
+
+    private static PublishedFile Script((string Name, string Text) file) => new(file.Name, file.Text, IsExecutable: file.Text[1] == '!');
+
     // One folder for each node, because the linter takes a folder for a machine.
-    private static string ConfPath(NodeFile node) => $"conf/{node.Name}/{node.FileName}";
+    private ServiceFiles FilesOf(NodeFile node) =>
+        new(node.Name, IsCarried, [new($"conf/{node.Name}/{node.FileName}", node.Conf.Write()), .. CommonFiles]);
 
     private IEnumerable<PublishedFile> Files()
     {
-        yield return new(FileName, Header() + Write(Document()));
-        foreach (var node in _nodes) yield return new(ConfPath(node), node.Conf.Write());
-        if (cluster.HasProxy)
-        {
-            yield return new("conf/" + ProxyFile.Name, cluster.ProxySettings(cluster.ProxyOffset, ProductionSettings.MetricsPort));
-            yield return new(ContainerFiles.ProxyScript.Name, ContainerFiles.ProxyScript.Text, IsExecutable: true);
-        }
-
-        foreach (var (name, text) in ContainerFiles.Of(cluster)) yield return new(name, text, IsExecutable: text[1] == '!');
-        if (cluster.Setup is { } setup) yield return new(SetupScript.Name, setup, IsExecutable: true);
-        foreach (var file in cluster.TlsFiles()) yield return file;
+        List<ServiceFiles> services = [.. _nodes.Select(FilesOf), PrepareFiles];
+        if (cluster.HasProxy) services.Add(ProxyFiles);
+        if (cluster.Setup is not null) services.Add(SetupFiles);
+        if (_request.HasDashboard) services.Add(DashboardFiles);
+        return services.SelectMany(static one => one.Published).Distinct().Prepend(new(FileName, Header() + Write(Document())));
     }
 
     private Dictionary<string, object> Document() => Map(
@@ -92,21 +109,19 @@ internal sealed class ComposePublisher(Publication cluster)
         const string Tls = PublishedTls.FolderName;
         var (chown, login) = ($"chown {RocketMQImages.UserId}:{RocketMQImages.UserId}", ApacheDashboard.LoginOf(cluster));
         var hasFiles = cluster.TlsFiles().Any();
-        string[] steps =
-        [
-            $"{chown} /volumes/*",
-            .. hasFiles ? [$"cp /{Tls}/* /volumes/{Tls}", $"{chown} /volumes/{Tls}/*"] : Array.Empty<string>(),
-            // Compose would replace a variable behind a single dollar sign.
-            .. login is null ? Array.Empty<string>()
-                : [ApacheDashboard.WriteUsers(cluster, "/volumes/" + DashboardName).Replace("$", "$$")],
-        ];
+        List<string> steps = [$"{chown} /volumes/*"];
+        var source = IsCarried ? ContainerFiles.ConfigFolder : "/" + Tls;
+        if (hasFiles) steps.AddRange($"cp {source}/* /volumes/{Tls}", $"{chown} /volumes/{Tls}/*");
+        if (hasFiles && IsCarried) steps.Add($"chmod 600 /volumes/{Tls}/*");
+        if (login is not null) steps.Add(ApacheDashboard.WriteUsers(cluster, "/volumes/" + DashboardName));
         return Map(
             ("image", Rocketmq),
             ("user", "0:0"),
-            ("entrypoint", new[] { "sh", "-c", string.Join(" && ", steps) }),
+            ("entrypoint", PrepareFiles.Start("sh", "-c", string.Join(" && ", steps))),
+            ("env_file", PrepareFiles.EnvironmentPath),
             ("environment", login is var (_, secret) ? Map([.. Secrets([secret])]) : null),
-            ("volumes",
-                Volumes().Select(static name => $"{name}:/volumes/{name}").Concat(hasFiles ? [$"./{Tls}:/{Tls}:ro,z"] : []).ToArray()),
+            ("volumes", Volumes().Select(static name => $"{name}:/volumes/{name}")
+                .Concat(hasFiles && !IsCarried ? [$"./{Tls}:/{Tls}:ro,z"] : []).ToArray()),
             ("network_mode", "none"),
             ("restart", "no"));
     }
@@ -114,10 +129,12 @@ internal sealed class ComposePublisher(Publication cluster)
     private Dictionary<string, object> Node(NodeFile node)
     {
         var memory = node.IsNameServer ? NodeMemory.OfOther(_request.Containers) : NodeMemory.OfBroker(_request.Containers);
+        var files = FilesOf(node);
         return Map(
         [
             ("image", Rocketmq),
-            ("command", Run(node.Launcher, "-c", node.FileName)),
+            ("command", files.Start(Run(node.Launcher, "-c", node.FileName))),
+            ("env_file", files.EnvironmentPath),
             ("environment", Map(
             [
                 .. memory.Variables, .. Secrets(node.IsNameServer ? [] : cluster.NodeVariables), ("ROCKETMQ_PEERS", cluster.PeersOf(node)),
@@ -125,36 +142,39 @@ internal sealed class ComposePublisher(Publication cluster)
                 (Publication.RevisionVariable, cluster.Record.Find(node.Name)!.Revision),
             ])),
             ("ports", node.Ports.Where(p => !p.PeersOnly).Select(p => ForClients(p.Port)).ToArray()),
-            ("volumes", Mounts(node.FileName, ConfPath(node)).Append($"{node.Name}:{ContainerFiles.VolumeFolder(node)}").ToArray()),
+            ("volumes", Mounts(files).Append($"{node.Name}:{ContainerFiles.VolumeFolder(node)}").ToArray()),
             ("depends_on", After(Prepare, _nodes.Where(other => other.IsNameServer && !node.IsNameServer))),
             // A broker flushes its log before it ends.
             ("stop_grace_period", "2m"),
-            .. Running(ContainerFiles.Health(node), memory, cpus: node.IsNameServer ? 1 : _request.BrokerCpus ?? 2),
+            .. Running(files.Locate(ContainerFiles.Health(node)), memory, cpus: node.IsNameServer ? 1 : _request.BrokerCpus ?? 2),
         ]);
     }
 
     private Dictionary<string, object> SetupService() => Map(
         ("image", Rocketmq),
-        ("command", new[] { "sh", $"{ContainerFiles.ConfigFolder}/{SetupScript.Name}" }),
+        ("command", SetupFiles.Start("sh", $"{ContainerFiles.ConfigFolder}/{SetupScript.Name}")),
+        ("env_file", SetupFiles.EnvironmentPath),
         ("environment", Map([.. Secrets(cluster.Secrets.All.Select(static pair => pair.Name))])),
-        ("volumes", Mounts(SetupScript.Name, SetupScript.Name).ToArray()),
+        ("volumes", Mounts(SetupFiles).ToArray()),
         ("depends_on", After(null, _nodes)),
         ("restart", "no"));
 
     private Dictionary<string, object> ProxyService() => Map(
     [
         ("image", Rocketmq),
-        ("command", (string[])[.. ContainerFiles.ProxyCommand, "mqproxy", "-pc", $"{ContainerFiles.ConfigFolder}/{ProxyFile.Name}"]),
+        ("command",
+            ProxyFiles.Start([.. ContainerFiles.ProxyCommand, "mqproxy", "-pc", $"{ContainerFiles.ConfigFolder}/{ProxyFile.Name}"])),
+        ("env_file", ProxyFiles.EnvironmentPath),
         ("environment", Map(
         [
             .. NodeMemory.OfProxy(_request.Containers).Variables, .. Secrets(cluster.NodeVariables),
             (Publication.RevisionVariable, cluster.Record.ProxyRevision),
         ])),
         ("ports", new[] { ForClients(Proxy) }),
-        ("volumes", Mounts(ProxyFile.Name, "conf/" + ProxyFile.Name)
-            .Append(Mount(ContainerFiles.ProxyScript.Name, ContainerFiles.ProxyScript.Name)).ToArray()),
+        ("volumes", Mounts(ProxyFiles).ToArray()),
         ("depends_on", After(cluster.Setup is null ? null : Setup, _nodes)),
-        .. Running(ContainerFiles.ProxyHealth(cluster, Proxy), NodeMemory.OfProxy(_request.Containers), cpus: 2),
+        .. Running(ProxyFiles.Locate(ContainerFiles.ProxyHealth(cluster, Proxy)), NodeMemory.OfProxy(_request.Containers),
+            cpus: Math.Min(2, _request.BrokerCpus ?? 2)),
     ]);
 
     private Dictionary<string, object> DashboardService()
@@ -163,6 +183,7 @@ internal sealed class ComposePublisher(Publication cluster)
         return Map(
         [
             ("image", _request.Containers.FullDashboardImage),
+            ("env_file", DashboardFiles.EnvironmentPath),
             ("environment", Map(
             [
                 ("JAVA_OPTS", $"{memory.Options} -Drocketmq.namesrv.addr={_topology.NameServerList}"),
@@ -172,11 +193,12 @@ internal sealed class ComposePublisher(Publication cluster)
             ])),
             // The dashboard can delete topics, and its pages are not encrypted.
             ("ports", new[] { OnLoopback(Dashboard, ApacheDashboard.Port) }),
-            ("volumes", new[] { Mount(ContainerFiles.HealthScript, ContainerFiles.HealthScript) }
+            ("volumes", DashboardFiles.Mounts
                 .Concat(ApacheDashboard.LoginOf(cluster) is null ? [] : [$"{DashboardName}:{ApacheDashboard.DataFolder}"]).ToArray()),
             // `up --wait` takes the end of a service for a failure, unless another service waits for that end.
             ("depends_on", After(cluster.Setup is null ? null : Setup, _nodes.Where(static node => node.IsNameServer))),
-            .. Running(ContainerFiles.Health("http", ApacheDashboard.Port), memory, cpus: 1),
+            // The image starts with its own command, so the check unpacks its script.
+            .. Running(DashboardFiles.Start(ContainerFiles.Health("http", ApacheDashboard.Port)), memory, cpus: 1),
         ]);
     }
 
@@ -204,12 +226,8 @@ internal sealed class ComposePublisher(Publication cluster)
         .. healthy.Select(static node => (node.Name, (object?)Map(("condition", "service_healthy")))),
     ]);
 
-    private IEnumerable<string> Mounts(string config, string path) =>
-        ContainerFiles.Of(cluster).Select(static file => Mount(file.Name, file.Name)).Prepend(Mount(config, path))
-            .Concat(cluster.TlsFiles().Any() ? [$"{PublishedTls.FolderName}:{PublishedTls.Folder}:ro"] : []);
-
-    // The option z lets the container read the file on a machine with SELinux.
-    private static string Mount(string name, string source) => $"./{source}:{ContainerFiles.ConfigFolder}/{name}:ro,z";
+    private IEnumerable<string> Mounts(ServiceFiles files) =>
+        files.Mounts.Concat(cluster.TlsFiles().Any() ? [$"{PublishedTls.FolderName}:{PublishedTls.Folder}:ro"] : []);
 
     // With --host on all addresses, because a router or a cloud may translate the given one, which the machine then can't bind.
     private string ForClients(int port) =>
@@ -245,7 +263,7 @@ internal sealed class ComposePublisher(Publication cluster)
         #
         # Health checks ask each node something in its own protocol, without a JVM: see health.sh.
 
-        """.ReplaceLineEndings("\n");
+        """.ReplaceLineEndings("\n") + (IsCarried ? CarriedNote : "");
 
     private string Outside(string host) =>
         string.Join(';', _topology.NameServers.Select(n => string.Create(CultureInfo.InvariantCulture, $"{host}:{n.Port}")));

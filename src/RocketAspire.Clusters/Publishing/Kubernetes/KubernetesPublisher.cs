@@ -17,6 +17,9 @@ internal sealed class KubernetesPublisher(Publication publication)
     public const string Dashboard = "dashboard";
     public const string Scripts = "rocketmq-scripts";
 
+    private const string SharedMachinesRisk =
+        "--shared-machines: the replicas of a group may run on one machine, so the loss of that machine can lose their messages";
+
     private static readonly (string, string) ConfigMount = (Volume, ContainerFiles.ConfigFolder);
 
     private static readonly (string, object?) PodName = ("POD_NAME", Field("metadata.name"));
@@ -37,7 +40,8 @@ internal sealed class KubernetesPublisher(Publication publication)
             (KubernetesPlacement.NameServers, publisher.NameServers()),
             .. groups.Select(g => (g.Key, publisher.Group(g.Key, [.. g]))),
         ];
-        if (cluster.Setup is { } script) parts.Add((SetupJob.Name, SetupJob.Of(cluster, script)));
+        var setup = cluster.Setup is { } script ? new SetupJob(cluster, script) : null;
+        if (setup is not null) parts.Add((SetupJob.Name, setup.OfFolder()));
         if (cluster.HasProxy) parts.Add((Proxy, publisher.ProxyParts()));
         if (request.HasDashboard) parts.Add((Dashboard, publisher.DashboardParts()));
         return new PublishedCluster(
@@ -60,6 +64,8 @@ internal sealed class KubernetesPublisher(Publication publication)
             $"read {{folder}}/README.md, then kubectl apply -n {request.Namespace} -k {{folder}}")
         {
             NameServers = string.Join(';', topology.NameServers.Select(n => $"{n.Host}.{request.Namespace}:{n.Port}")),
+            SetupJob = setup,
+            Notes = request.SharesMachines && groups.Exists(static group => group.Count() > 1) ? [SharedMachinesRisk] : [],
             KnownIn = PublishTarget.Kubernetes,
             Proxy = cluster.HasProxy ? $"{Proxy}.{request.Namespace}:{ProxyFile.GrpcPort}" : null,
             ProxyRemoting = cluster.HasProxy ? $"{Proxy}.{request.Namespace}:{ProxyFile.RemotingPort}" : null,
@@ -167,15 +173,16 @@ internal sealed class KubernetesPublisher(Publication publication)
             container["resources"] = Resources($"{memory.LimitMegabytes}Mi", $"{cpus}", $"{cpus}");
         // A variable for each account would restart all groups at once when a service is added.
         if (publication.Rules is not null) container["envFrom"] = new[] { Map(("secretRef", Map(("name", SecretName)))) };
+        var mustSpread = nodes.Count > 1 && !publication.Request.SharesMachines;
         return
         [
             ConfigMap(_cluster, name, nodes.Select(n => (PodOf(n.Host) + ".properties", n.Conf.Write()))),
             Service(_cluster, name, isHeadless: true, ports),
-            // A machine never has two copies of one log. A broker flushes its log before it ends.
+            // A broker flushes its log before it ends.
             StatefulSet(
                 name,
                 nodes.Count,
-                Template(publication, name, container, 120, [name, Scripts], mustSpread: nodes.Count > 1, first.MetricsPort),
+                Template(publication, name, container, 120, [name, Scripts], mustSpread, first.MetricsPort),
                 recorded
             ),
             .. BudgetOf(name),

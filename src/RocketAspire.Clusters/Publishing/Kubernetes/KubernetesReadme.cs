@@ -15,6 +15,12 @@ internal static class KubernetesReadme
         + "Each `apply` runs it again, unless it ended in the last ten minutes. Run it again after a broker has lost "
         + "its volume.\n";
 
+    private static string Machines(PublishRequest request) => request.SharesMachines
+        ? "The pods of a group may share a machine (`--shared-machines true`), so the loss of that machine can lose their messages. "
+            + "A pod of a publish without this option keeps its machine to itself until you delete that pod."
+        : "Two pods of one group never share a machine, so there must be as many machines as a group has pods. "
+            + "`--shared-machines true` lifts this rule.";
+
     private static string Outside(PublishRequest request) => request.ProxyAddress is { } host
         ? $"From outside, gRPC clients use `{host}:{ProxyFile.GrpcPort}` and others `{host}:{ProxyFile.RemotingPort}`. Point that host "
             + $"at the load balancer of the service `{KubernetesPublisher.Proxy}`."
@@ -38,7 +44,7 @@ internal static class KubernetesReadme
         kubectl wait -n {request.Namespace} --for=condition=Ready pod -l 'app.kubernetes.io/component!={SetupJob.Name}' --timeout=10m
         kubectl logs -n {request.Namespace} {KubernetesPlacement.NameServers}-0
         ```
-        - Two pods of one group never share a machine, so there must be as many machines as a group has pods.
+        - {Machines(request)}
         - `--claim-size` and `--claim-class` choose the volumes of new sets, and `rocketmq-record.yml` lists those of all pods. Kubernetes can't change the claims of a set, so grow a volume with `kubectl edit pvc`.
         - A broker has `{Containers.NodeMemory.OfBroker(request.Containers).Options}` and {Containers.NodeMemory.OfBroker(request.Containers).LimitMegabytes} MiB; `--heap` changes both, and `--broker-cpus` its processors.
         - A broker maps each of its files, so a machine with many topics needs `vm.max_map_count=655360`. A pod can't set it.

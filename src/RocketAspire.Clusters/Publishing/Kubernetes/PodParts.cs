@@ -10,6 +10,8 @@ internal static class PodParts
     public const string Volume = "config";
     public const string Data = "data";
 
+    public const string ComponentLabel = "app.kubernetes.io/component";
+
     public const string SecretName = "rocketmq-secrets";
     public const string TlsSecretName = "rocketmq-tls";
 
@@ -28,7 +30,7 @@ internal static class PodParts
     public static Dictionary<string, object> Labels(string cluster, string component) => Map(
         ("app.kubernetes.io/name", "rocketmq"),
         ("app.kubernetes.io/instance", cluster),
-        ("app.kubernetes.io/component", component));
+        (ComponentLabel, component));
 
     /// <summary>A pod as its set makes it: without privileges, as the images' user.</summary>
     /// <param name="component">What runs in it.</param>
@@ -145,7 +147,7 @@ internal static class PodParts
 
     public static Dictionary<string, object> AnyOf(string cluster, IEnumerable<string> components) => Map(
         ("matchLabels", Map(("app.kubernetes.io/instance", cluster))),
-        ("matchExpressions", new[] { Map(("key", "app.kubernetes.io/component"), ("operator", "In"), ("values", components.ToArray())) }));
+        ("matchExpressions", new[] { Map(("key", ComponentLabel), ("operator", "In"), ("values", components.ToArray())) }));
 
     public static Dictionary<string, object> Selector(string cluster, string component) => Map(("matchLabels", Labels(cluster, component)));
 

@@ -20,6 +20,15 @@ internal sealed record ClusterRecord(string Name, PublishTarget Target, IReadOnl
     /// <summary>Whether the Compose file names its project. Otherwise Compose takes the name of the folder.</summary>
     public bool IsProjectPinned { get; init; }
 
+    /// <summary>The Aspire environment to which the folder belongs, in lower case. Null until one has claimed it.</summary>
+    public string? Environment { get; init; }
+
+    /// <inheritdoc cref="PublishRequest.CarriesFiles"/>
+    public bool CarriesFiles => Active.Any(static node => Revisions.IsCarried(node.Revision));
+
+    /// <inheritdoc cref="PublishRequest.SharesMachines"/>
+    public bool SharesMachines { get; init; }
+
     public bool HasDashboard { get; init; }
 
     /// <summary>Whether the start scripts have the <see cref="OffsetsRepair"/>.</summary>

@@ -65,6 +65,9 @@ internal sealed record FormerFolder(string Path)
         return WrittenText.Decode(File.ReadAllBytes(file)).Text.ReplaceLineEndings("\n");
     }
 
+    /// <summary>The folder of a cluster that has no data to protect. It keeps its secrets.</summary>
+    public FormerFolder WithoutRecord() => this with { Record = null };
+
     /// <summary>Null when the folder lacks the file.</summary>
     public string? TextOf(string name)
     {

@@ -12,6 +12,9 @@ internal static class RecordChanges
         if (old.BrokerCpus != now.BrokerCpus) yield return $"processors of each broker: {now.BrokerCpus}";
         if (old.HasDashboard != now.HasDashboard) yield return $"{(now.HasDashboard ? "adds" : "removes")} the dashboard";
         if (old.RepairsOffsets != now.RepairsOffsets) yield return $"{(now.RepairsOffsets ? "adds" : "removes")} the offsets repair";
+        if (now.CarriesFiles && !old.CarriesFiles) yield return "restarted containers carry their files, and no longer need this folder";
+        if (old.SharesMachines != now.SharesMachines)
+            yield return $"new pods of a group {(now.SharesMachines ? "may" : "no longer")} share a machine";
         if (now.IsProjectPinned && !old.IsProjectPinned)
             yield return $"the Compose file now names its project, {now.Project}, and uses the volumes {now.Project}_… in each folder";
         foreach (var node in now.Active.Where(node => !IsRunning(old, node)))

@@ -13,6 +13,9 @@ internal static class RecordFile
 {
     public const string Name = RecordedRelease.RecordName;
 
+    /// <summary>A comment, because released tools refuse a record with a field that they don't know.</summary>
+    public const string EnvironmentMark = "# Aspire environment: ";
+
     private const string Header = """
         # The cluster that this folder deploys. The next publish, rocketmq verify and rocketmq restart read this file, so keep it
         # with the folder and under version control. It contains no secret. Don't edit it: change the AppHost and publish again.
@@ -38,14 +41,15 @@ internal static class RecordFile
     [
         "version", "name", "kind", "release", "image", "project", "projectIsPinned", "portOffset", "hosts", "proxies", "proxyRevision",
         "dashboard", "offsetsRepair", "heap", "brokerCpus", "proxyAddress", "secrets", "secretsRevision", "homes", "brokerSettings",
-        "nodes",
+        "sharedMachines", "nodes",
     ];
 
     public static string Write(ClusterRecord record)
     {
         var common = record.Nodes.Where(static node => !node.IsNameServer).Select(OwnSettings).Aggregate(Enumerable.Intersect).ToList();
         var homes = record.Hosts.Where(record.Homes.ContainsKey).Select(host => (host, (object?)record.Homes[host]));
-        return Header.ReplaceLineEndings("\n") + EndAnnouncement + "\n" + Yaml.Write(Map(
+        var environment = record.Environment is null ? "" : $"{EnvironmentMark}{record.Environment}\n";
+        return Header.ReplaceLineEndings("\n") + EndAnnouncement + "\n" + environment + Yaml.Write(Map(
             ("version", 1),
             ("name", record.Name),
             ("kind", RocketMQSettings.PublishTargets[(int)record.Target]),
@@ -63,6 +67,7 @@ internal static class RecordFile
             ("heap", record.Heap),
             ("brokerCpus", record.BrokerCpus),
             ("proxyAddress", record.ProxyAddress),
+            ("sharedMachines", record.SharesMachines ? true : null),
             ("secrets", OrNull(record.Secrets)),
             ("secretsRevision", record.SecretsRevision == 0 ? null : record.SecretsRevision),
             ("brokerSettings", Map([.. common])),
@@ -115,10 +120,16 @@ internal static class RecordFile
             Heap = ReadHeap(root),
             BrokerCpus = root.Number("brokerCpus", 1, int.MaxValue),
             ProxyAddress = root.Text("proxyAddress"),
+            SharesMachines = root.Truth("sharedMachines") == true,
+            Environment = ReadEnvironment(text),
             Secrets = root.Texts("secrets"),
             SecretsRevision = root.Number("secretsRevision", 0, int.MaxValue) ?? 0,
         };
     }
+
+    private static string? ReadEnvironment(string text) => text.Split('\n', StringSplitOptions.TrimEntries)
+        .FirstOrDefault(static line => line.StartsWith(EnvironmentMark, StringComparison.Ordinal))
+        ?[EnvironmentMark.Length..].Trim().ToLowerInvariant();
 
     private static ApacheRelease? ReadRelease(YamlFields root)
     {

@@ -16,6 +16,8 @@ internal sealed class Recorder(Publication cluster)
     private readonly PublishRequest _request = cluster.Request;
     private readonly ClusterRecord? _old = cluster.Request.Former.Record;
 
+    private string Mark => _request.CarriesFiles ? Revisions.Carried : "";
+
     public ClusterRecord Make()
     {
         var retired = _old?.Nodes.Where(node => cluster.Nodes.All(one => one.Name != node.Name)) ?? [];
@@ -24,13 +26,10 @@ internal sealed class Recorder(Publication cluster)
         {
             Release = _request.Release,
             Image = _request.Target == PublishTarget.Hosts ? null : _request.Containers.FullImage,
-            Project = _request.Target switch
-            {
-                PublishTarget.Compose => _request.ComposeProject.Name,
-                PublishTarget.Kubernetes => _request.Namespace,
-                _ => null,
-            },
+            Project = _request.Project,
             IsProjectPinned = _request.ComposeProject.IsPinned,
+            Environment = _request.Environment,
+            SharesMachines = _request.SharesMachines,
             HasDashboard = _request.HasDashboard,
             RepairsOffsets = cluster.RepairsOffsets,
             Heap = _request.Containers.IsHeapChosen ? _request.Containers.Heap : null,
@@ -40,7 +39,7 @@ internal sealed class Recorder(Publication cluster)
             Hosts = _request.Hosts,
             Homes = Homes(),
             Proxies = cluster.HasProxy ? [.. Proxies()] : [],
-            ProxyRevision = cluster.HasProxy ? ProxyRevision() : null,
+            ProxyRevision = cluster.HasProxy ? ProxyRevision() + Mark : null,
             Secrets = [.. cluster.Secrets.All.Select(static pair => pair.Name)],
             SecretsRevision = SecretsRevision(),
         };
@@ -82,8 +81,11 @@ internal sealed class Recorder(Publication cluster)
     {
         var revision = RevisionOf(nodes, withDropped: false);
         var old = _old?.Find(nodes[0].Name);
-        var runsAlike = old?.Revision != revision && (old?.FilesRevision ?? old?.Revision) == RevisionOf(nodes, withDropped: true);
-        return runsAlike ? recorded with { Revision = old!.Revision, FilesRevision = revision } : recorded with { Revision = revision };
+        var former = Revisions.WithoutMark(old?.Revision);
+        var runsAlike = former != revision && (old?.FilesRevision ?? former) == RevisionOf(nodes, withDropped: true);
+        return runsAlike
+            ? recorded with { Revision = former + Mark, FilesRevision = revision }
+            : recorded with { Revision = revision + Mark };
     }
 
     /// <param name="withDropped">Adds the lines of the last publish that the file has lost, and that only other releases read.</param>

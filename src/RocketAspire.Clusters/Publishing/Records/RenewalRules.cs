@@ -186,6 +186,15 @@ internal static class RenewalRules
             + "still have; restore it from the deployed cluster, and give the new one as the parameter NAME-nodes-secret";
     }
 
+    /// <exception cref="RocketMQSettingException">The folder's cluster has another namespace.</exception>
+    public static void CheckNamespace(string? given, ClusterRecord? record)
+    {
+        if (given is null || record?.Project is not { } recorded || given == recorded) return;
+        throw new RocketMQSettingException(
+            $"--kubernetes-namespace {given}: the folder's cluster has its volumes in the namespace {recorded}, and {given} would be an "
+            + "empty cluster; leave the setting out, or publish a new cluster into another folder");
+    }
+
     /// <summary>Checks the kind of output first, because the other rules assume that it is the recorded one.</summary>
     /// <exception cref="RocketMQSettingException">The folder has a cluster of another kind.</exception>
     public static void CheckKind(PublishTarget target, ClusterRecord? record)

@@ -2,6 +2,7 @@
 # Gives each broker the topics, groups and users of this script's last lines, with mqadmin. It may run again at any time.
 # It reads each broker's tables, changes only what differs from a declared value, and deletes no topic or group.
 # topics.yml lists the same, but this script doesn't read it.
+# With SETUP_KEEPS_RIGHTS=yes it removes no user and no permission, because the services that run may still need them.
 # mqadmin ends with code 0 also after a failure, so each step counts the brokers that confirm it.
 # shellcheck disable=SC2317 # A cluster may need only some of the functions.
 set -eu
@@ -16,6 +17,8 @@ export ROCKETMQ_HOME
 . "$here/access.sh"
 work=$(mktemp -d)
 trap 'wait; rm -rf "$work"' EXIT
+# The first process of a container would ignore these signals.
+trap 'exit 130' INT TERM
 JAVA_OPT="-XX:TieredStopAtLevel=1 -Duser.home=$work"
 # shellcheck source=/dev/null
 [ ! -r "$here/tls.sh" ] || . "$here/tls.sh"
@@ -323,7 +326,8 @@ plan_users() {
 set_users() {
   plan_users
   [ -s "$work/steps" ] || return 0
-  awk '!seen[$4]++ { print "user", $4 }' "$work/steps"
+  awk '!seen[$4]++ { print "user", $4 }
+    $2 == "updateUser" && $5 == "-p" && !replaced[$4]++ { print "replacing the secret of", $4 }' "$work/steps"
   # A broker refuses to create a user that it has got meanwhile, from its leader or from a repeated request.
   run_steps || { plan_users && run_steps; } || fail "the users are not on all brokers"
 }
@@ -332,7 +336,13 @@ set_users() {
 plan_policies() {
   list listAcl
   for broker in $brokers; do
-    awk -v broker="$broker" '
+    awk -v broker="$broker" -v keeps="${SETUP_KEEPS_RIGHTS:-}" -v kept="$work/kept" '
+      function both(a, b,  n, i, parts) {
+        if (a == "All" || b == "All") return "All"
+        n = split(b, parts, ",")
+        for (i = 1; i <= n; i++) if (!index("," a ",", "," parts[i] ",")) a = a "," parts[i]
+        return a
+      }
       function same(a, b,  n, i, parts) {
         n = split(a, parts, ",")
         for (i = 1; i <= n; i++) if (!index("," b ",", "," parts[i] ",")) return 0
@@ -347,8 +357,11 @@ plan_policies() {
         users[$1]
         for (n = split($3, resources, ","); n; n--) {
           wanted[key = $1 " " resources[n]]
-          if (key in decision && decision[key] == "Allow" && same($2, actions[key])) continue
-          step = "updateAcl -s " $1 " -a " $2 " -d Allow" from[key]
+          allowed = key in decision && decision[key] == "Allow"
+          granted = allowed && keeps ? both($2, actions[key]) : $2
+          if (granted != $2) print key >>kept
+          if (allowed && same(granted, actions[key])) continue
+          step = "updateAcl -s " $1 " -a " granted " -d Allow" from[key]
           lacks[step] = lacks[step] "," resources[n]
         }
       }
@@ -356,8 +369,10 @@ plan_policies() {
         for (step in lacks) print broker, step, "-r", substr(lacks[step], 2)
         for (key in decision) {
           split(key, parts, " ")
-          if (parts[1] in users && !(key in wanted) && decision[key] == "Allow" && parts[2] ~ /^(Topic|Group):/)
-            print broker, "deleteAcl -s", parts[1], "-r", parts[2]
+          if (parts[1] in users && !(key in wanted) && decision[key] == "Allow" && parts[2] ~ /^(Topic|Group):/) {
+            if (keeps) print key >>kept
+            else print broker, "deleteAcl -s", parts[1], "-r", parts[2]
+          }
         }
       }' part=listed "$work/listAcl-$broker" part=declared "$work/policies"
   done >"$work/steps"
@@ -397,6 +412,11 @@ remove_users() {
       $1 ~ /^(service|nodes)-/ && $1 != nodes && !($1 in wanted) { print broker, "deleteUser -u", $1 }
     ' part=declared "$work/users" part=listed "$work/listUser-$broker"
   done >"$work/others"
+  if [ -n "${SETUP_KEEPS_RIGHTS:-}" ]; then
+    cat "$work/others" >>"$work/kept"
+    [ ! -s "$work/kept" ] || echo 'old rights stay until the services are replaced'
+    return 0
+  fi
   if grep -q ' nodes-' "$work/others" && ! nodes_are_current; then
     grep -v ' nodes-' "$work/others" >"$work/steps" || true
   else
@@ -424,15 +444,18 @@ the published start script copies consumerOffset.json to that name when that fil
 set_up() {
   if [ -n "${1:-}" ]; then
     [ "$accounts" = current ] || user "$ROCKETMQ_NODES_KEY" Super "$ROCKETMQ_NODES_SECRET"
+    echo 'comparing the users and their permissions'
     set_users
     set_policies
   fi
   [ -z "$copies" ] || [ -z "$fails_to_copy" ] || awk -F '\t' '$2 ~ /^[+]/ && $3 != "NORMAL" {
     print "this release can\047t copy " $2 "=" $3 ", so " $1 " lacks it; proxies need enableTopicMessageTypeCheck=false" }' "$work/topic"
+  echo 'comparing the topics and groups'
   check_lite
   set_table topic updateTopic
   set_table group updateSubGroup
   [ -z "${1:-}" ] || remove_users
+  [ -z "$copies" ] || echo 'comparing the replicas'
   await_copies topic
   await_copies group
   echo 'the cluster is set up'

@@ -1,4 +1,3 @@
-using System.Text;
 using RocketAspire.Clusters.Programs;
 using RocketAspire.Clusters.Publishing;
 using RocketAspire.Clusters.Publishing.Containers;
@@ -21,9 +20,6 @@ internal sealed class StartFiles(ContainerProgram program)
     private const string FolderName = "container";
     private const string OwnerScript = "as-owner.sh";
     private const string ProbeFile = "probe";
-    private const string UnpackedFolder = "/tmp/rocketmq";
-    private const string Variable = "ROCKETMQ_START";
-    private const string Unpack = $"echo ${Variable} | base64 -d >/tmp/start.sh && . /tmp/start.sh";
 
     // The image's user is not the owner, and the umask may have removed these bits.
     private const UnixFileMode Readable = (UnixFileMode)0b110_100_100;
@@ -43,9 +39,10 @@ internal sealed class StartFiles(ContainerProgram program)
     /// <summary>Runs the script that published containers run.</summary>
     public string[] Command(string launcher, string option, string file)
     {
-        if (_whyNotMounted is not null) return ["sh", "-c", Unpack, "sh", launcher, option, $"{UnpackedFolder}/{file}"];
-        const string Folder = ContainerFiles.ConfigFolder;
-        return [.. RunsAsOwner ? AsOwner : [], "sh", $"{Folder}/{ContainerFiles.RunScript}", launcher, option, $"{Folder}/{file}"];
+        var folder = _whyNotMounted is null ? ContainerFiles.ConfigFolder : CarriedFiles.Folder;
+        string[] run = ["sh", $"{folder}/{ContainerFiles.RunScript}", launcher, option, $"{folder}/{file}"];
+        if (_whyNotMounted is not null) return CarriedFiles.Before(run);
+        return RunsAsOwner ? [.. AsOwner, .. run] : run;
     }
 
     /// <summary>The engine's options for one container. They depend on <see cref="ProbeAsync"/>, so read them when it starts.</summary>
@@ -129,13 +126,7 @@ internal sealed class StartFiles(ContainerProgram program)
         files.AddRange(ContainerFiles.ScriptsWith(offsetsRepair).Where(static file => file.Name != ContainerFiles.HealthScript));
         if (RunsAsOwner) files.Add(OwnerFile());
         Replace(FolderOf(dataPath, node), files);
-        if (_whyNotMounted is not null)
-        {
-            var copies = files.Select(static file => $"echo {Encode(file.Text)} | base64 -d >{UnpackedFolder}/{file.Name}\n");
-            var run = $"exec sh {UnpackedFolder}/{ContainerFiles.RunScript} \"$@\"";
-            variables.Add((Variable, Encode($"mkdir -p {UnpackedFolder}\n{string.Concat(copies)}unset {Variable}\n{run}\n")));
-        }
-
+        if (_whyNotMounted is not null) variables.AddRange(CarriedFiles.Variables(files));
         var lines = variables.Select(static variable => $"{variable.Name}={variable.Value}\n");
         SystemFiles.Current.WritePrivateText(EnvironmentOf(dataPath, node), string.Concat(lines));
     }
@@ -178,6 +169,4 @@ internal sealed class StartFiles(ContainerProgram program)
 
     /// <summary>Unlike <c>--volume</c>, this form takes a drive letter, and creates no missing folder on a remote machine.</summary>
     private static string[] Mount(string folder) => ["--mount", $"type=bind,source={folder},target={ContainerFiles.ConfigFolder},readonly"];
-
-    private static string Encode(string text) => Convert.ToBase64String(Encoding.UTF8.GetBytes(text));
 }

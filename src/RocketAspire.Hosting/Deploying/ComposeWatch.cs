@@ -1,0 +1,92 @@
+using RocketAspire.Clusters.Programs;
+
+namespace RocketAspire.Hosting.Deploying;
+
+/// <summary>Ends a Compose command whose containers keep restarting, and adds the engine's reason to a failure.</summary>
+/// <param name="services">Those that the commands need.</param>
+internal sealed class ComposeWatch(ComposeSite site, string project, IReadOnlyList<string> services)
+{
+    private const int MostRestarts = 3;
+    private const int MostFailedLooks = 3;
+
+    private static readonly TimeSpan BetweenLooks = TimeSpan.FromSeconds(3);
+
+    private int _failedLooks;
+
+    /// <exception cref="RocketMQSettingException">The command has failed, or can't succeed.</exception>
+    public async Task RunAsync(OuterProgram command)
+    {
+        var before = (await site.ContainersAsync(project).ConfigureAwait(false))
+            .ToDictionary(static one => one.Id, static one => one.Restarts);
+        using var end = CancellationTokenSource.CreateLinkedTokenSource(command.Token);
+        Task work = (command with { Token = end.Token }).DemandAsync();
+        ComposeContainer? restarting = null;
+        try
+        {
+            while (restarting is null && !await EndsSoonAsync(work).ConfigureAwait(false))
+            {
+                var containers = await ContainersAsync().ConfigureAwait(false);
+                restarting = containers.Find(one => !one.IsHealthy && one.Restarts - before.GetValueOrDefault(one.Id) >= MostRestarts);
+            }
+        }
+        finally
+        {
+            await end.CancelAsync().ConfigureAwait(false);
+            await work.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        }
+
+        if (restarting is not null) throw await FailureAsync(restarting, "").ConfigureAwait(false);
+        try
+        {
+            await work.ConfigureAwait(false);
+        }
+        catch (RocketMQSettingException e)
+        {
+            var troubled = (await ContainersAsync().ConfigureAwait(false)).Find(static one => one.Trouble is not null);
+            if (troubled is null) throw;
+            throw await FailureAsync(troubled, e.Message + "; ").ConfigureAwait(false);
+        }
+    }
+
+    private static async Task<bool> EndsSoonAsync(Task work)
+    {
+        await work.WaitAsync(BetweenLooks).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        return work.IsCompleted;
+    }
+
+    private async Task<List<ComposeContainer>> ContainersAsync()
+    {
+        try
+        {
+            var all = await site.ContainersAsync(project).ConfigureAwait(false);
+            _failedLooks = 0;
+            return all.FindAll(one => services.Contains(one.Service));
+        }
+        catch (RocketMQSettingException) when (_failedLooks < MostFailedLooks)
+        {
+            // A lost connection to a remote engine must not end a set-up half way.
+            _failedLooks++;
+            return [];
+        }
+    }
+
+    private async Task<RocketMQSettingException> FailureAsync(ComposeContainer container, string before)
+    {
+        var engine = await site.EngineAsync().ConfigureAwait(false);
+        if (container.IsPaused)
+        {
+            var advice = $"run {engine} compose -p {project} unpause {container.Service}, and deploy again";
+            return new($"{container.Service} {container.Trouble}; {advice}", RocketMQSettingException.Machine);
+        }
+
+        var log = await engine.AskAsync("logs", "--tail", "60", container.Id).ConfigureAwait(false);
+        var lines = string.Join("; ", LastLines(log.Output).Concat(LastLines(log.Error)));
+        return new(
+            $"{before}{container.Service} {container.Trouble}{(lines.Length == 0 ? "" : ", and its log ends with: " + lines)}",
+            RocketMQSettingException.Machine);
+
+        // The frames of a stack trace would hide its message.
+        static IEnumerable<string> LastLines(string text) =>
+            ProgramAnswer.Lines(text).Where(static line => !line.StartsWith("at ", StringComparison.Ordinal)).TakeLast(3).Distinct();
+    }
+}

@@ -1,0 +1,134 @@
+using Aspire.Hosting;
+using Aspire.Hosting.ApplicationModel;
+using RocketAspire.Clusters.Publishing.Kubernetes;
+
+namespace RocketAspire.Hosting.Deploying;
+
+/// <summary>
+/// Finds the services of earlier deployments. Helm replaces a release of the same name and namespace, whichever Aspire environment has
+/// installed it, and leaves one in another namespace running.
+/// </summary>
+internal sealed class HelmReleases(KubernetesSite site, IReadOnlyList<IResource> environments, DeployedCluster cluster)
+{
+    /// <summary>With the name of a release behind it: the annotation of its namespace that names its Aspire environment.</summary>
+    private const string EnvironmentKey = "rocketaspire.release/";
+
+    private string Own => cluster.Application.Environment;
+
+    private string ClientLabel => NetworkRules.LabelOf(cluster.Project) + "=true";
+
+    /// <returns>Why Helm must not deploy the services; null when it may.</returns>
+    public async Task<string?> ProblemAsync()
+    {
+        List<(string Namespace, string Name, bool IsFixed)> releases;
+        try
+        {
+            releases = await OwnReleasesAsync().ConfigureAwait(false);
+        }
+        catch (MissingParameterValueException)
+        {
+            // Aspire asks for the parameter before the check that precedes the first change.
+            return null;
+        }
+
+        var ownNamespace = $"give {Own} its own namespace in the AppHost: WithHelm(helm => helm.WithNamespace(...))";
+        foreach (var (space, name, isFixed) in releases)
+        {
+            var workloads = await WorkloadsAsync(space).ConfigureAwait(false);
+            var own = releases.Where(release => release.Namespace == space).Select(static release => release.Name);
+            if (workloads.Find(one => IsService(one) && !own.Contains(ReleaseOf(one))) is { } taken)
+            {
+                return $"{taken.Name} in the namespace {space} belongs to the Helm release {ReleaseOf(taken)}, so Helm would refuse the "
+                    + $"release {name}; {ownNamespace}";
+            }
+
+            if (!isFixed || !workloads.Exists(one => ReleaseOf(one) == name)) continue;
+            var owners = await EnvironmentsOfAsync(space, name).ConfigureAwait(false);
+            if (owners.Count == 0 || owners.Contains(Own)) continue;
+            return $"Helm would replace the services of {owners[0]} in the release {name} of the namespace {space}; {ownNamespace}. "
+                + $"If they are those of {Own}, run {site.Kubectl.With(Marking(space, name))}";
+        }
+
+        return null;
+    }
+
+    /// <summary>Lets the services through the cluster's NetworkPolicy, and notes whose they are.</summary>
+    public async Task AdmitAsync()
+    {
+        foreach (var (space, name, isFixed) in await OwnReleasesAsync().ConfigureAwait(false))
+        {
+            await site.CreateNamespaceAsync(space).ConfigureAwait(false);
+            await site.Kubectl.DemandAsync("label", "--overwrite", "namespace", space, ClientLabel).ConfigureAwait(false);
+            if (isFixed) await site.Kubectl.DemandAsync(Marking(space, name)).ConfigureAwait(false);
+        }
+    }
+
+    /// <returns>A warning for each release that runs these services in another namespace which the cluster admits.</returns>
+    public async Task<List<string>> SecondSetsAsync()
+    {
+        var own = (await OwnReleasesAsync().ConfigureAwait(false)).Select(static release => release.Namespace);
+        var admitted = await site.In(cluster.Project).FindAsync("namespaces", "-l", ClientLabel).ConfigureAwait(false);
+        List<string> warnings = [];
+        foreach (var space in admitted["items"].Items.Select(static one => one.Name).Except(own))
+        {
+            var workloads = await WorkloadsAsync(space).ConfigureAwait(false);
+            foreach (var set in workloads.Where(one => IsService(one) && one["spec", "replicas"].Number > 0).GroupBy(ReleaseOf))
+            {
+                var names = string.Join(", ", set.Select(static one => one.Component));
+                var removal = site.Kubectl with { Words = ["helm", .. site.Options, "uninstall", set.Key, "-n", space] };
+                warnings.Add($"a second set of services keeps running in the namespace {space}, which {cluster.Name} admits: {names}; "
+                    + $"if it is a former deployment of {Own}, it shares the consumer groups, so remove it with {removal}");
+            }
+        }
+
+        return warnings;
+    }
+
+    private static string ReleaseOf(KubernetesObject workload) => workload.Annotation("meta.helm.sh/release-name") ?? "";
+
+    private string[] Marking(string space, string release) =>
+        ["annotate", "--overwrite", "namespace", space, $"{EnvironmentKey}{release}={Own}"];
+
+    /// <summary>Aspire names a workload after its resource and its kind, and not after the release.</summary>
+    private bool IsService(KubernetesObject workload) => ReleaseOf(workload).Length > 0
+        && cluster.Services.Any(service => workload.Name.Equals($"{service}-{workload.Kind}", StringComparison.OrdinalIgnoreCase));
+
+    private async Task<List<KubernetesObject>> WorkloadsAsync(string space)
+    {
+        var list = await site.In(space).FindAsync("deployments,statefulsets", "-l", "app.kubernetes.io/managed-by=Helm")
+            .ConfigureAwait(false);
+        return [.. list["items"].Items];
+    }
+
+    private async Task<List<(string Namespace, string Name, bool IsFixed)>> OwnReleasesAsync()
+    {
+        List<(string, string, bool)> releases = [];
+        foreach (var environment in environments)
+        {
+            var space = await HelmEnvironment.NamespaceOfAsync(environment, site.Kubectl.Token).ConfigureAwait(false);
+            var name = await HelmEnvironment.ReleaseOfAsync(environment, site.Kubectl.Token).ConfigureAwait(false);
+            releases.Add((space, name ?? Own, name is not null));
+        }
+
+        return releases;
+    }
+
+    /// <summary>Deployments up to 0.3.0 left no annotation. There, the owners of the clusters that admit the namespace tell it.</summary>
+    private async Task<List<string>> EnvironmentsOfAsync(string space, string release)
+    {
+        var found = await site.NamespaceAsync(space).ConfigureAwait(false);
+        if (found.Annotation(EnvironmentKey + release) is { } noted) return [noted];
+        var prefix = NetworkRules.LabelOf("");
+        List<string> owners = [];
+        foreach (var (key, _) in found["metadata", "labels"].Pairs.Where(pair => pair.Key.StartsWith(prefix, StringComparison.Ordinal)))
+        {
+            var mark = (await site.NamespaceAsync(key[prefix.Length..]).ConfigureAwait(false)).Annotation(DeploySite.OwnerKey);
+            if (DeployedApplication.EnvironmentOf(mark ?? "") is not { } environment) continue;
+            // The clusters of other AppHosts may admit the same namespace.
+            if (cluster.Application.Owns(string.Join('/', mark!.Split('/').Select((part, at) => at == 1 ? Own : part))))
+                owners.Add(environment);
+        }
+
+        return owners;
+    }
+}
