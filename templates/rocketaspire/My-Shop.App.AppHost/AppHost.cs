@@ -21,7 +21,7 @@ builder.AddProject<Projects.My_Shop_App_Api>("api").WithoutHttpsCertificate()
     .WithEnvironment(Database("api")).WithEnvironment(Trace, "true")
     .WithReference(orders).WaitFor(orders)
     .WithReference(tracking).WaitFor(tracking)
-    .WithHttpHealthCheck("/health")
+    .WithHttpHealthCheck("/health").WithExternalHttpEndpoints()
     .OnResourceReady((api, _, _) => Console.Out.WriteLineAsync(NextStep(api.GetEndpoint("http").Url)));
 
 builder.AddProject<Projects.My_Shop_App_Worker>("worker").WithoutHttpsCertificate()
