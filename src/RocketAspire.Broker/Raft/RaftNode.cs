@@ -87,6 +87,9 @@ internal sealed class RaftNode : IPeerInbox, IAsyncDisposable
     /// <inheritdoc cref="RaftCore.IsConfirmedLeader"/>
     public bool IsConfirmedLeader => _isConfirmedLeader;
 
+    /// <inheritdoc cref="RaftOutputs.BlockingFailure"/>
+    public IOException? BlockingFailure => _outputs.BlockingFailure;
+
     public async Task StartAsync(CancellationToken cancellationToken)
     {
         _store.Appended += OnLogMoved;

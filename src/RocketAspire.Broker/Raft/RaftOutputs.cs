@@ -28,6 +28,10 @@ internal sealed class RaftOutputs(
     private byte[] _encoded = new byte[4096];
     private string _loggedFailure = "";
     private string? _gaveUpLead;
+    private volatile IOException? _blockingFailure;
+
+    /// <summary>The failure of the write that the loop is retrying; null while the loop runs.</summary>
+    public IOException? BlockingFailure => _blockingFailure;
 
     /// <summary>Carries out all pending outputs of the core.</summary>
     /// <exception cref="RaftStoppedException">This node must not take part any more.</exception>
@@ -155,12 +159,12 @@ internal sealed class RaftOutputs(
     /// </summary>
     private void UntilDone(string what, Action action)
     {
-        var logged = false;
         while (true)
         {
             try
             {
                 action();
+                _blockingFailure = null;
                 return;
             }
             catch (StorePoisonedException e)
@@ -170,9 +174,13 @@ internal sealed class RaftOutputs(
             catch (IOException e)
             {
                 if (stopping()) throw new RaftStoppedException($"{what} can't be written: {e.Message}");
-                if (!logged) RaftLog.OutputFailed(logger, core.SelfId, e.Message, e);
-                if (!logged) GiveUpLead($"{what} could not be written");
-                logged = true;
+                if (_blockingFailure is null)
+                {
+                    RaftLog.OutputFailed(logger, core.SelfId, e.Message, e);
+                    GiveUpLead($"{what} could not be written");
+                }
+
+                _blockingFailure = e;
                 Thread.Sleep(RetryMs);
             }
         }

@@ -83,6 +83,8 @@ internal sealed class RaftReplication : IReplication, IReplicatedWrites, IRaftOw
 
     public bool CoversDisk => true;
 
+    public IOException? BlockingFailure => _node.BlockingFailure;
+
     /// <summary>This node's status in its group.</summary>
     public RaftStatus Status => _node.Status;
 

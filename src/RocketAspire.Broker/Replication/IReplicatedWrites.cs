@@ -10,6 +10,9 @@ public interface IReplicatedWrites
     /// </summary>
     bool CoversDisk { get; }
 
+    /// <summary>The failure of a write that must succeed before this node replicates again, such as its vote; otherwise null.</summary>
+    IOException? BlockingFailure => null;
+
     /// <summary>
     /// False on a slave, and on a master that may lack bytes which its slave confirmed: until it has copied them back,
     /// nothing may be written. A send is then answered with code 14 and the reason.

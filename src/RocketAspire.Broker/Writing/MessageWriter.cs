@@ -45,7 +45,8 @@ public sealed class MessageWriter(
         store.Invariants.Broken is { IsCompleted: true } broken ? $"an internal check has failed: {broken.Result}"
         : store.IsPoisoned ? $"the log in {disk.CommitLogFolder} could not be synced to its disk, and nothing is stored until a restart"
         : disk.Full is { } full ? full
-        : store.LastWrite == AppendStatus.DiskFull ? disk.ExplainNoRoom()
+        : store.LastWrite == AppendStatus.DiskFull || replication.BlockingFailure is StorageFullException ? disk.ExplainNoRoom()
+        : replication.BlockingFailure is { } failure ? $"its replication state can't be written: {failure.Message}"
         : store.LastWrite == AppendStatus.WriteFailed ? $"the last message could not be written to the log in {disk.CommitLogFolder}"
         : null;
 

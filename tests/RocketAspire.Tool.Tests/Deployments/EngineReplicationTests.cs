@@ -125,6 +125,27 @@ public sealed class EngineReplicationTests
         Assert.Empty(deployment.Order);
     }
 
+    [Fact]
+    public async Task A_follower_that_cannot_save_a_new_term_reports_its_full_disk_until_it_has_room()
+    {
+        await using var server = await RocketMQTestServer.StartAsync(new() { DLedgerNodes = 3 }, Token);
+        var leader = await server.WaitForLeaderAsync(cancellationToken: Token);
+        var follower = server.Brokers.First(one => one != leader);
+        await using var connection = new RocketMQConnection(new RocketMQClientOptions { NameServers = [server.ConnectionString] });
+
+        follower.Disk.IsFull = true;
+        await leader.KillAsync();
+        await leader.StartAsync(Token);
+
+        await Eventually.TrueAsync("the follower reports a problem", async () => await ProblemAsync() is not null);
+        Assert.StartsWith("the broker's disk is full", await ProblemAsync(), StringComparison.Ordinal);
+        follower.Disk.Heal();
+        await Eventually.TrueAsync("the problem has ended", async () => await ProblemAsync() is null);
+
+        async Task<string?> ProblemAsync() =>
+            (await new BrokerQueries(connection, Token).RuntimeAsync(follower.Address)).GetValueOrDefault(BrokerTroubles.Store);
+    }
+
     /// <summary>Gives the group Billing the offset 1 in Orders, after a pull.</summary>
     internal static async Task ConsumeAsync(RocketMQTestServer server)
     {
