@@ -30,6 +30,7 @@ internal static class BuilderOptions
     /// <exception cref="RocketMQSettingException">A setting is wrong.</exception>
     public static DistributedApplicationOptions Read(string[] args, HostKind kind)
     {
+        args = [.. WithValuesOfFlags(args)];
         using var configuration = new ConfigurationManager();
         // As the builder will read them.
         configuration.AddJsonFile(Path.GetFullPath("appsettings.json"), optional: true).AddEnvironmentVariables().AddCommandLine(args);
@@ -42,7 +43,7 @@ internal static class BuilderOptions
         var shutdown = OrderlyShutdown.Where(s => configuration[s.Key] is null).Select(static s => $"--{s.Key}={s.Value}");
         var options = new DistributedApplicationOptions
         {
-            // In front: .NET takes what follows a switch without a value, such as --sample, for its value.
+            // The user's switches come last, so that they win.
             Args = [.. NoVersionCheck, .. shutdown, .. EndsWithDotnetRun(configuration), .. dashboard, .. args],
             DisableDashboard = !hasDashboard,
         };
@@ -50,6 +51,13 @@ internal static class BuilderOptions
         HostKinds.Set(options, kind, reader);
         return options;
     }
+
+    /// <summary>.NET's configuration would take the switch after a flag such as <c>--sample</c> for the flag's value.</summary>
+    private static IEnumerable<string> WithValuesOfFlags(string[] args) => args.Select((arg, index) =>
+    {
+        var isFlag = arg is ['-', '-', .. var name] && ClusterOptions.Find(name.ToLowerInvariant()) is { IsFlag: true };
+        return isFlag && args.ElementAtOrDefault(index + 1) is ['-', '-', ..] ? arg + "=true" : arg;
+    });
 
     /// <summary>
     /// Aspire watches its own command line tool, and ends when that was killed: <c>dotnet run</c> is watched in the same way.
