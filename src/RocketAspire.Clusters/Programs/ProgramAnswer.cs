@@ -21,4 +21,8 @@ internal sealed record ProgramAnswer(int ExitCode, string Output, string Error)
     public static ProgramAnswer Late(string reason) => new(-1, "", reason) { IsLate = true };
 
     public static string[] Lines(string text) => text.Split('\n', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries);
+
+    /// <summary>The last lines of each stream of a log, without the frames of a stack trace, which would hide its message.</summary>
+    public static string EndOfLog(params string[] streams) => string.Join("; ", streams.SelectMany(static text =>
+        Lines(text).Where(static line => !line.StartsWith("at ", StringComparison.Ordinal)).TakeLast(3).Distinct()));
 }

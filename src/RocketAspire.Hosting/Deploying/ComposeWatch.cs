@@ -80,13 +80,9 @@ internal sealed class ComposeWatch(ComposeSite site, string project, IReadOnlyLi
         }
 
         var log = await engine.AskAsync("logs", "--tail", "60", container.Id).ConfigureAwait(false);
-        var lines = string.Join("; ", LastLines(log.Output).Concat(LastLines(log.Error)));
+        var lines = ProgramAnswer.EndOfLog(log.Output, log.Error);
         return new(
             $"{before}{container.Service} {container.Trouble}{(lines.Length == 0 ? "" : ", and its log ends with: " + lines)}",
             RocketMQSettingException.Machine);
-
-        // The frames of a stack trace would hide its message.
-        static IEnumerable<string> LastLines(string text) =>
-            ProgramAnswer.Lines(text).Where(static line => !line.StartsWith("at ", StringComparison.Ordinal)).TakeLast(3).Distinct();
     }
 }

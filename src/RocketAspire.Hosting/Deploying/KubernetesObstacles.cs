@@ -18,8 +18,8 @@ internal sealed record KubernetesRemark(string Subject, string Reason, string Me
 /// <summary>What keeps a pod from running.</summary>
 /// <param name="What">The object and its trouble. It stays the same while the trouble lasts.</param>
 /// <param name="Reason">In Kubernetes' words.</param>
-/// <param name="Patience">How long it may last.</param>
-internal sealed record KubernetesObstacle(string What, string Reason, string Advice, TimeSpan Patience)
+/// <param name="Timeout">How long it may last.</param>
+internal sealed record KubernetesObstacle(string What, string Reason, string Advice, TimeSpan Timeout)
 {
     /// <summary>The arguments of <c>kubectl logs</c> that tell more.</summary>
     public string[]? Log { get; init; }
@@ -68,11 +68,11 @@ internal sealed class KubernetesObstacles(
         var advice = SchedulingAdvice(condition, pod);
         return scaling?.Reason is "TriggeredScaleUp" or "Nominated" || pod["status", "nominatedNodeName"].Exists
             ? new($"{condition.Subject} waits for a machine", scaling?.Message ?? condition.Message, advice, DeploySite.WorkLimit)
-            : new($"{condition.Subject} can't be scheduled", condition.Message, advice, makesRoom ? Long : PatienceFor(pod));
+            : new($"{condition.Subject} can't be scheduled", condition.Message, advice, makesRoom ? Long : TimeoutFor(pod));
     }
 
     /// <summary>A machine that has just joined isn't ready yet, and the autoscaler then declines to add another one.</summary>
-    private TimeSpan PatienceFor(KubernetesObject pod) =>
+    private TimeSpan TimeoutFor(KubernetesObject pod) =>
         Last(pod, "TriggeredScaleUp", "FailedScaleUp")?.Reason == "TriggeredScaleUp" ? Long : Usual;
 
     private string SchedulingAdvice(KubernetesRemark condition, KubernetesObject pod)
@@ -105,7 +105,7 @@ internal sealed class KubernetesObstacles(
             ?? Last(claim, "FailedBinding", "ExternalProvisioning");
         if (last is null) return null;
 
-        var patience = last.Reason switch
+        var timeout = last.Reason switch
         {
             "Provisioning" or "ProvisioningSucceeded" => DeploySite.WorkLimit,
             _ => last.Says("DeadlineExceeded") || last.Says("Aborted") ? Long : Short,
@@ -114,7 +114,7 @@ internal sealed class KubernetesObstacles(
         var wanted = name.Exists ? "the storage class " + name.Text : "a default storage class";
         var advice = $"give Kubernetes {wanted} with a provisioner that works. A claim can't change its class, so for another "
             + $"{Setting("ClaimClass")}, start a new cluster with {Setting("KubernetesNamespace")} and another -o";
-        return new($"the claim {claim.Name} has no volume", last.Message, advice, patience);
+        return new($"the claim {claim.Name} has no volume", last.Message, advice, timeout);
     }
 
     /// <summary>For a StatefulSet, a Job or a Deployment.</summary>

@@ -47,7 +47,7 @@ internal sealed class KubernetesSetup(KubernetesScope scope, string cluster, Fun
         if (job.Condition("Complete").Exists) return true;
         var log = (await PassLogAsync(scope.Kubectl).ConfigureAwait(false)).Output;
         if (job.Condition("Failed") is { Exists: true } failure)
-            _failure = KubernetesWatch.EndOf(log) is { Length: > 0 } lines ? lines : failure["message"].Text;
+            _failure = ProgramAnswer.EndOfLog(log) is { Length: > 0 } lines ? lines : failure["message"].Text;
         else _failure = await MissingMasterAsync(log).ConfigureAwait(false);
         return _failure is not null;
     }

@@ -15,7 +15,7 @@ internal sealed class KubernetesWatch(
     private static readonly TimeSpan PauseAfterError = TimeSpan.FromSeconds(5);
 
     private readonly Dictionary<string, long> _firstRestarts = [];
-    private Dictionary<(string What, TimeSpan Patience), long> _firstSeen = [];
+    private Dictionary<(string What, TimeSpan Timeout), long> _firstSeen = [];
     private string? _progress;
 
     /// <param name="wait">The arguments of a kubectl command that succeeds when the wait is over.</param>
@@ -44,7 +44,7 @@ internal sealed class KubernetesWatch(
 
             firstError = error is null ? null : firstError ?? scope.Time.GetTimestamp();
             var isOver = HasLasted(firstError, KubernetesObstacles.Short) || HasLasted(since, DeploySite.WorkLimit);
-            var lasting = obstacles.Find(one => isOver || HasLasted(_firstSeen[(one.What, one.Patience)], one.Patience));
+            var lasting = obstacles.Find(one => isOver || HasLasted(_firstSeen[(one.What, one.Timeout)], one.Timeout));
             if (lasting is not null) throw await FailureAsync(lasting).ConfigureAwait(false);
             if (isOver)
             {
@@ -59,10 +59,6 @@ internal sealed class KubernetesWatch(
 
         bool HasLasted(long? start, TimeSpan limit) => start is { } stamp && scope.Time.GetElapsedTime(stamp) >= limit;
     }
-
-    /// <summary>The frames of a stack trace would hide its message.</summary>
-    public static string EndOf(string log) =>
-        string.Join("; ", ProgramAnswer.Lines(log).Where(static line => !line.StartsWith("at ", StringComparison.Ordinal)).TakeLast(3));
 
     private static string LinesOf(string fields) => $"jsonpath={{range .items[*]}}{fields}{{\"\\n\"}}{{end}}";
 
@@ -94,9 +90,9 @@ internal sealed class KubernetesWatch(
         var obstacles = new KubernetesObstacles(cluster, scope.Kubectl, needed, remarks)
             .Find(conditions, makesRoom: objects.Exists(static one => one.Kind == "Pod" && one.IsLeaving))
             .Concat(Restarting(needed)).DistinctBy(static one => one.What).ToList();
-        // Each patience has its own start: the work before the first failure doesn't count, and a new attempt resets nothing.
+        // Each timeout has its own start: the work before the first failure doesn't count, and a new attempt resets nothing.
         _firstSeen = _firstSeen.Where(seen => obstacles.Exists(one => one.What == seen.Key.What)).ToDictionary();
-        foreach (var one in obstacles) _firstSeen.TryAdd((one.What, one.Patience), scope.Time.GetTimestamp());
+        foreach (var one in obstacles) _firstSeen.TryAdd((one.What, one.Timeout), scope.Time.GetTimestamp());
 
         var pods = present.FindAll(static one => one.Kind == "Pod");
         var progress = $"{pods.Count(static pod => pod.IsReady)} of {pods.Count} pods are ready"
@@ -128,10 +124,10 @@ internal sealed class KubernetesWatch(
             if (seen == 0 || restarts < MostRestarts || state["ready"].Text == "true" || state["state", "running"].Exists) continue;
 
             var end = state["lastState", "terminated"];
-            var patience = seen >= MostRestarts ? TimeSpan.Zero : KubernetesObstacles.Short;
+            var timeout = seen >= MostRestarts ? TimeSpan.Zero : KubernetesObstacles.Short;
             var advice = $"correct its settings; if the cause is gone, end its pause with {scope.Kubectl} delete pod {pod.Name}";
             var reason = $"{end["reason"].Text} with exit code {end["exitCode"].Text}";
-            yield return new($"{pod.Name} keeps restarting", reason, advice, patience) { Log = [pod.Name, "-c", container] };
+            yield return new($"{pod.Name} keeps restarting", reason, advice, timeout) { Log = [pod.Name, "-c", container] };
         }
     }
 
@@ -141,7 +137,7 @@ internal sealed class KubernetesWatch(
         if (obstacle.Log is not null)
         {
             var log = await scope.Kubectl.AskAsync(["logs", "--tail=60", .. obstacle.Log]).ConfigureAwait(false);
-            if (EndOf(log.Output) is { Length: > 0 } lines) reason += ", and its log ends with: " + lines;
+            if (ProgramAnswer.EndOfLog(log.Output) is { Length: > 0 } lines) reason += ", and its log ends with: " + lines;
         }
 
         return new(
