@@ -236,7 +236,7 @@ internal sealed class ClusterBuilder : IResourceAnnotation
             _cluster.Resource.Notices.Say($"{Name}: the topology {named} of the settings replaces the broker groups of the AppHost");
     }
 
-    /// <param name="path">The folder with a folder a node.</param>
+    /// <param name="path">The folder in which each node has a subfolder.</param>
     /// <param name="volume">What containers keep their stores in instead, each in a volume whose name begins so.</param>
     public void UseDataPath(string path, string? volume = null)
     {

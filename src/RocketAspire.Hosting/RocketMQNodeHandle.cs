@@ -36,7 +36,7 @@ public sealed class RocketMQNodeHandle
     /// <exception cref="TimeoutException">The node didn't exit within <see cref="RocketMQClusterHandle.WaitTimeout"/>.</exception>
     public async Task StopAsync(CancellationToken cancellationToken = default)
     {
-        // A paused process can't end in order.
+        // A paused process can't end gracefully.
         if (IsPaused) await ResumeAsync(cancellationToken).ConfigureAwait(false);
         if (!HasEnded) await RunAsync(KnownResourceCommands.StopCommand, cancellationToken).ConfigureAwait(false);
         await _cluster.WaitAsync($"{Name} to end", [Resource], () => HasEnded, cancellationToken).ConfigureAwait(false);

@@ -3,7 +3,7 @@ using System.Runtime.InteropServices;
 namespace RocketAspire.Platform;
 
 /// <summary>
-/// Turns Ctrl+C, Ctrl+Break, SIGTERM and a closed terminal into a request to stop in order. A second signal ends the process at once.
+/// Turns Ctrl+C, Ctrl+Break, SIGTERM and a closed terminal into a request to stop gracefully. A second signal ends the process at once.
 /// The program disposes of it when it has stopped.
 /// </summary>
 internal sealed class StopSignal : IDisposable

@@ -63,7 +63,7 @@ internal abstract class SystemProcesses
     /// <exception cref="InvalidOperationException">There is no such process.</exception>
     public abstract void Resume(int processId);
 
-    /// <summary>Asks the process alone to end in order; it passes that on itself. Needs <see cref="HasShell"/>.</summary>
+    /// <summary>Asks the process alone to end gracefully; it passes that on itself. Needs <see cref="HasShell"/>.</summary>
     /// <returns>False when it is gone.</returns>
     public virtual bool Terminate(int processId) => throw new PlatformNotSupportedException();
 

@@ -11,7 +11,7 @@ public sealed record ReplicationState
 {
     /// <summary>
     /// A slave's: it may have acknowledged more than <see cref="ConfirmedOffset"/>. Set (and synced) before the first
-    /// acknowledgement of a session, cleared when it ends in order. After a crash it is still set, and then the slave's
+    /// acknowledgement of a session, cleared when it ends gracefully. After a crash it is still set, and then the slave's
     /// whole log counts as confirmed.
     /// </summary>
     public bool SessionOpen { get; init; } = true;

@@ -92,7 +92,7 @@ public abstract class Placement
 /// <summary>All nodes on one machine, each with its own ports and its own folder under one data path.</summary>
 /// <param name="host">The advertised address.</param>
 /// <param name="portOffset">Added to each port.</param>
-/// <param name="dataPath">The folder that holds a folder a node.</param>
+/// <param name="dataPath">The folder in which each node has a subfolder.</param>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public class LocalPlacement(string host, int portOffset, string dataPath) : Placement
 {

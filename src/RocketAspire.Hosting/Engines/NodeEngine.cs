@@ -40,7 +40,7 @@ internal abstract class NodeEngine(IDistributedApplicationBuilder app)
     }
 
     /// <param name="portOffset">Added to each port.</param>
-    /// <param name="dataPath">The folder with a folder a node.</param>
+    /// <param name="dataPath">The folder in which each node has a subfolder.</param>
     public abstract Placement Placement(int portOffset, string dataPath);
 
     /// <summary>

@@ -112,7 +112,7 @@ internal sealed class NodeCommands
             ? Convert.ToInt32(value, CultureInfo.InvariantCulture)
             : NoProcess;
 
-    /// <summary>A paused process can't end in order, and would hold its ports after the AppHost's end.</summary>
+    /// <summary>A paused process can't end gracefully, and would hold its ports after the AppHost's end.</summary>
     private void Wake(int processId)
     {
         try

@@ -88,7 +88,7 @@ internal sealed class Caretaker : IHostedLifecycleService, IDisposable
         lock (_gate) _folders.Remove(path);
     }
 
-    /// <summary>Runs when the nodes have ended, in an AppHost that ends in order.</summary>
+    /// <summary>Runs when the nodes have ended, in an AppHost that ends gracefully.</summary>
     /// <param name="cleanup">It must not throw.</param>
     public void AddCleanup(Func<Task> cleanup)
     {

@@ -205,7 +205,7 @@ internal sealed class ServiceInstance : ClientScope
         return true;
     }
 
-    /// <summary>Stops it in order, at the end of a run.</summary>
+    /// <summary>Stops it gracefully, at the end of a run.</summary>
     public async Task StopAsync()
     {
         if (Interlocked.Exchange(ref _isStopped, 1) != 0) return;
