@@ -1,12 +1,36 @@
 using System.Net.Http.Json;
+using RocketAspire.Client;
 using RocketAspire.Hosting;
 
 namespace RocketAspire.AppHost.Tests;
 
-/// <summary>The test of the page on failover, as it stands there. <c>RocketMQ__Engine</c> runs it on Apache RocketMQ.</summary>
+/// <summary>The tests that README and the page on failover show. <c>RocketMQ__Engine</c> runs them on Apache RocketMQ.</summary>
 [Trait("Run", "Long")]
 public sealed class FailoverSnippets
 {
+    [Fact(Timeout = 600_000)]
+    public async Task A_killed_leader_loses_no_acknowledged_message()
+    {
+        var ct = TestContext.Current.CancellationToken;
+        await using var builder = await DistributedApplicationTestingBuilder
+            .CreateAsync<Projects.RocketAspire_AppHost>(["--topology", "dledger"], ct);
+        builder.CreateResourceBuilder<RocketMQClusterResource>("rocketmq").AddTopic("orders", "Orders");
+        await using var app = await builder.BuildAsync(ct);
+        await app.StartAsync(ct);
+        var rocketmq = app.GetRocketMQ();
+        await rocketmq.WaitUntilHealthyAsync(ct);
+
+        await using var producer = await RocketMQProducer.StartAsync(
+            new() { NameServers = (await app.GetConnectionStringAsync("rocketmq", ct))!, Group = "shop" }, ct);
+        var sent = await producer.SendAsync(new RocketMQMessage("Orders", "a lamp"u8.ToArray()), ct);
+
+        var leader = await rocketmq.GetLeaderAsync("broker-a", ct);
+        await leader.KillAsync(ct);
+        await rocketmq.WaitForLeaderAsync("broker-a", otherThan: leader, ct);
+
+        Assert.Contains(await rocketmq.GetMessagesAsync("Orders", ct), m => m.MessageId == sent.MessageId);
+    }
+
     [Theory(Timeout = 600_000)]
     [InlineData("2m-2s-sync")]
     [InlineData("dledger")]
