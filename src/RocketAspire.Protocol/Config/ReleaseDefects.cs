@@ -51,7 +51,7 @@ internal static class ReleaseDefects
     };
 
     public static ReleaseDefect QueuesLackMessages { get; } = new(
-        "5.3.3 to 5.5.0",
+        "5.2.0 to 5.5.0",
         ClusterTraits.DLedger,
         "After a kill, a node's queues can lack messages, and as the leader it assigns their offsets to new messages. "
             + "Generated settings prevent this with recheckReputOffsetFromCq=true, except in a leader that is killed just after it "
@@ -78,8 +78,9 @@ internal static class ReleaseDefects
         OffsetsNotCopied,
         TopicsNotCopied,
         QueuesLackMessages,
+        // DLedgerCommitLog never reads flushDiskType, and the DLedger library flushes in the background, every 10 ms.
         new(
-            "4.7 to 4.9",
+            "4.7 to 5.x",
             ClusterTraits.DLedger,
             "Nodes acknowledge a message before they flush it to disk, even with SYNC_FLUSH.",
             "If messages must survive a power failure of the whole group, choose another topology.")
@@ -109,7 +110,7 @@ internal static class ReleaseDefects
 
         // Consumer groups
         new(
-            "5.x",
+            "5.1.1 to 5.x",
             ClusterTraits.None,
             "While a group holds a queue lock, the broker turns every copy that a consumer stores as a retry into a dead letter, "
                 + "and reports success.",
@@ -138,7 +139,7 @@ internal static class ReleaseDefects
             IsWarned = true,
         },
         new(
-            "5.3 to 5.5",
+            "5.0 to 5.5",
             ClusterTraits.None,
             "Returning an unprocessed message uses up a retry, so a message can become a dead letter before your code has seen it.",
             "The .NET client avoids this by storing a copy in the group's retry topic. It can't do so in an ordered group, while "
@@ -156,7 +157,7 @@ internal static class ReleaseDefects
             "Don't use such a group name, or set enableRetryTopicV2=true (5.2.0 or later). The AppHost and publishing set it when "
                 + "they know the release."),
         new(
-            "5.3.3 to 5.5.0",
+            "5.0.0 to 5.5.0",
             ClusterTraits.None,
             "If a client changes a message's invisible time in the millisecond in which it got the receipt, the broker loses the "
                 + "message.",
@@ -211,14 +212,14 @@ internal static class ReleaseDefects
 
         // Remoting clients behind the proxy
         new(
-            "5.3.3 to 5.5.0",
+            "5.1.0 to 5.5.0",
             ClusterTraits.Proxy,
             "The proxy drops the commit or rollback that follows a local transaction, and reports success. It forwards only "
                 + "responses to checks.",
             "Rely on your checker, which decides every transaction. EndDelivered is always false, and the message arrives after "
                 + "the broker's next check."),
         new(
-            "5.3.3 to 5.5.0",
+            "5.1.4 to 5.5.0",
             ClusterTraits.Proxy,
             "When the proxy can't reach a broker, its error response has the wrong request number (opaque), so the client times "
                 + "out.",
@@ -226,7 +227,7 @@ internal static class ReleaseDefects
 
         // Accounts
         new(
-            "5.3.3 to 5.5.0",
+            "5.3.0 to 5.5.0",
             ClusterTraits.Accounts,
             "A broker shows its settings, including the nodes' secret, to every account.",
             "Give accounts only to services that you trust. They protect against outsiders and mistakes, but not against a hostile "
@@ -234,8 +235,9 @@ internal static class ReleaseDefects
         new(
             "5.3.0 to 5.3.3",
             ClusterTraits.Accounts,
-            "A policy with a short prefix overrides one with a longer prefix.",
-            "Avoid overlapping prefixes."),
+            "A policy with a short prefix overrides one with a longer prefix. Depending on their order, an Allow for a prefix or for "
+                + "Topic:* also overrides a Deny for an exact name.",
+            "Allow only what an account needs, and don't rely on a Deny that overlaps an Allow."),
         new(
             "5.3 to 5.5",
             ClusterTraits.Accounts,
@@ -248,23 +250,23 @@ internal static class ReleaseDefects
             "4.9.8",
             ClusterTraits.Accounts,
             "Brokers can't list accounts, so you can't export or compare them. A list of permissions in an update replaces the "
-                + "existing list.",
+                + "existing list. ACL 1.0 on 5.2.0 to 5.3.2 has the same limits.",
             "Use --without-accounts with topics files. Give rocketmq account update all permissions and --force, unless you pass "
                 + "--secret and --admin and no permissions. To find out whether an account exists, the tool sends a request with a wrong "
                 + "secret, which the broker logs."),
 
         // Administration and metrics
         new(
-            "before 5.1",
+            "before 5.2",
             ClusterTraits.None,
             "A broker can't set the offset of a single queue while the group's clients are connected, so the console can't undo an "
                 + "offset reset.",
-            "Stop the group's clients, and then undo the reset."),
+            "Stop the group's clients, and then undo the reset. On 5.1, you can set useServerSideResetOffset=true instead."),
         new(
-            "5.3.3 to 5.5.0",
+            "5.1.0 to 5.5.0",
             ClusterTraits.None,
             "Two metrics declare the wrong unit, as they do on the embedded engine.",
-            "Read rocketmq_finish_message_latency as seconds, and rocketmq_pop_revive_lag as messages."),
+            "Read rocketmq_finish_message_latency (5.2.0 or later) as seconds, and rocketmq_pop_revive_lag as messages."),
     ];
 
     /// <summary>The defects that the user of such a cluster is warned of.</summary>
