@@ -176,8 +176,17 @@ public sealed record ConsoleOptions
     {
         if (given == "off") return null;
         if (!string.IsNullOrEmpty(given)) return Path.GetFullPath(given);
-        var own = Environment.GetFolderPath(Environment.SpecialFolder.LocalApplicationData);
-        return own.Length == 0 ? null : Path.Combine(own, "RocketAspire", "console");
+        try
+        {
+            // A new account has no such folder yet.
+            var own = Environment.GetFolderPath(Environment.SpecialFolder.LocalApplicationData, Environment.SpecialFolderOption.Create);
+            return own.Length == 0 ? null : Path.Combine(own, "RocketAspire", "console");
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            // A service's account may have no home that it can write to.
+            return null;
+        }
     }
 
     /// <summary>
