@@ -67,5 +67,26 @@ public sealed class ContextTests(SharedCluster cluster) : IDisposable
         Assert.Matches("// 生产\\s+\"live\"", File.ReadAllText(path));
     }
 
+    [Fact]
+    public async Task Adding_a_context_says_that_it_became_current_and_that_a_secret_from_the_environment_is_not_saved()
+    {
+        var first = await AddAsync("first");
+        var second = await AddAsync("second", "--secret-key", "given");
+
+        Assert.Contains("first is the current context", first.Errors, StringComparison.Ordinal);
+        Assert.Contains("doesn't keep ROCKETMQ_SECRET_KEY", first.Errors, StringComparison.Ordinal);
+        Assert.DoesNotContain("its-secret", File.ReadAllText(_settings["contexts.json"]), StringComparison.Ordinal);
+        Assert.Equal((0, 0, ""), (first.ExitCode, second.ExitCode, second.Errors));
+
+        Task<ToolRun> AddAsync(params string[] args) => ToolRun.OfAsync(
+            host => host with
+            {
+                SettingsFolder = _settings.Path,
+                IsTerminal = true,
+                Variable = static name => name == "ROCKETMQ_SECRET_KEY" ? "its-secret" : null,
+            },
+            ["context", "add", .. args, "-n", "127.0.0.1:1", "--access-key", "admin"]);
+    }
+
     private Task<ToolRun> RunAsync(params string[] args) => ToolRun.OfAsync(host => host with { SettingsFolder = _settings.Path }, args);
 }

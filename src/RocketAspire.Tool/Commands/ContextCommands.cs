@@ -82,9 +82,19 @@ internal static class ContextCommands
             };
             file.Write(saved with { Current = saved.Current ?? context });
             host.Output.WriteLine($"saved context {context}");
+            if (saved.Current is null && host.IsTerminal)
+                host.Errors.WriteLine($"{context} is the current context, so commands that name no cluster go there");
+            if (choice.AccessKey is null) NoteUnsaved(host, ConnectionChoice.AccessKeyVariable, "--access-key");
+            if (choice.SecretKey is null) NoteUnsaved(host, ConnectionChoice.SecretKeyVariable, "--secret-key");
             return ToolExit.Success;
         });
         return command;
+    }
+
+    private static void NoteUnsaved(ToolHost host, string variable, string option)
+    {
+        if (string.IsNullOrEmpty(host.Variable(variable))) return;
+        host.Errors.WriteLine($"the context doesn't keep {variable}; set it for each command, or save it with {option}");
     }
 
     private static Command Forget(ToolHost host, ContextFile file)

@@ -78,7 +78,8 @@ internal static partial class FailureText
 
     /// <summary>What to try when a node has accepted the connection; null when it hasn't.</summary>
     public static string? AdviceOnConnection(string reason) =>
-        reason.Contains("TLS:", StringComparison.Ordinal) ? "check that --trust names the root of the node's certificate"
+        reason.Contains("TLS:", StringComparison.Ordinal)
+            ? "check that the node offers TLS, and that --trust names the root of its certificate"
         : reason.Contains("closed by the peer", StringComparison.Ordinal)
             ? "check the address; if the node demands TLS, add --tls or --trust"
         : null;
