@@ -62,7 +62,7 @@ public sealed class InProcessNode : ILocalNode
         }
     }
 
-    /// <summary>Stops the node in order. Does nothing while it is stopped.</summary>
+    /// <summary>Stops the node gracefully. Does nothing while it is stopped.</summary>
     public async Task StopAsync()
     {
         await _gate.WaitAsync().ConfigureAwait(false);

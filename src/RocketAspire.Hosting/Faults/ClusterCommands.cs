@@ -21,7 +21,7 @@ internal static class ClusterCommands
         var name = cluster.Resource.Name;
         yield return Command("Start", "Play", "Starts each node that doesn't run.", cluster.StartAsync, $"{name} is ready.",
             static s => s.State?.Text != KnownResourceStates.Starting && s.State?.Text != KnownResourceStates.Stopping);
-        yield return Command("Stop", "Stop", "Stops all nodes in order.", cluster.StopAsync,
+        yield return Command("Stop", "Stop", "Stops all nodes gracefully.", cluster.StopAsync,
             $"{name} is stopped. Its data stays; 'start' starts it again.", NodeStates.IsRunning);
         yield return Command("Restart", "ArrowCounterclockwise", "Stops all nodes and starts them with their data.", cluster.RestartAsync,
             $"{name} is ready again.", NodeStates.IsRunning);

@@ -35,7 +35,7 @@ internal enum ViolationKind
     /// <summary>Two nodes of a group hold different bytes.</summary>
     ReplicasDiffer,
 
-    /// <summary>A node ended by itself, or couldn't be stopped in order.</summary>
+    /// <summary>A node ended by itself, or couldn't be stopped gracefully.</summary>
     NodeFailed,
 
     /// <summary>The cluster didn't become whole again after the last fault.</summary>

@@ -6,13 +6,13 @@ using RocketAspire.TestSupport.Processes;
 
 namespace RocketAspire.Chaos.Faults;
 
-/// <summary>Faults by signals: nodes die, freeze, are stopped in order, and come back.</summary>
+/// <summary>Faults by signals: nodes die, freeze, are stopped gracefully, and come back.</summary>
 internal sealed class ProcessFaults(ProcessCluster cluster, ClusterProbe probe, Timeline timeline)
 {
     private static readonly TimeSpan BusyLimit = TimeSpan.FromSeconds(2);
     private static readonly TimeSpan BackLimit = TimeSpan.FromSeconds(20);
 
-    /// <summary>A node that takes longer to stop in order has failed.</summary>
+    /// <summary>A node that takes longer to stop gracefully has failed.</summary>
     public static readonly TimeSpan StopLimit = TimeSpan.FromSeconds(20);
 
     public Task RunAsync(FaultEvent fault, CancellationToken healNow)
@@ -131,7 +131,7 @@ internal sealed class ProcessFaults(ProcessCluster cluster, ClusterProbe probe, 
         timeline.Say($"  {FaultKinds.NameOf(fault.Kind)} done");
     }
 
-    /// <summary>A stop in order is a promise: in time, and with exit code 0.</summary>
+    /// <summary>A graceful stop is a promise: in time, and with exit code 0.</summary>
     public Task StopAsync(NodeProcess node) =>
         Task.Run(() =>
         {
