@@ -50,7 +50,7 @@ internal sealed class UpCommand
             var answer = Describe(cluster.Topology, cluster.Folder, cluster.HasProxy, Stopwatch.GetElapsedTime(_host.StartedAt));
             await AnswerAsync(answer, cluster.Console, line.GetValue(_output) == RootCommands.Json, cancellationToken)
                 .ConfigureAwait(false);
-            if (_host.IsTerminal) await _host.Errors.WriteLineAsync(NextStep(cluster.Topology, cluster.PortOffset)).ConfigureAwait(false);
+            if (_host.IsTerminal) await _host.Errors.WriteLineAsync(NextStep(cluster.Topology)).ConfigureAwait(false);
             return await cluster.WatchAsync(_host.Errors, cancellationToken).ConfigureAwait(false) is { } failure
                 ? throw new ToolException(ToolExit.Failed, failure)
                 : ToolExit.Success;
@@ -85,9 +85,10 @@ internal sealed class UpCommand
             .With("nodes", nodes);
     }
 
-    private static string NextStep(ClusterTopology topology, int portOffset)
+    private static string NextStep(ClusterTopology topology)
     {
-        var cluster = portOffset == 0 ? "" : $" -n {topology.NameServers[0].Address}";
+        // Without it, a saved context or NAMESRV_ADDR would send these commands to another cluster.
+        var cluster = $" -n {topology.NameServers[0].Address}";
         return $"""
             next: send a first message and see it, in another terminal with the installed tool:
                   rocketmq topic create Hello{cluster}

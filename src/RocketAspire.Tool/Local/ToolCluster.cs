@@ -14,7 +14,7 @@ namespace RocketAspire.Tool.Local;
 
 /// <summary>The cluster of <c>rocketmq up</c> and <c>rocketmq run</c> while it runs in this process.</summary>
 /// <param name="Console">Null when the cluster has none.</param>
-internal sealed record ToolCluster(InProcessCluster Nodes, LocalFolder Folder, int PortOffset, bool HasProxy, ConsoleProcess? Console)
+internal sealed record ToolCluster(InProcessCluster Nodes, LocalFolder Folder, bool HasProxy, ConsoleProcess? Console)
 {
     public ClusterTopology Topology => Nodes.Topology;
 
@@ -47,7 +47,7 @@ internal sealed record ToolCluster(InProcessCluster Nodes, LocalFolder Folder, i
             await using var console = settings.Console ? StartConsole(host, options, folder, offset) : null;
             try
             {
-                return await use(new(nodes, folder, offset, proxy is not null, console) { Warnings = warnings }).ConfigureAwait(false);
+                return await use(new(nodes, folder, proxy is not null, console) { Warnings = warnings }).ConfigureAwait(false);
             }
             finally
             {
