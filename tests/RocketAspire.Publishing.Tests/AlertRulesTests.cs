@@ -39,9 +39,13 @@ public sealed partial class AlertRulesTests : IDisposable
     {
         var text = Publish(target + " --image-tag 4.9.8");
         Assert.DoesNotContain(Expressions(text), static one => one.Contains("rocketmq_", StringComparison.Ordinal));
-        Assert.Contains("RocketMQ 4 has none", text, StringComparison.Ordinal);
+        Assert.Contains("RocketMQ before 5.1 has none", text, StringComparison.Ordinal);
         Assert.Contains("RocketMQDiskFilling", text, StringComparison.Ordinal);
     }
+
+    [Fact]
+    public void A_proxy_without_metrics_is_not_reported_as_lost() => Assert.DoesNotContain(
+        Expressions(Publish("compose --image-tag 5.0.0")), static one => one.Contains("rocketmq_", StringComparison.Ordinal));
 
     [Theory]
     [MemberData(nameof(Targets))]

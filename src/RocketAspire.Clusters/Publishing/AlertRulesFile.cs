@@ -42,7 +42,7 @@ internal static class AlertRulesFile
         }
         else
         {
-            yield return "These brokers serve no metrics, as RocketMQ 4 has none. So no rule reports backlog or dead letters.";
+            yield return "These brokers serve no metrics, as RocketMQ before 5.1 has none. So no rule reports backlog or dead letters.";
         }
 
         yield return target == PublishTarget.Kubernetes
@@ -65,7 +65,7 @@ internal static class AlertRulesFile
         }
 
         var (request, space) = (publication.Request, $"{{namespace=\"{publication.Request.Namespace}\"}}");
-        if (publication.HasProxy)
+        if (publication.HasProxy && request.Release?.ProxyReads("metricsExporterType") != false)
         {
             var count = request.Target == PublishTarget.Compose || request.Hosts.Length == 1 ? 1 : 2;
             // A proxy without the setting proxyClusterName reports the default.
