@@ -3,6 +3,7 @@ using Microsoft.EntityFrameworkCore;
 using Microsoft.EntityFrameworkCore.Diagnostics;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
+using RocketAspire.Client;
 using RocketAspire.EntityFrameworkCore.Tests.Support;
 using RocketAspire.Testing;
 
@@ -102,6 +103,32 @@ public abstract partial class DatabaseTests
         });
     }
 
+    [Fact]
+    [Trait("Run", "Long")]
+    public async Task A_crash_after_a_commit_counts_when_another_fault_has_crashed_the_instance_during_that_commit()
+    {
+        string[] faults =
+        [
+            "CrashAfterCommit of Orders:placed #1 in group parcels at commit 1",
+            "CrashAtMark of Orders:placed #1 in group parcels at inside 1",
+        ];
+
+        await RocketMQChaos.RunAsync(new() { Replay = faults }, async run =>
+        {
+            var shop = await StartInChaosAsync(run, new MarkInsideCommit());
+            await shop.CallAsync(static async (services, token) =>
+            {
+                var db = services.GetRequiredService<ShopDb>();
+                if (await db.Orders.AnyAsync(token)) return;
+                db.Add(new Order(1));
+                db.Publish(new OrderPlaced(1));
+                await db.SaveChangesAsync(token);
+            });
+            await run.SettleAsync();
+            Assert.Equal([1], await ParcelsOfAsync(shop));
+        });
+    }
+
     private static Task<List<int>> ParcelsOfAsync(RocketMQChaosService shop) => shop.QueryAsync(static (services, token) =>
         services.GetRequiredService<ShopDb>().Parcels.Select(static parcel => parcel.OrderId).OrderBy(static id => id).ToListAsync(token));
 
@@ -128,6 +155,27 @@ public abstract partial class DatabaseTests
             builder.AddRocketMQConsumer<ParcelHandler, OrderPlaced>("rocketmq", "parcels", static consumer => consumer.UseInbox<ShopDb>());
             return builder.Build();
         });
+    }
+
+    /// <summary>Lets the instance crash after the database has committed, and before EF reports it.</summary>
+    private sealed class MarkInsideCommit : DbTransactionInterceptor
+    {
+        public override async ValueTask<InterceptionResult> TransactionCommittingAsync(
+            DbTransaction transaction, TransactionEventData eventData, InterceptionResult result,
+            CancellationToken cancellationToken = default)
+        {
+            await transaction.CommitAsync(cancellationToken);
+            try
+            {
+                RocketMQCrashPoint.Mark("inside");
+            }
+            catch (OperationCanceledException)
+            {
+                // A crash on another thread throws nothing into the commit.
+            }
+
+            return InterceptionResult.Suppress();
+        }
     }
 
     /// <summary>Holds a relay between its send and the removal of the row, as the first use of a query does on a busy machine.</summary>

@@ -113,11 +113,14 @@ internal sealed class CrashPoints(ServiceInstance instance, ServiceInstances ser
 
     private void Pass(FaultKind kind, TrackedMessage subject, string? receiver, string? point, string moment)
     {
-        if (instance.CanCrash)
+        var canCrash = instance.CanCrash;
+        if (canCrash) subject.Spots.TryAdd(new(kind, receiver, point), service.Name);
+        // Another fault can crash the instance during a commit that succeeds. That has the same effect, and no later commit repeats it.
+        var diedInCommit = kind == FaultKind.CrashAfterCommit && instance.IsDead;
+        if ((canCrash || diedInCommit) && plan.Take(kind, subject, null, receiver, point) is { } fault)
         {
-            subject.Spots.TryAdd(new(kind, receiver, point), service.Name);
-            if (plan.Take(kind, subject, null, receiver, point) is { } fault && instance.Crash())
-                plan.Fire(fault, $"{instance.Name} crashes {moment}");
+            var isFirst = instance.Crash();
+            plan.Fire(fault, $"{instance.Name} {(isFirst ? "crashes" : "has already crashed")} {moment}");
         }
 
         ThrowIfDead();
