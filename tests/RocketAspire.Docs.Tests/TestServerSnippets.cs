@@ -38,7 +38,7 @@ internal static class TestServerSnippets
 
     public static async Task FailOverAsync()
     {
-        await using var rocketmq = await RocketMQTestServer.StartAsync(new() { DLedgerNodes = 3 }); // or Masters = 2, SlavesPerMaster = 1
+        await using var rocketmq = await RocketMQTestServer.StartAsync(new() { DLedgerNodes = 3 });
         var leader = await rocketmq.WaitForLeaderAsync();
         await leader.KillAsync();
         var next = await rocketmq.WaitForLeaderAsync(otherThan: leader);
