@@ -10,7 +10,7 @@ using RocketAspire.Operations.Lag;
 namespace RocketAspire.Hosting.Declarations;
 
 /// <summary>Shows the figures of topics and groups in the dashboard, with a link to their pages in the console.</summary>
-internal sealed class DeclarationDisplay(RocketMQClusterResource cluster, IServiceProvider services)
+internal sealed class DeclarationDisplay(RocketMQClusterResource cluster, DeclarationSync sync, IServiceProvider services)
 {
     private const string Unknown = "unknown";
 
@@ -21,6 +21,8 @@ internal sealed class DeclarationDisplay(RocketMQClusterResource cluster, IServi
 
     public async Task RunAsync(OperationContext call)
     {
+        // That pass reads the large tables of topics, which the figures need too.
+        await sync.FirstPass.WaitAsync(call.Token).ConfigureAwait(false);
         using var timer = new PeriodicTimer(Interval);
         do
         {
@@ -55,7 +57,7 @@ internal sealed class DeclarationDisplay(RocketMQClusterResource cluster, IServi
     private async Task PollAsync(OperationContext call)
     {
         var known = CurrentFigures();
-        await known.PollAsync(call).ConfigureAwait(false);
+        await known.PollAsync(call, sync.Uneven).ConfigureAwait(false);
         var absent = await AbsentAsync(call, known).ConfigureAwait(false);
         foreach (var child in cluster.Declared) await PublishAsync(child, known, absent).ConfigureAwait(false);
     }

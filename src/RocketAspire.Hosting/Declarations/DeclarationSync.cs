@@ -6,6 +6,7 @@ using RocketAspire.Client;
 using RocketAspire.Clusters.Declarations;
 using RocketAspire.Hosting.Readiness;
 using RocketAspire.Operations;
+using RocketAspire.Operations.Lag;
 using RocketAspire.Protocol.Bodies;
 
 namespace RocketAspire.Hosting.Declarations;
@@ -36,9 +37,17 @@ internal sealed class DeclarationSync(RocketMQClusterResource cluster, ClusterRe
     private readonly Dictionary<LiveMaster, MasterRun> _runs = [];
     private readonly WakeSignal _wake = new();
     private readonly DeclaredRoutes _routes = new();
+    private readonly TaskCompletionSource _firstPass = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private volatile UnevenTopics? _uneven;
     private List<string> _told = [];
     private bool _isAnnounced;
     private bool _hasNamedRelease;
+
+    /// <summary>Completes when the first pass has ended, also with a failure.</summary>
+    public Task FirstPass => _firstPass.Task;
+
+    /// <summary>From the tables of the last pass; null unless it had those of each master.</summary>
+    public UnevenTopics? Uneven => _uneven;
 
     private bool IsExisting => cluster.Existing is not null;
 
@@ -76,6 +85,7 @@ internal sealed class DeclarationSync(RocketMQClusterResource cluster, ClusterRe
                 failure = e.Message;
             }
 
+            _firstPass.TrySetResult();
             var isSound = failure is null && _results.Values.All(static result => result.Problem is null);
             await _wake.WaitAsync(isSound ? pace.Usual : pace.AfterProblem, call.Token).ConfigureAwait(false);
         }
@@ -126,6 +136,10 @@ internal sealed class DeclarationSync(RocketMQClusterResource cluster, ClusterRe
             }
         }
 
+        _uneven = _runs.Values.Any(static run => run.Read is null) ? null : new(
+            from run in _runs
+            from topic in run.Value.Read!.Tables.Topics.Values
+            select KeyValuePair.Create(run.Key.Group, topic));
         if (masters.Count > 0) Tell(masters);
         await IClusterDisplay.Of(cluster).ShowAsync(null, call.Token).ConfigureAwait(false);
     }

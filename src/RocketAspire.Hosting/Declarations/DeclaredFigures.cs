@@ -78,13 +78,15 @@ internal sealed class DeclaredFigures(
         return new(backlog, missing);
     }
 
-    public async Task PollAsync(OperationContext call)
+    /// <param name="uneven">Null when the caller hasn't read the masters' topics.</param>
+    public async Task PollAsync(OperationContext call, UnevenTopics? uneven = null)
     {
         if (masters.Count == 0) return;
+        _uneven = uneven ?? _uneven;
         var reader = ReaderOf(call);
         if (_polls % PollsPerLists == 0)
         {
-            await reader.LoadTopicsAsync().ConfigureAwait(false);
+            if (uneven is null) await reader.LoadTopicsAsync().ConfigureAwait(false);
             (_uneven, _usesTables) = (reader.Uneven, HasManyGroups);
         }
 

@@ -24,7 +24,7 @@ internal sealed class DeclaredResources(RocketMQClusterResource cluster, Cluster
         app.Eventing.Subscribe<BeforeStartEvent>((e, _) =>
         {
             if (cluster.Resource.Declared.Count == 0 || ClusterBuilder.Of(cluster).Problem is not null) return Task.CompletedTask;
-            var display = new DeclarationDisplay(cluster.Resource, e.Services);
+            var display = new DeclarationDisplay(cluster.Resource, declared._sync, e.Services);
             var commands = new DeclarationCommands(declared.Connection, display);
             foreach (var child in cluster.Resource.Declared)
             {
