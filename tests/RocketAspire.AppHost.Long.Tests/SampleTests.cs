@@ -17,6 +17,9 @@ public sealed class SampleTests
     // A transaction whose end was lost with its master is asked about once it is 6 s old, and brokers ask every 30 s.
     private static readonly TimeSpan UnansweredEnds = TimeSpan.FromSeconds(100);
 
+    // Over a dozen programs start. On a slow machine they need a minute of processor time, and other tests share its two cores.
+    private static readonly TimeSpan ServicesStart = TimeSpan.FromMinutes(3);
+
     // Three services compile their queries one after the other, and the notice has a delay of 5 s. A busy machine needs over 20 s.
     private static readonly TimeSpan FirstOrder = TimeSpan.FromSeconds(60);
 
@@ -25,7 +28,7 @@ public sealed class SampleTests
     public async Task No_order_is_lost_while_a_master_dies_and_comes_back()
     {
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(TestContext.Current.CancellationToken);
-        limit.CancelAfter(TimeSpan.FromSeconds(200));
+        limit.CancelAfter(ServicesStart + UnansweredEnds);
         var ct = limit.Token;
         await using var builder = await DistributedApplicationTestingBuilder.CreateAsync<Projects.RocketAspire_AppHost>(
             ["--sample", "--topology", "2m-2s-sync", "--port-offset", "auto", "--Orders:PerSecond=40"], ct);
@@ -66,7 +69,8 @@ public sealed class SampleTests
         var stamp = Path.Combine(Path.GetDirectoryName(Checkout.Program("samples/OrderApi"))!, "built.stamp");
         var built = File.GetLastWriteTimeUtc(stamp);
         await using var host = AppHostProcess.Start("--sample", "--topology", "single", "--port-offset", "auto");
-        foreach (var service in Services) await host.SaidAsync($"{service} is ready: http://");
+        await host.ReadyAsync();
+        await Task.WhenAll(Services.Select(service => host.SaidAsync($"{service} is ready: http://", ServicesStart)));
         // Aspire must not build the services: three builds at once are slow, and they write the same references.
         if (!host.Output.Contains("building order-api", StringComparison.Ordinal)) Assert.Equal(built, File.GetLastWriteTimeUtc(stamp));
         var store = host.Store;

@@ -50,8 +50,8 @@ public sealed class AppHostProcess : IAsyncDisposable
 
     public Task ReadyAsync() => SaidAsync("rocketmq is ready in ");
 
-    public Task SaidAsync(string text) =>
-        _program.PrintsAsync($"'{text}'", () => Output.Contains(text, StringComparison.Ordinal), ReadyLimit);
+    public Task SaidAsync(string text, TimeSpan? limit = null) =>
+        _program.PrintsAsync($"'{text}'", () => Output.Contains(text, StringComparison.Ordinal), limit ?? ReadyLimit);
 
     /// <summary>As Ctrl+C does; as a service manager does where interrupts are ignored.</summary>
     public Task<int> InterruptAsync()
