@@ -1,6 +1,7 @@
 using RocketAspire.Client;
 using RocketAspire.Clusters.Topology;
 using RocketAspire.Operations;
+using RocketAspire.Protocol.Bodies;
 using RocketAspire.Protocol.Config;
 
 namespace RocketAspire.Clusters.Declarations;
@@ -12,6 +13,9 @@ internal sealed record DeclaredMaster(BrokerEndpoint Broker, BrokerAbilities Abi
     public bool IsDrained => DrainMark.IsOn(Tables.Topics);
 
     public BrokerRelease Release => new(Broker, Abilities.Release);
+
+    /// <summary>The topics as the master has them now, with the changes of a drain.</summary>
+    public IReadOnlyDictionary<string, TopicConfig> StoredTopics { get; private init; } = Tables.Topics;
 
     /// <param name="topics">The declared topics. Without one, the release alone decides.</param>
     public static async Task<DeclaredMaster> ReadAsync(OperationContext call, BrokerEndpoint broker, IEnumerable<DeclaredTopic> topics)
@@ -27,8 +31,8 @@ internal sealed record DeclaredMaster(BrokerEndpoint Broker, BrokerAbilities Abi
     public static async Task<DeclaredMaster> ReadAsync(OperationContext call, BrokerEndpoint broker, BrokerAbilities abilities)
     {
         var tables = await MasterTables.ReadAsync(call, broker.Address).ConfigureAwait(false);
-        return new(broker, abilities,
-            tables with { Topics = tables.Topics.ToDictionary(static one => one.Key, static one => DrainMark.Open(one.Value)) });
+        var opened = tables.Topics.ToDictionary(static one => one.Key, static one => DrainMark.Open(one.Value));
+        return new(broker, abilities, tables with { Topics = opened }) { StoredTopics = tables.Topics };
     }
 
     private static async Task<BrokerAbilities> WithDefectsAsync(OperationContext call, BrokerEndpoint broker, BrokerAbilities abilities)

@@ -136,10 +136,7 @@ internal sealed class DeclarationSync(RocketMQClusterResource cluster, ClusterRe
             }
         }
 
-        _uneven = _runs.Values.Any(static run => run.Read is null) ? null : new(
-            from run in _runs.DistinctBy(static run => run.Key.Group)
-            from topic in run.Value.Read!.Tables.Topics.Values
-            select KeyValuePair.Create(run.Key.Group, topic));
+        _uneven = DeclaredFigures.UnevenOf([.. _runs.Values.Select(static run => run.Read)]);
         if (masters.Count > 0) Tell(masters);
         await IClusterDisplay.Of(cluster).ShowAsync(null, call.Token).ConfigureAwait(false);
     }

@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using RocketAspire.Client;
+using RocketAspire.Clusters.Declarations;
 using RocketAspire.Operations;
 using RocketAspire.Operations.Lag;
 using RocketAspire.Protocol.Bodies;
@@ -77,6 +78,12 @@ internal sealed class DeclaredFigures(
 
         return new(backlog, missing);
     }
+
+    /// <summary>Returns null when a master hasn't been read. During a failover, a broker group can have two masters.</summary>
+    public static UnevenTopics? UnevenOf(List<DeclaredMaster?> read) => read.Contains(null) ? null : new(
+        from master in read.OfType<DeclaredMaster>().DistinctBy(static one => one.Broker.BrokerName)
+        from topic in master.StoredTopics.Values
+        select KeyValuePair.Create(master.Broker.BrokerName, topic));
 
     /// <param name="uneven">Null when the caller hasn't read the masters' topics.</param>
     public async Task PollAsync(OperationContext call, UnevenTopics? uneven = null)
