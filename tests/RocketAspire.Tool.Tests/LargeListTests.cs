@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using RocketAspire.Protocol.Remoting;
 using RocketAspire.TestSupport;
 
@@ -33,11 +34,16 @@ public sealed class LargeListTests
     {
         await using var cluster = await LargeClusterStub.StartAsync(100);
         cluster.Ignores = static (node, _) => node == "broker-b";
+        var watch = Stopwatch.StartNew();
 
         var list = await ToolRun.OfAsync(noun, verb, "-o", "json", "-n", cluster.NameServer, "--timeout", "4");
 
         list.Failed(3, "broker-b");
         Assert.Equal(rows, list.Json.GetArrayLength());
-        Assert.Equal(requests, cluster.Received.Count(static one => one.Node == "broker-b"));
+        var codes = cluster.Received.Where(static one => one.Node == "broker-b").Select(static one => one.Code).ToList();
+        // After each timeout, the client probes the silent connection and a spare one.
+        var probes = codes.Count(static code => code == RequestCode.CheckClientConfig);
+        Assert.Equal(requests, codes.Count - probes);
+        Assert.InRange(probes, 0, watch.Elapsed.TotalSeconds);
     }
 }
