@@ -6,6 +6,9 @@ namespace RocketAspire.Packages.Long.Tests;
 /// <summary>The solution that <c>dotnet new rocketaspire</c> creates from the packages, in a folder with blanks.</summary>
 public sealed class TemplateTests : IDisposable
 {
+    // Longer than the timeout of the solution's failover test, so that its output says what it has waited for.
+    private static readonly TimeSpan Limit = TimeSpan.FromMinutes(12);
+
     private readonly TemporaryFolder _folder = new();
 
     private string Solution => _folder["my projects/new solution"];
@@ -65,7 +68,7 @@ public sealed class TemplateTests : IDisposable
     private async Task<string> FailoverFailureAsync()
     {
         var (code, output) = await Programs.RunAsync(
-            Solution, NewUser.Variables(_folder), "dotnet", ["test", "--filter-class", "*FailoverTests"]);
+            Limit, Solution, NewUser.Variables(_folder), "dotnet", ["test", "--filter-class", "*FailoverTests"]);
         TestContext.Current.TestOutputHelper?.WriteLine(output);
         Assert.NotEqual(0, code);
         return output;
@@ -88,7 +91,7 @@ public sealed class TemplateTests : IDisposable
 
     private async Task<string> DotnetAsync(string folder, params string[] args)
     {
-        var (code, output) = await Programs.RunAsync(folder, NewUser.Variables(_folder), "dotnet", args);
+        var (code, output) = await Programs.RunAsync(Limit, folder, NewUser.Variables(_folder), "dotnet", args);
         Assert.True(code == 0, output);
         return output;
     }
