@@ -28,7 +28,8 @@ declare -A sampled=(
   [RocketAspire.Store.Tests]='*'
 )
 # Seconds for one assembly. Wine itself can hang, and then the assembly's own limit doesn't end it.
-limit=1200
+# The tool's tests are the longest: they run each command against broken clusters, and wait for its timeouts.
+limit=3600
 
 sample=false builds=true keep='' names=() arguments=()
 while [ $# != 0 ]; do
