@@ -34,7 +34,7 @@ public sealed class RocketMQClient : IAsyncDisposable
         NamespaceOfAddress = Namespaces.OfInstance(options.NameServers[0]);
         Routes = new TopicRoutes(Connection, logger);
         Heartbeats = new Heartbeats(Connection, Routes, Groups, ClientId, logger);
-        SilentBrokers = new SilentBrokerWatch(Connection, Routes, () => Groups.Describe(ClientId).Encode(), logger);
+        SilentBrokers = new SilentBrokerWatch(Connection, Routes, () => Groups.Describe(ClientId).Encode(), Heartbeats.Running, logger);
     }
 
     /// <summary>

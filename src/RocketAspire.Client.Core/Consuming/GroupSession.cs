@@ -16,6 +16,9 @@ internal abstract class GroupSession
     // A new account or permission gets so many request timeouts to reach the brokers.
     private const int TimeoutsBeforeRefusal = 5;
 
+    // A failed or cancelled start waits so long for its unregistration, which then continues in the background.
+    private static readonly TimeSpan FailedStartGrace = TimeSpan.FromMilliseconds(500);
+
     private readonly ConcurrentDictionary<string, SubscriptionData> _subscriptions = new(StringComparer.Ordinal);
     private readonly bool _ownsClient;
     private readonly ILogger _logger;
@@ -85,6 +88,9 @@ internal abstract class GroupSession
         catch
         {
             Client.Groups.Remove(Member);
+            // Brokers would keep the member, and the group would leave it a share of the queues.
+            await Client.Heartbeats.UnregisterAsync(null, Settings.Group, CancellationToken.None)
+                .WaitAsync(FailedStartGrace, Client.Time, CancellationToken.None).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             throw;
         }
 

@@ -27,6 +27,7 @@ internal sealed class Heartbeats : IAsyncDisposable
     private readonly string _clientId;
     private readonly ILogger _logger;
     private readonly WakeableLoop _loop;
+    private readonly CancellationTokenSource _disposal = new();
 
     // Brokers that didn't answer, by address, with the time of the first failure.
     private readonly ConcurrentDictionary<string, long> _silentSince = new(StringComparer.Ordinal);
@@ -58,6 +59,8 @@ internal sealed class Heartbeats : IAsyncDisposable
     /// <remarks>A proxy answers heartbeats itself, so its answer says nothing about the brokers behind it.</remarks>
     public event Action<string, bool>? HeartbeatCompleted;
 
+    public RunningHeartbeats Running { get; } = new();
+
     public void SendSoon() => _loop.Wake();
 
     /// <summary>The node didn't answer its last heartbeat.</summary>
@@ -84,8 +87,7 @@ internal sealed class Heartbeats : IAsyncDisposable
         var targets = Targets().ToList();
         if (targets.RemoveAll(HasJustTimedOut) == 0 || targets.Count == 0) return SendAsync(cancellationToken);
         SendSoon();
-        var groups = _groups.Describe(_clientId);
-        return Task.WhenAll(targets.Select(address => SendAsync(address, groups, cancellationToken)));
+        return Task.WhenAll(targets.Select(SendToAsync)).WaitAsync(cancellationToken);
     }
 
     /// <summary>Registers this client at these masters too, until the producer group is unregistered.</summary>
@@ -107,9 +109,8 @@ internal sealed class Heartbeats : IAsyncDisposable
     public async Task<TimeSpan> SendAsync(CancellationToken cancellationToken)
     {
         if (_groups.IsEmpty) return _connection.Options.HeartbeatInterval;
-        var groups = _groups.Describe(_clientId);
         var targets = Targets().ToList();
-        await Task.WhenAll(targets.Select(address => SendAsync(address, groups, cancellationToken))).ConfigureAwait(false);
+        await Task.WhenAll(targets.Select(SendToAsync)).WaitAsync(cancellationToken).ConfigureAwait(false);
         foreach (var address in _silentSince.Keys.Union(_timedOutAt.Keys).Union(_refusals.Keys).Except(targets))
         {
             _silentSince.TryRemove(address, out _);
@@ -135,24 +136,25 @@ internal sealed class Heartbeats : IAsyncDisposable
     public async Task UnregisterAsync(string? producerGroup, string? consumerGroup, CancellationToken cancellationToken)
     {
         var header = new UnregisterClientRequestHeader(_clientId, producerGroup, consumerGroup);
-        List<Task> awaited = [];
-        foreach (var address in Targets(consumerGroup is not null))
+        await Task.WhenAll(Targets(consumerGroup is not null).Select(async address =>
         {
+            // A producer has no share of the queues, so it needn't wait.
+            if (consumerGroup is not null && !HasJustTimedOut(address)) await Running.WhenEndedAsync(address).ConfigureAwait(false);
+            if (HasJoinedAgain(consumerGroup)) return;
             var call = UnregisterAsync(address, header, cancellationToken);
             // An application disposes its producers and receivers one after the other, and each would wait for the same node.
-            if (!HasJustTimedOut(address)) awaited.Add(call);
-        }
-
-        await Task.WhenAll(awaited).ConfigureAwait(false);
+            if (!HasJustTimedOut(address)) await call.ConfigureAwait(false);
+        })).ConfigureAwait(false);
         if (producerGroup is not null) _otherMasters.TryRemove(producerGroup, out _);
     }
 
-    public ValueTask DisposeAsync()
+    public async ValueTask DisposeAsync()
     {
         _connection.ConnectionClosed -= OnLost;
         _connection.Watch.NodeSilent -= OnLost;
         _routes.Changed -= _loop.Wake;
-        return _loop.DisposeAsync();
+        await _loop.DisposeAsync().ConfigureAwait(false);
+        await _disposal.CancelAsync().ConfigureAwait(false);
     }
 
     private async Task UnregisterAsync(string address, UnregisterClientRequestHeader header, CancellationToken cancellationToken)
@@ -162,6 +164,7 @@ internal sealed class Heartbeats : IAsyncDisposable
         {
             var request = RemotingCommand.CreateRequest(RequestCode.UnregisterClient, header.ToExtFields());
             await _connection.AskAsync(address, request, cancellationToken).ConfigureAwait(false);
+            if (HasJoinedAgain(header.ConsumerGroup)) await SendToAsync(address).ConfigureAwait(false);
         }
         catch (Exception e) when (Failures.IsTransport(e) || e is OperationCanceledException or ObjectDisposedException)
         {
@@ -170,6 +173,9 @@ internal sealed class Heartbeats : IAsyncDisposable
             _loop.Wake();
         }
     }
+
+    /// <summary>The client got a new member of the group while the unregistration ran in the background.</summary>
+    private bool HasJoinedAgain(string? consumerGroup) => consumerGroup is not null && _groups.Consumer(consumerGroup) is not null;
 
     /// <summary>A connection attempt can time out too, while a refused one fails at once.</summary>
     private void NoteIfTimedOut(string address, Exception failure, long began)
@@ -188,13 +194,15 @@ internal sealed class Heartbeats : IAsyncDisposable
             .Union(_otherMasters.Values.SelectMany(static masters => masters), StringComparer.Ordinal);
     }
 
-    private async Task SendAsync(string address, HeartbeatData groups, CancellationToken cancellationToken)
+    /// <summary>Callers can't cancel a heartbeat: the broker would still run it, so an unregistration must wait for its answer.</summary>
+    private async Task SendToAsync(string address)
     {
+        using var running = Running.Begin(address);
         var time = _connection.Options.Time;
         var began = time.GetTimestamp();
         try
         {
-            var refusals = await RegisterAsync(address, groups, cancellationToken).ConfigureAwait(false);
+            var refusals = await RegisterAsync(address, _groups.Describe(_clientId), _disposal.Token).ConfigureAwait(false);
             var known = _refusals.GetValueOrDefault(address) ?? [];
             foreach (var refusal in refusals.Where(refusal => !known.Exists(refusal.IsSame)))
                 Log.HeartbeatRefused(_logger, address, refusal.Group, refusal.Reason.Code, refusal.Reason.Remark);
@@ -205,6 +213,10 @@ internal sealed class Heartbeats : IAsyncDisposable
             _silentSince.TryRemove(address, out _);
             _timedOutAt.TryRemove(address, out _);
             Report(address, answered: true);
+        }
+        catch (OperationCanceledException) when (_disposal.IsCancellationRequested)
+        {
+            // The client closes its connections.
         }
         catch (Exception e) when (Failures.IsTransport(e))
         {

@@ -23,6 +23,7 @@ internal sealed class SilentBrokerWatch : IAsyncDisposable
     private readonly RocketMQConnection _connection;
     private readonly TopicRoutes _routes;
     private readonly Func<byte[]> _heartbeat;
+    private readonly RunningHeartbeats _running;
     private readonly TimeProvider _time;
     private readonly ILogger _logger;
     private readonly WakeableLoop _loop;
@@ -38,11 +39,13 @@ internal sealed class SilentBrokerWatch : IAsyncDisposable
     /// <param name="connection">The connections with the waiting requests.</param>
     /// <param name="routes">The routes, which show whether another broker has replaced a silent one.</param>
     /// <param name="heartbeat">Creates a heartbeat's body.</param>
-    public SilentBrokerWatch(RocketMQConnection connection, TopicRoutes routes, Func<byte[]> heartbeat, ILogger logger)
+    public SilentBrokerWatch(
+        RocketMQConnection connection, TopicRoutes routes, Func<byte[]> heartbeat, RunningHeartbeats running, ILogger logger)
     {
         _connection = connection;
         _routes = routes;
         _heartbeat = heartbeat;
+        _running = running;
         _time = connection.Options.Time;
         _logger = logger;
         _sendSilenceTicks = (long)(SendSilence.TotalSeconds * _time.TimestampFrequency);
@@ -95,6 +98,7 @@ internal sealed class SilentBrokerWatch : IAsyncDisposable
 
     private async Task ProbeAsync(string address, CancellationToken cancellationToken)
     {
+        using var running = _running.Begin(address);
         var asked = _time.GetTimestamp();
         try
         {

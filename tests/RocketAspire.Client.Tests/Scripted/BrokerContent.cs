@@ -62,6 +62,11 @@ internal sealed class BrokerContent(int queues)
         lock (_gate) MembersOf(group).Add(clientId);
     }
 
+    public List<string> Members(string group)
+    {
+        lock (_gate) return [.. MembersOf(group)];
+    }
+
     /// <summary>That client is gone, with its membership and its locks.</summary>
     public void Forget(string clientId)
     {

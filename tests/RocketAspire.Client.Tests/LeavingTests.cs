@@ -1,0 +1,91 @@
+using RocketAspire.Client.Tests.Scripted;
+using RocketAspire.Protocol.Bodies;
+using RocketAspire.Protocol.Remoting;
+using RocketAspire.TestSupport;
+
+namespace RocketAspire.Client.Tests;
+
+/// <summary>A broker that still lists a stopped member leaves that member's queues unread.</summary>
+public sealed class LeavingTests
+{
+    // An unregistration that doesn't wait for the heartbeat arrives within this time.
+    private static readonly TimeSpan HeartbeatDelay = TimeSpan.FromMilliseconds(500);
+
+    private static CancellationToken Ct => TestContext.Current.CancellationToken;
+
+    [Fact]
+    public async Task A_slow_heartbeat_does_not_register_a_stopped_member_again()
+    {
+        await using var cluster = await ScriptedCluster.StartAsync(nameServers: 1, queues: 1, "broker-a");
+        await using var client = ClientOf(cluster);
+        var consumer = await StartAsync(client, Ct);
+        var (arrived, done) = DelayHeartbeats(cluster["broker-a"]);
+        client.Heartbeats.SendSoon();
+        await arrived;
+
+        await consumer.DisposeAsync();
+
+        await done;
+        Assert.Empty(cluster["broker-a"].Content.Members("consumers"));
+    }
+
+    [Fact]
+    public async Task A_cancelled_start_leaves_the_group_although_its_client_stays_connected()
+    {
+        await using var cluster = await ScriptedCluster.StartAsync(nameServers: 1, queues: 1, "broker-a");
+        await using var client = ClientOf(cluster);
+        using var cancel = new CancellationTokenSource();
+        var (_, done) = DelayHeartbeats(cluster["broker-a"], cancel.CancelAsync);
+
+        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => StartAsync(client, cancel.Token));
+
+        await done;
+        await Eventually.TrueAsync("a group without members", () => cluster["broker-a"].Content.Members("consumers").Count == 0);
+    }
+
+    [Fact]
+    public async Task A_start_after_a_cancelled_one_stays_in_the_group()
+    {
+        await using var cluster = await ScriptedCluster.StartAsync(nameServers: 1, queues: 1, "broker-a");
+        await using var client = ClientOf(cluster);
+        using var cancel = new CancellationTokenSource();
+        var (broker, restarted) = (cluster["broker-a"], new TaskCompletionSource());
+        var (_, done) = DelayHeartbeats(broker, () => Task.WhenAll(cancel.CancelAsync(), restarted.Task));
+        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => StartAsync(client, cancel.Token));
+
+        await using var consumer = await StartAsync(client, Ct);
+        restarted.SetResult();
+
+        await done;
+        await client.Heartbeats.SendAsync(Ct);
+        Assert.Equal(0, broker.Count(RequestCode.UnregisterClient));
+        Assert.Equal([client.ClientId], broker.Content.Members("consumers"));
+    }
+
+    private static RocketMQClient ClientOf(ScriptedCluster cluster) =>
+        new(new RocketMQClientOptions { NameServers = [cluster.NameServers], RequestTimeout = Eventually.Limit });
+
+    private static async Task<RocketMQConsumer> StartAsync(RocketMQClient client, CancellationToken token) =>
+        await RocketMQConsumer.StartAsync(
+            new RocketMQConsumerOptions { Client = client, Group = "consumers", Subscriptions = [ScriptedCluster.Topic] },
+            static (_, _) => new(ConsumeResult.Success),
+            token);
+
+    /// <summary>Lets other requests overtake the heartbeats of consumers, as Apache's brokers do.</summary>
+    private static (Task Arrived, Task Done) DelayHeartbeats(ScriptedBroker broker, Func<Task>? atFirst = null)
+    {
+        var arrived = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        var done = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        broker.Script = async (_, request, work) =>
+        {
+            if (request.Code != RequestCode.HeartBeat || HeartbeatData.Decode(request.Body.Span).Consumers is []) return await work();
+            var isFirst = arrived.TrySetResult();
+            if (isFirst && atFirst is not null) await atFirst();
+            await Task.Delay(HeartbeatDelay, CancellationToken.None);
+            var answer = await work();
+            if (isFirst) done.SetResult();
+            return answer;
+        };
+        return (arrived.Task.WaitAsync(Eventually.Limit, Ct), done.Task.WaitAsync(Eventually.Limit, Ct));
+    }
+}
