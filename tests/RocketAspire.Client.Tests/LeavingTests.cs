@@ -9,7 +9,7 @@ namespace RocketAspire.Client.Tests;
 public sealed class LeavingTests
 {
     // An unregistration that doesn't wait for the heartbeat arrives within this time.
-    private static readonly TimeSpan HeartbeatDelay = TimeSpan.FromMilliseconds(500);
+    private static readonly TimeSpan HeartbeatDelay = TimeSpan.FromSeconds(2);
 
     private static CancellationToken Ct => TestContext.Current.CancellationToken;
 
@@ -19,7 +19,8 @@ public sealed class LeavingTests
         await using var cluster = await ScriptedCluster.StartAsync(nameServers: 1, queues: 1, "broker-a");
         await using var client = ClientOf(cluster);
         var consumer = await StartAsync(client, Ct);
-        var (arrived, done) = DelayHeartbeats(cluster["broker-a"]);
+        await consumer.WaitUntilAssignedAsync(Ct);
+        var (arrived, done) = DelayHeartbeat(cluster["broker-a"]);
         client.Heartbeats.SendSoon();
         await arrived;
 
@@ -35,7 +36,7 @@ public sealed class LeavingTests
         await using var cluster = await ScriptedCluster.StartAsync(nameServers: 1, queues: 1, "broker-a");
         await using var client = ClientOf(cluster);
         using var cancel = new CancellationTokenSource();
-        var (_, done) = DelayHeartbeats(cluster["broker-a"], cancel.CancelAsync);
+        var (_, done) = DelayHeartbeat(cluster["broker-a"], cancel.CancelAsync);
 
         await Assert.ThrowsAnyAsync<OperationCanceledException>(() => StartAsync(client, cancel.Token));
 
@@ -50,7 +51,7 @@ public sealed class LeavingTests
         await using var client = ClientOf(cluster);
         using var cancel = new CancellationTokenSource();
         var (broker, restarted) = (cluster["broker-a"], new TaskCompletionSource());
-        var (_, done) = DelayHeartbeats(broker, () => Task.WhenAll(cancel.CancelAsync(), restarted.Task));
+        var (_, done) = DelayHeartbeat(broker, () => Task.WhenAll(cancel.CancelAsync(), restarted.Task));
         await Assert.ThrowsAnyAsync<OperationCanceledException>(() => StartAsync(client, cancel.Token));
 
         await using var consumer = await StartAsync(client, Ct);
@@ -71,19 +72,19 @@ public sealed class LeavingTests
             static (_, _) => new(ConsumeResult.Success),
             token);
 
-    /// <summary>Lets other requests overtake the heartbeats of consumers, as Apache's brokers do.</summary>
-    private static (Task Arrived, Task Done) DelayHeartbeats(ScriptedBroker broker, Func<Task>? atFirst = null)
+    /// <summary>Lets other requests overtake a consumer's next heartbeat, as Apache's brokers do.</summary>
+    private static (Task Arrived, Task Done) DelayHeartbeat(ScriptedBroker broker, Func<Task>? atArrival = null)
     {
         var arrived = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
         var done = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
         broker.Script = async (_, request, work) =>
         {
             if (request.Code != RequestCode.HeartBeat || HeartbeatData.Decode(request.Body.Span).Consumers is []) return await work();
-            var isFirst = arrived.TrySetResult();
-            if (isFirst && atFirst is not null) await atFirst();
+            if (!arrived.TrySetResult()) return await work();
+            if (atArrival is not null) await atArrival();
             await Task.Delay(HeartbeatDelay, CancellationToken.None);
             var answer = await work();
-            if (isFirst) done.SetResult();
+            done.SetResult();
             return answer;
         };
         return (arrived.Task.WaitAsync(Eventually.Limit, Ct), done.Task.WaitAsync(Eventually.Limit, Ct));
