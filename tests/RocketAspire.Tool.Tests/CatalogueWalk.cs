@@ -76,6 +76,8 @@ internal sealed class CatalogueWalk(string nameServers) : IAsyncDisposable
     /// <param name="changes">Whether success shows in the state that this class reads.</param>
     public async Task CheckAsync(string line, int exitCode, bool changes = true)
     {
+        // A broker closes the connection of a member that has sent no heartbeat for two minutes, and a walk can take longer.
+        if (Is50) await _popper.JoinAsync();
         var words = line.Split(' ');
         var isChange = words[0] == "apply"
             || OperationCatalogue.All.Any(one => one.Noun == words[0] && one.Verb == words[1] && one.IsChange);
