@@ -19,7 +19,10 @@ public sealed class AddressTests
         var page = browser.Page;
         await BrowserSession.OpenAsync(page, "/topics");
         var search = page.GetByPlaceholder("Search", new() { Exact = true });
-        await search.PressSequentiallyAsync("orders", new() { Delay = 15 });
+        await search.PressSequentiallyAsync("or", new() { Delay = 15 });
+        // Blazor focuses the heading one round trip after the page appears, when the user may already be typing.
+        await page.EvaluateAsync("() => { const heading = document.querySelector('h1'); heading.tabIndex = -1; heading.focus(); }");
+        await page.Keyboard.TypeAsync("ders", new() { Delay = 15 });
         await Assertions.Expect(page).ToHaveURLAsync(new Regex(@"/topics\?search=orders$"));
         await Assertions.Expect(search).ToHaveValueAsync("orders");
         await page.GetByText("Retry", new() { Exact = true }).ClickAsync();

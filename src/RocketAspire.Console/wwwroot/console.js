@@ -73,10 +73,12 @@ document.querySelector('[data-keep-language]')?.addEventListener('click', (event
     if (!field) dialog.tabIndex = -1;
     (field ?? dialog).focus();
   };
-  // The heading of a page takes the focus when the page is ready, which may be after a dialog was opened.
+  // The heading of a page takes the focus when the page is ready, which may be after the user has opened a dialog or begun to type.
   document.addEventListener('focusin', (event) => {
+    if (!event.target.matches('h1:not(:active)')) return;
     const dialog = document.querySelector('.mud-dialog');
-    if (dialog && event.target.matches('h1')) enter(dialog);
+    if (event.relatedTarget?.matches(`${dialog ? '.mud-dialog' : 'main'} :is(input, textarea)`)) event.relatedTarget.focus();
+    else if (dialog) enter(dialog);
   });
   new MutationObserver((changes) => {
     const dialog = dialogIn(changes.flatMap((change) => [...change.addedNodes]));
