@@ -35,10 +35,11 @@ public sealed class LeavingTests
     {
         await using var cluster = await ScriptedCluster.StartAsync(nameServers: 1, queues: 1, "broker-a");
         await using var client = ClientOf(cluster);
-        using var cancel = new CancellationTokenSource();
-        var (_, done) = DelayHeartbeat(cluster["broker-a"], cancel.CancelAsync);
+        var cancelled = new TaskCompletionSource();
+        var (arrived, done) = DelayHeartbeat(cluster["broker-a"], holdAllUntil: cancelled.Task);
 
-        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => StartAsync(client, cancel.Token));
+        await StartAndCancelAsync(client, arrived);
+        cancelled.SetResult();
 
         await done;
         await Eventually.TrueAsync("a group without members", () => cluster["broker-a"].Content.Members("consumers").Count == 0);
@@ -49,10 +50,10 @@ public sealed class LeavingTests
     {
         await using var cluster = await ScriptedCluster.StartAsync(nameServers: 1, queues: 1, "broker-a");
         await using var client = ClientOf(cluster);
-        using var cancel = new CancellationTokenSource();
-        var (broker, restarted) = (cluster["broker-a"], new TaskCompletionSource());
-        var (_, done) = DelayHeartbeat(broker, () => Task.WhenAll(cancel.CancelAsync(), restarted.Task));
-        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => StartAsync(client, cancel.Token));
+        var (broker, cancelled, restarted) = (cluster["broker-a"], new TaskCompletionSource(), new TaskCompletionSource());
+        var (arrived, done) = DelayHeartbeat(broker, holdAllUntil: cancelled.Task, holdFirstUntil: restarted.Task);
+        await StartAndCancelAsync(client, arrived);
+        cancelled.SetResult();
 
         await using var consumer = await StartAsync(client, Ct);
         restarted.SetResult();
@@ -72,16 +73,28 @@ public sealed class LeavingTests
             static (_, _) => new(ConsumeResult.Success),
             token);
 
+    private static async Task StartAndCancelAsync(RocketMQClient client, Task heartbeatArrived)
+    {
+        using var cancel = new CancellationTokenSource();
+        var start = StartAsync(client, cancel.Token);
+        await heartbeatArrived;
+        await cancel.CancelAsync();
+        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => start);
+    }
+
     /// <summary>Lets other requests overtake a consumer's next heartbeat, as Apache's brokers do.</summary>
-    private static (Task Arrived, Task Done) DelayHeartbeat(ScriptedBroker broker, Func<Task>? atArrival = null)
+    /// <remarks>The first heartbeat can come from the client's background loop, so only holding all of them blocks a start.</remarks>
+    private static (Task Arrived, Task Done) DelayHeartbeat(ScriptedBroker broker, Task? holdAllUntil = null, Task? holdFirstUntil = null)
     {
         var arrived = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
         var done = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
         broker.Script = async (_, request, work) =>
         {
             if (request.Code != RequestCode.HeartBeat || HeartbeatData.Decode(request.Body.Span).Consumers is []) return await work();
-            if (!arrived.TrySetResult()) return await work();
-            if (atArrival is not null) await atArrival();
+            var isFirst = arrived.TrySetResult();
+            if (holdAllUntil is not null) await holdAllUntil.WaitAsync(Eventually.Limit);
+            if (!isFirst) return await work();
+            if (holdFirstUntil is not null) await holdFirstUntil.WaitAsync(Eventually.Limit);
             await Task.Delay(HeartbeatDelay, CancellationToken.None);
             var answer = await work();
             done.SetResult();
