@@ -94,6 +94,8 @@ public sealed class SecondVersion() : ReleasedPackageTests.Release("d818bd3d", "
 
 public sealed class ThirdVersion() : ReleasedPackageTests.Release("1f595c5a", "0.3.0", "RocketAspire.EntityFrameworkCore");
 
+public sealed class FourthVersion() : ReleasedPackageTests.Release("87fd3633", "0.4.0", "RocketAspire.EntityFrameworkCore");
+
 public sealed class FirstVersionPackageTests(FirstVersion release) : ReleasedPackageTests(release), IClassFixture<FirstVersion>;
 
 public sealed class SecondVersionPackageTests(SecondVersion release) : ReleasedPackageTests(release), IClassFixture<SecondVersion>
@@ -105,6 +107,14 @@ public sealed class SecondVersionPackageTests(SecondVersion release) : ReleasedP
 }
 
 public sealed class ThirdVersionPackageTests(ThirdVersion release) : ReleasedPackageTests(release), IClassFixture<ThirdVersion>
+{
+    [Fact]
+    [Trait("Run", "Full")]
+    public Task The_outbox_package_replaces_the_released_one() =>
+        A_package_replaces_the_released_one("RocketAspire.EntityFrameworkCore");
+}
+
+public sealed class FourthVersionPackageTests(FourthVersion release) : ReleasedPackageTests(release), IClassFixture<FourthVersion>
 {
     [Fact]
     [Trait("Run", "Full")]

@@ -11,13 +11,14 @@ internal static class Releases
     public const string Third = "b95f2ab5";
     public const string Fourth = "d818bd3d";
     public const string Fifth = "1f595c5a";
+    public const string Sixth = "87fd3633";
 
     /// <summary>The full path of a built checkout of a release; only recording needs it.</summary>
     private const string Variable = "RELEASE_CHECKOUT";
 
     private static readonly Lazy<string> CommitOfCheckout = new(FindCommit);
 
-    public static IReadOnlyList<string> All { get; } = [First, Second, Third, Fourth, Fifth];
+    public static IReadOnlyList<string> All { get; } = [First, Second, Third, Fourth, Fifth, Sixth];
 
     /// <summary>The folder of the release that is recorded.</summary>
     /// <exception cref="InvalidOperationException">There is no checkout of a release.</exception>

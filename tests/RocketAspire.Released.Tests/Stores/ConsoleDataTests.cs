@@ -132,6 +132,7 @@ public sealed partial class ConsoleDataTests : IDisposable
     [InlineData(Releases.Third)]
     [InlineData(Releases.Fourth)]
     [InlineData(Releases.Fifth)]
+    [InlineData(Releases.Sixth)]
     public async Task A_mute_and_a_trusted_certificate_are_kept(string release)
     {
         var options = await ExtractAsync(release);
@@ -144,6 +145,7 @@ public sealed partial class ConsoleDataTests : IDisposable
     [Theory]
     [InlineData(Releases.Fourth)]
     [InlineData(Releases.Fifth)]
+    [InlineData(Releases.Sixth)]
     public async Task The_choice_of_one_cluster_on_shared_name_servers_is_kept(string release)
     {
         var options = await ExtractAsync(release);

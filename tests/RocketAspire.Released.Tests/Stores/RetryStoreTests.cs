@@ -121,3 +121,13 @@ public sealed class FifthMasterSlaveStoreTests(FifthMasterSlaveStore store) : Re
 
 [Trait("Run", "Long")]
 public sealed class FifthDLedgerStoreTests(FifthDLedgerStore store) : RetryStoreTests(store), IClassFixture<FifthDLedgerStore>;
+
+public sealed class SixthMasterSlaveStore() : ReleasedStore(Releases.Sixth, "master-slave", "2m-2s-sync", hasLmq: true);
+
+public sealed class SixthDLedgerStore() : ReleasedStore(Releases.Sixth, "dledger", "dledger");
+
+[Trait("Run", "Long")]
+public sealed class SixthMasterSlaveStoreTests(SixthMasterSlaveStore store) : RetryStoreTests(store), IClassFixture<SixthMasterSlaveStore>;
+
+[Trait("Run", "Long")]
+public sealed class SixthDLedgerStoreTests(SixthDLedgerStore store) : RetryStoreTests(store), IClassFixture<SixthDLedgerStore>;

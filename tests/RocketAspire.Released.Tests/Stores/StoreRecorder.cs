@@ -16,6 +16,8 @@ public sealed class StoreRecorder
     [InlineData(Releases.Fourth, "dledger", "dledger", "broker-a-n2")]
     [InlineData(Releases.Fifth, "master-slave", "2m-2s-sync", "broker-b", true)]
     [InlineData(Releases.Fifth, "dledger", "dledger", "broker-a-n2")]
+    [InlineData(Releases.Sixth, "master-slave", "2m-2s-sync", "broker-b", true)]
+    [InlineData(Releases.Sixth, "dledger", "dledger", "broker-a-n2")]
     [Trait("Run", "Manual")]
     public async Task Record_stores(string release, string name, string topology, string killed, bool hasLmq = false)
     {
