@@ -43,6 +43,15 @@ internal sealed class ComposeDeployment(FormerFolder folder, OuterProgram progra
         await Compose.With("run", "--rm", "--no-deps", "-T", ComposePublisher.Prepare).RunAsync(token).ConfigureAwait(false);
     }
 
+    /// <summary>The engine logs all output of a container's first process, so a store is read with <c>exec</c> where possible.</summary>
+    public override StoreShell ShellOf(RecordedNode node, bool isRunning)
+    {
+        var bash = isRunning
+            ? Compose.With("exec", "-T", node.Name, "bash", "-s")
+            : Compose.With("run", "--rm", "--no-deps", "-T", "--entrypoint", "bash", node.Name, "-s");
+        return new(bash, Machine: "");
+    }
+
     public override async Task StartAsync(RecordedNode node, CancellationToken token)
     {
         if (!await IsRunningAsync(node.Name, token).ConfigureAwait(false)) await RestartAsync(node, token).ConfigureAwait(false);

@@ -41,6 +41,17 @@ internal abstract class Deployment(FormerFolder folder) : IDisposable
     /// <exception cref="ToolException">They would not.</exception>
     public abstract Task PrepareAsync(CancellationToken token);
 
+    /// <summary>The same check for some nodes, which also passes while the machines of other nodes are down.</summary>
+    /// <exception cref="ToolException">They would not start.</exception>
+    public virtual Task PrepareAsync(IEnumerable<RecordedNode> nodes, CancellationToken token) => PrepareAsync(token);
+
+    /// <param name="isRunning">Whether the node answers, and goes on running while the shell is used.</param>
+    public abstract StoreShell ShellOf(RecordedNode node, bool isRunning);
+
+    /// <summary>Looks at a broker that was started and doesn't answer.</summary>
+    /// <exception cref="ToolException">Its start script has refused its store.</exception>
+    public virtual Task DemandNotRefusedAsync(RecordedNode node, CancellationToken token) => Task.CompletedTask;
+
     /// <summary>Starts a node that doesn't run. One that runs stays as it is, because it may only be out of reach from here.</summary>
     public abstract Task StartAsync(RecordedNode node, CancellationToken token);
 

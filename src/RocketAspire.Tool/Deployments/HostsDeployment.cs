@@ -20,10 +20,18 @@ internal sealed partial class HostsDeployment(FormerFolder folder, OuterProgram 
 
     public override async Task PrepareAsync(CancellationToken token)
     {
-        foreach (var node in Record.Active) await RunAsync(node.Host, "check", node.Name, node.Revision!, token).ConfigureAwait(false);
+        await PrepareAsync(Record.Active, token).ConfigureAwait(false);
         foreach (var proxy in Record.Proxies)
             await RunAsync(HostOf(proxy), "check", RollingRestart.Proxy, Record.ProxyRevision!, token).ConfigureAwait(false);
     }
+
+    public override async Task PrepareAsync(IEnumerable<RecordedNode> nodes, CancellationToken token)
+    {
+        foreach (var node in nodes) await RunAsync(node.Host, "check", node.Name, node.Revision!, token).ConfigureAwait(false);
+    }
+
+    public override StoreShell ShellOf(RecordedNode node, bool isRunning) =>
+        new(On(node.Host, program.With("env", "bash", "-s")), node.Host) { Prefix = On(node.Host, prefix ?? "") };
 
     public override Task StartAsync(RecordedNode node, CancellationToken token) =>
         RunAsync(node.Host, "start", node.Name, node.Revision!, token);
@@ -40,25 +48,29 @@ internal sealed partial class HostsDeployment(FormerFolder folder, OuterProgram 
 
     private static string HostOf(string proxy) => proxy.Split(':')[0];
 
+    private static string On(string host, string word) => word.Replace("{host}", host, StringComparison.Ordinal);
+
+    private static OuterProgram On(string host, OuterProgram call) => call with { Words = [.. call.Words.Select(word => On(host, word))] };
+
     private Task RunAsync(string host, string step, string node, string revision, CancellationToken token) =>
         RunScriptAsync(host, "restart.sh", [step, node, revision], token);
 
     /// <summary>Each word is plain, because ssh joins them for a shell.</summary>
     private async Task RunScriptAsync(string host, string script, string[] arguments, CancellationToken token)
     {
+        var folder = On(host, $"{prefix}/usr/local/lib/rocketmq");
         var call = program
             .With("env", "START_SECONDS=" + program.LimitSeconds, "STOP_SECONDS=" + program.LimitSeconds)
             .With(prefix is null ? [] : ["PREFIX=" + prefix])
-            .With("sh", $"{prefix}/usr/local/lib/rocketmq/{script}")
+            .With("sh", $"{folder}/{script}")
             .With(arguments);
-        var words = call.Words.Select(word => word.Replace("{host}", host, StringComparison.Ordinal));
         try
         {
-            await (call with { Words = [.. words] }).RunAsync(token).ConfigureAwait(false);
+            await On(host, call).RunAsync(token).ConfigureAwait(false);
         }
         catch (ToolException e) when (MissingScript().IsMatch(e.Message))
         {
-            throw new ToolException(ToolExit.Failed, $"{host} has no {script} in {prefix}/usr/local/lib/rocketmq; copy its folder there "
+            throw new ToolException(ToolExit.Failed, $"{host} has no {script} in {folder}; copy its folder there "
                 + "and run install.sh, or pass that script's PREFIX with --prefix", e);
         }
         catch (ToolException e) when (ScriptRefusal().Match(e.Message) is { Success: true } refusal)

@@ -53,6 +53,9 @@ internal sealed partial class KubernetesDeployment(FormerFolder folder, OuterPro
         }
     }
 
+    public override StoreShell ShellOf(RecordedNode node, bool isRunning) =>
+        new(Kubectl.With("exec", "-i", "pod/" + PodOf(node), "--", "bash", "-s"), node.Host);
+
     /// <summary>Kubernetes starts pods by itself, but it keeps one of an earlier publish that can't start.</summary>
     public override async Task StartAsync(RecordedNode node, CancellationToken token)
     {

@@ -204,6 +204,8 @@ internal sealed class RollingRestart
         await using (cluster.ConfigureAwait(false))
         {
             CheckRevisionOfRestarted(cluster);
+            foreach (var silent in cluster.Nodes.Where(static one => one is { Failure: not null, Node.IsNameServer: false }))
+                await _deployment.DemandNotRefusedAsync(silent.Node, token).ConfigureAwait(false);
             await _outages.ReportAsync(cluster, token).ConfigureAwait(false);
             await _stop.CheckStartAsync(cluster, token).ConfigureAwait(false);
 

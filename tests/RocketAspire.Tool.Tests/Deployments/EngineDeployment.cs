@@ -84,6 +84,8 @@ internal sealed class EngineDeployment(FormerFolder folder, RocketMQTestServer s
         await StartAsync(node, token);
     }
 
+    public override StoreShell ShellOf(RecordedNode node, bool isRunning) => throw new NotSupportedException();
+
     public override Task RenewProxyAsync(string proxy, bool always, CancellationToken token) => throw new NotSupportedException();
 
     public override Task<string?> WhyNoProxyAsync(string proxy, CancellationToken token) => throw new NotSupportedException();

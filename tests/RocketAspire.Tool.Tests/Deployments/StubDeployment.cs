@@ -28,6 +28,8 @@ internal sealed class StubDeployment(FormerFolder folder, StubNodes nodes) : Dep
         return Task.CompletedTask;
     }
 
+    public override StoreShell ShellOf(RecordedNode node, bool isRunning) => throw new NotSupportedException();
+
     public override Task RenewProxyAsync(string proxy, bool always, CancellationToken token) => throw new NotSupportedException();
 
     public override Task<string?> WhyNoProxyAsync(string proxy, CancellationToken token) => throw new NotSupportedException();
