@@ -76,7 +76,7 @@ internal sealed class ComposePublisher(Publication cluster)
 
     // One folder for each node, because the linter takes a folder for a machine.
     private ServiceFiles FilesOf(NodeFile node) =>
-        new(node.Name, IsCarried, [new($"conf/{node.Name}/{node.FileName}", node.Conf.Write()), .. CommonFiles]);
+        new(node.Name, IsCarried, [new($"conf/{node.Name}/{node.FileName}", StartGuard.SettingsOf(node, _topology)), .. CommonFiles]);
 
     private IEnumerable<PublishedFile> Files()
     {

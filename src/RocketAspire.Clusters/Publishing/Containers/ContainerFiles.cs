@@ -20,7 +20,7 @@ internal static class ContainerFiles
 
     public static IEnumerable<(string Name, string Text)> Scripts =>
     [
-        (Publication.AccessScript, Publication.AccessText),
+        (Publication.AccessScript, StartGuard.Library),
         .. new[] { HealthScript, RunScript }.Select(static name => (name, HostScripts.Read("Containers." + name))),
     ];
 

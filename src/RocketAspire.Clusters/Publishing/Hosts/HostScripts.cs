@@ -8,7 +8,7 @@ internal static class HostScripts
     private static readonly string[] Names = ["install.sh", "lib.sh", "restart.sh", "run-node.sh", "start.sh", "stop.sh"];
 
     public static IEnumerable<(string Name, string Text)> All =>
-        Names.Select(n => (n, Read("Hosts." + n))).Prepend((Publication.AccessScript, Publication.AccessText));
+        Names.Select(n => (n, Read("Hosts." + n))).Prepend((Publication.AccessScript, StartGuard.Library));
 
     public static IEnumerable<(string Name, string Text)> With(bool offsetsRepair) =>
         All.Select(file => offsetsRepair && file.Name == "run-node.sh" ? (file.Name, OffsetsRepair.OnHost(file.Text)) : file);

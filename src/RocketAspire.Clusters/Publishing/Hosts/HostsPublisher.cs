@@ -59,7 +59,9 @@ internal static class HostsPublisher
         {
             yield return new(
                 $"{host}/conf/{node.FileName}",
-                node.IsProxy ? cluster.ProxySettings(offset, ProductionSettings.MetricsPort + offset, host) : node.Conf.Write());
+                node.IsProxy
+                    ? cluster.ProxySettings(offset, ProductionSettings.MetricsPort + offset, host)
+                    : StartGuard.SettingsOf(node, cluster.Topology));
             var unit = SystemdUnit.Write(node, cluster, nodes.Where(n => n.IsNameServer));
             yield return new($"{host}/systemd/{SystemdUnit.NameOf(node)}", unit);
             if (cluster.PeersOf(node) is { } peers) yield return new($"{host}/conf/{node.FileName}.peers", peers + "\n");

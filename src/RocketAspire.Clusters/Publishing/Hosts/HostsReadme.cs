@@ -8,6 +8,9 @@ namespace RocketAspire.Clusters.Publishing.Hosts;
 /// <summary>The instructions for operators: one text for the cluster, and one for each host.</summary>
 internal sealed class HostsReadme(Publication cluster, ClusterTopology topology, IReadOnlyList<NodeFile> nodes)
 {
+    private const string Guard = " An empty master doesn't start beside a slave that has messages: `rocketmq recover . NODE` fills its "
+        + "store. If the slaves are lost too, `./start.sh --start-empty GROUP` starts it once without asking them.";
+
     private readonly bool _isDLedger = topology.Brokers.Any(b => b.IsDLedger);
     private readonly string? _controller = ControllerOf(topology);
     private readonly bool _hasSlaves = nodes.Any(n => n.Role == "SLAVE");
@@ -32,10 +35,10 @@ internal sealed class HostsReadme(Publication cluster, ClusterTopology topology,
             ## First start
             1. Copy each folder to its host, for example `scp -r {nodes[0].Host} root@{nodes[0].Host}:rocketmq`.
             2. On each host set the heaps in `rocketmq.env` to its memory, then `./install.sh`. It makes the user `rocketmq`, the folders, the settings in `/etc/rocketmq`, the limit `vm.max_map_count` and the systemd units; it starts nothing.
-            3. `./start.sh` on each host, in the table's order. It waits until each node listens. Brokers look for their name servers until they answer, so a slow host does no harm{(_hasSlaves ? "; until its slave is there a synchronous master answers `SLAVE_NOT_AVAILABLE`" : _isDLedger ? "; a group has a leader as soon as a majority of its nodes runs" : _controller is not null ? "; a group takes messages as soon as the controllers have appointed its master and a second node has caught up" : "")}.
+            3. `./start.sh` on each host, in any order. It waits until each node listens. Brokers look for their name servers until they answer, so a slow host does no harm{(_hasSlaves ? "; a master with a new store waits in the background until its slaves confirm that they are empty" : _isDLedger ? "; a group has a leader as soon as a majority of its nodes runs" : _controller is not null ? "; a group takes messages as soon as the controllers have appointed its master and a second node has caught up" : "")}.
             4. {(cluster.Setup is null ? "Check it, as below." : "`./setup.sh` on one host creates what `topics.yml` declares. Run it again after each publish, and after a broker has lost its disk.")}
 
-            Each script may be run again: what is done stays as it is. `./start.sh NODE` and `./stop.sh NODE` take single nodes.
+            Each script may be run again: what is done stays as it is. `./start.sh NODE` and `./stop.sh NODE` take single nodes.{(_hasSlaves ? Guard : "")}
             """);
         Line(text, $"""
             ## Checking

@@ -41,6 +41,8 @@ internal static class SystemdUnit
             ExecStart=/bin/sh /usr/local/lib/rocketmq/run-node.sh {node.Launcher} /etc/rocketmq/{node.FileName}
             Restart=on-failure
             RestartSec=5
+            # run-node.sh has refused the store, and another attempt could start on a half-made copy.
+            RestartPreventExitStatus=78
             # TERM goes to every process of the unit, so that the JVM behind RocketMQ's two shells gets it too; it ends with 143.
             KillMode=control-group
             SuccessExitStatus=143

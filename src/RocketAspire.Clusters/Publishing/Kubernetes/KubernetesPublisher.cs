@@ -176,7 +176,7 @@ internal sealed class KubernetesPublisher(Publication publication)
         var mustSpread = nodes.Count > 1 && !publication.Request.SharesMachines;
         return
         [
-            ConfigMap(_cluster, name, nodes.Select(n => (PodOf(n.Host) + ".properties", n.Conf.Write()))),
+            ConfigMap(_cluster, name, nodes.Select(n => (PodOf(n.Host) + ".properties", StartGuard.SettingsOf(n, _topology)))),
             Service(_cluster, name, isHeadless: true, ports),
             // A broker flushes its log before it ends.
             StatefulSet(

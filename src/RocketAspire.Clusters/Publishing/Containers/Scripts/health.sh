@@ -74,6 +74,8 @@ finish() {
   exit 0
 }
 
+# The engine records this output, so a deployment learns why run-node.sh holds the broker back.
+if cat "$HOME/start-verdict" 2>/dev/null; then exit 1; fi
 exec 3<>"/dev/tcp/127.0.0.1/$2" || exit 1
 case $1 in
   tcp) finish "$1" "$2" ;;

@@ -13,6 +13,10 @@ shift 3
 
 # The node gets a copy of its file with the secrets, which it can also change at run time.
 if [ "$launcher" = mqbroker ]; then
+  # The first process of a container would ignore a stop while it waits.
+  trap 'exit 143' TERM INT
+  # A refused broker keeps its container, through which a recovery reaches the volume.
+  guard_start "$file" "$HOME" "$HOME/start-verdict" hold
   # health.sh waits for the registration of this start.
   date +%s >"$HOME/starting-since"
   write_settings mqbroker "$file" "$HOME/broker.properties" || exit 1

@@ -15,6 +15,7 @@ data=$PREFIX/data/rocketmq
 pids=$home/run
 units=/etc/systemd/system
 nodes=
+empty_group=
 systemd=yes
 [ -z "$PREFIX" ] && [ ! -f "$here/no-systemd" ] || systemd=no
 ROCKETMQ_USER=${ROCKETMQ_USER:-$(cat "$programs/user.txt" 2>/dev/null || { [ -n "$PREFIX" ] && id -un; } || echo rocketmq)}
@@ -33,8 +34,16 @@ usage() {
 arguments() {
   takes=$1
   shift
-  for argument; do
+  while [ $# -gt 0 ]; do
+    argument=$1
+    shift
     case $argument in
+      --start-empty)
+        [ "${0##*/}" = start.sh ] || die "unknown switch '$argument' (see --help)"
+        if [ -z "${1:-}" ] || [ -n "$empty_group" ]; then die "--start-empty takes the name of one group"; fi
+        empty_group=$1
+        shift
+        ;;
       --no-systemd) systemd=no ;;
       -h | --help)
         usage "$takes"

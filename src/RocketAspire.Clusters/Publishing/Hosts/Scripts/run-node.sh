@@ -44,6 +44,10 @@ mkdir -p "$home/private"
 ROCKETMQ_REVISION=$(tee "$private.revision" <"$conf.revision")
 export ROCKETMQ_REVISION
 write_settings "$launcher" "$conf" "$private"
+if [ "$launcher" = mqbroker ]; then
+  # systemd doesn't restart a node after this exit code.
+  guard_start "$conf" "$home" "$private.verdict" fail || exit 78
+fi
 conf=$private
 [ "$launcher" != mqbroker ] || carry_offsets "$conf"
 

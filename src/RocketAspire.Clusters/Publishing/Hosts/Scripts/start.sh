@@ -1,17 +1,57 @@
 #!/bin/sh
 # Starts this host's nodes, or the ones named, and waits until each listens. What runs already stays as it is.
+# A master with a new store waits in the background for its slaves. With --start-empty GROUP, that group's master doesn't ask them.
 # shellcheck source=lib.sh
 . "$(dirname -- "$0")/lib.sh"
-arguments ' [NODE...]' "$@"
+# shellcheck source=/dev/null
+. "$here/access.sh"
+arguments ' [--start-empty GROUP] [NODE...]' "$@"
 
 # A broker reads its log's end before it listens; after a crash with a large store that takes minutes.
 START_SECONDS=${START_SECONDS:-300}
+status=0
+
+# verdict_of FILE: why run-node.sh holds the broker back; nothing when it doesn't.
+verdict_of() {
+  cat "$home/private/$1.verdict" 2>/dev/null || true
+}
+
+# report FILE TEXT: prints the verdict, or else the text. After a refusal, the other nodes still start.
+report() {
+  verdict=$(verdict_of "$1")
+  case $verdict in
+    refused:*)
+      printf '%s: %s\n' "${0##*/}" "${verdict#*: }" >&2
+      status=2
+      ;;
+    waiting:*) echo "${verdict#*: }" ;;
+    *) echo "$2" ;;
+  esac
+}
+
+# The master that --start-empty means.
+empty_master() {
+  while read -r name _ conf _; do
+    is_wanted "$name" || continue
+    grep -qsxF "brokerName=$empty_group" "$etc/$conf" || continue
+    ! grep -q '^#guard.slaves=' "$etc/$conf" || echo "$name"
+  done <"$here/nodes.txt"
+}
+
+# allow_empty_start NODE FILE
+allow_empty_start() {
+  store=$(setting_of "$etc/$2" storePathRootDir)
+  as_node "$1" mkdir -p "${store:=$home/store}"
+  as_node "$1" touch "$store/start-empty"
+}
 
 launch() {
   name=$1 launcher=$2 conf=$3
   [ -f "$etc/$conf" ] || die "there is no $etc/$conf: run install.sh first"
   check_stores "$name" "$conf"
   check_access "$name" "$conf"
+  rm -f "$home/private/$conf.verdict"
+  [ "$name" != "$overridden" ] || allow_empty_start "$name" "$conf"
   if [ "$systemd" = yes ]; then
     systemctl start "$(unit_of "$name")"
     return
@@ -31,7 +71,11 @@ await() {
   waited=0
   # The session's leader becomes the node's shell a moment after it was made.
   until is_up "$name" "$conf" && listens "$port"; do
-    if [ "$waited" -ge 2 ] && ! is_up "$name" "$conf"; then
+    # A refused node writes its verdict before it ends.
+    has_ended=
+    is_up "$name" "$conf" || has_ended=yes
+    [ -z "$(verdict_of "$conf")" ] || return 0
+    if [ "$waited" -ge 2 ] && [ -n "$has_ended" ]; then
       printf '%s: %s ended at once; see %s\n' "${0##*/}" "$name" "$([ "$systemd" = yes ] && echo "journalctl -u $(unit_of "$name")" || echo "$pids/$name.out")" >&2
       exit 1
     fi
@@ -66,11 +110,21 @@ refuse_port() {
     "(mqshutdown would end each node of its kind on this host)${command:+, wait for its end, and then run: $command}"
 }
 
+overridden=
+if [ -n "$empty_group" ]; then
+  overridden=$(empty_master)
+  [ -n "$overridden" ] || die "--start-empty: none of these nodes is a master of $empty_group with slaves"
+fi
+
 while read -r name launcher conf port; do
   is_wanted "$name" || continue
   ! is_left_out "$conf" || continue
+  # A master that waits begins again with the override.
+  if [ "$name" = "$overridden" ] && ! listens "$port"; then
+    if [ "$systemd" = yes ]; then sh "$here/stop.sh" "$name"; else sh "$here/stop.sh" --no-systemd "$name"; fi >/dev/null
+  fi
   if is_up "$name" "$conf"; then
-    echo "$name runs already"
+    report "$conf" "$name runs already"
     continue
   fi
   ! listens "$port" || refuse_port "$name" "$conf" "$port"
@@ -85,5 +139,6 @@ while read -r name launcher conf port; do
     continue
   fi
   await "$name" "$conf" "$port"
-  echo "$name listens on $port"
+  if listens "$port"; then echo "$name listens on $port"; else report "$conf" "$name is starting"; fi
 done <"$here/nodes.txt"
+exit "$status"

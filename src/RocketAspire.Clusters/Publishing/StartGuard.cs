@@ -1,0 +1,66 @@
+using RocketAspire.Clusters.Publishing.Hosts;
+using RocketAspire.Hosting.Topology;
+using RocketAspire.Protocol.Config;
+
+namespace RocketAspire.Clusters.Publishing;
+
+/// <summary>
+/// Gives <c>guard.sh</c> its input, and reads its verdicts. The guard adds no file, variable or setting to a node: a container of an
+/// earlier publish gets it through the mounts that it has, and no revision changes.
+/// </summary>
+internal static class StartGuard
+{
+    /// <summary>While a store has this file, it is a partial copy.</summary>
+    public const string PartialMarker = "recovering";
+
+    /// <summary>With this file in its store, an empty master starts once without asking its slaves.</summary>
+    public const string OverrideMarker = "start-empty";
+
+    public const string Refused = "refused: ";
+    public const string Waiting = "waiting: ";
+
+    /// <summary>The functions that start scripts read from <see cref="Publication.AccessScript"/>.</summary>
+    public static string Library => string.Join('\n', Publication.AccessText, FunctionsOf("replication.sh"), FunctionsOf("guard.sh"));
+
+    /// <summary>Prints the verdict in a broker's container, and fails when there is none.</summary>
+    public static string[] VerdictCommand => ["sh", "-c", "cat ~/start-verdict"];
+
+    /// <summary>The text of a node's settings file.</summary>
+    public static string SettingsOf(NodeFile node, ClusterTopology topology) => node.Conf.Write() + CommentsOf(node.Name, topology);
+
+    /// <summary>The lines that tell the guard a broker's name and peers; none for a node without peers.</summary>
+    /// <param name="advice">What a refusal advises; null: <c>rocketmq recover</c>.</param>
+    public static string CommentsOf(string node, ClusterTopology topology, string? advice = null)
+    {
+        var broker = topology.Brokers.FirstOrDefault(one => one.Name == node);
+        var peers = topology.Brokers.Where(one => one.BrokerName == broker?.BrokerName && one.Name != node).ToList();
+        if (broker is null || peers.Count == 0) return "";
+
+        List<string> lines = ["# The start script reads these comments.", "#guard.node=" + node];
+        var release = topology.Abilities.Exact;
+        if (broker.IsMaster) lines.Add("#guard.slaves=" + string.Join(' ', peers.Select(one => $"{one.Name}={AddressOf(one, release)}")));
+        else if (peers.Find(static one => one.IsMaster) is { } master) lines.Add("#guard.master=" + AddressOf(master, release));
+        if (advice is not null) lines.Add("#guard.advice=" + advice);
+        return string.Concat(lines.Select(static line => line + "\n"));
+    }
+
+    /// <returns>The reason and the next command; null unless the verdict is a refusal.</returns>
+    public static string? RefusalIn(string verdict, string folder) =>
+        verdict.StartsWith(Refused, StringComparison.Ordinal) ? WithFolder(verdict[Refused.Length..].Trim(), folder) : null;
+
+    /// <summary>A node doesn't know the folder from which it was published.</summary>
+    public static string WithFolder(string refusal, string folder)
+    {
+        var argument = folder.Contains(' ', StringComparison.Ordinal) ? $"\"{folder}\"" : folder;
+        return refusal.Replace("recover FOLDER", "recover " + argument, StringComparison.Ordinal);
+    }
+
+    private static string AddressOf(BrokerNode broker, ApacheRelease? release)
+    {
+        // RocketMQ 4 ignores the setting.
+        var chosenPort = release?.Major == 4 ? 0 : broker.Settings.Get(BrokerConf.HaListenPort);
+        return $"{broker.Conf.Get("brokerIP2") ?? broker.Host}:{(chosenPort > 0 ? chosenPort : broker.ListenPort + 1)}";
+    }
+
+    private static string FunctionsOf(string script) => HostScripts.Read("Shared." + script).Split('\n', 2)[1];
+}

@@ -1,0 +1,39 @@
+using RocketAspire.Hosting.Topology;
+using RocketAspire.Publishing.Tests.Renewal;
+using RocketAspire.TestSupport;
+
+namespace RocketAspire.Publishing.Tests.Guard;
+
+public sealed class GuardCommentsTests : IDisposable
+{
+    private readonly TemporaryFolder _folder = new();
+
+    private string Settings => string.Concat(
+        Published.Files(_folder.Path).Where(static file => file.Path.Contains("broker-a")).Select(static file => file.Text));
+
+    public void Dispose() => _folder.Dispose();
+
+    [Theory]
+    [InlineData("hosts", "10.0.0.1:10912", "10.0.0.2:11912")]
+    [InlineData("compose", "broker-a:10912", "broker-a-s:11912")]
+    [InlineData("kubernetes", "broker-a-0.broker-a:10912", "broker-a-1.broker-a:10912")]
+    public void Master_and_slave_know_the_replication_port_of_each_other(string kind, string master, string slave)
+    {
+        new PlanPublisher(_folder.Path, kind).Publish(PlanPublisher.Usual);
+
+        Assert.Contains($"#guard.slaves=broker-a-s={slave}\n", Settings, StringComparison.Ordinal);
+        Assert.Contains($"#guard.master={master}\n", Settings, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("single")]
+    [InlineData("dledger")]
+    [InlineData("controller")]
+    public void Other_groups_wait_for_no_peer(string topology)
+    {
+        new PlanPublisher(_folder.Path, "compose").Publish(ClusterPlan.Named(topology, "cluster")!);
+
+        Assert.Contains("brokerName=", Settings, StringComparison.Ordinal);
+        Assert.DoesNotMatch("#guard.(slaves|master)", Settings);
+    }
+}
