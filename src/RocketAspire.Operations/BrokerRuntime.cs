@@ -39,8 +39,13 @@ internal static class BrokerRuntime
         public double? DiskUsed => First(runtime, "commitLogDiskRatio") is >= 0 and var used ? used : null;
 
         /// <summary>Where the commit log ends, in bytes.</summary>
-        public long? LogEnd =>
-            long.TryParse(runtime.GetValueOrDefault("commitLogMaxOffset"), CultureInfo.InvariantCulture, out var end) ? end : null;
+        public long? LogEnd => Whole(runtime, "commitLogMaxOffset");
+
+        /// <summary>Where the commit log's oldest file begins, in bytes. Apache reports -1 for a log without a file.</summary>
+        public long? LogStart => Whole(runtime, "commitLogMinOffset") is { } start ? Math.Max(0, start) : null;
+
+        /// <summary>Up to which byte of the commit log the queues list its messages.</summary>
+        public long? DispatchedEnd => runtime.LogEnd - (Whole(runtime, "dispatchBehindBytes") ?? 0);
 
         /// <inheritdoc cref="BrokerTroubles.Store"/>
         public string? StoreProblem => runtime.GetValueOrDefault(BrokerTroubles.Store);
@@ -57,6 +62,9 @@ internal static class BrokerRuntime
         /// <inheritdoc cref="BrokerCapabilities.CountsPutTimesSinceStart"/>
         public bool CountsPutTimesSinceStart => runtime.GetValueOrDefault(BrokerCapabilities.CountsPutTimesSinceStart) == "true";
     }
+
+    private static long? Whole(IReadOnlyDictionary<string, string> runtime, string key) =>
+        long.TryParse(runtime.GetValueOrDefault(key), CultureInfo.InvariantCulture, out var value) ? value : null;
 
     /// <summary>Brokers report rates over several periods, the shortest first.</summary>
     private static double? First(IReadOnlyDictionary<string, string> runtime, string key) =>

@@ -34,7 +34,7 @@ internal sealed class FactsCollector(RocketMQConnection connection, TimeProvider
             .OfType<ReplicaGroup>().ToList();
         var reports = await Task.WhenAll(groups.Select(group => ReplicationReport.OfAsync(group, connection, say, cancellationToken)))
             .ConfigureAwait(false);
-        brokers = await Task.WhenAll(brokers.Select(b => AddOffsetsAsync(b, groups, cancellationToken))).ConfigureAwait(false);
+        brokers = [.. brokers.Select(b => AddOffsets(b, reports))];
         return new() { NameServers = [.. seen], Brokers = [.. brokers], Replication = reports, HasProxy = topology.Proxy is not null };
     }
 
@@ -118,12 +118,9 @@ internal sealed class FactsCollector(RocketMQConnection connection, TimeProvider
         return facts;
     }
 
-    /// <summary>A replica may get an offset before the messages below it, so only a master's offsets tell.</summary>
-    private async Task<BrokerFacts> AddOffsetsAsync(BrokerFacts facts, List<ReplicaGroup> groups, CancellationToken cancellationToken)
+    private static BrokerFacts AddOffsets(BrokerFacts facts, ReplicationReport[] reports)
     {
-        if (!groups.Exists(group => group.Leader.Name == facts.Name)) return facts;
-        var beyond = await NodeAnswer.OfAsync(OffsetCheck.BeyondEndAsync(new(connection, cancellationToken), facts.Node.Address))
-            .ConfigureAwait(false);
+        if (Array.Find(reports, report => report.Group.Leader.Name == facts.Name) is not { OffsetsBeyondEnd: var beyond }) return facts;
         return facts with { OffsetsBeyondEnd = beyond.Value ?? [], WhyOffsetsUnknown = beyond.WhyNot };
     }
 

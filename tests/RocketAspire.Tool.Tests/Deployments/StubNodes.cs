@@ -30,6 +30,9 @@ internal sealed class StubNodes(ClusterRecord record) : IAsyncDisposable
     /// <summary>The tables of each broker, by its name.</summary>
     public Dictionary<string, StubTables> Tables { get; } = [];
 
+    /// <summary>The store of each broker, by its name.</summary>
+    public Dictionary<string, StubStore> Stores { get; } = [];
+
     /// <summary>As a broker names it.</summary>
     public string Release { get; set; } = "V4_9_8";
 
@@ -52,9 +55,11 @@ internal sealed class StubNodes(ClusterRecord record) : IAsyncDisposable
             Revisions[node.Name] = node.Revision;
             if (node.Group is { } group) Leaders.TryAdd(group, node.Name);
             Tables[node.Name] = new();
+            Stores[node.Name] = new();
             Addresses[node.Name] = await _servers.ServeAsync(
             [
                 .. Tables[node.Name].Requests,
+                .. Stores[node.Name].Requests,
                 (DLedgerHeartbeat, static request => DLedgerAnswer(request, code: 403)),
                 (RequestCode.SendMessageV2, Store),
                 (DLedgerTransfer, request => Transfer(node, request)),
@@ -66,6 +71,7 @@ internal sealed class StubNodes(ClusterRecord record) : IAsyncDisposable
                 (RequestCode.GetBrokerClusterInfo, request => Answer(request, Members())),
                 (RequestCode.GetBrokerRuntimeInfo, request => Answer(request, new KvTable(new Dictionary<string, string>
                 {
+                    ["commitLogMinOffset"] = $"{Stores[node.Name].LogStart}",
                     ["commitLogMaxOffset"] = Lagging.ContainsKey(node.Name) ? "1" : "100",
                     ["brokerVersionDesc"] = Release,
                 }).Encode())),

@@ -19,15 +19,21 @@ internal static class DefectCheck
         select DoctorFinding.Ok(Name, $"{report.Group.Name} runs with the offsets repair; {OffsetsRepairState.Advice}");
 
     /// <summary>What a repaired leader lets its copies read says nothing about a successor without the repair.</summary>
-    private static bool CopiesOffsets(ReplicationReport report) =>
-        report.Group.Leader.IsRepaired ? report.Group.IsRepaired : report.SawOffsetsCopied;
+    private static bool MayCopyOffsets(ClusterFacts facts, ReplicationReport report)
+    {
+        // A node that refuses to tell its settings may have the repair.
+        var refusing = facts.Brokers.Where(static broker => broker.Refusal is not null).Select(static broker => broker.Name).ToList();
+        return LacksRepair(report.Group.Leader) ? report.SawOffsetsCopied : !report.Group.Copies.Any(LacksRepair);
+
+        bool LacksRepair(ReplicaNode node) => !node.IsRepaired && !refusing.Contains(node.Name);
+    }
 
     private static IEnumerable<DoctorFinding> Defects(ClusterFacts facts) =>
         from report in facts.Replication
         from node in report.Group.Copies.Prepend(report.Group.Leader)
         where node.Release is not null
         from defect in ReleaseDefects.Of(node.Release!.Value, TraitsOf(facts, report))
-        where node.Has(defect) && !(defect == ReleaseDefects.OffsetsNotCopied && CopiesOffsets(report))
+        where node.Has(defect) && !(defect == ReleaseDefects.OffsetsNotCopied && MayCopyOffsets(facts, report))
         group report.Group.Name by (node.Release, Defect: defect) into same
         let text = $"RocketMQ {same.Key.Release}{same.Key.Defect.Condition} on {string.Join(", ", same.Distinct())}"
         select DoctorFinding.Warn(Name, $"{text}: {same.Key.Defect.Symptom}", same.Key.Defect.WayOut);

@@ -1,3 +1,5 @@
+using RocketAspire.Client;
+using RocketAspire.Client.Admin;
 using RocketAspire.Clusters.Doctor.Replication;
 using RocketAspire.Hosting.Doctor;
 
@@ -8,35 +10,35 @@ internal static class OffsetCheck
 {
     private const string Name = "offsets";
 
-    public static IEnumerable<DoctorFinding> Examine(ClusterFacts facts) => [.. Beyond(facts), .. Unknown(facts)];
-
     /// <summary>Another check reports a broker that refuses the account.</summary>
-    private static IEnumerable<DoctorFinding> Unknown(ClusterFacts facts) =>
-        from broker in facts.Brokers
-        where broker is { WhyOffsetsUnknown: not null, Refusal: null }
-        select DoctorFinding.Warn(Name, $"the offsets of {broker.Name} weren't checked: {broker.WhyOffsetsUnknown}", "ask again");
+    public static IEnumerable<DoctorFinding> Examine(ClusterFacts facts) => facts.Brokers.SelectMany(static broker =>
+        Judge(broker.Name, new(broker.OffsetsBeyondEnd, broker.Refusal is null ? broker.WhyOffsetsUnknown : null)));
 
-    private static IEnumerable<DoctorFinding> Beyond(ClusterFacts facts) =>
-        from broker in facts.Brokers
-        where broker.OffsetsBeyondEnd.Count > 0
-        select DoctorFinding.Fail(
-            Name, $"{broker.Name} has {OffsetKey.Describe(broker.OffsetsBeyondEnd)} beyond the queue's end, so new messages are skipped",
+    public static IEnumerable<DoctorFinding> Judge(string master, NodeAnswer<IReadOnlyList<OffsetKey>> beyond)
+    {
+        if (beyond.WhyNot is { } why) yield return DoctorFinding.Warn(Name, $"the offsets of {master} weren't checked: {why}", "ask again");
+        if (beyond.Value is not { Count: > 0 } keys) yield break;
+        yield return DoctorFinding.Fail(
+            Name, $"{master} has {OffsetKey.Describe(keys)} beyond the queue's end, so new messages are skipped",
             "the broker has lost its log, or the topic was created again; move each group to the earliest message with rocketmq offset "
                 + "reset");
+    }
 
     /// <summary>Reads the offsets before the ends, because a busy group passes an end that was read earlier.</summary>
-    public static async Task<IReadOnlyList<OffsetKey>> BeyondEndAsync(BrokerQueries queries, string master)
+    /// <param name="master">A replica may get an offset before the messages below it, so only a master's offsets tell.</param>
+    public static async Task<IReadOnlyList<OffsetKey>> BeyondEndAsync(RocketMQConnection connection, string master, CancellationToken token)
     {
+        var queries = new BrokerQueries(connection, token);
         var tables = await queries.TablesAsync(master).ConfigureAwait(false);
-        List<OffsetKey> beyond = [];
         var topics = tables.NeededOffsets.Where(one => one.Value > 0 && tables.Topics.ContainsKey(one.Key.Topic))
-            .GroupBy(static one => one.Key.Topic);
-        foreach (var topic in topics)
-        {
-            var ends = await queries.EndsAsync(master, topic.Key).ConfigureAwait(false);
-            beyond.AddRange(from one in topic where one.Value > ends.GetValueOrDefault(one.Key.Queue, long.MaxValue) select one.Key);
-        }
-
-        return beyond;
+            .GroupBy(static one => one.Key.Topic).ToList();
+        var queues = await FewAtATime.SelectAsync(topics, topic => queries.QueuesAsync(master, topic.Key), token).ConfigureAwait(false);
+        return
+        [
+            .. from topic in topics.Index()
+               from offset in topic.Item
+               where offset.Value > queues[topic.Index].GetValueOrDefault(offset.Key.Queue)?.MaxOffset
+               select offset.Key,
+        ];
     }
 }

@@ -20,13 +20,15 @@ internal sealed class BrokerQueries(RocketMQConnection connection, CancellationT
             .SelectMany(static row => row.Value.Select(queue => (new OffsetKey(row.Key.Group, row.Key.Topic, queue.Key), queue.Value)))
             .ToDictionary();
 
+    public async Task<IReadOnlyDictionary<string, TopicConfig>> TopicsAsync(string address) =>
+        TopicConfigAndVersion.Decode((await AskAsync(address, RequestCode.GetAllTopicConfig).ConfigureAwait(false)).Span).TopicConfigTable;
+
     public async Task<NodeTables> TablesAsync(string address)
     {
-        var topics = await AskAsync(address, RequestCode.GetAllTopicConfig).ConfigureAwait(false);
+        var topics = await TopicsAsync(address).ConfigureAwait(false);
         var groups = await AskAsync(address, RequestCode.GetAllSubscriptiongroupConfig).ConfigureAwait(false);
         var offsets = await OffsetsAsync(address).ConfigureAwait(false);
-        return new(
-            offsets, TopicConfigAndVersion.Decode(topics.Span).TopicConfigTable, SubscriptionGroupAndVersion.Decode(groups.Span).Groups);
+        return new(offsets, topics, SubscriptionGroupAndVersion.Decode(groups.Span).Groups);
     }
 
     /// <summary>Those of the groups that have a client at a broker. It answers with an error for the others.</summary>
@@ -46,9 +48,28 @@ internal sealed class BrokerQueries(RocketMQConnection connection, CancellationT
     /// <summary>The offset of the next message in each queue of a topic.</summary>
     public async Task<Dictionary<int, long>> EndsAsync(string address, string topic)
     {
+        var queues = await DemandQueuesAsync(address, topic).ConfigureAwait(false);
+        return queues.ToDictionary(static one => one.Key, static one => one.Value.MaxOffset);
+    }
+
+    /// <summary>The bounds of each queue of a topic; empty when the broker lacks the topic.</summary>
+    public async Task<Dictionary<int, TopicOffset>> QueuesAsync(string address, string topic)
+    {
+        try
+        {
+            return await DemandQueuesAsync(address, topic).ConfigureAwait(false);
+        }
+        catch (RocketMQResponseException e) when (e.Code == ResponseCode.TopicNotExist)
+        {
+            return [];
+        }
+    }
+
+    private async Task<Dictionary<int, TopicOffset>> DemandQueuesAsync(string address, string topic)
+    {
         var answer = await AskAsync(address, RequestCode.GetTopicStatsInfo, new TopicRequestHeader(topic).ToExtFields())
             .ConfigureAwait(false);
-        return TopicStatsTable.Decode(answer.Span).Queues.ToDictionary(static one => one.Key.QueueId, static one => one.Value.MaxOffset);
+        return TopicStatsTable.Decode(answer.Span).Queues.ToDictionary(static one => one.Key.QueueId, static one => one.Value);
     }
 
     private async Task<ReadOnlyMemory<byte>> AskAsync(string address, int code, ExtFields? fields = null)

@@ -74,7 +74,7 @@ internal sealed class LogCheck(RocketMQConnection connection, CancellationToken 
         // A restart of either node would not help, so neither is a suspect.
         return end <= latest ? null : ReplicationFault.Broken(
             $"{leader.Name} has lost messages: the log of its slave {copy.Name} is {end - latest} bytes longer",
-            "stop the master, and copy the slave's store to it");
+            "stop the master at once, and " + RecoveryAdvice.Rebuild);
     }
 
     /// <returns>Empty when the node doesn't tell.</returns>

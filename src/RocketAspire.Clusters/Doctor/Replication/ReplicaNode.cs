@@ -1,5 +1,6 @@
 using RocketAspire.Hosting.Topology;
 using RocketAspire.Operations;
+using RocketAspire.Protocol.Bodies;
 using RocketAspire.Protocol.Config;
 
 namespace RocketAspire.Clusters.Doctor.Replication;
@@ -10,10 +11,16 @@ namespace RocketAspire.Clusters.Doctor.Replication;
 /// <param name="Runtime">Its runtime information; empty when it didn't tell.</param>
 internal sealed record ReplicaNode(BrokerNode Node, string Address, string Registered, IReadOnlyDictionary<string, string> Runtime)
 {
+    /// <summary>The time of a mapped file can be older than its last write.</summary>
+    private static readonly TimeSpan ExpiryMargin = TimeSpan.FromMinutes(10);
+
     public string Name => Node.Name;
 
     /// <summary>Where its log ends, in bytes; null when it didn't tell.</summary>
     public long? LogEnd => Runtime.LogEnd;
+
+    /// <summary>Where its log begins, in bytes; null when it didn't tell.</summary>
+    public long? LogStart => Runtime.LogStart;
 
     public ApacheRelease? Release => Runtime.Release;
 
@@ -21,6 +28,15 @@ internal sealed record ReplicaNode(BrokerNode Node, string Address, string Regis
     public bool IsRepaired { get; init; }
 
     public bool AsksForAccount => Node.HasUsers || Node.Settings.Get(BrokerConf.AclEnable);
+
+    /// <summary>Whether a message of that store time has outlived this node's retention.</summary>
+    /// <param name="time">Stands in when the node didn't tell its own time.</param>
+    public bool MayHaveDeleted(long storedAtMs, TimeProvider time)
+    {
+        var now = BrokerClock.Of(Runtime) ?? time.GetUtcNow();
+        var ageMs = (now + ExpiryMargin).ToUnixTimeMilliseconds() - storedAtMs;
+        return ageMs >= Node.Settings.Get(BrokerConf.FileReservedTime) * TimeSpan.MillisecondsPerHour;
+    }
 
     /// <summary>Whether its release has the defect. The engine names a release too, and has only the defects that it imitates.</summary>
     public bool Has(ReleaseDefect defect) =>

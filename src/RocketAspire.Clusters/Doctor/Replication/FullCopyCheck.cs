@@ -1,0 +1,22 @@
+using RocketAspire.Client;
+
+namespace RocketAspire.Clusters.Doctor.Replication;
+
+/// <summary>
+/// Checks that each replica has the same messages as its leader, which equal ends of their logs don't prove. The suspects of a fault are
+/// the nodes that need a rebuild.
+/// </summary>
+internal sealed class FullCopyCheck(RocketMQConnection connection, CancellationToken token)
+{
+    public async Task<List<ReplicationFault>> RunAsync(ReplicaGroup group)
+    {
+        var faults = await Task.WhenAll(group.Copies.Select(copy => CompareAsync(copy, group.Leader))).ConfigureAwait(false);
+        return [.. faults.OfType<ReplicationFault>()];
+    }
+
+    private async Task<ReplicationFault?> CompareAsync(ReplicaNode copy, ReplicaNode leader)
+    {
+        var ofStart = await new LogStartCheck(connection, token).RunAsync(copy, leader).ConfigureAwait(false);
+        return ofStart ?? await new QueueCheck(copy, leader, connection, token).RunAsync().ConfigureAwait(false);
+    }
+}

@@ -1,0 +1,174 @@
+using RocketAspire.Client;
+using RocketAspire.Clusters.Doctor.Replication;
+using RocketAspire.Clusters.Publishing.Records;
+using RocketAspire.Hosting.Doctor;
+using RocketAspire.TestSupport;
+using RocketAspire.Tool.Deployments;
+
+namespace RocketAspire.Tool.Tests.Deployments;
+
+/// <summary>Replicas whose logs end where their leader's does, and that still aren't full copies.</summary>
+[Trait("Run", "Medium")]
+public sealed class FullCopyTests : IAsyncLifetime
+{
+    private readonly TemporaryFolder _folder = new();
+    private readonly SkippingTime _time = new();
+    private readonly long _nowMs = TimeProvider.System.GetUtcNow().ToUnixTimeMilliseconds();
+    private StubNodes _nodes = null!;
+    private StubDeployment _deployment = null!;
+
+    private static CancellationToken Token => TestContext.Current.CancellationToken;
+
+    private StubStore Leader => _nodes.Stores["broker-a-n0"];
+
+    private StubStore First => _nodes.Stores["broker-a-n1"];
+
+    private StubStore Second => _nodes.Stores["broker-a-n2"];
+
+    private RocketMQClientOptions Options => new() { NameServers = ["127.0.0.1:1"], RequestTimeout = Eventually.Limit, Time = _time };
+
+    public async ValueTask InitializeAsync()
+    {
+        await ToolRun.OfAsync("publish", "compose", "--topology", "dledger", "--proxy", "false", "--output-path", _folder.Path);
+        var record = FormerFolder.Open(_folder.Path).Record!;
+        var withUsers = record.Nodes.Select(static node => node with { Settings = node.Settings.With("authenticationEnabled", "true") });
+        await File.WriteAllTextAsync(_folder[RecordFile.Name], RecordFile.Write(record with { Nodes = [.. withUsers] }), Token);
+        var folder = FormerFolder.Open(_folder.Path);
+        _nodes = new StubNodes(folder.Record!) { HandsOver = true };
+        await _nodes.StartAsync();
+        _deployment = new(folder, _nodes) { Restarted = static _ => { } };
+        Leader.StoredAtMs = First.StoredAtMs = Second.StoredAtMs = _nowMs;
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        _deployment.Dispose();
+        await _nodes.DisposeAsync();
+        _folder.Dispose();
+    }
+
+    [Theory]
+    [InlineData("broker-a-n0")]
+    [InlineData("broker-a-n1")]
+    public async Task A_node_without_the_start_of_the_log_fails(string node)
+    {
+        _nodes.Stores[node].LogStart = 20;
+
+        await AssertNeedsRebuildAsync(node, $"{node} lacks the start of the log");
+    }
+
+    [Fact]
+    public async Task A_replica_may_lack_the_files_and_queues_that_have_expired()
+    {
+        var expiredMs = _nowMs - (73 * TimeSpan.MillisecondsPerHour);
+        Leader.StoredAtMs = First.StoredAtMs = Second.StoredAtMs = expiredMs;
+        First.LogStart = 20;
+        foreach (var tables in _nodes.Tables.Values) tables.Topics["Emptied"] = 1;
+        Leader.Queue = topic => topic == "Emptied" ? new(9, 9, -1) : new(0, 9, expiredMs);
+        First.Queue = static _ => new(0, 0, 0);
+
+        Assert.Empty((await ReportAsync()).Faults);
+    }
+
+    [Fact]
+    public async Task Logs_that_begin_with_different_messages_differ()
+    {
+        First.StoredAtMs = _nowMs - 1;
+
+        await AssertNeedsRebuildAsync("broker-a-n1", "they have different messages at byte 0");
+    }
+
+    [Theory]
+    [InlineData(284)]
+    [InlineData(320)]
+    public async Task A_queue_that_stays_shorter_or_ends_with_another_message_shows_that_the_logs_differ(long end)
+    {
+        Leader.Queue = _ => new(0, 320, _nowMs);
+        First.Queue = _ =>
+        {
+            _time.Skip(QueueCheck.Limit);
+            return new(0, end, _nowMs - 1);
+        };
+
+        await AssertNeedsRebuildAsync("broker-a-n1", "broker-a-n1 lacks messages of 1 topic (Orders)");
+    }
+
+    [Fact]
+    public async Task Under_traffic_a_replica_may_answer_with_less_or_more_than_its_leader_did()
+    {
+        long end = 100;
+        Leader.Queue = Second.Queue = _ => new(0, Interlocked.Add(ref end, 10), _nowMs);
+        First.Queue = _ => new(0, Interlocked.Read(ref end) - 35, _nowMs);
+
+        Assert.Empty((await ReportAsync()).Faults);
+    }
+
+    [Fact]
+    public async Task The_old_queues_of_a_topic_that_was_created_again_only_cause_a_warning()
+    {
+        Leader.Queue = _ => new(0, 2, _nowMs);
+        First.Queue = _ => new(0, 50, _nowMs - 1);
+
+        Assert.Equal(DoctorSeverity.Warn, Assert.Single((await ReportAsync()).StrictFindings).Severity);
+    }
+
+    [Fact]
+    public async Task Each_of_1000_topics_costs_two_requests_for_a_replica()
+    {
+        foreach (var tables in _nodes.Tables.Values)
+            for (var i = 1; i < 1000; i++) tables.Topics[$"Topic{i}"] = 1;
+        Leader.Queue = First.Queue = Second.Queue = _ => new(0, 5, _nowMs);
+
+        Assert.Empty((await ReportAsync()).Faults);
+        Assert.Equal((2000, 1000, 1000), (Leader.QueueRequests, First.QueueRequests, Second.QueueRequests));
+    }
+
+    [Theory]
+    [InlineData(437, false)]
+    [InlineData(462, true)]
+    public async Task Only_an_offset_beyond_the_end_of_its_queue_fails_verify(long offset, bool fails)
+    {
+        foreach (var tables in _nodes.Tables.Values) tables.Offsets[("Orders", "Billing")] = offset;
+        Leader.Queue = _ => new(0, 437, _nowMs);
+
+        var findings = (await ReportAsync()).StrictFindings;
+
+        Assert.Equal(fails, findings.Any(static finding => finding is { Check: "offsets", Severity: DoctorSeverity.Fail }));
+    }
+
+    [Theory]
+    [InlineData("broker-a-n0")]
+    [InlineData("broker-a-n2")]
+    public async Task A_node_that_lacks_an_account_of_the_others_fails(string node)
+    {
+        foreach (var (name, store) in _nodes.Stores) store.Users.Add(name == node ? "nodes-0a1b2c3d" : "billing");
+
+        await AssertNeedsRebuildAsync(node, $"{node} lacks 1 account (billing)");
+    }
+
+    [Fact]
+    public async Task A_refusal_of_the_command_s_account_fails_a_node_unless_all_nodes_refuse()
+    {
+        First.ListsUsers = false;
+        await AssertNeedsRebuildAsync("broker-a-n1", "refuses this command's account");
+
+        Leader.ListsUsers = Second.ListsUsers = false;
+        Assert.Equal(DoctorSeverity.Warn, Assert.Single((await ReportAsync()).StrictFindings).Severity);
+    }
+
+    private async Task AssertNeedsRebuildAsync(string node, string text)
+    {
+        var faults = (await ReportAsync()).Faults;
+
+        Assert.Equal([node], faults.SelectMany(static fault => fault.Suspects).Distinct());
+        Assert.Equal(DoctorSeverity.Fail, faults[0].Finding.Severity);
+        Assert.Contains(text, faults[0].Finding.Message, StringComparison.Ordinal);
+        Assert.Contains("rocketmq recover", faults[0].Finding.NextStep, StringComparison.Ordinal);
+    }
+
+    private async Task<ReplicationReport> ReportAsync()
+    {
+        await using var cluster = await RunningCluster.LookAsync(_deployment, Options, Token);
+        return await ReplicationReport.OfAsync(cluster.ReplicasOf("broker-a")!, cluster.Session.Connection, static _ => { }, Token);
+    }
+}
