@@ -87,9 +87,20 @@ public sealed class StartFilesTests : IDisposable
         }
     }
 
-    private void Write(StartFiles files, string release, bool offsetsRepair = false)
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void A_master_asks_its_slaves_only_when_the_stores_are_kept(bool isKept)
     {
-        var plan = ClusterPlan.Named("single", "c")! with
+        Write(new StartFiles(new("podman")) { KeepsStores = isKept }, "5.3.3", shape: "2m-2s-sync");
+
+        var settings = File.ReadAllLines(_data["broker-a/container/broker-a.conf"]);
+        Assert.Equal(isKept, settings.Contains("#guard.slaves=broker-a-s=127.0.0.1:11912"));
+    }
+
+    private void Write(StartFiles files, string release, bool offsetsRepair = false, string shape = "single")
+    {
+        var plan = ClusterPlan.Named(shape, "c")! with
         {
             Settings = [new(null, "regionId", "hidden-region") { IsSecret = true }],
             Access = new ClusterAccess("hidden-nodes", [new("service-shop", "hidden-shop", "SHOP_SECRET")]),

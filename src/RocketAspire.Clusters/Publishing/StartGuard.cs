@@ -16,8 +16,7 @@ internal static class StartGuard
     /// <summary>With this file in its store, an empty master starts once without asking its slaves.</summary>
     public const string OverrideMarker = "start-empty";
 
-    public const string Refused = "refused: ";
-    public const string Waiting = "waiting: ";
+    private const string Refused = "refused: ";
 
     /// <summary>The functions that start scripts read from <see cref="Publication.AccessScript"/>.</summary>
     public static string Library => string.Join('\n', Publication.AccessText, FunctionsOf("replication.sh"), FunctionsOf("guard.sh"));

@@ -1,3 +1,4 @@
+using System.Globalization;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using RocketAspire.Clusters.Publishing;
@@ -58,9 +59,23 @@ internal sealed class ComposeContainer(JsonNode json)
         }
     }
 
+    /// <summary>What its last health check has printed since its start; empty when it is healthy or doesn't run.</summary>
+    public string HealthOutput
+    {
+        get
+        {
+            var last = (State?["Health"]?["Log"] as JsonArray)?.LastOrDefault();
+            var isOfEarlierStart = TimeOf(last?["Start"]) < TimeOf(State?["StartedAt"]);
+            return !IsRunning || IsHealthy || isOfEarlierStart ? "" : (string?)last?["Output"] ?? "";
+        }
+    }
+
     private JsonNode? State => json["State"];
 
     private string? Health => (string?)State?["Health"]?["Status"];
+
+    private static DateTimeOffset? TimeOf(JsonNode? text) =>
+        DateTimeOffset.TryParse((string?)text, CultureInfo.InvariantCulture, out var time) ? time : null;
 
     private bool Is(string flag) => (bool?)State?[flag] == true;
 

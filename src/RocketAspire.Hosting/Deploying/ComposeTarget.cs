@@ -119,7 +119,7 @@ internal sealed class ComposeTarget(DeployedCluster cluster) : DeployTarget(clus
             .With(keepsRights ? ["-e", KeepsRightsVariable + "=yes"] : []).With("-T", ComposePublisher.Setup);
         try
         {
-            await new ComposeWatch(_site, Cluster.Project, NodeNames).RunAsync(setup).ConfigureAwait(false);
+            await new ComposeWatch(_site, Cluster, NodeNames).RunAsync(setup).ConfigureAwait(false);
         }
         catch
         {
@@ -221,7 +221,7 @@ internal sealed class ComposeTarget(DeployedCluster cluster) : DeployTarget(clus
             // Their former containers wouldn't know new volumes and secrets.
             await Compose.With("rm", "--force", ComposePublisher.Prepare).DemandAsync(hasSetup ? [ComposePublisher.Setup] : [])
                 .ConfigureAwait(false);
-            await new ComposeWatch(_site, Cluster.Project, NodeNames).RunAsync(up.With(NodeNames)).ConfigureAwait(false);
+            await new ComposeWatch(_site, Cluster, NodeNames).RunAsync(up.With(NodeNames)).ConfigureAwait(false);
         }).ConfigureAwait(false);
 
         if (hasSetup) await SetUpAsync(context, keepsRights).ConfigureAwait(false);
@@ -239,7 +239,7 @@ internal sealed class ComposeTarget(DeployedCluster cluster) : DeployTarget(clus
         const string Proxy = ComposePublisher.ProxyName;
         var serving = _state.Containers.FirstOrDefault(one => isRunning && one is { Service: Proxy, IsHealthy: true });
         var up = Compose.With("up", "--detach", "--wait").With(serving is null ? [] : ["--no-recreate"]).With("--no-deps", Proxy);
-        var watch = new ComposeWatch(_site, Cluster.Project, [Proxy]);
+        var watch = new ComposeWatch(_site, Cluster, [Proxy]);
         await ShowAsync(context, $"Starting the proxy of {Cluster.Name}", () => watch.RunAsync(up)).ConfigureAwait(false);
         if (serving is null || Revisions.AreAlike(serving.Revision, Cluster.Record.ProxyRevision)) return;
         await WarnAsync(context, $"the proxy of {Cluster.Name} has its former settings; {RestartCommand("", RestartOptions)}")

@@ -1,10 +1,11 @@
 using RocketAspire.Clusters.Programs;
+using RocketAspire.Clusters.Publishing;
 
 namespace RocketAspire.Hosting.Deploying;
 
-/// <summary>Ends a Compose command whose containers keep restarting, and adds the engine's reason to a failure.</summary>
+/// <summary>Ends a Compose command whose containers keep restarting or refuse their stores, and adds the engine's reason to a failure.</summary>
 /// <param name="services">Those that the commands need.</param>
-internal sealed class ComposeWatch(ComposeSite site, string project, IReadOnlyList<string> services)
+internal sealed class ComposeWatch(ComposeSite site, DeployedCluster cluster, IReadOnlyList<string> services)
 {
     private const int MostRestarts = 3;
     private const int MostFailedLooks = 3;
@@ -16,7 +17,7 @@ internal sealed class ComposeWatch(ComposeSite site, string project, IReadOnlyLi
     /// <exception cref="RocketMQSettingException">The command has failed, or can't succeed.</exception>
     public async Task RunAsync(OuterProgram command)
     {
-        var before = (await site.ContainersAsync(project).ConfigureAwait(false))
+        var before = (await site.ContainersAsync(cluster.Project).ConfigureAwait(false))
             .ToDictionary(static one => one.Id, static one => one.Restarts);
         using var end = CancellationTokenSource.CreateLinkedTokenSource(command.Token);
         Task work = (command with { Token = end.Token }).DemandAsync();
@@ -26,6 +27,7 @@ internal sealed class ComposeWatch(ComposeSite site, string project, IReadOnlyLi
             while (restarting is null && !await EndsSoonAsync(work).ConfigureAwait(false))
             {
                 var containers = await ContainersAsync().ConfigureAwait(false);
+                DemandNotRefused(containers);
                 restarting = containers.Find(one => !one.IsHealthy && one.Restarts - before.GetValueOrDefault(one.Id) >= MostRestarts);
             }
         }
@@ -42,7 +44,9 @@ internal sealed class ComposeWatch(ComposeSite site, string project, IReadOnlyLi
         }
         catch (RocketMQSettingException e)
         {
-            var troubled = (await ContainersAsync().ConfigureAwait(false)).Find(static one => one.Trouble is not null);
+            var containers = await ContainersAsync().ConfigureAwait(false);
+            DemandNotRefused(containers);
+            var troubled = containers.Find(static one => one.Trouble is not null);
             if (troubled is null) throw;
             throw await FailureAsync(troubled, e.Message + "; ").ConfigureAwait(false);
         }
@@ -54,11 +58,17 @@ internal sealed class ComposeWatch(ComposeSite site, string project, IReadOnlyLi
         return work.IsCompleted;
     }
 
+    private void DemandNotRefused(List<ComposeContainer> containers)
+    {
+        var refusal = containers.Select(one => StartGuard.RefusalIn(one.HealthOutput, cluster.Folder)).OfType<string>().FirstOrDefault();
+        if (refusal is not null) throw new RocketMQSettingException(refusal + ", and deploy again", RocketMQSettingException.Machine);
+    }
+
     private async Task<List<ComposeContainer>> ContainersAsync()
     {
         try
         {
-            var all = await site.ContainersAsync(project).ConfigureAwait(false);
+            var all = await site.ContainersAsync(cluster.Project).ConfigureAwait(false);
             _failedLooks = 0;
             return all.FindAll(one => services.Contains(one.Service));
         }
@@ -75,7 +85,7 @@ internal sealed class ComposeWatch(ComposeSite site, string project, IReadOnlyLi
         var engine = await site.EngineAsync().ConfigureAwait(false);
         if (container.IsPaused)
         {
-            var advice = $"run {engine} compose -p {project} unpause {container.Service}, and deploy again";
+            var advice = $"run {engine} compose -p {cluster.Project} unpause {container.Service}, and deploy again";
             return new($"{container.Service} {container.Trouble}; {advice}", RocketMQSettingException.Machine);
         }
 

@@ -1,4 +1,5 @@
 using RocketAspire.Clusters.Programs;
+using RocketAspire.Clusters.Publishing;
 using RocketAspire.Clusters.Publishing.Kubernetes;
 
 namespace RocketAspire.Hosting.Deploying;
@@ -87,9 +88,10 @@ internal sealed class KubernetesWatch(
         var ignored = objects.Except(needed).Select(static one => one.Name).ToList();
         var conditions = KubernetesRemark.Parse(scheduling).Where(one => !ignored.Contains(one.Subject));
         var remarks = events.IsGood ? KubernetesRemark.Parse(events.Output).ToList() : null;
+        var refused = await RefusedAsync(needed).ConfigureAwait(false);
         var obstacles = new KubernetesObstacles(cluster, scope.Kubectl, needed, remarks)
             .Find(conditions, makesRoom: objects.Exists(static one => one.Kind == "Pod" && one.IsLeaving))
-            .Concat(Restarting(needed)).DistinctBy(static one => one.What).ToList();
+            .Concat(Restarting(needed)).Concat(refused).DistinctBy(static one => one.What).ToList();
         // Each timeout has its own start: the work before the first failure doesn't count, and a new attempt resets nothing.
         _firstSeen = _firstSeen.Where(seen => obstacles.Exists(one => one.What == seen.Key.What)).ToDictionary();
         foreach (var one in obstacles) _firstSeen.TryAdd((one.What, one.Timeout), scope.Time.GetTimestamp());
@@ -100,6 +102,20 @@ internal sealed class KubernetesWatch(
         if (progress != _progress) await report(progress).ConfigureAwait(false);
         _progress = progress;
         return obstacles;
+    }
+
+    /// <summary>A refused broker keeps its container, and the refusal stays the last line of its log.</summary>
+    private async Task<List<KubernetesObstacle>> RefusedAsync(List<KubernetesObject> objects)
+    {
+        List<KubernetesObstacle> refused = [];
+        foreach (var pod in objects.Where(static one => one is { IsNode: true, IsOfNameServers: false, IsReady: false, Phase: "Running" }))
+        {
+            var log = await scope.Kubectl.AskAsync("logs", "--tail=1", pod.Name, "-c", pod.Container["name"].Text).ConfigureAwait(false);
+            if (StartGuard.RefusalIn(log.Output, cluster.Folder)?.Split("; ", 2) is [var reason, var advice])
+                refused.Add(new($"{pod.Name} doesn't start", reason, advice, TimeSpan.Zero));
+        }
+
+        return refused;
     }
 
     /// <summary>A Deployment keeps the pods of its former template, also broken ones, until the new ones are ready.</summary>

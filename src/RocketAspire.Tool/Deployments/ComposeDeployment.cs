@@ -1,5 +1,6 @@
 using System.Globalization;
 using RocketAspire.Clusters.Programs;
+using RocketAspire.Clusters.Publishing;
 using RocketAspire.Clusters.Publishing.Compose;
 using RocketAspire.Clusters.Publishing.Records;
 
@@ -56,6 +57,9 @@ internal sealed class ComposeDeployment(FormerFolder folder, OuterProgram progra
     {
         if (!await IsRunningAsync(node.Name, token).ConfigureAwait(false)) await RestartAsync(node, token).ConfigureAwait(false);
     }
+
+    public override Task DemandNotRefusedAsync(RecordedNode node, CancellationToken token) =>
+        DemandNoRefusalFromAsync(Compose.With("exec", "-T", node.Name).With(StartGuard.VerdictCommand), token);
 
     public override Task StopAsync(RecordedNode node, CancellationToken token) => Compose.With("stop", node.Name).RunAsync(token);
 

@@ -1,3 +1,5 @@
+using RocketAspire.Clusters.Programs;
+using RocketAspire.Clusters.Publishing;
 using RocketAspire.Clusters.Publishing.Records;
 using RocketAspire.Hosting.Publishing;
 
@@ -84,6 +86,14 @@ internal abstract class Deployment(FormerFolder folder) : IDisposable
 
     public virtual void Dispose()
     {
+    }
+
+    /// <param name="reader">Prints the verdict of the node's start script. It fails for a node that has none, or is out of reach.</param>
+    /// <exception cref="ToolException">The verdict is a refusal.</exception>
+    protected async Task DemandNoRefusalFromAsync(OuterProgram reader, CancellationToken token)
+    {
+        var verdict = await (reader with { Token = token }).AskAsync().ConfigureAwait(false);
+        if (StartGuard.RefusalIn(verdict.Output, folder.Path) is { } refusal) throw new ToolException(ToolExit.Failed, refusal);
     }
 
     protected virtual Task FinishRestartAsync(RecordedNode node, CancellationToken token) => StartAsync(node, token);

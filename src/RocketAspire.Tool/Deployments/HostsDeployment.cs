@@ -1,5 +1,6 @@
 using System.Text.RegularExpressions;
 using RocketAspire.Clusters.Programs;
+using RocketAspire.Clusters.Publishing;
 using RocketAspire.Clusters.Publishing.Records;
 
 namespace RocketAspire.Tool.Deployments;
@@ -35,6 +36,12 @@ internal sealed partial class HostsDeployment(FormerFolder folder, OuterProgram 
 
     public override Task StartAsync(RecordedNode node, CancellationToken token) =>
         RunAsync(node.Host, "start", node.Name, node.Revision!, token);
+
+    public override Task DemandNotRefusedAsync(RecordedNode node, CancellationToken token)
+    {
+        var reader = program.With("env", "cat", $"{prefix}/var/lib/rocketmq/private/{node.Name}.properties.verdict");
+        return DemandNoRefusalFromAsync(On(node.Host, reader), token);
+    }
 
     public override Task StopAsync(RecordedNode node, CancellationToken token) => RunScriptAsync(node.Host, "stop.sh", [node.Name], token);
 
@@ -75,7 +82,7 @@ internal sealed partial class HostsDeployment(FormerFolder folder, OuterProgram 
         }
         catch (ToolException e) when (ScriptRefusal().Match(e.Message) is { Success: true } refusal)
         {
-            throw new ToolException(ToolExit.Failed, $"{host}: {refusal.Groups["reason"].Value}", e);
+            throw new ToolException(ToolExit.Failed, $"{host}: {StartGuard.WithFolder(refusal.Groups["reason"].Value, Folder.Path)}", e);
         }
     }
 

@@ -67,6 +67,9 @@ internal sealed partial class KubernetesDeployment(FormerFolder folder, OuterPro
         }
     }
 
+    public override Task DemandNotRefusedAsync(RecordedNode node, CancellationToken token) =>
+        DemandNoRefusalFromAsync(Kubectl.With("exec", "pod/" + PodOf(node), "--").With(StartGuard.VerdictCommand), token);
+
     public override Task StopAsync(RecordedNode node, CancellationToken token) => RestartAsync(node, token);
 
     public override async Task RestartAsync(RecordedNode node, CancellationToken token)

@@ -28,6 +28,20 @@ public sealed class DeployRepairTests : ComposeDeployCase
     }
 
     [Fact]
+    public async Task A_broker_that_refuses_its_store_ends_the_wait_with_the_next_command()
+    {
+        const string Verdict = "refused: broker-a has an empty store; run rocketmq recover FOLDER broker-a\n";
+        Deployment.Shape = cluster => cluster.ApplicationBuilder.Services.AddSingleton<CommandRunner>(async (words, onLine, token) =>
+        {
+            var answer = await Deployment.AnswerAsync(words, onLine, token);
+            if (!words.Contains("--wait")) return answer;
+            Docker.Containers[^1].Health = new { Status = "starting", Log = new[] { new { Output = Verdict } } };
+            return await new TaskCompletionSource<ProgramAnswer>().Task.WaitAsync(token);
+        });
+        await Deployment.RefusesAsync("broker-a has an empty store; run rocketmq recover ");
+    }
+
+    [Fact]
     public async Task A_paused_node_is_named_as_the_reason_of_a_failed_start()
     {
         await Deployment.DeploysAsync();

@@ -25,6 +25,15 @@ public sealed class KubernetesWaitTests : IDisposable
 
     public void Dispose() => _kubernetes.Dispose();
 
+    [Fact]
+    public async Task A_broker_that_refuses_its_store_ends_the_deployment_at_once_with_the_next_command()
+    {
+        _kubernetes.Log = new(0, "refused: broker-a has an empty store; run rocketmq recover FOLDER broker-a\n", "");
+        _kubernetes.Trouble = static one => one.Name == "broker-a-0" ? "{phase: Running}" : null;
+        await Deployment.RefusesAsync("broker-a-0 doesn't start: broker-a has an empty store; run rocketmq recover ");
+        Assert.InRange(_kubernetes.Seconds, 0, 29);
+    }
+
     [Theory]
     [InlineData("broker-a-0", Waiting + "CreateContainerConfigError}}]}", "", "broker-a-0 can't start: no key")]
     [InlineData("broker-a-0", Waiting + "ContainerCreating}}]}", "FailedMount secret \"tls\" not found", "can't start: secret")]

@@ -112,11 +112,13 @@ internal sealed class TestDocker
 
         public int Restarts { get; set; }
 
+        public object? Health { get; set; }
+
         public object Inspect() => new
         {
             Id,
             RestartCount = Restarts,
-            State = new { Running = IsRunning, Paused = IsPaused, Restarting = Restarts > 0, ExitCode = Restarts > 0 ? 1 : 0 },
+            State = new { Running = IsRunning, Paused = IsPaused, Restarting = Restarts > 0, ExitCode = Restarts > 0 ? 1 : 0, Health },
             Mounts = new[] { new { Name = Id } },
             NetworkSettings = new { Networks = new Dictionary<string, object?> { [Network] = null } },
             Config = new

@@ -210,6 +210,7 @@ internal sealed class ContainerNodes : NodeEngine
     private void ChooseStores(RocketMQClusterResource cluster)
     {
         _keepsVolumes = cluster.DataVolume is not null;
+        _files.KeepsStores = _keepsVolumes || !cluster.IsDataTemporary;
         // A volume works with each engine, also with one that doesn't see the folder or can't write there as the user.
         var isTemporary = cluster.IsDataTemporary
             && (_settings.Containers.Volumes ?? !(Environment.IsPrivilegedProcess && _program.IsLocal));

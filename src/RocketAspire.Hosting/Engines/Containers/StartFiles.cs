@@ -20,6 +20,7 @@ internal sealed class StartFiles(ContainerProgram program)
     private const string FolderName = "container";
     private const string OwnerScript = "as-owner.sh";
     private const string ProbeFile = "probe";
+    private const string GuardAdvice = "stop the AppHost, and replace this store with a copy of its peer's, or delete both";
 
     // The image's user is not the owner, and the umask may have removed these bits.
     private const UnixFileMode Readable = (UnixFileMode)0b110_100_100;
@@ -33,6 +34,9 @@ internal sealed class StartFiles(ContainerProgram program)
 
     /// <summary>Whether the containers run as the AppHost's user instead of the image's. See <see cref="ChooseUserAsync"/>.</summary>
     public bool RunsAsOwner { get; private set; }
+
+    /// <summary>Whether the stores outlast the run, so that one of them can be lost. Only then does a new master wait.</summary>
+    public bool KeepsStores { get; set; }
 
     public static string FileOf(string node) => node + ".conf";
 
@@ -112,7 +116,8 @@ internal sealed class StartFiles(ContainerProgram program)
         foreach (var node in topology.Brokers)
         {
             var peers = topology.Brokers.Where(one => admitsPeers && one.BrokerName == node.BrokerName).Select(static one => one.Host);
-            Write(dataPath, node.Name, [(FileOf(node.Name), secrets.Strip(node.Conf).Write()), .. access],
+            var guard = KeepsStores ? StartGuard.CommentsOf(node.Name, topology, GuardAdvice) : "";
+            Write(dataPath, node.Name, [(FileOf(node.Name), secrets.Strip(node.Conf).Write() + guard), .. access],
                 [("ROCKETMQ_PEERS", string.Join(' ', peers)), .. variables], offsetsRepair);
         }
 
