@@ -33,7 +33,8 @@ internal sealed class BrokerMarks(BrokerAddress address, LiveOptions liveOptions
         Add(properties, _rules.AddsMessageId, _rules.RemovesWait && !_rules.HalfMessagesKeepWait);
 
     /// <summary>The properties of a batch itself with the marks, as Apache's broker appends them to each message of the batch.</summary>
-    public byte[] AddToBatch(ReadOnlySpan<byte> properties) => Add(properties, addsId: false, removesWait: false);
+    public byte[] AddToBatch(ReadOnlySpan<byte> properties) =>
+        _rules.MarksBatches ? Add(properties, addsId: false, removesWait: false) : [.. properties];
 
     /// <summary>Both lists of properties, one after the other. Where a name is in both, readers take the later value.</summary>
     public static byte[] Join(ReadOnlySpan<byte> properties, ReadOnlySpan<byte> later)

@@ -106,6 +106,7 @@ internal sealed record ReleaseRules
         InvalidGroupCode = ResponseCode.InvalidParameter,
         TakesLongTopicsOfGroups = true,
         LosesTimedBatches = true,
+        MarksBatches = false,
         CommitsKeepRealTopic = false,
         ChecksProducerOfRetries = false,
         AddsOriginGroup = true,
@@ -161,6 +162,9 @@ internal sealed record ReleaseRules
     /// False: it checks each message and drops the properties of the batch.
     /// </summary>
     public bool AppendsBatchProperties { get; private init; }
+
+    /// <summary>With <see cref="AppendsBatchProperties"/>: the messages of a batch get CLUSTER, MSG_REGION and TRACE_ON.</summary>
+    public bool MarksBatches { get; private init; } = true;
 
     /// <summary>A single message without UNIQ_KEY gets one, and the response repeats UNIQ_KEY as <c>transactionId</c>.</summary>
     public bool AddsMessageId { get; private init; } = true;

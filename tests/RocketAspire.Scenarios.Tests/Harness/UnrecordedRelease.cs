@@ -13,6 +13,7 @@ internal static class UnrecordedRelease
     {
         ["A priority chooses the queue"] = ("queue 2", "queue 2"),
         ["A lite topic stays in one queue"] = ("one queue", "one queue"),
+        ["The properties that a message of a batch gains"] = ("UNIQ_KEY WAIT", "UNIQ_KEY WAIT"),
         ["A handler that pops gets higher priorities first"] = ("yes", null),
         ["A receiver gets the lite topics that it subscribes to"] = ("yes", null),
         ["Groups of 120 122 and 123 characters send a message back"] = ("retry 0 26 26, dead letter 0 26 26", null),
