@@ -117,6 +117,42 @@ public sealed class DefectWarningTests : IDisposable
         });
     }
 
+    [Theory]
+    [InlineData("controller", "5.5.0", true)]
+    [InlineData("controller", "5.3.3", false)]
+    [InlineData("2m-2s-sync", "5.5.0", false)]
+    public void Controllers_of_5_5_0_are_published_with_a_warning_about_elections(string topology, string release, bool warns)
+    {
+        var summary = new PlanPublisher(_folder["out"], "compose").Publish(ClusterPlan.Named(topology, "c")!, "image-tag=" + release);
+
+        Assert.Equal(warns, summary.Contains("acknowledges messages alone for some seconds", StringComparison.Ordinal));
+    }
+
+    [Theory]
+    [InlineData("5.3.3", false, false)]
+    [InlineData("5.3.3", true, true)]
+    [InlineData("5.4.0", false, true)]
+    [InlineData("5.5.0", true, false)]
+    public void On_arm64_only_brokers_that_need_a_missing_library_cause_a_warning(string release, bool hasAccounts, bool warns)
+    {
+        var traits = ClusterTraits.LinuxArm64 | (hasAccounts ? ClusterTraits.Accounts : ClusterTraits.None);
+
+        Assert.Equal(warns, ReleaseDefects.Of(ApacheRelease.Find(release)!.Value, traits).Any());
+    }
+
+    [Theory]
+    [InlineData("5.3.3", "true")]
+    [InlineData("5.3.1", null)]
+    public void A_new_group_retries_its_timer_messages_and_a_published_one_keeps_what_it_has(string first, string? expected)
+    {
+        var publisher = new PlanPublisher(_folder["out"], "compose");
+
+        publisher.Publish(PlanPublisher.Usual, "image-tag=" + first);
+        publisher.Publish(PlanPublisher.Usual, "image-tag=5.3.3");
+
+        Assert.Equal(expected, publisher.Record.Find("broker-a")!.Settings.Get("timerEnableRetryUntilSuccess"));
+    }
+
     private bool HasRepair() => Directory.EnumerateFiles(_folder["out"], "*", SearchOption.AllDirectories)
         .Any(static file => File.ReadAllText(file).Contains("repair_offsets", StringComparison.Ordinal));
 }

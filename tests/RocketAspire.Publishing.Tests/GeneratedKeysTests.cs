@@ -37,7 +37,7 @@ public sealed class GeneratedKeysTests : IDisposable
         broker 5.2.0 - enableRetryTopicV2
         broker 5.3.0 - authenticationEnabled authenticationMetadataProvider authorizationEnabled authorizationMetadataProvider
         broker 5.3.0 - innerClientAuthenticationCredentials
-        broker 5.3.2 - recallMessageEnable
+        broker 5.3.2 - recallMessageEnable timerEnableRetryUntilSuccess
         namesrv 4.7.0 - configStorePath kvConfigPath listenPort
         namesrv 5.0.0 - bindAddress controllerDLegerGroup controllerDLegerPeers controllerDLegerSelfId controllerStorePath
         namesrv 5.0.0 - enableControllerInNamesrv

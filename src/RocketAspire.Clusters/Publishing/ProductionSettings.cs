@@ -20,6 +20,8 @@ internal static class ProductionSettings
 
     private const string LogPath = "storePathCommitLog";
 
+    private const string TimerRetry = "timerEnableRetryUntilSuccess";
+
     /// <summary>With these, a synchronous master acknowledges messages while its slave is gone.</summary>
     private static readonly (string Key, string Value)[] WithoutSlave =
     [
@@ -74,6 +76,7 @@ internal static class ProductionSettings
         if (request.Target == PublishTarget.Hosts)
             yield return ("metricsPromExporterPort", MetricsPortOf(broker, topology).ToString(CultureInfo.InvariantCulture));
         if (NeedsLogPath(broker, request)) yield return (LogPath, BoundSettings.ValueOf(broker.Conf, LogPath));
+        if (RetriesTimers(broker, request)) yield return (TimerRetry, "true");
         if (!broker.IsSynchronousMaster) yield break;
         yield return (SharedDefaults.SlaveTimeout.Key, SharedDefaults.SlaveTimeout.Value);
         if (request.Release?.Major < 5) yield break;
@@ -81,6 +84,16 @@ internal static class ProductionSettings
         var recorded = request.Former.Record?.Find(broker.Name)?.Settings;
         var hasThem = Array.TrueForAll(WithoutSlave, pair => recorded?.Get(pair.Key) == pair.Value);
         foreach (var pair in hasThem || OneHostHitsAllGroups(topology, request) ? WithoutSlave : []) yield return pair;
+    }
+
+    /// <summary>
+    /// Without the setting, Apache drops a due message after three refused writes. With it, a message that can never be written is still
+    /// skipped. A group that was published without it doesn't get it, because its nodes would have to restart only for that.
+    /// </summary>
+    private static bool RetriesTimers(BrokerNode broker, PublishRequest request)
+    {
+        var recorded = request.Former.Record?.Active.Where(node => node.Group == broker.BrokerName) ?? [];
+        return recorded.All(static node => node.Settings.Get(TimerRetry) == "true");
     }
 
     /// <summary>

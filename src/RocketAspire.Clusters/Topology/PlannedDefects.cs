@@ -31,7 +31,7 @@ internal static class PlannedDefects
 
     /// <summary>The trait of nodes that run from Apache's image on this machine.</summary>
     public static ClusterTraits OfImageHere =>
-        RuntimeInformation.OSArchitecture == Architecture.Arm64 ? ClusterTraits.Arm64Image : ClusterTraits.None;
+        RuntimeInformation.OSArchitecture == Architecture.Arm64 ? ClusterTraits.LinuxArm64 : ClusterTraits.None;
 
     /// <summary>One line for each warned defect. Nodes that imitate a release have only the defects that they reproduce.</summary>
     /// <param name="except">A defect that the caller reports itself.</param>

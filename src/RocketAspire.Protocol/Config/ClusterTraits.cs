@@ -29,6 +29,6 @@ internal enum ClusterTraits
     /// <summary>A broker has <c>popConsumerKVServiceEnable</c>.</summary>
     PopInRocksDb = 1 << 8,
 
-    /// <summary>The nodes run from Apache's image on an arm64 machine.</summary>
-    Arm64Image = 1 << 9,
+    /// <summary>Apache's nodes run, or may run, on Linux on arm64, in containers or on hosts.</summary>
+    LinuxArm64 = 1 << 9,
 }

@@ -22,7 +22,7 @@ internal sealed record ReleaseDefect(string Releases, ClusterTraits Needs, strin
         (ClusterTraits.TopicAttributes, "topic attributes"),
         (ClusterTraits.LiteTopics, "Lite topics"),
         (ClusterTraits.PopInRocksDb, "popConsumerKVServiceEnable"),
-        (ClusterTraits.Arm64Image, "Apache's image on arm64"),
+        (ClusterTraits.LinuxArm64, "Linux on arm64"),
     ];
 
     /// <summary>Whether it loses messages or offsets, or stops a cluster's work, and RocketAspire can't prevent that.</summary>

@@ -6,6 +6,8 @@ namespace RocketAspire.Protocol.Config;
 /// </summary>
 internal static class ReleaseDefects
 {
+    private const string NoRocksDbLibrary = "Brokers don't start, because the release's RocksDB jar lacks a library for that architecture.";
+
     public static ReleaseDefect OffsetsNotCopied { get; } = new(
         "5.5.0",
         ClusterTraits.Replicas,
@@ -61,15 +63,25 @@ internal static class ReleaseDefects
         IsWarned = true,
     };
 
+    public static ReleaseDefect ElectionLosesMessages { get; } = new(
+        "5.5.0",
+        ClusterTraits.Controllers,
+        "When the controllers replace a master that still runs, it acknowledges messages alone for some seconds, and then drops them.",
+        "Change the master only with rocketmq restart or rocketmq controller elect, which stop its sends first. They can't protect an "
+            + "unplanned election; for that, use 5.3.3.")
+    {
+        IsWarned = true,
+    };
+
     /// <summary>In the order of the manual.</summary>
     public static IReadOnlyList<ReleaseDefect> All { get; } =
     [
-        // Container images
-        new(
-            "5.3.3 to 5.4.0",
-            ClusterTraits.Arm64Image,
-            "Brokers don't start, because the image lacks a library for that architecture.",
-            "Use the image of 5.5.0.")
+        // Linux on arm64
+        new("5.3.2 to 5.3.3", ClusterTraits.Accounts | ClusterTraits.LinuxArm64, NoRocksDbLibrary, "Use 5.5.0, or x64 machines.")
+        {
+            IsWarned = true,
+        },
+        new("5.3.4 to 5.4.0", ClusterTraits.LinuxArm64, NoRocksDbLibrary, "Use 5.5.0, or x64 machines.")
         {
             IsWarned = true,
         },
@@ -77,6 +89,7 @@ internal static class ReleaseDefects
         // Replication and failover
         OffsetsNotCopied,
         TopicsNotCopied,
+        ElectionLosesMessages,
         QueuesLackMessages,
         // DLedgerCommitLog never reads flushDiskType, and the DLedger library flushes in the background, every 10 ms.
         new(
@@ -107,6 +120,11 @@ internal static class ReleaseDefects
             ClusterTraits.Controllers,
             "A power failure can leave the file epochFileCheckpoint in a broker's store empty, and the broker then doesn't start.",
             "Delete the file. The broker copies what it lacks from the master."),
+        new(
+            "5.x",
+            ClusterTraits.None,
+            "A broker drops a due timer message after three refused writes, as during a handover or with a full disk.",
+            "Set timerEnableRetryUntilSuccess=true (5.3.2 or later). Publishing sets it for new broker groups."),
 
         // Consumer groups
         new(
