@@ -112,7 +112,7 @@ internal static class DeclarationOperations
         var owns = ScopeOf(call);
         var owned = new DeclarationSet(Within(file.Topics, static one => one.Name), Within(file.Groups, static one => one.Name),
             call.Get(WithoutAccounts) ? null : Within(file.Accounts, static one => one.Name));
-        if (path != "-") await RecordBeside.ExpectAsync(call, Path.GetFullPath(path)).ConfigureAwait(false);
+        if (path != "-") await RecordBeside.ExpectAsync(call, Path.GetFullPath(path), owned.Accounts is [_, ..]).ConfigureAwait(false);
         return await CompareAsync(call, owned, AccountDrift.AreOfFirstRelease(file.Accounts)).ConfigureAwait(false);
 
         List<T>? Within<T>(IReadOnlyList<T>? items, Func<T, string> nameOf)

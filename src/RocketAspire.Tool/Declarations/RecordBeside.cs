@@ -12,16 +12,32 @@ internal static class RecordBeside
     private const string Advice = $"start it, because {RecordFile.Name} lists it; for another cluster, give the file on standard input";
 
     /// <summary>Makes the command expect the recorded groups. Users also apply the file to other clusters, which only get a note.</summary>
-    public static async Task ExpectAsync(OperationCall call, string topicsFile)
+    /// <param name="hasAccounts">A replica copies topics and groups when it returns, but no accounts.</param>
+    public static async Task ExpectAsync(OperationCall call, string topicsFile, bool hasAccounts)
     {
         var file = Path.Combine(Path.GetDirectoryName(topicsFile)!, RecordFile.Name);
         if (!File.Exists(file) || BrokersOf(call, file) is not [_, ..] published) return;
         var view = await call.ViewAsync().ConfigureAwait(false);
+        if (hasAccounts) await ReportMissingNodesAsync(call, view, published).ConfigureAwait(false);
         if (published.Select(static node => node.Group!).Except(view.Groups).ToList() is not [_, ..] missing) return;
         if (await IsRecordedAsync(call, view, published).ConfigureAwait(false))
             call.Session.Expected = [.. call.Session.Expected, .. missing.Select(static name => new ExpectedGroup(name, Advice))];
         else
             call.Note($"the file was published for a cluster at other addresses, which also has {string.Join(", ", missing)}");
+    }
+
+    /// <summary>The other nodes still get the file, and the command then ends with the exit code of a gap.</summary>
+    private static async Task ReportMissingNodesAsync(OperationCall call, BrokerView view, List<RecordedNode> published)
+    {
+        foreach (var (group, recorded) in published.CountBy(static node => node.Group!))
+        {
+            var registered = view.Only([group]).Nodes.DistinctBy(static node => node.Address).Count();
+            if (registered == 0 || registered >= recorded) continue;
+            if (!await IsRecordedAsync(call, view, published).ConfigureAwait(false)) return;
+            var problem = $"has {recorded} nodes and {registered} registered, so a node may lack accounts";
+            var gap = ClusterGap.Of(group, problem, "run the command again when rocketmq broker list shows each node");
+            call.Session.AddGap("a node of " + group, gap.Reason);
+        }
     }
 
     /// <summary>The topics file is complete without the record, so a record that can't be read doesn't stop the command.</summary>
