@@ -35,6 +35,8 @@ internal static class Refusals
     public const string NoQueue = "topic {0} has no queue {1} on {2}";
     public const string NoGroupSettings = "group {0} has no settings there";
     public const string NoMaster = "broker group {0} has no master";
+    public const string UnsafeElection = "{0} keeps its master, because an election could lose acknowledged messages: {1}";
+    public const string LogNotCopied = "{0} hasn't copied the end of its master's log";
     public const string NotInForce = "{0} accepted the change, but {1} is {2}";
     public const string StillThere = "{0} accepted the change, but still has {1}";
     public const string NotThere = "{0} accepted the change, but lacks {1}";

@@ -9,6 +9,9 @@ internal sealed record ClusterGap(string Group, Exception Reason, bool HasStandI
     /// <summary>The group of the gap of a cluster in which no broker is registered or expected.</summary>
     public const string AllGroups = "the cluster";
 
+    /// <summary>A master of Apache that starts without its store overwrites the topics and offsets of its slave.</summary>
+    public const string MasterAdvice = "start the master only if it still has its store; otherwise rebuild it with rocketmq recover";
+
     /// <summary>What is missing.</summary>
     public string Subject => HasStandIn ? $"the master of {Group}" : Group;
 

@@ -129,7 +129,7 @@ internal sealed class ViewReader(RocketMQConnection connection, AdminScope scope
 
     private static ClusterGap? GapOf(IReadOnlyList<BrokerEndpoint> group) => group switch
     {
-        [{ IsMaster: false } slave, ..] => ClusterGap.Of(slave.BrokerName, "has no master", "start it", hasStandIn: true),
+        [{ IsMaster: false } slave, ..] => ClusterGap.Of(slave.BrokerName, "has no master", ClusterGap.MasterAdvice, hasStandIn: true),
         [var one, { IsMaster: true } other, ..] => ClusterGap.Of(
             one.BrokerName, $"has two masters, {one.Address} and {other.Address}",
             "check that the name servers belong to one cluster, and stop the wrong master", hasStandIn: true),

@@ -40,7 +40,7 @@ internal sealed class FailoverDrill
     {
         var info = await Measured(new RocketMQAdmin(_connection).GetClusterInfoAsync(token)).ConfigureAwait(false);
         if (info.BrokerAddrTable.GetValueOrDefault(_nodes.Group)?.MasterAddress is null)
-            throw new DrillException($"{_nodes.Group} has no master or leader; start its nodes first");
+            throw new DrillException($"{_nodes.Group} has no master or leader; rocketmq doctor says how to bring it back");
         await Measured(_group.DemandSurvivorsAsync(token)).ConfigureAwait(false);
         try
         {

@@ -127,7 +127,8 @@ public static class StatusCheck
             if (node.Health == BrokerHealth.Gone)
             {
                 findings.Add(
-                    new(false, "broker is no longer registered:", node.Address, "restart it, or ignore this entry: it disappears after ten minutes")
+                    new(false, "broker is no longer registered:", node.Address,
+                        "restart it if it still has its store, or else run rocketmq recover; this entry disappears after ten minutes")
                 );
             }
             CheckFigures(group, node, findings);
@@ -201,7 +202,7 @@ public static class StatusCheck
                 false,
                 "group has no master, so its messages can be read but not written:",
                 group.Name,
-                "restart its master; a group with elections recovers by itself while a majority of its brokers runs"
+                "restart its master if it still has its store, or else run rocketmq recover; an election needs a majority of the nodes"
             );
         }
         return group.IsClosed

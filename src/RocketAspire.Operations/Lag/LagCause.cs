@@ -108,7 +108,7 @@ public static class LagCause
             LagState.Stopped,
             "the group consumes in order, so it waits for the master of these queues:",
             NamesOf(waiting),
-            "start the master; ordered consumers lock their queues only there");
+            "start the master if it still has its store, or else run rocketmq recover; ordered consumers lock their queues only there");
     }
 
     private static LagFinding? OfQueues(GroupLag lag)

@@ -1,5 +1,6 @@
 using System.Text.RegularExpressions;
 using RocketAspire.Client;
+using RocketAspire.Client.Admin;
 using RocketAspire.Hosting;
 using RocketAspire.Operations;
 using RocketAspire.Protocol.Remoting;
@@ -52,7 +53,8 @@ internal static partial class FailureText
             Refusals.AccountNotOnNode => (ToolExit.NotFound, "add it there with rocketmq account create"),
             Refusals.NoRule => (ToolExit.NotFound, "see rocketmq account list"),
             Refusals.NoOffsets => (ToolExit.NotFound, "see rocketmq offset list {0}"),
-            Refusals.NoMaster => (ToolExit.Unreachable, "start it, and see rocketmq broker list"),
+            Refusals.NoMaster => (ToolExit.Unreachable, ClusterGap.MasterAdvice),
+            Refusals.UnsafeElection => (ToolExit.Failed, "use an administrator's account, and see rocketmq doctor"),
             Refusals.WrongValue => (ToolExit.WrongArguments, null),
             Refusals.BeyondQueue => (ToolExit.WrongArguments, "see rocketmq topic show"),
             Refusals.NeedsRelease => (ToolExit.Failed, "leave that out"),

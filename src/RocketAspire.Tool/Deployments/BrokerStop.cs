@@ -1,5 +1,7 @@
+using RocketAspire.Client;
 using RocketAspire.Clusters.Doctor.Replication;
 using RocketAspire.Clusters.Waits;
+using RocketAspire.Tool.Connections;
 
 namespace RocketAspire.Tool.Deployments;
 
@@ -13,6 +15,14 @@ internal sealed class BrokerStop(Deployment deployment, RoutePolls polls, Limite
     /// <summary>One for each master with slaves that has stopped. They outlast the restart by a route poll.</summary>
     private readonly List<OffsetReturn> _returns = [];
 
+    private readonly LeftFences _fences = new(deployment, say);
+
+    /// <summary>The nodes that have been asked for the start of the log.</summary>
+    private readonly HashSet<string> _compared = [];
+
+    /// <summary>The options of the connection that began a handover; null once a later look has checked for its fence.</summary>
+    private RocketMQClientOptions? _handingOver;
+
     /// <summary>That of the master which restarts now.</summary>
     private OffsetReturn? _returning;
 
@@ -22,9 +32,16 @@ internal sealed class BrokerStop(Deployment deployment, RoutePolls polls, Limite
     /// <summary>A drill has checked the replicas with its own messages, and hands over no role, to measure the election.</summary>
     public bool IsDrill { get; init; }
 
-    /// <inheritdoc cref="FormerOffsets.CheckStartAsync"/>
-    public Task CheckStartAsync(RunningCluster cluster, CancellationToken token) =>
-        _former?.CheckStartAsync(cluster, token) ?? Task.CompletedTask;
+    /// <summary>Restores what an unfinished handover has changed, and checks the start of the broker that has restarted last.</summary>
+    /// <exception cref="ToolException">A broker would refuse sends as the master, or has started without its offsets.</exception>
+    public async Task CheckStartAsync(RunningCluster cluster, CancellationToken token)
+    {
+        var fenced = await _fences.WhyNotRemovedAsync(cluster, token).ConfigureAwait(false);
+        _handingOver = null;
+        if (fenced is not null) throw new ToolException(ToolExit.Failed, fenced);
+        if (_former is not null) await _former.CheckStartAsync(cluster, token).ConfigureAwait(false);
+        await WarnOfPartialLogsAsync(cluster, token).ConfigureAwait(false);
+    }
 
     /// <returns>Null when the broker that has restarted last has its offsets; otherwise the reason for another look.</returns>
     public async Task<string?> WhyNotKeptAsync(RunningCluster cluster, CancellationToken token)
@@ -52,6 +69,7 @@ internal sealed class BrokerStop(Deployment deployment, RoutePolls polls, Limite
     /// <param name="limited">How long a master may take to answer.</param>
     public async Task FinishAsync(LimitedWait limited)
     {
+        await RemoveOwnFenceAsync().ConfigureAwait(false);
         foreach (var offsets in _returns)
         {
             await using (offsets.ConfigureAwait(false))
@@ -78,6 +96,10 @@ internal sealed class BrokerStop(Deployment deployment, RoutePolls polls, Limite
             if (unknownTables is not null) return unknownTables;
         }
 
+        var successors = leads ? await Successors.OfAsync(group!, cluster.Session.Connection, token).ConfigureAwait(false) : new([]);
+        if (successors.WhyUnknown is not null) return successors.WhyUnknown;
+        if (IsDrill && successors.WhyNotAll is not null) return successors.WhyNotAll;
+
         var behind = IsDrill ? null : await TestMessage.WhyNotCopiedAsync(cluster, next, token).ConfigureAwait(false);
         if (behind is not null) return behind;
 
@@ -90,13 +112,49 @@ internal sealed class BrokerStop(Deployment deployment, RoutePolls polls, Limite
             if (leads) notCopied ??= await WatchSlavesAsync(cluster, group, offsets.Value, token).ConfigureAwait(false);
             if (notCopied is not null) return notCopied;
             var isHandedOver = false;
-            if (leads && !IsDrill) isHandedOver = await HandOverAsync(cluster, group, token).ConfigureAwait(false);
+            if (leads && !IsDrill) isHandedOver = await HandOverAsync(cluster, group, successors, token).ConfigureAwait(false);
             if (GroupPause.IsCausedBy(next.Name, group))
                 say("expect on open topics: " + GroupPause.Describe(next.Name, group, isHandedOver, polls.Period));
         }
 
         _former = new(next.Node, leads, offsets.Value);
         return null;
+    }
+
+    /// <summary>A restart loses nothing by them, because each node keeps its store.</summary>
+    private async Task WarnOfPartialLogsAsync(RunningCluster cluster, CancellationToken token)
+    {
+        var check = new LogStartCheck(cluster.Session.Connection, token);
+        foreach (var group in cluster.ReplicaGroups)
+        {
+            // An empty replica has yet to show where its log will begin.
+            foreach (var copy in group.Copies.Where(copy => copy.LogEnd > 0 && !_compared.Contains(copy.Name)))
+            {
+                _compared.UnionWith([copy.Name, group.Leader.Name]);
+                var fault = await check.RunAsync(copy, group.Leader).ConfigureAwait(false);
+                if (fault is { Suspects.Count: > 0, Finding: var finding }) say($"warning: {finding.Message}; {finding.NextStep}");
+            }
+        }
+    }
+
+    /// <summary>Ctrl+C also ends the tunnels through which a handover restores its setting, and a new look opens others.</summary>
+    private async Task RemoveOwnFenceAsync()
+    {
+        if (_handingOver is not { } options) return;
+        _handingOver = null;
+        try
+        {
+            var cluster = await RunningCluster.LookAsync(deployment, options, default).ConfigureAwait(false);
+            await using (cluster.ConfigureAwait(false))
+            {
+                var fenced = await _fences.WhyNotRemovedAsync(cluster, default).ConfigureAwait(false);
+                if (fenced is not null) say(fenced);
+            }
+        }
+        catch (Exception e) when (FailureText.Of(e) is { } failure)
+        {
+            say($"the handover may be unfinished, and the next restart finishes it: {failure.Message}");
+        }
     }
 
     /// <summary>Followers must have each topic of their leader. Other differences only cause a warning.</summary>
@@ -141,12 +199,22 @@ internal sealed class BrokerStop(Deployment deployment, RoutePolls polls, Limite
     }
 
     /// <returns>Whether the group needs no election after the stop.</returns>
-    private async Task<bool> HandOverAsync(RunningCluster cluster, ReplicaGroup group, CancellationToken token)
+    /// <exception cref="ToolException">The stop could give the lead to a node that lacks accounts.</exception>
+    private async Task<bool> HandOverAsync(RunningCluster cluster, ReplicaGroup group, Successors successors, CancellationToken token)
     {
-        if (!LeadHandover.IsNeeded(group)) return group.Leader.Node.HasElectedMaster;
         var name = group.Leader.Name;
-        var why = await new LeadHandover(deployment, cluster, group, token).WhyNotAsync().ConfigureAwait(false);
+        if (!LeadHandover.IsNeeded(group))
+        {
+            successors.DemandAll(name);
+            return group.Leader.Node.HasElectedMaster;
+        }
+
+        if (group.Leader.Node.IsControlled) _handingOver = cluster.Session.Connection.Options;
+        var handover = new LeadHandover(deployment, cluster, group with { Copies = successors.Eligible }, token);
+        var why = await handover.WhyNotAsync(say).ConfigureAwait(false);
         why ??= await AwaitNewLeaderAsync(cluster, group, token).ConfigureAwait(false);
+        if (why is not null) successors.DemandAll(name);
+        if (successors.WhyNotAll is { } lacking) say($"warning: {lacking}; {AccountCheck.Advice}");
         if (why is not null) say($"{name} stops without handing over the lead: {why}");
         return why is null;
     }

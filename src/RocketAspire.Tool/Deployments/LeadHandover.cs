@@ -1,6 +1,7 @@
 using RocketAspire.Clusters.Doctor.Replication;
 using RocketAspire.Clusters.Topology;
 using RocketAspire.Operations;
+using RocketAspire.Operations.Replicas;
 using RocketAspire.Protocol.Config;
 
 namespace RocketAspire.Tool.Deployments;
@@ -9,6 +10,7 @@ namespace RocketAspire.Tool.Deployments;
 /// Moves an elected leader's role to a follower before the leader stops. A leader of Apache that just stops refuses clients long before
 /// its followers miss it.
 /// </summary>
+/// <param name="group">Its copies are the followers that may get the role.</param>
 internal sealed class LeadHandover(Deployment deployment, RunningCluster cluster, ReplicaGroup group, CancellationToken token)
 {
     private readonly ReplicaNode _leader = group.Leader;
@@ -16,13 +18,14 @@ internal sealed class LeadHandover(Deployment deployment, RunningCluster cluster
     /// <summary>The engine hands its role over by itself when it stops.</summary>
     public static bool IsNeeded(ReplicaGroup group) => group.Leader.Node.HasElectedMaster && !group.Leader.Runtime.DeclaresCapabilities;
 
+    /// <param name="say">Receives the warnings.</param>
     /// <returns>Null when a follower has got the role; otherwise the reason.</returns>
-    public async Task<string?> WhyNotAsync()
+    public async Task<string?> WhyNotAsync(Action<string> say)
     {
         if (group.Copies.Count == 0) return "it has no follower";
         try
         {
-            return _leader.Node.IsDLedger ? await TransferAsync().ConfigureAwait(false) : await ElectAsync().ConfigureAwait(false);
+            return _leader.Node.IsDLedger ? await TransferAsync().ConfigureAwait(false) : await ElectAsync(say).ConfigureAwait(false);
         }
         catch (Exception e) when (NodeAnswer.IsMissing(e) || e is ToolException)
         {
@@ -41,9 +44,9 @@ internal sealed class LeadHandover(Deployment deployment, RunningCluster cluster
             .ConfigureAwait(false);
     }
 
-    private async Task<string?> ElectAsync()
+    private async Task<string?> ElectAsync(Action<string> say)
     {
-        // The master goes on acknowledging until it learns of the election, and must then drop what the new one lacks.
+        // A master that can't be fenced acknowledges until it learns of the election, and must then drop what the new one lacks.
         var running = cluster.Nodes.First(one => one.Name == _leader.Name).Settings;
         if (running.GetValueOrDefault(BrokerConf.AllAckInSyncStateSet.Name) != "true")
             return $"without {BrokerConf.AllAckInSyncStateSet.Name}, the new master could lack acknowledged messages";
@@ -53,15 +56,23 @@ internal sealed class LeadHandover(Deployment deployment, RunningCluster cluster
         var controllers = cluster.Session.Admin.Controllers;
         var groups = await controllers.GetReplicasAsync(controller, [group.Name], token).ConfigureAwait(false);
         var replicas = groups.GetValueOrDefault(group.Name);
-        var next = replicas?.InSync.FirstOrDefault(one => one.IsAlive && one.BrokerId != replicas.MasterBrokerId);
+        var next = replicas?.InSync.Where(one => one.IsAlive && one.BrokerId != replicas.MasterBrokerId)
+            .FirstOrDefault(one => group.Copies.Any(copy => copy.Registered == one.Address));
         if (next is null) return "the controllers know no other replica that is in sync";
         var name = _leader.Node.Settings.Get(BrokerConf.BrokerClusterName);
-        await controllers.ElectMasterAsync(controller, name, group.Name, next.BrokerId, token).ConfigureAwait(false);
+        var election = new MasterElection(cluster.Context(token) with { Note = say }, controller, name, replicas!, next)
+        {
+            Reach = registered => cluster.Nodes.FirstOrDefault(one => one.Registered == registered)?.Address ?? registered,
+        };
+        await election.RunAsync().ConfigureAwait(false);
         return null;
     }
 
     /// <returns>Its address; null when no controller in a name server leads.</returns>
-    public async Task<string?> LeadingControllerAsync()
+    public Task<string?> LeadingControllerAsync() => LeadingControllerAsync(deployment, cluster, token);
+
+    /// <inheritdoc cref="LeadingControllerAsync()"/>
+    public static async Task<string?> LeadingControllerAsync(Deployment deployment, RunningCluster cluster, CancellationToken token)
     {
         foreach (var node in cluster.NameServers.Select(static one => one.Node))
         {

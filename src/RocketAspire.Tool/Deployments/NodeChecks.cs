@@ -1,3 +1,4 @@
+using RocketAspire.Client.Admin;
 using RocketAspire.Clusters.Doctor.Replication;
 using RocketAspire.Hosting.Doctor;
 using RocketAspire.Protocol.Config;
@@ -20,7 +21,7 @@ internal sealed class NodeChecks
         foreach (var node in cluster.Nodes)
         {
             if (node.Failure is not { } failure) _findings.Add(DoctorFinding.Ok("node", $"{node.Name} answers at {node.Node.Address}"));
-            else Fail("node", $"{node.Name} at {node.Node.Address} doesn't answer: {failure.Message}", AdviceFor(failure), node);
+            else Fail("node", $"{node.Name} at {node.Node.Address} doesn't answer: {failure.Message}", AdviceFor(node, failure), node);
         }
 
         foreach (var group in cluster.Groups) CheckRoles(group);
@@ -31,8 +32,14 @@ internal sealed class NodeChecks
     /// <summary>The failed findings, each with the nodes that may have caused it.</summary>
     public IReadOnlyList<ReplicationFault> Faults => _faults;
 
-    private static string AdviceFor(ToolException failure) =>
-        failure.ExitCode == ToolExit.Unreachable ? FailureText.AdviceOnConnection(failure.Message) ?? "start it, or " + ReadLog : "";
+    private static string AdviceFor(RunningNode node, ToolException failure)
+    {
+        if (failure.ExitCode == ToolExit.NotPermitted) return "if other nodes accept the account, " + AccountCheck.Advice;
+        if (failure.ExitCode != ToolExit.Unreachable) return "";
+        if (FailureText.AdviceOnConnection(failure.Message) is { } advice) return advice;
+        if (node.Node.IsNameServer) return "start it, or " + ReadLog;
+        return $"{ReadLog}; start it only if it still has its store, and otherwise run rocketmq recover FOLDER {node.Name}";
+    }
 
     private void Fail(string check, string message, string nextStep, params RunningNode[] suspects)
     {
@@ -47,7 +54,10 @@ internal sealed class NodeChecks
         foreach (var node in group.Where(static one => one.Failure is null)) CheckRole(node);
         if (_cluster.LeaderOf(group) is not { } leader)
         {
-            Fail("role", $"the name servers know no running master of {group.Key}", "start its nodes, or wait for its election",
+            var advice = group.First().Node.Broker!.HasElectedMaster
+                ? "start the nodes that still have their stores, or wait for its election"
+                : ClusterGap.MasterAdvice;
+            Fail("role", $"the name servers know no running master of {group.Key}", advice,
                 [.. group.Where(static one => one.Node.Broker!.IsMaster || one.Node.Broker.HasElectedMaster)]);
         }
         else if (_faults.Count == before)

@@ -1,5 +1,6 @@
 using System.Runtime.ExceptionServices;
 using RocketAspire.Client;
+using RocketAspire.Client.Admin;
 using RocketAspire.Client.Messages;
 using RocketAspire.Operations;
 using RocketAspire.Remoting;
@@ -133,7 +134,7 @@ internal sealed record OperationCall : OperationContext
             return null;
         }
 
-        var cause = $"broker group {name} has no master, and its slave can't stand in; start the master";
+        var cause = $"broker group {name} has no master, and its slave can't stand in; {ClusterGap.MasterAdvice}";
         return failure is ToolException ? failure.Message.Replace(FailureText.Of(refused)!.Message, cause) : cause;
     }
 }

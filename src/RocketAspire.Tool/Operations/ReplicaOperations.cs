@@ -1,4 +1,5 @@
 using RocketAspire.Operations;
+using RocketAspire.Operations.Replicas;
 using RocketAspire.Protocol.Bodies;
 using RocketAspire.Tool.Output;
 
@@ -64,8 +65,7 @@ internal static class ReplicaOperations
     private static async Task<IAnswer> ElectAsync(OperationCall call)
     {
         var (led, next) = await NextMasterAsync(call).ConfigureAwait(false);
-        await call.Admin.Controllers
-            .ElectMasterAsync(led.Controller, led.Cluster, next.BrokerName, next.BrokerId, call.Token).ConfigureAwait(false);
+        await new MasterElection(call, led.Controller, led.Cluster, led.Replicas, next).RunAsync().ConfigureAwait(false);
         await ConfirmAsync(call, led, now => ReadBack.FirstDifference(led.Controller, ("the master", next.BrokerId, now?.MasterBrokerId)))
             .ConfigureAwait(false);
         return new AnswerFacts($"made replica {next.BrokerId} the master of {next.BrokerName}").With("address", next.Address);

@@ -301,6 +301,28 @@ public sealed class CheckTests
     }
 
     [Fact]
+    public void A_node_that_hides_its_settings_gets_no_advice_to_turn_the_repair_on()
+    {
+        var facts = SoundFacts.Of("dledger").Running("5.5.0").Reporting(static report =>
+            report with { Group = report.Group with { Leader = report.Group.Leader with { IsRepaired = true } } });
+        foreach (var copy in facts.Replication[0].Group.Copies)
+            facts = facts.With(copy.Name, static b => b with { InForce = null, Refusal = "no such user", IsAccountRefused = true });
+
+        Assert.DoesNotContain(DoctorChecks.Examine(facts), static f => f.NextStep.Contains("--offsets-repair"));
+    }
+
+    [Fact]
+    public void The_setting_that_a_killed_handover_has_left_fails_with_the_command_that_restores_it()
+    {
+        var facts = SoundFacts.Of("controller");
+        var node = facts.Brokers[1].Node;
+        facts = facts.With(node.Name, static b => b with { InForce = SoundFacts.Set(b.InForce!, "minInSyncReplicas", "1002") });
+
+        var finding = Assert.Single(DoctorChecks.Examine(facts), static f => f is { Check: "writes", Severity: DoctorSeverity.Fail });
+        Assert.EndsWith($"rocketmq broker set {node.Address} minInSyncReplicas=2", finding.NextStep);
+    }
+
+    [Fact]
     public void The_report_tells_what_to_do_and_counts()
     {
         DoctorFinding[] findings =

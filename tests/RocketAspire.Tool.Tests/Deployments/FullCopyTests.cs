@@ -156,6 +156,50 @@ public sealed class FullCopyTests : IAsyncLifetime
         Assert.Equal(DoctorSeverity.Warn, Assert.Single((await ReportAsync()).StrictFindings).Severity);
     }
 
+    [Fact]
+    public async Task A_restart_only_warns_of_a_missing_start()
+    {
+        First.LogStart = 20;
+
+        var said = await RestartLeaderAsync();
+
+        Assert.Single(said, static line => line.StartsWith("warning: broker-a-n1 lacks the start", StringComparison.Ordinal));
+        Assert.Equal(["broker-a-n0"], _deployment.Order);
+    }
+
+    [Fact]
+    public async Task A_restart_hands_the_lead_to_the_follower_that_has_the_accounts()
+    {
+        Leader.Users.Add("billing");
+        Second.Users.Add("billing");
+
+        await RestartLeaderAsync();
+
+        Assert.Equal("broker-a-n2", _nodes.Leaders["broker-a"]);
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task A_leader_keeps_running_when_a_node_without_its_accounts_could_follow_it(bool handsOver)
+    {
+        _nodes.HandsOver = handsOver;
+        Leader.Users.Add("billing");
+        if (!handsOver) Second.Users.Add("billing");
+
+        var stop = await Assert.ThrowsAsync<ToolException>(RestartLeaderAsync);
+
+        Assert.Contains("keeps running, because broker-a-n1 lacks 1 account (billing)", stop.Message, StringComparison.Ordinal);
+        Assert.Empty(_deployment.Order);
+    }
+
+    private async Task<List<string>> RestartLeaderAsync()
+    {
+        List<string> said = [];
+        await new RollingRestart(_deployment, Options, new(Eventually.Limit), said.Add) { Named = { "broker-a-n0" } }.RunAsync(Token);
+        return said;
+    }
+
     private async Task AssertNeedsRebuildAsync(string node, string text)
     {
         var faults = (await ReportAsync()).Faults;

@@ -48,6 +48,10 @@ internal sealed class StubNodes(ClusterRecord record) : IAsyncDisposable
     /// <summary>The code with which a broker answers a message.</summary>
     public int SendAnswer { get; set; } = ResponseCode.Success;
 
+    /// <summary>Further requests of a node. They replace the usual ones with the same code.</summary>
+    public Func<RecordedNode, IEnumerable<(int Code, Func<RemotingCommand, RemotingCommand?> Answer)>> Requests { get; set; } =
+        static _ => [];
+
     public async Task StartAsync()
     {
         foreach (var node in record.Nodes)
@@ -56,7 +60,7 @@ internal sealed class StubNodes(ClusterRecord record) : IAsyncDisposable
             if (node.Group is { } group) Leaders.TryAdd(group, node.Name);
             Tables[node.Name] = new();
             Stores[node.Name] = new();
-            Addresses[node.Name] = await _servers.ServeAsync(
+            List<(int Code, Func<RemotingCommand, RemotingCommand?> Answer)> usual =
             [
                 .. Tables[node.Name].Requests,
                 .. Stores[node.Name].Requests,
@@ -75,7 +79,8 @@ internal sealed class StubNodes(ClusterRecord record) : IAsyncDisposable
                     ["commitLogMaxOffset"] = Lagging.ContainsKey(node.Name) ? "1" : "100",
                     ["brokerVersionDesc"] = Release,
                 }).Encode())),
-            ]);
+            ];
+            Addresses[node.Name] = await _servers.ServeAsync(Requests(node).UnionBy(usual, static entry => entry.Code));
         }
     }
 
@@ -104,9 +109,9 @@ internal sealed class StubNodes(ClusterRecord record) : IAsyncDisposable
         return DLedgerAnswer(request, code: 200);
     }
 
-    private string HostOf(RecordedNode node) => $"127.0.1.{record.Nodes.ToList().IndexOf(node)}";
+    public string HostOf(RecordedNode node) => $"127.0.1.{record.Nodes.ToList().IndexOf(node)}";
 
-    private byte[] Settings(RecordedNode node) => Encoding.UTF8.GetBytes(PropertiesFile.Write(
+    public byte[] Settings(RecordedNode node) => Encoding.UTF8.GetBytes(PropertiesFile.Write(
         node.Settings.Lines.ToDictionary(static line => line.Key, static line => line.Value)
             .Where(static line => line.Key != "brokerIP1").Append(new("brokerIP1", HostOf(node)))
             .Append(new("publishedRevision", Revisions[node.Name] ?? ""))));

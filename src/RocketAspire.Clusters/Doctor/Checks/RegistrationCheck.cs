@@ -1,4 +1,5 @@
 using RocketAspire.Client.Admin;
+using RocketAspire.Clusters.Doctor.Replication;
 using RocketAspire.Clusters.Topology;
 using RocketAspire.Hosting.Doctor;
 using RocketAspire.Hosting.Topology;
@@ -10,6 +11,7 @@ namespace RocketAspire.Clusters.Doctor.Checks;
 internal static class RegistrationCheck
 {
     private const string Name = "name servers";
+    private const string MissingSlave = "start the slave that is missing; if it has lost its store, " + RecoveryAdvice.Rebuild;
 
     public static IEnumerable<DoctorFinding> Examine(ClusterFacts facts) =>
         Bad(facts)
@@ -90,7 +92,7 @@ internal static class RegistrationCheck
                     yield return DoctorFinding.Fail(
                         Name,
                         $"no name server knows {id} of {first.BrokerName}, which dLegerPeers names at {host}:{port}",
-                        "start it; when it runs it is paused, cut off or still starting: look at what it logs"
+                        RecoveryAdvice.Start + "; when it runs it is paused, cut off or still starting: look at what it logs"
                     );
                 }
             }
@@ -103,7 +105,7 @@ internal static class RegistrationCheck
             yield return DoctorFinding.Fail(
                 Name,
                 $"{first.BrokerName} has no master: no broker takes messages for it",
-                "start it, or look at what it logs of its registration"
+                ClusterGap.MasterAdvice + "; if it runs, look at what it logs of its registration"
             );
         }
         else if (
@@ -114,13 +116,13 @@ internal static class RegistrationCheck
             yield return DoctorFinding.Warn(
                 Name,
                 $"{first.BrokerName} has {DoctorChecks.Count(group.Count, "copy", "copies")} of its log, and totalReplicas={total}",
-                "start the slave that is missing"
+                MissingSlave
             );
         }
         else if (group is [{ IsSynchronousMaster: true }])
         {
             // RocketMQ 4 has no totalReplicas.
-            yield return DoctorFinding.Warn(Name, $"{first.BrokerName} has a SYNC_MASTER and no slave", "start the slave that is missing");
+            yield return DoctorFinding.Warn(Name, $"{first.BrokerName} has a SYNC_MASTER and no slave", MissingSlave);
         }
     }
 }

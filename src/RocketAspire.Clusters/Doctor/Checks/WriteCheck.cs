@@ -1,4 +1,5 @@
 using RocketAspire.Hosting.Doctor;
+using RocketAspire.Operations.Replicas;
 using RocketAspire.Protocol.Bodies;
 using RocketAspire.Protocol.Config;
 
@@ -10,7 +11,17 @@ internal static class WriteCheck
     private const string Name = "writes";
 
     public static IEnumerable<DoctorFinding> Examine(ClusterFacts facts) =>
-        facts.Brokers.GroupBy(static b => b.Node.BrokerName, StringComparer.Ordinal).SelectMany(group => Bad(group, facts));
+        facts.Brokers.GroupBy(static b => b.Node.BrokerName, StringComparer.Ordinal).SelectMany(group => Bad(group, facts))
+            .Concat(Fenced(facts));
+
+    private static IEnumerable<DoctorFinding> Fenced(ClusterFacts facts) =>
+        from broker in facts.Brokers
+        let fence = SendFence.Find(broker.Node.Address, broker.InForce?.Get(SendFence.Key))
+        where broker.Node.IsControlled && fence is not null
+        select DoctorFinding.Fail(
+            Name,
+            $"{broker.Name} takes no messages while it leads: a handover has raised its {SendFence.Key}",
+            "unless that command still runs, restore it with " + fence.RestoreCommand);
 
     private static IEnumerable<DoctorFinding> Bad(IGrouping<string, BrokerFacts> group, ClusterFacts facts)
     {

@@ -5,6 +5,8 @@ internal static class RecoveryAdvice
 {
     public const string Rebuild = "rebuild it with rocketmq recover FOLDER NODE";
 
+    public const string Start = "start it only if it still has its store; otherwise " + Rebuild;
+
     public const string OfDifferentLogs = "each node may have messages that the other lacks, so keep both stores; "
         + "rocketmq recover FOLDER NODE says how to save them, and then rebuilds the node";
 }

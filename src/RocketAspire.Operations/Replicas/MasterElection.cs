@@ -1,0 +1,133 @@
+using RocketAspire.Client;
+using RocketAspire.Client.Admin;
+using RocketAspire.Protocol.Bodies;
+using RocketAspire.Protocol.Config;
+using RocketAspire.Protocol.Remoting;
+
+namespace RocketAspire.Operations.Replicas;
+
+/// <summary>
+/// Has the controllers elect another master. An old master of Apache acknowledges until it learns of the election, and then drops what its
+/// successor lacks. So it gets a <see cref="SendFence"/> first, and the successor copies the rest of its log.
+/// </summary>
+/// <param name="controller">The one that leads.</param>
+internal sealed class MasterElection(OperationContext call, string controller, string cluster, GroupReplicas group, ReplicaIdentity next)
+{
+    private static readonly TimeSpan BetweenLooks = TimeSpan.FromMilliseconds(100);
+
+    private readonly TimeProvider _time = call.Connection.Options.Time;
+
+    /// <summary>Whether an election without the fence is known to lose messages.</summary>
+    private bool _needsFence;
+
+    /// <summary>Null unless the old master may have a fence.</summary>
+    private SendFence? _fence;
+
+    /// <summary>Turns the address with which a broker registers into one that this machine reaches.</summary>
+    public Func<string, string> Reach { get; init; } = static address => address;
+
+    /// <exception cref="OperationException">The election would lose messages.</exception>
+    public async Task RunAsync()
+    {
+        try
+        {
+            if (group.MasterAddress is { Length: > 0 } master) await PrepareAsync(Reach(master)).ConfigureAwait(false);
+            call.Token.ThrowIfCancellationRequested();
+            await ElectAsync().ConfigureAwait(false);
+        }
+        catch
+        {
+            await RestoreAsync().ConfigureAwait(false);
+            throw;
+        }
+
+        var notDemoted = await WhyNotDemotedAsync().ConfigureAwait(false);
+        if (notDemoted is null) await RestoreAsync().ConfigureAwait(false);
+        else call.Note(notDemoted);
+    }
+
+    /// <summary>An election is also the way to replace a master that hangs, so silence doesn't stop it.</summary>
+    private async Task PrepareAsync(string master)
+    {
+        try
+        {
+            await RaiseFenceAsync(master).ConfigureAwait(false);
+            if (_fence is not null && group.InSync.Contains(next)) await AwaitCopyAsync(master).ConfigureAwait(false);
+        }
+        catch (RocketMQException e) when (_needsFence)
+        {
+            throw new OperationException(Refusals.UnsafeElection, next.BrokerName, e.Message);
+        }
+        catch (Exception e) when (SendFence.IsSilence(e) || e is RocketMQException)
+        {
+            call.Note($"the election may lose the last messages that {master} acknowledges: {e.Message}");
+        }
+    }
+
+    private async Task RaiseFenceAsync(string master)
+    {
+        // A refusal tells the release too.
+        var request = RemotingCommand.CreateRequest(RequestCode.GetBrokerConfig);
+        var answer = await call.Connection.AskAsync(master, request, call.Token).ConfigureAwait(false);
+        if (ApacheRelease.OfResponse(answer) is not { } release) return;
+        _needsFence = ReleaseDefects.ElectionLosesMessages.Affects(release);
+        if (answer.Code != ResponseCode.Success) throw new RocketMQResponseException(master, request.Code, answer.Code, answer.Remark);
+
+        // The engine hands its role over without a loss.
+        var setup = new BrokerSetup(AdminCalls.Properties(answer), release);
+        if (setup.IsEngine) return;
+        var value = setup.Settings.GetValueOrDefault(SendFence.Key);
+        _fence = SendFence.Find(master, value) ?? new(master, BrokerConf.MinInSyncReplicas.Parse(value));
+        try
+        {
+            await _fence.RaiseAsync(call).ConfigureAwait(false);
+        }
+        catch (RocketMQResponseException e) when (e.RequestCode == RequestCode.UpdateBrokerConfig)
+        {
+            _fence = null;
+            throw;
+        }
+
+        _needsFence |= setup.Settings.GetValueOrDefault(BrokerConf.AllAckInSyncStateSet.Name) != "true";
+    }
+
+    private async Task AwaitCopyAsync(string master)
+    {
+        // A send that has just passed the check of the setting is not in the log yet.
+        await Task.Delay(BetweenLooks, _time, call.Token).ConfigureAwait(false);
+        var ofMaster = await call.Admin.Brokers.GetHaStatusAsync(master, call.Token).ConfigureAwait(false);
+        var start = _time.GetTimestamp();
+        while (true)
+        {
+            var isLast = _time.GetElapsedTime(start) >= ReplicaCheck.CatchUpLimit;
+            var ofNext = await call.Admin.Brokers.GetHaStatusAsync(Reach(next.Address), call.Token).ConfigureAwait(false);
+            if (ofNext?.Client?.MaxOffset >= ofMaster?.MasterCommitLogMaxOffset) return;
+            if (isLast) throw new OperationException(Refusals.LogNotCopied, next.Address);
+            await Task.Delay(BetweenLooks, _time, call.Token).ConfigureAwait(false);
+        }
+    }
+
+    /// <summary>The controllers may elect although their answer never comes, so the fence must outlast an interruption.</summary>
+    private async Task ElectAsync()
+    {
+        var token = _fence is null ? call.Token : CancellationToken.None;
+        try
+        {
+            await call.Admin.Controllers.ElectMasterAsync(controller, cluster, next.BrokerName, next.BrokerId, token).ConfigureAwait(false);
+        }
+        catch (Exception e) when (_fence is not null && SendFence.IsSilence(e))
+        {
+            var notDemoted = await WhyNotDemotedAsync().ConfigureAwait(false);
+            if (notDemoted is not null) throw;
+        }
+    }
+
+    private Task<string?> WhyNotDemotedAsync() => _fence?.WhyNotDemotedAsync(call) ?? Task.FromResult<string?>(null);
+
+    private async Task RestoreAsync()
+    {
+        if (_fence is null) return;
+        var why = await _fence.WhyNotRestoredAsync(call).ConfigureAwait(false);
+        if (why is not null) call.Note(why);
+    }
+}

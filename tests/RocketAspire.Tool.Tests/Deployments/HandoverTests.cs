@@ -1,0 +1,148 @@
+using RocketAspire.Client;
+using RocketAspire.Clusters.Publishing.Records;
+using RocketAspire.Operations.Replicas;
+using RocketAspire.TestSupport;
+using RocketAspire.Tool.Deployments;
+
+namespace RocketAspire.Tool.Tests.Deployments;
+
+/// <summary>A master of Apache's controllers refuses sends from before an election until it is a slave.</summary>
+[Trait("Run", "Medium")]
+public sealed class HandoverTests : IAsyncLifetime
+{
+    private const string AllSteps = "set 1002, elect, demote, set 2";
+
+    private readonly TemporaryFolder _folder = new();
+    private readonly SkippingTime _time = new();
+    private readonly List<string> _said = [];
+    private StubNodes _nodes = null!;
+    private StubControllers _controllers = null!;
+    private StubDeployment _deployment = null!;
+    private string _master = "";
+
+    private static CancellationToken Token => TestContext.Current.CancellationToken;
+
+    private string Steps => string.Join(", ", _controllers.Steps);
+
+    public async ValueTask InitializeAsync()
+    {
+        await ToolRun.OfAsync("publish", "compose", "--topology", "controller", "--proxy", "false", "--output-path", _folder.Path);
+        var folder = FormerFolder.Open(_folder.Path);
+        _nodes = new(folder.Record!);
+        _controllers = new(folder.Record!, _nodes);
+        _nodes.Requests = _controllers.RequestsOf;
+        await _nodes.StartAsync();
+        _deployment = new(folder, _nodes) { Restarted = static _ => { } };
+        _master = _nodes.Leaders["broker-a"];
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        _deployment.Dispose();
+        await _nodes.DisposeAsync();
+        _folder.Dispose();
+    }
+
+    [Fact]
+    public async Task A_restart_elects_only_when_the_successor_has_the_log_of_the_fenced_master()
+    {
+        long end = 97;
+        _controllers.CopiedEnd = () => Interlocked.Increment(ref end);
+        _controllers.Allows = step => step != "elect" || Interlocked.Read(ref end) == 100;
+
+        await RestartAsync([_master], Token);
+
+        Assert.Equal(AllSteps, Steps);
+        Assert.Equal([_master], _deployment.Order);
+    }
+
+    [Fact]
+    public async Task A_successor_that_stays_behind_is_not_elected()
+    {
+        _controllers.CopiedEnd = () =>
+        {
+            _time.Skip(ReplicaCheck.CatchUpLimit);
+            return 99;
+        };
+
+        await RestartAsync([_master], Token);
+
+        Assert.Equal("set 1002, set 2", Steps);
+        Assert.Contains(_said, static line => line.Contains("hasn't copied the end of its master's log", StringComparison.Ordinal));
+    }
+
+    [Theory]
+    [InlineData("set 1002", "set 1002, set 2")]
+    [InlineData("elect", AllSteps)]
+    [InlineData("demote", AllSteps)]
+    public async Task An_interrupted_handover_restores_the_setting_and_never_before_a_due_demotion(string during, string expected)
+    {
+        using var interruption = CancellationTokenSource.CreateLinkedTokenSource(Token);
+        _controllers.Allows = step =>
+        {
+            if (step == during) interruption.Cancel();
+            return true;
+        };
+
+        await Assert.ThrowsAnyAsync<OperationCanceledException>(() => RestartAsync([_master], interruption.Token));
+
+        Assert.Equal(expected, Steps);
+        Assert.Empty(_deployment.Order);
+    }
+
+    [Theory]
+    [InlineData(false, "set 3")]
+    [InlineData(true, "demote, set 3")]
+    public async Task The_next_restart_restores_what_a_killed_command_has_left(bool hasElected, string expected)
+    {
+        _controllers.Least[_master] = "1003";
+        if (hasElected) _controllers.Elect(2);
+
+        await RestartAsync([], Token);
+
+        Assert.Equal(expected, Steps);
+        Assert.Empty(_deployment.Order);
+    }
+
+    [Theory]
+    [InlineData(null, 0, AllSteps, "")]
+    [InlineData("set 1002", 1, "", "could lose acknowledged messages")]
+    [InlineData("elect", 1, "set 1002, set 2", "refused")]
+    [InlineData("set 2", 0, "set 1002, elect, demote", "run rocketmq broker set 127.0.0.1:")]
+    public async Task Controller_elect_removes_or_reports_its_fence_after_each_step(string? refused, int code, string steps, string text)
+    {
+        _controllers.AddressOf = node => _nodes.Addresses[node.Name];
+        _controllers.Allows = step => step != refused;
+
+        var run = await ElectAsync();
+
+        Assert.Equal((code, steps), (run.ExitCode, Steps));
+        Assert.Contains(text, run.Errors, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task An_unreachable_master_only_causes_a_warning()
+    {
+        var unused = StubCluster.UnusedAddress();
+        _controllers.AddressOf = node => node.Name == _master ? unused : _nodes.Addresses[node.Name];
+
+        var run = await ElectAsync();
+
+        Assert.Equal((0, "elect"), (run.ExitCode, Steps));
+        Assert.Contains("the election may lose the last messages", run.Errors, StringComparison.Ordinal);
+    }
+
+    private Task<ToolRun> ElectAsync()
+    {
+        var server = _nodes.Addresses["namesrv-1"];
+        return ToolRun.OfAsync("controller", "elect", "broker-a", "2", "-n", server, "--controllers", server, "--timeout", "30");
+    }
+
+    private Task<int> RestartAsync(string[] named, CancellationToken token)
+    {
+        var options = new RocketMQClientOptions { NameServers = ["127.0.0.1:1"], RequestTimeout = Eventually.Limit, Time = _time };
+        var restart = new RollingRestart(_deployment, options, new(Eventually.Limit), _said.Add);
+        restart.Named.AddRange(named);
+        return restart.RunAsync(token);
+    }
+}

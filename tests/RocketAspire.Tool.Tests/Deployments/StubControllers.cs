@@ -1,0 +1,108 @@
+using System.Collections.Concurrent;
+using System.Globalization;
+using System.Text;
+using RocketAspire.Clusters.Publishing.Records;
+using RocketAspire.Protocol;
+using RocketAspire.Protocol.Bodies;
+using RocketAspire.Protocol.Config;
+using RocketAspire.Protocol.Remoting;
+
+namespace RocketAspire.Tool.Tests.Deployments;
+
+/// <summary>Makes <see cref="StubNodes"/> a group with the controllers of 5.5.0, whose old master learns late of an election.</summary>
+internal sealed class StubControllers(ClusterRecord record, StubNodes nodes)
+{
+    private const string Group = "broker-a";
+    private const string Key = "minInSyncReplicas";
+
+    private readonly List<RecordedNode> _brokers = [.. record.Nodes.Where(static node => node.Group == Group)];
+    private string? _unaware;
+    private int _looksUntilDemotion;
+
+    /// <summary>The changed values of <c>minInSyncReplicas</c>, by node.</summary>
+    public ConcurrentDictionary<string, string> Least { get; } = [];
+
+    public ConcurrentQueue<string> Steps { get; } = [];
+
+    /// <summary>Runs before each step. False refuses its request.</summary>
+    public Func<string, bool> Allows { get; set; } = static _ => true;
+
+    /// <summary>Where a slave's log ends; the master's ends at 100.</summary>
+    public Func<long> CopiedEnd { get; set; } = static () => 100;
+
+    /// <summary>The address under which the controllers list a broker.</summary>
+    public Func<RecordedNode, string> AddressOf { get; set; } = node => $"{nodes.HostOf(node)}:{node.Port}";
+
+    public IEnumerable<(int Code, Func<RemotingCommand, RemotingCommand?> Answer)> RequestsOf(RecordedNode node) =>
+    [
+        (RequestCode.ControllerGetMetadataInfo, request => Status(node, request)),
+        (RequestCode.ControllerGetSyncStateData, Replicas),
+        (RequestCode.ControllerElectMaster, request => Step(request, "elect", () => Elect(IdIn(request)))),
+        (RequestCode.GetBrokerConfig, request => Settings(node, request)),
+        (RequestCode.UpdateBrokerConfig, request => Update(node, request)),
+        (RequestCode.GetBrokerHaStatus, request => request.CreateResponse(ResponseCode.Success, body: HaStatusOf(node).Encode())),
+    ];
+
+    public void Elect(int id)
+    {
+        _unaware = nodes.Leaders[Group];
+        _looksUntilDemotion = 4;
+        nodes.Leaders[Group] = _brokers[id - 1].Name;
+    }
+
+    private static int IdIn(RemotingCommand request) => int.Parse(request.ExtFields["brokerId"]!, CultureInfo.InvariantCulture);
+
+    private RemotingCommand Step(RemotingCommand request, string name, Action change)
+    {
+        if (!Allows(name)) return request.CreateResponse(ResponseCode.SystemError, "refused");
+        Steps.Enqueue(name);
+        change();
+        return request.CreateResponse(ResponseCode.Success);
+    }
+
+    private RemotingCommand Update(RecordedNode node, RemotingCommand request)
+    {
+        var value = PropertiesFile.Parse(request.Body.Span).Get(Key)!;
+        return Step(request, "set " + value, () => Least[node.Name] = value);
+    }
+
+    private RemotingCommand Settings(RecordedNode node, RemotingCommand request)
+    {
+        if (node.Name == _unaware) _looksUntilDemotion--;
+        if (node.Name == _unaware && _looksUntilDemotion == 0) Step(request, "demote", () => _unaware = null);
+        var isMaster = node.Name == _unaware || node.Name == nodes.Leaders[Group];
+        var settings = PropertiesFile.Parse(nodes.Settings(node))
+            .With("brokerRole", isMaster ? "SYNC_MASTER" : "SLAVE").With(Key, Least.GetValueOrDefault(node.Name, "2"));
+        var answer = request.CreateResponse(ResponseCode.Success, body: Encoding.UTF8.GetBytes(settings.Write()));
+        answer.MarkSender(new(LanguageCode.Java, RocketMQVersion.V5_5_0));
+        return answer;
+    }
+
+    private HaRuntimeInfo HaStatusOf(RecordedNode node) => node.Name == nodes.Leaders[Group]
+        ? new() { MasterCommitLogMaxOffset = 100 }
+        : new() { Client = new(null, CopiedEnd(), 0, 0, 0) };
+
+    private RemotingCommand Status(RecordedNode node, RemotingCommand request)
+    {
+        var answer = request.CreateResponse(ResponseCode.Success);
+        answer.ExtFields.Add("controllerLeaderId", "n0");
+        answer.ExtFields.Add("controllerLeaderAddress", nodes.Addresses[node.Name]);
+        answer.ExtFields.Add("isLeader", true);
+        return answer;
+    }
+
+    private RemotingCommand Replicas(RemotingCommand request)
+    {
+        var master = _brokers.FindIndex(node => node.Name == nodes.Leaders[Group]);
+        var groups = new SortedDictionary<string, GroupReplicas>(StringComparer.Ordinal)
+        {
+            [Group] = new()
+            {
+                MasterBrokerId = master + 1,
+                MasterAddress = AddressOf(_brokers[master]),
+                InSync = [.. _brokers.Select((node, index) => new ReplicaIdentity(Group, index + 1, AddressOf(node), true))],
+            },
+        };
+        return request.CreateResponse(ResponseCode.Success, body: new BrokerReplicasInfo(groups).Encode());
+    }
+}
