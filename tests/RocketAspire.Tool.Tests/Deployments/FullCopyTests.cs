@@ -58,6 +58,20 @@ public sealed class FullCopyTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task A_replica_that_gets_its_first_file_during_the_check_is_judged_by_that_file()
+    {
+        First.LogStart = 20;
+        await using var cluster = await RunningCluster.LookAsync(_deployment, Options, Token);
+        var group = cluster.ReplicasOf("broker-a")!;
+        var empty = new Dictionary<string, string> { ["commitLogMinOffset"] = "-1", ["commitLogMaxOffset"] = "0" };
+
+        var faults = await new FullCopyCheck(cluster.Session.Connection, Token)
+            .RunAsync(group with { Copies = [group.Copies[0] with { Runtime = empty }] });
+
+        Assert.Equal(["broker-a-n1"], Assert.Single(faults).Suspects);
+    }
+
+    [Fact]
     public async Task A_replica_may_lack_the_files_and_queues_that_have_expired()
     {
         var expiredMs = _nowMs - (73 * TimeSpan.MillisecondsPerHour);

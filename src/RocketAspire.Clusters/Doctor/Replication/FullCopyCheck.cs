@@ -16,6 +16,13 @@ internal sealed class FullCopyCheck(RocketMQConnection connection, CancellationT
 
     private async Task<ReplicationFault?> CompareAsync(ReplicaNode copy, ReplicaNode leader)
     {
+        // A replica that was empty at the caller's look may have got its first file since.
+        if (copy.LogEnd <= 0 && leader.LogEnd > 0)
+        {
+            var latest = await NodeAnswer.OfAsync(new BrokerQueries(connection, token).RuntimeAsync(copy.Address)).ConfigureAwait(false);
+            copy = copy with { Runtime = latest.Value ?? new Dictionary<string, string>() };
+        }
+
         var ofStart = await new LogStartCheck(connection, token).RunAsync(copy, leader).ConfigureAwait(false);
         return ofStart ?? await new QueueCheck(copy, leader, connection, token).RunAsync().ConfigureAwait(false);
     }
