@@ -115,6 +115,12 @@ internal static class ReleaseDefects
             "When a master's process freezes, a replica can connect to it again and wait for its handshake without a limit. The new master "
                 + "then refuses messages with \"in-sync replicas not enough\".",
             "Kill the frozen process. A second broker group keeps sends working meanwhile."),
+        // A replica takes its master's address from a name server, at which the new master may not have registered yet.
+        new(
+            "5.x",
+            ClusterTraits.Controllers,
+            "When the former master keeps running after an election, a third replica can go on copying from it, and stays out of sync.",
+            "Restart that replica. rocketmq controller replicas shows which one it is."),
         new(
             "5.x",
             ClusterTraits.Controllers,

@@ -1,4 +1,5 @@
 using RocketAspire.Client;
+using RocketAspire.Clusters.Doctor.Replication;
 using RocketAspire.Clusters.Publishing.Records;
 using RocketAspire.Operations.Replicas;
 using RocketAspire.TestSupport;
@@ -21,6 +22,8 @@ public sealed class HandoverTests : IAsyncLifetime
     private string _master = "";
 
     private static CancellationToken Token => TestContext.Current.CancellationToken;
+
+    private RocketMQClientOptions Options => new() { NameServers = ["127.0.0.1:1"], RequestTimeout = Eventually.Limit, Time = _time };
 
     private string Steps => string.Join(", ", _controllers.Steps);
 
@@ -132,6 +135,19 @@ public sealed class HandoverTests : IAsyncLifetime
         Assert.Contains("the election may lose the last messages", run.Errors, StringComparison.Ordinal);
     }
 
+    [Fact]
+    public async Task A_replica_that_copies_from_the_former_master_is_the_only_suspect_so_that_it_may_restart()
+    {
+        _nodes.Release = "V5_3_3";
+        var connected = _nodes.HostOf(_deployment.Record.Find("broker-a-n1")!);
+        _controllers.Connections.Add(new(connected + ":40000", 100, 0, true, 0, 100));
+        await using var cluster = await RunningCluster.LookAsync(_deployment, Options, Token);
+
+        var faults = await new LogCheck(cluster.Session.Connection, Token).RunAsync(cluster.ReplicasOf("broker-a")!);
+
+        Assert.Equal(["broker-a-n2"], Assert.Single(faults).Suspects);
+    }
+
     private Task<ToolRun> ElectAsync()
     {
         var server = _nodes.Addresses["namesrv-1"];
@@ -140,8 +156,7 @@ public sealed class HandoverTests : IAsyncLifetime
 
     private Task<int> RestartAsync(string[] named, CancellationToken token)
     {
-        var options = new RocketMQClientOptions { NameServers = ["127.0.0.1:1"], RequestTimeout = Eventually.Limit, Time = _time };
-        var restart = new RollingRestart(_deployment, options, new(Eventually.Limit), _said.Add);
+        var restart = new RollingRestart(_deployment, Options, new(Eventually.Limit), _said.Add);
         restart.Named.AddRange(named);
         return restart.RunAsync(token);
     }

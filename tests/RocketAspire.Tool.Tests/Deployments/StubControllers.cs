@@ -30,6 +30,9 @@ internal sealed class StubControllers(ClusterRecord record, StubNodes nodes)
     /// <summary>Where a slave's log ends; the master's ends at 100.</summary>
     public Func<long> CopiedEnd { get; set; } = static () => 100;
 
+    /// <summary>The slaves that the master reports.</summary>
+    public List<HaConnectionInfo> Connections { get; } = [];
+
     /// <summary>The address under which the controllers list a broker.</summary>
     public Func<RecordedNode, string> AddressOf { get; set; } = node => $"{nodes.HostOf(node)}:{node.Port}";
 
@@ -79,7 +82,7 @@ internal sealed class StubControllers(ClusterRecord record, StubNodes nodes)
     }
 
     private HaRuntimeInfo HaStatusOf(RecordedNode node) => node.Name == nodes.Leaders[Group]
-        ? new() { MasterCommitLogMaxOffset = 100 }
+        ? new() { MasterCommitLogMaxOffset = 100, Connections = Connections }
         : new() { Client = new(null, CopiedEnd(), 0, 0, 0) };
 
     private RemotingCommand Status(RecordedNode node, RemotingCommand request)

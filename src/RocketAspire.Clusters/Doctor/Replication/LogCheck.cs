@@ -25,7 +25,7 @@ internal sealed class LogCheck(RocketMQConnection connection, CancellationToken 
     {
         if (group.Copies.Count == 0) return [];
         var faults = await Task.WhenAll(group.Copies.Select(copy => CompareAsync(copy, group.Leader))).ConfigureAwait(false);
-        var keepingUp = group.Copies.Where((_, index) => faults[index] is null).Select(static copy => copy.Name).ToList();
+        var keepingUp = group.Copies.Where((_, index) => faults[index] is null).ToList();
         var connections = await CheckConnectionsAsync(group.Leader, keepingUp).ConfigureAwait(false);
         return [.. faults.Append(connections).OfType<ReplicationFault>()];
     }
@@ -44,6 +44,25 @@ internal sealed class LogCheck(RocketMQConnection connection, CancellationToken 
         return latest.LogEnd > copy.LogEnd
             ? new(DoctorFinding.Warn(ReplicationFault.Check, message + " and follows", "wait until it has caught up"), copy.Name)
             : ReplicationFault.Broken(message + " and doesn't follow", "look at what it logs of its connection to the leader", copy.Name);
+    }
+
+    private static string HostOf(string address) => address.Split(':')[0];
+
+    /// <param name="inSync">The host of each connection. It names a replica unless replicas share a host or use another address.</param>
+    private static ReplicationFault Unconnected(ReplicaNode leader, List<ReplicaNode> copies, List<string> inSync)
+    {
+        var message = $"{inSync.Count} of {copies.Count} copies are in sync with {leader.Name}";
+        var missing = copies.FindAll(copy => !inSync.Contains(HostOf(copy.Registered))).ConvertAll(static copy => copy.Name);
+        var areKnown = missing.Count == copies.Count - inSync.Count;
+        if (areKnown && leader.Node.IsControlled)
+        {
+            var advice = $"restart {string.Join(" and ", missing)}, which may still copy from the former master; "
+                + "if that doesn't help, check the master's replication port";
+            return ReplicationFault.Broken(message, advice, missing);
+        }
+
+        var all = copies.ConvertAll(static copy => copy.Name);
+        return ReplicationFault.Broken(message, "check that they reach its replication port", all) with { Sound = inSync.Count };
     }
 
     private async Task<ReplicationFault?> CompareAsync(ReplicaNode copy, ReplicaNode leader)
@@ -82,7 +101,7 @@ internal sealed class LogCheck(RocketMQConnection connection, CancellationToken 
         (await NodeAnswer.OfAsync(_queries.RuntimeAsync(node.Address)).ConfigureAwait(false)).Value ?? new Dictionary<string, string>();
 
     /// <summary>Equal logs don't prove a connection while no producer sends. RocketMQ 4 and DLedger don't tell their connections.</summary>
-    private async Task<ReplicationFault?> CheckConnectionsAsync(ReplicaNode leader, List<string> copies)
+    private async Task<ReplicationFault?> CheckConnectionsAsync(ReplicaNode leader, List<ReplicaNode> copies)
     {
         // The engine replicates a group with controllers as it does a DLedger group.
         var usesRaft = leader.Node.IsDLedger || (leader.Node.IsControlled && leader.Runtime.DeclaresCapabilities);
@@ -90,10 +109,8 @@ internal sealed class LogCheck(RocketMQConnection connection, CancellationToken 
         try
         {
             var status = await new RocketMQAdmin(connection).Brokers.GetHaStatusAsync(leader.Address, token).ConfigureAwait(false);
-            var count = status?.Connections.Count(static one => one.InSync) ?? copies.Count;
-            if (count >= copies.Count) return null;
-            var message = $"{count} of {copies.Count} copies are in sync with {leader.Name}";
-            return ReplicationFault.Broken(message, "check that they reach its replication port", copies) with { Sound = count };
+            var inSync = status?.Connections.Where(static one => one.InSync).Select(static one => HostOf(one.Address)).ToList();
+            return inSync?.Count < copies.Count ? Unconnected(leader, copies, inSync) : null;
         }
         catch (Exception e) when (NodeAnswer.IsMissing(e))
         {
