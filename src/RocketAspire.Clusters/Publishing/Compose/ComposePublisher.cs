@@ -17,6 +17,8 @@ internal sealed class ComposePublisher(Publication cluster)
     public const string DashboardName = "dashboard";
 
     private const string Loopback = "127.0.0.1";
+    private const string UsualStartPeriod = "60s";
+    private const string StartPeriodAfterSlaves = "180s";
 
     private const string CarriedNote =
         "# Containers get their settings and scripts from the copies in carried/, so make your changes in the AppHost.\n";
@@ -130,6 +132,7 @@ internal sealed class ComposePublisher(Publication cluster)
     {
         var memory = node.IsNameServer ? NodeMemory.OfOther(_request.Containers) : NodeMemory.OfBroker(_request.Containers);
         var files = FilesOf(node);
+        var cpus = node.IsNameServer ? 1 : _request.BrokerCpus ?? 2;
         return Map(
         [
             ("image", Rocketmq),
@@ -146,8 +149,16 @@ internal sealed class ComposePublisher(Publication cluster)
             ("depends_on", After(Prepare, _nodes.Where(other => other.IsNameServer && !node.IsNameServer))),
             // A broker flushes its log before it ends.
             ("stop_grace_period", "2m"),
-            .. Running(files.Locate(ContainerFiles.Health(node)), memory, cpus: node.IsNameServer ? 1 : _request.BrokerCpus ?? 2),
+            .. Running(files.Locate(ContainerFiles.Health(node)), memory, cpus, StartPeriodOf(node)),
         ]);
+    }
+
+    /// <summary>A new master starts after its slaves. A folder keeps its period, because Compose would replace the containers.</summary>
+    private string StartPeriodOf(NodeFile node)
+    {
+        var hasSlaves = node.IsMaster && _nodes.Count(other => other.Group == node.Group) > 1;
+        var hadLongPeriod = _request.Former.TextOf(FileName)?.Contains(StartPeriodAfterSlaves, StringComparison.Ordinal) == true;
+        return hasSlaves && (_request.Former.Record is null || hadLongPeriod) ? StartPeriodAfterSlaves : UsualStartPeriod;
     }
 
     private Dictionary<string, object> SetupService() => Map(
@@ -205,9 +216,9 @@ internal sealed class ComposePublisher(Publication cluster)
     private static string[] Run(string launcher, string option, string file) =>
         ["sh", $"{ContainerFiles.ConfigFolder}/{ContainerFiles.RunScript}", launcher, option, $"{ContainerFiles.ConfigFolder}/{file}"];
 
-    private static (string, object?)[] Running(string[] health, NodeMemory memory, int cpus) =>
+    private static (string, object?)[] Running(string[] health, NodeMemory memory, int cpus, string startPeriod = UsualStartPeriod) =>
     [
-        ("healthcheck", HealthCheck(health)),
+        ("healthcheck", HealthCheck(health, startPeriod)),
         ("restart", "unless-stopped"),
         ("mem_limit", $"{memory.LimitMegabytes}m"),
         ("cpus", cpus),
@@ -236,12 +247,12 @@ internal sealed class ComposePublisher(Publication cluster)
     private static string OnLoopback(int host, int container) =>
         string.Create(CultureInfo.InvariantCulture, $"{Loopback}:{host}:{container}");
 
-    private static Dictionary<string, object> HealthCheck(string[] command) => Map(
+    private static Dictionary<string, object> HealthCheck(string[] command, string startPeriod) => Map(
         ("test", (string[])["CMD", .. command]),
         ("interval", "5s"),
         ("timeout", "5s"),
         ("retries", 12),
-        ("start_period", "60s"));
+        ("start_period", startPeriod));
 
     private string Header() =>
         $"""

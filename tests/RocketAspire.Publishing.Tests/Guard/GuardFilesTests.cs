@@ -4,7 +4,7 @@ using RocketAspire.TestSupport;
 
 namespace RocketAspire.Publishing.Tests.Guard;
 
-public sealed class GuardCommentsTests : IDisposable
+public sealed class GuardFilesTests : IDisposable
 {
     private readonly TemporaryFolder _folder = new();
 
@@ -23,6 +23,22 @@ public sealed class GuardCommentsTests : IDisposable
 
         Assert.Contains($"#guard.slaves=broker-a-s={slave}\n", Settings, StringComparison.Ordinal);
         Assert.Contains($"#guard.master={master}\n", Settings, StringComparison.Ordinal);
+    }
+
+    [Theory]
+    [InlineData("180s")]
+    [InlineData("60s")]
+    public void Compose_gives_new_masters_the_time_for_their_slaves_and_changes_no_published_period(string published)
+    {
+        var (publisher, file) = (new PlanPublisher(_folder.Path, "compose"), _folder["docker-compose.yml"]);
+        publisher.Publish(PlanPublisher.Usual);
+        Assert.Equal(2, File.ReadLines(file).Count(static line => line.Contains("180s", StringComparison.Ordinal)));
+        var former = File.ReadAllText(file).Replace("180s", published, StringComparison.Ordinal);
+        File.WriteAllText(file, former);
+
+        publisher.Publish(PlanPublisher.Usual);
+
+        Assert.Equal(former, File.ReadAllText(file));
     }
 
     [Theory]
