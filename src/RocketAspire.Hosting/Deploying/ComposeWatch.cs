@@ -3,7 +3,7 @@ using RocketAspire.Clusters.Publishing;
 
 namespace RocketAspire.Hosting.Deploying;
 
-/// <summary>Ends a Compose command whose containers keep restarting or refuse their stores, and adds the engine's reason to a failure.</summary>
+/// <summary>Ends a Compose command whose containers keep restarting or are refused, and adds the engine's reason to a failure.</summary>
 /// <param name="services">Those that the commands need.</param>
 internal sealed class ComposeWatch(ComposeSite site, DeployedCluster cluster, IReadOnlyList<string> services)
 {

@@ -35,6 +35,8 @@ internal sealed class EmbeddedEngine : NodeEngine
         _executable = File.Exists(executable) ? executable : null;
     }
 
+    public override bool RecoversEmptyMasters => true;
+
     public override Placement Placement(int portOffset, string dataPath) =>
         new EmbeddedPlacement(
             _settings.Host ?? RocketMQSettings.Loopback, portOffset, dataPath, hasProxy: !_settings.WithoutProxy, _settings.BehaveLike);

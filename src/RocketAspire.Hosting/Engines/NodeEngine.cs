@@ -58,6 +58,9 @@ internal abstract class NodeEngine(IDistributedApplicationBuilder app)
     /// <summary>Whether the folders that brokers are told to keep their stores in are folders of this machine.</summary>
     public virtual bool StoresAreHere => true;
 
+    /// <summary>Whether an empty master takes the log of its slave, so that its start loses nothing.</summary>
+    public virtual bool RecoversEmptyMasters => false;
+
     /// <summary>Whether a master with access control serves the requests by which its copies learn the consumers' offsets.</summary>
     public virtual bool CopiesCanSign(ClusterTopology topology) => true;
 

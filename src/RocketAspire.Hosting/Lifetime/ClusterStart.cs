@@ -2,7 +2,6 @@ using Aspire.Hosting.ApplicationModel;
 using Microsoft.Extensions.DependencyInjection;
 using RocketAspire.Clusters.Settings;
 using RocketAspire.Clusters.Topology;
-using RocketAspire.Hosting.Engines;
 using RocketAspire.Hosting.Settings;
 using RocketAspire.Hosting.Standalone;
 using RocketAspire.Hosting.Topology;
@@ -31,8 +30,6 @@ internal sealed class ClusterStart : IDisposable
 
     /// <summary>The start script of a container guards its store.</summary>
     private IEnumerable<BrokerNode> BrokersHere => _plan.Engine.StoresAreHere && _cluster.Topology is { } topology ? topology.Brokers : [];
-
-    private bool RecoversItself => _plan.Engine is EmbeddedEngine;
 
     /// <returns>Makes what the whole cluster needs, if no node has made it yet.</returns>
     public static Func<CancellationToken, Task> Attach(IResourceBuilder<RocketMQClusterResource> cluster, ClusterBuilder plan)
@@ -78,7 +75,7 @@ internal sealed class ClusterStart : IDisposable
             var taken = (_plan.Engine.HoldsPorts ? null : PortCheck.FirstTaken(topology, _plan.BindAddress))
                 ?? PortCheck.FirstTaken(_plan.SamplePorts);
             if (taken is not null) throw new RocketMQSettingException(taken, RocketMQSettingException.Machine);
-            foreach (var broker in BrokersHere) LocalStoreGuard.Check(broker, topology, RecoversItself);
+            foreach (var broker in BrokersHere) LocalStoreGuard.Check(broker, topology, _plan.Engine.RecoversEmptyMasters);
         }
         catch (RocketMQSettingException e) when (kind == HostKind.Cluster)
         {
@@ -95,7 +92,7 @@ internal sealed class ClusterStart : IDisposable
             if (!_plan.Engine.HoldsPorts && PortCheck.FirstTaken(_cluster.Topology!, _plan.BindAddress, node.Address) is { } taken)
                 throw new RocketMQSettingException(taken, RocketMQSettingException.Machine);
             if (BrokersHere.FirstOrDefault(one => one.Address == node.Address) is not { } broker) return;
-            LocalStoreGuard.Check(broker, _cluster.Topology!, RecoversItself);
+            LocalStoreGuard.Check(broker, _cluster.Topology!, _plan.Engine.RecoversEmptyMasters);
             LocalStoreGuard.UseUpOverride(broker);
         }
         catch (RocketMQSettingException e)

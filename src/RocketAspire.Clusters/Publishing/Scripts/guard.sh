@@ -6,7 +6,8 @@
 
 # has_jar PATTERN: whether the broker is Apache's, of such a release. RocketAspire's own engine recovers from its peers by itself.
 has_jar() {
-  find "$ROCKETMQ_HOME/lib/" -name "rocketmq-common-$1.jar" 2>/dev/null | grep -q .
+  # shellcheck disable=SC2086 # The shell expands the pattern.
+  ls "$ROCKETMQ_HOME"/lib/rocketmq-common-$1.jar >/dev/null 2>&1
 }
 
 # guard_setting KEY [DEFAULT]
