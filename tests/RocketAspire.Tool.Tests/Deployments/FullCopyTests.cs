@@ -2,6 +2,7 @@ using RocketAspire.Client;
 using RocketAspire.Clusters.Doctor.Replication;
 using RocketAspire.Clusters.Publishing.Records;
 using RocketAspire.Hosting.Doctor;
+using RocketAspire.Protocol.Config;
 using RocketAspire.TestSupport;
 using RocketAspire.Tool.Deployments;
 
@@ -82,6 +83,17 @@ public sealed class FullCopyTests : IAsyncLifetime
         First.Queue = static _ => new(0, 0, 0);
 
         Assert.Empty((await ReportAsync()).Faults);
+    }
+
+    [Theory]
+    [InlineData("100", false)]
+    [InlineData("101", true)]
+    public void A_node_beyond_its_size_limit_may_have_deleted_recent_messages(string logEnd, bool expected)
+    {
+        var runtime = new Dictionary<string, string> { ["commitLogMaxOffset"] = logEnd };
+        var node = new ReplicaNode(new("slave", "127.0.0.1", PropertiesFile.Parse("commitLogSizeLimit=100"u8)), "", "", runtime);
+
+        Assert.Equal(expected, node.MayHaveDeleted(_nowMs, _time));
     }
 
     [Fact]

@@ -29,10 +29,14 @@ internal sealed record ReplicaNode(BrokerNode Node, string Address, string Regis
 
     public bool AsksForAccount => Node.HasUsers || Node.Settings.Get(BrokerConf.AclEnable);
 
-    /// <summary>Whether a message of that store time has outlived this node's retention.</summary>
+    /// <summary>Whether a message of that store time may have left this node's retention, by age or by size.</summary>
     /// <param name="time">Stands in when the node didn't tell its own time.</param>
     public bool MayHaveDeleted(long storedAtMs, TimeProvider time)
     {
+        // The engine's nodes apply their size limit at different moments.
+        var sizeLimit = Node.Settings.Get(BrokerConf.CommitLogSizeLimit);
+        if (sizeLimit > 0 && LogEnd > sizeLimit) return true;
+
         var now = BrokerClock.Of(Runtime) ?? time.GetUtcNow();
         var ageMs = (now + ExpiryMargin).ToUnixTimeMilliseconds() - storedAtMs;
         return ageMs >= Node.Settings.Get(BrokerConf.FileReservedTime) * TimeSpan.MillisecondsPerHour;
