@@ -73,16 +73,20 @@ public sealed class FullCopyTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task A_replica_may_lack_the_files_and_queues_that_have_expired()
+    public async Task A_replica_may_lack_expired_files_and_a_missing_end_of_an_emptied_queue_causes_a_warning()
     {
         var expiredMs = _nowMs - (73 * TimeSpan.MillisecondsPerHour);
         Leader.StoredAtMs = First.StoredAtMs = Second.StoredAtMs = expiredMs;
         First.LogStart = 20;
         foreach (var tables in _nodes.Tables.Values) tables.Topics["Emptied"] = 1;
         Leader.Queue = topic => topic == "Emptied" ? new(9, 9, -1) : new(0, 9, expiredMs);
+        Second.Queue = Leader.Queue;
+        First.Queue = static topic => topic == "Emptied" ? new(9, 9, -1) : new(0, 0, 0);
+        Assert.Empty((await ReportAsync()).Faults);
+
         First.Queue = static _ => new(0, 0, 0);
 
-        Assert.Empty((await ReportAsync()).Faults);
+        Assert.Equal(DoctorSeverity.Warn, Assert.Single((await ReportAsync()).StrictFindings).Severity);
     }
 
     [Theory]

@@ -45,31 +45,19 @@ internal sealed class BrokerQueries(RocketMQConnection connection, CancellationT
         }
     }
 
-    /// <summary>The offset of the next message in each queue of a topic.</summary>
-    public async Task<Dictionary<int, long>> EndsAsync(string address, string topic)
-    {
-        var queues = await DemandQueuesAsync(address, topic).ConfigureAwait(false);
-        return queues.ToDictionary(static one => one.Key, static one => one.Value.MaxOffset);
-    }
-
     /// <summary>The bounds of each queue of a topic; empty when the broker lacks the topic.</summary>
     public async Task<Dictionary<int, TopicOffset>> QueuesAsync(string address, string topic)
     {
         try
         {
-            return await DemandQueuesAsync(address, topic).ConfigureAwait(false);
+            var answer = await AskAsync(address, RequestCode.GetTopicStatsInfo, new TopicRequestHeader(topic).ToExtFields())
+                .ConfigureAwait(false);
+            return TopicStatsTable.Decode(answer.Span).Queues.ToDictionary(static one => one.Key.QueueId, static one => one.Value);
         }
         catch (RocketMQResponseException e) when (e.Code == ResponseCode.TopicNotExist)
         {
             return [];
         }
-    }
-
-    private async Task<Dictionary<int, TopicOffset>> DemandQueuesAsync(string address, string topic)
-    {
-        var answer = await AskAsync(address, RequestCode.GetTopicStatsInfo, new TopicRequestHeader(topic).ToExtFields())
-            .ConfigureAwait(false);
-        return TopicStatsTable.Decode(answer.Span).Queues.ToDictionary(static one => one.Key.QueueId, static one => one.Value);
     }
 
     private async Task<ReadOnlyMemory<byte>> AskAsync(string address, int code, ExtFields? fields = null)

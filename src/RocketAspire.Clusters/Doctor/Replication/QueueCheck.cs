@@ -24,7 +24,7 @@ internal sealed class QueueCheck(ReplicaNode copy, ReplicaNode leader, RocketMQC
     private enum Difference
     {
         None,
-        Longer,
+        OtherEnd,
         Shorter,
         OtherMessage,
     }
@@ -37,7 +37,7 @@ internal sealed class QueueCheck(ReplicaNode copy, ReplicaNode leader, RocketMQC
             var topics = await _queries.TopicsAsync(leader.Address).ConfigureAwait(false);
             var names = topics.Keys.Where(static name => !NodeTables.IsSystemTopic(name));
             var all = await FewAtATime.SelectAsync(names, ReadLeaderAsync, token).ConfigureAwait(false);
-            var open = await CompareAsync(all.Where(static topic => topic.Wanted.Values.Any(HasMessages))).ConfigureAwait(false);
+            var open = await CompareAsync(all.Where(static topic => topic.Wanted.Values.Any(WasUsed))).ConfigureAwait(false);
             return open.Exists(IsSevere) ? await AwaitAsync(open).ConfigureAwait(false) : Judge(open);
         }
         catch (Exception e) when (NodeAnswer.IsMissing(e))
@@ -46,9 +46,11 @@ internal sealed class QueueCheck(ReplicaNode copy, ReplicaNode leader, RocketMQC
         }
     }
 
+    private static bool WasUsed(TopicOffset queue) => queue.MaxOffset > 0;
+
     private static bool HasMessages(TopicOffset queue) => queue.MaxOffset > queue.MinOffset;
 
-    private static bool IsSevere(TopicState topic) => topic.Difference > Difference.Longer;
+    private static bool IsSevere(TopicState topic) => topic.Difference > Difference.OtherEnd;
 
     private static string Describe(List<TopicState> topics) =>
         DoctorChecks.Count(topics.Count, "topic") + DoctorChecks.Examples(topics.Select(static topic => topic.Name));
@@ -97,10 +99,11 @@ internal sealed class QueueCheck(ReplicaNode copy, ReplicaNode leader, RocketMQC
 
     private Difference Compare(TopicOffset copied, TopicOffset wanted, TopicOffset latest)
     {
-        // A rebuilt replica has no queue whose messages have all expired, and the leader may delete its files later.
-        if (!HasMessages(latest) || HasExpiredAtCopy(latest)) return Difference.None;
+        // A replica that has started empty has no queue whose messages had all expired.
+        if (!HasMessages(latest)) return copied.MaxOffset == latest.MaxOffset ? Difference.None : Difference.OtherEnd;
+        if (HasExpiredAtCopy(latest)) return Difference.None;
         if (copied.MaxOffset < Math.Min(wanted.MaxOffset, latest.MaxOffset)) return Difference.Shorter;
-        if (copied.MaxOffset > latest.MaxOffset) return Difference.Longer;
+        if (copied.MaxOffset > latest.MaxOffset) return Difference.OtherEnd;
         var isComparable = copied.MaxOffset == latest.MaxOffset && copied.LastUpdateTimestamp > 0 && latest.LastUpdateTimestamp > 0;
         return isComparable && copied.LastUpdateTimestamp != latest.LastUpdateTimestamp ? Difference.OtherMessage : Difference.None;
     }
@@ -118,10 +121,9 @@ internal sealed class QueueCheck(ReplicaNode copy, ReplicaNode leader, RocketMQC
             return ReplicationFault.Broken(message, RecoveryAdvice.OfDifferentLogs, copy.Name);
         }
 
-        // A replica keeps or rebuilds the queues of a topic that was deleted at its leader.
         return ReplicationFault.Remark(
-            $"{copy.Name} has longer queues than {leader.Name} in {Describe(open)}",
-            "unless the topic was deleted and created again, " + RecoveryAdvice.OfDifferentLogs);
+            $"the queues of {copy.Name} and {leader.Name} end at different offsets in {Describe(open)}, as after an expiry or a deletion",
+            "groups could skip messages after a failover; rocketmq recover FOLDER NODE gives the replica these queues");
     }
 
     /// <param name="Wanted">The leader's queues when the check began.</param>
