@@ -25,10 +25,13 @@ public sealed class DefectWarningTests : IDisposable
     [InlineData("hosts", "2m-2s-sync", "5.5.1", false)]
     [InlineData("compose", "2m-2s-sync", "5.3.3", false)]
     [InlineData("compose", "2m-noslave", "5.5.0", false)]
-    public void Replicas_of_5_5_0_are_published_with_a_warning_and_the_ways_out(string kind, string topology, string? release, bool warns)
+    public void Replicas_of_5_5_0_get_the_repair_or_else_a_warning(string kind, string topology, string? release, bool warns)
     {
-        var summary = new PlanPublisher(_folder["out"], kind)
-            .Publish(ClusterPlan.Named(topology, "c")!, release is null ? [] : ["image-tag=" + release]);
+        var (publisher, plan) = (new PlanPublisher(_folder["out"], kind), ClusterPlan.Named(topology, "c")!);
+        Assert.DoesNotContain(NoOffsets, publisher.Publish(plan, release is null ? [] : ["image-tag=" + release]));
+        Assert.Equal(warns, HasRepair());
+
+        var summary = publisher.Publish(plan, "offsets-repair=false");
 
         var lines = summary.Split('\n').Where(static line => line.Contains(NoOffsets, StringComparison.Ordinal)).ToList();
         Assert.Equal(warns ? 1 : 0, lines.Count);
@@ -41,6 +44,7 @@ public sealed class DefectWarningTests : IDisposable
     public void The_repair_restarts_the_brokers_and_stays_until_it_is_turned_off(string kind)
     {
         var publisher = new PlanPublisher(_folder["out"], kind);
+        publisher.Publish(PlanPublisher.Usual, "offsets-repair=false");
         publisher.Publish(PlanPublisher.Usual);
         var (files, record) = (Published.Files(_folder["out"]), publisher.Record);
         Assert.False(HasRepair());

@@ -20,6 +20,7 @@ public sealed class NothingIgnoredTests : IDisposable
         ["name-servers"] = "3",
         ["hosts"] = "10.0.0.3,10.0.0.4",
         ["node-hosts"] = "broker-a=10.0.0.2",
+        ["replace-host"] = "10.0.0.9=10.0.0.2",
         ["drained"] = "broker-x",
         ["compose-project"] = "shop",
         ["kubernetes-namespace"] = "staging",
@@ -34,7 +35,7 @@ public sealed class NothingIgnoredTests : IDisposable
         ["proxy"] = "false",
         ["telemetry"] = "true",
         ["volumes"] = "true",
-        ["offsets-repair"] = "true",
+        ["offsets-repair"] = "false",
         ["heap"] = "-Xmx3g",
         ["container-engine"] = "podman",
         ["image"] = "own/rocketmq",
@@ -142,7 +143,8 @@ public sealed class NothingIgnoredTests : IDisposable
     [Fact]
     public void The_summary_warns_of_a_release_that_is_untested_not_tried_or_defective()
     {
-        var summary = Publish("compose", [], static one => one.BehaveLike("4.9").AddConsumerGroup("mails").WithPop()).Summary;
+        var summary = Publish(
+            "compose", ["--offsets-repair", "false"], static one => one.BehaveLike("4.9").AddConsumerGroup("mails").WithPop()).Summary;
         Assert.Contains("not with 5.4.0", Publish("compose", [], static one => one.WithRelease("5.4.0")).Summary);
         Assert.Contains("runs of the AppHost use RocketMQ 4.9 (BehaveLike)", summary);
         Assert.Contains("issue 10284", summary);

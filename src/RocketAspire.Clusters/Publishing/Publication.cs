@@ -27,7 +27,8 @@ internal sealed class Publication
         Nodes = [.. NodeFile.Of(topology).Select(node => node with { Conf = Secrets.Strip(node.Conf) })];
         Setup = SetupScript.Of(plan, topology, HasProxy);
         Rules = PublishedSecrets.RulesOf(topology);
-        Record = new Recorder(this).Make();
+        var replaced = request.Former.Record?.ReplacedHosts.Where(pair => !request.Hosts.Contains(pair.Key)) ?? [];
+        Record = new Recorder(this).Make() with { ReplacedHosts = replaced.ToDictionary() };
     }
 
     public static string AccessText => HostScripts.Read("Shared." + AccessScript);
@@ -61,9 +62,9 @@ internal sealed class Publication
     /// <summary>RocketMQ 4 has no proxy.</summary>
     public bool HasProxy => !Request.WithoutProxy && Request.Release?.HasPop != false;
 
-    /// <summary>A published cluster keeps the repair until the user turns it off, or its release no longer needs it.</summary>
+    /// <summary>A new cluster gets the repair where it fits. A published or adopted one keeps its setting.</summary>
     public bool RepairsOffsets =>
-        (Request.Containers.OffsetsRepair ?? Request.Former.Record?.RepairsOffsets) == true
+        (Request.Containers.OffsetsRepair ?? Request.Former.Record?.RepairsOffsets ?? true)
         && OffsetsRepair.Fits(Topology, Request.Release);
 
     /// <summary>The secrets that a broker or a proxy needs.</summary>

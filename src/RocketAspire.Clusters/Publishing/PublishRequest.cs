@@ -46,6 +46,9 @@ internal sealed record PublishRequest(
     /// <summary>The hosts that the user has chosen, by node.</summary>
     public IReadOnlyDictionary<string, string> NodeHosts { get; init; } = ImmutableDictionary<string, string>.Empty;
 
+    /// <summary>The new address of each host that this publish replaces.</summary>
+    public IReadOnlyDictionary<string, string> ReplacedHosts { get; init; } = ImmutableDictionary<string, string>.Empty;
+
     /// <summary>The groups that may be removed.</summary>
     public IReadOnlyList<string> Drained { get; init; } = [];
 
@@ -186,8 +189,9 @@ internal sealed record PublishRequest(
     /// <exception cref="RocketMQSettingException">The folder has another kind of cluster, or hosts are missing.</exception>
     public PublishRequest Into(FormerFolder folder)
     {
+        RenewalRules.CheckKind(Target, folder.Record);
+        folder = HostReplacement.Apply(folder, this);
         var record = folder.Record;
-        RenewalRules.CheckKind(Target, record);
         if (Target == PublishTarget.Kubernetes) RenewalRules.CheckNamespace(GivenProject, record);
         var project = GivenProject ?? UsualProject;
         var request = this with
@@ -241,6 +245,7 @@ internal sealed record PublishRequest(
         WithoutProxy = settings.WithoutProxy,
         Given = settings.Given,
         NodeHosts = settings.Get(ClusterOptions.NodeHosts) ?? NodeHosts,
+        ReplacedHosts = settings.Get(ClusterOptions.ReplaceHost) ?? ReplacedHosts,
         Drained = settings.Get(ClusterOptions.Drained) ?? [],
         Namespace = settings.Get(ClusterOptions.KubernetesNamespace) ?? Namespace,
         SharesMachines = Target == PublishTarget.Kubernetes && settings.Get(ClusterOptions.SharedMachines) == true,

@@ -83,7 +83,8 @@ internal static class PublishReview
         var request = cluster.Request;
         var traits = PlannedDefects.TraitsOf(cluster.Plan, cluster.Topology);
         if (cluster.HasProxy) traits |= ClusterTraits.Proxy;
-        if (request.Target == PublishTarget.Compose) traits |= PlannedDefects.OfImageHere;
+        // The architecture of the target is unknown.
+        traits |= ClusterTraits.LinuxArm64;
         // Hosts without a pinned release most likely run the newest one that has an image.
         var release = request.Release ?? ApacheRelease.Find(RocketMQImages.ImageTag)!.Value;
         var doubt = request.Release is null ? "if the nodes run " : "";

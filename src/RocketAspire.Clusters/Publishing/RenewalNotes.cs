@@ -30,6 +30,7 @@ internal static class RenewalNotes
         var chosen = plan.Settings.Select(static setting => setting.Key).ToHashSet(StringComparer.Ordinal);
         List<string> changes =
         [
+            .. cluster.Request.ReplacedHosts.Select(static pair => $"the nodes of {pair.Key} move to {pair.Value}"),
             .. AfterAdoption(cluster, old), .. RecordChanges.Between(old, cluster.Record, chosen), .. Declarations(cluster, files),
             .. Secrets(cluster, old),
         ];
@@ -39,6 +40,7 @@ internal static class RenewalNotes
         [
             .. changes.Select(static line => "changes: " + line).DefaultIfEmpty("nothing changes since the last publish"),
             .. Kept(cluster, old),
+            .. HostReplacement.Notes(cluster.Record, cluster.Request.ReplacedHosts),
             .. ReleaseChange.Notes(old, cluster),
             restarts.Count == 0 ? NoRestart : Restarts + string.Join(", ", restarts),
         ];
@@ -51,13 +53,15 @@ internal static class RenewalNotes
     {
         var (old, now) = (cluster.Request.Former.Record!, cluster.Record);
         const string Restart = "rocketmq restart {folder}, ", Verify = "then rocketmq verify {folder}";
+        var newHosts = string.Join(' ', cluster.Request.ReplacedHosts.Values);
+        var onHosts = newHosts.Length == 0 ? Restart : $"rocketmq recover {{folder}} {newHosts}, ";
         const string Compose = "docker compose -f {folder}/docker-compose.yml";
         // Restarted nodes sign with the new account, so the others must know it first.
         var isRotated = now.Secrets.Contains(PublishedSecrets.FormerKeyVariable) && cluster.Setup is not null;
         return now.Target switch
         {
             PublishTarget.Hosts => ReleaseChange.InstallStep(old, now) + string.Concat(StopsOnHosts(old, now))
-                + (isRotated ? "setup.sh on one host, " : "") + Restart + (cluster.Setup is null ? "" : "setup.sh on one host, ") + Verify,
+                + (isRotated ? "setup.sh on one host, " : "") + onHosts + (cluster.Setup is null ? "" : "setup.sh on one host, ") + Verify,
             PublishTarget.Compose => (isRotated ? Compose + " run --rm --no-deps setup, " : "") + Restart
                 + OtherServices(cluster, Compose) + Up(cluster, Compose, " --no-recreate --remove-orphans") + ", " + Verify,
             _ => $"kubectl apply -n {now.Project} -k {{folder}}, " + Deletion(old, now)

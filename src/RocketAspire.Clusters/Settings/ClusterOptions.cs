@@ -64,6 +64,10 @@ internal static class ClusterOptions
         new OptionType<ImmutableDictionary<string, string>?>("NODE=ADDRESS[,…]", static given => HostAddresses.ParseAssignments(given)),
         "The machines of new nodes, to publish for hosts (default: those with the fewest nodes)", InPublish);
 
+    public static readonly ClusterOption<ImmutableDictionary<string, string>?> ReplaceHost = Add("replace-host",
+        new OptionType<ImmutableDictionary<string, string>?>("OLD=NEW[,…]", static given => HostAddresses.ParseReplacements(given)),
+        "Gives the nodes of a lost host another address; rocketmq recover then rebuilds them there", InPublish);
+
     public static readonly ClusterOption<string[]?> Drained = Add("drained",
         Text("GROUP[,…]", "names of broker groups separated by commas", static text => text.Split(',').All(static one => one.Trim() != ""))
             .As(static text => (string[]?)text!.Split(',', StringSplitOptions.TrimEntries)),
@@ -134,7 +138,7 @@ internal static class ClusterOptions
         InPublish, byDefault: RocketMQImages.DefaultHeap);
 
     public static readonly ClusterOption<bool?> OffsetsRepair = Add("offsets-repair", TrueOrFalse,
-        "Makes the replicas of Apache's 5.5.0 copy consumer offsets (default: on in runs; off, or as in the last publish)", InPublish);
+        "Makes the replicas of Apache's 5.5.0 copy consumer offsets (default: true, or as in the last publish)", InPublish);
 
     public static readonly ClusterOption<string?> ContainerEngine = Add("container-engine", OneOf(["docker", "podman"]),
         "The program that runs containers (default: the first that answers)");

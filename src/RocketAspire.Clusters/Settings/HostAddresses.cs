@@ -30,6 +30,18 @@ internal static class HostAddresses
                 ? all.SetItem(node, host)
                 : throw OptionTypes.Refusal(given, "pairs such as broker-a=10.0.0.1, separated by commas"));
 
+    /// <summary>Reads pairs of the form <c>10.0.0.1=10.0.0.5</c>. Only a former host may be a name.</summary>
+    /// <exception cref="RocketMQSettingException">It is no such list.</exception>
+    public static ImmutableDictionary<string, string> ParseReplacements(GivenSetting given)
+    {
+        var pairs = AddressText.Clean(given.Value).Split(',')
+            .Select(static pair => pair.Split('=', StringSplitOptions.TrimEntries)).ToList();
+        var areAddresses = pairs.TrueForAll(static pair => pair.Length == 2 && IsAddressOrName(pair[0]) && IsAddress(pair[1]));
+        var areDistinct = pairs.DistinctBy(static pair => pair[0]).Count() == pairs.Count;
+        if (areAddresses && areDistinct) return pairs.ToImmutableDictionary(static pair => pair[0], static pair => pair[1]);
+        throw OptionTypes.Refusal(given, "one pair such as 10.0.0.1=10.0.0.5 for each host, separated by commas");
+    }
+
     /// <summary>A name becomes a folder and a word for ssh. Its last part begins with a letter, unlike a mistyped address.</summary>
     public static bool IsAddressOrName(string host) =>
         IsAddress(host)

@@ -10,6 +10,9 @@ namespace RocketAspire.Publishing.Tests.Renewal;
 /// <param name="kind">hosts, compose or kubernetes.</param>
 internal sealed class PlanPublisher(string folder, string kind)
 {
+    /// <summary>The releases that wrote no record had no offsets repair.</summary>
+    public const string AsWithoutRecord = "offsets-repair=false";
+
     public static ClusterPlan Usual => ClusterPlan.Named(ClusterPlan.DefaultTopology, "rocketmq-cluster")!;
 
     public ClusterRecord Record => FormerFolder.Open(folder).Record!;

@@ -42,7 +42,7 @@ public sealed class RenewalTests : IDisposable
     public void More_hosts_move_no_node_and_get_the_next_group(bool isUnrecorded)
     {
         var publisher = new PlanPublisher(Out, "hosts");
-        publisher.Publish(Usual);
+        publisher.Publish(Usual, PlanPublisher.AsWithoutRecord);
         var places = publisher.Places();
         if (isUnrecorded) publisher.ForgetRecord();
         publisher.Hosts = "10.0.0.4,10.0.0.3,10.0.0.2,10.0.0.1";

@@ -57,7 +57,7 @@ public sealed class SeededChangesTests : IDisposable
     {
         var (random, folder, plan, accepted) = (new Random(seed), _folder[$"{kind}{seed}"], PlanPublisher.Usual, 0);
         var publisher = new PlanPublisher(folder, kind) { Hosts = "10.0.0.1,10.0.0.2,10.0.0.3" };
-        publisher.Publish(plan);
+        publisher.Publish(plan, seed % 2 == 0 ? [PlanPublisher.AsWithoutRecord] : []);
         if (seed % 2 == 0) publisher.ForgetRecord();
         var known = publisher.Places();
         for (var step = 0; step < steps; step++)

@@ -78,7 +78,8 @@ internal sealed class AdoptedNodes
         if (!first.HasElectedMaster && masters != 1)
         {
             _found.Refuse(name,
-                $"has {masters} masters, and needs one; start the master or add its file, and give a slave the brokerName of its master");
+                $"has {masters} masters, and needs one; start the master if it still has its store, or add its file, and give a slave "
+                + "the brokerName of its master");
         }
 
         Groups.Add(GroupOf(name, first, [.. nodes.Select(static one => one.Node)]));

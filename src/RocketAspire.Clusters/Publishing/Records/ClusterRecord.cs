@@ -48,6 +48,9 @@ internal sealed record ClusterRecord(string Name, PublishTarget Target, IReadOnl
     /// <summary>The machines, also those without a node.</summary>
     public IReadOnlyList<string> Hosts { get; init; } = [];
 
+    /// <summary>For each former address of a host, its present one. No node may answer at the former.</summary>
+    public IReadOnlyDictionary<string, string> ReplacedHosts { get; init; } = new Dictionary<string, string>();
+
     /// <summary>The folder of Apache's distribution on each host whose nodes have reported one at their adoption.</summary>
     public IReadOnlyDictionary<string, string> Homes { get; init; } = new Dictionary<string, string>();
 

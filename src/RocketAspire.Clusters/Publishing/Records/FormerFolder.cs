@@ -68,6 +68,8 @@ internal sealed record FormerFolder(string Path)
     /// <summary>The folder of a cluster that has no data to protect. It keeps its secrets.</summary>
     public FormerFolder WithoutRecord() => this with { Record = null };
 
+    public FormerFolder With(ClusterRecord record) => this with { Record = record };
+
     /// <summary>Null when the folder lacks the file.</summary>
     public string? TextOf(string name)
     {

@@ -16,6 +16,9 @@ internal static class RecordFile
     /// <summary>A comment, because released tools refuse a record with a field that they don't know.</summary>
     public const string EnvironmentMark = "# Aspire environment: ";
 
+    /// <inheritdoc cref="EnvironmentMark"/>
+    private const string ReplacedMark = "# Replaced host: ";
+
     private const string Header = """
         # The cluster that this folder deploys. The next publish, rocketmq verify and rocketmq restart read this file, so keep it
         # with the folder and under version control. It contains no secret. Don't edit it: change the AppHost and publish again.
@@ -49,7 +52,8 @@ internal static class RecordFile
         var common = record.Nodes.Where(static node => !node.IsNameServer).Select(OwnSettings).Aggregate(Enumerable.Intersect).ToList();
         var homes = record.Hosts.Where(record.Homes.ContainsKey).Select(host => (host, (object?)record.Homes[host]));
         var environment = record.Environment is null ? "" : $"{EnvironmentMark}{record.Environment}\n";
-        return Header.ReplaceLineEndings("\n") + EndAnnouncement + "\n" + environment + Yaml.Write(Map(
+        var replaced = string.Concat(record.ReplacedHosts.Select(static pair => $"{ReplacedMark}{pair.Key}={pair.Value}\n").Order());
+        return Header.ReplaceLineEndings("\n") + EndAnnouncement + "\n" + environment + replaced + Yaml.Write(Map(
             ("version", 1),
             ("name", record.Name),
             ("kind", RocketMQSettings.PublishTargets[(int)record.Target]),
@@ -122,6 +126,7 @@ internal static class RecordFile
             ProxyAddress = root.Text("proxyAddress"),
             SharesMachines = root.Truth("sharedMachines") == true,
             Environment = ReadEnvironment(text),
+            ReplacedHosts = ReadReplacedHosts(text),
             Secrets = root.Texts("secrets"),
             SecretsRevision = root.Number("secretsRevision", 0, int.MaxValue) ?? 0,
         };
@@ -130,6 +135,11 @@ internal static class RecordFile
     private static string? ReadEnvironment(string text) => text.Split('\n', StringSplitOptions.TrimEntries)
         .FirstOrDefault(static line => line.StartsWith(EnvironmentMark, StringComparison.Ordinal))
         ?[EnvironmentMark.Length..].Trim().ToLowerInvariant();
+
+    private static Dictionary<string, string> ReadReplacedHosts(string text) => text.Split('\n', StringSplitOptions.TrimEntries)
+        .Where(static line => line.StartsWith(ReplacedMark, StringComparison.Ordinal))
+        .Select(static line => line[ReplacedMark.Length..].Split('=', StringSplitOptions.TrimEntries))
+        .DistinctBy(static pair => pair[0]).ToDictionary(static pair => pair[0], static pair => pair[^1]);
 
     private static ApacheRelease? ReadRelease(YamlFields root)
     {

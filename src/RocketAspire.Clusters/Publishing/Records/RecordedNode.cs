@@ -11,7 +11,7 @@ namespace RocketAspire.Clusters.Publishing.Records;
 internal sealed record RecordedNode(string Name, string Host, bool IsNameServer, PropertiesFile Settings)
 {
     /// <summary>Null for a name server.</summary>
-    public BrokerNode? Broker { get; } = IsNameServer ? null : new(Name, Host, Settings);
+    public BrokerNode? Broker { get; private init; } = IsNameServer ? null : new(Name, Host, Settings);
 
     /// <summary>The volume of Compose or the claim of Kubernetes that holds its data; null on a host.</summary>
     public string? Volume { get; init; }
@@ -44,6 +44,10 @@ internal sealed record RecordedNode(string Name, string Host, bool IsNameServer,
 
     /// <summary>Whether this name server has a controller, whose log decides which node of a group is the master.</summary>
     public bool HasController => IsNameServer && ControllerRules.AddressOf(Settings) is not null;
+
+    /// <summary>The same node on another host.</summary>
+    public RecordedNode At(string host, PropertiesFile settings) =>
+        this with { Host = host, Settings = settings, Broker = IsNameServer ? null : new(Name, host, settings) };
 
     public static string Names(IEnumerable<RecordedNode> nodes) => string.Join(", ", nodes.Select(static node => node.Name));
 }

@@ -141,7 +141,10 @@ internal static class RenewalRules
             var assigned = request.NodeHosts.GetValueOrDefault(node.Name, node.Host);
             if (assigned != node.Host) yield return $"{node.Name} has its data on {node.Host}, and would start empty on {assigned}; {way}";
             if (!request.Hosts.Contains(node.Host))
-                yield return $"the hosts lack {node.Host}, which has the data of {node.Name}; keep this host; {way}";
+            {
+                yield return $"the hosts lack {node.Host}, which has the data of {node.Name}; keep this host; {way}; if the host is lost, "
+                    + $"publish with --replace-host {node.Host}=NEW";
+            }
         }
     }
 
