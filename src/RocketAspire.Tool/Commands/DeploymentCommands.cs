@@ -1,4 +1,5 @@
 using System.CommandLine;
+using RocketAspire.Client;
 using RocketAspire.Clusters.Doctor;
 using RocketAspire.Clusters.Doctor.Replication;
 using RocketAspire.Clusters.Publishing.Records;
@@ -28,23 +29,37 @@ internal static class DeploymentCommands
         {
             using var deployment = Deployment.Open(line.GetValue(folder)!, line.GetValue(with), ReadLimit);
             var options = await DeploymentConnection.OptionsAsync(deployment, connection.Read(line), host, token).ConfigureAwait(false);
-            var cluster = await RunningCluster.LookAsync(deployment, options, token).ConfigureAwait(false);
-            await using (cluster.ConfigureAwait(false))
-            {
-                List<DoctorFinding> findings =
-                [
-                    .. new NodeChecks(cluster).Findings,
-                    .. await ReplicationAsync(cluster, TextWriter.Synchronized(host.Errors), token).ConfigureAwait(false),
-                    .. await new RecordChecks(cluster, deployment.Record, token).RunAsync().ConfigureAwait(false),
-                    .. cluster.NameServers.Any() ? await new UseChecks(cluster, deployment, token).RunAsync().ConfigureAwait(false) : [],
-                ];
-                if (line.GetValue(output) == RootCommands.Json) host.Output.WriteLine(JsonText.Of(DoctorOperation.ToTable(findings)));
-                else
-                    foreach (var text in DoctorReport.Lines(findings, command: "verify")) host.Output.WriteLine(text.TrimEnd());
-                return DoctorReport.HasFailed(findings) ? ToolExit.Failed : ToolExit.Success;
-            }
+            return await VerifyAsync(deployment, options, host, line.GetValue(output) == RootCommands.Json, token).ConfigureAwait(false);
         });
         return command;
+    }
+
+    /// <returns>The exit code.</returns>
+    public static async Task<int> VerifyAsync(
+        Deployment deployment, RocketMQClientOptions options, ToolHost host, bool asJson, CancellationToken token)
+    {
+        await using var cluster = await RunningCluster.LookAsync(deployment, options, token).ConfigureAwait(false);
+        List<DoctorFinding> findings =
+        [
+            .. new NodeChecks(cluster).Findings,
+            .. await ReplicationAsync(cluster, TextWriter.Synchronized(host.Errors), token).ConfigureAwait(false),
+            .. await new RecordChecks(cluster, deployment.Record, token).RunAsync().ConfigureAwait(false),
+            .. cluster.NameServers.Any() ? await new UseChecks(cluster, deployment, token).RunAsync().ConfigureAwait(false) : [],
+        ];
+        if (asJson) host.Output.WriteLine(JsonText.Of(DoctorOperation.ToTable(findings)));
+        else
+            foreach (var text in DoctorReport.Lines(findings, command: "verify")) host.Output.WriteLine(text.TrimEnd());
+        return DoctorReport.HasFailed(findings) ? ToolExit.Failed : ToolExit.Success;
+    }
+
+    /// <summary>Asks the user whether to go on.</summary>
+    public static async Task<bool> ConfirmAsync(ToolHost host, string question, CancellationToken token)
+    {
+        host.Errors.Write(question + " [y/N] ");
+        await host.Errors.FlushAsync(token).ConfigureAwait(false);
+        var answer = await Task.Run(host.ReadLine, token).WaitAsync(token).ConfigureAwait(false);
+        if (answer is null) host.Errors.WriteLine();
+        return answer?.Trim().ToUpperInvariant() is "Y" or "YES";
     }
 
     public static Command Restart(ToolHost host, ConnectionOptions connection)
@@ -81,6 +96,8 @@ internal static class DeploymentCommands
         catch (Exception e) when (token.IsCancellationRequested || FailureText.Of(e) is not null)
         {
             var failure = token.IsCancellationRequested ? new(ToolExit.Interrupted, "interrupted") : FailureText.Of(e)!;
+            // Another restart would meet the same refusal.
+            if (failure.Message.Contains("run rocketmq recover", StringComparison.Ordinal)) throw;
             var again = restart.Named.Count > 0 ? "name the nodes that are left: " + string.Join(' ', restart.Named)
                 : "run the command again, without nodes and --all";
             var message = $"{failure.Message.TrimEnd('.')}; no further node was stopped; to continue, {again}";
@@ -110,7 +127,7 @@ internal static class DeploymentCommands
         return reports.SelectMany(static report => report.StrictFindings);
     }
 
-    private static Argument<string> Folder() => new("folder") { Description = "The output folder of the cluster" };
+    public static Argument<string> Folder() => new("folder") { Description = "The output folder of the cluster" };
 
     public static Option<string?> With() => new("--with")
     {

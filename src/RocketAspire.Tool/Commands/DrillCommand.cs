@@ -129,12 +129,9 @@ internal sealed class DrillCommand
     private async Task ConfirmAsync(RunningNode leader, CancellationToken token)
     {
         var group = leader.Node.Group;
-        _host.Errors.Write($"The drill stops the node that leads {group}, now {leader.Name}, and starts it again. Until {group} has a "
-            + "master, sends of your services to it fail. Continue? [y/N] ");
-        await _host.Errors.FlushAsync(token).ConfigureAwait(false);
-        var answer = await Task.Run(_host.ReadLine, token).WaitAsync(token).ConfigureAwait(false);
-        if (answer?.Trim().ToUpperInvariant() is "Y" or "YES") return;
-        if (answer is null) _host.Errors.WriteLine();
+        var question = $"The drill stops the node that leads {group}, now {leader.Name}, and starts it again. Until {group} has a "
+            + "master, sends of your services to it fail. Continue?";
+        if (await DeploymentCommands.ConfirmAsync(_host, question, token).ConfigureAwait(false)) return;
         throw NotMeasured("no node was stopped; answer y, or pass --yes");
     }
 

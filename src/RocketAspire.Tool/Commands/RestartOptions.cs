@@ -4,7 +4,7 @@ using RocketAspire.Tool.Operations;
 
 namespace RocketAspire.Tool.Commands;
 
-/// <summary>The options of the commands that stop a node of a published cluster: <c>restart</c> and <c>drill</c>.</summary>
+/// <summary>The options of the commands that stop a published node: <c>restart</c>, <c>recover</c> and <c>drill</c>.</summary>
 internal sealed class RestartOptions
 {
     private static readonly TimeSpan LongestTimer = TimeSpan.FromDays(30);

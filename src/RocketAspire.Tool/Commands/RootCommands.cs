@@ -47,6 +47,7 @@ internal static class RootCommands
         root.Subcommands.Add(AdoptCommand.Create(host, connection));
         root.Subcommands.Add(DeploymentCommands.Verify(host, connection, output));
         root.Subcommands.Add(DeploymentCommands.Restart(host, connection));
+        root.Subcommands.Add(RecoverCommand.Create(host, connection));
         root.Subcommands.Add(DrillCommand.Create(host, connection, output));
         root.Subcommands.Add(McpCommand.Create(host, connection));
         root.Subcommands.Add(ContextCommands.Create(host, connection, output));

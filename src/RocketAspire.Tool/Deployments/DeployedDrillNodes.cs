@@ -124,7 +124,7 @@ internal sealed class DeployedDrillNodes : IDrillNodes
             throw DrillException.Keeps(node, $"no other group has a master. Repair {string.Join(" or ", others)} first");
 
         if (!replicas.Leader.Node.IsControlled || !LeadHandover.IsNeeded(replicas)) return replicas;
-        var controller = await new LeadHandover(_deployment, _cluster, replicas, token).LeadingControllerAsync().ConfigureAwait(false);
+        var controller = await new RunningControllers(_deployment, _cluster, token).LeaderAsync().ConfigureAwait(false);
         return controller is null ? throw DrillException.Keeps(node, "no controller leads") : replicas;
     }
 

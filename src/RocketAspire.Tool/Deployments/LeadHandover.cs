@@ -1,5 +1,4 @@
 using RocketAspire.Clusters.Doctor.Replication;
-using RocketAspire.Clusters.Topology;
 using RocketAspire.Operations;
 using RocketAspire.Operations.Replicas;
 using RocketAspire.Protocol.Config;
@@ -50,8 +49,8 @@ internal sealed class LeadHandover(Deployment deployment, RunningCluster cluster
         var running = cluster.Nodes.First(one => one.Name == _leader.Name).Settings;
         if (running.GetValueOrDefault(BrokerConf.AllAckInSyncStateSet.Name) != "true")
             return $"without {BrokerConf.AllAckInSyncStateSet.Name}, the new master could lack acknowledged messages";
-        var controller = await LeadingControllerAsync().ConfigureAwait(false);
-        if (controller is null) return "no controller in a name server leads";
+        var leading = await new RunningControllers(deployment, cluster, token).LeaderAsync().ConfigureAwait(false);
+        if (leading is not var (_, controller)) return "no controller in a name server leads";
 
         var controllers = cluster.Session.Admin.Controllers;
         var groups = await controllers.GetReplicasAsync(controller, [group.Name], token).ConfigureAwait(false);
@@ -65,23 +64,6 @@ internal sealed class LeadHandover(Deployment deployment, RunningCluster cluster
             Reach = registered => cluster.Nodes.FirstOrDefault(one => one.Registered == registered)?.Address ?? registered,
         };
         await election.RunAsync().ConfigureAwait(false);
-        return null;
-    }
-
-    /// <returns>Its address; null when no controller in a name server leads.</returns>
-    public Task<string?> LeadingControllerAsync() => LeadingControllerAsync(deployment, cluster, token);
-
-    /// <inheritdoc cref="LeadingControllerAsync()"/>
-    public static async Task<string?> LeadingControllerAsync(Deployment deployment, RunningCluster cluster, CancellationToken token)
-    {
-        foreach (var node in cluster.NameServers.Select(static one => one.Node))
-        {
-            if (ControllerRules.AddressOf(node.Settings) is not var (_, port)) continue;
-            var address = await deployment.ReachPeerPortAsync(node, port, token).ConfigureAwait(false);
-            var status = await NodeAnswer.OfAsync(cluster.Session.Admin.Controllers.GetStatusAsync(address, token)).ConfigureAwait(false);
-            if (status.Value is { IsLeader: true }) return address;
-        }
-
         return null;
     }
 }

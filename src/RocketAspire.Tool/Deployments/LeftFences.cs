@@ -29,8 +29,8 @@ internal sealed class LeftFences(Deployment deployment, Action<string> say)
     private async Task<bool> IsReplacedMasterAsync(RunningCluster cluster, RunningNode node, CancellationToken token)
     {
         if (!SendFence.IsMaster(node.Settings)) return false;
-        var controller = await LeadHandover.LeadingControllerAsync(deployment, cluster, token).ConfigureAwait(false);
-        if (controller is null) return false;
+        var leading = await new RunningControllers(deployment, cluster, token).LeaderAsync().ConfigureAwait(false);
+        if (leading is not var (_, controller)) return false;
         var group = node.Node.Group!;
         var known = await NodeAnswer.OfAsync(cluster.Session.Admin.Controllers.GetReplicasAsync(controller, [group], token))
             .ConfigureAwait(false);

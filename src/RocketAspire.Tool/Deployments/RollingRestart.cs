@@ -87,7 +87,7 @@ internal sealed class RollingRestart
     }
 
     /// <summary>A node that refuses this command, or that would start with another store, ends the run before any node stops.</summary>
-    private static void CheckNodes(RunningCluster cluster)
+    public static void CheckNodes(RunningCluster cluster)
     {
         var failures = cluster.Nodes.Select(static one => one.Failure).OfType<ToolException>();
         var refusal = failures.FirstOrDefault(static failure => failure.ExitCode != ToolExit.Unreachable);
@@ -107,6 +107,8 @@ internal sealed class RollingRestart
             await _routes.WhyNotReopenedAsync(cluster, except: null, token).ConfigureAwait(false);
             await _deployment.PrepareAsync(token).ConfigureAwait(false);
             CheckNodes(cluster);
+            await FormerHosts.DemandGoneAsync(cluster, _deployment.Record, token).ConfigureAwait(false);
+            await EmptyMasters.DemandNoneAsync(_deployment, cluster, _say, token).ConfigureAwait(false);
             await _outages.ReadSlavesAsync(cluster, token).ConfigureAwait(false);
 
             // The nodes of a new group need each other, so all start before any is awaited.

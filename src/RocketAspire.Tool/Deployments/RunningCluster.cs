@@ -40,6 +40,8 @@ internal sealed class RunningCluster : IAsyncDisposable
     /// <summary>The groups whose masters answer.</summary>
     public IEnumerable<ReplicaGroup> ReplicaGroups => Groups.Select(group => ReplicasOf(group.Key)).OfType<ReplicaGroup>();
 
+    public RunningNode this[RecordedNode node] => Nodes.First(one => one.Name == node.Name);
+
     /// <param name="options">Account, TLS and timeouts.</param>
     public static async Task<RunningCluster> LookAsync(Deployment deployment, RocketMQClientOptions options, CancellationToken token)
     {
@@ -101,11 +103,7 @@ internal sealed class RunningCluster : IAsyncDisposable
     private ReplicaGroup? ReplicasOf(string group, IEnumerable<RunningNode> nameServers)
     {
         var nodes = Groups.First(one => one.Key == group).ToList();
-        var answering = nodes.Where(static one => one.Failure is null)
-            .Select(static one => new ReplicaNode(one.Node.Broker!, one.Address, one.Registered, one.Runtime)
-            {
-                IsRepaired = OffsetsRepairState.IsAppliedIn(one.Settings),
-            });
+        var answering = nodes.Where(static one => one.Failure is null).Select(static one => one.Replica);
         var views = nameServers.Select(static one => one.RegisteredBrokers!);
         return ReplicaGroup.Of([.. nodes.Select(static one => one.Node.Broker!)], [.. answering], views);
     }

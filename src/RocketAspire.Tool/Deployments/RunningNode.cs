@@ -1,3 +1,4 @@
+using RocketAspire.Clusters.Doctor.Replication;
 using RocketAspire.Clusters.Publishing.Records;
 using RocketAspire.Protocol.Bodies;
 using RocketAspire.Protocol.Config;
@@ -30,6 +31,16 @@ internal sealed record RunningNode(RecordedNode Node, string Address)
 
     /// <summary>Whether it runs with the files of another publish, or was started by hand.</summary>
     public bool IsOutdated => Node.Revision is not null && Settings.GetValueOrDefault(BrokerConf.PublishedRevision.Name) != Node.Revision;
+
+    /// <summary>A broker as the replication checks see it.</summary>
+    public ReplicaNode Replica => new(Node.Broker!, Address, Registered, Runtime) { IsRepaired = OffsetsRepairState.IsAppliedIn(Settings) };
+
+    /// <summary>Whether a majority answers, as an election needs it.</summary>
+    public static bool MostAnswer(IEnumerable<RunningNode> nodes) => nodes.Sum(static one => one.Failure is null ? 1 : -1) > 0;
+
+    /// <summary>Whether it still runs with the value of an earlier publish.</summary>
+    public bool RunsWithOther(string key) =>
+        Failure is null && IsOutdated && Node.Settings.Get(key) is { } recorded && Settings.GetValueOrDefault(key) != recorded;
 
     /// <summary>Whether this broker registers at that name server. It learns of a new one only when it restarts.</summary>
     public bool Knows(RecordedNode nameServer) => NameServers.Contains(nameServer.Address);

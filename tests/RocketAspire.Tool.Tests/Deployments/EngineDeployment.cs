@@ -84,7 +84,7 @@ internal sealed class EngineDeployment(FormerFolder folder, RocketMQTestServer s
         await StartAsync(node, token);
     }
 
-    public override StoreShell ShellOf(RecordedNode node, bool isRunning) => throw new NotSupportedException();
+    public override StoreShell ShellOf(RecordedNode node, bool isRunning) => throw new ToolException(ToolExit.Failed, "no shell");
 
     public override Task RenewProxyAsync(string proxy, bool always, CancellationToken token) => throw new NotSupportedException();
 

@@ -28,7 +28,7 @@ internal sealed class StubDeployment(FormerFolder folder, StubNodes nodes) : Dep
         return Task.CompletedTask;
     }
 
-    public override StoreShell ShellOf(RecordedNode node, bool isRunning) => throw new NotSupportedException();
+    public override StoreShell ShellOf(RecordedNode node, bool isRunning) => throw new ToolException(ToolExit.Failed, "no shell");
 
     public override Task RenewProxyAsync(string proxy, bool always, CancellationToken token) => throw new NotSupportedException();
 

@@ -36,6 +36,13 @@ internal sealed class ComposeSite(ProgressLog log, string image, ReleasePair rel
 
     public override Task KillAsync(RecordedNode node) => EngineAsync("kill", Compose.ContainerOf(node.Name));
 
+    public override async Task LoseAsync(string host)
+    {
+        await EngineAsync("kill", Compose.ContainerOf(host));
+        await Compose.RunAsync("rm", "--force", "--stop", host, "prepare");
+        await EngineAsync("volume", "rm", $"{Compose.Project}_{host}");
+    }
+
     public override async Task<string> TroubleAsync()
     {
         var all = await Compose.RunAsync("logs", "--no-color");

@@ -3,11 +3,12 @@ using RocketAspire.Clusters.Publishing.Records;
 namespace RocketAspire.Containers.Tests.Publishing.Life;
 
 /// <summary>Network namespaces without systemd, which run our own nodes.</summary>
-internal sealed class EngineHosts(ProgressLog log) : HostsSite(log)
+/// <param name="apache">An unpacked release that runs instead.</param>
+internal sealed class EngineHosts(ProgressLog log, string? apache = null) : HostsSite(log)
 {
     public override string[] RestartOptions => Hosts.RestartOptions;
 
-    protected override string Distribution => field ??= Hosts.OwnDistribution();
+    protected override string Distribution => field ??= apache ?? Hosts.OwnDistribution();
 
     public override string[] PublishSwitches(bool hasThirdHost) => [.. base.PublishSwitches(hasThirdHost), "--proxy", "false"];
 
@@ -29,8 +30,15 @@ internal sealed class EngineHosts(ProgressLog log) : HostsSite(log)
     public override Task KillAsync(RecordedNode node) =>
         OnAsync(node.Host, $"kill -s KILL -- -$(cat $PREFIX/var/lib/rocketmq/run/{node.Name}.pid)");
 
+    public override async Task LoseAsync(string host)
+    {
+        await Hosts.LosePowerAsync(host);
+        Directory.Delete(Hosts[host], recursive: true);
+        await Hosts.RestorePowerAsync(host);
+    }
+
     public override Task<string> TroubleAsync() => PublishedShop.RunAsync(Hosts[""], null, "sh", "-c",
-        """for file in $(find . -name '*.out'); do grep -HE 'WARN|ERROR' "$file" | tail -n 5; done""");
+        """for file in $(find . -name '*.out' -o -name '*.log'); do grep -HE 'WARN|ERROR' "$file" | tail -n 5; done""");
 
     protected override Task<string> OnAsync(string host, string script) => Hosts.OnAsync(host, "set -e\n" + script);
 }

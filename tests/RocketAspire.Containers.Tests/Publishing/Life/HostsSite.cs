@@ -16,7 +16,7 @@ internal abstract partial class HostsSite(ProgressLog log) : Site(log)
 
     public override string NameServers => $"{Hosts.Addresses[0]}:9876;{Hosts.Addresses[1]}:9876";
 
-    protected TestHosts Hosts { get; } = new();
+    public TestHosts Hosts { get; } = new();
 
     /// <summary>The folder of the present release, as the hosts see it.</summary>
     protected abstract string Distribution { get; }

@@ -40,6 +40,9 @@ internal abstract class Site(ProgressLog log) : IAsyncDisposable
 
     public abstract Task KillAsync(RecordedNode node);
 
+    /// <summary>Kills the nodes of a host or container, and leaves an empty machine in its place.</summary>
+    public abstract Task LoseAsync(string host);
+
     /// <summary>The last warnings and errors of each node.</summary>
     public abstract Task<string> TroubleAsync();
 

@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using RocketAspire.Clusters.Publishing.Records;
 using RocketAspire.TestSupport;
 
@@ -14,7 +15,7 @@ internal sealed class SystemdHosts(ProgressLog log, string root, ReleasePair rel
 
     private static readonly TimeSpan BootLimit = TimeSpan.FromMinutes(4);
 
-    private readonly Dictionary<string, RunningProgram> _machines = [];
+    private readonly ConcurrentDictionary<string, RunningProgram> _machines = [];
 
     public override string[] RestartOptions => ["--with", $"ssh -F {SshConfig} root@{{host}}"];
 
@@ -33,22 +34,7 @@ internal sealed class SystemdHosts(ProgressLog log, string root, ReleasePair rel
             printf '%s\n' 'IdentityFile {Hosts["key"]}' 'IdentitiesOnly yes' 'UserKnownHostsFile {Hosts["known_hosts"]}' \
               'StrictHostKeyChecking accept-new' 'BatchMode yes' 'ConnectTimeout 10' 'LogLevel ERROR' >ssh_config
             """);
-        foreach (var (index, host) in Hosts.Addresses.Index())
-        {
-            // Bash reads .bashrc also for a command that comes from sshd.
-            await ShellAsync($"""
-                umask 022
-                mkdir -p {host}/work {host}/root {host}/upper/etc {host}/upper/root/.ssh {host}/upper/data/rocketmq
-                cp key.pub {host}/upper/root/.ssh/authorized_keys
-                cd {host}/upper
-                echo 'umask 027' >root/.bashrc
-                echo host-{index} >etc/hostname
-                printf '127.0.0.1 localhost\n{host} host-{index}\n' >etc/hosts
-                tr -d - </proc/sys/kernel/random/uuid >etc/machine-id
-                """);
-        }
-
-        await Task.WhenAll(Hosts.Addresses.Select(BootAsync));
+        await Task.WhenAll(Hosts.Addresses.Select(CreateAsync));
     }
 
     public override async Task InstallAsync()
@@ -62,9 +48,18 @@ internal sealed class SystemdHosts(ProgressLog log, string root, ReleasePair rel
         }
     }
 
-    public override Task SetUpAsync() => OnAsync(Hosts.Addresses[2], "sh setup.sh");
+    public override Task SetUpAsync() => OnAsync(Record.Hosts[^1], "sh setup.sh");
 
     public override Task KillAsync(RecordedNode node) => OnAsync(node.Host, $"systemctl kill --signal KILL rocketmq-{node.Name}");
+
+    public override async Task LoseAsync(string host)
+    {
+        await Hosts.LosePowerAsync(host);
+        await PowerOffAsync(host);
+        await ShellAsync($"rm -r {host}");
+        await Hosts.RestorePowerAsync(host);
+        await CreateAsync(host);
+    }
 
     /// <summary>Returns when the host runs again.</summary>
     public async Task RebootAsync(string host)
@@ -85,15 +80,7 @@ internal sealed class SystemdHosts(ProgressLog log, string root, ReleasePair rel
 
     public override async ValueTask DisposeAsync()
     {
-        foreach (var (host, machine) in _machines)
-        {
-            machine.Kill();
-            await machine.ExitAsync(BootLimit);
-            machine.Dispose();
-            await Eventually.TrueAsync($"the end of the processes of {host}", async () =>
-                (await Programs.RunAsync("/", null, "sh", "-ec", RemoveCgroups(host))).Code == 0);
-        }
-
+        foreach (var host in _machines.Keys) await PowerOffAsync(host);
         await base.DisposeAsync();
     }
 
@@ -101,6 +88,33 @@ internal sealed class SystemdHosts(ProgressLog log, string root, ReleasePair rel
         "/", null, "ssh", "-F", SshConfig, "root@" + host, "set -e; [ ! -d published ] || cd published\n" + script);
 
     private Task<string> ShellAsync(string script) => PublishedShop.RunAsync(Hosts[""], null, "sh", "-ec", script);
+
+    private async Task CreateAsync(string host)
+    {
+        var index = host.Split('.')[^1];
+        // Bash reads .bashrc also for a command that comes from sshd.
+        await ShellAsync($"""
+            umask 022
+            mkdir -p {host}/work {host}/root {host}/upper/etc {host}/upper/root/.ssh {host}/upper/data/rocketmq
+            cp key.pub {host}/upper/root/.ssh/authorized_keys
+            cd {host}/upper
+            echo 'umask 027' >root/.bashrc
+            echo host-{index} >etc/hostname
+            printf '127.0.0.1 localhost\n{host} host-{index}\n' >etc/hosts
+            tr -d - </proc/sys/kernel/random/uuid >etc/machine-id
+            """);
+        await BootAsync(host);
+    }
+
+    private async Task PowerOffAsync(string host)
+    {
+        var machine = _machines[host];
+        machine.Kill();
+        await machine.ExitAsync(BootLimit);
+        machine.Dispose();
+        await Eventually.TrueAsync($"the end of the processes of {host}", async () =>
+            (await Programs.RunAsync("/", null, "sh", "-ec", RemoveCgroups(host))).Code == 0);
+    }
 
     private string RemoveCgroups(string host) => $"""
         for tree in {Hierarchies}; do

@@ -1,0 +1,83 @@
+using System.CommandLine;
+using RocketAspire.Client;
+using RocketAspire.Tool.Connections;
+using RocketAspire.Tool.Deployments;
+using RocketAspire.Tool.Recovery;
+
+namespace RocketAspire.Tool.Commands;
+
+/// <summary><c>rocketmq recover</c>: plans, asks, rebuilds, and verifies.</summary>
+internal sealed class RecoverCommand(ToolHost host, ConnectionOptions connection)
+{
+    private readonly Argument<string> _folder = DeploymentCommands.Folder();
+
+    private readonly Argument<string[]> _names = new("host|node")
+    {
+        Description = "The hosts or nodes to bring back; a node that runs with a full copy keeps its store",
+        Arity = ArgumentArity.OneOrMore,
+    };
+
+    private readonly Option<string[]> _setAside = new("--set-aside")
+    {
+        Description = "Replace this broker's store although it may have messages that the survivor lacks; repeat it for several",
+        HelpName = "NODE",
+    };
+
+    private readonly Option<bool> _dryRun = new("--dry-run") { Description = "Only make the checks, and show the plan" };
+    private readonly Option<bool> _yes = new("--yes") { Description = "Carry out the plan without asking" };
+    private readonly RestartOptions _restart = new();
+
+    public static Command Create(ToolHost host, ConnectionOptions connection)
+    {
+        var recover = new RecoverCommand(host, connection);
+        var command = new Command("recover", "Rebuilds the nodes of a lost host or disk from the survivors of their groups")
+        {
+            recover._folder, recover._names, recover._dryRun, recover._yes, recover._setAside,
+        };
+        recover._restart.AddTo(command);
+        connection.AddWithoutClusterTo(command);
+        command.SetAction(recover.RunAsync);
+        return command;
+    }
+
+    private async Task<int> RunAsync(ParseResult line, CancellationToken token)
+    {
+        using var deployment = _restart.Open(line, line.GetValue(_folder)!);
+        var settings = _restart.Read(line, deployment);
+        var targets = RecoveryTargets.Of(deployment.Record, line.GetValue(_names)!, line.GetValue(_setAside) ?? []);
+        var options = await DeploymentConnection.OptionsAsync(deployment, connection.Read(line), host, token).ConfigureAwait(false);
+        var plan = await PlanAsync(deployment, options, targets, token).ConfigureAwait(false);
+        if (line.GetValue(_dryRun)) return ToolExit.Success;
+        var isConfirmed = line.GetValue(_yes) || await DeploymentCommands.ConfirmAsync(host, "Continue?", token).ConfigureAwait(false);
+        if (!isConfirmed) throw new ToolException(ToolExit.Failed, "nothing was changed; answer y, or pass --yes");
+
+        var recovery = new ClusterRecovery(deployment, options, settings, Say, token);
+        try
+        {
+            await recovery.RunAsync(plan).ConfigureAwait(false);
+            return await DeploymentCommands.VerifyAsync(deployment, options, host, asJson: false, token).ConfigureAwait(false);
+        }
+        catch (Exception e) when (token.IsCancellationRequested || FailureText.Of(e) is not null)
+        {
+            var failure = token.IsCancellationRequested ? new(ToolExit.Interrupted, "interrupted") : FailureText.Of(e)!;
+            throw new ToolException(failure.ExitCode, $"{failure.Message.TrimEnd('.')}; to continue, run the command again", e);
+        }
+        finally
+        {
+            foreach (var note in plan.Warnings.Concat(recovery.Outcome.Notes)) Say("note: " + note);
+        }
+    }
+
+    private async Task<RecoveryPlan> PlanAsync(
+        Deployment deployment, RocketMQClientOptions options, RecoveryTargets targets, CancellationToken token)
+    {
+        await using var cluster = await RunningCluster.LookAsync(deployment, options, token).ConfigureAwait(false);
+        var plan = await new RecoveryPlanner(deployment, cluster, Say, token).PlanAsync(targets).ConfigureAwait(false);
+        Say("plan:");
+        foreach (var step in plan.Lines.Append("verify the cluster")) Say("  " + step);
+        foreach (var warning in plan.Warnings) Say("WARNING: " + warning);
+        return plan;
+    }
+
+    private void Say(string text) => DeploymentCommands.Say(host.Output, text);
+}

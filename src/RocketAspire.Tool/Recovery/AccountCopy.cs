@@ -1,0 +1,74 @@
+using RocketAspire.Client;
+using RocketAspire.Clusters.Access;
+using RocketAspire.Operations;
+using RocketAspire.Protocol.Remoting;
+using RocketAspire.Tool.Deployments;
+
+namespace RocketAspire.Tool.Recovery;
+
+/// <summary>Gives a running broker the accounts that only others of its group have. It changes and deletes none.</summary>
+internal sealed class AccountCopy(RunningCluster cluster, RunningNode target, CancellationToken token)
+{
+    private readonly RocketMQAdmin _admin = cluster.Session.Admin;
+
+    /// <returns>For each missing account, a node that has it.</returns>
+    public async Task<Dictionary<string, RunningNode>> MissingAsync()
+    {
+        Dictionary<string, RunningNode> missing = [];
+        if (!HasUsers(target)) return missing;
+        var own = await UsersAsync(target).ConfigureAwait(false);
+        foreach (var other in cluster.Nodes.Where(one => one.Node.Group == target.Node.Group && HasUsers(one)))
+        {
+            foreach (var (name, hasPolicies) in await UsersAsync(other).ConfigureAwait(false))
+            {
+                // A killed run can leave a user without its policies.
+                var isComplete = own.TryGetValue(name, out var hasOwnPolicies) && (hasOwnPolicies || !hasPolicies);
+                if (!isComplete) missing.TryAdd(name, other);
+            }
+        }
+
+        return missing;
+    }
+
+    public async Task RunAsync(Action<string> say)
+    {
+        foreach (var (name, source) in await MissingAsync().ConfigureAwait(false))
+        {
+            var user = await _admin.Users.GetAsync(source.Address, name, token).ConfigureAwait(false);
+            var policies = await _admin.Users.GetPoliciesAsync(source.Address, name, token).ConfigureAwait(false);
+            if (string.IsNullOrEmpty(user?.Password?.Trim('*')))
+            {
+                say($"{source.Name} doesn't tell the secret of {name}; --set-aside {target.Name} copies its files of accounts instead");
+                continue;
+            }
+
+            var isNew = await _admin.Users.GetAsync(target.Address, name, token).ConfigureAwait(false) is null;
+            if (isNew) await ChangeAsync(RequestCode.AuthCreateUser, new() { { "username", name } }, user.Encode()).ConfigureAwait(false);
+            if (policies is { Policies.Count: > 0 })
+            {
+                await ChangeAsync(RequestCode.AuthUpdateAcl, new() { { "subject", policies.Subject } }, policies.Encode())
+                    .ConfigureAwait(false);
+            }
+
+            say($"copied the account {name} from {source.Name} to {target.Name}");
+        }
+    }
+
+    private static bool HasUsers(RunningNode node) => node is { Failure: null, Node.Broker.HasUsers: true };
+
+    /// <summary>Each node creates the nodes' account by itself.</summary>
+    /// <returns>For each other user, whether it has policies.</returns>
+    private async Task<Dictionary<string, bool>> UsersAsync(RunningNode node)
+    {
+        var users = await BrokerUser.ListAsync(cluster.Context(token), node.Address).ConfigureAwait(false);
+        return users.Where(static user => !user.Info.Username!.StartsWith(ClusterAccess.NodesPrefix, StringComparison.Ordinal))
+            .ToDictionary(static user => user.Info.Username!, static user => user.Custom.Count + user.Default.Count > 0);
+    }
+
+    private async Task ChangeAsync(int code, ExtFields fields, byte[] body)
+    {
+        var request = RemotingCommand.CreateRequest(code, fields, body);
+        var answer = await cluster.Session.Connection.AskAsync(target.Address, request, token).ConfigureAwait(false);
+        if (answer.Code != ResponseCode.Success) throw new RocketMQResponseException(target.Address, code, answer.Code, answer.Remark);
+    }
+}

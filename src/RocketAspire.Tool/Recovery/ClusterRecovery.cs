@@ -1,0 +1,158 @@
+using RocketAspire.Client;
+using RocketAspire.Clusters.Publishing.Records;
+using RocketAspire.Clusters.Waits;
+using RocketAspire.Tool.Deployments;
+using RocketAspire.Tool.Deployments.Stores;
+
+namespace RocketAspire.Tool.Recovery;
+
+/// <summary>
+/// Carries out a <see cref="RecoveryPlan"/>. It stores nothing but a marker in each partial copy, so a second run plans anew and finds what
+/// is left.
+/// </summary>
+internal sealed class ClusterRecovery
+{
+    /// <summary>Apache's clients send a heartbeat this often, and a master knows them only from then on.</summary>
+    private static readonly TimeSpan Heartbeat = TimeSpan.FromSeconds(30);
+
+    private readonly ClusterWatch _watch;
+    private readonly RestartSettings _settings;
+    private readonly RoutePolls _polls;
+    private readonly ClientRoutes _routes;
+    private readonly BrokerStop _stop;
+    private readonly Survivors _survivors;
+
+    /// <param name="say">Receives the progress.</param>
+    public ClusterRecovery(
+        Deployment deployment, RocketMQClientOptions options, RestartSettings settings, Action<string> say, CancellationToken token)
+    {
+        var wait = new LimitedWait(settings.Limit, options.Time, say);
+        _watch = new(deployment, options, wait, say, token);
+        _settings = settings;
+        Outcome = new(deployment.Record);
+        _polls = new(settings.RoutePoll, options.Time);
+        _routes = new(_polls, settings.ClosesTopics, wait, options.Time, say);
+        _stop = new(deployment, _polls, wait, say);
+        _survivors = new(_watch, _stop);
+    }
+
+    public RecoveryOutcome Outcome { get; }
+
+    /// <exception cref="ToolException">A step has failed.</exception>
+    public async Task RunAsync(RecoveryPlan plan)
+    {
+        try
+        {
+            await BringBackAsync(plan).ConfigureAwait(false);
+        }
+        finally
+        {
+            await new RestartCleanup(_watch.Deployment, _watch.Options, _routes, _stop, _watch.Wait, _watch.Say)
+                .RunAsync(restarting: null, _watch.Token.IsCancellationRequested).ConfigureAwait(false);
+        }
+
+        await RenewOthersAsync(plan).ConfigureAwait(false);
+    }
+
+    private async Task BringBackAsync(RecoveryPlan plan)
+    {
+        Outcome.NoteNewAddresses(plan.Targets);
+        await new NameServerRecovery(_watch).RunAsync([.. plan.Targets.Where(static node => node.IsNameServer)]).ConfigureAwait(false);
+        await _survivors.ReconnectAsync(plan.Rebuilds.Select(static one => one.Target)).ConfigureAwait(false);
+
+        foreach (var node in plan.Starts)
+        {
+            await NodeStore.Of(_watch.Deployment, node, isRunning: false, _watch.Token).RunAsync("release").ConfigureAwait(false);
+            await _watch.StartAsync(node).ConfigureAwait(false);
+        }
+
+        // Masters come first: they end the outage, and are then the sources of their slaves.
+        var ofMasters = plan.Rebuilds.ToLookup(static one => one.Target.Broker!.IsMaster);
+        foreach (var rebuild in ofMasters[true])
+            await new NodeRebuild(rebuild, _watch, _survivors, Outcome).RunAsync().ConfigureAwait(false);
+        await MoveConsumersBackAsync().ConfigureAwait(false);
+        foreach (var rebuild in ofMasters[false])
+        {
+            await PrepareClientsAsync(rebuild.Target).ConfigureAwait(false);
+            await new NodeRebuild(rebuild, _watch, _survivors, Outcome).RunAsync().ConfigureAwait(false);
+        }
+
+        // An interrupted run may have started a node without these steps.
+        foreach (var broker in plan.Targets.Where(static node => !node.IsNameServer)) await CompleteAsync(broker).ConfigureAwait(false);
+    }
+
+    private async Task MoveConsumersBackAsync()
+    {
+        if (Outcome.Unmoved.Count == 0) return;
+        var pause = _polls.Wait + Heartbeat;
+        _watch.Say($"waiting {pause.TotalSeconds:0} s, until the consumers that are beyond a queue's end have found their master");
+        await Task.Delay(pause, _watch.Options.Time, _watch.Token).ConfigureAwait(false);
+        foreach (var (master, ahead) in Outcome.Unmoved.ToList())
+        {
+            await _watch.UntilAsync(master.Name, async cluster =>
+            {
+                await ahead.MoveBackAsync(cluster.Session.Admin, cluster[master].Address, _watch.Say, _watch.Token).ConfigureAwait(false);
+                return null;
+            }).ConfigureAwait(false);
+            Outcome.Unmoved.Remove(master);
+        }
+    }
+
+    /// <summary>The stop of a replica that still runs can pause its group, as in a rolling restart.</summary>
+    private async Task PrepareClientsAsync(RecordedNode node)
+    {
+        var remaining = TimeSpan.Zero;
+        await _watch.UntilAsync(node.Name, async cluster =>
+        {
+            if (cluster[node].Failure is not null) return null;
+            var routes = await _routes.PrepareAsync(cluster, cluster[node], _watch.Token).ConfigureAwait(false);
+            remaining = routes.Remaining;
+            return routes.WhyNot;
+        }).ConfigureAwait(false);
+        if (remaining > TimeSpan.Zero) await _routes.AwaitPollsAsync(node.Name, remaining, _watch.Token).ConfigureAwait(false);
+        _routes.NoteRestart(node);
+    }
+
+    private async Task CompleteAsync(RecordedNode node)
+    {
+        if (node.Broker!.IsDLedger) await _survivors.PrepareElectedAsync(node).ConfigureAwait(false);
+        await _watch.AwaitSyncAsync(node).ConfigureAwait(false);
+        var hasRestarted = await new QueueRepair(_watch, node).RunAsync().ConfigureAwait(false);
+        if (hasRestarted) await _watch.AwaitSyncAsync(node).ConfigureAwait(false);
+        if (node.Broker.IsControlled) await new FormerIds(_watch, node).ForgetAsync().ConfigureAwait(false);
+        await using var cluster = await _watch.LookAsync().ConfigureAwait(false);
+        await new AccountCopy(cluster, cluster[node], _watch.Token).RunAsync(_watch.Say).ConfigureAwait(false);
+        _watch.Say($"{node.Name} runs, and has caught up");
+    }
+
+    /// <summary>A rolling restart would also start each other silent node, which may have lost its disk too.</summary>
+    private async Task RenewOthersAsync(RecoveryPlan plan)
+    {
+        var deployment = _watch.Deployment;
+        await using var cluster = await _watch.LookAsync().ConfigureAwait(false);
+        var silent = cluster.Nodes.Where(static one => one.Failure is not null).Select(static one => one.Node).ToList();
+        if (silent.Count == 0)
+        {
+            await new RollingRestart(deployment, _watch.Options, _settings, _watch.Say).RunAsync(_watch.Token).ConfigureAwait(false);
+            await _watch.UntilAsync("the cluster", WhyNotReplicatingAsync).ConfigureAwait(false);
+            return;
+        }
+
+        foreach (var proxy in deployment.Record.Proxies.Where(proxy => plan.Targets.Any(node => node.Host == proxy.Split(':')[0])))
+            await deployment.RenewProxyAsync(proxy, always: false, _watch.Token).ConfigureAwait(false);
+        Outcome.Note($"verify fails until these other nodes are back too: {RecordedNode.Names(silent)}");
+    }
+
+    /// <summary>A slave has the log of its rebuilt master before it has connected to it.</summary>
+    private async Task<string?> WhyNotReplicatingAsync(RunningCluster cluster)
+    {
+        foreach (var group in cluster.Groups)
+        {
+            if (cluster.LeaderOf(group) is not { } leader) return $"{group.Key} has no master";
+            var why = await TestMessage.WhyNotCopiedAsync(cluster, leader, _watch.Token).ConfigureAwait(false);
+            if (why is not null) return why;
+        }
+
+        return null;
+    }
+}

@@ -1,0 +1,67 @@
+using System.Collections.Concurrent;
+using RocketAspire.Client;
+using RocketAspire.Client.Admin;
+using RocketAspire.Clusters.Doctor.Replication;
+using RocketAspire.Protocol.Remoting;
+
+namespace RocketAspire.Tool.Recovery.Masters;
+
+/// <summary>Where the queues of a slave end while its master is down.</summary>
+internal sealed class SurvivingLog
+{
+    private readonly ConcurrentDictionary<(string Topic, int Queue), long> _ends = [];
+    private readonly RocketMQAdmin _admin;
+    private readonly string _address;
+    private readonly CancellationToken _token;
+
+    private SurvivingLog(RocketMQConnection connection, string address, CancellationToken token) =>
+        (_admin, _address, _token) = (new(connection), address, token);
+
+    /// <summary>The slave has all that its master stored before this time. Null when no queue tells a time.</summary>
+    public DateTimeOffset? LastStoredAt { get; private set; }
+
+    public static async Task<SurvivingLog> ReadAsync(RocketMQConnection connection, string address, CancellationToken token)
+    {
+        var log = new SurvivingLog(connection, address, token);
+        var queries = new BrokerQueries(connection, token);
+        var topics = (await queries.TopicsAsync(address).ConfigureAwait(false)).Keys.ToList();
+        var all = await FewAtATime.SelectAsync(topics, topic => queries.QueuesAsync(address, topic), token).ConfigureAwait(false);
+        foreach (var (topic, queues) in topics.Zip(all))
+            foreach (var (queue, bounds) in queues) log._ends[(topic, queue)] = bounds.MaxOffset;
+
+        var last = all.SelectMany(static queues => queues.Values).Select(static bounds => bounds.LastUpdateTimestamp).Append(0).Max();
+        if (last > 0) log.LastStoredAt = DateTimeOffset.FromUnixTimeMilliseconds(last);
+        return log;
+    }
+
+    /// <returns>The end of each queue whose offset lies beyond it.</returns>
+    public async Task<Dictionary<OffsetKey, long>> EndsBeforeAsync(IReadOnlyDictionary<OffsetKey, long> offsets)
+    {
+        var keys = offsets.Keys.Where(key => offsets[key] > 0).ToList();
+        var ends = await FewAtATime.SelectAsync(keys, key => EndAsync(key.Topic, key.Queue), _token).ConfigureAwait(false);
+        return keys.Zip(ends).Where(one => offsets[one.First] > one.Second).ToDictionary();
+    }
+
+    /// <summary>The offset of the first message that was stored at most that long before <see cref="LastStoredAt"/>.</summary>
+    public async Task<long> OffsetAsync(string topic, int queue, TimeSpan beforeLast)
+    {
+        if (LastStoredAt is not { } last) return 0;
+        var end = await EndAsync(topic, queue).ConfigureAwait(false);
+        if (end == 0) return 0;
+        var found = await _admin.Topics.SearchOffsetAsync(_address, topic, queue, last - beforeLast, _token).ConfigureAwait(false);
+        return Math.Clamp(found, 0, end);
+    }
+
+    private async Task<long> EndAsync(string topic, int queue)
+    {
+        if (_ends.TryGetValue((topic, queue), out var known)) return known;
+        try
+        {
+            return _ends[(topic, queue)] = await _admin.GetMaxOffsetAsync(_address, topic, queue, _token).ConfigureAwait(false);
+        }
+        catch (RocketMQResponseException e) when (e.Code == ResponseCode.TopicNotExist)
+        {
+            return 0;
+        }
+    }
+}

@@ -1,0 +1,57 @@
+using RocketAspire.Clusters.Publishing.Records;
+using RocketAspire.Protocol.Config;
+using RocketAspire.TestSupport;
+using RocketAspire.Tool.Deployments.Stores;
+
+namespace RocketAspire.Tool.Tests.Recovery;
+
+/// <summary>Stores in a temporary folder, which the steps of a recovery reach with this machine's bash.</summary>
+internal sealed class LocalStores : IDisposable
+{
+    public const int FileBytes = 8;
+
+    private readonly TemporaryFolder _folder = new();
+
+    /// <summary>A path that a shell must quote.</summary>
+    public string this[string path] => _folder["the nodes' data/" + path];
+
+    public void Dispose() => _folder.Dispose();
+
+    /// <summary>Each call stands for another run of the command.</summary>
+    /// <param name="name">The node <c>master</c> has that role, and each other one is a slave.</param>
+    public NodeStore Open(string name, string? logFolders = null, params RecordedNode[] others)
+    {
+        Assert.SkipUnless(OperatingSystem.IsLinux(), "published nodes run on Linux");
+        Dictionary<string, string> settings = new()
+        {
+            ["brokerRole"] = name == "master" ? "SYNC_MASTER" : "SLAVE",
+            ["storePathRootDir"] = this[name],
+            ["storePathCommitLog"] = logFolders ?? this[name + "/commitlog"],
+        };
+        var node = new RecordedNode(name, "host", IsNameServer: false, PropertiesFile.From(settings));
+        return new(node, new(new(["bash", "-s"], Eventually.Limit), "host"), others, TestContext.Current.CancellationToken);
+    }
+
+    public void Write(string path, string text)
+    {
+        Directory.CreateDirectory(Path.GetDirectoryName(this[path])!);
+        File.WriteAllText(this[path], text);
+    }
+
+    /// <param name="log">The content of each file, separated by <c>|</c>; <c>-</c> is a deleted one.</param>
+    public void WriteLog(string folder, string log)
+    {
+        foreach (var (index, text) in log.Split('|').Index().Where(static one => one.Item != "-"))
+            Write($"{folder}/{index * FileBytes:D20}", text.PadRight(FileBytes, '\0'));
+    }
+
+    /// <summary>Each file below a folder as <c>path=content</c>, without the zeros of a log.</summary>
+    public List<string> Files(string folder)
+    {
+        var root = Path.IsPathRooted(folder) ? folder : this[folder];
+        var files = Directory.GetFiles(root, "*", SearchOption.AllDirectories).Order(StringComparer.Ordinal);
+        return [.. files.Select(file => $"{Short(Path.GetRelativePath(root, file))}={File.ReadAllText(file).TrimEnd('\0')}")];
+
+        static string Short(string path) => path.Replace(new string('0', 18), "", StringComparison.Ordinal);
+    }
+}
