@@ -87,6 +87,19 @@ public sealed class DefectWarningTests : IDisposable
     }
 
     [Theory]
+    [InlineData("controller", true, true)]
+    [InlineData("controller", false, false)]
+    [InlineData("2m-2s-sync", true, false)]
+    public void The_warning_about_dropped_retries_needs_controllers_and_a_group_that_pops(string topology, bool pops, bool warns)
+    {
+        var plan = ClusterPlan.Named(topology, "c")! with { ConsumerGroups = [new("parcels") { Pops = pops }] };
+
+        var summary = new PlanPublisher(_folder["out"], "compose").Publish(plan, "image-tag=5.3.3");
+
+        Assert.Equal(warns, summary.Contains("drops the retry", StringComparison.Ordinal));
+    }
+
+    [Theory]
     [InlineData(null, "")]
     [InlineData("5.3", "")]
     [InlineData("5.5", NoOffsets)]

@@ -10,8 +10,10 @@ internal static class PlannedDefects
     /// <summary>What the brokers and the declarations show. The caller adds what only it knows, such as a proxy.</summary>
     public static ClusterTraits TraitsOf(ClusterPlan plan, ClusterTopology topology)
     {
-        var hasLiteTopics = plan.Topics.Any(static topic => topic.IsLite);
-        return TraitsOf(topology.Brokers) | (hasLiteTopics ? ClusterTraits.LiteTopics : ClusterTraits.None);
+        var traits = TraitsOf(topology.Brokers);
+        if (plan.Topics.Any(static topic => topic.IsLite)) traits |= ClusterTraits.LiteTopics;
+        if (plan.ConsumerGroups.Any(static group => group.Pops == true)) traits |= ClusterTraits.PoppingGroups;
+        return traits;
     }
 
     /// <summary>What the settings of planned or running brokers show.</summary>
@@ -29,8 +31,8 @@ internal static class PlannedDefects
         return traits.Where(static one => one.IsThere).Aggregate(ClusterTraits.None, static (all, one) => all | one.Trait);
     }
 
-    /// <summary>The trait of nodes that run on Linux on this machine, also in a container.</summary>
-    public static ClusterTraits OfLinuxHere =>
+    /// <summary>The trait of nodes that run from Apache's image on this machine.</summary>
+    public static ClusterTraits OfImageHere =>
         RuntimeInformation.OSArchitecture == Architecture.Arm64 ? ClusterTraits.LinuxArm64 : ClusterTraits.None;
 
     /// <summary>One line for each warned defect. Nodes that imitate a release have only the defects that they reproduce.</summary>

@@ -131,8 +131,7 @@ internal sealed class ClusterStart : IDisposable
         var traits = PlannedDefects.TraitsOf(_plan.Finished, topology);
         if (_cluster.Proxy is not null || _cluster.ProxyOfContainers is not null) traits |= ClusterTraits.Proxy;
         if (topology.Access is not null && !_plan.Engine.CopiesCanSign(topology)) traits |= ClusterTraits.UnlistedPeers;
-        var runsOnLinux = OperatingSystem.IsLinux() || !_plan.Engine.StoresAreHere;
-        if (runsOnLinux) traits |= PlannedDefects.OfLinuxHere;
+        if (!_plan.Engine.StoresAreHere) traits |= PlannedDefects.OfImageHere;
         return traits;
     }
 

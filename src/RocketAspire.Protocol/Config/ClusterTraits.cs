@@ -31,4 +31,7 @@ internal enum ClusterTraits
 
     /// <summary>Apache's nodes run, or may run, on Linux on arm64, in containers or on hosts.</summary>
     LinuxArm64 = 1 << 9,
+
+    /// <summary>A declared consumer group pops.</summary>
+    PoppingGroups = 1 << 10,
 }

@@ -21,6 +21,7 @@ internal sealed record ReleaseDefect(string Releases, ClusterTraits Needs, strin
         (ClusterTraits.Proxy, "a proxy"),
         (ClusterTraits.TopicAttributes, "topic attributes"),
         (ClusterTraits.LiteTopics, "Lite topics"),
+        (ClusterTraits.PoppingGroups, "groups that pop"),
         (ClusterTraits.PopInRocksDb, "popConsumerKVServiceEnable"),
         (ClusterTraits.LinuxArm64, "Linux on arm64"),
     ];

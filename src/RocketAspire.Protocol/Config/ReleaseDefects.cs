@@ -121,6 +121,16 @@ internal static class ReleaseDefects
             ClusterTraits.Controllers,
             "When the former master keeps running after an election, a third replica can go on copying from it, and stays out of sync.",
             "Restart that replica. rocketmq controller replicas shows which one it is."),
+        // PopReviveService moves its offset on, although the store has refused both the retry and a new checkpoint.
+        new(
+            "5.x",
+            ClusterTraits.Controllers | ClusterTraits.PoppingGroups,
+            "A master drops the retry of a popped message that becomes due while it refuses writes for lack of replicas, as in the seconds "
+                + "around each election. That group never gets the message again.",
+            "Let groups pull instead of pop. Otherwise reset them after each election to a time before their oldest open message.")
+        {
+            IsWarned = true,
+        },
         new(
             "5.x",
             ClusterTraits.Controllers,
