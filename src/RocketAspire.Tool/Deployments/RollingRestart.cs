@@ -215,6 +215,9 @@ internal sealed class RollingRestart
             var choice = NextNode.Choose(StateOf(cluster, faults));
             if (choice.Fault is { } index) return Look.Blocked(faults[index].Finding.Message);
 
+            var notConnected = await TestMessage.WhyNotConnectedAsync(cluster, token).ConfigureAwait(false);
+            if (notConnected is not null) return Look.Blocked(notConnected);
+
             var notCaughtUp = await WhyNotCaughtUpAsync(cluster, token).ConfigureAwait(false);
             if (notCaughtUp is not null) return Look.Blocked(notCaughtUp);
             NoteCaughtUp();

@@ -65,6 +65,26 @@ internal static class TestMessage
         }
     }
 
+    /// <summary>
+    /// A new slave starts before its master, and finds it up to half a minute later. It then copies only the last log file, so producers
+    /// must not begin before. RocketMQ 4 doesn't tell its connections, so a message must show them.
+    /// </summary>
+    /// <returns>Null when each empty slave of RocketMQ 4 has copied a new message; otherwise the reason.</returns>
+    public static async Task<string?> WhyNotConnectedAsync(RunningCluster cluster, CancellationToken token)
+    {
+        foreach (var group in cluster.ReplicaGroups.Where(static one => one.Copies.Any(IsEmptySlaveOfRocketMQ4)))
+        {
+            var master = cluster.Nodes.First(one => one.Name == group.Leader.Name);
+            var why = await WhyNotCopiedAsync(cluster, master, token).ConfigureAwait(false);
+            if (why is not null) return why;
+        }
+
+        return null;
+    }
+
+    private static bool IsEmptySlaveOfRocketMQ4(ReplicaNode copy) =>
+        copy is { LogEnd: 0, Node.HasElectedMaster: false, Release.Major: 4 } && !copy.Runtime.DeclaresCapabilities;
+
     private static async Task<SendResult> SendToAsync(OperationContext call, ReplicaGroup group)
     {
         var topics = await MasterTables.TopicsAsync(call, group.Leader.Address).ConfigureAwait(false);
