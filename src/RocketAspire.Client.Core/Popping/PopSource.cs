@@ -58,10 +58,10 @@ internal sealed class PopSource(PopSession session, string topic, string brokerN
     public bool PopsInOrder { get; } = session.Settings.Orderly || PopTopics.IsRetry(topic);
 
     /// <summary>
-    /// Whether a stop waits for a pop that waits. Without order it ends at once, and in order its answer could otherwise lock a queue for
-    /// the invisible time. Retries are too rare to delay each stop, and a member that leaves ends its Lite subscriptions first.
+    /// Whether a stop waits for a pop that waits. A wait for a notification ends at once, and an ordered answer could otherwise lock a
+    /// queue for the invisible time. A member that leaves ends its Lite subscriptions first, so that such a pop takes no message.
     /// </summary>
-    public bool IsAwaitedAtStop => session.Lite is null && !PopTopics.IsRetry(topic);
+    public bool IsAwaitedAtStop => session.Lite is null;
 
     /// <summary>The readable queues of the topic at this broker group.</summary>
     public IReadOnlyList<MessageQueue> Queues { get; set; } = [];
@@ -113,9 +113,8 @@ internal sealed class PopSource(PopSession session, string topic, string brokerN
             // The start of a new group waits long for a broker that is down, and a stop waits for this pop.
             await (await Task.WhenAny(StartAsync(), _retired.Task).ConfigureAwait(false)).ConfigureAwait(false);
             var (began, asked) = (_client.Time.GetTimestamp(), _clock.IsKnown ? wait : TimeSpan.Zero);
-            // Apache's brokers send no notification when an ordered queue becomes free.
             var isOrdered = PopsInOrder || session.Lite is not null;
-            if (asked > TimeSpan.Zero && !isOrdered && await WaitForMessageAsync(wait).ConfigureAwait(false)) wait = TimeSpan.Zero;
+            if (asked > TimeSpan.Zero && !session.IsInOrder) wait = await WaitForMessageAsync(wait).ConfigureAwait(false);
             if (IsRetired || (_popped = session.SubscriptionOf(topic)) is not { } subscription)
             {
                 Rest(EarlyAnswerDelay);
@@ -197,11 +196,11 @@ internal sealed class PopSource(PopSession session, string topic, string brokerN
 
     /// <summary>
     /// Waits for a notification, which takes no message. A pop that waits in a dead or closing connection would hide its message for the
-    /// invisible time. False: the broker refuses, so the pop itself must wait.
+    /// invisible time. Returns how long the pop itself must wait.
     /// </summary>
-    private async Task<bool> WaitForMessageAsync(TimeSpan wait)
+    private async Task<TimeSpan> WaitForMessageAsync(TimeSpan wait)
     {
-        if (IsRetired || session.SubscriptionOf(topic) is not { } subscription) return true;
+        if (IsRetired || session.SubscriptionOf(topic) is not { } subscription) return TimeSpan.Zero;
         var address = _client.Routes.MasterOf(brokerName) ?? throw new RocketMQBrokerNotFoundException(brokerName);
         var header = new NotificationRequestHeader
         {
@@ -216,7 +215,11 @@ internal sealed class PopSource(PopSession session, string topic, string brokerN
         var answer = Failures.Observed(_client.Connection
             .AskAsync(address, request, CancellationToken.None, wait + _client.Connection.Options.RequestTimeout).AsTask());
         await Task.WhenAny(answer, _retired.Task).ConfigureAwait(false);
-        return IsRetired || (await answer.ConfigureAwait(false)).Code == ResponseCode.Success;
+        if (IsRetired) return TimeSpan.Zero;
+        var notification = await answer.ConfigureAwait(false);
+        // Apache's brokers report the messages of a locked queue at once, and send no notification when it becomes free.
+        var mayBeLocked = PopsInOrder && notification.ExtFields["hasMsg"] == "true";
+        return notification.Code != ResponseCode.Success || mayBeLocked ? wait : TimeSpan.Zero;
     }
 
     /// <summary>

@@ -58,6 +58,41 @@ public sealed class PopSafetyTests
     }
 
     [Fact]
+    [Trait("Run", "Long")]
+    public async Task A_retry_whose_answer_crosses_a_stop_reaches_the_next_member_with_its_count()
+    {
+        await using var cluster = await EmbeddedCluster.StartAsync();
+        var options = cluster.Receiving(await cluster.TopicAsync(1));
+        var retry = $"%RETRY%{options.Group}";
+        await cluster.Admin.CreateTopicAsync(cluster.Address(), new() { TopicName = retry, ReadQueueNums = 1, WriteQueueNums = 1 }, Ct);
+        TaskCompletionSource waiting = new(), popped = new(), released = new();
+        var relay = await cluster.RelayAsync(async (request, forward) =>
+        {
+            if (request.ExtFields["topic"] == retry && request.ExtFields.GetInt64("pollTime", 0) > 0) waiting.TrySetResult();
+            var answer = await forward();
+            if (request.Code != RequestCode.PopMessage || answer.Code != ResponseCode.Success) return answer;
+            popped.TrySetResult();
+            await released.Task;
+            return answer;
+        });
+        var stopping = await cluster.JoinAsync(options with { NameServers = relay });
+        var call = stopping.OneAsync();
+        await waiting.Task.WaitAsync(Eventually.Limit, Ct);
+        await cluster.SendAsync(retry, "a");
+        await popped.Task.WaitAsync(Eventually.Limit, Ct);
+
+        var stop = stopping.DisposeAsync().AsTask();
+        await Assert.ThrowsAsync<ObjectDisposedException>(() => call);
+        // A stop that doesn't wait for the answer closes its connection within this time.
+        await Task.WhenAny(stop, Task.Delay(TimeSpan.FromSeconds(1), Ct));
+        released.SetResult();
+        await stop;
+
+        var message = await (await cluster.JoinAsync(options)).OneAsync();
+        Assert.Equal(("a", 0), (message.Tag, message.ReconsumeTimes));
+    }
+
+    [Fact]
     public async Task In_order_a_call_gets_no_message_behind_one_that_another_call_has_in_hand()
     {
         await using var cluster = await EmbeddedCluster.StartAsync();
