@@ -29,9 +29,25 @@ internal sealed class MasterElection(OperationContext call, string controller, s
     /// <exception cref="OperationException">The election would lose messages.</exception>
     public async Task RunAsync()
     {
+        var master = string.IsNullOrEmpty(group.MasterAddress) ? null : Reach(group.MasterAddress);
+        var pauses = new ElectionPauses(call, Reach(next.Address));
         try
         {
-            if (group.MasterAddress is { Length: > 0 } master) await PrepareAsync(Reach(master)).ConfigureAwait(false);
+            await pauses.BeginAsync(master).ConfigureAwait(false);
+            await ElectBehindFenceAsync(master).ConfigureAwait(false);
+            await pauses.AwaitReplicasAsync(group.InSync.Count(static one => one.IsAlive)).ConfigureAwait(false);
+        }
+        finally
+        {
+            await pauses.EndAsync(fenced: _fence?.Address).ConfigureAwait(false);
+        }
+    }
+
+    private async Task ElectBehindFenceAsync(string? master)
+    {
+        try
+        {
+            if (master is not null) await PrepareAsync(master).ConfigureAwait(false);
             call.Token.ThrowIfCancellationRequested();
             await ElectAsync().ConfigureAwait(false);
         }
@@ -58,7 +74,7 @@ internal sealed class MasterElection(OperationContext call, string controller, s
         {
             throw new OperationException(Refusals.UnsafeElection, next.BrokerName, e.Message);
         }
-        catch (Exception e) when (SendFence.IsSilence(e) || e is RocketMQException)
+        catch (Exception e) when (TemporarySetting.IsSilence(e) || e is RocketMQException)
         {
             call.Note($"the election may lose the last messages that {master} acknowledges: {e.Message}");
         }
@@ -76,11 +92,10 @@ internal sealed class MasterElection(OperationContext call, string controller, s
         // The engine hands its role over without a loss.
         var setup = new BrokerSetup(AdminCalls.Properties(answer), release);
         if (setup.IsEngine) return;
-        var value = setup.Settings.GetValueOrDefault(SendFence.Key);
-        _fence = SendFence.Find(master, value) ?? new(master, BrokerConf.MinInSyncReplicas.Parse(value));
+        _fence = new(master, SendFence.ReplicasNeeded(setup.Settings.GetValueOrDefault));
         try
         {
-            await _fence.RaiseAsync(call).ConfigureAwait(false);
+            await _fence.ApplyAsync(call).ConfigureAwait(false);
         }
         catch (RocketMQResponseException e) when (e.RequestCode == RequestCode.UpdateBrokerConfig)
         {
@@ -115,7 +130,7 @@ internal sealed class MasterElection(OperationContext call, string controller, s
         {
             await call.Admin.Controllers.ElectMasterAsync(controller, cluster, next.BrokerName, next.BrokerId, token).ConfigureAwait(false);
         }
-        catch (Exception e) when (_fence is not null && SendFence.IsSilence(e))
+        catch (Exception e) when (_fence is not null && TemporarySetting.IsSilence(e))
         {
             var notDemoted = await WhyNotDemotedAsync().ConfigureAwait(false);
             if (notDemoted is not null) throw;
@@ -128,6 +143,7 @@ internal sealed class MasterElection(OperationContext call, string controller, s
     {
         if (_fence is null) return;
         var why = await _fence.WhyNotRestoredAsync(call).ConfigureAwait(false);
-        if (why is not null) call.Note(why);
+        if (why is null) _fence = null;
+        else call.Note(why);
     }
 }

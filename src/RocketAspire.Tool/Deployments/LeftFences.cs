@@ -1,12 +1,15 @@
 using RocketAspire.Clusters.Doctor.Replication;
+using RocketAspire.Operations;
 using RocketAspire.Operations.Replicas;
 
 namespace RocketAspire.Tool.Deployments;
 
-/// <summary>Removes each <see cref="SendFence"/> that an unfinished handover has left.</summary>
+/// <summary>Removes each <see cref="SendFence"/> and <see cref="RetryPause"/> that an unfinished handover has left.</summary>
 /// <param name="say">Receives the progress.</param>
 internal sealed class LeftFences(Deployment deployment, Action<string> say)
 {
+    private readonly HashSet<string> _warned = [];
+
     /// <returns>Null when no node that answers has a fence any more; otherwise a warning with the next step.</returns>
     public async Task<string?> WhyNotRemovedAsync(RunningCluster cluster, CancellationToken token)
     {
@@ -14,15 +17,39 @@ internal sealed class LeftFences(Deployment deployment, Action<string> say)
         var call = cluster.Context(token);
         foreach (var node in cluster.Nodes.Where(static one => one.Node.Broker?.IsControlled == true))
         {
-            if (SendFence.Find(node.Address, node.Settings.GetValueOrDefault(SendFence.Key)) is not { } fence) continue;
-            var isReplaced = await IsReplacedMasterAsync(cluster, node, token).ConfigureAwait(false);
-            var why = isReplaced ? await fence.WhyNotDemotedAsync(call).ConfigureAwait(false) : null;
-            why ??= await fence.WhyNotRestoredAsync(call).ConfigureAwait(false);
-            if (why is null) say($"{node.Name} has {SendFence.Key}={fence.Original} again, which an unfinished handover had raised");
+            var why = await WhyStillFencedAsync(cluster, node, call).ConfigureAwait(false);
+            why ??= await WhyStillPausedAsync(node, call).ConfigureAwait(false);
             problem ??= why;
         }
 
         return problem;
+    }
+
+    private async Task<string?> WhyStillFencedAsync(RunningCluster cluster, RunningNode node, OperationContext call)
+    {
+        if (SendFence.Find(node.Address, node.Settings.GetValueOrDefault) is not { } fence) return null;
+        var isReplaced = await IsReplacedMasterAsync(cluster, node, call.Token).ConfigureAwait(false);
+        var why = isReplaced ? await fence.WhyNotDemotedAsync(call).ConfigureAwait(false) : null;
+        return why ?? await WhyNotRestoredAsync(node, fence, call).ConfigureAwait(false);
+    }
+
+    private async Task<string?> WhyStillPausedAsync(RunningNode node, OperationContext call)
+    {
+        if (RetryPause.Find(node.Address, node.Settings.GetValueOrDefault) is not { } pause) return null;
+        var mayEnd = await pause.MayEndAsync(call).ConfigureAwait(false);
+        if (mayEnd) return await WhyNotRestoredAsync(node, pause, call).ConfigureAwait(false);
+
+        // The command goes on, because it may bring the master's replicas back, and a later look then ends the pause.
+        var isNew = _warned.Add(node.Name);
+        if (isNew) say("warning: " + pause.Warning);
+        return null;
+    }
+
+    private async Task<string?> WhyNotRestoredAsync(RunningNode node, TemporarySetting setting, OperationContext call)
+    {
+        var why = await setting.WhyNotRestoredAsync(call).ConfigureAwait(false);
+        if (why is null) say($"{node.Name} has {setting.Original} again, which an unfinished handover had changed");
+        return why;
     }
 
     /// <summary>Whether the node still acts as the master, although the controllers have elected another one.</summary>

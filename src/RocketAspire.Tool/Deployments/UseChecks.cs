@@ -5,6 +5,7 @@ using RocketAspire.Clusters.Publishing;
 using RocketAspire.Clusters.Settings;
 using RocketAspire.Hosting.Doctor;
 using RocketAspire.Operations;
+using RocketAspire.Operations.Replicas;
 using RocketAspire.Protocol.Bodies;
 using RocketAspire.Protocol.Config;
 using RocketAspire.Protocol.Messages;
@@ -94,6 +95,9 @@ internal sealed class UseChecks(RunningCluster cluster, Deployment deployment, C
                 $"a restart has closed {DoctorChecks.Count(closed.Count, "topic")}{DoctorChecks.Examples(closed)} on {group.Key}",
                 "unless it still runs, run rocketmq restart again, which reopens them");
         }
+
+        if (RetryPause.Find(leader.Address, leader.Settings.GetValueOrDefault) is { } pause)
+            return DoctorFinding.Fail("message", $"{leader.Name} {pause.Effect}", "unless a handover still runs, run rocketmq restart");
 
         if (DrainMark.IsOn(topics))
         {

@@ -311,15 +311,18 @@ public sealed class CheckTests
         Assert.DoesNotContain(DoctorChecks.Examine(facts), static f => f.NextStep.Contains("--offsets-repair"));
     }
 
-    [Fact]
-    public void The_setting_that_a_killed_handover_has_left_fails_with_the_command_that_restores_it()
+    [Theory]
+    [InlineData("minInSyncReplicas", "1002", "minInSyncReplicas=2")]
+    [InlineData("reviveScanTime", "-9000", "reviveScanTime=9000")]
+    public void The_setting_that_a_killed_handover_has_left_fails_with_the_command_that_restores_it(
+        string key, string value, string restored)
     {
         var facts = SoundFacts.Of("controller");
         var node = facts.Brokers[1].Node;
-        facts = facts.With(node.Name, static b => b with { InForce = SoundFacts.Set(b.InForce!, "minInSyncReplicas", "1002") });
+        facts = facts.With(node.Name, b => b with { InForce = b.InForce!.With(key, value) });
 
         var finding = Assert.Single(DoctorChecks.Examine(facts), static f => f is { Check: "writes", Severity: DoctorSeverity.Fail });
-        Assert.EndsWith($"rocketmq broker set {node.Address} minInSyncReplicas=2", finding.NextStep);
+        Assert.EndsWith($"rocketmq broker set {node.Address} {restored}", finding.NextStep);
     }
 
     [Fact]

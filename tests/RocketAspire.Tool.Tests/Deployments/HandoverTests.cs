@@ -98,7 +98,7 @@ public sealed class HandoverTests : IAsyncLifetime
     [InlineData(true, "demote, set 3")]
     public async Task The_next_restart_restores_what_a_killed_command_has_left(bool hasElected, string expected)
     {
-        _controllers.Least[_master] = "1003";
+        _controllers.Changed[(_master, "minInSyncReplicas")] = "1003";
         if (hasElected) _controllers.Elect(2);
 
         await RestartAsync([], Token);
@@ -121,6 +121,34 @@ public sealed class HandoverTests : IAsyncLifetime
 
         Assert.Equal((code, steps), (run.ExitCode, Steps));
         Assert.Contains(text, run.Errors, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task Both_masters_put_off_the_retries_of_pops_while_they_refuse_writes()
+    {
+        _controllers.AddressOf = node => _nodes.Addresses[node.Name];
+        _controllers.Changed[(_master, "reviveScanTime")] = "7000";
+        _controllers.Changed[("broker-a-n1", "reviveScanTime")] = "9000";
+        _controllers.Connections.AddRange([new("127.0.0.1:1", 100, 0, true, 0, 100), new("127.0.0.1:2", 100, 0, true, 0, 100)]);
+
+        var run = await ElectAsync();
+
+        Assert.Equal((0, $"set -9000, set -7000, {AllSteps}, set 9000, set 7000"), (run.ExitCode, Steps));
+    }
+
+    [Theory]
+    [InlineData(false, "")]
+    [InlineData(true, "set 7000")]
+    public async Task A_master_resumes_the_retries_of_pops_only_with_enough_replicas(bool isInSync, string expected)
+    {
+        _controllers.Changed[(_master, "reviveScanTime")] = "-7000";
+        _controllers.Connections.Add(new("127.0.0.1:1", 100, 0, isInSync, 0, 100));
+        await using var cluster = await RunningCluster.LookAsync(_deployment, Options, Token);
+
+        var problem = await new LeftFences(_deployment, _said.Add).WhyNotRemovedAsync(cluster, Token);
+
+        Assert.Equal((null, expected), (problem, Steps));
+        Assert.Contains("reviveScanTime=7000", Assert.Single(_said));
     }
 
     [Fact]

@@ -13,14 +13,13 @@ namespace RocketAspire.Tool.Tests.Deployments;
 internal sealed class StubControllers(ClusterRecord record, StubNodes nodes)
 {
     private const string Group = "broker-a";
-    private const string Key = "minInSyncReplicas";
 
     private readonly List<RecordedNode> _brokers = [.. record.Nodes.Where(static node => node.Group == Group)];
     private string? _unaware;
     private int _looksUntilDemotion;
 
-    /// <summary>The changed values of <c>minInSyncReplicas</c>, by node.</summary>
-    public ConcurrentDictionary<string, string> Least { get; } = [];
+    /// <summary>The values that differ from the published ones.</summary>
+    public ConcurrentDictionary<(string Node, string Key), string> Changed { get; } = [];
 
     public ConcurrentQueue<string> Steps { get; } = [];
 
@@ -65,8 +64,8 @@ internal sealed class StubControllers(ClusterRecord record, StubNodes nodes)
 
     private RemotingCommand Update(RecordedNode node, RemotingCommand request)
     {
-        var value = PropertiesFile.Parse(request.Body.Span).Get(Key)!;
-        return Step(request, "set " + value, () => Least[node.Name] = value);
+        var line = PropertiesFile.Parse(request.Body.Span).Lines.Single();
+        return Step(request, "set " + line.Value, () => Changed[(node.Name, line.Key)] = line.Value);
     }
 
     private RemotingCommand Settings(RecordedNode node, RemotingCommand request)
@@ -74,8 +73,8 @@ internal sealed class StubControllers(ClusterRecord record, StubNodes nodes)
         if (node.Name == _unaware) _looksUntilDemotion--;
         if (node.Name == _unaware && _looksUntilDemotion == 0) Step(request, "demote", () => _unaware = null);
         var isMaster = node.Name == _unaware || node.Name == nodes.Leaders[Group];
-        var settings = PropertiesFile.Parse(nodes.Settings(node))
-            .With("brokerRole", isMaster ? "SYNC_MASTER" : "SLAVE").With(Key, Least.GetValueOrDefault(node.Name, "2"));
+        var settings = PropertiesFile.Parse(nodes.Settings(node)).With("brokerRole", isMaster ? "SYNC_MASTER" : "SLAVE");
+        foreach (var (place, value) in Changed.Where(one => one.Key.Node == node.Name)) settings = settings.With(place.Key, value);
         var answer = request.CreateResponse(ResponseCode.Success, body: Encoding.UTF8.GetBytes(settings.Write()));
         answer.MarkSender(new(LanguageCode.Java, RocketMQVersion.V5_5_0));
         return answer;

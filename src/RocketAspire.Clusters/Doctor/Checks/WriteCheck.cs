@@ -12,16 +12,19 @@ internal static class WriteCheck
 
     public static IEnumerable<DoctorFinding> Examine(ClusterFacts facts) =>
         facts.Brokers.GroupBy(static b => b.Node.BrokerName, StringComparer.Ordinal).SelectMany(group => Bad(group, facts))
-            .Concat(Fenced(facts));
+            .Concat(LeftByHandover(facts));
 
-    private static IEnumerable<DoctorFinding> Fenced(ClusterFacts facts) =>
+    private static IEnumerable<DoctorFinding> LeftByHandover(ClusterFacts facts) =>
         from broker in facts.Brokers
-        let fence = SendFence.Find(broker.Node.Address, broker.InForce?.Get(SendFence.Key))
-        where broker.Node.IsControlled && fence is not null
+        where broker.Node.IsControlled
+        from left in (TemporarySetting?[])[FenceOf(broker), RetryPause.Find(broker.Node.Address, key => broker.InForce?.Get(key))]
+        where left is not null
         select DoctorFinding.Fail(
             Name,
-            $"{broker.Name} takes no messages while it leads: a handover has raised its {SendFence.Key}",
-            "unless that command still runs, restore it with " + fence.RestoreCommand);
+            $"{broker.Name} {left.Effect}: a handover has changed a setting",
+            "unless that command still runs, restore it with " + left.RestoreCommand);
+
+    private static SendFence? FenceOf(BrokerFacts broker) => SendFence.Find(broker.Node.Address, key => broker.InForce?.Get(key));
 
     private static IEnumerable<DoctorFinding> Bad(IGrouping<string, BrokerFacts> group, ClusterFacts facts)
     {

@@ -82,6 +82,7 @@ public sealed class ApacheRecoveryTests
     {
         await CreateByHandAsync(user);
         var brokers = site.Record.Active.Select(static node => node.Group).OfType<string>().Distinct().ToList();
+        var hasControllers = site.Record.Active.Any(static node => node.HasController);
         await using var ledger = new JavaLedger(ReleasePair.Need().New, user.NameServers, log);
         try
         {
@@ -90,6 +91,7 @@ public sealed class ApacheRecoveryTests
             await ledger.MoreAsync(brokers, MessagesOfTwoLogFiles / 2);
             var early = ledger.ReceivedBy(JavaLedger.Stopped).Keys.Where(static key => key.StartsWith("plain", StringComparison.Ordinal));
             await ledger.MoreAsync(brokers, MessagesOfTwoLogFiles / 2);
+            if (hasControllers) await HandOverTwiceAsync(user, ledger, log);
             await ledger.TellAsync("stop " + JavaLedger.Stopped);
             var atStop = ledger.ReceivedBy(JavaLedger.Stopped);
             await user.VerifyAsync();
@@ -102,6 +104,7 @@ public sealed class ApacheRecoveryTests
 
             await ledger.TellAsync("pause");
             await ledger.TellAsync("start " + JavaLedger.Stopped);
+            if (hasControllers) await ResetPoppingGroupAsync(user, ledger);
             await ledger.AssertCompleteAsync();
             var atEnd = ledger.ReceivedBy(JavaLedger.Stopped);
             Assert.NotEmpty(early);
@@ -111,6 +114,23 @@ public sealed class ApacheRecoveryTests
         {
             log.Write(await site.TroubleAsync());
         }
+    }
+
+    private static async Task HandOverTwiceAsync(Operator user, JavaLedger ledger, ProgressLog log)
+    {
+        await user.RestartElectedMasterAsync();
+        await user.RestartElectedMasterAsync();
+        await ledger.TellAsync("pause");
+        await ledger.AssertCompleteAsync();
+        log.Write("the handovers have lost nothing");
+        await ledger.TellAsync("send");
+    }
+
+    /// <summary>Follows the command's note about the retries that Apache has dropped before the recovery.</summary>
+    private static async Task ResetPoppingGroupAsync(Operator user, JavaLedger ledger)
+    {
+        await ledger.AssertCompleteExceptPopRetriesAsync();
+        await user.AdministerAsync($"offset reset {JavaLedger.Popping} Orders --to 1d");
     }
 
     private static async Task CreateByHandAsync(Operator user)

@@ -1,3 +1,4 @@
+using System.Text.Json;
 using RocketAspire.Clusters.Publishing;
 using RocketAspire.Clusters.Publishing.Records;
 using RocketAspire.Containers.Tests.Publishing.Life;
@@ -36,6 +37,14 @@ internal sealed class Operator(Site site, params string[] switches)
         site.ToolAsync([command, site.Output, .. arguments, .. site.RestartOptions, "--route-poll", "1s", "--wait", "5m"]);
 
     public async Task<string> RecoverAsync(params string[] arguments) => Demand(await TryAsync("recover", [.. arguments, "--yes"]));
+
+    public async Task RestartElectedMasterAsync()
+    {
+        using var rows = JsonDocument.Parse(await AdministerAsync("controller replicas -o json"));
+        var master = rows.RootElement.EnumerateArray().Single(static row => row.GetProperty("role").GetString() == "master");
+        var node = site.Record.Active.Single(one => one.Address == master.GetProperty("address").GetString());
+        Assert.Contains("has handed the lead", Demand(await TryAsync("restart", node.Name)));
+    }
 
     public async Task VerifyAsync() => Demand(await site.ToolAsync(["verify", site.Output, .. site.VerifyOptions]));
 
