@@ -109,6 +109,12 @@ internal static class ReleaseDefects
         {
             IsWarned = true,
         },
+        // DLedgerEntryPusher.checkAppendFuture answers a push that has timed out already, so the leader never compares the logs again.
+        new(
+            "4.9.8 to 5.x",
+            ClusterTraits.DLedger,
+            "When a follower that catches up takes more than 3 s to answer, its leader repeats one entry a second, and it stays behind.",
+            "Restart that follower."),
         new(
             "5.x",
             ClusterTraits.Controllers,
@@ -127,7 +133,8 @@ internal static class ReleaseDefects
             ClusterTraits.Controllers | ClusterTraits.PoppingGroups,
             "A master drops the retry of a popped message that becomes due while it refuses writes for lack of replicas, as in the seconds "
                 + "around each election. That group never gets the message again.",
-            "Let groups pull instead of pop. Otherwise reset them after each election to a time before their oldest open message.")
+            "rocketmq restart and controller elect pause these retries. After any other election, reset such groups to a time before "
+                + "their oldest open message, or let them pull instead of pop.")
         {
             IsWarned = true,
         },

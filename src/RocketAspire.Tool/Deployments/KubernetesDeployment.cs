@@ -53,6 +53,19 @@ internal sealed partial class KubernetesDeployment(FormerFolder folder, OuterPro
         }
     }
 
+    /// <summary>A pod with a new claim runs only when it has got its volume.</summary>
+    public override async Task PrepareAsync(IEnumerable<RecordedNode> nodes, CancellationToken token)
+    {
+        await PrepareAsync(token).ConfigureAwait(false);
+        foreach (var pod in nodes.Where(static node => !node.IsNameServer).Select(PodOf))
+        {
+            var phase = await GetAsync("pod/" + pod, "status.phase", token).ConfigureAwait(false);
+            if (phase == "Running") continue;
+            throw new ToolException(ToolExit.Unreachable, $"the pod {pod} doesn't run; run this command again when kubectl get pod shows "
+                + "it as Running; if its machine or volume is gone, docs/recovery.md shows how to replace its claim");
+        }
+    }
+
     public override StoreShell ShellOf(RecordedNode node, bool isRunning) =>
         new(Kubectl.With("exec", "-i", "pod/" + PodOf(node), "--", "bash", "-s"), node.Host);
 

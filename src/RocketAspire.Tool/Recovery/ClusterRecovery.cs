@@ -115,6 +115,7 @@ internal sealed class ClusterRecovery
 
     private async Task CompleteAsync(RecordedNode node)
     {
+        await _watch.Wait.UntilAsync(() => _watch.WhyNotReleasedAsync(node), node.Name, _watch.Token).ConfigureAwait(false);
         if (node.Broker!.IsDLedger) await _survivors.PrepareElectedAsync(node).ConfigureAwait(false);
         await _watch.AwaitSyncAsync(node).ConfigureAwait(false);
         var hasRestarted = await new QueueRepair(_watch, node).RunAsync().ConfigureAwait(false);

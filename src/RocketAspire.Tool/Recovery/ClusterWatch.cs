@@ -13,6 +13,8 @@ namespace RocketAspire.Tool.Recovery;
 internal sealed record ClusterWatch(
     Deployment Deployment, RocketMQClientOptions Options, LimitedWait Wait, Action<string> Say, CancellationToken Token)
 {
+    private bool HasPods => Deployment.Record.Target == PublishTarget.Kubernetes;
+
     public Task<RunningCluster> LookAsync() => RunningCluster.LookAsync(Deployment, Options, Token);
 
     /// <inheritdoc cref="WaitFailures.UntilAsync"/>
@@ -29,11 +31,29 @@ internal sealed record ClusterWatch(
     /// <summary>Kubernetes starts a deleted pod again at once, so there a marker keeps its broker from starting.</summary>
     public async Task StopAsync(NodeStore store)
     {
-        var isPod = Deployment.Record.Target == PublishTarget.Kubernetes;
-        if (isPod) await store.RunAsync("hold").ConfigureAwait(false);
-        await Deployment.StopAsync(store.Node, Token).ConfigureAwait(false);
-        if (isPod) await Wait.UntilAsync(() => WhyNoShellAsync(store), store.Name, Token).ConfigureAwait(false);
+        if (!HasPods)
+        {
+            await Deployment.StopAsync(store.Node, Token).ConfigureAwait(false);
+            return;
+        }
+
+        try
+        {
+            await store.RunAsync("hold").ConfigureAwait(false);
+            await Deployment.StopAsync(store.Node, Token).ConfigureAwait(false);
+            await Wait.UntilAsync(() => store.WhyNotRunAsync("demand_closed"), store.Name, Token).ConfigureAwait(false);
+        }
+        catch
+        {
+            var why = await WhyNotReleasedAsync(store.Node).ConfigureAwait(false);
+            if (why is not null) Say($"warning: {store.Name} may not start again until a recovery has finished: {why}");
+            throw;
+        }
     }
+
+    /// <summary>Removes the marker of <see cref="StopAsync"/> from a pod's unchanged store, also after Ctrl+C.</summary>
+    public Task<string?> WhyNotReleasedAsync(RecordedNode node) =>
+        HasPods ? NodeStore.Of(Deployment, node, isRunning: true, default).WhyNotRunAsync("release") : Task.FromResult<string?>(null);
 
     /// <summary>Restarts a survivor. Ctrl+C doesn't leave it stopped.</summary>
     public async Task RestartAsync(RecordedNode node, string reason)
@@ -62,7 +82,9 @@ internal sealed record ClusterWatch(
             var before = shortestLag;
             var why = await Wait.TryAsync(() => AskAsync(WhyNotInSyncAsync), node.Name, Token).ConfigureAwait(false);
             if (why is null) return;
-            if (shortestLag >= before) throw Wait.Expired(node.Name, why);
+            if (shortestLag < before) continue;
+            var isStalledFollower = node.Broker!.IsDLedger && shortestLag < long.MaxValue;
+            throw Wait.Expired(node.Name, isStalledFollower ? $"{why}; restart it with rocketmq restart FOLDER {node.Name}" : why);
         }
 
         async Task<string?> WhyNotInSyncAsync(RunningCluster cluster)
@@ -75,19 +97,6 @@ internal sealed record ClusterWatch(
             var faults = await new LogCheck(cluster.Session.Connection, Token).RunAsync(group with { Copies = [copy] })
                 .ConfigureAwait(false);
             return faults.FirstOrDefault()?.Finding.Message;
-        }
-    }
-
-    private static async Task<string?> WhyNoShellAsync(NodeStore store)
-    {
-        try
-        {
-            await store.RunAsync("demand_closed").ConfigureAwait(false);
-            return null;
-        }
-        catch (ToolException e)
-        {
-            return e.Message;
         }
     }
 

@@ -45,14 +45,18 @@ internal sealed class NodeRebuild(Rebuild rebuild, ClusterWatch watch, Survivors
         var source = NodeStore.Of(watch.Deployment, survivor.Node, isRunning: true, watch.Token);
         await CompareAgainAsync(source).ConfigureAwait(false);
 
-        var copy = new StoreCopy(source, _target, watch.Options.Time, watch.Say);
+        var isApache = !survivor.Runtime.DeclaresCapabilities;
+        // Apache's DLedger leader remembers how far the lost node was, and would push all that without waiting for its answers.
+        var copiesLog = !_node.Broker!.HasElectedMaster || (isApache && _node.Broker.IsDLedger);
+        var copy = new StoreCopy(source, _target, watch.Options.Time, watch.Say) { CopiesLog = copiesLog };
         var aside = await _target.RunAsync("begin").ConfigureAwait(false);
         if (aside.Length > 0) outcome.NoteSetAside(rebuild, aside);
         var state = await source.InspectAsync().ConfigureAwait(false);
         await copy.RunAsync(state, logEnd).ConfigureAwait(false);
-        if (_node.Broker!.IsMaster) await RepairTablesAsync(cluster, survivor, state).ConfigureAwait(false);
+        if (_node.Broker.IsMaster) await RepairTablesAsync(cluster, survivor, state).ConfigureAwait(false);
+        if (_node.Broker.IsControlled && isApache) outcome.NoteElection(_node.Group!);
         // Our engine keeps a part of its queues in memory.
-        var isDispatched = survivor.Runtime.DispatchedEnd == logEnd && !survivor.Runtime.DeclaresCapabilities;
+        var isDispatched = survivor.Runtime.DispatchedEnd == logEnd && isApache;
         await copy.FinishAsync(hasAllQueues: _node.Broker.IsMaster && isDispatched).ConfigureAwait(false);
     }
 

@@ -88,6 +88,8 @@ internal sealed class RecoveryPlanner(Deployment deployment, RunningCluster clus
         var ofTarget = await target.InspectAsync().ConfigureAwait(false);
         StoreCopy.FilesUpTo(logEnd, ofSource, source);
         if (!mayDiffer) await OwnMessages.DemandNoneAsync(target, ofTarget, node.Runtime.LogEnd, source, say).ConfigureAwait(false);
+        // A replica that its platform has started may have opened its store during the comparison.
+        if (!node.Node.Broker!.IsMaster) ofTarget = await target.InspectAsync().ConfigureAwait(false);
         var mayStart = !mayDiffer && node.Failure is not null && ofTarget.IsWhole;
         if (mayStart && await KeepsStoreAsync(target, ofTarget, source, ofSource).ConfigureAwait(false))
         {
@@ -102,7 +104,7 @@ internal sealed class RecoveryPlanner(Deployment deployment, RunningCluster clus
         var hasStore = !ofTarget.IsPartialCopy && (ofTarget.Log.Count > 0 || ofTarget.OtherBytes > 0);
         var first = hasStore ? $"stop {node.Name}, set its store aside, and rebuild it" : $"rebuild {node.Name}";
         _lines.Add($"{first} from {survivor.Name} ({StoreCopy.Size(StoreCopy.LogBytes(ofSource, logEnd))} of messages): {why}");
-        if (node.Node.Broker!.IsMaster) await PlanOffsetsAsync(survivor).ConfigureAwait(false);
+        if (node.Node.Broker.IsMaster) await PlanOffsetsAsync(survivor).ConfigureAwait(false);
     }
 
     /// <summary>A master with all messages has newer tables than its slave, and a replica with an open store is still starting.</summary>

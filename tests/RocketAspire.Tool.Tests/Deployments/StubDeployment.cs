@@ -1,4 +1,5 @@
 using RocketAspire.Clusters.Publishing.Records;
+using RocketAspire.TestSupport;
 using RocketAspire.Tool.Deployments;
 
 namespace RocketAspire.Tool.Tests.Deployments;
@@ -9,6 +10,9 @@ internal sealed class StubDeployment(FormerFolder folder, StubNodes nodes) : Dep
     public List<string> Order { get; } = [];
 
     public required Action<string> Restarted { get; set; }
+
+    /// <summary>Has a folder for each node, as its prefix; null when the stores can't be reached.</summary>
+    public string? Stores { get; init; }
 
     public override Task<string> ReachAsync(RecordedNode node, CancellationToken token) => Task.FromResult(nodes.Addresses[node.Name]);
 
@@ -28,7 +32,9 @@ internal sealed class StubDeployment(FormerFolder folder, StubNodes nodes) : Dep
         return Task.CompletedTask;
     }
 
-    public override StoreShell ShellOf(RecordedNode node, bool isRunning) => throw new ToolException(ToolExit.Failed, "no shell");
+    public override StoreShell ShellOf(RecordedNode node, bool isRunning) => Stores is null
+        ? throw new ToolException(ToolExit.Failed, "no shell")
+        : new(new(["bash", "-s"], Eventually.Limit), node.Host) { Prefix = Path.Combine(Stores, node.Name) };
 
     public override Task RenewProxyAsync(string proxy, bool always, CancellationToken token) => throw new NotSupportedException();
 

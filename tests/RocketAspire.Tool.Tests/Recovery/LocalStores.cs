@@ -15,6 +15,9 @@ internal sealed class LocalStores : IDisposable
     /// <summary>A path that a shell must quote.</summary>
     public string this[string path] => _folder["the nodes' data/" + path];
 
+    /// <summary>Whether the nodes form a DLedger group, with their names as ids.</summary>
+    public bool UsesDLedger { get; set; }
+
     public void Dispose() => _folder.Dispose();
 
     /// <summary>Each call stands for another run of the command.</summary>
@@ -27,6 +30,8 @@ internal sealed class LocalStores : IDisposable
             ["brokerRole"] = name == "master" ? "SYNC_MASTER" : "SLAVE",
             ["storePathRootDir"] = this[name],
             ["storePathCommitLog"] = logFolders ?? this[name + "/commitlog"],
+            ["enableDLegerCommitLog"] = UsesDLedger ? "true" : "false",
+            ["dLegerSelfId"] = name,
         };
         var node = new RecordedNode(name, "host", IsNameServer: false, PropertiesFile.From(settings));
         return new(node, new(new(["bash", "-s"], Eventually.Limit), "host"), others, TestContext.Current.CancellationToken);

@@ -40,6 +40,20 @@ public sealed class StoreCopyTests : IDisposable
     }
 
     [Fact]
+    public async Task A_DLedger_node_gets_the_log_under_its_own_id_and_not_the_vote_of_the_survivor()
+    {
+        _stores.UsesDLedger = true;
+        Directory.Delete(_stores["survivor/commitlog"], recursive: true);
+        _stores.WriteLog("survivor/commitlog", "-|bbbbbbbb");
+        _stores.WriteLog("survivor/dledger-survivor/data", "-|-|ccchalf");
+        _stores.Write("survivor/dledger-survivor/currterm", "x");
+
+        await CopyAsync(_stores.Open("n1"));
+
+        Assert.Equal(["commitlog/08=bbbbbbbb", "config/topics.json=x", "dledger-n1/data/16=ccc"], _stores.Files("n1"));
+    }
+
+    [Fact]
     public async Task A_second_run_removes_a_partial_copy_keeps_the_former_store_and_ends_the_first_run()
     {
         _stores.WriteLog("slave/commitlog", "own");

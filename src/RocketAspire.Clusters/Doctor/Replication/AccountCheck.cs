@@ -43,6 +43,7 @@ internal sealed class AccountCheck(RocketMQConnection connection, CancellationTo
         var hasTwoLooks = first.All(static one => one.Failure is null);
         if (hasTwoLooks) lacking = [.. lacking.Intersect(first.Single(one => one.Node.Name == name).Lacks(first))];
         if (lacking.Count == 0) return null;
-        return ReplicationFault.Broken($"{Describe(name, lacking)} that other nodes of {group} have", Advice, name);
+        var advice = node.Node.Node.HasUsers ? Advice : "copy the plain_acl.yml of such a node to it, or use rocketmq account create";
+        return ReplicationFault.Broken($"{Describe(name, lacking)} that other nodes of {group} have", advice, name);
     }
 }

@@ -20,7 +20,8 @@ internal sealed class NodeStore
         (Node, _shell, _token) = (node, shell, token);
         Root = shell.Locate(node.Broker!.StoreDirectory.TrimEnd('/'));
         WritableLogFolders = Paths(BoundSettings.ValueOf(node.Settings, BrokerConf.StorePathCommitLog.Name));
-        LogFolders = [.. WritableLogFolders.Union(PathsOf("readOnlyCommitLogStorePaths")).Union(DLedgerFolders())];
+        DLedgerFolders = FindDLedgerFolders();
+        LogFolders = [.. WritableLogFolders.Union(PathsOf("readOnlyCommitLogStorePaths")).Union(DLedgerFolders)];
         var extras = PathsOf("storePathEpochFile").Concat(PathsOf("storePathBrokerIdentity"))
             .Where(path => !NodeFile.IsInside(path, Root)).SelectMany(static path => (string[])[path, path + ".bak"]);
         var foreign = others.Where(other => other.Host == node.Host && other.Name != node.Name)
@@ -44,6 +45,9 @@ internal sealed class NodeStore
 
     public IReadOnlyList<string> WritableLogFolders { get; }
 
+    /// <summary>Where Apache's DLedger writes its log; empty for other nodes.</summary>
+    public IReadOnlyList<string> DLedgerFolders { get; }
+
     /// <inheritdoc cref="Deployment.ShellOf"/>
     public static NodeStore Of(Deployment deployment, RecordedNode node, bool isRunning, CancellationToken token) =>
         new(node, deployment.ShellOf(node, isRunning), deployment.Record.Nodes, token);
@@ -58,6 +62,20 @@ internal sealed class NodeStore
     {
         using var step = Start(words);
         return ProgramAnswer.Lines(await step.EndAsync().ConfigureAwait(false));
+    }
+
+    /// <returns>Null when the step has succeeded; otherwise its error.</returns>
+    public async Task<string?> WhyNotRunAsync(string step)
+    {
+        try
+        {
+            await RunAsync(step).ConfigureAwait(false);
+            return null;
+        }
+        catch (ToolException e)
+        {
+            return e.Message;
+        }
     }
 
     public async Task<StoreState> InspectAsync()
@@ -99,7 +117,7 @@ internal sealed class NodeStore
 
     private string PathOfTable(string name) => $"{Root}/config/{name}";
 
-    private List<string> DLedgerFolders()
+    private List<string> FindDLedgerFolders()
     {
         if (!Node.Broker!.IsDLedger) return [];
         var own = PathsOf("storePathDLedgerCommitLog");

@@ -17,6 +17,9 @@ internal sealed class StoreCopy(NodeStore source, NodeStore target, TimeProvider
     private long _expectedBytes;
     private long _copiedBytes;
 
+    /// <summary>False for a node that must get the log from its leader, together with the epochs.</summary>
+    public bool CopiesLog { get; init; } = true;
+
     public static string Size(long bytes) => bytes >= 10L << 30 ? $"{bytes >> 30} GB" : $"{(bytes + (1 << 20) - 1) >> 20} MB";
 
     /// <summary>The files with messages. A broker creates its next file in advance.</summary>
@@ -38,10 +41,9 @@ internal sealed class StoreCopy(NodeStore source, NodeStore target, TimeProvider
     public async Task RunAsync(StoreState state, long logEnd)
     {
         var broker = target.Node.Broker!;
-        if (!broker.HasElectedMaster) _expectedBytes += LogBytes(state, logEnd);
+        if (CopiesLog) _expectedBytes += LogBytes(state, logEnd);
         if (broker.IsMaster) _expectedBytes += state.OtherBytes;
-        // A node of an elected group gets the log from its leader, together with the terms or epochs.
-        if (!broker.HasElectedMaster) await CopyLogAsync(FilesUpTo(logEnd, state, source), logEnd).ConfigureAwait(false);
+        if (CopiesLog) await CopyLogAsync(FilesUpTo(logEnd, state, source), logEnd).ConfigureAwait(false);
         // Only the queues of a slave without a master stand still. Each other copy builds its own from the log.
         if (broker.IsMaster) await PipeAsync(["send_derived"], target.Root).ConfigureAwait(false);
         // Last, so that the offsets include what groups have read from the survivor meanwhile.
@@ -52,7 +54,9 @@ internal sealed class StoreCopy(NodeStore source, NodeStore target, TimeProvider
     /// <param name="hasAllQueues">Whether the copied queues list each record of the log.</param>
     public async Task FinishAsync(bool hasAllQueues)
     {
-        await target.RunAsync("finish", hasAllQueues ? "clean" : "unclean").ConfigureAwait(false);
+        // DLedger builds its queues as the leader commits the log.
+        var isClean = hasAllQueues || (CopiesLog && target.Node.Broker!.IsDLedger);
+        await target.RunAsync("finish", isClean ? "clean" : "unclean").ConfigureAwait(false);
         var seconds = time.GetElapsedTime(_start).TotalSeconds;
         say(FormattableString.Invariant($"copied {Size(_copiedBytes)} from {source.Name} to {target.Name} in {seconds:0.0} s"));
     }
@@ -71,8 +75,13 @@ internal sealed class StoreCopy(NodeStore source, NodeStore target, TimeProvider
         static (long, long) RangeOf(ListedFile file) => (file.Start, file.End);
     }
 
-    /// <summary>A log on several disks uses them in turn.</summary>
-    private string FolderOf(ListedFile file) => target.WritableLogFolders[(int)(file.Start / file.Bytes % target.WritableLogFolders.Count)];
+    /// <summary>A log on several disks uses them in turn. A DLedger node can also have the log of its time as a master.</summary>
+    private string FolderOf(ListedFile file)
+    {
+        var isPlainLog = source.WritableLogFolders.Except(source.DLedgerFolders).Contains(source.LogFolders[file.Folder]);
+        var folders = target.Node.Broker!.IsDLedger && !isPlainLog ? target.DLedgerFolders : target.WritableLogFolders;
+        return folders[(int)(file.Start / file.Bytes % folders.Count)];
+    }
 
     private async Task PipeAsync(string[] sending, string folder)
     {

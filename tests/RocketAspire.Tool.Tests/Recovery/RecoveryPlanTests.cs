@@ -1,0 +1,125 @@
+using RocketAspire.Clusters.Publishing.Records;
+using RocketAspire.TestSupport;
+using RocketAspire.Tool.Deployments;
+using RocketAspire.Tool.Recovery;
+using RocketAspire.Tool.Tests.Deployments;
+
+namespace RocketAspire.Tool.Tests.Recovery;
+
+/// <summary>What <c>recover</c> and <c>restart</c> decide from the stores, while the master <c>broker-a</c> doesn't answer.</summary>
+[Trait("Run", "Long")]
+public sealed class RecoveryPlanTests : IAsyncLifetime
+{
+    private const string Master = "broker-a";
+    private const string Slave = "broker-a-s";
+
+    /// <summary>Where the log of each stub ends.</summary>
+    private const int LogEnd = 100;
+
+    private readonly TemporaryFolder _folder = new();
+    private StubNodes _nodes = null!;
+    private StubDeployment _deployment = null!;
+
+    private static CancellationToken Token => TestContext.Current.CancellationToken;
+
+    public async ValueTask InitializeAsync()
+    {
+        await ToolRun.OfAsync("publish", "hosts", "--hosts", "10.0.0.1,10.0.0.2", "--proxy", "false", "--output-path", _folder["out"]);
+        var folder = FormerFolder.Open(_folder["out"]);
+        _nodes = new(folder.Record!);
+        await _nodes.StartAsync();
+        _nodes.Addresses[Master] = StubCluster.UnusedAddress();
+        _deployment = new(folder, _nodes) { Restarted = static _ => { }, Stores = _folder.Path };
+        WriteStore(Slave, 'a', LogEnd);
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        _deployment.Dispose();
+        await _nodes.DisposeAsync();
+        _folder.Dispose();
+    }
+
+    [Theory]
+    [InlineData(0, "rebuild broker-a from broker-a-s")]
+    [InlineData(LogEnd - 1, "stop broker-a, set its store aside, and rebuild it from broker-a-s")]
+    [InlineData(LogEnd, "start broker-a, which has its store")]
+    public async Task A_master_is_rebuilt_unless_it_has_the_whole_log(int bytes, string expected)
+    {
+        if (bytes > 0) WriteStore(Master, 'a', bytes);
+
+        var plan = await PlanAsync([Master]);
+
+        Assert.StartsWith(expected, Assert.Single(plan.Lines));
+    }
+
+    [Theory]
+    [InlineData('a', LogEnd + 1)]
+    [InlineData('b', 1)]
+    public async Task A_store_with_messages_of_its_own_is_replaced_only_on_request(char content, int bytes)
+    {
+        WriteStore(Master, content, bytes);
+
+        var refusal = await Assert.ThrowsAsync<ToolException>(() => PlanAsync([Master]));
+        var plan = await PlanAsync([Master], setAside: Master);
+
+        Assert.Contains("add --set-aside broker-a", refusal.Message);
+        Assert.True(Assert.Single(plan.Rebuilds).MayDiffer);
+    }
+
+    [Theory]
+    [InlineData("broker-a-s doesn't answer, and may have the latest messages", Master)]
+    [InlineData("broker-a has no survivor to copy from", Master, Slave)]
+    public async Task A_group_without_a_running_survivor_is_refused(string reason, params string[] names)
+    {
+        _nodes.Addresses[Slave] = StubCluster.UnusedAddress();
+
+        var refusal = await Assert.ThrowsAsync<ToolException>(() => PlanAsync(names));
+
+        Assert.StartsWith(reason, refusal.Message);
+    }
+
+    [Fact]
+    public async Task A_survivor_whose_files_are_not_at_the_recorded_place_is_refused()
+    {
+        Directory.Delete(StoreOf(Slave), recursive: true);
+
+        var refusal = await Assert.ThrowsAsync<ToolException>(() => PlanAsync([Master]));
+
+        Assert.Contains("check --prefix", refusal.Message);
+    }
+
+    [Fact]
+    public async Task A_restart_starts_the_master_only_with_a_store()
+    {
+        await using var cluster = await LookAsync();
+
+        var refusal = await Assert.ThrowsAsync<ToolException>(() => EmptyMasters.DemandNoneAsync(_deployment, cluster, Assert.Fail, Token));
+        Assert.EndsWith($"run rocketmq recover {_folder["out"]} broker-a", refusal.Message);
+
+        WriteStore(Master, 'a', LogEnd);
+        await EmptyMasters.DemandNoneAsync(_deployment, cluster, Assert.Fail, Token);
+    }
+
+    private string StoreOf(string node) => _folder[node] + _deployment.Record.Find(node)!.Broker!.StoreDirectory;
+
+    private void WriteStore(string node, char content, int bytes)
+    {
+        Directory.CreateDirectory(StoreOf(node) + "/config");
+        Directory.CreateDirectory(StoreOf(node) + "/commitlog");
+        File.WriteAllText($"{StoreOf(node)}/commitlog/{0:D20}", new string(content, bytes).PadRight(2 * LogEnd, '\0'));
+    }
+
+    private Task<RunningCluster> LookAsync()
+    {
+        Assert.SkipUnless(OperatingSystem.IsLinux(), "published nodes run on Linux");
+        return RunningCluster.LookAsync(_deployment, new() { NameServers = ["127.0.0.1:1"], RequestTimeout = Eventually.Limit }, Token);
+    }
+
+    private async Task<RecoveryPlan> PlanAsync(string[] names, params string[] setAside)
+    {
+        await using var cluster = await LookAsync();
+        var targets = RecoveryTargets.Of(_deployment.Record, names, setAside);
+        return await new RecoveryPlanner(_deployment, cluster, static _ => { }, Token).PlanAsync(targets);
+    }
+}
