@@ -30,12 +30,14 @@ internal sealed class MasterElection(OperationContext call, string controller, s
     public async Task RunAsync()
     {
         var master = string.IsNullOrEmpty(group.MasterAddress) ? null : Reach(group.MasterAddress);
-        var pauses = new ElectionPauses(call, Reach(next.Address));
+        var successor = Reach(next.Address);
+        var pauses = new RetryPauses(call);
         try
         {
-            await pauses.BeginAsync(master).ConfigureAwait(false);
+            // The old master refuses writes behind its fence, and the new one until its replicas have joined it.
+            await pauses.BeginAsync(master is null ? [successor] : [successor, master]).ConfigureAwait(false);
             await ElectBehindFenceAsync(master).ConfigureAwait(false);
-            await pauses.AwaitReplicasAsync(group.InSync.Count(static one => one.IsAlive)).ConfigureAwait(false);
+            await pauses.AwaitReplicasAsync(successor, group.InSync.Count(static one => one.IsAlive)).ConfigureAwait(false);
         }
         finally
         {

@@ -1,5 +1,6 @@
 using System.Globalization;
 using RocketAspire.Protocol.Bodies;
+using RocketAspire.Protocol.Config;
 
 namespace RocketAspire.Operations.Replicas;
 
@@ -15,9 +16,14 @@ internal sealed class RetryPause : TemporarySetting
     private const string Key = "reviveScanTime";
 
     private readonly int _replicasNeeded;
+    private readonly bool _isDLedger;
 
-    private RetryPause(string address, long original, int replicasNeeded)
-        : base(address, Key, original, -original) => _replicasNeeded = replicasNeeded;
+    private RetryPause(string address, long original, Func<string, string?> setting)
+        : base(address, Key, original, -original)
+    {
+        _replicasNeeded = SendFence.ReplicasNeeded(setting);
+        _isDLedger = setting(BrokerConf.EnableDLegerCommitLog.Name) == "true";
+    }
 
     public override string Effect => "retries no popped message while it leads";
 
@@ -27,7 +33,7 @@ internal sealed class RetryPause : TemporarySetting
     /// <param name="setting">Gives the broker's present value for a key, which may be that of an earlier pause.</param>
     /// <returns>Null when the broker has no such scan.</returns>
     public static RetryPause? For(string address, Func<string, string?> setting) =>
-        ScanTime(setting) is not 0 and var time ? new(address, Math.Abs(time), SendFence.ReplicasNeeded(setting)) : null;
+        ScanTime(setting) is not 0 and var time ? new(address, Math.Abs(time), setting) : null;
 
     /// <returns>The pause that an earlier command has left; null when there is none.</returns>
     public static RetryPause? Find(string address, Func<string, string?> setting) => ScanTime(setting) < 0 ? For(address, setting) : null;
@@ -35,6 +41,8 @@ internal sealed class RetryPause : TemporarySetting
     /// <summary>Whether the broker confirms that it is a slave, or has enough replicas for a write.</summary>
     public Task<bool> MayEndAsync(OperationContext call) => IsTrueAsync(async () =>
     {
+        // DLedger tells no replicas, and a leader without a majority soon steps down.
+        if (_isDLedger) return true;
         var status = await call.Admin.Brokers.GetHaStatusAsync(Address).ConfigureAwait(false);
         return status is { IsMaster: false } || Leads(status, _replicasNeeded);
     });

@@ -109,6 +109,11 @@ internal static class ReleaseDefects
         {
             IsWarned = true,
         },
+        new(
+            "5.x",
+            ClusterTraits.DLedger | ClusterTraits.PoppingGroups,
+            "A leader without a majority drops the retries of popped messages that become due.",
+            "After such an outage, reset these groups to a time before their oldest open message."),
         // DLedgerEntryPusher.checkAppendFuture answers a push that has timed out already, so the leader never compares the logs again.
         new(
             "4.9.8 to 5.x",
@@ -147,7 +152,8 @@ internal static class ReleaseDefects
             "5.x",
             ClusterTraits.None,
             "A broker drops a due timer message after three refused writes, as during a handover or with a full disk.",
-            "Set timerEnableRetryUntilSuccess=true (5.3.2 or later). Publishing sets it for new broker groups."),
+            "Set timerEnableRetryUntilSuccess=true (5.3.2 or later). Publishing sets it for new broker groups. A former leader that "
+                + "still retries such a message needs 90 s longer to stop."),
 
         // Consumer groups
         new(

@@ -1,6 +1,7 @@
 using RocketAspire.Client;
 using RocketAspire.Clusters.Doctor.Replication;
 using RocketAspire.Clusters.Waits;
+using RocketAspire.Operations.Replicas;
 using RocketAspire.Tool.Connections;
 
 namespace RocketAspire.Tool.Deployments;
@@ -209,10 +210,16 @@ internal sealed class BrokerStop(Deployment deployment, RoutePolls polls, Limite
             return group.Leader.Node.HasElectedMaster;
         }
 
-        if (group.Leader.Node.IsControlled) _handingOver = cluster.Session.Connection.Options;
+        _handingOver = cluster.Session.Connection.Options;
         var handover = new LeadHandover(deployment, cluster, group with { Copies = successors.Eligible }, token);
-        var why = await handover.WhyNotAsync(say).ConfigureAwait(false);
-        why ??= await AwaitNewLeaderAsync(cluster, group, token).ConfigureAwait(false);
+        // A DLedger leader refuses writes during its transfer. An election by controllers has its own pauses.
+        string[] refusing = group.Leader.Node.IsDLedger ? [group.Leader.Address] : [];
+        string? why = null;
+        await new RetryPauses(cluster.Context(token) with { Note = say }).DuringAsync(refusing, async () =>
+        {
+            why = await handover.WhyNotAsync(say).ConfigureAwait(false);
+            why ??= await AwaitNewLeaderAsync(cluster, group, token).ConfigureAwait(false);
+        }).ConfigureAwait(false);
         if (why is not null) successors.DemandAll(name);
         if (successors.WhyNotAll is { } lacking) say($"warning: {lacking}; {AccountCheck.Advice}");
         if (why is not null) say($"{name} stops without handing over the lead: {why}");

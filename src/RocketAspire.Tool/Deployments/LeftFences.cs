@@ -15,7 +15,7 @@ internal sealed class LeftFences(Deployment deployment, Action<string> say)
     {
         string? problem = null;
         var call = cluster.Context(token);
-        foreach (var node in cluster.Nodes.Where(static one => one.Node.Broker?.IsControlled == true))
+        foreach (var node in cluster.Nodes.Where(static one => one.Node.Broker?.HasElectedMaster == true))
         {
             var why = await WhyStillFencedAsync(cluster, node, call).ConfigureAwait(false);
             why ??= await WhyStillPausedAsync(node, call).ConfigureAwait(false);

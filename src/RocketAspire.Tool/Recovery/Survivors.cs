@@ -1,5 +1,6 @@
 using RocketAspire.Clusters.Publishing.Records;
 using RocketAspire.Operations;
+using RocketAspire.Operations.Replicas;
 using RocketAspire.Protocol.Config;
 using RocketAspire.Tool.Deployments;
 
@@ -45,9 +46,13 @@ internal sealed class Survivors(ClusterWatch watch, BrokerStop stop)
             if (canElect) await watch.UntilAsync(other.Name, now => stop.PrepareAsync(now, now[other], watch.Token)).ConfigureAwait(false);
             // The preparation of a leader hands its role over.
             if (await HasAwareLeaderAsync(node.Group!).ConfigureAwait(false)) return;
-            await watch.RestartAsync(other, $"which doesn't know the new address; {node.Group} may take no messages meanwhile")
-                .ConfigureAwait(false);
-            foreach (var one in canElect ? others : []) await watch.AwaitSyncAsync(one.Node).ConfigureAwait(false);
+            var withoutMajority = others.Where(one => one.Node != other).Select(static one => one.Address);
+            await new RetryPauses(cluster.Context(watch.Token) with { Note = watch.Say }).DuringAsync(withoutMajority, async () =>
+            {
+                await watch.RestartAsync(other, $"which doesn't know the new address; {node.Group} may take no messages meanwhile")
+                    .ConfigureAwait(false);
+                foreach (var one in canElect ? others : []) await watch.AwaitSyncAsync(one.Node).ConfigureAwait(false);
+            }).ConfigureAwait(false);
         }
     }
 

@@ -16,7 +16,7 @@ internal static class WriteCheck
 
     private static IEnumerable<DoctorFinding> LeftByHandover(ClusterFacts facts) =>
         from broker in facts.Brokers
-        where broker.Node.IsControlled
+        where broker.Node.HasElectedMaster
         from left in (TemporarySetting?[])[FenceOf(broker), RetryPause.Find(broker.Node.Address, key => broker.InForce?.Get(key))]
         where left is not null
         select DoctorFinding.Fail(

@@ -86,7 +86,7 @@ public sealed class ApacheRecoveryTests
         await using var ledger = new JavaLedger(ReleasePair.Need().New, user.NameServers, log);
         try
         {
-            foreach (var group in JavaLedger.Groups) await ledger.TellAsync("start " + group);
+            foreach (var group in JavaLedger.Groups) await ledger.TellAsync($"start {group} {user.NameServers}");
             await ledger.TellAsync("send");
             await ledger.MoreAsync(brokers, MessagesOfTwoLogFiles / 2);
             var early = ledger.ReceivedBy(JavaLedger.Stopped).Keys.Where(static key => key.StartsWith("plain", StringComparison.Ordinal));
@@ -103,7 +103,7 @@ public sealed class ApacheRecoveryTests
             }
 
             await ledger.TellAsync("pause");
-            await ledger.TellAsync("start " + JavaLedger.Stopped);
+            await ledger.TellAsync($"start {JavaLedger.Stopped} {user.NameServers}");
             if (hasControllers) await ResetPoppingGroupAsync(user, ledger);
             await ledger.AssertCompleteAsync();
             var atEnd = ledger.ReceivedBy(JavaLedger.Stopped);

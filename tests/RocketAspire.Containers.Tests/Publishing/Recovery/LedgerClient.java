@@ -18,7 +18,7 @@ import org.apache.rocketmq.remoting.RPCHook;
 
 /**
  * Sends each kind of message that waits in a broker, with Apache's client of RocketMQ 5: LedgerClient NAME-SERVERS ACCOUNT SECRET.
- * It reads the commands "send", "pause", "start GROUP" and "stop GROUP", and prints one line for each event, which JavaLedger.cs reads.
+ * It reads the commands "send", "pause", "start GROUP NAME-SERVERS" and "stop GROUP", and prints one line for each event.
  */
 public final class LedgerClient implements TransactionListener {
     private static final String[] KINDS = {"plain", "delayed", "timed", "retried", "transaction"};
@@ -48,7 +48,7 @@ public final class LedgerClient implements TransactionListener {
         for (String line = commands.readLine(); line != null; line = commands.readLine()) {
             String[] words = line.split(" ");
             if (words[0].equals("start")) {
-                consumers.put(words[1], consume(args[0], account, words[1]));
+                consumers.put(words[1], consume(words[2], account, words[1]));
             } else if (words[0].equals("stop")) {
                 consumers.remove(words[1]).shutdown();
             } else {

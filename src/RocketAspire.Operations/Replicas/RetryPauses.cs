@@ -3,30 +3,38 @@ using RocketAspire.Client.Admin;
 
 namespace RocketAspire.Operations.Replicas;
 
-/// <summary>
-/// Keeps a <see cref="RetryPause"/> at the two brokers that refuse writes during an election: the old master behind its fence, and the new
-/// one until its replicas have joined it.
-/// </summary>
-/// <param name="successor">Where this machine reaches the new master.</param>
-internal sealed class ElectionPauses(OperationContext call, string successor)
+/// <summary>Keeps a <see cref="RetryPause"/> at the brokers that a step makes refuse writes.</summary>
+internal sealed class RetryPauses(OperationContext call)
 {
     /// <summary>A replica learns of its new master within 5 s, and tries to connect every 5 s.</summary>
     private static readonly TimeSpan ForReplicas = TimeSpan.FromSeconds(30);
 
     private readonly List<RetryPause> _pauses = [];
 
-    /// <param name="master">Null when the group has none.</param>
-    public async Task BeginAsync(string? master)
+    public async Task DuringAsync(IEnumerable<string> brokers, Func<Task> step)
     {
-        await TryPauseAsync(successor).ConfigureAwait(false);
-        if (master is null) return;
-        var isPaused = await TryPauseAsync(master).ConfigureAwait(false);
-        if (isPaused) await Task.Delay(RetryPause.ForRunningScan, call.Connection.Options.Time, call.Token).ConfigureAwait(false);
+        try
+        {
+            await BeginAsync(brokers).ConfigureAwait(false);
+            await step().ConfigureAwait(false);
+        }
+        finally
+        {
+            await EndAsync(fenced: null).ConfigureAwait(false);
+        }
+    }
+
+    /// <param name="brokers">Where this machine reaches them.</param>
+    public async Task BeginAsync(IEnumerable<string> brokers)
+    {
+        var mayScan = false;
+        foreach (var broker in brokers) mayScan |= await PauseAsync(broker).ConfigureAwait(false);
+        if (mayScan) await Task.Delay(RetryPause.ForRunningScan, call.Connection.Options.Time, call.Token).ConfigureAwait(false);
     }
 
     /// <summary>Waits for all replicas, because the old master may stop next.</summary>
     /// <param name="count">Includes the new master.</param>
-    public Task AwaitReplicasAsync(int count) =>
+    public Task AwaitReplicasAsync(string successor, int count) =>
         _pauses.Find(pause => pause.Address == successor)?.AwaitReplicasAsync(call, count, ForReplicas) ?? Task.CompletedTask;
 
     /// <summary>A broker that still refuses writes keeps its pause, with a warning.</summary>
@@ -41,7 +49,8 @@ internal sealed class ElectionPauses(OperationContext call, string successor)
         }
     }
 
-    private async Task<bool> TryPauseAsync(string address)
+    /// <returns>Whether it has paused a master, whose last scan may still run.</returns>
+    private async Task<bool> PauseAsync(string address)
     {
         try
         {
@@ -49,11 +58,11 @@ internal sealed class ElectionPauses(OperationContext call, string successor)
             if (setup.IsEngine || RetryPause.For(address, setup.Settings.GetValueOrDefault) is not { } pause) return false;
             _pauses.Add(pause);
             await pause.ApplyAsync(call).ConfigureAwait(false);
-            return true;
+            return SendFence.IsMaster(setup.Settings);
         }
         catch (Exception e) when (TemporarySetting.IsSilence(e) || e is RocketMQException)
         {
-            call.Note($"{address} may drop the retries of popped messages that become due during the election: {e.Message}");
+            call.Note($"{address} may drop the retries of popped messages that become due meanwhile: {e.Message}");
             return false;
         }
     }
