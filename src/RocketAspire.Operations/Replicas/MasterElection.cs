@@ -26,6 +26,12 @@ internal sealed class MasterElection(OperationContext call, string controller, s
     /// <summary>Turns the address with which a broker registers into one that this machine reaches.</summary>
     public Func<string, string> Reach { get; init; } = static address => address;
 
+    /// <summary>
+    /// Whether the caller stops the old master next, and later ends the successor's <see cref="RetryPause"/>. A replica may copy from the
+    /// old master until that stop, so a wait for the replicas would only make the outage longer.
+    /// </summary>
+    public bool StopsOldMaster { get; init; }
+
     /// <exception cref="OperationException">The election would lose messages.</exception>
     public async Task RunAsync()
     {
@@ -37,7 +43,8 @@ internal sealed class MasterElection(OperationContext call, string controller, s
             // The old master refuses writes behind its fence, and the new one until its replicas have joined it.
             await pauses.BeginAsync(master is null ? [successor] : [successor, master]).ConfigureAwait(false);
             await ElectBehindFenceAsync(master).ConfigureAwait(false);
-            await pauses.AwaitReplicasAsync(successor, group.InSync.Count(static one => one.IsAlive)).ConfigureAwait(false);
+            if (StopsOldMaster) pauses.Leave(successor);
+            else await pauses.AwaitReplicasAsync(successor).ConfigureAwait(false);
         }
         finally
         {

@@ -44,15 +44,15 @@ internal sealed class RetryPause : TemporarySetting
         // DLedger tells no replicas, and a leader without a majority soon steps down.
         if (_isDLedger) return true;
         var status = await call.Admin.Brokers.GetHaStatusAsync(Address).ConfigureAwait(false);
-        return status is { IsMaster: false } || Leads(status, _replicasNeeded);
+        return status is { IsMaster: false } || CanWrite(status);
     });
 
-    /// <summary>Waits until the broker leads that many replicas, with itself, or the limit has passed.</summary>
-    public Task AwaitReplicasAsync(OperationContext call, int count, TimeSpan limit) =>
-        BecomesTrueAsync(call, limit, async () => Leads(await call.Admin.Brokers.GetHaStatusAsync(Address).ConfigureAwait(false), count));
+    /// <summary>Waits until the broker leads enough replicas for a write, or the limit has passed.</summary>
+    public Task AwaitReplicasAsync(OperationContext call, TimeSpan limit) =>
+        BecomesTrueAsync(call, limit, async () => CanWrite(await call.Admin.Brokers.GetHaStatusAsync(Address).ConfigureAwait(false)));
 
-    private static bool Leads(HaRuntimeInfo? status, int replicas) =>
-        status is { IsMaster: true } && 1 + status.Connections.Count(static slave => slave.InSync) >= replicas;
+    private bool CanWrite(HaRuntimeInfo? status) =>
+        status is { IsMaster: true } && 1 + status.Connections.Count(static slave => slave.InSync) >= _replicasNeeded;
 
     private static long ScanTime(Func<string, string?> setting) =>
         long.TryParse(setting(Key), CultureInfo.InvariantCulture, out var time) ? time : 0;

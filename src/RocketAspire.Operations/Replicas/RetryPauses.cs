@@ -32,10 +32,11 @@ internal sealed class RetryPauses(OperationContext call)
         if (mayScan) await Task.Delay(RetryPause.ForRunningScan, call.Connection.Options.Time, call.Token).ConfigureAwait(false);
     }
 
-    /// <summary>Waits for all replicas, because the old master may stop next.</summary>
-    /// <param name="count">Includes the new master.</param>
-    public Task AwaitReplicasAsync(string successor, int count) =>
-        _pauses.Find(pause => pause.Address == successor)?.AwaitReplicasAsync(call, count, ForReplicas) ?? Task.CompletedTask;
+    public Task AwaitReplicasAsync(string successor) =>
+        _pauses.Find(pause => pause.Address == successor)?.AwaitReplicasAsync(call, ForReplicas) ?? Task.CompletedTask;
+
+    /// <summary>Leaves the end of one broker's pause to a later step of the command.</summary>
+    public void Leave(string broker) => _pauses.RemoveAll(pause => pause.Address == broker);
 
     /// <summary>A broker that still refuses writes keeps its pause, with a warning.</summary>
     /// <param name="fenced">The broker that still has its fence, if any.</param>

@@ -21,7 +21,7 @@ internal sealed class BrokerStop(Deployment deployment, RoutePolls polls, Limite
     /// <summary>The nodes that have been asked for the start of the log.</summary>
     private readonly HashSet<string> _compared = [];
 
-    /// <summary>The options of the connection that began a handover; null once a later look has checked for its fence.</summary>
+    /// <summary>The options of the connection that began a handover; null once a later look has restored its settings.</summary>
     private RocketMQClientOptions? _handingOver;
 
     /// <summary>That of the master which restarts now.</summary>
@@ -38,7 +38,7 @@ internal sealed class BrokerStop(Deployment deployment, RoutePolls polls, Limite
     public async Task CheckStartAsync(RunningCluster cluster, CancellationToken token)
     {
         var fenced = await _fences.WhyNotRemovedAsync(cluster, token).ConfigureAwait(false);
-        _handingOver = null;
+        _handingOver = _fences.Kept.Count > 0 ? cluster.Session.Connection.Options : null;
         if (fenced is not null) throw new ToolException(ToolExit.Failed, fenced);
         if (_former is not null) await _former.CheckStartAsync(cluster, token).ConfigureAwait(false);
         await WarnOfPartialLogsAsync(cluster, token).ConfigureAwait(false);
@@ -150,6 +150,7 @@ internal sealed class BrokerStop(Deployment deployment, RoutePolls polls, Limite
             {
                 var fenced = await _fences.WhyNotRemovedAsync(cluster, default).ConfigureAwait(false);
                 if (fenced is not null) say(fenced);
+                foreach (var pause in _fences.Kept) say("warning: " + pause.Warning);
             }
         }
         catch (Exception e) when (FailureText.Of(e) is { } failure)

@@ -62,6 +62,7 @@ internal sealed class LeadHandover(Deployment deployment, RunningCluster cluster
         var election = new MasterElection(cluster.Context(token) with { Note = say }, controller, name, replicas!, next)
         {
             Reach = registered => cluster.Nodes.FirstOrDefault(one => one.Registered == registered)?.Address ?? registered,
+            StopsOldMaster = true,
         };
         await election.RunAsync().ConfigureAwait(false);
         return null;

@@ -4,15 +4,17 @@ using RocketAspire.Operations.Replicas;
 
 namespace RocketAspire.Tool.Deployments;
 
-/// <summary>Removes each <see cref="SendFence"/> and <see cref="RetryPause"/> that an unfinished handover has left.</summary>
+/// <summary>Removes each <see cref="SendFence"/> and <see cref="RetryPause"/> that a handover has left.</summary>
 /// <param name="say">Receives the progress.</param>
 internal sealed class LeftFences(Deployment deployment, Action<string> say)
 {
-    private readonly HashSet<string> _warned = [];
+    /// <summary>The pauses that the last call has left at masters without enough replicas.</summary>
+    public List<RetryPause> Kept { get; } = [];
 
     /// <returns>Null when no node that answers has a fence any more; otherwise a warning with the next step.</returns>
     public async Task<string?> WhyNotRemovedAsync(RunningCluster cluster, CancellationToken token)
     {
+        Kept.Clear();
         string? problem = null;
         var call = cluster.Context(token);
         foreach (var node in cluster.Nodes.Where(static one => one.Node.Broker?.HasElectedMaster == true))
@@ -40,15 +42,14 @@ internal sealed class LeftFences(Deployment deployment, Action<string> say)
         if (mayEnd) return await WhyNotRestoredAsync(node, pause, call).ConfigureAwait(false);
 
         // The command goes on, because it may bring the master's replicas back, and a later look then ends the pause.
-        var isNew = _warned.Add(node.Name);
-        if (isNew) say("warning: " + pause.Warning);
+        Kept.Add(pause);
         return null;
     }
 
     private async Task<string?> WhyNotRestoredAsync(RunningNode node, TemporarySetting setting, OperationContext call)
     {
         var why = await setting.WhyNotRestoredAsync(call).ConfigureAwait(false);
-        if (why is null) say($"{node.Name} has {setting.Original} again, which an unfinished handover had changed");
+        if (why is null) say($"{node.Name} has {setting.Original} again, which a handover had changed");
         return why;
     }
 

@@ -138,17 +138,17 @@ public sealed class HandoverTests : IAsyncLifetime
 
     [Theory]
     [InlineData(false, "")]
-    [InlineData(true, "set 7000")]
-    public async Task A_master_resumes_the_retries_of_pops_only_with_enough_replicas(bool isInSync, string expected)
+    [InlineData(true, ", set 9000")]
+    public async Task A_restart_ends_the_pause_of_the_new_master_only_when_that_has_replicas(bool joins, string lastStep)
     {
-        _controllers.Changed[(_master, "reviveScanTime")] = "-7000";
-        _controllers.Connections.Add(new("127.0.0.1:1", 100, 0, isInSync, 0, 100));
-        await using var cluster = await RunningCluster.LookAsync(_deployment, Options, Token);
+        _controllers.Changed[("broker-a-n1", "reviveScanTime")] = "9000";
+        _deployment.Restarted = _ => _controllers.Connections.Add(new("127.0.0.1:1", 100, 0, joins, 0, 100));
 
-        var problem = await new LeftFences(_deployment, _said.Add).WhyNotRemovedAsync(cluster, Token);
+        await RestartAsync([_master], Token);
 
-        Assert.Equal((null, expected), (problem, Steps));
-        Assert.Contains("reviveScanTime=7000", Assert.Single(_said));
+        Assert.Equal($"set -9000, {AllSteps}{lastStep}", Steps);
+        var said = Assert.Single(_said, static line => line.Contains("reviveScanTime=9000", StringComparison.Ordinal));
+        Assert.Equal(!joins, said.StartsWith("warning", StringComparison.Ordinal));
     }
 
     [Fact]
