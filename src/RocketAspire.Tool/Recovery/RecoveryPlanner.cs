@@ -42,6 +42,8 @@ internal sealed class RecoveryPlanner(Deployment deployment, RunningCluster clus
         foreach (var group in cluster.Groups.Where(group => group.Any(one => targets.Has(one.Name))))
             await PlanGroupAsync(group, targets).ConfigureAwait(false);
         if (outdated.Count > 0) _lines.Add($"restart {RecordedNode.Names(outdated)} with the files of this publish, one at a time");
+        var silent = cluster.Nodes.Where(one => one.Failure is not null && !targets.Has(one.Name)).Select(static one => one.Node).ToList();
+        if (silent.Count > 0) _lines.Add($"leave {RecordedNode.Names(silent)} down, which you haven't named");
         return new(targets.Nodes, _rebuilds, _lines) { Starts = _starts, Warnings = [.. _warnings.Distinct()] };
     }
 
@@ -103,6 +105,7 @@ internal sealed class RecoveryPlanner(Deployment deployment, RunningCluster clus
         _rebuilds.Add(new(node.Node, survivor.Node, mayDiffer));
         var hasStore = !ofTarget.IsPartialCopy && (ofTarget.Log.Count > 0 || ofTarget.OtherBytes > 0);
         var first = hasStore ? $"stop {node.Name}, set its store aside, and rebuild it" : $"rebuild {node.Name}";
+        if (!hasStore) why += ofTarget.IsPartialCopy ? ", and its store is a partial copy" : ", and its store is empty";
         _lines.Add($"{first} from {survivor.Name} ({StoreCopy.Size(StoreCopy.LogBytes(ofSource, logEnd))} of messages): {why}");
         if (node.Node.Broker.IsMaster) await PlanOffsetsAsync(survivor).ConfigureAwait(false);
     }

@@ -54,6 +54,7 @@ public sealed class HostReplacementTests : IDisposable
 
     [Theory]
     [InlineData(After, "topology=2m-2s-sync", "publish with --replace-host 10.0.0.1=NEW")]
+    [InlineData(After, "replace-host=10.0.0.5=10.0.0.1", "name the lost host first")]
     [InlineData(Before, Switch, "also put 10.0.0.5 in the place of 10.0.0.1")]
     [InlineData(After, "replace-host=10.0.0.9=10.0.0.5", "has no host 10.0.0.9")]
     [InlineData("10.0.0.11,110.0.0.1", "replace-host=10.0.0.1=10.0.0.11", "already has nodes")]

@@ -80,6 +80,14 @@ public sealed class RecoveryPlanTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task A_plan_for_the_survivor_names_the_node_that_stays_down()
+    {
+        var plan = await PlanAsync([Slave]);
+
+        Assert.Equal(["broker-a-s runs, and keeps its store", "leave broker-a down, which you haven't named"], plan.Lines);
+    }
+
+    [Fact]
     public async Task A_survivor_whose_files_are_not_at_the_recorded_place_is_refused()
     {
         Directory.Delete(StoreOf(Slave), recursive: true);

@@ -50,6 +50,27 @@ public sealed class TableRepairTests : IDisposable
         Assert.Equal((3, 10), (topics.TopicConfigTable["Orders"].ReadQueueNums, topics.DataVersion.Counter));
     }
 
+    [Fact]
+    public async Task A_queue_that_has_ended_long_before_the_log_is_not_rewound_on_RocketMQ_4()
+    {
+        await using var server = await RocketMQTestServer.StartAsync(new() { BehaveLike = "4.9" }, Ct);
+        await using var producer = await RocketMQProducer.StartAsync(new() { NameServers = server.ConnectionString, Group = "shop" }, Ct);
+        foreach (var topic in (string[])["Early", "Late"])
+        {
+            server.Advance(TimeSpan.FromMinutes(1));
+            await server.CreateTopicAsync(topic, queues: 1, cancellationToken: Ct);
+            await producer.SendAsync(new RocketMQMessage(topic, new byte[1]), Ct);
+            await server.WaitForMessagesAsync(topic, 1, cancellationToken: Ct);
+        }
+
+        await using var connection = RocketMQConnection.Create(server.ConnectionString);
+        var address = (await new RocketMQAdmin(connection).GetClusterInfoAsync(Ct)).BrokerAddrTable.Values.Single().MasterAddress!;
+        var log = await SurvivingLog.ReadAsync(connection, address, Ct);
+
+        Assert.Equal(1, await log.OffsetAsync("Early", 0, TimeSpan.FromSeconds(30)));
+        Assert.Equal(0, await log.OffsetAsync("Late", 0, TimeSpan.FromSeconds(30)));
+    }
+
     private static string Offsets(int ahead, int half) => $$"""
         { "offsetTable":{ "Orders@Ahead":{1:0,0:{{ahead}}
           }, "Orders@Behind":{"0":2}, "Orders@New":{}, "RMQ_SYS_TRANS_HALF_TOPIC@CID_RMQ_SYS_TRANS":{0:{{half}} } }, "other":25 }

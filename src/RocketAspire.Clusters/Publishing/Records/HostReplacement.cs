@@ -27,7 +27,9 @@ internal static class HostReplacement
         foreach (var (old, host) in request.ReplacedHosts)
         {
             var isDone = original.ReplacedHosts.GetValueOrDefault(old) == host;
-            var why = WhyNotInPlan(request, old, host) ?? (isDone ? null : WhyNotInRecord(original, old, host));
+            var isReversed = !isDone && !original.Hosts.Contains(old) && original.Hosts.Contains(host);
+            var why = isReversed ? $"the cluster has no host {old}; name the lost host first" : WhyNotInPlan(request, old, host);
+            if (!isDone) why ??= WhyNotInRecord(original, old, host);
             if (why is not null) throw new RocketMQSettingException($"--replace-host {old}={host}: {why}");
             record = Replace(record, old, host);
         }

@@ -97,6 +97,6 @@ internal sealed class StoreCopy(NodeStore source, NodeStore target, TimeProvider
         if (elapsed < _nextLine) return;
         _nextLine = elapsed + BetweenLines;
         var rate = Size((long)(_copiedBytes / elapsed.TotalSeconds));
-        say($"copying to {target.Name}: {Size(_copiedBytes)} of {Size(Math.Max(_expectedBytes, _copiedBytes))}, {rate}/s");
+        say($"copying to {target.Name}: {Size(_copiedBytes)} of about {Size(Math.Max(_expectedBytes, _copiedBytes))}, {rate}/s");
     }
 }

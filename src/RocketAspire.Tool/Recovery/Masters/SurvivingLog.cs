@@ -10,6 +10,7 @@ namespace RocketAspire.Tool.Recovery.Masters;
 internal sealed class SurvivingLog
 {
     private readonly ConcurrentDictionary<(string Topic, int Queue), long> _ends = [];
+    private readonly Dictionary<(string Topic, int Queue), DateTimeOffset> _lastStoredAt = [];
     private readonly RocketMQAdmin _admin;
     private readonly string _address;
     private readonly CancellationToken _token;
@@ -27,10 +28,15 @@ internal sealed class SurvivingLog
         var topics = (await queries.TopicsAsync(address).ConfigureAwait(false)).Keys.ToList();
         var all = await FewAtATime.SelectAsync(topics, topic => queries.QueuesAsync(address, topic), token).ConfigureAwait(false);
         foreach (var (topic, queues) in topics.Zip(all))
-            foreach (var (queue, bounds) in queues) log._ends[(topic, queue)] = bounds.MaxOffset;
+        {
+            foreach (var (queue, (_, end, lastMs)) in queues)
+            {
+                log._ends[(topic, queue)] = end;
+                if (lastMs > 0) log._lastStoredAt[(topic, queue)] = DateTimeOffset.FromUnixTimeMilliseconds(lastMs);
+            }
+        }
 
-        var last = all.SelectMany(static queues => queues.Values).Select(static bounds => bounds.LastUpdateTimestamp).Append(0).Max();
-        if (last > 0) log.LastStoredAt = DateTimeOffset.FromUnixTimeMilliseconds(last);
+        if (log._lastStoredAt.Count > 0) log.LastStoredAt = log._lastStoredAt.Values.Max();
         return log;
     }
 
@@ -47,7 +53,9 @@ internal sealed class SurvivingLog
     {
         if (LastStoredAt is not { } last) return 0;
         var end = await EndAsync(topic, queue).ConfigureAwait(false);
-        if (end == 0) return 0;
+        // For a time after a queue's last message, RocketMQ 4 would answer with that message.
+        var hasEndedBefore = _lastStoredAt.TryGetValue((topic, queue), out var ofQueue) && ofQueue < last - beforeLast;
+        if (end == 0 || hasEndedBefore) return end;
         var found = await _admin.Topics.SearchOffsetAsync(_address, topic, queue, last - beforeLast, _token).ConfigureAwait(false);
         return Math.Clamp(found, 0, end);
     }
