@@ -1,5 +1,4 @@
 using RocketAspire.Client;
-using RocketAspire.Client.Admin;
 
 namespace RocketAspire.Operations.Replicas;
 
