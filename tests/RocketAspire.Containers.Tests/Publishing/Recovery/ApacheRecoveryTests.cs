@@ -104,7 +104,6 @@ public sealed class ApacheRecoveryTests
 
             await ledger.TellAsync("pause");
             await ledger.TellAsync($"start {JavaLedger.Stopped} {user.NameServers}");
-            if (hasControllers) await ResetPoppingGroupAsync(user, ledger);
             await ledger.AssertCompleteAsync();
             var atEnd = ledger.ReceivedBy(JavaLedger.Stopped);
             Assert.NotEmpty(early);
@@ -124,13 +123,6 @@ public sealed class ApacheRecoveryTests
         await ledger.AssertCompleteAsync();
         log.Write("the handovers have lost nothing");
         await ledger.TellAsync("send");
-    }
-
-    /// <summary>Follows the command's note about the retries that Apache has dropped before the recovery.</summary>
-    private static async Task ResetPoppingGroupAsync(Operator user, JavaLedger ledger)
-    {
-        await ledger.AssertCompleteExceptPopRetriesAsync();
-        await user.AdministerAsync($"offset reset {JavaLedger.Popping} Orders --to 1d");
     }
 
     private static async Task CreateByHandAsync(Operator user)

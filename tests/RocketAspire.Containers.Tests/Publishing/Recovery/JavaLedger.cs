@@ -59,12 +59,6 @@ internal sealed class JavaLedger : IAsyncDisposable
         Assert.True(_hasPopped, "no group has popped");
     }
 
-    /// <summary>Allows for the one loss that Apache's controllers cause when they elect by themselves.</summary>
-    public Task AssertCompleteExceptPopRetriesAsync() => Eventually.TrueAsync(
-        "each acknowledged message except for the retries of pops",
-        () => Groups.All(group => MissingIn(group).All(key => group == Popping && key.StartsWith("retried", StringComparison.Ordinal))),
-        Limit);
-
     public async ValueTask DisposeAsync()
     {
         using var java = _java;
