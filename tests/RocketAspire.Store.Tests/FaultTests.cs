@@ -122,6 +122,33 @@ public sealed class FaultTests
     }
 
     [Fact]
+    public async Task A_failed_write_of_an_entry_that_arrived_during_a_checkpoint_does_not_end_all_checkpoints()
+    {
+        var device = new PowerLossDevice();
+        await using var store = await OpenAsync(device, Options with { CheckpointIntervalMs = 1, Confirm = ConfirmMode.Manual });
+        var early = await store.StoreAsync(Message("early"));
+        var late = await store.StoreAsync(Message("late", queueId: 1));
+        var failures = 0;
+        device.FailWrite = path =>
+        {
+            if (!path.Contains("consumequeue", StringComparison.Ordinal)) return false;
+            // The checkpoint writes the first queue now, so it meets the second one only in its second pass.
+            store.SetConfirmOffset(late.EndOffset);
+            store.CatchUp();
+            var isSecondQueue = Path.GetFileName(Path.GetDirectoryName(path)) == "1";
+            if (isSecondQueue) Interlocked.Increment(ref failures);
+            return isSecondQueue;
+        };
+
+        store.SetConfirmOffset(early.EndOffset);
+        await Eventually.TrueAsync("a checkpoint to fail", () => Volatile.Read(ref failures) > 0);
+        device.FailWrite = null;
+        await store.DisposeAsync();
+
+        Assert.False(device.FileExists("/store/abort"));
+    }
+
+    [Fact]
     public async Task A_slow_sync_times_out_for_who_waits_and_holds_up_no_append()
     {
         var device = new PowerLossDevice();

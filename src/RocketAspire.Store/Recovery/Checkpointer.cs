@@ -12,7 +12,7 @@ internal sealed class Checkpointer(
 {
     private bool _failed;
 
-    // A checkpoint has found no room, so the next one is written even when nothing was dispatched since.
+    // A checkpoint could not be written, so the next one is written even when nothing was dispatched since.
     private bool _isOwed;
 
     /// <summary>Held during a checkpoint, a cut and a deletion. Taken before any other lock.</summary>
@@ -40,9 +40,8 @@ internal sealed class Checkpointer(
             try
             {
                 dispatcher.MendIndex();
-                Write(clean, isForced);
-                _isOwed = false;
-                return true;
+                _isOwed = !TryWrite(clean, isForced);
+                return !_isOwed;
             }
             catch (Exception e) when (e is IOException or ObjectDisposedException)
             {
@@ -90,16 +89,17 @@ internal sealed class Checkpointer(
         }
     }
 
-    private void Write(bool clean, bool force)
+    /// <returns>False when a queue has kept its entries in memory, so that a later checkpoint can write them.</returns>
+    private bool TryWrite(bool clean, bool force)
     {
         StoreMark mark;
         long timestamp;
         lock (dispatcher.Gate)
         {
             var safe = dispatcher.Position;
-            if (!force && point.Mark is { } last && last.Safe == safe && last.IsClean == clean && last.QueueEnds >= 0) return;
+            if (!force && point.Mark is { } last && last.Safe == safe && last.IsClean == clean && last.QueueEnds >= 0) return true;
             // Only the few entries that were added since the first write remain.
-            queues.WriteOut();
+            if (!TryWriteQueues()) return false;
             index?.WriteOut();
             timestamp = dispatcher.LastTimestamp;
             var (count, ends, begins) = queues.Totals();
@@ -117,5 +117,6 @@ internal sealed class Checkpointer(
             Math.Max(index?.FullTimestamp ?? 0, point.Times.Index)
         );
         point.Save(mark with { Times = times }, times);
+        return true;
     }
 }
