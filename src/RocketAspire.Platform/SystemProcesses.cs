@@ -20,6 +20,9 @@ internal abstract class SystemProcesses
     /// <summary>What a program's file name ends with; null for nothing.</summary>
     public abstract string? ProgramExtension { get; }
 
+    /// <summary>Whether programs on this machine load native libraries for Linux.</summary>
+    public static bool RunOnLinux => OperatingSystem.IsLinux();
+
     /// <summary>Whether <c>sh</c> runs scripts, and signals reach other processes.</summary>
     public abstract bool HasShell { get; }
 

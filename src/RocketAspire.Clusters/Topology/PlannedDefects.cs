@@ -31,8 +31,8 @@ internal static class PlannedDefects
         return traits.Where(static one => one.IsThere).Aggregate(ClusterTraits.None, static (all, one) => all | one.Trait);
     }
 
-    /// <summary>The trait of nodes that run from Apache's image on this machine.</summary>
-    public static ClusterTraits OfImageHere =>
+    /// <summary>The trait of nodes that run on Linux on this machine, in containers or directly.</summary>
+    public static ClusterTraits OfLinuxHere =>
         RuntimeInformation.OSArchitecture == Architecture.Arm64 ? ClusterTraits.LinuxArm64 : ClusterTraits.None;
 
     /// <summary>One line for each warned defect. Nodes that imitate a release have only the defects that they reproduce.</summary>

@@ -5,6 +5,7 @@ using RocketAspire.Clusters.Topology;
 using RocketAspire.Hosting.Settings;
 using RocketAspire.Hosting.Standalone;
 using RocketAspire.Hosting.Topology;
+using RocketAspire.Platform;
 using RocketAspire.Protocol.Config;
 
 namespace RocketAspire.Hosting.Lifetime;
@@ -131,7 +132,8 @@ internal sealed class ClusterStart : IDisposable
         var traits = PlannedDefects.TraitsOf(_plan.Finished, topology);
         if (_cluster.Proxy is not null || _cluster.ProxyOfContainers is not null) traits |= ClusterTraits.Proxy;
         if (topology.Access is not null && !_plan.Engine.CopiesCanSign(topology)) traits |= ClusterTraits.UnlistedPeers;
-        if (!_plan.Engine.StoresAreHere) traits |= PlannedDefects.OfImageHere;
+        var runsOnLinux = !_plan.Engine.StoresAreHere || SystemProcesses.RunOnLinux;
+        if (runsOnLinux) traits |= PlannedDefects.OfLinuxHere;
         return traits;
     }
 
