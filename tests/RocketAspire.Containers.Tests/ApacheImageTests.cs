@@ -43,7 +43,7 @@ public sealed partial class ApacheImageTests : IDisposable
         });
         var broker = nodes.Single(n => n.Name == "broker-a-n1");
         Assert.Equal(["sh", "/etc/rocketmq/run-node.sh", "mqbroker", "-c", "/etc/rocketmq/broker-a-n1.conf"], await ArgumentsAsync(broker));
-        Assert.StartsWith("-Xms256m -Xmx512m ", (string)(await EnvironmentAsync(broker))["JAVA_OPT_EXT"], StringComparison.Ordinal);
+        Assert.StartsWith("-Xms256m -Xmx1g ", (string)(await EnvironmentAsync(broker))["JAVA_OPT_EXT"], StringComparison.Ordinal);
         var address = broker.Identity.Address;
         var conf = broker.Identity.Cluster.Topology!.Brokers.Single(b => b.Name == "broker-a-n1").Conf;
         Assert.Equal(address[..address.IndexOf(':', StringComparison.Ordinal)], conf.Get("brokerIP1"));

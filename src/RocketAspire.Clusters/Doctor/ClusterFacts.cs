@@ -100,6 +100,6 @@ internal sealed record StoreFacts(string Path, string? WriteProblem, long FreeBy
 /// <summary>The machine that the nodes run on.</summary>
 /// <param name="MemoryBytes">What it has.</param>
 /// <param name="LimitBytes">What a control group leaves of it; null when none does.</param>
-/// <param name="HeapBytes">The most that one node's heap may take; null for nodes that have none of a fixed size.</param>
+/// <param name="HeapBytes">The most that one node's heap may take, on average; null for nodes that have none of a fixed size.</param>
 /// <param name="Nodes">How many nodes share it.</param>
 internal sealed record MachineFacts(long MemoryBytes, long? LimitBytes, long? HeapBytes, int Nodes);

@@ -26,6 +26,9 @@ public sealed record ContainerSettings
     /// <summary>Whether the user gave <see cref="Heap"/>. Published brokers have a larger default.</summary>
     internal bool IsHeapChosen { get; init; }
 
+    /// <summary>For a local run. A DLedger leader keeps 4 MB for each thread that writes, and loses messages without room.</summary>
+    internal string HeapOf(bool isDLedger) => isDLedger && !IsHeapChosen && Heap == RocketMQImages.DefaultHeap ? "-Xms256m -Xmx1g" : Heap;
+
     /// <summary>Null: runs get the repair, and a published cluster stays as it is.</summary>
     internal bool? OffsetsRepair { get; init; }
 

@@ -198,7 +198,9 @@ internal sealed class ClusterDoctor
     private static MachineFacts MachineOf(ClusterTopology topology, NodeEngine engine)
     {
         var memory = new MachineMemory();
-        return new MachineFacts(memory.Total(), memory.Limit(), engine.HeapBytes, topology.NameServers.Length + topology.Brokers.Length);
+        var heaps = topology.NameServers.Select(_ => engine.HeapBytes(isDLedger: false))
+            .Concat(topology.Brokers.Select(broker => engine.HeapBytes(broker.IsDLedger))).ToList();
+        return new MachineFacts(memory.Total(), memory.Limit(), (long?)heaps.Average(), heaps.Count);
     }
 
     /// <summary>Marks an AppHost that has its doctor.</summary>

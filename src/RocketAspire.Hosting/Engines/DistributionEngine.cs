@@ -54,7 +54,8 @@ internal sealed class DistributionEngine : NodeEngine
     /// <summary>Six JVMs need almost half a minute to start on a laptop.</summary>
     public override TimeSpan ReadyLimit => TimeSpan.FromSeconds(90);
 
-    public override long? HeapBytes => HeapOptions.MaxBytes(_settings.Containers.Heap) is > 0 and var bytes ? bytes : null;
+    public override long? HeapBytes(bool isDLedger) =>
+        HeapOptions.MaxBytes(_settings.Containers.HeapOf(isDLedger)) is > 0 and var bytes ? bytes : null;
 
     public override string? ExposureWarning =>
         _settings.Host is not null && !(IPAddress.TryParse(_settings.Host, out var host) && IPAddress.IsLoopback(host)) ? null
@@ -104,10 +105,12 @@ internal sealed class DistributionEngine : NodeEngine
             .WithEnvironment(SearchPath, () => JavaShim.BinIn(plan().DataPath) + Path.PathSeparator + Given(SearchPath))
             .WithEnvironment(OwnOptions, () =>
                 AccessOption(plan())
-                + JvmOptions.Of(_home.Release, _settings.Containers.Heap, _java?.Major ?? JavaRuntime.Oldest, Home(), Given(OwnOptions)))
+                + JvmOptions.Of(_home.Release, Heap(), _java?.Major ?? JavaRuntime.Oldest, Home(), Given(OwnOptions)))
             .WithAnnotation(new LogCollector(() => Path.Combine(Home(), "logs", "rocketmqlogs", log)));
         OrderlyEnd.Attach(resource, EndAsync);
         return resource;
+
+        string Heap() => _settings.Containers.HeapOf(plan().Broker?.IsDLedger == true);
 
         string Home() => Path.Combine(plan().DataPath, plan().Name);
     }

@@ -79,7 +79,7 @@ internal abstract class NodeEngine(IDistributedApplicationBuilder app)
     }
 
     /// <summary>The most that one node's heap may take; null for nodes without one of a fixed size.</summary>
-    public virtual long? HeapBytes => null;
+    public virtual long? HeapBytes(bool isDLedger) => null;
 
     /// <summary>
     /// The network on which containers of the application reach the nodes at their addresses; null when they need none or none would help.

@@ -1,10 +1,18 @@
 using RocketAspire.Clusters.Settings;
+using RocketAspire.Hosting.Settings;
 
 namespace RocketAspire.Clusters.Tests.Settings;
 
 /// <summary>How much memory a node's JVM may take, as the user says it.</summary>
 public sealed class HeapOptionsTests
 {
+    [Theory]
+    [InlineData(false, false, 512)]
+    [InlineData(true, false, 1024)]
+    [InlineData(true, true, 512)]
+    public void A_DLedger_node_gets_a_larger_heap_unless_the_user_has_chosen_one(bool isDLedger, bool isChosen, long megabytes) =>
+        Assert.Equal(megabytes << 20, HeapOptions.MaxBytes(new ContainerSettings { IsHeapChosen = isChosen }.HeapOf(isDLedger)));
+
     [Theory]
     [InlineData("-Xms256m -Xmx512m", 512L << 20)]
     [InlineData("-Xmx1G", 1L << 30)]

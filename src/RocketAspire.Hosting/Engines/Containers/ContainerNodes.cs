@@ -83,8 +83,8 @@ internal sealed class ContainerNodes : NodeEngine
     public override bool StoresAreHere => false;
 
     /// <summary>Our own engine has no heap of a fixed size.</summary>
-    public override long? HeapBytes =>
-        !_image.IsOurs && HeapOptions.MaxBytes(_settings.Containers.Heap) is > 0 and var bytes ? bytes : null;
+    public override long? HeapBytes(bool isDLedger) =>
+        !_image.IsOurs && HeapOptions.MaxBytes(_settings.Containers.HeapOf(isDLedger)) is > 0 and var bytes ? bytes : null;
 
     /// <summary>Docker keeps its networks apart, so a container on Aspire's network alone reaches no node at its own address.</summary>
     public override string? ClientNetwork =>
@@ -272,7 +272,7 @@ internal sealed class ContainerNodes : NodeEngine
         if (_network.Reach == ContainerReach.Host) runtime.AddRange(["--add-host", $"{name}:{RocketMQSettings.Loopback}"]);
         if (!_image.IsOurs)
         {
-            foreach (var (variable, value) in NodeMemory.Of(_settings.Containers.Heap).Variables)
+            foreach (var (variable, value) in NodeMemory.Of(_settings.Containers.HeapOf(first.Broker?.IsDLedger == true)).Variables)
                 container.WithEnvironment(variable, (string?)value);
         }
 
