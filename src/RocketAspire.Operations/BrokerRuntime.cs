@@ -38,6 +38,8 @@ internal static class BrokerRuntime
         /// <summary>The used part of the commit log's disk, 0 to 1.</summary>
         public double? DiskUsed => First(runtime, "commitLogDiskRatio") is >= 0 and var used ? used : null;
 
+        public DateTimeOffset? StartedAt => Whole(runtime, "bootTimestamp") is { } ms ? DateTimeOffset.FromUnixTimeMilliseconds(ms) : null;
+
         /// <summary>Where the commit log ends, in bytes.</summary>
         public long? LogEnd => Whole(runtime, "commitLogMaxOffset");
 

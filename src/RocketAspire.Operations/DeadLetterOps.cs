@@ -1,4 +1,5 @@
 using RocketAspire.Client;
+using RocketAspire.Operations.Pops;
 using RocketAspire.Protocol.Messages;
 using RocketAspire.Protocol.Remoting;
 

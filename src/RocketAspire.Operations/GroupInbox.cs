@@ -1,6 +1,7 @@
 using System.Text;
 using RocketAspire.Client;
 using RocketAspire.Client.Admin;
+using RocketAspire.Operations.Pops;
 using RocketAspire.Protocol.Bodies;
 using RocketAspire.Protocol.Messages;
 

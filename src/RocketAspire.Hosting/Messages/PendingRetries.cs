@@ -1,4 +1,5 @@
 using RocketAspire.Operations;
+using RocketAspire.Operations.Pops;
 using RocketAspire.Protocol.Config;
 using RocketAspire.Protocol.Messages;
 
@@ -58,7 +59,7 @@ internal sealed class PendingRetries(BrokerReading broker, string topic, string 
     {
         var log = PopTopics.ReviveLog(setup.Settings.GetValueOrDefault(BrokerConf.BrokerClusterName.Name, ""));
         var settled = (await broker.Offsets.ConfigureAwait(false)).GetValueOrDefault((log, PopTopics.ReviveGroup)) ?? [];
-        var pops = new OpenPops(group, sources);
+        var pops = new OpenPops((popping, source) => popping == group && sources.Contains(source));
         // A renewal writes its check point before the old one's acknowledgement. The second round finds it in either topic.
         for (var round = 0; round < 2 && pops.Count == 0; round++)
         {

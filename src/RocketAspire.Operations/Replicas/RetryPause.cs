@@ -10,10 +10,10 @@ namespace RocketAspire.Operations.Replicas;
 /// </summary>
 internal sealed class RetryPause : TemporarySetting
 {
+    public const string Key = "reviveScanTime";
+
     /// <summary>A scan that has begun before the pause waits 4 s for further records, and then writes its retries.</summary>
     public static readonly TimeSpan ForRunningScan = TimeSpan.FromSeconds(6);
-
-    private const string Key = "reviveScanTime";
 
     private readonly int _replicasNeeded;
     private readonly bool _isDLedger;
@@ -27,8 +27,10 @@ internal sealed class RetryPause : TemporarySetting
 
     public override string Effect => "retries no popped message while it leads";
 
+    public string Remedy => $"once it takes messages or is a slave, run {RestoreCommand}";
+
     /// <summary>For a pause that may not end yet.</summary>
-    public string Warning => $"{Address} {Effect}; once it takes messages or is a slave, run {RestoreCommand}";
+    public string Warning => $"{Address} {Effect}; {Remedy}";
 
     /// <param name="setting">Gives the broker's present value for a key, which may be that of an earlier pause.</param>
     /// <returns>Null when the broker has no such scan.</returns>

@@ -111,9 +111,17 @@ internal static class ReleaseDefects
         },
         new(
             "5.x",
-            ClusterTraits.DLedger | ClusterTraits.PoppingGroups,
-            "A leader without a majority drops the retries of popped messages that become due.",
-            "After such an outage, reset these groups to a time before their oldest open message."),
+            ClusterTraits.PoppingGroups,
+            "A DLedger leader without a majority, and a master without a slave that it needs, drop the retries of popped messages that "
+                + "become due.",
+            "End such an outage with rocketmq restart or recover, which bring these retries back."),
+        // The buffer is DLedgerMmapFileStore.localEntryBuffer. DLedgerCommitLog can then assign a queue offset twice.
+        new(
+            "5.x",
+            ClusterTraits.DLedger,
+            "Each thread that writes keeps 4 MB of the leader's heap. A leader that runs out of heap keeps running, and can skip "
+                + "messages or stop its timer.",
+            "Give each node a heap of at least 1 GB, as the defaults do. Restart a node whose log shows OutOfMemoryError."),
         // DLedgerEntryPusher.checkAppendFuture answers a push that has timed out already, so the leader never compares the logs again.
         new(
             "4.9.8 to 5.x",
@@ -138,8 +146,8 @@ internal static class ReleaseDefects
             ClusterTraits.Controllers | ClusterTraits.PoppingGroups,
             "A master drops the retry of a popped message that becomes due while it refuses writes for lack of replicas, as in the seconds "
                 + "around each election. That group never gets the message again.",
-            "rocketmq restart and controller elect pause these retries. After any other election, reset such groups to a time before "
-                + "their oldest open message, or let them pull instead of pop.")
+            "rocketmq restart and controller elect pause these retries. After any other election, rocketmq restart or recover brings "
+                + "them back. Without a published folder, reset such groups to a time before their oldest open message.")
         {
             IsWarned = true,
         },

@@ -80,6 +80,7 @@ internal static class DeploymentCommands
             var restart = new RollingRestart(deployment, options, settings, text => Say(host.Output, text));
             restart.Named.AddRange(named);
             var count = await RunAsync(restart, token).ConfigureAwait(false);
+            foreach (var problem in restart.Unrepaired) Say(host.Output, $"warning: {problem}; run the command again, without nodes");
             host.Output.WriteLine($"{restart.Started} started, {count} restarted; all nodes answer and are in sync");
             return ToolExit.Success;
         });

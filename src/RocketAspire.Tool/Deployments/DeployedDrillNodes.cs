@@ -85,6 +85,8 @@ internal sealed class DeployedDrillNodes : IDrillNodes
         {
             await _wait.UntilAsync(WhyNotAsync, Group, token).ConfigureAwait(false);
             await _stop.AwaitConsumersAsync(token).ConfigureAwait(false);
+            var unrepaired = await new RetryRepair(_cluster, before: [], _say, token).RunAsync().ConfigureAwait(false);
+            foreach (var problem in unrepaired) _say($"warning: {problem}; run rocketmq restart");
             return null;
         }
         catch (ToolException e)

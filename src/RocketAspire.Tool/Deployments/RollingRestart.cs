@@ -27,6 +27,7 @@ internal sealed class RollingRestart
     private readonly UnwatchedOutages _outages;
     private readonly List<RecordedNode> _restarted = [];
     private bool _takesOnlyNamed;
+    private bool _mayDropRetries;
     private long _began;
 
     /// <summary>The node that has restarted and has not caught up yet.</summary>
@@ -48,6 +49,12 @@ internal sealed class RollingRestart
 
     /// <summary>The nodes that the user has named and that have not restarted and caught up yet.</summary>
     public List<string> Named { get; } = [];
+
+    /// <summary>The nodes as they were at the beginning. A caller that has restarted some adds its earlier look.</summary>
+    public List<RunningNode> Before { get; init; } = [];
+
+    /// <summary>What the <see cref="RetryRepair"/> couldn't do. The nodes have restarted all the same.</summary>
+    public List<string> Unrepaired { get; } = [];
 
     /// <summary>How many nodes did not answer at the beginning.</summary>
     public int Started { get; private set; }
@@ -75,6 +82,7 @@ internal sealed class RollingRestart
         await _stop.FinishAsync(_wait).ConfigureAwait(false);
         if (!_takesOnlyNamed || Named.Contains(Proxy)) await RenewProxiesAsync(token).ConfigureAwait(false);
         Named.Clear();
+        if (_mayDropRetries) await RepairRetriesAsync(token).ConfigureAwait(false);
         return _restarted.Count;
     }
 
@@ -110,6 +118,7 @@ internal sealed class RollingRestart
             await FormerHosts.DemandGoneAsync(cluster, _deployment.Record, token).ConfigureAwait(false);
             await EmptyMasters.DemandNoneAsync(_deployment, cluster, _say, token).ConfigureAwait(false);
             await _outages.ReadSlavesAsync(cluster, token).ConfigureAwait(false);
+            Before.AddRange(cluster.Nodes);
 
             // The nodes of a new group need each other, so all start before any is awaited.
             foreach (var node in cluster.Nodes.Where(static one => one.Failure is not null))
@@ -163,6 +172,12 @@ internal sealed class RollingRestart
         _restarted.Add(node);
     }
 
+    private async Task RepairRetriesAsync(CancellationToken token)
+    {
+        await using var cluster = await RunningCluster.LookAsync(_deployment, _options, token).ConfigureAwait(false);
+        Unrepaired.AddRange(await new RetryRepair(cluster, Before, _say, token).RunAsync().ConfigureAwait(false));
+    }
+
     private async Task RenewProxiesAsync(CancellationToken token)
     {
         foreach (var proxy in _deployment.Record.Proxies)
@@ -206,6 +221,7 @@ internal sealed class RollingRestart
         await using (cluster.ConfigureAwait(false))
         {
             CheckRevisionOfRestarted(cluster);
+            _mayDropRetries |= cluster.Groups.Any(RetryRepair.Concerns);
             foreach (var silent in cluster.Nodes.Where(static one => one is { Failure: not null, Node.IsNameServer: false }))
                 await _deployment.DemandNotRefusedAsync(silent.Node, token).ConfigureAwait(false);
             await _outages.ReportAsync(cluster, token).ConfigureAwait(false);

@@ -96,8 +96,11 @@ internal sealed class UseChecks(RunningCluster cluster, Deployment deployment, C
                 "unless it still runs, run rocketmq restart again, which reopens them");
         }
 
-        if (RetryPause.Find(leader.Address, leader.Settings.GetValueOrDefault) is { } pause)
-            return DoctorFinding.Fail("message", $"{leader.Name} {pause.Effect}", "unless a handover still runs, run rocketmq restart");
+        foreach (var node in group)
+        {
+            if (RetryPause.Find(node.Address, node.Settings.GetValueOrDefault) is { } pause)
+                return DoctorFinding.Fail("message", $"{node.Name} {pause.Effect}", "unless a handover still runs, run rocketmq restart");
+        }
 
         if (DrainMark.IsOn(topics))
         {

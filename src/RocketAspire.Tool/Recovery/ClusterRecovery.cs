@@ -134,14 +134,18 @@ internal sealed class ClusterRecovery
         var silent = cluster.Nodes.Where(static one => one.Failure is not null).Select(static one => one.Node).ToList();
         if (silent.Count == 0)
         {
-            await new RollingRestart(deployment, _watch.Options, _settings, _watch.Say).RunAsync(_watch.Token).ConfigureAwait(false);
+            var restart = new RollingRestart(deployment, _watch.Options, _settings, _watch.Say) { Before = [.. plan.Before] };
+            await restart.RunAsync(_watch.Token).ConfigureAwait(false);
             await _watch.UntilAsync("the cluster", WhyNotReplicatingAsync).ConfigureAwait(false);
+            if (restart.Unrepaired.Count > 0) throw new ToolException(ToolExit.Failed, string.Join("; ", restart.Unrepaired));
             return;
         }
 
         foreach (var proxy in deployment.Record.Proxies.Where(proxy => plan.Targets.Any(node => node.Host == proxy.Split(':')[0])))
             await deployment.RenewProxyAsync(proxy, always: false, _watch.Token).ConfigureAwait(false);
         Outcome.Note($"verify fails until these other nodes are back too: {RecordedNode.Names(silent)}");
+        if (cluster.Groups.Any(RetryRepair.Concerns))
+            Outcome.Note("bring them back with rocketmq recover or restart, which then also repeats the dropped retries of pops");
     }
 
     /// <summary>A slave has the log of its rebuilt master before it has connected to it.</summary>

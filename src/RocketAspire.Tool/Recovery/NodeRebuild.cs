@@ -54,7 +54,6 @@ internal sealed class NodeRebuild(Rebuild rebuild, ClusterWatch watch, Survivors
         var state = await source.InspectAsync().ConfigureAwait(false);
         await copy.RunAsync(state, logEnd).ConfigureAwait(false);
         if (_node.Broker.IsMaster) await RepairTablesAsync(cluster, survivor, state).ConfigureAwait(false);
-        if (_node.Broker.IsControlled && isApache) outcome.NoteElection(_node.Group!);
         // Our engine keeps a part of its queues in memory.
         var isDispatched = survivor.Runtime.DispatchedEnd == logEnd && isApache;
         await copy.FinishAsync(hasAllQueues: _node.Broker.IsMaster && isDispatched).ConfigureAwait(false);

@@ -41,11 +41,6 @@ internal sealed class RecoveryOutcome(ClusterRecord record)
             Note($"restart these consumers of {group.Key}, which were beyond the end of {master.Group}: {string.Join(", ", group)}");
     }
 
-    /// <summary>Only a handover can pause these retries; after a loss, the controllers elect by themselves.</summary>
-    public void NoteElection(string group) => Note(
-        $"if the lost node led {group}, its successor has dropped the retries of pops that became due during the election; for each group "
-        + "that pops, run rocketmq offset reset GROUP TOPIC --to TIME, with a time before its oldest message that was open then");
-
     public void NoteNewAddresses(IEnumerable<RecordedNode> started)
     {
         foreach (var (former, host) in record.ReplacedHosts.Where(pair => started.Any(node => node.Host == pair.Value)))

@@ -1,4 +1,5 @@
 using RocketAspire.Clusters.Publishing.Records;
+using RocketAspire.Tool.Deployments;
 
 namespace RocketAspire.Tool.Recovery;
 
@@ -13,6 +14,9 @@ internal sealed record RecoveryPlan(IReadOnlyList<RecordedNode> Targets, IReadOn
 {
     /// <summary>The brokers that don't answer, and keep their stores.</summary>
     public IReadOnlyList<RecordedNode> Starts { get; init; } = [];
+
+    /// <summary>What the nodes have answered before the first change.</summary>
+    public IReadOnlyList<RunningNode> Before { get; init; } = [];
 
     /// <summary>What no survivor has.</summary>
     public IReadOnlyList<string> Warnings { get; init; } = [];

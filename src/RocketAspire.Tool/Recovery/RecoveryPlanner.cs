@@ -44,7 +44,7 @@ internal sealed class RecoveryPlanner(Deployment deployment, RunningCluster clus
         if (outdated.Count > 0) _lines.Add($"restart {RecordedNode.Names(outdated)} with the files of this publish, one at a time");
         var silent = cluster.Nodes.Where(one => one.Failure is not null && !targets.Has(one.Name)).Select(static one => one.Node).ToList();
         if (silent.Count > 0) _lines.Add($"leave {RecordedNode.Names(silent)} down, which you haven't named");
-        return new(targets.Nodes, _rebuilds, _lines) { Starts = _starts, Warnings = [.. _warnings.Distinct()] };
+        return new(targets.Nodes, _rebuilds, _lines) { Starts = _starts, Before = cluster.Nodes, Warnings = [.. _warnings.Distinct()] };
     }
 
     private static void CheckLayout(RecordedNode target, RecordedNode source)

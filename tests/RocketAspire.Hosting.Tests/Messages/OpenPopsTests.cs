@@ -1,13 +1,13 @@
 using System.Net;
 using System.Text;
-using RocketAspire.Hosting.Messages;
+using RocketAspire.Operations.Pops;
 using RocketAspire.Protocol.Messages;
 
 namespace RocketAspire.Hosting.Tests.Messages;
 
 public sealed class OpenPopsTests
 {
-    private readonly OpenPops _pops = new("parcels", ["Orders"]);
+    private readonly OpenPops _pops = new(static (group, topic) => group == "parcels" && topic == "Orders");
 
     [Fact]
     public void A_popped_message_is_open_until_it_is_acknowledged_or_retried()

@@ -22,7 +22,7 @@ internal static class WriteCheck
         select DoctorFinding.Fail(
             Name,
             $"{broker.Name} {left.Effect}: a handover has changed a setting",
-            "unless that command still runs, restore it with " + left.RestoreCommand);
+            "unless that command still runs, " + (left is RetryPause pause ? pause.Remedy : "restore it with " + left.RestoreCommand));
 
     private static SendFence? FenceOf(BrokerFacts broker) => SendFence.Find(broker.Node.Address, key => broker.InForce?.Get(key));
 

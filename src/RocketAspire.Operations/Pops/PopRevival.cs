@@ -4,7 +4,7 @@ using RocketAspire.Protocol.Headers;
 using RocketAspire.Protocol.Messages;
 using RocketAspire.Protocol.Remoting;
 
-namespace RocketAspire.Operations;
+namespace RocketAspire.Operations.Pops;
 
 /// <summary>Makes brokers hand messages to a popping group again.</summary>
 /// <remarks>
@@ -28,6 +28,11 @@ internal sealed class PopRevival(OperationContext call, string group)
 
     /// <summary>The number of requests that <see cref="ConfirmAsync"/> has yet to confirm.</summary>
     public int OpenCount => _open.Count;
+
+    /// <summary>The topics in which a broker may store the retry of a message of that topic.</summary>
+    public static string[] RetryTopics(string topic, string group) => PopTopics.IsRetry(topic)
+        ? [topic]
+        : [PopTopics.StoredRetry(topic, group, v2: false), PopTopics.StoredRetry(topic, group, v2: true)];
 
     /// <summary>Finds the message in its original topic.</summary>
     /// <exception cref="OperationException">No master has it any more.</exception>
@@ -55,7 +60,7 @@ internal sealed class PopRevival(OperationContext call, string group)
     public async Task RequestAsync((BrokerEndpoint Master, StoredMessage Message) original)
     {
         var (master, record) = (original.Master, original.Message.Record);
-        foreach (var topic in ((bool[])[false, true]).Select(v2 => PopTopics.StoredRetry(record.Topic, group, v2)))
+        foreach (var topic in RetryTopics(record.Topic, group))
         {
             // With useSeparateRetryQueue a retry keeps the number of its queue.
             foreach (var queue in ((int[])[0, record.QueueId]).Where(queue => !_next.ContainsKey((master, topic, queue))))
