@@ -146,6 +146,17 @@ public sealed class DefectWarningTests : IDisposable
     }
 
     [Theory]
+    [InlineData("dledger", "-Xmx512m", true)]
+    [InlineData("dledger", "-Xmx1g", false)]
+    [InlineData("controller", "-Xmx512m", false)]
+    public void DLedger_with_a_small_heap_is_published_with_a_warning(string topology, string heap, bool warns)
+    {
+        var summary = new PlanPublisher(_folder["out"], "compose").Publish(ClusterPlan.Named(topology, "c")!, "heap=" + heap);
+
+        Assert.Equal(warns, summary.Contains("raise --heap", StringComparison.Ordinal));
+    }
+
+    [Theory]
     [InlineData("5.3.3", false, false)]
     [InlineData("5.3.3", true, true)]
     [InlineData("5.4.0", false, true)]

@@ -1,3 +1,4 @@
+using RocketAspire.Clusters.Settings;
 using RocketAspire.Clusters.Topology;
 using RocketAspire.Hosting.Engines;
 using RocketAspire.Hosting.Publishing;
@@ -96,6 +97,10 @@ internal static class PublishReview
                     + "rocketmq doctor warns when one runs without it"
                 : $"WARNING: {doubt}{defect.Describe(release)}";
         }
+
+        var hasSmallHeap = request.Containers.IsHeapChosen && HeapOptions.MaxBytes(request.Containers.Heap) is > 0 and < 1 << 30;
+        if (hasSmallHeap && traits.HasFlag(ClusterTraits.DLedger))
+            yield return "WARNING: a DLedger leader can run out of a heap below 1 GB, and then loses messages; raise --heap";
 
         var lesser = defects[false].Count();
         if (request.Release is not null && lesser > 0)

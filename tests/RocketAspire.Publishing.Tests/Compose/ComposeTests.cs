@@ -112,8 +112,8 @@ public sealed partial class ComposeTests : IDisposable
     }
 
     [Theory]
-    [InlineData("-Xms2g -Xmx2g", "-Xms2g -Xmx2g -Xmn1024m -XX:MaxDirectMemorySize=256m", "3072m")]
-    [InlineData("-Xmx1g", "-Xms256m -Xmx1g -Xmn128m -XX:MaxDirectMemorySize=256m", "1792m")]
+    [InlineData("-Xms2g -Xmx2g", "-Xms2g -Xmx2g -XX:MaxDirectMemorySize=1g -Xmn1024m", "3072m")]
+    [InlineData("-Xmx1g", "-Xms256m -Xmx1g -XX:MaxDirectMemorySize=1g -Xmn128m", "1920m")]
     [InlineData("-Xms4g -Xmn1g -XX:MaxDirectMemorySize=1g", "-Xmx4096m -Xms4g -Xmn1g -XX:MaxDirectMemorySize=1g", "6400m")]
     public void The_limit_follows_from_the_heap_which_replaces_that_of_the_image(string heap, string options, string limit)
     {

@@ -102,10 +102,12 @@ internal sealed class Recorder(Publication cluster)
         var settings = string.Concat(nodes.SelectMany(node => LinesOf(node, withDropped)));
         // The repair takes effect only when a broker restarts.
         if (cluster.RepairsOffsets && !nodes[0].IsNameServer) settings += "offsets repair\n";
-        return nodes[0].IsNameServer
-            ? Revision(settings, NodeMemory.OfOther(_request.Containers))
-            : Revision(settings, NodeMemory.OfBroker(_request.Containers), _request.BrokerCpus, cluster.Rules, cluster.PeersOf(nodes[0]),
-                SecretsRevision());
+        if (nodes[0].IsNameServer) return Revision(settings, NodeMemory.OfOther(_request.Containers));
+
+        // Released revisions have this value for the default memory of hosts.
+        var hasDefaultOfHosts = _request.Target == PublishTarget.Hosts && !_request.Containers.IsHeapChosen;
+        var memory = hasDefaultOfHosts ? NodeMemory.Of(NodeMemory.BrokerHeap) : NodeMemory.OfBroker(_request.Containers);
+        return Revision(settings, memory, _request.BrokerCpus, cluster.Rules, cluster.PeersOf(nodes[0]), SecretsRevision());
     }
 
     /// <summary>A container's command is part of it, because Compose and Kubernetes replace a proxy whose command changes.</summary>

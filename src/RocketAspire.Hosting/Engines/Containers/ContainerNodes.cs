@@ -272,8 +272,9 @@ internal sealed class ContainerNodes : NodeEngine
         if (_network.Reach == ContainerReach.Host) runtime.AddRange(["--add-host", $"{name}:{RocketMQSettings.Loopback}"]);
         if (!_image.IsOurs)
         {
-            foreach (var (variable, value) in NodeMemory.Of(_settings.Containers.HeapOf(first.Broker?.IsDLedger == true)).Variables)
-                container.WithEnvironment(variable, (string?)value);
+            var heap = _settings.Containers.HeapOf(first.Broker?.IsDLedger == true);
+            var memory = first.Broker is null ? NodeMemory.Of(heap) : NodeMemory.OfBroker(heap);
+            foreach (var (variable, value) in memory.Variables) container.WithEnvironment(variable, (string?)value);
         }
 
         var (launcher, file) = (first.Broker is null ? "mqnamesrv" : "mqbroker", StartFiles.FileOf(first.Name));

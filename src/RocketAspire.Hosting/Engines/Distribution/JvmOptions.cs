@@ -16,7 +16,8 @@ internal static class JvmOptions
     /// </summary>
     private const int FirstWithModules = 9;
 
-    private const long DirectMemoryMegabytes = 512;
+    /// <summary>Each thread of a broker that writes keeps 4 MB, and their number grows with the processors.</summary>
+    private const long DirectMemoryMegabytes = 1024;
 
     private static readonly string[] Opened =
     [
