@@ -53,6 +53,18 @@ public sealed class ApacheRecoveryTests
         });
     }
 
+    [Fact]
+    public async Task A_running_replica_gets_the_account_that_it_lacks()
+    {
+        var releases = ReleasePair.Need();
+        await using var site = new EngineHosts(new("recovery-account"), releases.New);
+        await site.Hosts.AddAsync(3);
+        var user = new Operator(site, "--publish", "hosts", "--topology", "dledger", "--image-tag", releases.Number(isNew: true));
+        await user.StartOnAsync(site.Hosts.Addresses);
+
+        await user.AssertRecoversLoneAccountAsync();
+    }
+
     private static async Task OnPlainHostsAsync(string topology, int hostCount)
     {
         var releases = ReleasePair.Need();

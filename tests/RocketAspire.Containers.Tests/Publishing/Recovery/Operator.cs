@@ -1,9 +1,12 @@
 using System.Text.Json;
+using RocketAspire.Client;
 using RocketAspire.Clusters.Publishing;
 using RocketAspire.Clusters.Publishing.Records;
 using RocketAspire.Containers.Tests.Publishing.Life;
 using RocketAspire.Hosting;
 using RocketAspire.Hosting.Publishing;
+using RocketAspire.Protocol.Remoting;
+using RocketAspire.TestSupport;
 
 namespace RocketAspire.Containers.Tests.Publishing.Recovery;
 
@@ -58,6 +61,26 @@ internal sealed class Operator(Site site, params string[] switches)
         string[] account =
             ["--access-key", secrets[PublishedSecrets.KeyVariable], "--secret-key", secrets[PublishedSecrets.SecretVariable]];
         return Demand(await site.ToolAsync([.. command.Split(' '), "-n", NameServers, "--timeout", "30", .. account]));
+    }
+
+    /// <summary>Gives only one broker an account, and checks that a recovery of its group copies it.</summary>
+    public async Task AssertRecoversLoneAccountAsync()
+    {
+        var group = site.Record.Active.Where(static node => node.Group == "broker-a").ToList();
+        var secrets = FormerFolder.Open(site.Output).Secrets;
+        await using var connection = new RocketMQConnection(new RocketMQClientOptions
+        {
+            NameServers = NameServers.Split(';'),
+            Credentials = new(secrets[PublishedSecrets.KeyVariable], secrets[PublishedSecrets.SecretVariable]),
+            RequestTimeout = Eventually.Limit,
+        });
+        var user = """{"username":"lone","password":"secret-of-the-test","userType":"Normal"}"""u8.ToArray();
+        var request = RemotingCommand.CreateRequest(RequestCode.AuthCreateUser, new() { { "username", "lone" } }, user);
+        await connection.DemandAsync(group[0].Address, request, TestContext.Current.CancellationToken);
+
+        Assert.Contains("copied the account lone", await RecoverAsync([.. group.Select(static node => node.Name)]));
+        foreach (var node in group)
+            Assert.Equal("secret-of-the-test", (await new RocketMQAdmin(connection).Users.GetAsync(node.Address, "lone"))?.Password);
     }
 
     private static string Demand((int Code, string Output) run)
