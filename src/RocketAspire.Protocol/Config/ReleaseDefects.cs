@@ -111,9 +111,8 @@ internal static class ReleaseDefects
         },
         new(
             "5.x",
-            ClusterTraits.PoppingGroups,
-            "A DLedger leader without a majority, and a master without a slave that it needs, drop the retries of popped messages that "
-                + "become due.",
+            ClusterTraits.DLedger | ClusterTraits.PoppingGroups,
+            "A leader without a majority drops the retries of popped messages that become due.",
             "End such an outage with rocketmq restart or recover, which bring these retries back."),
         // The buffer is DLedgerMmapFileStore.localEntryBuffer. DLedgerCommitLog can then assign a queue offset twice.
         new(

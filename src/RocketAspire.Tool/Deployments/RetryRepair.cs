@@ -24,9 +24,10 @@ internal sealed class RetryRepair(RunningCluster cluster, IReadOnlyList<RunningN
 
     private long _read;
 
-    /// <summary>Whether the group has replicas, and Apache's scan for due retries.</summary>
+    /// <summary>Whether it has Apache's scan for due retries, and refuses writes without replicas. Other masters store them.</summary>
     public static bool Concerns(IGrouping<string, RunningNode> group) =>
-        group.Count() > 1 && group.Any(static one => one.Settings.ContainsKey(RetryPause.Key) && !one.Runtime.DeclaresCapabilities);
+        group.Any(static one => one.Node.Broker!.HasElectedMaster || one.Settings.GetValueOrDefault("enableSlaveActingMaster") == "true")
+        && group.Any(static one => one.Settings.ContainsKey(RetryPause.Key) && !one.Runtime.DeclaresCapabilities);
 
     /// <returns>One line for each group whose retries may still be missing.</returns>
     public async Task<List<string>> RunAsync()

@@ -229,7 +229,7 @@ internal sealed class RollingRestart
 
             var faults = await FaultsAsync(cluster, token).ConfigureAwait(false);
             var choice = NextNode.Choose(StateOf(cluster, faults));
-            if (choice.Fault is { } index) return Look.Blocked(faults[index].Finding.Message);
+            if (choice.Fault is { } index) return Look.Blocked(Describe(faults[index], cluster));
 
             var notConnected = await TestMessage.WhyNotConnectedAsync(cluster, token).ConfigureAwait(false);
             if (notConnected is not null) return Look.Blocked(notConnected);
@@ -241,6 +241,14 @@ internal sealed class RollingRestart
             var next = cluster.Nodes.FirstOrDefault(one => one.Name == choice.Node);
             return await PrepareStopAsync(cluster, next, token).ConfigureAwait(false);
         }
+    }
+
+    /// <summary>After an election, a running replica can stay with the former master, and no wait ends that.</summary>
+    private static string Describe(ReplicationFault fault, RunningCluster cluster)
+    {
+        var suspect = cluster.Nodes.FirstOrDefault(one => fault.Suspects is [var only] && one.Name == only);
+        var mayBeStuck = suspect is { Failure: null, Node.Broker.IsControlled: true };
+        return mayBeStuck ? $"{fault.Finding.Message}; if that lasts, {fault.Finding.NextStep}" : fault.Finding.Message;
     }
 
     private void CheckRevisionOfRestarted(RunningCluster cluster)

@@ -43,7 +43,7 @@ internal sealed class LogCheck(RocketMQConnection connection, CancellationToken 
         if (latest.StoreProblem is not null) return ReplicationFault.Broken(message, MakeRoom, copy.Name);
         return latest.LogEnd > copy.LogEnd
             ? new(DoctorFinding.Warn(ReplicationFault.Check, message + " and follows", "wait until it has caught up"), copy.Name)
-            : ReplicationFault.Broken(message + " and doesn't follow", "look at what it logs of its connection to the leader", copy.Name);
+            : ReplicationFault.Broken(message + " and doesn't follow", "look at what both nodes log of their connection", copy.Name);
     }
 
     private static string HostOf(string address) => address.Split(':')[0];
