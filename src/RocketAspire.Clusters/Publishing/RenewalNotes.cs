@@ -35,7 +35,7 @@ internal static class RenewalNotes
             .. Secrets(cluster, old),
         ];
         // Heaps, processors and certificates are only in the revision.
-        if (changes.Count == 0 && restarts.Count > 0) changes.Add("start scripts, certificates or the accounts of nodes");
+        if (changes.Count == 0 && restarts.Count > 0) changes.Add("start scripts, memory, certificates or the accounts of nodes");
         return
         [
             .. changes.Select(static line => "changes: " + line).DefaultIfEmpty("nothing changes since the last publish"),

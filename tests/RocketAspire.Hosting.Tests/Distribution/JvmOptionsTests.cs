@@ -35,6 +35,14 @@ public sealed class JvmOptionsTests
     }
 
     [Fact]
+    public void Direct_memory_in_the_heap_setting_replaces_the_default()
+    {
+        var options = JvmOptions.Of(Five, "-Xms1g -Xmx1g -XX:MaxDirectMemorySize=3g", 17, "/d", null).Split(' ');
+
+        Assert.Equal("-XX:MaxDirectMemorySize=3g", options.Last(static option => option.Contains("MaxDirect", StringComparison.Ordinal)));
+    }
+
+    [Fact]
     public void The_users_own_options_have_the_last_word()
     {
         Assert.EndsWith(" -Xmx1g -Dx=y", JvmOptions.Of(Five, "-Xms1m -Xmx2m", 17, "/d", " -Xmx1g -Dx=y "), StringComparison.Ordinal);

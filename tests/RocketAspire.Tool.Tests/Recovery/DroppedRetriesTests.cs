@@ -1,5 +1,4 @@
 using RocketAspire.Client;
-using RocketAspire.Client.Admin;
 using RocketAspire.Operations;
 using RocketAspire.Operations.Pops;
 using RocketAspire.Protocol.Bodies;

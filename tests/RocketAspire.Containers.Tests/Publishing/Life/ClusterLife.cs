@@ -8,7 +8,8 @@ namespace RocketAspire.Containers.Tests.Publishing.Life;
 /// <summary>The steps of a cluster's life, as docs/production.md describes them.</summary>
 internal sealed class ClusterLife : IAsyncDisposable
 {
-    public const string Heap = "-Xms128m -Xmx512m";
+    /// <summary>A DLedger leader of Apache runs out of 512 MB under this traffic.</summary>
+    public const string Heap = "-Xms128m -Xmx1g";
 
     private const string NewGroup = "broker-c";
 

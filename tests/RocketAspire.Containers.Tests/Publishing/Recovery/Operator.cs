@@ -14,16 +14,13 @@ namespace RocketAspire.Containers.Tests.Publishing.Recovery;
 /// <param name="switches">Those of each publish.</param>
 internal sealed class Operator(Site site, params string[] switches)
 {
-    /// <summary>A DLedger leader of Apache runs out of 512 MB under this traffic.</summary>
-    private const string Heap = "-Xms128m -Xmx1g";
-
     public string NameServers => site is ComposeSite
         ? site.NameServers
         : string.Join(';', site.Record.Active.Where(static node => node.IsNameServer).Select(static node => node.Address));
 
     public void Publish(params string[] more)
     {
-        string[] usual = ["--output-path", site.Output, "--heap", Heap, "--proxy", "false"];
+        string[] usual = ["--output-path", site.Output, "--heap", ClusterLife.Heap, "--proxy", "false"];
         var builder = DistributedApplicationTestingBuilder.Create([.. switches, .. usual, .. more]);
         builder.AddRocketMQ("rocketmq").WithAuthentication().WithoutAutoCreation()
             .WithBrokerSetting("maxMessageSize", "65536").WithBrokerSetting("mappedFileSizeCommitLog", "1048576");
