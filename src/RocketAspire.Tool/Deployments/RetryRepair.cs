@@ -24,10 +24,7 @@ internal sealed class RetryRepair(RunningCluster cluster, IReadOnlyList<RunningN
 
     private long _read;
 
-    /// <summary>Whether it has Apache's scan for due retries, and refuses writes without replicas. Other masters store them.</summary>
-    public static bool Concerns(IGrouping<string, RunningNode> group) =>
-        group.Any(static one => one.Node.Broker!.HasElectedMaster || one.Settings.GetValueOrDefault("enableSlaveActingMaster") == "true")
-        && group.Any(static one => one.Settings.ContainsKey(RetryPause.Key) && !one.Runtime.DeclaresCapabilities);
+    public static bool Concerns(IGrouping<string, RunningNode> group) => group.Any(RefusesWithoutReplicas) && group.Any(DropsRefused);
 
     /// <returns>One line for each group whose retries may still be missing.</returns>
     public async Task<List<string>> RunAsync()
@@ -47,6 +44,14 @@ internal sealed class RetryRepair(RunningCluster cluster, IReadOnlyList<RunningN
 
         return problems;
     }
+
+    /// <summary>Any other master stores a write, and only then waits for its slave.</summary>
+    private static bool RefusesWithoutReplicas(RunningNode broker) =>
+        broker.Node.Broker!.HasElectedMaster || broker.Settings.GetValueOrDefault("enableSlaveActingMaster") == "true";
+
+    /// <summary>Whether it has Apache's scan for due retries, which drops those that the store refuses.</summary>
+    private static bool DropsRefused(RunningNode broker) =>
+        broker.Settings.ContainsKey(RetryPause.Key) && !broker.Runtime.DeclaresCapabilities;
 
     private async Task RepairAsync(IGrouping<string, RunningNode> group)
     {
@@ -80,7 +85,7 @@ internal sealed class RetryRepair(RunningCluster cluster, IReadOnlyList<RunningN
 
     private void Warn(string group, string gap) =>
         say($"warning: {group} drops the retries of pops while it refuses writes, and this command {gap}; after such an outage, run "
-            + "rocketmq offset reset GROUP TOPIC --to TIME for each group that pops");
+            + "rocketmq offset reset GROUP TOPIC --to TIME for each group that pops, with a time before its oldest open message");
 
     private async Task<string?> WhyNotSearchableAsync(RunningNode leader)
     {

@@ -145,7 +145,7 @@ internal sealed class ClusterRecovery
             await deployment.RenewProxyAsync(proxy, always: false, _watch.Token).ConfigureAwait(false);
         Outcome.Note($"verify fails until these other nodes are back too: {RecordedNode.Names(silent)}");
         if (cluster.Groups.Any(RetryRepair.Concerns))
-            Outcome.Note("bring them back with rocketmq recover or restart, which then also repeats the dropped retries of pops");
+            Outcome.Note("run rocketmq restart if they have their stores, and otherwise recover; both repeat the dropped retries of pops");
     }
 
     /// <summary>A slave has the log of its rebuilt master before it has connected to it.</summary>

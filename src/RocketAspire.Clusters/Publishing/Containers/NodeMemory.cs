@@ -16,7 +16,7 @@ internal sealed record NodeMemory(string Options, long LimitMegabytes)
     /// <summary>Each thread of a broker that writes keeps 4 MB. One that gets none drops its write, such as the retry of a pop.</summary>
     private const string DirectOfBroker = "1g";
 
-    /// <summary>What the hundred such threads of a broker with a few processors take of it, with the network buffers.</summary>
+    /// <summary>An estimate of what a broker with a few processors uses: a hundred such threads, and network buffers.</summary>
     private const long UsedByBroker = 512L << 20;
 
     /// <summary>Classes, compiled code and threads.</summary>

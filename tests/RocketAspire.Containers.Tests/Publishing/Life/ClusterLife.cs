@@ -8,7 +8,7 @@ namespace RocketAspire.Containers.Tests.Publishing.Life;
 /// <summary>The steps of a cluster's life, as docs/production.md describes them.</summary>
 internal sealed class ClusterLife : IAsyncDisposable
 {
-    /// <summary>A DLedger leader of Apache runs out of 512 MB under this traffic.</summary>
+    /// <summary>A DLedger leader of Apache can run out of 512 MB when groups pop.</summary>
     public const string Heap = "-Xms128m -Xmx1g";
 
     private const string NewGroup = "broker-c";
