@@ -1,9 +1,12 @@
 using DotNetCore.CAP;
+using DotNetCore.CAP.Internal;
 using DotNetCore.CAP.Transport;
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.DependencyInjection.Extensions;
 using Microsoft.Extensions.Options;
 using RocketAspire.Client.Binding;
+using RocketAspire.Client.Common;
 using RocketAspire.Client.DependencyInjection;
 
 namespace RocketAspire.Cap;
@@ -35,9 +38,17 @@ internal sealed class RocketMQCapExtension(string? connection, Action<RocketMQCa
         services.AddSingleton<ITransport, RocketMQTransport>();
         services.AddSingleton<RocketMQConsumerClientFactory>();
         services.AddSingleton<IConsumerClientFactory>(static provider => provider.GetRequiredService<RocketMQConsumerClientFactory>());
-        services.AddHostedService<TransportService>();
+        HostedServices.AddOnce<TransportService>(services);
+        if (BuildStep.IsRunning) KeepOnlyPublishing(services);
         CheckedPublisher.Register(services);
         TransportHealthCheck.Register(services);
+    }
+
+    /// <summary>CAP starts itself, and would consume and retry stored messages. Its publisher needs the dispatcher.</summary>
+    private static void KeepOnlyPublishing(IServiceCollection services)
+    {
+        services.RemoveAll<IProcessingServer>();
+        services.AddSingleton<IProcessingServer>(static provider => provider.GetRequiredService<IDispatcher>());
     }
 
     /// <summary>With a function of the application, the producer reports its options at its first use.</summary>

@@ -50,7 +50,8 @@ public sealed class RocketMQConnection : IAsyncDisposable
                 Credentials = options.Credentials,
                 CurrentCredentials = _credentials is null ? null : () => _credentials.Current,
                 Tls = options.Tls,
-                Network = options.Network ?? ClientScope.Current?.Network ?? PeerNetwork.Direct,
+                Network = options.Network ?? BuildStep.NetworkFor(options.NameServers)
+                    ?? ClientScope.Current?.Network ?? PeerNetwork.Direct,
             },
             loggerFactory,
             callbacks);

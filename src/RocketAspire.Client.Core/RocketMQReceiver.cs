@@ -114,6 +114,12 @@ public sealed class RocketMQReceiver : IRocketMQReceiver, IAsyncDisposable
         using var ended = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, _stop.Token);
         try
         {
+            if (BuildStep.IsRunning)
+            {
+                await Task.Delay(wait < DefaultWait ? wait : DefaultWait, ended.Token).ConfigureAwait(false);
+                return [];
+            }
+
             await JoinAsync(ended.Token).ConfigureAwait(false);
             var leases = await _collector.CollectAsync(maxMessages, wait, ended.Token).ConfigureAwait(false);
             List<RocketMQReceivedMessage> messages = [.. leases.Select(static lease => lease.Message)];

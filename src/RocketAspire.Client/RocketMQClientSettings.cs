@@ -147,6 +147,7 @@ public class RocketMQClientSettings
     /// <exception cref="InvalidOperationException">The connection string is missing or wrong; the message says where to set it.</exception>
     internal IReadOnlyList<string> NameServers()
     {
+        if (string.IsNullOrWhiteSpace(ConnectionString) && BuildStep.IsRunning) return [BuildStep.NoNameServer];
         if (string.IsNullOrWhiteSpace(ConnectionString))
             throw new InvalidOperationException($"no name servers: {ConfigurationHint}{InAppHost()}{Existing()}");
         if (WrongKey is not null) throw new InvalidOperationException($"{WrongKey} ({ConfigurationHint})");

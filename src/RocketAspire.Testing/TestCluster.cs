@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using RocketAspire.Client;
+using RocketAspire.Client.Common;
 using RocketAspire.Clusters.Declarations;
 using RocketAspire.Clusters.Topology;
 using RocketAspire.Faults;
@@ -23,6 +24,7 @@ internal sealed class TestCluster : IAsyncDisposable
     /// <exception cref="RocketMQTestServerException">The options can't work; the message says what to do.</exception>
     private TestCluster(RocketMQTestServerOptions options, PortRange ports)
     {
+        BrokerClocks.Add(Time);
         var plan = TestPlan.Of(options);
         (_options, Release, Logs) = (options, options.FindRelease(), new NodeLogs(options.LoggerFactory));
         Faults = new ClusterFaults(options, () => Brokers!);

@@ -41,7 +41,7 @@ public abstract partial class DatabaseTests
         {
             builder.Services.AddSingleton<TimeProvider>(clock);
             builder.BeforeSends(_ => (hangs = true, resumes.Task).Task);
-        });
+        }, static outbox => outbox.LeaseTime = TimeSpan.FromHours(1));
         await paused.PublishAsync("ann", 1, 2, 3);
         await Eventually.TrueAsync("the first send", () => hangs);
         var other = await site.StartAsync(outbox: static outbox => outbox.LeaseTime = TimeSpan.FromMilliseconds(300));
@@ -53,7 +53,7 @@ public abstract partial class DatabaseTests
         await db.Set<OutboxLeaseRow>().ExecuteUpdateAsync(static set => set.SetProperty(static row => row.Owner, "other"), Ct);
         await other.PublishAsync("ann", 5);
 
-        if (noticesPause) clock.Advance(TimeSpan.FromMinutes(1));
+        if (noticesPause) clock.Jump(TimeSpan.FromHours(2));
         resumes.SetResult();
         await site.RocketMQ.WaitForMessagesAsync("Orders", noticesPause ? 5 : 7, cancellationToken: Ct);
         await paused.StopAsync(Ct);
@@ -200,10 +200,10 @@ public abstract partial class DatabaseTests
             builder.BeforeSends(message =>
             {
                 if (message.Topic != "Stuck" || Interlocked.Increment(ref sends) > 1) return Task.CompletedTask;
-                clock.Advance(TimeSpan.FromMilliseconds(500));
-                throw new RocketMQSendException("Stuck", [], ranOutOfTime: true, TimeSpan.FromMilliseconds(500));
+                clock.Jump(TimeSpan.FromMinutes(5));
+                throw new RocketMQSendException("Stuck", [], ranOutOfTime: true, TimeSpan.FromMinutes(5));
             });
-        });
+        }, static outbox => (outbox.LeaseTime, outbox.MaxRetryDelay) = (TimeSpan.FromDays(1), TimeSpan.FromHours(1)));
         for (var id = 1; id <= 3; id++)
         {
             var stuck = RocketMQMessage.Of("Stuck", new OrderPlaced(id));
@@ -215,7 +215,7 @@ public abstract partial class DatabaseTests
         await Eventually.TrueAsync("the end of the pause", () =>
         {
             if (Volatile.Read(ref sends) > 1) return true;
-            clock.Advance(TimeSpan.FromMilliseconds(100));
+            clock.Jump(TimeSpan.FromMinutes(1));
             return false;
         });
         await shop.WaitForAsync(0);

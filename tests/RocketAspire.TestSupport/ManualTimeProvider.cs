@@ -46,15 +46,17 @@ public sealed class ManualTimeProvider(DateTimeOffset? start = null) : TimeProvi
         lock (_gate) _elapsed = end;
     }
 
+    /// <summary>Moves the clock at once. Each due timer fires once, at the end.</summary>
+    public void Jump(TimeSpan by)
+    {
+        lock (_gate) _elapsed += by;
+        Advance(TimeSpan.Zero);
+    }
+
     /// <summary>Moves the clock in steps. A periodic timer fires once per step, not millions of times while days pass.</summary>
     public void AdvanceInSteps(TimeSpan by, TimeSpan step)
     {
-        for (; by > step; by -= step)
-        {
-            lock (_gate) _elapsed += step;
-            Advance(TimeSpan.Zero);
-        }
-
+        for (; by > step; by -= step) Jump(step);
         Advance(by);
     }
 

@@ -46,6 +46,8 @@ internal sealed class TransactionRegistration : IAsyncDisposable
 
     public void Start()
     {
+        // A build must not decide the transactions of the running service.
+        if (BuildStep.IsRunning) return;
         _client.Connection.ConnectionClosed += OnClosed;
         _loop.Start(TimeSpan.Zero);
     }

@@ -1,6 +1,7 @@
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.DependencyInjection.Extensions;
 using Microsoft.Extensions.Hosting;
+using RocketAspire.Client.DependencyInjection;
 
 namespace RocketAspire.Client.Binding;
 
@@ -10,7 +11,7 @@ internal sealed class SettingsReportService(IServiceProvider services, SettingsR
     public static void AddTo(IServiceCollection collection)
     {
         collection.TryAddSingleton(SettingsReport.Create);
-        collection.AddHostedService<SettingsReportService>();
+        HostedServices.AddOnce<SettingsReportService>(collection);
     }
 
     /// <summary>Without a host, the application starts its services itself and calls only this method.</summary>

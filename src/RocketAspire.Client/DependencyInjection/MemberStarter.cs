@@ -19,6 +19,6 @@ internal sealed class MemberStarter(Func<IServiceProvider, object> create)
             var next = collection.Where(static one => one.ServiceType == typeof(IHostedService)).SkipWhile(one => one != own).Skip(1);
             return create(services, next.FirstOrDefault() is not MemberStarter);
         });
-        collection.Add(own);
+        HostedServices.Add(collection, own);
     }
 }

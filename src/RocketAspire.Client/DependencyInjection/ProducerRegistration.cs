@@ -24,7 +24,7 @@ internal static class ProducerRegistration
         Registration.AddMemberServices(collection);
         collection.TryAddSingleton<RunningProducers>();
         // Only these options can contain a checker.
-        if (configureOptions is not null) collection.AddSingleton<IHostedService>(services => new ProducerStarter(services, name, key));
+        if (configureOptions is not null) HostedServices.Add(collection, services => new ProducerStarter(services, name, key));
         if (ServiceCalls.Add<RocketMQProducer, Call>(collection, key, new(settings, configureOptions)))
         {
             collection.AddKeyedSingleton(key, OptionsOf);

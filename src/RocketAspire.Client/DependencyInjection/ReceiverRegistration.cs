@@ -3,6 +3,7 @@ using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.DependencyInjection.Extensions;
 using Microsoft.Extensions.Logging;
 using RocketAspire.Client.Binding;
+using RocketAspire.Client.Common;
 
 namespace RocketAspire.Client.DependencyInjection;
 
@@ -35,12 +36,20 @@ internal static class ReceiverRegistration
         MemberStarter.AddTo(collection, (services, isLast) => new ReceiverStarter(services, name, key, isLast));
     }
 
+    /// <summary>A hosted service of the application injects the receiver, and a missing connection string would contain these.</summary>
+    private static void FillGaps(RocketMQReceiverSettings settings)
+    {
+        settings.Group ??= $"build-{Guid.NewGuid():N}";
+        if (settings is { Subscriptions.Count: 0, LiteParent: null }) settings.Subscriptions.Add(new() { Topic = "none" });
+    }
+
     /// <exception cref="InvalidOperationException">A setting is missing or wrong.</exception>
     private static RocketMQReceiverOptions ToOptions(
         IServiceProvider services, SettingsSource<RocketMQReceiverSettings> source,
         Func<IServiceProvider, RocketMQReceiverOptions, RocketMQReceiverOptions>? configure)
     {
         var settings = source.Final;
+        if (BuildStep.IsRunning) FillGaps(settings);
         if (string.IsNullOrWhiteSpace(settings.Group))
             throw new InvalidOperationException($"a receiver needs a Group ({settings.ConfigurationHint})");
         var made = settings.Apply(

@@ -7,7 +7,7 @@ namespace RocketAspire.Client.DependencyInjection;
 internal sealed class StartCheck(IServiceProvider services, Action<IServiceProvider> check) : IHostedService
 {
     public static void Add(IServiceCollection collection, Action<IServiceProvider> check) =>
-        collection.AddSingleton<IHostedService>(services => new StartCheck(services, check));
+        HostedServices.Add(collection, services => new StartCheck(services, check));
 
     public Task StartAsync(CancellationToken cancellationToken)
     {

@@ -3,6 +3,7 @@ using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.DependencyInjection.Extensions;
 using Microsoft.Extensions.Logging;
 using RocketAspire.Client.Binding;
+using RocketAspire.Client.Common;
 using RocketAspire.Client.DependencyInjection;
 
 namespace RocketAspire.Client.Handlers;
@@ -28,7 +29,7 @@ internal sealed record ConsumerRegistration(
         call.Settings.AtRegistration.AddMiddlewareServices?.Invoke(collection);
         MemberStarter.AddTo(collection, (services, isLast) => new ConsumerService(
             services.GetRequiredService<MemberPlan>().Add(call), services.GetRequiredService<RunningConsumers>(),
-            services.GetRequiredService<ILogger<RocketMQConsumer>>(), services.GetService<TimeProvider>() ?? TimeProvider.System, isLast));
+            services.GetRequiredService<ILogger<RocketMQConsumer>>(), RunningClock.Of(services.GetService<TimeProvider>()), isLast));
     }
 
     /// <summary>Returns the options that follow from settings.</summary>

@@ -1,6 +1,7 @@
 using Microsoft.EntityFrameworkCore;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
+using RocketAspire.Client.Common;
 using RocketAspire.EntityFrameworkCore.Tables;
 
 namespace RocketAspire.EntityFrameworkCore.Inbox;
@@ -37,7 +38,7 @@ internal sealed class InboxCleanup<TContext>(IServiceProvider services, ILogger<
                 if (!stoppingToken.IsCancellationRequested) Log.CleanupFailed(logger, _contexts.Name, e.Message, e);
             }
 
-            await Task.Delay(Interval, _time, stoppingToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            await Task.Delay(Interval, RunningClock.Of(_time), stoppingToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
     }
 

@@ -3,6 +3,7 @@ using Microsoft.EntityFrameworkCore;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using RocketAspire.Client;
+using RocketAspire.Client.DependencyInjection;
 
 namespace RocketAspire.EntityFrameworkCore.Inbox;
 
@@ -20,7 +21,7 @@ internal sealed class InboxSetup<TContext>(RocketMQConsumerSettings consumer)
         if (services.Any(static service => service.ServiceType == typeof(InboxTransaction<TContext>))) return;
         services.AddSingleton<InboxTransaction<TContext>>();
         services.AddSingleton(static provider => new RocketMQInbox<TContext>(new(provider, typeof(TContext))));
-        services.AddHostedService<InboxCleanup<TContext>>();
+        HostedServices.AddOnce<InboxCleanup<TContext>>(services);
     }
 
     /// <summary>Configuration that is added after the registration can switch on an inbox whose services the container lacks.</summary>

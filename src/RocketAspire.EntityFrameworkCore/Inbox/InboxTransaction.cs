@@ -28,6 +28,7 @@ internal sealed class InboxTransaction<TContext>(ILogger<RocketMQInbox<TContext>
                 + "add this middleware after UseInbox");
         }
 
+        SqliteFile.Demand(db);
         var nowMs = (time ?? TimeProvider.System).GetUtcNow().ToUnixTimeMilliseconds();
         var all = call.Messages.Select(message => (Message: message, Row: RowOf(message))).ToList();
         foreach (var (message, row) in all) _sharedKeys.Check(message, row);

@@ -1,3 +1,4 @@
+using RocketAspire.Client.Common;
 using RocketAspire.EntityFrameworkCore.Tables;
 
 namespace RocketAspire.EntityFrameworkCore.Outbox;
@@ -52,7 +53,7 @@ internal sealed class MemoryOutboxStore(TimeProvider time) : IOutboxStore
     public Task FailAsync(IReadOnlyList<PendingMessage> messages, string error, bool isRefused, TimeSpan delay, CancellationToken token) =>
         ChangeAsync(Among(messages), one =>
         {
-            var retryAtMs = (time.GetUtcNow() + delay).ToUnixTimeMilliseconds();
+            var retryAtMs = (RunningClock.Of(time).GetUtcNow() + delay).ToUnixTimeMilliseconds();
             one.Message = one.Message with { Attempts = one.Message.Attempts + 1, RetryAtMs = retryAtMs };
             (one.IsHeld, one.Error, one.IsRefused) = (true, error, isRefused);
         });

@@ -5,6 +5,7 @@ using System.Text;
 using System.Text.Json;
 using System.Text.Json.Serialization;
 using RocketAspire.Client;
+using RocketAspire.Client.Common;
 using RocketAspire.Client.Messages;
 using RocketAspire.Client.Telemetry;
 using RocketAspire.EntityFrameworkCore.Tables;
@@ -18,7 +19,7 @@ internal static partial class OutboxCodec
     private const long HashMask = long.MaxValue >> 1;
 
     /// <exception cref="ArgumentException">Brokers don't accept such a message.</exception>
-    public static OutboxRow Write(RocketMQMessage message, string id, string connection, DateTimeOffset now)
+    public static OutboxRow Write(RocketMQMessage message, string id, string connection, TimeProvider clock)
     {
         if (!message.WaitUntilStored)
         {
@@ -26,6 +27,7 @@ internal static partial class OutboxCodec
                 "the outbox deletes a message only when a broker has stored it: leave WaitUntilStored true", nameof(message));
         }
 
+        var now = clock.GetUtcNow();
         if (message.DeliverAfter > DateTimeOffset.MaxValue - now)
             throw new ArgumentException($"no broker can delay a message by {message.DeliverAfter}: shorten DeliverAfter", nameof(message));
         var wire = MessageRules.PropertiesOf(message, id);
@@ -34,7 +36,8 @@ internal static partial class OutboxCodec
         // Throws for properties that are too large.
         MessageRules.Text(wire);
         var properties = message.Properties.Concat(wire.Skip(count)).ToDictionary(StringComparer.Ordinal);
-        var headers = HeadersOf(message, properties, message.DeliverAt ?? now + message.DeliverAfter);
+        var isOwnDate = message.DeliverAfter is not null && !BrokerClocks.AgreeWith(clock, now);
+        var headers = HeadersOf(message, properties, message.DeliverAt ?? now + message.DeliverAfter, isOwnDate);
         var own = wire.Count == count && message.DeliverAfter is null
             ? headers
             : HeadersOf(message, message.Properties.ToDictionary(StringComparer.Ordinal), message.DeliverAt);
@@ -52,11 +55,12 @@ internal static partial class OutboxCodec
         };
     }
 
+    /// <param name="clock">The application's clock, if the message is for a broker.</param>
     /// <exception cref="JsonException">The headers are damaged.</exception>
-    public static RocketMQMessage Read(string id, string topic, string headers, byte[] body)
+    public static RocketMQMessage Read(string id, string topic, string headers, byte[] body, TimeProvider? clock = null)
     {
         var read = JsonSerializer.Deserialize(headers, Json.Default.Headers) ?? throw new JsonException("the headers are null");
-        return new RocketMQMessage(topic, body)
+        var message = new RocketMQMessage(topic, body)
         {
             MessageId = id,
             Tag = read.Tag,
@@ -69,6 +73,11 @@ internal static partial class OutboxCodec
             DeliverAt = read.DeliverAt,
             Priority = read.Priority,
         };
+        if (clock is null || !read.IsOwnDate) return message;
+        var left = read.DeliverAt - clock.GetUtcNow();
+        return left >= TimeSpan.FromMilliseconds(1)
+            ? message with { DeliverAt = null, DeliverAfter = left }
+            : message with { DeliverAt = TimeProvider.System.GetUtcNow() };
     }
 
     /// <summary>Null also for damaged headers, so that an operator can list such a row.</summary>
@@ -86,11 +95,12 @@ internal static partial class OutboxCodec
 
     public static bool HasKey(long keyHash) => long.IsOddInteger(keyHash);
 
-    private static string HeadersOf(RocketMQMessage message, Dictionary<string, string> properties, DateTimeOffset? deliverAt) =>
+    private static string HeadersOf(
+        RocketMQMessage message, Dictionary<string, string> properties, DateTimeOffset? deliverAt, bool isOwnDate = false) =>
         JsonSerializer.Serialize(
             new Headers(
                 message.Tag, message.Keys.Count == 0 ? null : message.Keys, message.Flag, properties.Count == 0 ? null : properties,
-                message.ShardingKey, message.LiteTopic, message.DelayLevel, deliverAt, message.Priority),
+                message.ShardingKey, message.LiteTopic, message.DelayLevel, deliverAt, message.Priority, isOwnDate),
             Json.Default.Headers);
 
     /// <summary>Two keys with the same hash only wait for each other. A lite topic is ordered like a sharding key.</summary>
@@ -100,9 +110,10 @@ internal static partial class OutboxCodec
         return (BinaryPrimitives.ReadInt64BigEndian(SHA256.HashData(Encoding.UTF8.GetBytes($"{message.Topic} {key}"))) & HashMask) | 1;
     }
 
+    /// <param name="IsOwnDate">DeliverAt ends a delay on a clock that brokers don't share, so they get the rest of the delay.</param>
     private sealed record Headers(
         string? Tag, IReadOnlyList<string>? Keys, int Flag, Dictionary<string, string>? Properties, string? ShardingKey, string? LiteTopic,
-        int? DelayLevel, DateTimeOffset? DeliverAt, int? Priority);
+        int? DelayLevel, DateTimeOffset? DeliverAt, int? Priority, bool IsOwnDate);
 
     [JsonSourceGenerationOptions(DefaultIgnoreCondition = JsonIgnoreCondition.WhenWritingDefault)]
     [JsonSerializable(typeof(Headers))]

@@ -3,9 +3,9 @@ using Microsoft.EntityFrameworkCore;
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
-using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 using RocketAspire.Client.Binding;
+using RocketAspire.Client.DependencyInjection;
 using RocketAspire.EntityFrameworkCore.Tables;
 
 namespace RocketAspire.EntityFrameworkCore.Outbox;
@@ -45,8 +45,8 @@ internal sealed class OutboxRegistration(Type context, string connection, string
         collection.AddKeyedSingleton(call, (services, _) =>
             call.CreateTarget(services, Configured(settings, configuration, services), typeof(RocketMQOutbox<TContext>)));
         collection.AddKeyedSingleton(key, (services, _) => new RocketMQOutbox<TContext>(call.TargetIn(services)));
-        collection.AddSingleton<IHostedService>(services => new OutboxMonitor(call.TargetIn(services), services));
-        collection.AddSingleton<IHostedService>(services => new OutboxRelay(call.TargetIn(services)));
+        HostedServices.Add(collection, services => new OutboxMonitor(call.TargetIn(services), services));
+        HostedServices.Add(collection, services => new OutboxRelay(call.TargetIn(services)));
         collection.AddOpenTelemetry().WithMetrics(static metrics => metrics.AddMeter(OutboxMonitor.MeterName));
         if (settings.DisableHealthChecks) return;
         collection.AddHealthChecks();

@@ -131,7 +131,7 @@ internal sealed class OutboxSender(OutboxTarget target, Func<bool> maySend) : ID
         var began = target.Time.GetTimestamp();
         try
         {
-            var message = OutboxCodec.Read(row.MessageId, row.Topic, row.Headers!, row.Body!);
+            var message = OutboxCodec.Read(row.MessageId, row.Topic, row.Headers!, row.Body!, target.Dates);
             using var span = ContinueTrace(message);
             var result = await target.Producer.SendAsync(message, token).ConfigureAwait(false);
             if (result.IsAcknowledged) return true;

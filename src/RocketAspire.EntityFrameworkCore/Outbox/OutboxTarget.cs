@@ -2,6 +2,7 @@ using Microsoft.EntityFrameworkCore;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Logging;
 using RocketAspire.Client;
+using RocketAspire.Client.Common;
 using RocketAspire.Client.Messages;
 using RocketAspire.Client.Payloads;
 using RocketAspire.EntityFrameworkCore.Tables;
@@ -12,7 +13,9 @@ namespace RocketAspire.EntityFrameworkCore.Outbox;
 internal sealed class OutboxTarget
 {
     private readonly IServiceProvider _services;
-    private readonly UniqueKeyGenerator _ids;
+
+    // With a clock that stands still, the ids would repeat after 65,536 messages.
+    private readonly UniqueKeyGenerator _ids = new(TimeProvider.System);
     private readonly TableOutboxStore _table;
     private readonly Lock _gate = new();
     private IOutboxStore? _chosen;
@@ -21,9 +24,9 @@ internal sealed class OutboxTarget
     public OutboxTarget(IServiceProvider services, ContextSource contexts, string connection, string? key, RocketMQOutboxSettings settings)
     {
         (_services, Contexts, Connection, Key, Settings) = (services, contexts, connection, key, settings);
-        Time = services.GetService<TimeProvider>() ?? TimeProvider.System;
-        _table = new TableOutboxStore(contexts, connection, Time);
-        _ids = new UniqueKeyGenerator(Time);
+        Dates = services.GetService<TimeProvider>() ?? TimeProvider.System;
+        Time = RunningClock.Of(Dates);
+        _table = new TableOutboxStore(contexts, connection, Dates);
     }
 
     public ContextSource Contexts { get; }
@@ -35,6 +38,10 @@ internal sealed class OutboxTarget
 
     public RocketMQOutboxSettings Settings { get; }
 
+    /// <summary>The application's clock, for the times that it can see: when a message was published, and its age.</summary>
+    public TimeProvider Dates { get; }
+
+    /// <summary>The clock for polls, leases and retries, which never stands still.</summary>
     public TimeProvider Time { get; }
 
     /// <summary>Whether it takes the messages for which no connection is named.</summary>
@@ -66,14 +73,14 @@ internal sealed class OutboxTarget
         MessageRules.CheckForProducer(message, Client?.MaxMessageBytes ?? int.MaxValue);
         // The row gets a copy of the body, which the relay's producer doesn't recognize.
         Warnings.Report(message.Body);
-        return OutboxCodec.Write(message, message.MessageId ?? _ids.Next(), Connection, Time.GetUtcNow());
+        return OutboxCodec.Write(message, message.MessageId ?? _ids.Next(), Connection, Dates);
     }
 
     /// <summary>Only the first context decides.</summary>
     public void ChooseStore(DbContext db)
     {
         if (Volatile.Read(ref _chosen) is not null) return;
-        Interlocked.CompareExchange(ref _chosen, Providers.IsTestDatabase(db) ? new MemoryOutboxStore(Time) : _table, null);
+        Interlocked.CompareExchange(ref _chosen, Providers.IsTestDatabase(db) ? new MemoryOutboxStore(Dates) : _table, null);
     }
 
     public void Committed(List<(long Id, OutboxRow Row)> rows)

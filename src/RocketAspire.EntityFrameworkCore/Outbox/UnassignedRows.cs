@@ -22,7 +22,8 @@ internal sealed class UnassignedRows(OutboxTarget target)
     /// <summary>Returns the placeholder of a row that no relay has adopted in this time; null: there is none.</summary>
     public Task<string?> FindForgottenAsync(TimeSpan age, CancellationToken token)
     {
-        var (start, beforeMs) = (NameFor(null), (target.Time.GetUtcNow() - age).ToUnixTimeMilliseconds());
+        // A context that is made with new doesn't know the application's clock.
+        var (start, beforeMs) = (NameFor(null), (TimeProvider.System.GetUtcNow() - age).ToUnixTimeMilliseconds());
         return target.Contexts.RunAsync(db => db.Rows<OutboxRow>()
             .Where(row => row.Connection.StartsWith(start) && row.CreatedAtMs < beforeMs)
             .OrderBy(static row => row.Id).Select(static row => (string?)row.Connection).FirstOrDefaultAsync(token));

@@ -55,6 +55,6 @@ internal static class ContextOutboxes
     private static OutboxRow UnassignedRowOf(RocketMQMessage message, string? connection)
     {
         MessageRules.CheckForProducer(message, int.MaxValue);
-        return OutboxCodec.Write(message, message.MessageId ?? Ids.Next(), UnassignedRows.NameFor(connection), DateTimeOffset.UtcNow);
+        return OutboxCodec.Write(message, message.MessageId ?? Ids.Next(), UnassignedRows.NameFor(connection), TimeProvider.System);
     }
 }

@@ -32,11 +32,11 @@ internal sealed class ContextSource(IServiceProvider services, Type type)
 
     /// <summary>Checks the registration and the model, but not the database, whose migration may run after the start.</summary>
     /// <exception cref="InvalidOperationException">The application lacks the context, or its model lacks the tables.</exception>
-    public Task CheckAsync(Action<DbContext> check) => RunAsync(db =>
+    public Task CheckAsync(Action<DbContext> check) => InScopeAsync(db =>
     {
         ModelCheck.HasTables(db);
         check(db);
-        return Task.CompletedTask;
+        return Task.FromResult(true);
     });
 
     public Task RunAsync(Func<DbContext, Task> work) => RunAsync(async db =>
@@ -45,7 +45,13 @@ internal sealed class ContextSource(IServiceProvider services, Type type)
         return true;
     });
 
-    public async Task<T> RunAsync<T>(Func<DbContext, Task<T>> work)
+    public Task<T> RunAsync<T>(Func<DbContext, Task<T>> work) => InScopeAsync(db =>
+    {
+        SqliteFile.Demand(db);
+        return work(db);
+    });
+
+    private async Task<T> InScopeAsync<T>(Func<DbContext, Task<T>> work)
     {
         // Each poll would otherwise be a trace of its own.
         using var untraced = SuppressInstrumentationScope.Begin();
