@@ -10,7 +10,7 @@ internal static class OutboxSnippets
 {
     public static void Compose(IHostApplicationBuilder builder, RocketMQConsumerSettings consumer)
     {
-        builder.AddRocketMQOutbox<ShopDb>("rocketmq");
+        builder.AddRocketMQOutbox<ShopDb>("rocketmq", outbox => outbox.Strict = true);
         builder.AddRocketMQConsumer<ParcelHandler, OrderPlaced>("rocketmq", "parcels", consumer => consumer.UseInbox<ShopDb>());
         builder.AddRocketMQOutbox<ShopDb>("rocketmq", outbox => outbox.PollInterval = TimeSpan.FromSeconds(5));
         builder.AddKeyedRocketMQOutbox<ShopDb>("partners");

@@ -36,17 +36,22 @@ public sealed class CostTests
         ["rollback"] = static (db, id) => BeginNext(db, id, static transaction => transaction.Rollback()),
     };
 
-    public static TheoryData<string> Loops => [.. AfterPublish.Keys];
+    // A strict outbox refuses the loops that carry messages from one transaction to the next.
+    public static TheoryData<string, bool> Loops =>
+    [
+        .. AfterPublish.Keys.Select(static loop => (loop, false)),
+        .. AfterPublish.Keys.Except(["commit", "rollback"]).Select(static loop => (loop, true)),
+    ];
 
     [Theory]
     [MemberData(nameof(Loops))]
-    public async Task The_late_rounds_of_a_loop_cost_what_the_early_ones_cost(string loop)
+    public async Task The_late_rounds_of_a_loop_cost_what_the_early_ones_cost(string loop, bool isStrict)
     {
         var token = TestContext.Current.CancellationToken;
         await using var connection = new SqliteConnection("Data Source=:memory:");
         await connection.OpenAsync(token);
         await using var site = new Site(await RocketMQTestServer.StartAsync(cancellationToken: token), one => one.UseSqlite(connection));
-        var shop = await site.StartAsync(outbox: static outbox => outbox.DisableRelay = true);
+        var shop = await site.StartAsync(outbox: outbox => (outbox.DisableRelay, outbox.Strict) = (true, isStrict));
 
         var bytes = Run(shop, AfterPublish[loop]);
 

@@ -31,6 +31,28 @@ public abstract class DatabaseServerTests : DatabaseTests
         Assert.Equal([1], await site.IdsAsync());
     }
 
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task A_strict_outbox_aborts_a_transaction_scope_that_lacks_its_message(bool saves)
+    {
+        await using var site = await StartAsync();
+        var shop = await StartStrictAsync(site);
+        var error = await Record.ExceptionAsync(() => shop.RetryAsync(async db =>
+        {
+            using var scope = new TransactionScope(TransactionScopeAsyncFlowOption.Enabled);
+            db.Add(new Order(1));
+            await db.SaveChangesAsync(Ct);
+            db.Publish(new OrderPlaced(1));
+            if (saves) await db.SaveChangesAsync(Ct);
+            scope.Complete();
+        }));
+
+        if (saves) Assert.Null(error);
+        else Assert.Contains("before the commit", Assert.IsType<TransactionAbortedException>(error).InnerException?.Message);
+        await site.AssertPlacedAsync(saves ? [1] : []);
+    }
+
     [Fact]
     public async Task A_counter_in_an_inner_transaction_scope_leaves_the_message_of_the_outer_one()
     {

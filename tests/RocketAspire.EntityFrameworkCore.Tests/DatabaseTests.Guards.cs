@@ -50,6 +50,7 @@ public abstract partial class DatabaseTests
             await using var transaction = await db.Database.BeginTransactionAsync(Ct);
             var time = value == "appointment" ? DateTimeOffset.Now.AddHours(published.Count + 1) : DateTimeOffset.Now;
             published.Add(RocketMQMessage.Of("Orders", new { At = time, Id = value == "random id" ? Guid.NewGuid() : Guid.Empty }));
+            db.Add(new Parcel(0, 1));
             db.Publish(published[^1]);
             if (published.Count == 1) throw new TimeoutException();
             await db.SaveChangesAsync(Ct);
@@ -80,7 +81,7 @@ public abstract partial class DatabaseTests
 
         await shop.WaitForAsync(0);
         Assert.Equal([1, 3, 4], await site.IdsAsync());
-        Assert.True(site.Logs.Contains("ends with 1 published messages"));
+        Assert.True(site.Logs.Contains("its transaction was disposed"));
     }
 
     [Theory]
@@ -125,7 +126,7 @@ public abstract partial class DatabaseTests
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
-    public async Task A_retry_that_decides_otherwise_stores_the_first_message_only_by_its_own_save_and_with_a_warning(bool saves)
+    public async Task A_retry_with_leftover_changes_stores_the_first_message_only_by_its_own_save_and_with_a_warning(bool saves)
     {
         await using var site = await StartAsync();
         var (shop, attempts) = (await StartWithEventsAsync(site, isOutboxFirst: false), 0);
@@ -137,6 +138,7 @@ public abstract partial class DatabaseTests
             {
                 await DapperSnippets.PackAsync(db, 1);
                 db.Publish(new OrderPlaced(1));
+                db.Add(new Parcel(0, 1));
                 throw new TimeoutException();
             }
 
@@ -166,10 +168,10 @@ public abstract partial class DatabaseTests
         Assert.True(site.Logs.Contains("commits without message"));
     }
 
-    private static Task<IHost> StartWithEventsAsync(Site site, bool isOutboxFirst) => site.StartBareAsync(builder =>
+    private static Task<IHost> StartWithEventsAsync(Site site, bool isOutboxFirst, bool isStrict = false) => site.StartBareAsync(builder =>
     {
         if (!isOutboxFirst) WithEvents(builder);
-        builder.AddRocketMQOutbox<ShopDb>("rocketmq", static outbox => outbox.DisableRelay = true);
+        builder.AddRocketMQOutbox<ShopDb>("rocketmq", outbox => (outbox.DisableRelay, outbox.Strict) = (true, isStrict));
         if (isOutboxFirst) WithEvents(builder);
     });
 

@@ -38,15 +38,17 @@ public abstract partial class DatabaseTests
     }
 
     [Theory]
-    [InlineData("none")]
-    [InlineData("inside")]
-    [InlineData("outside")]
-    public async Task Each_message_has_its_effect_once_wherever_a_middleware_repeats_its_handler(string retries)
+    [InlineData("none", false)]
+    [InlineData("inside", false)]
+    [InlineData("outside", false)]
+    [InlineData("inside", true)]
+    [InlineData("outside", true)]
+    public async Task Each_message_has_its_effect_once_wherever_a_middleware_repeats_its_handler(string retries, bool isStrict)
     {
         await using var site = await StartAsync();
         List<int> ids = [.. Enumerable.Range(1, LawSeeds / 20)];
         foreach (var id in ids.Concat(ids)) await site.RocketMQ.SendAsync(Placed(id), Ct);
-        await site.StartAsync(Consume, static outbox => outbox.DisableRelay = true);
+        await site.StartAsync(Consume, outbox => (outbox.DisableRelay, outbox.Strict) = (true, isStrict));
 
         Assert.Empty(await site.RocketMQ.RunRetriesAsync("Orders", "parcels", Eventually.Limit, Ct));
         await using var db = site.Open();

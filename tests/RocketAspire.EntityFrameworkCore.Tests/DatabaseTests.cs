@@ -65,6 +65,8 @@ public abstract partial class DatabaseTests
                 {
                     // The repetition doesn't publish this message, which must keep its place.
                     db.Publish(new OrderPlaced(3), "ann");
+                    // Without another change, the disposal would withdraw the messages.
+                    if (failure == "transaction") db.Add(new Order(3));
                     await FailAsync(db);
                     throw new TimeoutException();
                 }

@@ -14,7 +14,7 @@ internal sealed class FailedWork(TrackedChanges changes, IEnumerable<PublishedRo
     private readonly Dictionary<(object? Strategy, string Content), LinkedList<PublishedRow>> _earlier = [];
     private readonly Stack<(LinkedList<PublishedRow> From, PublishedRow Row)> _taken = [];
     private readonly List<PublishedRow> _newer = [.. unsaved];
-    private readonly HashSet<PublishedRow> _withdrawn = [];
+    private readonly Dictionary<PublishedRow, (bool MayBeCommitted, bool FollowsUndoneSave)> _withdrawn = [];
 
     // The entities whose changes were part of the failed saves.
     private readonly HashSet<object> _entities = new(ReferenceEqualityComparer.Instance);
@@ -30,15 +30,22 @@ internal sealed class FailedWork(TrackedChanges changes, IEnumerable<PublishedRo
     public bool IsRepeated => _strategy is not null && _strategy == ExecutionStrategy.Current;
 
     /// <summary>A message that a rollback has withdrawn, and that the application hasn't published again.</summary>
-    public PublishedRow? Withdrawn => _withdrawn.FirstOrDefault();
+    public PublishedRow? Withdrawn => _withdrawn.Keys.FirstOrDefault();
+
+    /// <summary>Such a message whose transaction was disposed, perhaps after a commit outside of EF.</summary>
+    public PublishedRow? Disposed => _withdrawn.FirstOrDefault(static one => one.Value.MayBeCommitted).Key;
+
+    /// <summary>Whether a disposal has undone the save that such a message announces.</summary>
+    public bool HasUndoneSave => _withdrawn.Values.Any(static one => one.FollowsUndoneSave);
 
     public void Add(PublishedRow row) => _newer.Add(row);
 
-    public void Withdraw(PublishedRow row)
+    public void Withdraw(PublishedRow row, Ending ending, bool followsSave)
     {
+        var isDisposed = ending == Ending.Disposal;
+        _withdrawn[row] = (MayBeCommitted: isDisposed && row.Doubt == Doubt.None, FollowsUndoneSave: isDisposed && followsSave);
         changes.Detach(row);
         row.Distrust(Doubt.Withdrawn);
-        _withdrawn.Add(row);
     }
 
     public void SaveFailed(long lastStep)
@@ -99,7 +106,7 @@ internal sealed class FailedWork(TrackedChanges changes, IEnumerable<PublishedRo
     private PublishedRow? Take((object?, string) key, Func<PublishedRow, bool> fits)
     {
         var rows = _earlier.GetValueOrDefault(key);
-        while (rows?.First?.Value is { } gone && !changes.IsAdded(gone) && !_withdrawn.Contains(gone)) rows.RemoveFirst();
+        while (rows?.First?.Value is { } gone && !changes.IsAdded(gone) && !_withdrawn.ContainsKey(gone)) rows.RemoveFirst();
         if (rows?.First?.Value is not { } row || !fits(row)) return null;
         rows.RemoveFirst();
         _taken.Push((rows, row));

@@ -27,6 +27,9 @@ internal enum Doubt
     /// <summary>Its save has failed. The context still tracks the changes of that save.</summary>
     FailedSave,
 
+    /// <summary>A strict outbox has seen a transaction begin, to which it doesn't belong.</summary>
+    OtherTransaction,
+
     /// <summary>Its transaction has ended without a commit, and EF has written nothing in it.</summary>
     EndedTransaction,
 
@@ -59,10 +62,10 @@ internal sealed class PublishedRow(OutboxTarget? target, OutboxRow row)
     public Doubt Doubt { get; set; }
 
     /// <summary>The execution strategy that ran its first Publish; null: none.</summary>
-    public required object? Strategy { get; init; }
+    public object? Strategy { get; init; }
 
     /// <summary>The number of failures between the last successful save and its first Publish.</summary>
-    public required int Failures { get; init; }
+    public int Failures { get; init; }
 
     /// <summary>Keeps what a warning names. The application may still hold the entity, so this doesn't change it.</summary>
     public void ForgetContent() => Row = new() { Connection = "", MessageId = Row.MessageId, Topic = Row.Topic, Headers = "", Body = [] };

@@ -7,15 +7,13 @@ using RocketAspire.EntityFrameworkCore.Tables;
 namespace RocketAspire.EntityFrameworkCore.Publishing;
 
 /// <summary>
-/// Applies the outbox's rules to the unsaved messages of one context, so that none is lost or stored without its data in silence. Only a
+/// Applies the default rules to the unsaved messages of one context, so that none is lost or stored without its data in silence. Only a
 /// save passes over all of them. Each other event looks at the messages that it concerns.
 /// </summary>
-internal sealed class PublishedRows(DbContext db, TrackedChanges changes, ILogger logger)
+internal sealed class PublishedRows(DbContext db, TrackedChanges changes, ILogger logger) : IPublishedRows
 {
     private readonly List<PublishedRow> _unsaved = [];
-
-    // The saved rows that the context may still track.
-    private readonly List<PublishedRow> _saved = [];
+    private readonly SavedRows _saved = new(changes);
     private FailedWork? _failed;
 
     // The message that the last savepoint has saved, if it may announce a later change.
@@ -25,13 +23,12 @@ internal sealed class PublishedRows(DbContext db, TrackedChanges changes, ILogge
     private long _lastStep;
     private long _leftStep;
 
-    /// <summary>Whether the last rollback has withdrawn messages that the interceptors of its saves published.</summary>
     public bool HasWithdrawnEvents { get; private set; }
+
+    public bool RepeatsUndoneSave => _failed is { IsRepeated: true, HasUndoneSave: true };
 
     private FailedWork Failed => _failed ??= new(changes, _unsaved);
 
-    /// <summary>Adds a message to the context, unless it repeats one of a failed attempt.</summary>
-    /// <returns>The id of the message that the context will save.</returns>
     public string Add(OutboxTarget? target, OutboxRow row, WatchedTransaction? transaction, long step, Announced announces)
     {
         var published = _failed?.TakeRowFor(row);
@@ -49,17 +46,15 @@ internal sealed class PublishedRows(DbContext db, TrackedChanges changes, ILogge
         return published.Row.MessageId;
     }
 
-    /// <exception cref="InvalidOperationException">The save would store a message without its data.</exception>
-    public void Saving()
+    public void Saving(WatchedTransaction? transaction)
     {
-        ReleaseSaved();
+        _saved.ReleaseAccepted();
         ForgetCleared();
         if (_unsaved.Find(static row => row.Doubt == Doubt.UndoneSave) is { Row: var orphan })
             throw StaleEntities.Refusal(db, $"message {orphan.MessageId} for {orphan.Topic}");
         _failed?.Distrust(_unsaved);
     }
 
-    /// <param name="hasSeenWrite">False: the messages of the transaction more likely announce the changes of this save.</param>
     public void SaveFailed(WatchedTransaction? transaction, bool hasSeenWrite)
     {
         if (transaction is not null && !hasSeenWrite && changes.HasOthers())
@@ -71,46 +66,82 @@ internal sealed class PublishedRows(DbContext db, TrackedChanges changes, ILogge
         if (_unsaved.Count > 0) Failed.SaveFailed(_lastStep);
     }
 
-    /// <returns>The number of messages among the saved entities.</returns>
     public int Saved(WatchedTransaction? transaction, long step, int entities)
     {
-        List<(long Step, long Id, PublishedRow Message)> saved = [];
-        foreach (var row in _unsaved)
-        {
-            if (changes.IdOf(row) is { } id) saved.Add((step, id, row));
-        }
-
-        var rows = saved.ConvertAll(static one => one.Message);
-        _unsaved.RemoveAll(rows.ToHashSet().Contains);
-        _saved.AddRange(rows);
+        var rows = _saved.TakeFrom(_unsaved, transaction, step);
         WarnOfDoubts(rows, transaction, entities > rows.Count);
         _failed = null;
-        if (transaction is null)
-        {
-            WatchedTransaction.WakeRelays(saved);
-            return saved.Count;
-        }
-
+        if (transaction is null) return rows.Count;
         transaction.Unsaved.Clear();
         _unsaved.ForEach(transaction.Unsaved.Push);
-        saved.ForEach(transaction.Saved.Push);
-        if (transaction.IsForeign) saved.ForEach(static one => one.Message.Target?.MayCommit(one.Id));
         // No entity shares the fate of these messages.
         if (entities == rows.Count) rows.ForEach(static row => row.Announces = Announced.Statement);
-        return saved.Count;
+        return rows.Count;
     }
 
     public bool FollowsMessageOf(WatchedTransaction transaction) => transaction.Unsaved.TryPeek(out var last) && changes.IsAdded(last);
 
     public bool MustSaveBeforeSavepoint(WatchedTransaction transaction)
     {
-        if (!FollowsMessageOf(transaction) || !AreOnlyChanges() || _unsaved.Exists(static row => row.Doubt != Doubt.None)) return false;
+        if (!transaction.HasWritten || !FollowsMessageOf(transaction)) return false;
+        if (!AreOnlyChanges() || _unsaved.Exists(static row => row.Doubt != Doubt.None)) return false;
         _savedBySavepoint = _unsaved.Find(row => row.Announces != Announced.InterceptedSave && row.Step > transaction.LastReleaseStep);
         return true;
     }
 
+    public IEnumerable<DbContext> SavesBeforeCommit(WatchedTransaction transaction) =>
+        SavesOfMessages(transaction).Take(WatchedContext.MostSavesPerCommit);
+
+    /// <summary>The data of the messages that this commit has left unsaved may be stored now.</summary>
+    public void Committed(OutboxRow? dropped)
+    {
+        _leftStep = _lastStep;
+        if (dropped is not null) Warn(Log.MessageDropped, dropped);
+    }
+
+    public void Undo(WatchedTransaction transaction, long step, Ending ending)
+    {
+        var isRollback = ending != Ending.Unseen;
+        List<PublishedRow> rows = [];
+        while (transaction.Unsaved.TryPeek(out var row) && row.Step > step) rows.Add(transaction.Unsaved.Pop());
+        var hasWritten = transaction.HasWritten || step > transaction.FirstStep;
+        // With other changes, the next save stores both, as it does with any row.
+        var withdraws = isRollback && rows.Count > 0 && !changes.HasOthers();
+        foreach (var row in rows.Where(changes.IsAdded))
+        {
+            // Before an explicit rollback, the application may publish about the failure.
+            var followsEarlierSave = row.Announces == Announced.EarlierSave && ending != Ending.Rollback;
+            var followsSave = row.Announces == Announced.InterceptedSave || followsEarlierSave;
+            if (withdraws) Failed.Withdraw(row, ending, followsSave);
+            else if (followsSave && (isRollback || !transaction.IsForeign)) row.Distrust(Doubt.UndoneSave);
+            else if (hasWritten || row.Announces != Announced.Unknown) row.Distrust(Doubt.UndoneChanges);
+            else if (ending == Ending.Rollback || row.Doubt == Doubt.None) row.Distrust(Doubt.EndedTransaction);
+        }
+
+        if (transaction.LastSaveStep > step)
+            HasWithdrawnEvents = rows.Exists(static row => row is { Announces: Announced.InterceptedSave, Doubt: Doubt.Withdrawn });
+        if (transaction.Dropped?.Step > step) transaction.Dropped = null;
+        if (isRollback || !transaction.IsForeign) rows.AddRange(UndoSaves(transaction, step));
+        foreach (var row in rows) (row.Transaction, row.Announces) = (null, Announced.Unknown);
+        if (_unsaved.Count > 0) Failed.TransactionFailed(transaction, step, _lastStep, hadMessages: rows.Count > 0);
+    }
+
+    public void End(WatchedTransaction? last)
+    {
+        if (last is { Id: Guid, IsForeign: false }) ReportEarlier(last, last.Saved.Select(static saved => saved.Message));
+        if (_failed?.Disposed is { } disposed) Warn(Log.MessageDisposed, disposed.Row);
+        if (_unsaved.Count == 0) return;
+        var added = changes.AddedEntities();
+        ReportCleared(_unsaved.Where(row => !added.Contains(row.Row)));
+        if (_unsaved.FindAll(row => added.Contains(row.Row) && !IsGivenUp(row)) is [var first, ..] lost)
+            Log.MessagesNotSaved(logger, db.GetType().Name, lost.Count, first.Row.MessageId, first.Row.Topic);
+
+        // After a failed save, the application has got an exception.
+        bool IsGivenUp(PublishedRow row) => row.Doubt == Doubt.FailedSave && (row.Transaction is { IsCommitted: false } || !IsOwed(row));
+    }
+
     /// <summary>A commit saves messages if nothing else is unsaved. It leaves those of failed work for the application's save.</summary>
-    public IEnumerable<DbContext> SavesBeforeCommit(WatchedTransaction transaction)
+    private IEnumerable<DbContext> SavesOfMessages(WatchedTransaction transaction)
     {
         // At the commit of a save's own transaction, its rows still count as added, but they have their ids.
         while (_unsaved is [.., var last] && !(changes.IsAdded(last) && changes.IdOf(last) is not null))
@@ -137,60 +168,15 @@ internal sealed class PublishedRows(DbContext db, TrackedChanges changes, ILogge
         }
     }
 
-    /// <summary>The data of the messages that this commit has left unsaved may be stored now.</summary>
-    public void Committed() => _leftStep = _lastStep;
-
-    /// <summary>Handles the loss of all that a transaction did after a step: its first one, or that of a savepoint.</summary>
-    /// <param name="isRollback">False: the transaction has ended earlier, without an event.</param>
-    public void Undo(WatchedTransaction transaction, long step, bool isRollback)
-    {
-        List<PublishedRow> rows = [];
-        while (transaction.Unsaved.TryPeek(out var row) && row.Step > step) rows.Add(transaction.Unsaved.Pop());
-        var hasWritten = transaction.HasWritten || step > transaction.FirstStep;
-        // With other changes, the next save stores both, as it does with any row.
-        var withdraws = isRollback && rows.Count > 0 && !changes.HasOthers();
-        foreach (var row in rows.Where(changes.IsAdded))
-        {
-            var followsSave = row.Announces == Announced.InterceptedSave || (row.Announces == Announced.EarlierSave && !isRollback);
-            if (withdraws) Failed.Withdraw(row);
-            else if (followsSave && (isRollback || !transaction.IsForeign)) row.Distrust(Doubt.UndoneSave);
-            else if (hasWritten || row.Announces != Announced.Unknown) row.Distrust(Doubt.UndoneChanges);
-            else if (isRollback || row.Doubt == Doubt.None) row.Distrust(Doubt.EndedTransaction);
-        }
-
-        if (transaction.LastSaveStep > step)
-            HasWithdrawnEvents = rows.Exists(static row => row is { Announces: Announced.InterceptedSave, Doubt: Doubt.Withdrawn });
-        if (transaction.Dropped?.Step > step) transaction.Dropped = null;
-        if (isRollback || !transaction.IsForeign) rows.AddRange(UndoSaves(transaction, step));
-        foreach (var row in rows) (row.Transaction, row.Announces) = (null, Announced.Unknown);
-        if (_unsaved.Count > 0) Failed.TransactionFailed(transaction, step, _lastStep, hadMessages: rows.Count > 0);
-    }
-
-    /// <summary>Called when the context is disposed or returns to its pool.</summary>
-    public void End(WatchedTransaction? last)
-    {
-        if (last is { Id: Guid, IsForeign: false }) ReportEarlier(last, last.Saved.Select(static saved => saved.Message));
-        if (_unsaved.Count == 0) return;
-        var added = changes.Entries().Where(static entry => entry.State == EntityState.Added).Select(static entry => entry.Entity)
-            .ToHashSet(ReferenceEqualityComparer.Instance);
-        ReportCleared(_unsaved.Where(row => !added.Contains(row.Row)));
-        if (_unsaved.FindAll(row => added.Contains(row.Row) && !IsGivenUp(row)) is [var first, ..] lost)
-            Log.MessagesNotSaved(logger, db.GetType().Name, lost.Count, first.Row.MessageId, first.Row.Topic);
-
-        // After a failed save, the application has got an exception.
-        bool IsGivenUp(PublishedRow row) => row.Doubt == Doubt.FailedSave && (row.Transaction is { IsCommitted: false } || !IsOwed(row));
-    }
-
-    public void Warn(Action<ILogger, string, string, string> log, OutboxRow row) =>
+    private void Warn(Action<ILogger, string, string, string> log, OutboxRow row) =>
         log(logger, db.GetType().Name, row.MessageId, row.Topic);
 
     /// <returns>The rows that the context saves again, because it hasn't accepted them.</returns>
     private List<PublishedRow> UndoSaves(WatchedTransaction transaction, long step)
     {
         var isSavepoint = step > transaction.FirstStep;
-        List<PublishedRow> undone = [];
-        while (transaction.Saved.TryPeek(out var saved) && saved.Step > step) undone.Add(transaction.Saved.Pop().Message);
-        var kept = undone.Count == 0 ? [] : _saved.Intersect(undone).Where(changes.IsAdded).ToList();
+        var undone = transaction.TakeSavedAfter(step);
+        var kept = _saved.TakeUnaccepted(undone);
         ReportEarlier(transaction, undone.Except(kept));
         if (isSavepoint) transaction.Dropped ??= undone.Except(kept).LastOrDefault(row => row.Step < step);
         if (isSavepoint && _savedBySavepoint is { } guessed && guessed.Transaction == transaction && guessed.Step < step)
@@ -199,14 +185,14 @@ internal sealed class PublishedRows(DbContext db, TrackedChanges changes, ILogge
         if (kept.Count == 0) return kept;
         kept.ForEach(static row => row.Distrust(Doubt.FailedSave));
         kept.ForEach(Failed.Add);
-        _saved.RemoveAll(kept.ToHashSet().Contains);
         _unsaved.InsertRange(0, kept);
         return kept;
     }
 
     private void WarnOfDoubts(List<PublishedRow> saved, WatchedTransaction? transaction, bool hasOtherChanges)
     {
-        if (_failed?.Withdrawn is { } withdrawn) Warn(Log.MessageWithdrawn, withdrawn.Row);
+        if (_failed?.Disposed is { } disposed) Warn(Log.MessageDisposed, disposed.Row);
+        else if (_failed?.Withdrawn is { } withdrawn) Warn(Log.MessageWithdrawn, withdrawn.Row);
         // A save or a strategy that only tries again stores the same changes and messages.
         var newer = saved.Find(row => row.Failures > saved[0].Failures);
         var harmless = _failed is { IsRepeated: true } && hasOtherChanges ? Doubt.EndedTransaction : Doubt.FailedSave;
@@ -225,21 +211,7 @@ internal sealed class PublishedRows(DbContext db, TrackedChanges changes, ILogge
         if (_unsaved.Count == 0 || changes.HasOthers()) return false;
         ForgetCleared();
         _failed?.Distrust(_unsaved);
-        return _unsaved.Count > 0 && _unsaved.TrueForAll(row => changes.IdOf(row) is null) && !_saved.Exists(changes.IsAdded);
-    }
-
-    /// <summary>Each later save would pass over these rows again, and a long transaction would keep their bodies in memory.</summary>
-    private void ReleaseSaved()
-    {
-        if (_saved.Count == 0) return;
-        var accepted = _saved.Where(row => !changes.IsAdded(row)).ToHashSet();
-        foreach (var row in accepted)
-        {
-            changes.Detach(row);
-            if (row.Target is not { UsesTables: false }) row.ForgetContent();
-        }
-
-        _saved.RemoveAll(accepted.Contains);
+        return _unsaved.Count > 0 && _unsaved.TrueForAll(row => changes.IdOf(row) is null) && !_saved.HasUnaccepted;
     }
 
     private void ForgetCleared()

@@ -24,7 +24,28 @@ internal sealed class TrackedChanges(DbContext db)
         db.Entry(row.Row).Property<long>(nameof(OutboxRow.Id)) is { IsTemporary: false } id ? id.CurrentValue : null;
 
     /// <summary>Returns the application's entities that the next save would write.</summary>
-    public IEnumerable<object> Others() => _tracker.Entries().Where(IsOtherChange).Select(static entry => entry.Entity);
+    public IEnumerable<object> Others() => OtherEntries().Select(static entry => entry.Entity);
+
+    public IEnumerable<EntityEntry> OtherEntries() => _tracker.Entries().Where(IsOtherChange);
+
+    /// <summary>This still works while the context is disposed.</summary>
+    public HashSet<object> AddedEntities() => Entries().Where(static entry => entry.State == EntityState.Added)
+        .Select(static entry => entry.Entity).ToHashSet(ReferenceEqualityComparer.Instance);
+
+    /// <summary>False while the context returns to its pool, or has a change that EF refuses.</summary>
+    public bool CanAnswer()
+    {
+        try
+        {
+            _ = db.Database;
+            _ = HasOthers();
+            return true;
+        }
+        catch (InvalidOperationException)
+        {
+            return false;
+        }
+    }
 
     /// <summary>Whether the next save would write more than messages.</summary>
     public bool HasOthers()
@@ -45,8 +66,8 @@ internal sealed class TrackedChanges(DbContext db)
     public object? AnyEntity() =>
         Entries().FirstOrDefault(static entry => entry is { Entity: not OutboxRow, Metadata.HasSharedClrType: false })?.Entity;
 
-    /// <summary>Returns the entries without a search for changes. This still works while the context is disposed.</summary>
-    public IEnumerable<EntityEntry> Entries() => Undetected(static tracker => tracker.Entries());
+    /// <summary>Returns the entries without a search for changes.</summary>
+    private IEnumerable<EntityEntry> Entries() => Undetected(static tracker => tracker.Entries());
 
     private static bool IsOtherChange(EntityEntry entry) =>
         entry is { Entity: not OutboxRow, State: not (EntityState.Unchanged or EntityState.Detached) };

@@ -2,6 +2,7 @@ using System.Runtime.CompilerServices;
 using System.Transactions;
 using Microsoft.EntityFrameworkCore;
 using RocketAspire.EntityFrameworkCore.Outbox;
+using RocketAspire.EntityFrameworkCore.Publishing.Strict;
 using RocketAspire.EntityFrameworkCore.Tables;
 
 namespace RocketAspire.EntityFrameworkCore.Publishing;
@@ -21,7 +22,7 @@ internal sealed class WatchedContext(DbContext db)
     // The transactions that the context has left. That of a TransactionScope stays open while an inner scope runs.
     private readonly List<WatchedTransaction> _left = [];
     private WatchedTransaction? _transaction;
-    private PublishedRows? _rows;
+    private IPublishedRows? _rows;
     private long _step = 1;
     private (long Step, bool IsAccepted) _lastSave;
 
@@ -35,6 +36,9 @@ internal sealed class WatchedContext(DbContext db)
     private int _endingSaves;
 
     public bool HasInterceptor { get; } = OutboxExtension.Of(db) is not null;
+
+    /// <summary>Null: the outbox isn't strict, or the context hasn't published.</summary>
+    private StrictRows? Strict => _rows as StrictRows;
 
     private bool IsAfterSave => _endingSaves > 0;
 
@@ -57,12 +61,14 @@ internal sealed class WatchedContext(DbContext db)
         if (_stale.ExistIn(transaction) && !GoesOnWithOtherData()) throw StaleEntities.Refusal(db, "this message");
         var announces = IsAfterSave ? Announced.InterceptedSave : Guess(transaction);
         _step++;
-        return _rows.Add(target, row, transaction, _step, announces);
+        var id = _rows.Add(target, row, transaction, _step, announces);
+        transaction?.HasMessages = true;
+        return id;
 
         bool GoesOnWithOtherData() => _rows.HasWithdrawnEvents && (IsAfterSave || transaction?.LastSaveStep > 0 || _changes.HasOthers());
     }
 
-    /// <summary>Returns the current transaction. EF reports neither a disposal nor a commit outside of EF, so this finds them.</summary>
+    /// <summary>Returns the current transaction. EF doesn't report the end of one that it doesn't own, so this finds it.</summary>
     public WatchedTransaction? Current() => Enter(TransactionIdOf(db));
 
     public WatchedTransaction? Enter(object? id)
@@ -73,7 +79,7 @@ internal sealed class WatchedContext(DbContext db)
         foreach (var ended in _left.FindAll(static one => !one.IsOpenScope))
         {
             _left.Remove(ended);
-            if (!ended.IsCommitted) _rows?.Undo(ended, ended.FirstStep, isRollback: false);
+            if (!ended.IsCommitted) _rows?.Undo(ended, ended.FirstStep, Ending.Unseen);
         }
 
         return _transaction;
@@ -82,7 +88,10 @@ internal sealed class WatchedContext(DbContext db)
     public void Saving()
     {
         var transaction = Current();
-        _rows?.Saving();
+        // The repeated work would report success, although it stores neither its data nor its messages.
+        var savesNothingAgain = _rows is { RepeatsUndoneSave: true } && _stale.ExistIn(transaction) && !_changes.HasOthers();
+        if (savesNothingAgain) throw StaleEntities.Refusal(db, "the repeated work");
+        _rows?.Saving(transaction);
         _savepointsBeforeSave = transaction?.Savepoints.Count;
     }
 
@@ -116,17 +125,18 @@ internal sealed class WatchedContext(DbContext db)
 
     /// <summary>A rollback to the new savepoint would undo messages that a later save stores, and keep their data.</summary>
     public IEnumerable<DbContext> SavesBeforeSavepoint() =>
-        Current() is { HasWritten: true } open && _savepointsBeforeSave is null && _rows?.MustSaveBeforeSavepoint(open) == true ? [db] : [];
+        Current() is { } open && _savepointsBeforeSave is null && _rows?.MustSaveBeforeSavepoint(open) == true ? [db] : [];
 
     /// <summary>Returns the context once for each save that the commit needs.</summary>
     public IEnumerable<DbContext> SavesBeforeCommit() =>
-        _rows is not null && Current() is { } open ? _rows.SavesBeforeCommit(open).Take(MostSavesPerCommit) : [];
+        _rows is not null && Current() is { } open ? _rows.SavesBeforeCommit(open) : [];
 
     public void CreatedSavepoint()
     {
-        var transaction = Current();
+        if (Current() is not { } transaction) return;
         _step++;
-        transaction?.Savepoints.Add(_step);
+        transaction.Savepoints.Add(_step);
+        if (_savepointsBeforeSave is null) Strict?.CreatedSavepoint(transaction);
     }
 
     public void ReleasedSavepoint()
@@ -142,7 +152,7 @@ internal sealed class WatchedContext(DbContext db)
         var last = transaction.Savepoints.LastOrDefault(transaction.FirstStep);
         if (transaction.Savepoints is [var first, _, ..]) transaction.MaybeUndone = (Math.Min(first, transaction.MaybeUndone.After), last);
         if (transaction.LastSaveStep > last) _stale.RolledBackToSavepoint();
-        _rows?.Undo(transaction, last, isRollback: true);
+        _rows?.Undo(transaction, last, Ending.Rollback);
     }
 
     public void TransactionEnded(object id, bool isCommitted)
@@ -150,7 +160,21 @@ internal sealed class WatchedContext(DbContext db)
         if (Enter(id) is not { } transaction) return;
         (_transaction, _endedId) = (null, id);
         if (isCommitted) Commit(transaction);
-        else _rows?.Undo(transaction, transaction.FirstStep, isRollback: true);
+        else _rows?.Undo(transaction, transaction.FirstStep, Ending.Rollback);
+    }
+
+    /// <summary>Returns a message of a strict outbox that this transaction lacks; null: none, or the transaction has ended.</summary>
+    public PublishedRow? FindMissingIn(object id) =>
+        _transaction is { } open && open.Id.Equals(id) ? Strict?.FindUnsavedIn(id) ?? open.Dropped : null;
+
+    /// <summary>Judges the messages now, because the application may change entities before the next event.</summary>
+    public void TransactionDisposed(object id, Ending ending)
+    {
+        if (_transaction is not { HasMessages: true } transaction || !transaction.Id.Equals(id)) return;
+        // A disposal must not throw. The next event finds that the transaction has ended.
+        if (!_changes.CanAnswer()) return;
+        (_transaction, _endedId) = (null, id);
+        _rows!.Undo(transaction, transaction.FirstStep, ending);
     }
 
     public void End()
@@ -165,7 +189,9 @@ internal sealed class WatchedContext(DbContext db)
         _step++;
         _savepointsBeforeSave = null;
         _transaction = id is null ? null : _left.Find(one => one.Id.Equals(id)) ?? Begin(id);
-        if (_transaction is not null) _left.Remove(_transaction);
+        if (_transaction is null) return;
+        _left.Remove(_transaction);
+        Strict?.Entered();
     }
 
     private WatchedTransaction Begin(object id)
@@ -188,26 +214,29 @@ internal sealed class WatchedContext(DbContext db)
         return transaction.LastSaveStep > 0 ? Announced.EarlierSave : Announced.Statement;
     }
 
-    private PublishedRows BeginPublishing(OutboxTarget? target, WatchedTransaction? transaction)
+    private IPublishedRows BeginPublishing(OutboxTarget? target, WatchedTransaction? transaction)
     {
         ContextEvents.Listen();
         OutboxExtension.WatchEnd(db, this);
         // Nothing has reported the earlier saves of such a context.
         if (!HasInterceptor && _changes.AnyEntity() is not null) transaction?.LastSaveStep = _step;
-        return new(db, _changes, target?.Logger ?? RunningOutboxes.LoggerFor(db));
+        var logger = target?.Logger ?? RunningOutboxes.LoggerFor(db);
+        return ContextOutboxes.AreStrict(db) ? new StrictRows(db, _changes, logger) : new PublishedRows(db, _changes, logger);
     }
 
     private void Commit(WatchedTransaction transaction)
     {
         var dropped = transaction.Commit();
-        _rows?.Committed();
-        if (dropped is not null) _rows!.Warn(Log.MessageDropped, dropped);
+        _rows?.Committed(dropped);
     }
 
     private void OnSaveEnded(object? sender, EventArgs end)
     {
         _endingSaves = Math.Max(0, _endingSaves - 1);
-        if (!IsAfterSave) db.SavedChanges -= OnSaveEnded;
+        if (IsAfterSave) return;
+        db.SavedChanges -= OnSaveEnded;
+        // A test's in-memory provider hides the application's transaction.
+        if (_transaction is null && !Providers.IsInMemory(db)) Strict?.CheckCommittedSave();
     }
 
     private void OnConflictEnded(object? sender, EventArgs end)

@@ -42,10 +42,24 @@ internal sealed class WatchedTransaction(object id, long firstStep)
     /// <summary>A message that is gone, although this transaction may still commit what it announces.</summary>
     public PublishedRow? Dropped { get; set; }
 
+    /// <summary>The first message of a strict outbox that was unsaved at a savepoint; null: none.</summary>
+    public PublishedRow? UnsavedAtSavepoint { get; set; }
+
+    /// <summary>Whether the context has published in it.</summary>
+    public bool HasMessages { get; set; }
+
     public static void WakeRelays(IEnumerable<(long Step, long Id, PublishedRow Message)> committed)
     {
         foreach (var same in committed.GroupBy(static one => one.Message.Target))
             same.Key?.Committed([.. same.Select(static one => (one.Id, one.Message.Row))]);
+    }
+
+    /// <summary>Removes the messages that were saved after a step, and returns them, the latest first.</summary>
+    public List<PublishedRow> TakeSavedAfter(long step)
+    {
+        List<PublishedRow> undone = [];
+        while (Saved.TryPeek(out var saved) && saved.Step > step) undone.Add(Saved.Pop().Message);
+        return undone;
     }
 
     /// <returns>The message that the commit lacks; null: none.</returns>

@@ -73,6 +73,7 @@ internal sealed class OutboxSequence(ShopDb db, int seed)
         {
             var (copies, hasOrder) = (stored.Count(id => id == message.Id), orders.Contains(message.Id));
             Require(copies <= 1, "is stored twice");
+            Require(!message.GoesWithRollback || copies == 0, "is stored after its rollback");
             Require(message.State != State.Committed || copies == 1, "is lost at a commit");
             Require(!(message.HasEntity && hasOrder) || copies == 1, "is lost, and its entity is stored");
             Require(copies == 0 || hasOrder || Warns("may announce a change"), "is stored without its order, and without a warning");
@@ -197,6 +198,9 @@ internal sealed class OutboxSequence(ShopDb db, int seed)
     private async Task EndAsync(bool rollsBack)
     {
         var transaction = db.Database.CurrentTransaction!;
+        var hasOnlyMessages = db.ChangeTracker.Entries<Order>().All(static order => order.State == EntityState.Unchanged);
+        foreach (var message in _messages.Where(one => one.State == State.Tracked && one.Epoch >= _transactionEpoch))
+            message.GoesWithRollback = hasOnlyMessages;
         if (rollsBack) await transaction.RollbackAsync();
         await transaction.DisposeAsync();
         WithdrawSince(_transactionEpoch);
@@ -247,6 +251,8 @@ internal sealed class OutboxSequence(ShopDb db, int seed)
         public bool IsLeftByCommit { get; set; }
 
         public bool PrecedesFailure { get; set; }
+
+        public bool GoesWithRollback { get; set; }
 
         public bool HasFailed { get; set; }
     }

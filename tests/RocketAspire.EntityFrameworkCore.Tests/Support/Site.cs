@@ -72,6 +72,21 @@ internal sealed class Site(RocketMQTestServer rocketmq, Action<DbContextOptionsB
         return await db.Parcels.Select(static parcel => parcel.OrderId).OrderBy(static id => id).ToListAsync();
     }
 
+    /// <summary>Returns the ids in the messages of the outbox's table.</summary>
+    public async Task<List<int>> StoredAsync()
+    {
+        await using var db = Open();
+        return [.. (await db.GetOutboxMessagesAsync()).Select(static message => message.Read<OrderPlaced>().Id)];
+    }
+
+    /// <summary>Checks that the database has exactly these orders, and one message for each.</summary>
+    public async Task AssertPlacedAsync(params int[] ids)
+    {
+        await using var db = Open();
+        Assert.Equal(ids, await db.Orders.Select(static order => order.Id).OrderBy(static id => id).ToListAsync());
+        Assert.Equal(ids, await StoredAsync());
+    }
+
     public async ValueTask DisposeAsync()
     {
         foreach (var host in _hosts)
@@ -114,6 +129,10 @@ internal static class Instances
         await using var scope = host.Services.CreateAsyncScope();
         await work(scope.ServiceProvider.GetRequiredService<T>());
     }
+
+    /// <summary>Runs a request inside the context's execution strategy.</summary>
+    public static Task RetryAsync(this IHost host, Func<ShopDb, Task> work) =>
+        host.RequestAsync<ShopDb>(db => db.Database.CreateExecutionStrategy().ExecuteAsync(() => work(db)));
 
     public static Task SaveAsync(this IHost host, Action<ShopDb> change) => host.RequestAsync<ShopDb>(db =>
     {

@@ -1,0 +1,225 @@
+using System.Transactions;
+using Microsoft.EntityFrameworkCore;
+using Microsoft.EntityFrameworkCore.Storage;
+using Microsoft.Extensions.Logging;
+using RocketAspire.EntityFrameworkCore.Outbox;
+using RocketAspire.EntityFrameworkCore.Tables;
+
+namespace RocketAspire.EntityFrameworkCore.Publishing.Strict;
+
+/// <summary>
+/// Keeps the law of a strict outbox: a message is stored in the transaction in which it was published, or goes with its rollback, or the
+/// save or commit throws. A message outside a transaction belongs to the next save.
+/// </summary>
+internal sealed class StrictRows(DbContext db, TrackedChanges changes, ILogger logger) : IPublishedRows
+{
+    // A row stays here after the application has cleared the change tracker, until its transaction ends.
+    private readonly List<PublishedRow> _unsaved = [];
+    private readonly SavedRows _saved = new(changes);
+
+    // The rows of failed work by their content. Null: nothing has asked since the last failure.
+    private Dictionary<string, Queue<PublishedRow>>? _replaceable = [];
+    private FailedChanges? _failedChanges;
+
+    // A transaction that begins meanwhile is the save's own.
+    private bool _isSaving;
+
+    // The execution strategy whose transaction has lost an accepted save and its messages; null: none.
+    private object? _undoneStrategy;
+
+    public bool RepeatsUndoneSave => _undoneStrategy is not null && _undoneStrategy == ExecutionStrategy.Current;
+
+    private IEnumerable<PublishedRow> Unsaved => _unsaved.Where(static row => row.Doubt != Doubt.Withdrawn);
+
+    public string Add(OutboxTarget? target, OutboxRow row, WatchedTransaction? transaction, long step, Announced announces)
+    {
+        if (transaction is { HasMessages: false }) GuardCommit(transaction);
+        if (TakeReplaced(row, transaction) is { } replaced)
+        {
+            // The failed save may have been committed. With one id, an inbox recognizes the repetition.
+            row.MessageId = replaced.Row.MessageId;
+            Withdraw(replaced);
+        }
+
+        var published = new PublishedRow(target, row) { Step = step, Transaction = transaction, Announces = announces };
+        changes.Add(published);
+        _unsaved.Add(published);
+        return row.MessageId;
+    }
+
+    public bool FollowsMessageOf(WatchedTransaction transaction) => _unsaved.Count > 0;
+
+    /// <summary>It doesn't use the context, which may be disposed.</summary>
+    public PublishedRow? FindUnsavedIn(object transactionId) => Unsaved.FirstOrDefault(row => transactionId.Equals(row.Transaction?.Id));
+
+    /// <summary>A message from before the transaction may announce a statement inside it, or one before it.</summary>
+    public void Entered()
+    {
+        if (_isSaving) return;
+        foreach (var row in Unsaved.Where(static row => row.Transaction is null)) row.Distrust(Doubt.OtherTransaction);
+    }
+
+    public void Saving(WatchedTransaction? transaction)
+    {
+        _saved.ReleaseAccepted();
+        Check(transaction);
+        _isSaving = true;
+    }
+
+    public void SaveFailed(WatchedTransaction? transaction, bool hasSeenWrite)
+    {
+        _isSaving = false;
+        if (_unsaved.Count == 0) return;
+        _unsaved.ForEach(static row => row.Distrust(Doubt.FailedSave));
+        _failedChanges = new(changes);
+        _replaceable = null;
+    }
+
+    public int Saved(WatchedTransaction? transaction, long step, int entities)
+    {
+        _isSaving = false;
+        _replaceable = null;
+        ForgetGivenUp();
+        return _saved.TakeFrom(_unsaved, transaction, step).Count;
+    }
+
+    /// <summary>Called after the interceptors of a save that has committed the application's entities.</summary>
+    public void CheckCommittedSave()
+    {
+        if (Unsaved.FirstOrDefault() is { } late) throw Breach.AfterSave.For(db, late);
+    }
+
+    public bool MustSaveBeforeSavepoint(WatchedTransaction transaction) =>
+        _unsaved.Count > 0 && AreOnlyChanges() && FindUnsavedIn(transaction.Id) is not null;
+
+    /// <summary>Called for the application's savepoints, and not for those of a save.</summary>
+    public void CreatedSavepoint(WatchedTransaction transaction) => transaction.UnsavedAtSavepoint ??= FindUnsavedIn(transaction.Id);
+
+    public IEnumerable<DbContext> SavesBeforeCommit(WatchedTransaction transaction)
+    {
+        if (_isSaving)
+        {
+            // At the commit of a save's own transaction, its rows still count as added, but they have their ids.
+            if (Unsaved.FirstOrDefault(row => changes.IdOf(row) is null) is { } late) throw Breach.Unsaved.For(db, late);
+            yield break;
+        }
+
+        Check(transaction);
+        for (var saves = 0; _unsaved is [var first, ..]; saves++)
+        {
+            var maySave = saves < WatchedContext.MostSavesPerCommit && AreOnlyChanges();
+            if (!maySave) throw Breach.Unsaved.For(db, first);
+            yield return db;
+        }
+    }
+
+    public void Undo(WatchedTransaction transaction, long step, Ending ending)
+    {
+        var isSavepoint = step > transaction.FirstStep;
+        // EF doesn't name the savepoint, so the rollback may have gone to any of them.
+        transaction.Dropped = isSavepoint ? transaction.UnsavedAtSavepoint : null;
+        if (!isSavepoint && transaction is { HasMessages: true, LastSaveStep: > 0 }) _undoneStrategy = transaction.Strategy;
+        _unsaved.InsertRange(0, _saved.TakeUnaccepted(transaction.TakeSavedAfter(step)));
+        var undone = Unsaved.Where(row => row.Transaction == transaction).ToList();
+        if (undone.Count == 0) return;
+
+        // Unsaved entities outlive a rollback. Their messages stay with them, so that the next save refuses both.
+        var withdraws = ending == Ending.Rollback && !changes.HasOthers();
+        foreach (var row in undone)
+        {
+            row.Transaction = null;
+            row.Announces = ending == Ending.Rollback ? Announced.Unknown : Announced.Statement;
+            row.Distrust(Doubt.UndoneChanges);
+            if (withdraws) Withdraw(row);
+        }
+
+        ForgetGivenUp();
+        _replaceable = null;
+    }
+
+    public void End(WatchedTransaction? last)
+    {
+        if (_unsaved.Count == 0) return;
+        var added = changes.AddedEntities();
+        var lost = Unsaved.Where(row => added.Contains(row.Row) ? MayHaveStoredData(row) : FollowsCommittedSave(row)).ToList();
+        Report(lost);
+
+        // A failed save or a rollback has already told the application that the message isn't stored.
+        static bool MayHaveStoredData(PublishedRow row) =>
+            row.Doubt is not (Doubt.FailedSave or Doubt.UndoneChanges) || row.Announces != Announced.Unknown;
+    }
+
+    private static bool FollowsCommittedSave(PublishedRow row) =>
+        row is { Transaction: null, Doubt: Doubt.None or Doubt.OtherTransaction, Announces: not Announced.Unknown };
+
+    /// <exception cref="InvalidOperationException">A save or commit in this transaction would break the law.</exception>
+    private void Check(WatchedTransaction? transaction)
+    {
+        if (transaction?.Dropped is { } parted) throw Breach.CrossesSavepoint.For(db, parted);
+        ForgetGivenUp();
+        foreach (var row in _unsaved)
+        {
+            if (FindBreach(row, transaction) is { } breach) throw breach.For(db, row);
+        }
+
+        if (_unsaved.Find(static row => row.Doubt == Doubt.FailedSave) is not { } failed) return;
+        var onlyTriesAgain = _unsaved.TrueForAll(static row => row.Doubt == Doubt.FailedSave) && _failedChanges!.AreUnchanged();
+        if (!onlyTriesAgain) throw Breach.FailedSave.For(db, failed);
+    }
+
+    private Breach? FindBreach(PublishedRow row, WatchedTransaction? transaction)
+    {
+        if (!changes.IsAdded(row)) return Breach.Dropped;
+        if (row.Doubt == Doubt.UndoneChanges || row.Transaction is { IsCommitted: true }) return Breach.EndedTransaction;
+        if (row.Doubt == Doubt.OtherTransaction || row.Transaction != transaction) return Breach.OtherTransaction;
+        return null;
+    }
+
+    private bool AreOnlyChanges() => !changes.HasOthers() && !_saved.HasUnaccepted;
+
+    /// <summary>Outside a transaction, ChangeTracker.Clear() is the rollback of a message.</summary>
+    private void ForgetGivenUp()
+    {
+        var cleared = Unsaved.Where(row => row.Transaction is not { IsCommitted: false } && !changes.IsAdded(row)).ToList();
+        Report(cleared.FindAll(FollowsCommittedSave));
+        cleared.ForEach(Withdraw);
+        _unsaved.RemoveAll(static row => row.Doubt == Doubt.Withdrawn);
+    }
+
+    private void Report(List<PublishedRow> lost)
+    {
+        if (lost is not [{ Row: var first }, ..]) return;
+        Log.StrictMessagesNotSaved(logger, db.GetType().Name, lost.Count, first.MessageId, first.Topic);
+    }
+
+    private void Withdraw(PublishedRow row)
+    {
+        changes.Detach(row);
+        row.Distrust(Doubt.Withdrawn);
+    }
+
+    /// <summary>Returns the equal message of failed work, which repeated code publishes again; null: none.</summary>
+    private PublishedRow? TakeReplaced(OutboxRow message, WatchedTransaction? transaction)
+    {
+        _replaceable ??= _unsaved.Where(static row => row.Doubt is Doubt.FailedSave or Doubt.UndoneChanges)
+            .GroupBy(static row => RowContent.Of(row.Row))
+            .ToDictionary(static equal => equal.Key, static equal => new Queue<PublishedRow>(equal));
+        if (_replaceable.Count == 0) return null;
+        if (_replaceable.GetValueOrDefault(RowContent.Of(message)) is not { Count: > 0 } equal) return null;
+        var old = equal.Dequeue();
+        var isOwed = old.Transaction is null ? changes.IsAdded(old) : old.Transaction == transaction;
+        return isOwed ? old : null;
+    }
+
+    private void GuardCommit(WatchedTransaction transaction)
+    {
+        if (transaction.Id is Transaction scope) CommitGuards.Add(scope, Guard);
+        else if (transaction.IsForeign) CommitGuards.Add(db.Database.CurrentTransaction!.GetDbTransaction(), Guard);
+
+        Exception? Guard()
+        {
+            if (transaction.Dropped is { } parted) return Breach.CrossesSavepoint.For(db, parted);
+            return FindUnsavedIn(transaction.Id) is { } unsaved ? Breach.Unsaved.For(db, unsaved) : null;
+        }
+    }
+}

@@ -1,0 +1,90 @@
+using System.Data;
+using System.Data.Common;
+using Microsoft.EntityFrameworkCore;
+using Microsoft.EntityFrameworkCore.Diagnostics;
+using Microsoft.EntityFrameworkCore.Storage;
+using RocketAspire.EntityFrameworkCore.Tables;
+
+namespace RocketAspire.EntityFrameworkCore.Publishing.Strict;
+
+/// <summary>
+/// Rolls back explicitly when it is disposed with unsaved messages. The provider refuses that if the application has committed its
+/// transaction directly, which no event of EF reveals.
+/// </summary>
+internal sealed class StrictTransaction(
+    RelationalTransaction inner, IRelationalConnection connection, IDiagnosticsLogger<DbLoggerCategory.Database.Transaction> logger,
+    ISqlGenerationHelper sql)
+    : RelationalTransaction(connection, inner.GetDbTransaction(), inner.TransactionId, logger, transactionOwned: false, sql)
+{
+    public override bool SupportsSavepoints => inner.SupportsSavepoints;
+
+    private WatchedContext? Watched => WatchedContext.Find(Connection.Context);
+
+    public override void Commit() => inner.Commit();
+
+    public override Task CommitAsync(CancellationToken cancellationToken = default) => inner.CommitAsync(cancellationToken);
+
+    public override void Rollback() => inner.Rollback();
+
+    public override Task RollbackAsync(CancellationToken cancellationToken = default) => inner.RollbackAsync(cancellationToken);
+
+    public override void CreateSavepoint(string name) => inner.CreateSavepoint(name);
+
+    public override Task CreateSavepointAsync(string name, CancellationToken cancellationToken = default) =>
+        inner.CreateSavepointAsync(name, cancellationToken);
+
+    public override void RollbackToSavepoint(string name) => inner.RollbackToSavepoint(name);
+
+    public override Task RollbackToSavepointAsync(string name, CancellationToken cancellationToken = default) =>
+        inner.RollbackToSavepointAsync(name, cancellationToken);
+
+    public override void ReleaseSavepoint(string name) => inner.ReleaseSavepoint(name);
+
+    public override Task ReleaseSavepointAsync(string name, CancellationToken cancellationToken = default) =>
+        inner.ReleaseSavepointAsync(name, cancellationToken);
+
+#pragma warning disable CA2215 // The inner transaction releases the connection. The base class would release it a second time.
+    public override void Dispose()
+    {
+        using var disposal = inner;
+        if (Watched?.FindMissingIn(TransactionId) is not { } message) return;
+        try
+        {
+            inner.GetDbTransaction().Rollback();
+        }
+        catch (Exception e) when (e is InvalidOperationException or DbException)
+        {
+            ThrowIfEndedByApplication(e, message);
+            return;
+        }
+
+        Watched?.TransactionDisposed(TransactionId, Ending.Rollback);
+    }
+
+    public override async ValueTask DisposeAsync()
+    {
+        await using var disposal = inner.ConfigureAwait(false);
+        if (Watched?.FindMissingIn(TransactionId) is not { } message) return;
+        try
+        {
+            await inner.GetDbTransaction().RollbackAsync().ConfigureAwait(false);
+        }
+        catch (Exception e) when (e is InvalidOperationException or DbException)
+        {
+            ThrowIfEndedByApplication(e, message);
+            return;
+        }
+
+        Watched?.TransactionDisposed(TransactionId, Ending.Rollback);
+    }
+#pragma warning restore CA2215
+
+    /// <summary>After a failure of the database, an exception here would hide the one that a strategy retries.</summary>
+    private void ThrowIfEndedByApplication(Exception refusal, PublishedRow message)
+    {
+        var hasEnded = refusal is InvalidOperationException && Connection.DbConnection.State == ConnectionState.Open;
+        // Its driver also ends the transaction object after a deadlock.
+        var mayBeEndedByServer = Providers.IsSqlServer(Connection.Context);
+        if (hasEnded && !mayBeEndedByServer) throw Breach.EndedOutside.For(Connection.Context, message);
+    }
+}

@@ -1,0 +1,106 @@
+using Microsoft.EntityFrameworkCore;
+using Microsoft.EntityFrameworkCore.Storage;
+using RocketAspire.EntityFrameworkCore.Tests.Laws;
+using RocketAspire.EntityFrameworkCore.Tests.Support;
+
+namespace RocketAspire.EntityFrameworkCore.Tests;
+
+/// <summary>This part checks that the disposal of an uncommitted transaction counts as its rollback.</summary>
+public abstract partial class DatabaseTests
+{
+    [Theory]
+    [InlineData(false, false)]
+    [InlineData(false, true)]
+    [InlineData(true, false)]
+    [InlineData(true, true)]
+    public async Task The_save_after_a_disposed_transaction_stores_none_of_its_messages(bool isStrict, bool loadsFirst)
+    {
+        await using var site = await StartAsync();
+        var shop = await StartWithEventsAsync(site, isOutboxFirst: false, isStrict);
+        await shop.SaveAsync(static db => db.Add(new Parcel(0, 0)));
+        await shop.RetryAsync(async db =>
+        {
+            var parcel = loadsFirst ? await db.Parcels.SingleAsync(Ct) : null;
+            await using (await db.Database.BeginTransactionAsync(Ct))
+            {
+                await OutboxSequence.InsertOrderAsync(db, 1);
+                db.Publish(new OrderPlaced(1));
+            }
+
+            parcel ??= await db.Parcels.SingleAsync(Ct);
+            db.Entry(parcel).Property(static one => one.OrderId).CurrentValue = -1;
+            await db.SaveChangesAsync(Ct);
+        });
+
+        await site.AssertPlacedAsync();
+        Assert.Equal([-1], await site.ParcelsAsync());
+        Assert.Equal(!isStrict, site.Logs.Contains("setting Strict"));
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_retry_that_decides_otherwise_stores_only_its_own_message(bool isStrict)
+    {
+        await using var site = await StartAsync();
+        var (shop, attempts) = (await StartWithEventsAsync(site, isOutboxFirst: false, isStrict), 0);
+        await shop.RetryAsync(async db =>
+        {
+            await using var transaction = await db.Database.BeginTransactionAsync(Ct);
+            attempts++;
+            await DapperSnippets.PackAsync(db, attempts);
+            db.Publish(new OrderPlaced(attempts));
+            if (attempts == 1) throw new TimeoutException();
+            await db.SaveChangesAsync(Ct);
+            await transaction.CommitAsync(Ct);
+        });
+
+        await site.AssertPlacedAsync(2);
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_retry_that_has_nothing_left_to_save_does_not_succeed(bool isStrict)
+    {
+        await using var site = await StartAsync();
+        var (shop, attempts) = (await StartWithEventsAsync(site, isOutboxFirst: false, isStrict), 0);
+        var refusal = await Assert.ThrowsAsync<InvalidOperationException>(() => shop.RetryAsync(async db =>
+        {
+            await using var transaction = await db.Database.BeginTransactionAsync(Ct);
+            attempts++;
+            if (attempts == 1) db.Add(new Order(1));
+            if (attempts == 1) DomainEvents.Raise(db, () => db.Publish(new OrderPlaced(1)));
+            await db.SaveChangesAsync(Ct);
+            if (attempts == 1) throw new TimeoutException();
+            await transaction.CommitAsync(Ct);
+        }));
+
+        Assert.Contains("ChangeTracker.Clear()", refusal.Message);
+        await site.AssertPlacedAsync();
+    }
+
+    [Theory]
+    [InlineData(false, false)]
+    [InlineData(false, true)]
+    [InlineData(true, false)]
+    public async Task A_commit_of_the_raw_transaction_does_not_lose_its_message_in_silence(bool isStrict, bool savesLater)
+    {
+        await using var site = await StartAsync();
+        var shop = await StartWithEventsAsync(site, isOutboxFirst: false, isStrict);
+        var error = await Record.ExceptionAsync(() => shop.RetryAsync(async db =>
+        {
+            await using (var transaction = await db.Database.BeginTransactionAsync(Ct))
+            {
+                await DapperSnippets.PackAsync(db, 1);
+                db.Publish(new OrderPlaced(1));
+                await transaction.GetDbTransaction().CommitAsync(Ct);
+            }
+
+            if (savesLater) await db.SaveChangesAsync(Ct);
+        }));
+
+        if (isStrict) Assert.Contains("a commit there has lost it", error?.Message);
+        else Assert.True(error is null && site.Logs.Contains("If you have committed GetDbTransaction(), the message is lost"));
+    }
+}
