@@ -66,13 +66,19 @@ internal sealed class ScratchFolder : IDisposable
     /// <exception cref="UnauthorizedAccessException">The folder belongs to another user.</exception>
     public static string? KeepAfterFailure(string path, string reason)
     {
+        if (Around(path) is not { } folder) return null;
+        // The nodes of a cluster may fail at the same moment.
+        using var file = new FileStream(FailurePath(folder), FileMode.Append, FileAccess.Write, FileShare.ReadWrite);
+        file.Write(Encoding.UTF8.GetBytes(reason + Environment.NewLine));
+        return folder;
+    }
+
+    /// <summary>Returns the temporary folder in which a path lies; null: none.</summary>
+    public static string? Around(string path)
+    {
         for (var folder = new DirectoryInfo(path); folder is not null; folder = folder.Parent)
         {
-            if (!folder.Name.StartsWith(Start, StringComparison.Ordinal) || !File.Exists(OwnerPath(folder.FullName))) continue;
-            // The nodes of a cluster may fail at the same moment.
-            using var file = new FileStream(FailurePath(folder.FullName), FileMode.Append, FileAccess.Write, FileShare.ReadWrite);
-            file.Write(Encoding.UTF8.GetBytes(reason + Environment.NewLine));
-            return folder.FullName;
+            if (folder.Name.StartsWith(Start, StringComparison.Ordinal) && File.Exists(OwnerPath(folder.FullName))) return folder.FullName;
         }
 
         return null;

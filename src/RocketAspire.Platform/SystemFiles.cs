@@ -50,6 +50,9 @@ internal abstract class SystemFiles
         return new DiskRoom(drive.TotalSize, drive.TotalFreeSpace, drive.AvailableFreeSpace);
     }
 
+    /// <summary>A sparse file may use disk for each hole that is smaller.</summary>
+    public virtual long SmallestHoleBytes => 0;
+
     /// <summary>Prepares the file to grow without using disk.</summary>
     /// <returns>False when its file system has no sparse files, as exFAT and HFS+.</returns>
     public abstract bool TryMakeSparse(SafeFileHandle file, string path);

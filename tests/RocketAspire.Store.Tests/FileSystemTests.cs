@@ -1,3 +1,4 @@
+using RocketAspire.Platform;
 using RocketAspire.Store.Devices;
 using RocketAspire.TestSupport;
 using RocketAspire.TestSupport.Disks;
@@ -11,7 +12,9 @@ public sealed class FileSystemTests
     public async Task A_store_of_default_sizes_takes_little_disk()
     {
         using var folder = new TemporaryFolder();
-        var options = new StoreOptions { RootDirectory = folder["store"], Flush = FlushMode.Sync };
+        using var temporary = ScratchFolder.CreateAt(folder["rocketmq"]);
+        var root = folder["rocketmq/store"];
+        var options = new StoreOptions { RootDirectory = root, Flush = FlushMode.Sync };
         await using (var store = await OpenAsync(new FileSystemDevice(), options))
         {
             for (var i = 0; i < 100; i++) await store.StoreAsync(Message($"m{i}", queueId: i % 8, uniqKey: $"7F0000010000{i}", keys: "k"));
@@ -21,19 +24,42 @@ public sealed class FileSystemTests
         if (OperatingSystem.IsWindows())
         {
             // Windows has no du. A file takes its whole length there unless it is sparse, and the slots of the index take 20 MB.
-            var files = new DirectoryInfo(folder["store"]).GetFiles("*", SearchOption.AllDirectories);
+            var files = new DirectoryInfo(root).GetFiles("*", SearchOption.AllDirectories);
             var dense = files.Where(static file => !file.Attributes.HasFlag(FileAttributes.SparseFile));
             Assert.InRange(dense.Sum(static file => file.Length), 0, 32 << 20);
             return;
         }
 
-        Assert.Equal(1L << 30, new FileInfo(Path.Combine(folder["store"], "commitlog", "00000000000000000000")).Length);
+        Assert.Equal(1L << 30, new FileInfo(Path.Combine(root, "commitlog", "00000000000000000000")).Length);
         Assert.Equal(
             40 + (5_000_000L * 4) + (20_000_000L * 20),
-            new DirectoryInfo(Path.Combine(folder["store"], "index")).GetFiles()[0].Length
+            new DirectoryInfo(Path.Combine(root, "index")).GetFiles()[0].Length
         );
-        var used = await DiskKilobytesAsync(folder["store"]);
-        Assert.True(used < 4096, $"{used} KiB for 100 messages");
+        var used = await DiskKilobytesAsync(root);
+        // APFS fills the small holes between the slots of the index.
+        var slotsKilobytes = OperatingSystem.IsMacOS() ? 20_000 : 0;
+        Assert.True(used < 4096 + slotsKilobytes, $"{used} KiB for 100 messages");
+    }
+
+    [Theory]
+    [InlineData("rocketmq-temporary")]
+    [InlineData("kept")]
+    public async Task Where_small_holes_use_disk_only_a_kept_store_has_queue_files_of_full_length(string name)
+    {
+        using var folder = new TemporaryFolder();
+        using var temporary = ScratchFolder.CreateAt(folder["rocketmq-temporary"]);
+        var device = new FileSystemDevice { SmallestHoleBytes = 32 << 20 };
+        foreach (var count in (int[])[1, 2])
+        {
+            await using var store = await OpenAsync(device, new StoreOptions { RootDirectory = folder[name + "/store"] });
+            await store.StoreAsync(Message("m"));
+            await store.SeesAsync(count);
+        }
+
+        var queue = new FileInfo(folder[name + "/store/consumequeue/T/0/00000000000000000000"]);
+        // The log shows whether this file system has sparse files at all.
+        var isSparse = new FileInfo(folder[name + "/store/commitlog/00000000000000000000"]).Length == 1L << 30;
+        Assert.Equal(isSparse && name == "kept" ? 6_000_000 : 40, queue.Length);
     }
 
     [Fact]

@@ -14,6 +14,9 @@ internal sealed partial class MacFiles() : UnixFiles(quotaError: 69, openFilesRe
 
     public override long? OpenFileLimit => Math.Min(base.OpenFileLimit ?? MostOpenFiles, MostOpenFiles);
 
+    /// <summary>Apple doesn't document it. The tests of libarchive needed 16 MiB, and 32 MiB since macOS 15.</summary>
+    public override long SmallestHoleBytes => 32 << 20;
+
     public override string BootId()
     {
         Span<byte> id = stackalloc byte[64];

@@ -8,7 +8,7 @@ namespace RocketAspire.Store.Devices;
 /// A store's files get their full length at once, 1 GiB for the log. Without sparse files that would use as much disk. There the file
 /// grows only with what is written, and this class supplies the zeros behind it until the file is closed.
 /// </remarks>
-internal sealed class DiskFile(string path, SafeFileHandle handle, bool mayBeSparse) : IStorageFile
+internal sealed class DiskFile(string path, SafeFileHandle handle, bool mayBeSparse, long smallestHoleBytes) : IStorageFile
 {
     /// <summary>Files up to this length get it on each file system.</summary>
     private const int SmallBytes = 64 * 1024;
@@ -22,8 +22,7 @@ internal sealed class DiskFile(string path, SafeFileHandle handle, bool mayBeSpa
     {
         try
         {
-            var isReal = length <= SmallBytes || length <= RandomAccess.GetLength(handle)
-                || (mayBeSparse && SystemFiles.Current.TryMakeSparse(handle, path));
+            var isReal = length <= SmallBytes || length <= RandomAccess.GetLength(handle) || TryMakeSparse(length);
             if (isReal) RandomAccess.SetLength(handle, length);
             Volatile.Write(ref _promisedLength, isReal ? 0 : length);
         }
@@ -63,4 +62,11 @@ internal sealed class DiskFile(string path, SafeFileHandle handle, bool mayBeSpa
     public void Flush() => SystemFiles.Current.Flush(handle, path);
 
     public void Dispose() => handle.Dispose();
+
+    /// <summary>A kept store pays for a hole that is too small, because Apache's broker opens only files of full length.</summary>
+    private bool TryMakeSparse(long length)
+    {
+        var wastesDisk = length < smallestHoleBytes && ScratchFolder.Around(path) is not null;
+        return mayBeSparse && !wastesDisk && SystemFiles.Current.TryMakeSparse(handle, path);
+    }
 }

@@ -16,6 +16,9 @@ public sealed class FileSystemDevice : IStorageDevice
     /// <summary>False treats each file system as one without sparse files.</summary>
     internal bool UsesSparseFiles { get; init; } = true;
 
+    /// <inheritdoc cref="SystemFiles.SmallestHoleBytes"/>
+    internal long SmallestHoleBytes { get; init; } = Files.SmallestHoleBytes;
+
     public bool FileExists(string path) => File.Exists(path);
 
     public DateTimeOffset? LastWriteTime(string path) => File.Exists(path) ? File.GetLastWriteTimeUtc(path) : null;
@@ -50,7 +53,7 @@ public sealed class FileSystemDevice : IStorageDevice
         {
             var mode = create ? FileMode.OpenOrCreate : FileMode.Open;
             var handle = File.OpenHandle(path, mode, FileAccess.ReadWrite, FileShare.ReadWrite | FileShare.Delete);
-            return new DiskFile(path, handle, UsesSparseFiles);
+            return new DiskFile(path, handle, UsesSparseFiles, SmallestHoleBytes);
         }
         catch (IOException e) when (Files.IsFull(e))
         {
