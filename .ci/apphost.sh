@@ -41,7 +41,13 @@ listens || fail "no name server listens on 127.0.0.1:9876"
 
 dotnet tool run aspire -- stop --apphost RocketAspire.AppHost/RocketAspire.AppHost.csproj --non-interactive --nologo
 wait_for 60 "the end of the AppHost" has_ended
-wait "$apphost" || fail "the AppHost ended with the exit code $?"
+code=0
+wait "$apphost" || code=$?
+# Once the AppHost is gone, `aspire stop` may kill `dotnet run`. Git's bash reports the code -1 of such a kill as 127 or 255.
+case $OSTYPE:$code in
+  *:0 | *:137 | msys:127 | msys:255 | cygwin:127 | cygwin:255) ;;
+  *) fail "the AppHost ended with the exit code $code" ;;
+esac
 wait_for 60 "the end of the name server" is_closed
 wait_for 60 "the removal of $store" test ! -e "$store"
 echo "apphost: the cluster became ready and stopped"

@@ -126,7 +126,7 @@ public sealed class NodeCommandTests
         Assert.Equal([Control("broker-a")], masters[^1..]);
         Assert.Equal(["--leader-address", "127.0.0.1:14911", Control("broker-x-n1")], voters[^3..]);
 
-        string Control(string node) => "--fault-control=" + Path.Combine(folder, node + "/store", "fault.sock");
+        string Control(string node) => "--fault-control=" + Path.Combine(folder, node, "store", "fault.sock");
     }
 
     [Fact]

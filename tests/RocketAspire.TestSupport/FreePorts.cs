@@ -12,6 +12,11 @@ public static class FreePorts
 {
     private const int First = 29_900;
     private const int Blocks = 56;
+
+    // For a machine that runs many test processes at once. These blocks lie between the two ranges of test servers.
+    private const int FirstSpare = 22_000;
+    private const int SpareBlocks = 80;
+
     private const int BlockSize = PortBlock.Size;
     private const int Step = PortBlock.BrokerStep;
 
@@ -45,7 +50,7 @@ public static class FreePorts
             }
         }
 
-        throw new InvalidOperationException($"Test processes use all ports from {First} to {First + (Blocks * BlockSize) - 1}.");
+        throw new InvalidOperationException($"Test processes use all {Blocks + SpareBlocks} blocks of ports.");
     }
 
     private static bool WantsBlock() =>
@@ -53,7 +58,9 @@ public static class FreePorts
 
     private static void OwnBlock()
     {
-        if (PortBlock.TryReserve(First, Blocks, static _ => true) is not { } block) return;
+        var block = PortBlock.TryReserve(First, Blocks, static _ => true)
+            ?? PortBlock.TryReserve(FirstSpare, SpareBlocks, static _ => true);
+        if (block is null) return;
         Guards.Add(block);
         for (var port = block.Offset + Step; port < block.Offset + BlockSize; port += Step) Unused.Enqueue(port);
     }

@@ -40,7 +40,22 @@ public sealed class TemporaryFolder : IDisposable
             {
                 // A virus scanner, or a process that was just killed, holds a file for a moment.
                 Thread.Sleep(50);
+                AllowDeletion();
             }
+        }
+    }
+
+    /// <summary>Windows deletes no read-only file, such as an object of git.</summary>
+    private void AllowDeletion()
+    {
+        try
+        {
+            var files = new DirectoryInfo(Path).EnumerateFiles("*", SearchOption.AllDirectories);
+            foreach (var file in files.Where(static file => file.IsReadOnly)) file.IsReadOnly = false;
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            // The deletion of that file is pending. The next attempt reports a lasting failure.
         }
     }
 

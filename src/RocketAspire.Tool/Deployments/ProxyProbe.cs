@@ -13,16 +13,19 @@ internal static class ProxyProbe
     private const int FrameTypeAt = 3;
     private const byte SettingsFrame = 4;
 
-    private static readonly TimeSpan Limit = TimeSpan.FromSeconds(5);
+    private static readonly TimeSpan DefaultTimeout = TimeSpan.FromSeconds(5);
 
     /// <summary>The preface of an HTTP/2 client, with empty settings (RFC 9113, section 3.4).</summary>
     private static readonly byte[] Preface = [.. "PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n"u8, 0, 0, 0, SettingsFrame, 0, 0, 0, 0, 0];
 
     /// <returns>Null when it answers; otherwise the reason.</returns>
-    public static async Task<string?> WhyNotAsync(string address, CancellationToken token)
+    public static Task<string?> WhyNotAsync(string address, CancellationToken token) => WhyNotAsync(address, DefaultTimeout, token);
+
+    /// <inheritdoc cref="WhyNotAsync(string, CancellationToken)"/>
+    public static async Task<string?> WhyNotAsync(string address, TimeSpan timeout, CancellationToken token)
     {
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(token);
-        limit.CancelAfter(Limit);
+        limit.CancelAfter(timeout);
         try
         {
             var answers = await SpeaksHttp2Async(address, limit.Token).ConfigureAwait(false)
@@ -35,7 +38,7 @@ internal static class ProxyProbe
         }
         catch (OperationCanceledException) when (!token.IsCancellationRequested)
         {
-            return $"it is silent for {Limit.TotalSeconds:0} s";
+            return $"it is silent for {timeout.TotalSeconds:0} s";
         }
     }
 

@@ -61,10 +61,11 @@ public sealed class ProxyProbeTests : IDisposable
 
     [Fact]
     [Trait("Run", "Long")]
-    public async Task A_frozen_proxy_fails() => Assert.Contains("silent", await ProbeAsync(), StringComparison.Ordinal);
+    public async Task A_frozen_proxy_fails() =>
+        Assert.Contains("silent for 5 s", await ProxyProbe.WhyNotAsync($"{_port.LocalEndpoint}", Token), StringComparison.Ordinal);
 
     [Fact]
     public async Task A_closed_port_fails() => Assert.NotNull(await ProxyProbe.WhyNotAsync(StubCluster.UnusedAddress(), Token));
 
-    private Task<string?> ProbeAsync() => ProxyProbe.WhyNotAsync(_port.LocalEndpoint.ToString()!, Token);
+    private Task<string?> ProbeAsync() => ProxyProbe.WhyNotAsync(_port.LocalEndpoint.ToString()!, Eventually.Limit, Token);
 }
