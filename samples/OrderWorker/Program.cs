@@ -7,7 +7,7 @@ using RocketAspire.ServiceDefaults;
 var builder = WebApplication.CreateBuilder(args);
 builder.AddServiceDefaults();
 builder.AddSampleDatabase<WorkerDb>();
-builder.AddRocketMQOutbox<WorkerDb>("notices");
+builder.AddRocketMQOutbox<WorkerDb>("notices", outbox => outbox.Strict = true);
 builder.AddRocketMQConsumer<OrderHandler, OrderPlaced>("workers", Configure);
 builder.AddRocketMQConsumer<OrderHandler, OrderCancelled>("workers", Configure);
 builder.AddRocketMQConsumer<OrderHandler, OrderPaid>("workers", Configure);
