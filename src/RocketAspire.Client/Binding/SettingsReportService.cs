@@ -1,7 +1,7 @@
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.DependencyInjection.Extensions;
 using Microsoft.Extensions.Hosting;
-using RocketAspire.Client.DependencyInjection;
+using RocketAspire.Client.Common;
 
 namespace RocketAspire.Client.Binding;
 
@@ -11,7 +11,7 @@ internal sealed class SettingsReportService(IServiceProvider services, SettingsR
     public static void AddTo(IServiceCollection collection)
     {
         collection.TryAddSingleton(SettingsReport.Create);
-        HostedServices.AddOnce<SettingsReportService>(collection);
+        if (!BuildStep.IsRunning) collection.AddHostedService<SettingsReportService>();
     }
 
     /// <summary>Without a host, the application starts its services itself and calls only this method.</summary>

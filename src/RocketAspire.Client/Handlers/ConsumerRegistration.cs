@@ -29,7 +29,7 @@ internal sealed record ConsumerRegistration(
         call.Settings.AtRegistration.AddMiddlewareServices?.Invoke(collection);
         MemberStarter.AddTo(collection, (services, isLast) => new ConsumerService(
             services.GetRequiredService<MemberPlan>().Add(call), services.GetRequiredService<RunningConsumers>(),
-            services.GetRequiredService<ILogger<RocketMQConsumer>>(), RunningClock.Of(services.GetService<TimeProvider>()), isLast));
+            services.GetRequiredService<ILogger<RocketMQConsumer>>(), WaitClock.Of(services.GetService<TimeProvider>()), isLast));
     }
 
     /// <summary>Returns the options that follow from settings.</summary>

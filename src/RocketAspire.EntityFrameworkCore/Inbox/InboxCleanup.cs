@@ -38,7 +38,7 @@ internal sealed class InboxCleanup<TContext>(IServiceProvider services, ILogger<
                 if (!stoppingToken.IsCancellationRequested) Log.CleanupFailed(logger, _contexts.Name, e.Message, e);
             }
 
-            await Task.Delay(Interval, RunningClock.Of(_time), stoppingToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            await Task.Delay(Interval, WaitClock.Of(_time), stoppingToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
     }
 

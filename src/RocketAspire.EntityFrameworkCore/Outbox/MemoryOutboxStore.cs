@@ -53,7 +53,7 @@ internal sealed class MemoryOutboxStore(TimeProvider time) : IOutboxStore
     public Task FailAsync(IReadOnlyList<PendingMessage> messages, string error, bool isRefused, TimeSpan delay, CancellationToken token) =>
         ChangeAsync(Among(messages), one =>
         {
-            var retryAtMs = (RunningClock.Of(time).GetUtcNow() + delay).ToUnixTimeMilliseconds();
+            var retryAtMs = (WaitClock.Of(time).GetUtcNow() + delay).ToUnixTimeMilliseconds();
             one.Message = one.Message with { Attempts = one.Message.Attempts + 1, RetryAtMs = retryAtMs };
             (one.IsHeld, one.Error, one.IsRefused) = (true, error, isRefused);
         });

@@ -25,7 +25,7 @@ internal sealed class OutboxTarget
     {
         (_services, Contexts, Connection, Key, Settings) = (services, contexts, connection, key, settings);
         Dates = services.GetService<TimeProvider>() ?? TimeProvider.System;
-        Time = RunningClock.Of(Dates);
+        Time = WaitClock.Of(Dates);
         _table = new TableOutboxStore(contexts, connection, Dates);
     }
 

@@ -57,7 +57,7 @@ internal sealed class TableOutboxStore(ContextSource contexts, string connection
 
     public Task FailAsync(IReadOnlyList<PendingMessage> messages, string error, bool isRefused, TimeSpan delay, CancellationToken token)
     {
-        var (attempts, retryAtMs) = (messages[0].Attempts + 1, (RunningClock.Of(time).GetUtcNow() + delay).ToUnixTimeMilliseconds());
+        var (attempts, retryAtMs) = (messages[0].Attempts + 1, (WaitClock.Of(time).GetUtcNow() + delay).ToUnixTimeMilliseconds());
         return contexts.RunAsync(db =>
         {
             var text = ModelCheck.Cut<OutboxRow>(db, nameof(OutboxRow.Error), error);

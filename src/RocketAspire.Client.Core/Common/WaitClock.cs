@@ -7,10 +7,10 @@ namespace RocketAspire.Client.Common;
 /// The clock for the waits of hosted services. It follows each step forward of the application's clock, and goes on in real time while
 /// that clock stands still, as a test's fake clock does.
 /// </summary>
-internal sealed class RunningClock(TimeProvider application) : TimeProvider
+internal sealed class WaitClock(TimeProvider application) : TimeProvider
 {
     // Hosts that share a clock compare the retry times that they store.
-    private static readonly ConditionalWeakTable<TimeProvider, RunningClock> Shared = [];
+    private static readonly ConditionalWeakTable<TimeProvider, WaitClock> Shared = [];
 
     private readonly Reading _date = new(() => application.GetUtcNow().UtcTicks);
 
