@@ -1,3 +1,4 @@
+using System.Diagnostics;
 using System.Text.RegularExpressions;
 using RocketAspire.Hosting.Engines.Containers;
 using RocketAspire.TestSupport;
@@ -46,6 +47,29 @@ public sealed partial class ContainerLifetimeTests
             TimeSpan.FromSeconds(40)
         );
         await Eventually.TrueAsync("the store's folder to be removed", () => !Directory.Exists(host.Store));
+    }
+
+    /// <summary>Aspire's command line tool ends a slow AppHost in this way, and the caretaker with it.</summary>
+    [Theory]
+    [InlineData("shared")]
+    [InlineData("bridge", Traits = ["Run", "Full"])]
+    [InlineData("host", Traits = ["Run", "Full"])]
+    public async Task After_the_whole_process_tree_was_killed_no_container_runs_and_the_next_run_removes_the_rest(string network)
+    {
+        OurImage.Need();
+        await using var host = Start("--network", network, "--volumes", "false");
+        await host.ReadyAsync();
+        var prefix = await PrefixAsync(host);
+        using (var process = Process.GetProcessById(host.Id)) process.Kill(entireProcessTree: true);
+        await Eventually.TrueAsync(
+            "the containers to end",
+            async () => await OurImage.RunAsync("ps", "--quiet", "--filter", $"name=^{prefix}-") is { IsGood: true, Output: "" },
+            TimeSpan.FromMinutes(1));
+
+        await using var next = Start("--network", network, "--volumes", "false");
+        await next.ReadyAsync();
+        Assert.Equal(0, await next.InterruptAsync());
+        Assert.Empty(await OurImage.LeftAsync(prefix));
     }
 
     [Fact]

@@ -61,7 +61,7 @@ internal sealed class ContainerNodes : NodeEngine
         _image = ContainerImage.Look(_program, settings.Containers.FullImage);
         _files = new StartFiles(_program);
         _optional = new ContainerOptionalResources(app, _program, settings.Containers, _files, Join);
-        _shared = _network.Reach == ContainerReach.Shared ? new(_program, _slot) : null;
+        _shared = _network.Reach == ContainerReach.Shared ? new(_program, _slot, Caretaker.Of(app)) : null;
     }
 
     /// <summary>

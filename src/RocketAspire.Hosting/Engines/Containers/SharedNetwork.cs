@@ -1,3 +1,6 @@
+using System.Diagnostics;
+using RocketAspire.Clusters.Programs;
+using RocketAspire.Hosting.Lifetime;
 using RocketAspire.Hosting.Settings;
 
 namespace RocketAspire.Hosting.Engines.Containers;
@@ -6,7 +9,8 @@ namespace RocketAspire.Hosting.Engines.Containers;
 /// The container whose network all nodes share. It only waits, and publishes each port once. So clients and nodes use the same loopback
 /// addresses, also when the container engine runs in a virtual machine.
 /// </summary>
-internal sealed class SharedNetwork(ContainerProgram program, ContainerSlot slot)
+/// <remarks>It waits for the end of its input, a pipe of the AppHost. So it ends with the AppHost, also without a caretaker.</remarks>
+internal sealed class SharedNetwork(ContainerProgram program, ContainerSlot slot, Caretaker caretaker)
 {
     public const string Name = "network";
 
@@ -14,6 +18,8 @@ internal sealed class SharedNetwork(ContainerProgram program, ContainerSlot slot
     private const int AddressNumber = 10;
 
     private const string HostName = "rocketmq";
+
+    private static readonly TimeSpan StartLimit = TimeSpan.FromSeconds(30);
 
     /// <summary>Its address for containers of the application.</summary>
     public string Address => slot.AddressOf(AddressNumber);
@@ -28,16 +34,39 @@ internal sealed class SharedNetwork(ContainerProgram program, ContainerSlot slot
     /// <exception cref="RocketMQSettingException">The container engine refuses, for example because a port is taken.</exception>
     public async Task StartAsync(string image, IEnumerable<int> ports, CancellationToken cancellationToken)
     {
-        var answer = await program.RunAsync(
-            [
-                "run", "--detach", "--no-healthcheck", "--name", slot.ContainerName(Name), "--hostname", HostName, .. slot.Label,
-                "--network", slot.Network, "--ip", Address,
-                .. ports.Distinct().SelectMany(static port => (string[])["--publish", $"{RocketMQSettings.Loopback}:{port}:{port}"]),
-                "--entrypoint", "sh", image, "-c", "trap exit TERM; while :; do sleep 86400 & wait; done",
-            ],
-            cancellationToken).ConfigureAwait(false);
-        if (answer.IsGood) return;
-        throw new RocketMQSettingException(
-            $"--engine container: {program.Name} can't publish the cluster's ports: {answer.Reason}", RocketMQSettingException.Machine);
+        string[] command =
+        [
+            program.Name, "run", "--interactive", "--no-healthcheck", "--name", slot.ContainerName(Name), "--hostname", HostName,
+            .. slot.Label, "--network", slot.Network, "--ip", Address,
+            .. ports.Distinct().SelectMany(static port => (string[])["--publish", $"{RocketMQSettings.Loopback}:{port}:{port}"]),
+            // The engine's program forwards Ctrl+C, but services need the ports until they have stopped. As process 1, cat ignores it.
+            "--stop-signal", "SIGKILL", "--entrypoint", "sh", image, "-c", "echo started; exec cat",
+        ];
+        var process = new OuterProgram(command, StartLimit).TryStart(keepsInput: true) ?? throw Failure("the program is gone");
+        // This reference also keeps the garbage collector from closing the pipe.
+        caretaker.AddCleanup(() => CloseAsync(process));
+        var errors = process.StandardError.ReadToEndAsync(CancellationToken.None);
+        try
+        {
+            var firstLine = process.StandardOutput.ReadLineAsync(CancellationToken.None).AsTask();
+            if (await firstLine.WaitAsync(StartLimit, cancellationToken).ConfigureAwait(false) is not null) return;
+            var text = await errors.WaitAsync(StartLimit, cancellationToken).ConfigureAwait(false);
+            throw Failure(new ProgramAnswer(1, "", text).Reason);
+        }
+        catch (TimeoutException)
+        {
+            process.Kill();
+            throw Failure($"its container didn't start within {StartLimit.TotalSeconds} s");
+        }
     }
+
+    private static Task CloseAsync(Process process)
+    {
+        process.StandardInput.BaseStream.Dispose();
+        process.Dispose();
+        return Task.CompletedTask;
+    }
+
+    private RocketMQSettingException Failure(string reason) =>
+        new($"--engine container: {program.Name} can't publish the cluster's ports: {reason}", RocketMQSettingException.Machine);
 }
