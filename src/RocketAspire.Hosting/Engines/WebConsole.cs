@@ -17,6 +17,7 @@ namespace RocketAspire.Hosting.Engines;
 internal sealed class WebConsole(IResourceBuilder<RocketMQClusterResource> cluster, Func<int> portOffset)
 {
     private const string Suffix = "-console";
+    private const string Endpoint = "http";
     private const string HistoryFolder = "console";
     private const string Loopback = RocketMQSettings.Loopback;
     private const int Port = 8082;
@@ -29,6 +30,20 @@ internal sealed class WebConsole(IResourceBuilder<RocketMQClusterResource> clust
     private int OwnPort => _otherPort ?? Port + portOffset();
 
     private string Url => string.Create(CultureInfo.InvariantCulture, $"http://{Loopback}:{OwnPort}");
+
+    /// <summary>The address at which GitHub forwards the port of a codespace; null on other machines.</summary>
+    private string? ForwardedUrl
+    {
+        get
+        {
+            var settings = cluster.ApplicationBuilder.Configuration;
+            if (!string.Equals(settings["CODESPACES"], "true", StringComparison.OrdinalIgnoreCase)) return null;
+            var (name, domain) = (settings["CODESPACE_NAME"], settings["GITHUB_CODESPACES_PORT_FORWARDING_DOMAIN"]);
+            return string.Create(CultureInfo.InvariantCulture, $"https://{name}-{OwnPort}.{domain}");
+        }
+    }
+
+    private string Link => ForwardedUrl ?? Url;
 
     /// <summary>Adds the console to the model, or removes it. An AppHost that was built without the console has none.</summary>
     /// <param name="besideDashboard">Whether Apache's dashboard has the usual port.</param>
@@ -48,7 +63,10 @@ internal sealed class WebConsole(IResourceBuilder<RocketMQClusterResource> clust
             _console = Add(app, assembly);
         }
 
-        cluster.Resource.ConsoleUrl = _console is null ? null : Url;
+        cluster.Resource.ConsoleUrl = _console is null ? null : Link;
+        if (_console is null) return;
+        app.CreateResourceBuilder(_console).WithEndpoint(Endpoint, e =>
+            (e.Port, e.TargetPort, e.TargetHost, e.UriScheme, e.IsProxied) = (OwnPort, OwnPort, Loopback, "http", false));
     }
 
     private ExecutableResource Add(IDistributedApplicationBuilder app, string assembly)
@@ -65,6 +83,8 @@ internal sealed class WebConsole(IResourceBuilder<RocketMQClusterResource> clust
             foreach (var arg in (object[])["--namesrv", nameServers, "--urls", Url, "--data", History(cluster.Resource)])
                 context.Args.Add(arg);
             foreach (var arg in cluster.Resource.Existing?.ConsoleArguments ?? []) context.Args.Add(arg);
+            // The console refuses each host name and origin that it doesn't know.
+            if (ForwardedUrl is { } forwarded) context.Args.Add("--public-url=" + forwarded);
             if (topology is null) return;
             // The console uses the probes' account. It gets the file's path, so that the secret appears in no process list.
             if (ProbeAccount.Of(topology, cluster.Resource.DataPath) is { Credentials: not null, IsFile: true } account
@@ -77,7 +97,14 @@ internal sealed class WebConsole(IResourceBuilder<RocketMQClusterResource> clust
         });
         console.WithEnvironment(context => cluster.Resource.ToolAccount?.Tell(context.EnvironmentVariables));
         console.WithEnvironment(context => context.EnvironmentVariables["AppHost__Nodes"] = NodeList());
-        console.WithUrls(context => context.Urls.Add(new ResourceUrlAnnotation { Url = Url }));
+        console.WithUrls(context =>
+        {
+            // Aspire may add names such as NAME.dev.localhost, which the console refuses.
+            context.Urls.RemoveAll(static url => url.Endpoint?.EndpointName == Endpoint);
+            context.Urls.Add(new ResourceUrlAnnotation { Url = Link, Endpoint = console.GetEndpoint(Endpoint) });
+        });
+        // A wait for its health includes this handler. A health check would log an error for each try during its start.
+        app.Eventing.Subscribe<ResourceReadyEvent>(console.Resource, (_, token) => WaitForAnswerAsync(Url, token));
         console.WithIconName("WindowDatabase")
             .WithTypeLabel("RocketMQ console")
             .WithParentRelationship(cluster.Resource)
@@ -113,9 +140,7 @@ internal sealed class WebConsole(IResourceBuilder<RocketMQClusterResource> clust
     private async Task TellAsync(string url, CancellationToken stopping)
     {
         if (Interlocked.Exchange(ref _isAwaited, 1) != 0) return;
-        // A system's proxy can't reach this machine's loopback address.
-        using var http = new HttpClient(new SocketsHttpHandler { UseProxy = false }) { Timeout = Timeout.InfiniteTimeSpan };
-        var answered = WaitAsync();
+        var answered = WaitForAnswerAsync(url, stopping);
         if (await Task.WhenAny(answered, Task.Delay(StartLimit, stopping)).ConfigureAwait(false) is { IsCanceled: false } first
             && first != answered)
         {
@@ -123,14 +148,16 @@ internal sealed class WebConsole(IResourceBuilder<RocketMQClusterResource> clust
         }
 
         await answered.ConfigureAwait(false);
-        cluster.Resource.Notices.SayOfPart($"console: {url}");
+        cluster.Resource.Notices.SayOfPart($"console: {Link}");
         _isAwaited = 0;
+    }
 
-        async Task WaitAsync()
-        {
-            while (!await AnswersAsync(http, url, stopping).ConfigureAwait(false))
-                await Task.Delay(TimeSpan.FromMilliseconds(200), stopping).ConfigureAwait(false);
-        }
+    private static async Task WaitForAnswerAsync(string url, CancellationToken cancellationToken)
+    {
+        // A system's proxy can't reach this machine's loopback address.
+        using var http = new HttpClient(new SocketsHttpHandler { UseProxy = false }) { Timeout = Timeout.InfiniteTimeSpan };
+        while (!await AnswersAsync(http, url, cancellationToken).ConfigureAwait(false))
+            await Task.Delay(TimeSpan.FromMilliseconds(200), cancellationToken).ConfigureAwait(false);
     }
 
     private static async Task<bool> AnswersAsync(HttpClient http, string url, CancellationToken cancellationToken)
