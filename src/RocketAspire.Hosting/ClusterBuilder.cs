@@ -37,6 +37,7 @@ internal sealed class ClusterBuilder : IResourceAnnotation
     private readonly PublishRequest? _publish;
     private readonly ClusterPorts _ports;
     private readonly WebConsole _console;
+    private readonly LateSettings _late;
     private readonly List<GivenSetting> _chosen = [];
     private readonly bool _sharesDataPath;
     private readonly bool _hasOwnPorts;
@@ -61,8 +62,9 @@ internal sealed class ClusterBuilder : IResourceAnnotation
     private ClusterBuilder(IDistributedApplicationBuilder app, IResourceBuilder<RocketMQClusterResource> cluster)
     {
         (_app, _cluster) = (app, cluster);
+        _late = new LateSettings(app, cluster.Resource);
         var request = new ClusterRequest(new());
-        Try(() => request = ClusterRequest.Read(app, cluster.Resource, []));
+        Try(() => request = ReadRequest());
         (_settings, _sharesDataPath, _hasOwnPorts) = (request.Settings, request.SharesDataPath, request.HasOwnPorts);
         PublishRequest? publish = null;
         if (request.MayPublish) Try(() => publish = PublishRequest.From(_settings));
@@ -143,6 +145,7 @@ internal sealed class ClusterBuilder : IResourceAnnotation
             cluster.Resource.Notices.Start(cluster.Resource, e.Services);
             if (builder._runs) builder.Complete();
             else HostKinds.ReaderOf(app).CheckSections(app.Configuration, refuses: false, cluster.Resource.Notices.Warn);
+            builder.CheckSettings();
             ServiceConnections.Adapt(app, cluster.Resource);
             ProxyClients.WarnOfMissingProxy(app, cluster.Resource);
             return Task.CompletedTask;
@@ -151,6 +154,7 @@ internal sealed class ClusterBuilder : IResourceAnnotation
         if (!builder._runs) return PublishCommand.Attach(cluster);
         // Also for a folder that is kept: the nodes end before the AppHost does.
         var caretaker = Caretaker.Of(app);
+        OrderlyEnd.AddTo(app);
         builder.OpenDataFolder();
         builder.Plan();
         app.Eventing.Subscribe<BeforeStartEvent>((_, _) =>
@@ -199,7 +203,7 @@ internal sealed class ClusterBuilder : IResourceAnnotation
         // The tag of RunAsContainer wins over the pinned release, in whichever order they come.
         _chosen.RemoveAll(one => one.Shown == call && call == PublishChoices.ReleaseCall);
         _chosen.InsertRange(call == PublishChoices.ReleaseCall ? 0 : _chosen.Count, chosen);
-        Try(() => _settings = ClusterRequest.Read(_app, _cluster.Resource, _chosen).Settings);
+        Try(() => _settings = ReadRequest().Settings);
         ChooseEngine();
         Plan();
     }
@@ -353,6 +357,22 @@ internal sealed class ClusterBuilder : IResourceAnnotation
         }
 
         cluster.ToolAccount = ToolAccount.Create(_app, cluster);
+    }
+
+    /// <summary>Reports the settings that the finished cluster can't follow.</summary>
+    public void CheckSettings()
+    {
+        if (_settingsProblem is not null) return;
+        Try(_late.Check);
+        if (Planned is null) return;
+        Try(() => AddressSettings.Check(Finished, PlacementAt(_ports.Offset), _cluster.Resource.Notices.WarnOfPart));
+    }
+
+    private ClusterRequest ReadRequest()
+    {
+        var request = ClusterRequest.Read(_app, _cluster.Resource, _chosen);
+        _late.NoteRead();
+        return request;
     }
 
     private IEnumerable<string> CallsWithoutEffect() =>

@@ -2,6 +2,7 @@ using System.Globalization;
 using System.Net;
 using System.Net.Sockets;
 using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Hosting;
 using RocketAspire.Hosting;
 using RocketAspire.TestSupport;
 using RocketAspire.TestSupport.AppHosts;
@@ -117,6 +118,50 @@ public sealed class ApplicationTests
         await RoundTrip.SendToEachMasterAsync(audit!, "entry", ct);
         Assert.Equal(["order"], await RoundTrip.ReadAllAsync(orders!, ct));
         Assert.Equal(["entry"], await RoundTrip.ReadAllAsync(audit!, ct));
+    }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    [Trait("Run", "Long")]
+    public async Task With_kept_data_a_stopping_service_still_reaches_the_broker(bool anotherStillWaits)
+    {
+        var ct = Limited();
+        using var folder = new TemporaryFolder();
+        await using var builder = Application("--topology", "single", "--port-offset", "auto", "--console", "false", "--proxy", "false");
+        var cluster = builder.AddRocketMQ("rocketmq").WithDataPath(folder["data"]);
+        var arguments = TestProgram.Arguments("connect-at-stop", cluster.Resource.Topology!.Brokers[0].Address, folder.Path);
+        builder.AddExecutable("worker", TestProgram.Command, ".", arguments).WithReference(cluster).WaitFor(cluster);
+        var another = builder.AddExecutable("another", TestProgram.Command, ".", TestProgram.Arguments("sleep"));
+        if (anotherStillWaits) another.WaitForCompletion(builder.CreateResourceBuilder<ExecutableResource>(Neighbour));
+        await using var app = await builder.BuildAsync(ct);
+        var start = app.StartAsync(ct);
+        if (!anotherStillWaits) await start;
+        await app.ResourceNotifications.WaitForResourceHealthyAsync("worker", ct);
+        await Eventually.TrueAsync("the worker to start", () => File.Exists(folder["started"]));
+
+        // Ctrl+C does this. Only a host that has started is then stopped, in a test twice.
+        app.Services.GetRequiredService<IHostApplicationLifetime>().StopApplication();
+        if (anotherStillWaits) await Task.WhenAny(start);
+        else await Task.WhenAll(app.StopAsync(ct), app.StopAsync(ct));
+
+        Assert.True(File.Exists(folder["connected"]));
+    }
+
+    [Fact]
+    [Trait("Run", "Long")]
+    public async Task A_test_reaches_the_healthy_console_by_its_endpoint()
+    {
+        var ct = Limited();
+        await using var builder = await DistributedApplicationTestingBuilder.CreateAsync<Projects.RocketAspire_AppHost>(
+            ["--topology=single", "--port-offset=auto", "--proxy=false", "--console=true"], ct);
+        await using var app = await StartAsync(builder, ct);
+        var console = await app.ResourceNotifications.WaitForResourceHealthyAsync("rocketmq-console", ct);
+
+        using var http = app.CreateHttpClient("rocketmq-console");
+
+        Assert.Equal("ok", await http.GetStringAsync(new Uri("/health", UriKind.Relative), ct));
+        Assert.Equal($"http://127.0.0.1:{http.BaseAddress!.Port}", Assert.Single(console.Snapshot.Urls).Url.TrimEnd('/'));
     }
 
     private static IDistributedApplicationTestingBuilder Application(params string[] args)

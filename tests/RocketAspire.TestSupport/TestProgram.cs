@@ -14,6 +14,7 @@ public static partial class TestProgram
 
     /// <param name="words">
     /// <c>sleep</c>; <c>connect VARIABLE</c>, which ends with 0 when the address in the variable accepts a connection;
+    /// <c>connect-at-stop ADDRESS FOLDER</c>, which creates the file <c>started</c>, and <c>connected</c> a second after a stop signal;
     /// <c>variables PREFIX FILE</c>, which writes these variables into the file; or <c>press-key PROCESS</c>.
     /// </param>
     public static string[] Arguments(params string[] words) => [typeof(TestProgram).Assembly.Location, .. words];
@@ -38,6 +39,9 @@ public static partial class TestProgram
             case ["connect", var variable]:
                 using (var client = new TcpClient()) client.Connect(IPEndPoint.Parse(Environment.GetEnvironmentVariable(variable)!));
                 break;
+            case ["connect-at-stop", var address, var folder]:
+                ConnectAtStop(IPEndPoint.Parse(address), folder);
+                break;
             case ["variables", var prefix, var file]:
                 var names = Environment.GetEnvironmentVariables().Keys.Cast<string>()
                     .Where(name => name.StartsWith(prefix, StringComparison.Ordinal)).Order(StringComparer.Ordinal);
@@ -49,6 +53,26 @@ public static partial class TestProgram
                 break;
             default:
                 throw new ArgumentException($"unknown arguments: {string.Join(' ', args)}");
+        }
+    }
+
+    private static void ConnectAtStop(IPEndPoint address, string folder)
+    {
+        var stop = new TaskCompletionSource();
+        using var terminate = PosixSignalRegistration.Create(PosixSignal.SIGTERM, Handle);
+        using var controlC = PosixSignalRegistration.Create(PosixSignal.SIGINT, Handle);
+        using var controlBreak = PosixSignalRegistration.Create(PosixSignal.SIGQUIT, Handle);
+        File.WriteAllText(Path.Combine(folder, "started"), "");
+        stop.Task.Wait();
+        Thread.Sleep(TimeSpan.FromSeconds(1));
+        using var client = new TcpClient();
+        client.Connect(address);
+        File.WriteAllText(Path.Combine(folder, "connected"), "");
+
+        void Handle(PosixSignalContext signal)
+        {
+            signal.Cancel = true;
+            stop.TrySetResult();
         }
     }
 

@@ -247,7 +247,7 @@ internal sealed class Caretaker : IHostedLifecycleService, IDisposable
     }
 
     /// <summary>Whether the resource is a part of one of the clusters.</summary>
-    private static bool IsOfCluster(IResource resource) =>
+    public static bool IsOfCluster(IResource resource) =>
         resource.Annotations.OfType<ResourceRelationshipAnnotation>()
             .Any(static r => r is { Type: "Parent", Resource: RocketMQClusterResource });
 

@@ -1,4 +1,5 @@
 using System.Globalization;
+using Aspire.Hosting;
 using Aspire.Hosting.ApplicationModel;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
@@ -13,11 +14,11 @@ internal delegate Task EndNodes(IReadOnlyList<ResourceEvent> nodes, Cancellation
 
 /// <summary>
 /// Stops nodes for the commands Stop and Restart and at the end of the AppHost. Aspire's control plane alone would give a process
-/// only 6 s, and a container 10 s.
+/// only 6 s, and a container 10 s. At the end of the AppHost, <see cref="ServiceStop"/> comes first.
 /// </summary>
 internal sealed class OrderlyEnd(
     DistributedApplicationModel model, ResourceNotificationService notifications, IOptions<HostOptions> host,
-    IHostApplicationLifetime lifetime)
+    IHostApplicationLifetime lifetime, IServiceProvider provider)
     : IHostedLifecycleService
 {
     /// <summary>
@@ -32,10 +33,14 @@ internal sealed class OrderlyEnd(
     /// <summary>The part of the host's shutdown timeout that remains for the rest of the application.</summary>
     private static readonly TimeSpan Reserve = TimeSpan.FromSeconds(5);
 
-    public static void Attach(IResourceBuilder<IResource> node, EndNodes end)
+    private readonly Lock _gate = new();
+    private ServiceStop? _services;
+    private Task? _end;
+
+    public static void Attach(IResourceBuilder<IResource> node, EndNodes end) => node.WithAnnotation(new Ending(end));
+
+    public static void AddTo(IDistributedApplicationBuilder app)
     {
-        node.WithAnnotation(new Ending(end));
-        var app = node.ApplicationBuilder;
         if (app.Services.Any(static s => s.ImplementationType == typeof(OrderlyEnd))) return;
         app.Services.AddHostedService<OrderlyEnd>();
         // By then Aspire has added its commands.
@@ -57,21 +62,41 @@ internal sealed class OrderlyEnd(
         }
     }
 
-    Task IHostedLifecycleService.StartingAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+    Task IHostedLifecycleService.StartingAsync(CancellationToken cancellationToken)
+    {
+        _services = ServiceStop.Watch(model, provider);
+        lifetime.ApplicationStopping.Register(StopServicesOfUnfinishedStart);
+        return Task.CompletedTask;
+    }
+
+    /// <summary>The host's start lasts while any resource waits, and a host that is interrupted then skips its stop phases.</summary>
+    private void StopServicesOfUnfinishedStart()
+    {
+        if (_services is not { } services || lifetime.ApplicationStarted.IsCancellationRequested) return;
+        Task.Run(() => services.RunAsync(CancellationToken.None)).GetAwaiter().GetResult();
+    }
 
     Task IHostedService.StartAsync(CancellationToken cancellationToken) => Task.CompletedTask;
 
     Task IHostedLifecycleService.StartedAsync(CancellationToken cancellationToken) => Task.CompletedTask;
 
-    /// <summary>Ends all nodes at once, before the control plane begins its shutdown, and within the host's shutdown timeout.</summary>
-    async Task IHostedLifecycleService.StoppingAsync(CancellationToken cancellationToken)
+    Task IHostedLifecycleService.StoppingAsync(CancellationToken cancellationToken)
     {
+        if (_services is null && !model.Resources.Any(static one => one.HasAnnotationOfType<Ending>())) return Task.CompletedTask;
         // A host's StopAsync signals the stop only after this phase, so probes and terminal would report the nodes as lost.
         lifetime.StopApplication();
+        // A test and the AppHost's Run both stop the host, and neither may reach the control plane early.
+        lock (_gate) return _end ??= EndAllAsync(cancellationToken);
+    }
+
+    /// <summary>Ends the services and then all nodes, before the control plane does, and within the host's shutdown timeout.</summary>
+    private async Task EndAllAsync(CancellationToken cancellationToken)
+    {
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         if (host.Value.ShutdownTimeout > Reserve) limit.CancelAfter(host.Value.ShutdownTimeout - Reserve);
         try
         {
+            if (_services is not null) await _services.RunAsync(limit.Token).ConfigureAwait(false);
             await Task.WhenAll(
                 from node in model.Resources
                 from ending in node.Annotations.OfType<Ending>()
