@@ -11,7 +11,6 @@ public sealed class RecordCheckTests
     [Theory]
     [InlineData(1001, "colour", "red", 1, 0, "maxMessageSize is 1000")]
     [InlineData(1, "trace", "x", 32_600, 0, "its properties take")]
-    [InlineData(1, "colour", "r\0d", 1, 0, "U+0000")]
     [InlineData(1, "DELAY", "soon", 1, 0, "DELAY is no number")]
     [InlineData(1, "TIMER_DELAY_SEC", "9", 9, 0, "max delay")]
     [InlineData(1, "__LITE_TOPIC", "a$b", 1, 0, "other characters")]

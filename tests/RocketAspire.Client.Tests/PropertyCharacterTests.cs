@@ -19,14 +19,21 @@ public sealed class PropertyCharacterTests
         Assert.Throws<ArgumentException>(() => MessageRules.CheckProperty("name", text));
     }
 
-    [Fact]
-    public void The_client_leaves_it_to_the_broker_whether_it_accepts_a_zero()
+    [Theory]
+    [InlineData(SerializeType.Json)]
+    [InlineData(SerializeType.RocketMQ)]
+    public async Task Zeros_arrive_alone_and_in_a_batch(SerializeType headers)
     {
-        foreach (var message in MessagesWith("T", "a\0b"))
-        {
-            MessageRules.CheckForProducer(message, 100);
-            Assert.Contains("a\0b", MessageRules.Text(MessageRules.PropertiesOf(message, "id")), StringComparison.Ordinal);
-        }
+        var padded = "a\0b".PadRight(1024, '\0');
+        await using var cluster = await EmbeddedCluster.StartAsync();
+        var topic = await cluster.TopicAsync(1);
+        await using var producer = await RocketMQProducer.StartAsync(cluster.Producer() with { SerializeType = headers }, Ct);
+        var message = new RocketMQMessage(topic, "x"u8.ToArray()) { Properties = new Dictionary<string, string> { ["note"] = padded } };
+
+        await producer.SendAsync(message, Ct);
+        await producer.SendBatchAsync([message, message], Ct);
+
+        Assert.Equal([padded, padded, padded], (await cluster.ReadAsync(topic, 3)).Select(static one => one.Property("note")));
     }
 
     [Theory]

@@ -28,6 +28,25 @@ public sealed class RecoveryTests
         Assert.Equal(14, again.AppendOk(Message("next")).QueueOffset);
     }
 
+    [Theory]
+    [InlineData(0)]
+    [InlineData(1)]
+    [InlineData(2)]
+    [InlineData(4)]
+    public async Task Zeros_in_a_property_survive_a_crash_and_a_further_zero_is_a_torn_write(int lostFromEnd)
+    {
+        var device = new PowerLossDevice();
+        var store = await OpenAsync(device);
+        var stored = await store.StoreAsync(Message("odd", tags: "\0a\0"));
+        var killed = device.ProcessKilled();
+        await store.DisposeAsync();
+        using (var file = killed.Open(FirstLogFile, create: false)) file.Write(stored.EndOffset - lostFromEnd, new byte[1]);
+
+        await using var again = await OpenAsync(killed);
+
+        Assert.Equal(lostFromEnd == 0 ? stored.EndOffset : stored.PhysicalOffset, again.MaxPhysicalOffset);
+    }
+
     [Fact]
     public async Task Torn_tail_is_cut_and_log_stays_writable()
     {

@@ -68,7 +68,7 @@ internal sealed class PopMetrics : IDisposable
     private static string NameOf(AppendStatus status) => status switch
     {
         AppendStatus.Ok => "PUT_OK",
-        AppendStatus.MessageTooLarge or AppendStatus.PropertiesIllegal or AppendStatus.TopicTooLong => "MESSAGE_ILLEGAL",
+        AppendStatus.MessageTooLarge or AppendStatus.TopicTooLong => "MESSAGE_ILLEGAL",
         AppendStatus.PropertiesTooLarge => "PROPERTIES_SIZE_EXCEEDED",
         AppendStatus.WriteFailed => "UNKNOWN_ERROR",
         _ => "SERVICE_NOT_AVAILABLE",

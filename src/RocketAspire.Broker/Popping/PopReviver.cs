@@ -84,8 +84,7 @@ internal sealed class PopReviver(
     /// </summary>
     private bool IsRefusedForGood(CheckPoint checkPoint, long message, AppendStatus status)
     {
-        if (status is not (AppendStatus.MessageTooLarge or AppendStatus.PropertiesTooLarge or AppendStatus.PropertiesIllegal
-            or AppendStatus.TopicTooLong))
+        if (status is not (AppendStatus.MessageTooLarge or AppendStatus.PropertiesTooLarge or AppendStatus.TopicTooLong))
         {
             return false;
         }

@@ -30,7 +30,6 @@ internal static class RecordCheck
         if (MessageSysFlag.TransactionOf(record.SysFlag) is MessageSysFlag.TransactionPrepared or MessageSysFlag.TransactionRollback)
             return "its sysFlag marks it as part of a transaction, but it lacks the property TRAN_MSG";
         var properties = record.Properties.Span;
-        if (properties.Contains((byte)0)) return "a property contains the character U+0000";
         var lite = IsLiteParent(topic) ? MessageProperties.Find(properties, "__LITE_TOPIC"u8) : default;
         if (!lite.IsEmpty && LiteTopics.WhyInvalid(Encoding.UTF8.GetString(lite)) is { } invalid) return invalid;
         var limit = PropertyRoom.LimitOf(topic.TopicName, lite.Length);

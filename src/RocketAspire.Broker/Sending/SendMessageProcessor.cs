@@ -93,8 +93,7 @@ internal sealed class SendMessageProcessor(
     private RemotingCommand Answer(RemotingCommand request, AppendStatus status) =>
         status switch
         {
-            AppendStatus.MessageTooLarge or AppendStatus.PropertiesTooLarge or AppendStatus.PropertiesIllegal
-                or AppendStatus.TopicTooLong =>
+            AppendStatus.MessageTooLarge or AppendStatus.PropertiesTooLarge or AppendStatus.TopicTooLong =>
                 Answer(request, ResponseCode.MessageIllegal, $"the message is illegal: the log can't hold it ({status})"),
             AppendStatus.DiskFull => Answer(request, ResponseCode.ServiceNotAvailable, "service not available now: " + writer.StoreProblem),
             AppendStatus.WriteFailed => Answer(request, ResponseCode.SystemError, "the log could not be written"),

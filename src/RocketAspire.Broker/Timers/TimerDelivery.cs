@@ -107,7 +107,7 @@ internal sealed class TimerDelivery(
             }
 
             LogOnce(offset, status.ToString());
-            return status is AppendStatus.PropertiesIllegal or AppendStatus.TopicTooLong;
+            return status is AppendStatus.TopicTooLong;
         }
         catch (Exception e) when (e is IOException or ObjectDisposedException)
         {

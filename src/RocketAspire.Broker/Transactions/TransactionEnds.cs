@@ -106,7 +106,6 @@ internal sealed class TransactionEnds(
         {
             AppendStatus.MessageTooLarge
             or AppendStatus.PropertiesTooLarge
-            or AppendStatus.PropertiesIllegal
             or AppendStatus.TopicTooLong => request.CreateResponse(
                 ResponseCode.MessageIllegal,
                 $"The message is illegal, maybe msg body or properties length not matched. msg body length limit "

@@ -1,5 +1,6 @@
 using System.Text;
 using RocketAspire.Protocol.Messages;
+using RocketAspire.Store.Log;
 
 namespace RocketAspire.Broker.Writing;
 
@@ -18,7 +19,7 @@ internal static class PropertyRoom
 
     private static readonly string[] Marks = [MessageProperties.Cluster, MessageProperties.MsgRegion, MessageProperties.TraceSwitch];
 
-    public static bool Fits(ReadOnlySpan<byte> properties) => properties.Length <= MessageRecordCodec.MaxPropertiesBytes;
+    public static bool Fits(ReadOnlySpan<byte> properties) => ZeroCount.StoredLength(properties) <= MessageRecordCodec.MaxPropertiesBytes;
 
     /// <summary>How many bytes the properties of a new message may take.</summary>
     /// <param name="topic">The topic to which it was sent.</param>

@@ -27,12 +27,11 @@ internal sealed class AppendRules(long fileSize)
     {
         long sum = 0;
         total = 0;
-        foreach (var m in messages)
+        foreach (var message in messages)
         {
+            var m = ZeroCount.AddTo(message);
             if (m.Body.Length > maxBodyBytes) return AppendStatus.MessageTooLarge;
             if (m.Properties.Length > MessageRecordCodec.MaxPropertiesBytes) return AppendStatus.PropertiesTooLarge;
-            // Recovery would take a zero byte for a sector that was never written.
-            if (m.Properties.Span.Contains((byte)0)) return AppendStatus.PropertiesIllegal;
             if (IsTooLong(m.Topic)) return AppendStatus.TopicTooLong;
             sum += MessageRecordCodec.Measure(m);
         }

@@ -42,7 +42,7 @@ internal sealed class AppendRun(QueueOffsets next)
             message.QueueOffset = queued ? queueOffset + i : 0;
             message.PhysicalOffset = start + at;
             message.StoreTimestamp = now;
-            at += MessageRecordCodec.Encode(message, _bytes.AsSpan(at));
+            at += MessageRecordCodec.Encode(ZeroCount.AddTo(message), _bytes.AsSpan(at));
         }
 
         if (queued) next.Set(queue, queueOffset + append.Messages.Length);

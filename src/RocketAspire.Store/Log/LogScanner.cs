@@ -31,8 +31,8 @@ internal sealed class LogScanner(FileSeries log, int maxRecordSize)
     public long LastRecord { get; private set; } = -1;
 
     /// <summary>
-    /// Topic and properties have no checksum. A sector of them that was never written reads as zeros, which text doesn't hold: such a
-    /// record is torn.
+    /// Topic and properties have no checksum. A sector of them that was never written reads as zeros, so a record is torn if it has
+    /// zeros there that its <see cref="ZeroCount"/> doesn't cover.
     /// </summary>
     public bool LookForHoles { get; init; }
 
@@ -70,7 +70,7 @@ internal sealed class LogScanner(FileSeries log, int maxRecordSize)
             if (status != RecordStatus.Ok || Position + size > Math.Min(limit, fileEnd) || view.PhysicalOffset != Position)
                 return ScanResult.Broken;
             if (checkCrc && !view.HasGoodCrc) return ScanResult.Broken;
-            if (LookForHoles && (view.Topic.Contains((byte)0) || view.Properties.Contains((byte)0))) return ScanResult.Broken;
+            if (LookForHoles && (view.Topic.Contains((byte)0) || !ZeroCount.Matches(view.Properties))) return ScanResult.Broken;
             LastRecord = Position;
             Position += size;
             return ScanResult.Record;

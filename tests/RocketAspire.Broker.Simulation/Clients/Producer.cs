@@ -18,7 +18,7 @@ internal sealed class Producer(World world)
     // Properties up to this length leave room for all that a broker adds.
     private const int SafePropertyBytes = 32_000;
 
-    private const string IllegalNote = "a\0b";
+    private const string ZeroNote = "a\0b";
 
     private static readonly string[] Notes = ["", "plain", "订单 №7 🚀", " a b\t\"c\"\\ ", "line\nbreak=;|%", "\u0003\u007f"];
 
@@ -147,7 +147,7 @@ internal sealed class Producer(World world)
         return new SentMessage(world.Model.NextId + index, topic, queueId ?? random.Next(Names.Queues), size)
         {
             Kind = kind,
-            Note = note ?? (random.Next(200) == 0 ? IllegalNote : Notes[random.Next(Notes.Length)]),
+            Note = note ?? (random.Next(200) == 0 ? ZeroNote : Notes[random.Next(Notes.Length)]),
             DueAt = kind == SendKind.Timed ? world.Clock.Now + delayMs : 0,
             HasLevel = kind == SendKind.Timed && delayMs == 5000,
             SentAt = world.Clock.Elapsed,
@@ -221,7 +221,7 @@ internal sealed class Producer(World world)
     private void Refuse(List<SentMessage> messages, RemotingCommand answer, int bodyBytes)
     {
         var isLegal = bodyBytes <= NodeSettings.MaxBodyBytes
-            && messages.TrueForAll(static message => message.Note.Length <= SafePropertyBytes && message.Note != IllegalNote);
+            && messages.TrueForAll(static message => message.Note.Length <= SafePropertyBytes);
         var isWrong = answer.Code == ResponseCode.MessageIllegal
             ? isLegal
             : answer.Code == ResponseCode.ServiceNotAvailable && world is { Disturbances: 0, Plan.Topology: Topology.Alone };

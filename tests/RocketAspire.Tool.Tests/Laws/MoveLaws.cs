@@ -151,7 +151,8 @@ public sealed partial class MoveLaws(TwoClusters clusters) : IClassFixture<TwoCl
     public async Task A_message_that_a_broker_refuses_is_named_and_an_empty_body_stops_nothing()
     {
         await clusters.ShopAsync("topic", "create", "Odd");
-        var input = """{"body":"1"} {"body":""} {"body":"3","properties":{"a":"\u0000"}} {"body":"4"}"""u8.ToArray();
+        var tooLong = $$$"""{"body":"3","properties":{"a":"{{{new string('x', 32_500)}}}"}}""";
+        var input = Encoding.UTF8.GetBytes($$"""{"body":"1"} {"body":""} {{tooLong}} {"body":"4"}""");
         var run = await ToolRun.PipedAsync(Server, input, "message", "import", "Odd", "-o", "json");
         var (stored, leftOut) = (run.Json.GetProperty("messages").GetInt32(), run.Json.GetProperty("leftOut").GetInt32());
         Assert.Equal((4, leftOut), (stored + leftOut, Regex.Count(run.Errors, "message [23] of the input is left out")));
