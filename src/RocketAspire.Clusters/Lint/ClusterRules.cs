@@ -32,7 +32,7 @@ internal static class ClusterRules
                 Severity = ConfSeverity.Warning,
                 Message = $"unless each has its own machine or container: {remark.Message}",
             });
-        return [.. certain, .. possible];
+        return [.. certain, .. possible, .. Groups(files)];
 
         string Guess(LintFile file) => MachineOf(file) ?? (near.Contains(file.Name) ? FileClusters.FolderOf(file) : file.Name);
     }
@@ -53,6 +53,22 @@ internal static class ClusterRules
             .Where(found => !hasJRaft || found.Key != BrokerConf.ControllerAddr.Name)
             .Select(found =>
                 new LintRemark(found.Node.Label, files[found.Node.Label].LineOf(found.Key), found.Severity, found.Key, found.Message));
+    }
+
+    /// <summary>One host has only parts of groups. In the files of several hosts, a slave without a master is worth a warning.</summary>
+    private static IEnumerable<LintRemark> Groups(Dictionary<string, LintFile> files)
+    {
+        var brokers = files.Values.Where(static file => file.Kind == LintFileKind.Broker).ToList();
+        var hasSeveralHosts = brokers.DistinctBy(ListenPortOf).Count() < brokers.Count
+            || brokers.Select(MachineOf).OfType<string>().Distinct().Count() > 1;
+        return
+            from found in GroupRules.Check(brokers.Select(static file => new BrokerNode(file.Name, "", file.Content)))
+            where !found.MayBeElsewhere || (hasSeveralHosts && !found.Node.IsDLedger)
+            let severity = found.MayBeElsewhere ? ConfSeverity.Warning : ConfSeverity.Error
+            select new LintRemark(found.Node.Name, files[found.Node.Name].LineOf(found.Key.Name), severity, found.Key.Name, found.Message)
+            {
+                IsAdvice = found.MayBeElsewhere,
+            };
     }
 
     /// <summary>Containers with their own DLedger addresses still can't give clients the same address.</summary>

@@ -12,7 +12,7 @@ namespace RocketAspire.Hosting.Lint;
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed record LintRemark(string File, int Line, ConfSeverity Severity, string Key, string Message)
 {
-    /// <summary>Whether the file is right for some releases. Such a warning doesn't change the exit code.</summary>
+    /// <summary>Whether the file is right for some releases, or with further files. Such a warning doesn't change the exit code.</summary>
     internal bool IsAdvice { get; init; }
 
     /// <summary><c>file:line: severity key: message</c>.</summary>

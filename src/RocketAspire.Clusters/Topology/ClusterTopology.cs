@@ -49,6 +49,8 @@ public sealed record BrokerNode(string Name, string Host, PropertiesFile Conf)
         : IsDLedger ? "DLEDGER " + Settings.Get(BrokerConf.DLegerSelfId)
         : BrokerConf.BrokerRole.Format(Settings.Get(BrokerConf.BrokerRole));
 
+    internal string ClusterName => Settings.Get(BrokerConf.BrokerClusterName);
+
     internal bool IsSynchronousMaster => IsMaster && Settings.Get(BrokerConf.BrokerRole) == BrokerRole.SyncMaster;
 
     /// <summary>Whether it keeps users and policies (ACL 2.0).</summary>

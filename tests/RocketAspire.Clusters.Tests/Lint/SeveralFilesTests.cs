@@ -10,6 +10,8 @@ public sealed class SeveralFilesTests
     private const string Raft = "brokerName=g|enableDLegerCommitLog=true|dLegerGroup=g|dLegerPeers=";
     private const string Boxes = Raft + "n0-mq-0:40911;n1-mq-1:40911;n2-mq-2:40911|brokerIP1=192.0.2.1|dLegerSelfId=";
     private const string Local = Raft + "n0-127.0.0.1:1;n1-127.0.0.1:2;n2-127.0.0.1:3|dLegerSelfId=";
+    private const string Slave = "brokerId=1|brokerRole=SLAVE|slaveReadEnable=true|brokerName=";
+    private const string Beside = "listenPort=10921|storePathRootDir=/second|" + Slave;
     private const string Controller = "controllerDLegerGroup=c|controllerDLegerPeers=n0-127.0.0.1:1;n1-127.0.0.1:2|controllerDLegerSelfId=";
 
     [Theory]
@@ -27,6 +29,10 @@ public sealed class SeveralFilesTests
     [InlineData("a.conf|brokerName=a|brokerIP1=192.0.2.1|listenPort=10911|storePathRootDir=/home/rocketmq/store",
         "b.conf|brokerName=b|brokerIP1=192.0.2.1|listenPort=10921|storePathRootDir=/home/rocketmq/store")]
     [InlineData("b.conf|brokerName=a|diskMaxUsedSpaceRatio=88")]
+    [InlineData("a.conf|brokerName=broker-a", "b-s.conf|" + Beside + "broker-b")]
+    [InlineData("a.conf|brokerName=broker-1", "b-s.conf|" + Beside + "broker-10")]
+    [InlineData("a.conf|brokerName=broker-m1", "b-s.conf|" + Beside + "broker-m2")]
+    [InlineData("a.conf|brokerName=broker-s1", "b-s.conf|" + Beside + "broker-s2")]
     public void Correct_files_have_no_remark(params string[] files) => Assert.Empty(Lint(files));
 
     [Theory]
@@ -66,8 +72,23 @@ public sealed class SeveralFilesTests
     [InlineData("warning enableSlaveActingMaster", "b.conf|" + Local + "n0|enableSlaveActingMaster=true")]
     [InlineData("warning preferredLeaderId", "b.conf|" + Local + "n0|preferredLeaderId=n7")]
     [InlineData("warning controllerDLegerGroup", "namesrv.conf|controllerDLegerGroup=c")]
+    [InlineData("error brokerName", "a.conf|brokerName=broker-a", "a-s.conf|" + Slave + "broker-a-s")]
+    [InlineData("error brokerName", "a.conf|brokerName=a-master", "a-s.conf|" + Beside + "a-slave2")]
+    [InlineData("error brokerName", "a.conf|brokerName=broker-a", "a-s.conf|" + Slave + "Broker-A")]
+    [InlineData("error enableDLegerCommitLog", "n0.conf|" + Boxes + "n0", "n1.conf|brokerName=g")]
+    [InlineData("error brokerName", "n0.conf|" + Raft + "n0-a:1;n1-b:1;n2-c:1|dLegerSelfId=n0",
+        "n1.conf|brokerName=h|enableDLegerCommitLog=true|dLegerGroup=h|dLegerPeers=n0-a:1;n1-b:1;n2-c:1|dLegerSelfId=n1")]
     public void A_remark_is_as_severe_as_the_files_show(string expected, params string[] files) =>
         Assert.Equal([expected], Lint(files).Select(r => $"{(r.Severity == ConfSeverity.Error ? "error" : "warning")} {r.Key}"));
+
+    [Fact]
+    public void A_slave_whose_master_may_be_on_a_further_host_gets_a_warning_that_fails_nothing()
+    {
+        var remarks = Lint(["a.conf|brokerName=a", "b-s.conf|" + Slave + "b"]);
+
+        Assert.Contains("b has no master", Assert.Single(remarks).Message, StringComparison.Ordinal);
+        Assert.False(LintCommand.HasFailed(remarks));
+    }
 
     private static IReadOnlyList<LintRemark> Lint(string[] files) => RocketMQLint.Check(
         [.. files.Select(file => file.Split('|')).Select(lines => (lines[0], Encoding.UTF8.GetBytes(string.Join('\n', lines[1..]))))]);

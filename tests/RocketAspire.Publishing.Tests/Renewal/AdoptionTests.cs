@@ -60,7 +60,7 @@ public sealed class AdoptionTests : IDisposable
     [Theory]
     [InlineData("brokerName=a\nnamesrvAddr=10.0.0.1:9876\n", "storePathRootDir is missing")]
     [InlineData("brokerName=a\nnamesrvAddr=mq1\nstorePathRootDir=/s\n", "and a port")]
-    [InlineData("brokerName=a\nnamesrvAddr=10.0.0.1:9876\nstorePathRootDir=/s\nbrokerRole=SLAVE\nbrokerId=1\n", "has 0 masters")]
+    [InlineData("brokerName=a\nnamesrvAddr=10.0.0.1:9876\nstorePathRootDir=/s\nbrokerRole=SLAVE\nbrokerId=1\n", "has no master")]
     [InlineData("brokerName=a\nnamesrvAddr=10.0.0.1:9876\nstorePathRootDir=/s # the store\n", "storePathRootDir")]
     [InlineData("brokerName=a\nnamesrvAddr=10.0.0.1:9876\nstorePathRootDir=/s \n", "storePathRootDir ends with a blank")]
     [InlineData("brokerName=a\nnamesrvAddr=10.0.0.1:9876\nstorePathRootDir=/s\nfileReservedTime=720 \n", "fileReservedTime")]
@@ -86,7 +86,7 @@ public sealed class AdoptionTests : IDisposable
         Assert.Contains("a.conf: namesrvAddr, storePathRootDir, storePathCommitLog are missing", refusal);
         Assert.Contains("a.conf: its host is not known", refusal);
         Assert.Contains("b.conf: storePathCommitLog is missing", refusal);
-        Assert.Contains("b: has 0 masters", refusal);
+        Assert.Contains("b has no master", refusal);
     }
 
     [Fact]

@@ -25,12 +25,13 @@ internal sealed class AdoptedNodes
         foreach (var node in found.NameServers.OrderBy(static node => ControllerRules.AddressOf(node.Settings) is null))
             Add(NodeNames.OfNameServer(Nodes.Count), node, isNameServer: true);
         var brokers = found.Brokers.ConvertAll(static one => (Found: one, Node: new BrokerNode(one.Label, one.Host, one.Settings)));
-        foreach (var (one, node) in brokers.Where(one => ClusterOf(one.Node) != ClusterOf(brokers[0].Node)))
+        foreach (var (one, node) in brokers.Where(one => one.Node.ClusterName != brokers[0].Node.ClusterName))
         {
             found.Refuse(one.Label,
-                $"belongs to {ClusterOf(node)}, and {brokers[0].Node.Name} to {ClusterOf(brokers[0].Node)}; adopt one cluster at a time");
+                $"belongs to {node.ClusterName}, and {brokers[0].Node.Name} to {brokers[0].Node.ClusterName}; adopt one cluster at a time");
         }
 
+        foreach (var finding in GroupRules.Check(brokers.Select(static one => one.Node))) found.Refuse(finding.Node.Name, finding.Message);
         var groups = brokers.Where(static one => one.Node.BrokerName.Length > 0).GroupBy(static one => one.Node.BrokerName);
         foreach (var group in groups.OrderBy(static group => group.Key, StringComparer.Ordinal)) AddGroup(group.Key, [.. group]);
         CheckControllers();
@@ -49,13 +50,9 @@ internal sealed class AdoptedNodes
     /// <inheritdoc cref="ClusterRecord.Homes"/>
     public Dictionary<string, string> Homes { get; } = new(StringComparer.Ordinal);
 
-    private static string ClusterOf(BrokerNode node) => node.Settings.Get(BrokerConf.BrokerClusterName);
-
     private void AddGroup(string name, List<(FoundNode Found, BrokerNode Node)> nodes)
     {
         var first = nodes[0].Node;
-        if (nodes.Find(one => (one.Node.IsDLedger, one.Node.IsControlled) != (first.IsDLedger, first.IsControlled)).Found is { } odd)
-            _found.Refuse(odd.Label, $"describes another kind of group than {first.Name} does for {name}; adopt one cluster at a time");
         if (!PlainWords.IsPlain(name))
             _found.Refuse($"brokerName {name}", $"published files and scripts can't have this name, only {PlainWords.Allowed}; {Move}");
         var peers = PeerList.Read(first.Settings.Get(BrokerConf.DLegerPeers)).Select(static peer => peer.Id).ToList();
@@ -63,25 +60,8 @@ internal sealed class AdoptedNodes
         nodes = first.IsDLedger ? [.. nodes.OrderBy(one => peers.IndexOf(one.Node.PeerName))]
             : [.. nodes.OrderBy(static one => one.Node.IsMaster ? -1 : one.Node.BrokerId)
                 .ThenBy(static one => one.Node.Host, StringComparer.Ordinal).ThenBy(static one => one.Node.ListenPort)];
-        if (first.IsDLedger && !peers.SequenceEqual(nodes.Select(static one => one.Node.PeerName)))
-        {
-            _found.Refuse(name, $"dLegerPeers lists {string.Join(", ", peers)}, and adopt found "
-                + $"{string.Join(", ", nodes.Select(static one => one.Node.PeerName))}; start each node or add its file, "
-                + "and give all of them one brokerName");
-        }
-        else if (first.IsDLedger && nodes.Count is not (3 or 5 or 7))
-        {
-            _found.Refuse(name, $"has {nodes.Count} DLedger nodes, and a plan has 3, 5 or 7; {Move}");
-        }
-
-        var masters = nodes.Count(static one => one.Node.IsMaster);
-        if (!first.HasElectedMaster && masters != 1)
-        {
-            _found.Refuse(name,
-                $"has {masters} masters, and needs one; start the master if it still has its store, or add its file, and give a slave "
-                + "the brokerName of its master");
-        }
-
+        if (first.IsDLedger && peers.Count is not (3 or 5 or 7))
+            _found.Refuse(name, $"has {peers.Count} DLedger nodes, and a plan has 3, 5 or 7; {Move}");
         Groups.Add(GroupOf(name, first, [.. nodes.Select(static one => one.Node)]));
         foreach (var (member, one) in nodes.Index())
             Add(NodeNames.OfBroker(name, member, first.HasElectedMaster), one.Found, isNameServer: false);
