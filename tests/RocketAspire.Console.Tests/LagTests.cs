@@ -54,6 +54,31 @@ public sealed class LagTests
         Assert.Equal(LagState.Unclear, LagCause.Of(declared with { Missing = ["broker-b"] }).State);
     }
 
+    [Theory]
+    [InlineData("CONSUME_PASSIVELY", "true", 40, LagState.Stopped, "locks of a killed client")]
+    [InlineData("CONSUME_PASSIVELY", "true", 10, LagState.Unclear, "locks of a killed client")]
+    [InlineData("CONSUME_POP", "true", 40, LagState.Stopped, "invisible time")]
+    [InlineData("CONSUME_PASSIVELY", "false", 40, LagState.Stopped, "paused")]
+    public void An_ordered_client_without_queues_waits_for_locks(string type, string orderly, int seconds, LagState state, string advice)
+    {
+        var properties = new Dictionary<string, string>
+        {
+            ["PROP_CONSUMEORDERLY"] = orderly,
+            ["PROP_CONSUME_TYPE"] = type,
+            ["PROP_THREADPOOL_CORE_SIZE"] = "20",
+        };
+        var lag = Lag(Queue(100, 40, null) with { WaitsSince = Now.AddSeconds(-seconds) }) with
+        {
+            Clients = Connected with { ConsumeType = type },
+            Members = [new("a", new() { Properties = properties, Subscriptions = [new() { Topic = "orders" }] })],
+            ArrivalRate = 0,
+            ConsumeRate = 0,
+        };
+
+        Assert.Equal(state, LagCause.Of(lag).State);
+        Assert.Contains(advice, LagCause.Of(lag).Advice, StringComparison.Ordinal);
+    }
+
     [Fact]
     public void A_few_failures_are_shown_as_a_share_of_the_calls()
     {

@@ -18,6 +18,13 @@ public sealed record GroupClient(string ClientId, ConsumerRunningInfo? Info, str
         && report.GetValueOrDefault("PROP_CONSUMEORDERLY") == "false"
         && report.GetValueOrDefault("PROP_CONSUME_TYPE") != "CONSUME_ACTIVELY"
         && report.ContainsKey("PROP_THREADPOOL_CORE_SIZE");
+
+    /// <summary>Whether the client reads a queue of the topic only with the broker's lock. Pops and proxies take no such lock.</summary>
+    internal bool NeedsLocks(string topic) => Info?.Properties is { } report
+        && report.GetValueOrDefault("PROP_CONSUMEORDERLY") == "true"
+        && report.GetValueOrDefault("PROP_CONSUME_TYPE") == "CONSUME_PASSIVELY"
+        && report.ContainsKey("PROP_THREADPOOL_CORE_SIZE")
+        && Info.Subscriptions.Any(one => one.Topic == topic);
 }
 
 /// <summary>Different subscriptions to a topic within a group.</summary>

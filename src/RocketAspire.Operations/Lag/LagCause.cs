@@ -101,10 +101,8 @@ public static class LagCause
     /// <summary>A slave reports the backlog of such queues. Other groups read it from the slave.</summary>
     private static LagFinding? OfMissingMasters(GroupLag lag)
     {
-        var isOrdered = lag.Settings.Any(static group => group.ConsumeMessageOrderly)
-            || lag.Members.Any(static member => member.Info?.Properties.GetValueOrDefault("PROP_CONSUMEORDERLY") == "true");
         var waiting = lag.Queues.Where(queue => queue.Backlog > 0 && lag.Missing.Contains(queue.Queue.BrokerName)).ToList();
-        return !isOrdered || waiting.Count == 0 ? null : new(
+        return !IsOrdered(lag) || waiting.Count == 0 ? null : new(
             LagState.Stopped,
             "the group consumes in order, so it waits for the master of these queues:",
             NamesOf(waiting),
@@ -122,10 +120,10 @@ public static class LagCause
                 "keep messages for longer (fileReservedTime), or consume faster"
             );
         }
-        // Consumers that pop messages hold no queues, and a client without a report may hold any.
+        var orphans = UnheldQueues(lag).FindAll(queue => queue.Delay(lag.At) > QueueLag.ShortDelay);
+        if (OfLocks(lag, orphans, LagState.Stopped) is { } locked) return locked;
+        // Consumers that pop messages hold no queues.
         if (lag.Members.All(static member => member.Info is not { Queues.Count: > 0 })) return null;
-        if (lag.Members.Count(static member => member.Info is not null) < lag.Clients!.Connections.Count) return null;
-        var orphans = lag.Queues.Where(queue => queue.Holders.Count == 0 && queue.Delay(lag.At) > QueueLag.ShortDelay).ToList();
         return orphans.Count == 0
             ? null
             : new(
@@ -134,6 +132,23 @@ public static class LagCause
                 NamesOf(orphans),
                 "wait 30 seconds if clients just started or stopped; else check that one subscribes to the topic and reaches the broker"
             );
+    }
+
+    /// <summary>A client without a report may hold any queue.</summary>
+    private static List<QueueLag> UnheldQueues(GroupLag lag) =>
+        lag.Members.Count(static member => member.Info is not null) < lag.Clients!.Connections.Count
+            ? []
+            : [.. lag.Queues.Where(static queue => queue.Holders.Count == 0 && queue.Backlog > 0)];
+
+    /// <summary>A client doesn't report a queue whose lock it waits for, and brokers don't tell who has a lock.</summary>
+    private static LagFinding? OfLocks(GroupLag lag, List<QueueLag> unheld, LagState state)
+    {
+        var locked = unheld.FindAll(queue => lag.Members.Any(member => member.NeedsLocks(queue.Queue.Topic)));
+        return locked.Count == 0 ? null : new(
+            state,
+            "the group consumes in order, and no client has the lock of these queues:",
+            NamesOf(locked),
+            "wait 90 seconds, because brokers keep the locks of a killed client for a minute; then check the log of the clients");
     }
 
     private static LagFinding? OfHandlers(GroupLag lag)
@@ -180,6 +195,8 @@ public static class LagCause
 
     private static LagFinding OfRates(GroupLag lag)
     {
+        // A short wait for a lock is part of each handover, so it is no trouble yet.
+        if (OfLocks(lag, UnheldQueues(lag), LagState.Unclear) is { } locked) return locked;
         if (lag.Delay < QueueLag.ShortDelay) return new(LagState.Healthy, "the group consumes messages soon after they arrive");
         // One report can't tell a handler that hangs from a slow one, and the advice for them differs.
         if (lag.HasOneReport || lag is not { ArrivalRate: { } arriving, ConsumeRate: { } consumed, Delay: not null })
@@ -201,10 +218,13 @@ public static class LagCause
 
         if (consumed == 0)
         {
+            const string Popped =
+                "an ordered message that a killed client has popped locks its queue until its invisible time ends; else check their log";
+            var popsInOrder = IsOrdered(lag) && lag.Clients!.ConsumeType == "CONSUME_POP";
             return new(
                 LagState.Stopped,
                 "the group's clients are connected and consume nothing",
-                Advice: "check their log; they may be paused, or the account may lack the permission SUB");
+                Advice: popsInOrder ? Popped : "check their log; they may be paused, or the account may lack the permission SUB");
         }
         var slowest = StatusOf(lag).Select(static one => one.ConsumeRT).DefaultIfEmpty().Max();
         var rates = $"{Figures.Rate(arriving)} / s > {Figures.Rate(consumed)} / s";
@@ -215,6 +235,9 @@ public static class LagCause
             "make the handler faster, or add threads or clients; more clients than queues don't help"
         );
     }
+
+    private static bool IsOrdered(GroupLag lag) => lag.Settings.Any(static group => group.ConsumeMessageOrderly)
+        || lag.Members.Any(static member => member.Info?.Properties.GetValueOrDefault("PROP_CONSUMEORDERLY") == "true");
 
     private static IEnumerable<ConsumeStatus> StatusOf(GroupLag lag) => lag.Members.SelectMany(static one => one.Info?.Status.Values ?? []);
 
