@@ -1,4 +1,5 @@
 using Microsoft.Extensions.Logging;
+using Microsoft.Extensions.Logging.Abstractions;
 using RocketAspire.Client.Messages;
 using RocketAspire.Protocol.Remoting;
 
@@ -16,6 +17,7 @@ internal sealed class SharedClients(ILoggerFactory? loggerFactory = null) : IAsy
     private readonly Lock _lock = new();
     private readonly Dictionary<ConnectionKey, Shared> _clients = [];
     private readonly Dictionary<string, int> _clientsByName = [];
+    private readonly InstanceClaims _claims = new((loggerFactory ?? NullLoggerFactory.Instance).CreateLogger<RocketMQClient>());
 
     /// <summary>The client for calls that belong to no group.</summary>
     /// <exception cref="InvalidOperationException">A setting is missing or wrong.</exception>
@@ -39,8 +41,12 @@ internal sealed class SharedClients(ILoggerFactory? loggerFactory = null) : IAsy
         lock (_lock)
         {
             var shared = HasSameConnection(made, options) ? Open(ConnectionKey.Of(settings, made), made) : null;
-            if (shared?.Members.Add(member) == true) return options with { Client = shared.Client };
-            return ReferenceEquals(options.InstanceName, made.InstanceName) ? Numbered(options) : options;
+            var client = shared?.Members.Add(member) == true ? shared.Client : null;
+            var isNamedByCode = !ReferenceEquals(options.InstanceName, made.InstanceName);
+            if (isNamedByCode) return options with { Client = client };
+            var named = client is null ? Numbered(options) : options with { Client = client };
+            var hasName = _claims.TryClaim(options, member, client?.Connection.Options.InstanceName ?? named.InstanceName);
+            return hasName ? named : options with { InstanceName = null };
         }
     }
 
@@ -54,6 +60,7 @@ internal sealed class SharedClients(ILoggerFactory? loggerFactory = null) : IAsy
         }
 
         foreach (var shared in all) await shared.Client.DisposeAsync().ConfigureAwait(false);
+        lock (_lock) _claims.Dispose();
     }
 
     private static bool HasSameConnection(RocketMQEndpointOptions made, RocketMQEndpointOptions options) =>

@@ -191,6 +191,28 @@ public sealed class ConfigurationTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task A_configured_name_belongs_to_one_instance_of_a_group_at_a_time()
+    {
+        await using TestApplication second = new(_shop.Cluster.NameServers), other = new(_shop.Cluster.NameServers);
+        await using TestApplication restarted = new(_shop.Cluster.NameServers);
+
+        Assert.Equal("till", await NameAsync(_app, "parcels"));
+        Assert.Null(await NameAsync(second, "parcels"));
+        Assert.Equal("till", await NameAsync(other, "refunds"));
+        await _app.DisposeAsync();
+        Assert.Equal("till", await NameAsync(restarted, "parcels"));
+
+        static async Task<string?> NameAsync(TestApplication app, string group)
+        {
+            app.Builder.Configuration[Section + "InstanceName"] = "till";
+            app.AddConsumer(group, "Orders");
+            await app.StartAsync();
+            await app.BecomesAsync(HealthStatus.Healthy);
+            return app.Services.GetRequiredService<IRocketMQConsumers>().Running.Single().Client.Connection.Options.InstanceName;
+        }
+    }
+
+    [Fact]
     public async Task The_warning_precedes_the_failure_that_a_misspelt_section_causes()
     {
         Builder.Configuration["Aspire:RocketMQ:Clients:Group"] = "parcels";
