@@ -43,19 +43,7 @@ public sealed class GroupAdmin
         var nodes = await _calls.Views.ReadAsync(cancellationToken).ConfigureAwait(false);
         var tables = await _calls
             .FromEachAsync(nodes, async node =>
-                (
-                    node.BrokerName,
-                    Table: await _calls
-                        .ReadAsync(
-                            node.Address,
-                            RequestCode.GetAllSubscriptiongroupConfig,
-                            null,
-                            SubscriptionGroupAndVersion.Decode,
-                            cancellationToken
-                        )
-                        .ConfigureAwait(false)
-                )
-            )
+                (node.BrokerName, Table: await _calls.TablesOf(node.Address, cancellationToken).GroupsAsync().ConfigureAwait(false)))
             .ConfigureAwait(false);
         var groups = new SortedDictionary<string, Dictionary<string, SubscriptionGroupConfig>>(StringComparer.Ordinal);
         foreach (var (broker, table) in tables)
@@ -71,6 +59,7 @@ public sealed class GroupAdmin
     }
 
     /// <summary>Creates a consumer group on each master, or changes its settings.</summary>
+    /// <remarks>A master that is down causes only a warning if its slave has these settings already.</remarks>
     /// <param name="group">The group's settings.</param>
     /// <param name="brokerNames">The broker groups to change. The default is all.</param>
     /// <exception cref="RocketMQPartialChangeException">A master refused the change, didn't answer or isn't registered.</exception>
@@ -81,12 +70,12 @@ public sealed class GroupAdmin
         CancellationToken cancellationToken = default
     )
     {
-        var nodes = await _calls.GroupsAsync(brokerNames, cancellationToken).ConfigureAwait(false);
-        await AdminCalls
-            .OnMastersAsync($"group {group.GroupName} was not created on all brokers", nodes, address =>
-                _calls.DemandAsync(address, RequestCode.UpdateAndCreateSubscriptiongroup, null, cancellationToken, group.Encode())
-            )
-            .ConfigureAwait(false);
+        var nodes = await _calls.Views.ReadAsync(cancellationToken).ConfigureAwait(false);
+        var change = new MasterChange(
+            _calls, $"group {group.GroupName} was not created on all brokers",
+            address => _calls.DemandAsync(address, RequestCode.UpdateAndCreateSubscriptiongroup, null, cancellationToken, group.Encode()),
+            slave => _calls.TablesOf(slave.Address, cancellationToken).HasAsync(group));
+        await change.RunAsync(nodes, brokerNames).ConfigureAwait(false);
     }
 
     /// <summary>Deletes a consumer group on each master.</summary>
@@ -100,16 +89,12 @@ public sealed class GroupAdmin
     public async Task DeleteAsync(string group, bool withOffsets = false, CancellationToken cancellationToken = default)
     {
         var nodes = await _calls.Views.ReadAsync(cancellationToken).ConfigureAwait(false);
-        await AdminCalls
-            .OnMastersAsync($"group {group} was not deleted on all brokers", nodes, address =>
-                _calls.DeleteAtMasterAsync(
-                    address,
-                    RequestCode.DeleteSubscriptiongroup,
-                    new DeleteSubscriptionGroupRequestHeader(group, withOffsets).ToExtFields(),
-                    cancellationToken
-                )
-            )
-            .ConfigureAwait(false);
+        var header = new DeleteSubscriptionGroupRequestHeader(group, withOffsets);
+        var change = new MasterChange(
+            _calls, $"group {group} was not deleted on all brokers",
+            address => _calls.DeleteAtMasterAsync(address, RequestCode.DeleteSubscriptiongroup, header.ToExtFields(), cancellationToken),
+            slave => _calls.TablesOf(slave.Address, cancellationToken).LacksGroupAsync(group, withOffsets));
+        await change.RunAsync(nodes).ConfigureAwait(false);
         if (!withOffsets) return;
         await _topics.DeleteAsync(TopicNames.Retry(group), cancellationToken).ConfigureAwait(false);
         await _topics.DeleteAsync(TopicNames.Dlq(group), cancellationToken).ConfigureAwait(false);
@@ -323,8 +308,10 @@ public sealed class GroupAdmin
         var isOneTopic = !string.IsNullOrWhiteSpace(topic);
         var nodes = await _calls.MastersForAsync(isOneTopic ? topic : null, cancellationToken).ConfigureAwait(false);
         var hasOffsets = false;
-        await AdminCalls.OnMastersAsync($"group {to} did not get the offsets of {from} on all brokers", nodes, CloneAtAsync)
-            .ConfigureAwait(false);
+        var change = new MasterChange(
+            _calls, $"group {to} did not get the offsets of {from} on all brokers", CloneAtAsync,
+            slave => _calls.TablesOf(slave.Address, cancellationToken).HasCopiedOffsetsAsync(from, to, isOneTopic ? topic : null));
+        await change.RunAsync(nodes).ConfigureAwait(false);
         if (!isOneTopic && !hasOffsets) _calls.Connection.AdminWarnings.Add($"group {from} has no offsets, so group {to} got none");
 
         async Task CloneAtAsync(string address)
@@ -332,13 +319,11 @@ public sealed class GroupAdmin
             await AskAsync(address, topic).ConfigureAwait(false);
             if (isOneTopic) return;
             // Without a topic, Apache's brokers copy nothing and report success.
-            var offsets = await _calls.ReadAsync(address, RequestCode.GetAllConsumerOffset, null, ConsumerOffsets.Decode, cancellationToken)
-                .ConfigureAwait(false);
-            foreach (var ((one, group), queues) in offsets)
+            var topics = await _calls.TablesOf(address, cancellationToken).CompareOffsetsAsync(from, to).ConfigureAwait(false);
+            foreach (var (one, isCopied) in topics)
             {
-                if (group != from || PopTopics.IsRetry(one)) continue;
+                if (PopTopics.IsRetry(one)) continue;
                 hasOffsets = true;
-                var isCopied = offsets.TryGetValue((one, to), out var copies) && !queues.Except(copies).Any();
                 if (!isCopied) await AskAsync(address, one).ConfigureAwait(false);
             }
         }

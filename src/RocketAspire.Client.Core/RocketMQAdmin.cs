@@ -7,8 +7,9 @@ namespace RocketAspire.Client;
 
 /// <summary>Inspects and changes a cluster: its topics, consumer groups, brokers, messages and accounts.</summary>
 /// <remarks>
-/// The client merges what all name servers know. A change fails when a broker group that it needs has no master. A query then asks a slave,
-/// and logs a warning. Name servers forget a group whose nodes have all stopped, so name the groups of a change that must reach them.
+/// The client merges what all name servers know. While a master is down, a query asks its slave and logs a warning. A change of topics
+/// or groups only warns too if that slave has the result already. Any other change that needs the master fails.
+/// Name servers forget a group whose nodes have all stopped, so name the groups of a change that must reach them.
 /// A call throws <see cref="RocketMQResponseException"/> if a node refuses it. If a node doesn't answer, it throws
 /// <see cref="Remoting.RemotingConnectException"/>, <see cref="Remoting.RemotingTimeoutException"/> or
 /// <see cref="Remoting.RemotingSendException"/>, which don't derive from <see cref="RocketMQException"/>.
@@ -22,7 +23,7 @@ public sealed class RocketMQAdmin
     /// Creates an admin client that uses the given connection. The caller remains responsible for disposing the connection.
     /// </summary>
     public RocketMQAdmin(RocketMQConnection connection)
-        : this(connection, new AdminScope())
+        : this(connection, new AdminScope { TrustsSlaves = true })
     {
     }
 

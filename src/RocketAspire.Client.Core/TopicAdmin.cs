@@ -84,13 +84,7 @@ public sealed class TopicAdmin
         var nodes = await _calls.Views.ReadAsync(cancellationToken).ConfigureAwait(false);
         var tables = await _calls
             .FromEachAsync(nodes, async node =>
-                (
-                    node.BrokerName,
-                    Table: await _calls
-                        .ReadAsync(node.Address, RequestCode.GetAllTopicConfig, null, TopicConfigAndVersion.Decode, cancellationToken)
-                        .ConfigureAwait(false)
-                )
-            )
+                (node.BrokerName, Table: await _calls.TablesOf(node.Address, cancellationToken).TopicsAsync().ConfigureAwait(false)))
             .ConfigureAwait(false);
         var topics = new SortedDictionary<string, Dictionary<string, TopicConfig>>(StringComparer.Ordinal);
         foreach (var (broker, table) in tables)
@@ -106,6 +100,7 @@ public sealed class TopicAdmin
     }
 
     /// <summary>Creates a topic on each master, or changes its settings.</summary>
+    /// <remarks>A master that is down causes only a warning if its slave has these settings already.</remarks>
     /// <param name="topic">The topic's settings. Attributes are added or changed, never removed.</param>
     /// <param name="brokerNames">The broker groups to change. The default is all.</param>
     /// <exception cref="RocketMQPartialChangeException">A master refused the change, didn't answer or isn't registered.</exception>
@@ -116,9 +111,12 @@ public sealed class TopicAdmin
         CancellationToken cancellationToken = default
     )
     {
-        var nodes = await _calls.GroupsAsync(brokerNames, cancellationToken).ConfigureAwait(false);
-        await AdminCalls.OnMastersAsync($"topic {topic.TopicName} was not created on all brokers", nodes,
-            address => CreateOrUpdateAsync(address, topic, cancellationToken)).ConfigureAwait(false);
+        var nodes = await _calls.Views.ReadAsync(cancellationToken).ConfigureAwait(false);
+        var change = new MasterChange(
+            _calls, $"topic {topic.TopicName} was not created on all brokers",
+            address => CreateOrUpdateAsync(address, topic, cancellationToken),
+            slave => _calls.TablesOf(slave.Address, cancellationToken).HasAsync(topic));
+        await change.RunAsync(nodes, brokerNames).ConfigureAwait(false);
     }
 
     /// <summary>Creates a topic on one master, or changes its settings.</summary>
@@ -153,11 +151,11 @@ public sealed class TopicAdmin
     {
         var fields = new TopicRequestHeader(topic);
         var nodes = await _calls.MastersForAsync(topic, cancellationToken).ConfigureAwait(false);
-        await AdminCalls
-            .OnMastersAsync($"topic {topic} was not deleted on all brokers", nodes, address =>
-                _calls.DeleteAtMasterAsync(address, RequestCode.DeleteTopicInBroker, fields.ToExtFields(), cancellationToken)
-            )
-            .ConfigureAwait(false);
+        var change = new MasterChange(
+            _calls, $"topic {topic} was not deleted on all brokers",
+            address => _calls.DeleteAtMasterAsync(address, RequestCode.DeleteTopicInBroker, fields.ToExtFields(), cancellationToken),
+            LacksTopicAsync);
+        await change.RunAsync(nodes).ConfigureAwait(false);
         // Without a cluster's name, name servers forget the topic in all clusters.
         var route = fields.ToExtFields();
         if (_calls.Scope.Cluster is { } cluster) route.Add("clusterName", cluster);
@@ -166,6 +164,15 @@ public sealed class TopicAdmin
                 _calls.DemandAsync(address, RequestCode.DeleteTopicInNamesrv, route, cancellationToken)
             )
             .ConfigureAwait(false);
+
+        // The route shows a new topic before the slave has copied it.
+        async Task<bool> LacksTopicAsync(BrokerEndpoint slave)
+        {
+            var known = await _calls.Views.RouteAsync(topic, cancellationToken).ConfigureAwait(false);
+            if (known?.QueueDatas.Any(one => one.BrokerName == slave.BrokerName) == true) return false;
+            var topics = await _calls.TablesOf(slave.Address, cancellationToken).TopicsAsync().ConfigureAwait(false);
+            return !topics.TopicConfigTable.ContainsKey(topic);
+        }
     }
 
     /// <summary>
@@ -239,9 +246,7 @@ public sealed class TopicAdmin
         try
         {
             // The request for a single group would create it.
-            var table = await _calls
-                .ReadAsync(address, RequestCode.GetAllSubscriptiongroupConfig, null, SubscriptionGroupAndVersion.Decode, cancellationToken)
-                .ConfigureAwait(false);
+            var table = await _calls.TablesOf(address, cancellationToken).GroupsAsync().ConfigureAwait(false);
             return list.Groups.Where(group => group != topic || table.Groups.ContainsKey(group));
         }
         catch (RocketMQResponseException)

@@ -74,7 +74,8 @@ public sealed class BrokerViewTests
         await server.Brokers.Single(static one => one.Name == "broker-b").StopAsync();
         await Eventually.TrueAsync("the master's end", async () => (await server.Admin.Brokers.ListAsync(Ct)).Count == 3);
 
-        var failure = await Assert.ThrowsAsync<RocketMQPartialChangeException>(() => admin.Groups.DeleteAsync("absent", false, Ct));
+        var failure = await Assert.ThrowsAsync<RocketMQPartialChangeException>(() =>
+            admin.Groups.CreateOrUpdateAsync(new() { GroupName = "absent" }, null, Ct));
         Assert.Equal((server.Broker.Address, "broker-b"), (Assert.Single(failure.Done), Assert.Single(failure.Failed).Address));
         await admin.Topics.DeleteAsync("OnlyA", Ct);
         await server.CreateTopicAsync("Degraded", cancellationToken: Ct);

@@ -50,16 +50,7 @@ internal sealed record AdminCalls(RocketMQConnection Connection, AdminScope Scop
         CancellationToken cancellationToken
     ) => ResponseBody.Read(address, code, await DemandAsync(address, code, fields, cancellationToken).ConfigureAwait(false), decode);
 
-    /// <summary>Returns the given broker groups, or all.</summary>
-    /// <exception cref="RocketMQBrokerNotFoundException">One of the given groups has no master.</exception>
-    public async Task<BrokerView> GroupsAsync(IReadOnlyCollection<string>? brokerNames, CancellationToken cancellationToken)
-    {
-        var view = await Views.ReadAsync(cancellationToken).ConfigureAwait(false);
-        if (brokerNames is null) return view;
-        var named = view.Only(brokerNames);
-        var unknown = brokerNames.Except(named.DemandMasters().Select(static master => master.BrokerName)).FirstOrDefault();
-        return unknown is null ? named : throw new RocketMQBrokerNotFoundException(unknown);
-    }
+    public NodeTables TablesOf(string address, CancellationToken cancellationToken) => new(this, address, cancellationToken);
 
     /// <summary>Returns all broker groups for a change. One of a single topic needs no master that is known to lack the topic.</summary>
     public async Task<BrokerView> MastersForAsync(string? topic, CancellationToken cancellationToken)
@@ -101,15 +92,8 @@ internal sealed record AdminCalls(RocketMQConnection Connection, AdminScope Scop
         return values;
     }
 
-    /// <summary>Makes a change on each master that is registered, and then fails if a group has none.</summary>
-    /// <exception cref="RocketMQBrokerNotFoundException">No master is registered.</exception>
-    /// <exception cref="RocketMQPartialChangeException">A master refused the change, didn't answer or isn't registered.</exception>
-    public static Task OnMastersAsync(string change, BrokerView view, Func<string, Task> make) =>
-        view is { Masters: [] } and not ([], [])
-            ? throw new RocketMQBrokerNotFoundException(null)
-            : OnEachAsync(change, [.. view.Masters.Select(static node => node.Address)], make, view.Gaps);
-
-    /// <summary>Like <see cref="OnMastersAsync"/>, but the change also goes to each slave.</summary>
+    /// <summary>Makes a change on each master and slave, and then fails if a group has no master.</summary>
+    /// <remarks>A slave proves nothing about its master here: it may have the change from an earlier call that failed.</remarks>
     public async Task OnAllNodesAsync(string change, Func<string, Task> make, CancellationToken cancellationToken)
     {
         var view = await AllNodesAsync(cancellationToken).ConfigureAwait(false);

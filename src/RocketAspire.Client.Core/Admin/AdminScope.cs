@@ -23,6 +23,9 @@ internal sealed record AdminScope
     /// <summary>Whether calls need a broker group. One that they don't need is no gap while it is down.</summary>
     public Predicate<string> Needs { get; init; } = static _ => true;
 
+    /// <summary>Whether a <see cref="MasterChange"/> may skip a master. Tools read their changes back, so they need each one.</summary>
+    public bool TrustsSlaves { get; init; }
+
     /// <summary>Receives each view that a call has read, on any thread.</summary>
     public Action<BrokerView>? OnView { get; init; }
 

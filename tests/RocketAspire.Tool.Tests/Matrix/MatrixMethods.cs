@@ -34,7 +34,8 @@ internal static class MatrixMethods
         var timeout = TimeSpan.FromSeconds(state.TimeoutSeconds);
         await using var connection = new RocketMQConnection(
             new() { NameServers = state.NameServers, Credentials = state.Account, RequestTimeout = timeout }, logs);
-        var admin = new RocketMQAdmin(connection, new() { Expected = () => state.Expected.Select(static name => new ExpectedGroup(name)) });
+        var expected = state.Expected.Select(static name => new ExpectedGroup(name));
+        var admin = new RocketMQAdmin(connection, new() { Expected = () => expected, TrustsSlaves = true });
         object?[] values = [.. method.GetParameters().Select(one => one.HasDefaultValue ? one.DefaultValue : ValueOf(one, cell))];
         try
         {

@@ -1,0 +1,82 @@
+using RocketAspire.Protocol.Bodies;
+using RocketAspire.Protocol.Messages;
+using RocketAspire.Protocol.Remoting;
+
+namespace RocketAspire.Client.Admin;
+
+/// <summary>Compares the topics, groups and offsets of one broker with what a change would leave.</summary>
+/// <remarks>It reads whole tables, because the request for a single group would create it.</remarks>
+internal sealed class NodeTables(AdminCalls calls, string address, CancellationToken cancellationToken)
+{
+    private static readonly SubscriptionGroupConfig Defaults = new();
+
+    public Task<TopicConfigAndVersion> TopicsAsync() =>
+        calls.ReadAsync(address, RequestCode.GetAllTopicConfig, null, TopicConfigAndVersion.Decode, cancellationToken);
+
+    public Task<SubscriptionGroupAndVersion> GroupsAsync() =>
+        calls.ReadAsync(address, RequestCode.GetAllSubscriptiongroupConfig, null, SubscriptionGroupAndVersion.Decode, cancellationToken);
+
+    public async Task<bool> HasAsync(TopicConfig wanted)
+    {
+        var topics = await TopicsAsync().ConfigureAwait(false);
+        if (!topics.TopicConfigTable.TryGetValue(wanted.TopicName, out var found)) return false;
+        if (found != wanted with { Attributes = found.Attributes, Order = found.Order }) return false;
+        var hasAll = found.Order == wanted.Order && HasAttributes(found.Attributes, wanted.Attributes);
+        return hasAll || await IsRelease4Async().ConfigureAwait(false);
+    }
+
+    public async Task<bool> HasAsync(SubscriptionGroupConfig wanted)
+    {
+        var table = await GroupsAsync().ConfigureAwait(false);
+        if (!table.Groups.TryGetValue(wanted.GroupName, out var found)) return false;
+        // Brokers keep the subscriptions in no order.
+        var hasSubscriptions = wanted.SubscriptionDataSet?.ToHashSet().SetEquals(found.SubscriptionDataSet ?? []) ?? true;
+        var hasSettings = found == wanted with { Attributes = found.Attributes, SubscriptionDataSet = found.SubscriptionDataSet };
+        if (hasSettings && hasSubscriptions && HasAttributes(found.Attributes, wanted.Attributes)) return true;
+        return AsInRelease4(found) == AsInRelease4(wanted) && await IsRelease4Async().ConfigureAwait(false);
+    }
+
+    public async Task<bool> LacksGroupAsync(string group, bool withOffsets)
+    {
+        var table = await GroupsAsync().ConfigureAwait(false);
+        if (table.Groups.ContainsKey(group)) return false;
+        return !withOffsets || (await OffsetsAsync().ConfigureAwait(false)).Keys.All(key => key.Group != group);
+    }
+
+    /// <summary>Returns the topics in which a group has offsets, and whether another group has the same ones.</summary>
+    public async Task<List<(string Topic, bool IsCopied)>> CompareOffsetsAsync(string from, string to)
+    {
+        var offsets = await OffsetsAsync().ConfigureAwait(false);
+        return [.. offsets.Keys.Where(key => key.Group == from).Select(key => (key.Topic, IsCopied(key.Topic)))];
+
+        bool IsCopied(string topic) => offsets.TryGetValue((topic, to), out var copies) && !offsets[(topic, from)].Except(copies).Any();
+    }
+
+    /// <param name="topic">Null: all but the retry topics.</param>
+    public async Task<bool> HasCopiedOffsetsAsync(string from, string to, string? topic)
+    {
+        var topics = await CompareOffsetsAsync(from, to).ConfigureAwait(false);
+        return topics.Where(one => topic is null ? !PopTopics.IsRetry(one.Topic) : one.Topic == topic).All(static one => one.IsCopied);
+    }
+
+    /// <summary>A change sets <c>+name</c>, removes <c>-name</c>, and keeps the other attributes.</summary>
+    private static bool HasAttributes(SortedDictionary<string, string>? found, SortedDictionary<string, string>? changes) =>
+        (changes ?? []).All(one => found?.GetValueOrDefault(one.Key.TrimStart('+', '-')) == (one.Key.StartsWith('-') ? null : one.Value));
+
+    private static SubscriptionGroupConfig AsInRelease4(SubscriptionGroupConfig group) => group with
+    {
+        ConsumeMessageOrderly = Defaults.ConsumeMessageOrderly,
+        ConsumeTimeoutMinute = Defaults.ConsumeTimeoutMinute,
+        GroupRetryPolicy = Defaults.GroupRetryPolicy,
+        GroupSysFlag = Defaults.GroupSysFlag,
+        SubscriptionDataSet = null,
+        Attributes = null,
+    };
+
+    private Task<Dictionary<(string Topic, string Group), Dictionary<int, long>>> OffsetsAsync() =>
+        calls.ReadAsync(address, RequestCode.GetAllConsumerOffset, null, ConsumerOffsets.Decode, cancellationToken);
+
+    /// <summary>RocketMQ 4 accepts attributes, a topic's order flag and the settings of RocketMQ 5, and drops them.</summary>
+    private async Task<bool> IsRelease4Async() =>
+        await calls.Connection.Releases.ReleaseAsync(address, cancellationToken).ConfigureAwait(false) is (4, _, _);
+}
