@@ -11,10 +11,20 @@ internal sealed record GroupFinding(BrokerNode Node, BrokerConfKey Key, string M
 /// <summary>The rules for the groups of one cluster, which the linter and adoption share.</summary>
 internal static partial class GroupRules
 {
+    private const string Remedy = "give a slave the brokerName of its master";
+
     public static IEnumerable<GroupFinding> Check(IEnumerable<BrokerNode> brokers)
     {
-        var named = brokers.Where(static node => node.Settings.IsSet(BrokerConf.BrokerName) && node.BrokerName.Length > 0).ToList();
-        return named.GroupBy(static node => (node.ClusterName, node.BrokerName)).SelectMany(group => OfGroup([.. group], named));
+        var byNaming = brokers.ToLookup(static node => node.Settings.IsSet(BrokerConf.BrokerName) && node.BrokerName.Length > 0);
+        var named = byNaming[true].ToList();
+        foreach (var group in named.GroupBy(static node => (node.ClusterName, node.BrokerName)))
+        {
+            foreach (var finding in OfGroup([.. group], named)) yield return finding;
+        }
+
+        // Such a slave takes the name of its host, which its master rarely has.
+        foreach (var slave in byNaming[false].Where(static node => !node.IsMaster && !node.HasElectedMaster))
+            yield return new(slave, BrokerConf.BrokerName, $"the slave names no group; {Remedy}", MayBeElsewhere: true);
     }
 
     private static IEnumerable<GroupFinding> OfGroup(List<BrokerNode> group, List<BrokerNode> all)
@@ -61,7 +71,6 @@ internal static partial class GroupRules
     private static GroupFinding OfLoneSlave(BrokerNode slave, List<BrokerNode> all)
     {
         var problem = $"{slave.BrokerName} has no master in {slave.ClusterName}";
-        const string Remedy = "give a slave the brokerName of its master";
         return all.Find(node => node.IsMaster && IsNamedAfter(slave.BrokerName, node.BrokerName)) is { } master
             ? new(slave, BrokerConf.BrokerName, $"{problem}; {Remedy}, such as {master.BrokerName} of {master.Name}")
             : new(slave, BrokerConf.BrokerName, $"{problem}; start the master if it still has its store, or add its file, and {Remedy}",

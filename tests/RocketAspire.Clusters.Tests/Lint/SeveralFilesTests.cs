@@ -75,6 +75,7 @@ public sealed class SeveralFilesTests
     [InlineData("error brokerName", "a.conf|brokerName=broker-a", "a-s.conf|" + Slave + "broker-a-s")]
     [InlineData("error brokerName", "a.conf|brokerName=a-master", "a-s.conf|" + Beside + "a-slave2")]
     [InlineData("error brokerName", "a.conf|brokerName=broker-a", "a-s.conf|" + Slave + "Broker-A")]
+    [InlineData("warning brokerName", "a.conf|brokerName=broker-a", "a-s.conf|" + Slave)]
     [InlineData("error enableDLegerCommitLog", "n0.conf|" + Boxes + "n0", "n1.conf|brokerName=g")]
     [InlineData("error brokerName", "n0.conf|" + Raft + "n0-a:1;n1-b:1;n2-c:1|dLegerSelfId=n0",
         "n1.conf|brokerName=h|enableDLegerCommitLog=true|dLegerGroup=h|dLegerPeers=n0-a:1;n1-b:1;n2-c:1|dLegerSelfId=n1")]
