@@ -154,7 +154,7 @@ public sealed class TopicAdmin
         var change = new MasterChange(
             _calls, $"topic {topic} was not deleted on all brokers",
             address => _calls.DeleteAtMasterAsync(address, RequestCode.DeleteTopicInBroker, fields.ToExtFields(), cancellationToken),
-            LacksTopicAsync);
+            slave => _calls.TablesOf(slave.Address, cancellationToken).LacksTopicAsync(topic));
         await change.RunAsync(nodes).ConfigureAwait(false);
         // Without a cluster's name, name servers forget the topic in all clusters.
         var route = fields.ToExtFields();
@@ -164,15 +164,6 @@ public sealed class TopicAdmin
                 _calls.DemandAsync(address, RequestCode.DeleteTopicInNamesrv, route, cancellationToken)
             )
             .ConfigureAwait(false);
-
-        // The route shows a new topic before the slave has copied it.
-        async Task<bool> LacksTopicAsync(BrokerEndpoint slave)
-        {
-            var known = await _calls.Views.RouteAsync(topic, cancellationToken).ConfigureAwait(false);
-            if (known?.QueueDatas.Any(one => one.BrokerName == slave.BrokerName) == true) return false;
-            var topics = await _calls.TablesOf(slave.Address, cancellationToken).TopicsAsync().ConfigureAwait(false);
-            return !topics.TopicConfigTable.ContainsKey(topic);
-        }
     }
 
     /// <summary>

@@ -52,6 +52,9 @@ public sealed class AbsentMasterTests : IAsyncDisposable
             () => admin.Groups.CloneOffsetsAsync("billing", "new", null, Ct),
             () => admin.Groups.DeleteAsync("billing", withOffsets: false, Ct),
             () => admin.Groups.DeleteAsync("copy", withOffsets: true, Ct),
+            () => admin.Topics.DeleteAsync("%RETRY%uncopied", Ct),
+            () => admin.Groups.CloneOffsetsAsync("uncopied", "new", null, Ct),
+            () => admin.Groups.DeleteAsync("uncopied", withOffsets: false, Ct),
         ];
 
         await Task.WhenAll(changes.Select(change => Assert.ThrowsAsync(failure, change)));
@@ -83,9 +86,12 @@ public sealed class AbsentMasterTests : IAsyncDisposable
         var nodes = slaves.Index().ToDictionary(static one => one.Index + 1L, static one => one.Item);
         if (isMasterListed) nodes[0] = StubCluster.UnusedAddress();
         var info = new ClusterInfo { BrokerAddrTable = { ["broker-a"] = new() { BrokerName = "broker-a", BrokerAddrs = new(nodes) } } };
+        var route = new TopicRouteData { BrokerDatas = [.. info.BrokerAddrTable.Values], QueueDatas = [new() { BrokerName = "broker-a" }] };
         var nameServer = await _stubs.ServeAsync(
             (RequestCode.GetBrokerClusterInfo, request => request.CreateResponse(ResponseCode.Success, body: info.Encode(quoteKeys: true))),
-            (RequestCode.GetRouteinfoByTopic, static request => request.CreateResponse(ResponseCode.TopicNotExist)),
+            (RequestCode.GetRouteinfoByTopic, request => request.ExtFields["topic"] == "%RETRY%uncopied"
+                ? request.CreateResponse(ResponseCode.Success, body: route.Encode(quoteKeys: true))
+                : request.CreateResponse(ResponseCode.TopicNotExist)),
             (RequestCode.DeleteTopicInNamesrv, static request => request.CreateResponse(ResponseCode.Success)));
         return new(new() { NameServers = [nameServer], RequestTimeout = Eventually.Limit }, _logs);
     }

@@ -50,7 +50,7 @@ internal sealed record AdminCalls(RocketMQConnection Connection, AdminScope Scop
         CancellationToken cancellationToken
     ) => ResponseBody.Read(address, code, await DemandAsync(address, code, fields, cancellationToken).ConfigureAwait(false), decode);
 
-    public NodeTables TablesOf(string address, CancellationToken cancellationToken) => new(this, address, cancellationToken);
+    public TableComparison TablesOf(string address, CancellationToken cancellationToken) => new(this, address, cancellationToken);
 
     /// <summary>Returns all broker groups for a change. One of a single topic needs no master that is known to lack the topic.</summary>
     public async Task<BrokerView> MastersForAsync(string? topic, CancellationToken cancellationToken)

@@ -6,7 +6,7 @@ namespace RocketAspire.Client.Admin;
 
 /// <summary>Compares the topics, groups and offsets of one broker with what a change would leave.</summary>
 /// <remarks>It reads whole tables, because the request for a single group would create it.</remarks>
-internal sealed class NodeTables(AdminCalls calls, string address, CancellationToken cancellationToken)
+internal sealed class TableComparison(AdminCalls calls, string address, CancellationToken cancellationToken)
 {
     private static readonly SubscriptionGroupConfig Defaults = new();
 
@@ -36,10 +36,13 @@ internal sealed class NodeTables(AdminCalls calls, string address, CancellationT
         return AsInRelease4(found) == AsInRelease4(wanted) && await IsRelease4Async().ConfigureAwait(false);
     }
 
+    public async Task<bool> LacksTopicAsync(string topic) =>
+        !await IsRoutedAsync(topic).ConfigureAwait(false) && !await HasTopicAsync(topic).ConfigureAwait(false);
+
     public async Task<bool> LacksGroupAsync(string group, bool withOffsets)
     {
         var table = await GroupsAsync().ConfigureAwait(false);
-        if (table.Groups.ContainsKey(group)) return false;
+        if (table.Groups.ContainsKey(group) || await HasMissedAsync(group).ConfigureAwait(false)) return false;
         return !withOffsets || (await OffsetsAsync().ConfigureAwait(false)).Keys.All(key => key.Group != group);
     }
 
@@ -55,6 +58,7 @@ internal sealed class NodeTables(AdminCalls calls, string address, CancellationT
     /// <param name="topic">Null: all but the retry topics.</param>
     public async Task<bool> HasCopiedOffsetsAsync(string from, string to, string? topic)
     {
+        if (await HasMissedAsync(from).ConfigureAwait(false)) return false;
         var topics = await CompareOffsetsAsync(from, to).ConfigureAwait(false);
         return topics.Where(one => topic is null ? !PopTopics.IsRetry(one.Topic) : one.Topic == topic).All(static one => one.IsCopied);
     }
@@ -72,6 +76,21 @@ internal sealed class NodeTables(AdminCalls calls, string address, CancellationT
         SubscriptionDataSet = null,
         Attributes = null,
     };
+
+    /// <summary>The route of a retry topic shows that a group has consumed at the master, also before the slave has copied it.</summary>
+    private async Task<bool> HasMissedAsync(string group)
+    {
+        var retries = TopicNames.Retry(group);
+        return await IsRoutedAsync(retries).ConfigureAwait(false) && !await HasTopicAsync(retries).ConfigureAwait(false);
+    }
+
+    private async Task<bool> IsRoutedAsync(string topic)
+    {
+        var route = await calls.Views.RouteAsync(topic, cancellationToken).ConfigureAwait(false);
+        return route?.BrokerDatas.Any(group => group.BrokerAddrs.ContainsValue(address)) == true;
+    }
+
+    private async Task<bool> HasTopicAsync(string topic) => (await TopicsAsync().ConfigureAwait(false)).TopicConfigTable.ContainsKey(topic);
 
     private Task<Dictionary<(string Topic, string Group), Dictionary<int, long>>> OffsetsAsync() =>
         calls.ReadAsync(address, RequestCode.GetAllConsumerOffset, null, ConsumerOffsets.Decode, cancellationToken);
