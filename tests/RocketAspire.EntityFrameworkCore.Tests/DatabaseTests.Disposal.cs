@@ -61,7 +61,7 @@ public abstract partial class DatabaseTests
     [Theory]
     [InlineData(false)]
     [InlineData(true)]
-    public async Task A_retry_that_has_nothing_left_to_save_does_not_succeed(bool isStrict)
+    public async Task A_retry_that_would_skip_an_undone_save_does_not_succeed(bool isStrict)
     {
         await using var site = await StartAsync();
         var (shop, attempts) = (await StartWithEventsAsync(site, isOutboxFirst: false, isStrict), 0);
@@ -69,6 +69,7 @@ public abstract partial class DatabaseTests
         {
             await using var transaction = await db.Database.BeginTransactionAsync(Ct);
             attempts++;
+            db.Add(new Parcel(Id: attempts, OrderId: 0));
             if (attempts == 1) db.Add(new Order(1));
             if (attempts == 1) DomainEvents.Raise(db, () => db.Publish(new OrderPlaced(1)));
             await db.SaveChangesAsync(Ct);

@@ -94,26 +94,78 @@ public abstract partial class DatabaseTests
     }
 
     [Theory]
-    [InlineData(true)]
-    [InlineData(false)]
-    public async Task A_strict_outbox_stops_the_commit_of_a_context_whose_transaction_it_shares(bool saves)
+    [InlineData("the other context")]
+    [InlineData("the publishing context")]
+    [InlineData("the connection")]
+    public async Task A_strict_outbox_stops_the_commit_of_another_context_in_its_transaction(string beginner)
     {
         await using var site = await StartAsync();
         var shop = await StartStrictAsync(site);
-        var error = await Record.ExceptionAsync(() => shop.RetryAsync(async db =>
+
+        var unsaved = await Assert.ThrowsAsync<InvalidOperationException>(() => PlaceAsync(saves: false, rollsBack: false));
+        var undone = await Assert.ThrowsAsync<InvalidOperationException>(() => PlaceAsync(saves: true, rollsBack: true));
+        await PlaceAsync(saves: true, rollsBack: false);
+
+        Assert.Contains("before the commit", unsaved.Message);
+        Assert.Contains("before another context uses the transaction", undone.Message);
+        await site.AssertPlacedAsync(1);
+
+        Task PlaceAsync(bool saves, bool rollsBack) => shop.RetryAsync(async db =>
         {
-            await using var owner = site.Open();
-            owner.Database.SetDbConnection(db.Database.GetDbConnection());
-            await using var transaction = await owner.Database.BeginTransactionAsync(Ct);
-            await db.Database.UseTransactionAsync(transaction.GetDbTransaction(), Ct);
-            await OutboxSequence.InsertOrderAsync(owner, 1);
+            await using var other = site.Open();
+            await db.Database.OpenConnectionAsync(Ct);
+            other.Database.SetDbConnection(db.Database.GetDbConnection());
+            var owner = beginner == "the other context" ? other : db;
+            await using var owned = beginner == "the connection" ? null : await owner.Database.BeginTransactionAsync(Ct);
+            await using var raw = owned is null ? await db.Database.GetDbConnection().BeginTransactionAsync(Ct) : null;
+            await db.Database.UseTransactionAsync(raw ?? owned!.GetDbTransaction(), Ct);
+            var transaction = (await other.Database.UseTransactionAsync(raw ?? owned!.GetDbTransaction(), Ct))!;
+            await transaction.CreateSavepointAsync("first", Ct);
+            await OutboxSequence.InsertOrderAsync(other, 1);
             db.Publish(new OrderPlaced(1));
+            if (rollsBack) await transaction.RollbackToSavepointAsync("first", Ct);
             if (saves) await db.SaveChangesAsync(Ct);
+            await transaction.CommitAsync(Ct);
+        });
+    }
+
+    [Fact]
+    public async Task A_strict_outbox_checks_the_commit_after_a_save_whose_failure_EF_does_not_report()
+    {
+        await using var site = await StartAsync();
+        var shop = await StartStrictAsync(site);
+        var refusal = await Assert.ThrowsAsync<InvalidOperationException>(() => shop.RetryAsync(static async db =>
+        {
+            await using var transaction = await db.Database.BeginTransactionAsync(Ct);
+            var order = db.Add(new Order(1)).Entity;
+            await db.SaveChangesAsync(Ct);
+            db.Publish(new OrderPlaced(1));
+            typeof(Order).GetProperty(nameof(Order.Id))!.SetValue(order, 2);
+            await Assert.ThrowsAsync<InvalidOperationException>(() => db.SaveChangesAsync(Ct));
+            db.ChangeTracker.Clear();
             await transaction.CommitAsync(Ct);
         }));
 
-        if (!saves) Assert.Contains("before the commit", error?.Message);
-        await site.AssertPlacedAsync(saves ? [1] : []);
+        Assert.Contains("has left the change tracker", refusal.Message);
+        await site.AssertPlacedAsync();
+    }
+
+    [Fact]
+    public async Task A_context_made_with_new_saves_its_events_and_is_as_strict_as_the_running_outbox()
+    {
+        await using var site = await StartAsync();
+        await StartStrictAsync(site);
+        var options = new DbContextOptionsBuilder<ShopDb>(site.OptionsOf<ShopDb>());
+        await using var db = new ShopDb(options.AddInterceptors(new DomainEvents(), new TransactionEvents()).Options);
+        db.Add(new Order(1));
+        DomainEvents.RaiseBeforeSave(db, () => db.Publish(new OrderPlaced(1)));
+        await db.SaveChangesAsync(Ct);
+        await site.AssertPlacedAsync(1);
+
+        await using var transaction = await db.Database.BeginTransactionAsync(Ct);
+        TransactionEvents.Raise(db, () => db.Publish(new OrderPlaced(2)));
+        var refusal = await Assert.ThrowsAsync<InvalidOperationException>(() => transaction.CommitAsync(Ct));
+        Assert.Contains("publish before the commit", refusal.Message);
     }
 
     private protected static Task<IHost> StartStrictAsync(Site site) => StartWithEventsAsync(site, isOutboxFirst: false, isStrict: true);

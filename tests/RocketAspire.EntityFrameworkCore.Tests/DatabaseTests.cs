@@ -211,11 +211,13 @@ public abstract partial class DatabaseTests
         Assert.Equal([2], await site.IdsAsync());
     }
 
-    [Fact]
-    public async Task A_save_and_the_commit_of_an_own_transaction_wake_the_relay_and_a_rollback_sends_nothing()
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_save_and_the_commit_of_an_own_transaction_wake_the_relay_and_a_rollback_sends_nothing(bool isStrict)
     {
         await using var site = await StartAsync();
-        var shop = await site.StartAsync(outbox: static outbox => outbox.PollInterval = TimeSpan.FromDays(1));
+        var shop = await site.StartAsync(outbox: outbox => (outbox.PollInterval, outbox.Strict) = (TimeSpan.FromDays(1), isStrict));
         foreach (var id in (int[])[1, 2, 3])
         {
             await shop.RequestAsync<ShopDb>(db => db.Database.CreateExecutionStrategy().ExecuteAsync(async () =>

@@ -53,7 +53,7 @@ internal sealed class ContextEvents : IObserver<DiagnosticListener>, IObserver<K
     public void OnNext(KeyValuePair<string, object?> value)
     {
         if (value.Value is not DbContextEventData { Context: { } db } data) return;
-        if (data is TransactionEventData transaction) CommitGuards.Follow(transaction);
+        if (data is TransactionEventData transaction) SharedTransactions.Follow(transaction, db);
         var begins = data.EventId == RelationalEventId.TransactionUsed && OutboxExtension.Of(db) is not null;
         if ((begins ? WatchedContext.Of(db) : WatchedContext.Find(db)) is not { } watched) return;
         Results.GetValueOrDefault(value.Key)?.Invoke(watched, data);

@@ -22,8 +22,8 @@ internal interface IPublishedRows
     /// <summary>Whether the last rollback has withdrawn messages that the interceptors of its saves published.</summary>
     bool HasWithdrawnEvents => false;
 
-    /// <summary>Whether an execution strategy goes on after it has lost a save together with its messages.</summary>
-    bool RepeatsUndoneSave { get; }
+    /// <summary>Whether a transaction has lost an accepted save together with its messages, perhaps unnoticed by the application.</summary>
+    bool HasLostSave { get; }
 
     /// <summary>Adds a message to the context. It replaces an equal one of a failed attempt.</summary>
     /// <returns>The id of the message that the context will save.</returns>

@@ -25,7 +25,7 @@ internal sealed class PublishedRows(DbContext db, TrackedChanges changes, ILogge
 
     public bool HasWithdrawnEvents { get; private set; }
 
-    public bool RepeatsUndoneSave => _failed is { IsRepeated: true, HasUndoneSave: true };
+    public bool HasLostSave => _failed is { HasUndoneSave: true };
 
     private FailedWork Failed => _failed ??= new(changes, _unsaved);
 
@@ -118,8 +118,9 @@ internal sealed class PublishedRows(DbContext db, TrackedChanges changes, ILogge
             else if (ending == Ending.Rollback || row.Doubt == Doubt.None) row.Distrust(Doubt.EndedTransaction);
         }
 
-        if (transaction.LastSaveStep > step)
-            HasWithdrawnEvents = rows.Exists(static row => row is { Announces: Announced.InterceptedSave, Doubt: Doubt.Withdrawn });
+        var withdrawsEvents = rows.Exists(static row => row is { Announces: Announced.InterceptedSave, Doubt: Doubt.Withdrawn });
+        // A retry follows a disposal without the application's notice, and would publish for changes that EF doesn't save again.
+        if (transaction.LastSaveStep > step) HasWithdrawnEvents = withdrawsEvents && ending == Ending.Rollback;
         if (transaction.Dropped?.Step > step) transaction.Dropped = null;
         if (isRollback || !transaction.IsForeign) rows.AddRange(UndoSaves(transaction, step));
         foreach (var row in rows) (row.Transaction, row.Announces) = (null, Announced.Unknown);

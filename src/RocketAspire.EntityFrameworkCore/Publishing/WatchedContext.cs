@@ -37,6 +37,8 @@ internal sealed class WatchedContext(DbContext db)
 
     public bool HasInterceptor { get; } = OutboxExtension.Of(db) is not null;
 
+    public long Step => _step;
+
     /// <summary>Null: the outbox isn't strict, or the context hasn't published.</summary>
     private StrictRows? Strict => _rows as StrictRows;
 
@@ -88,9 +90,9 @@ internal sealed class WatchedContext(DbContext db)
     public void Saving()
     {
         var transaction = Current();
-        // The repeated work would report success, although it stores neither its data nor its messages.
-        var savesNothingAgain = _rows is { RepeatsUndoneSave: true } && _stale.ExistIn(transaction) && !_changes.HasOthers();
-        if (savesNothingAgain) throw StaleEntities.Refusal(db, "the repeated work");
+        // A retry would report success, although it stores neither that save nor its messages.
+        var mayRetryLostSave = transaction is not null && _rows is { HasLostSave: true } && _stale.ExistIn(transaction);
+        if (mayRetryLostSave) throw StaleEntities.Refusal(db, "this transaction");
         _rows?.Saving(transaction);
         _savepointsBeforeSave = transaction?.Savepoints.Count;
     }
@@ -151,8 +153,13 @@ internal sealed class WatchedContext(DbContext db)
         if (Current() is not { } transaction || transaction.Savepoints.Count > _savepointsBeforeSave) return;
         var last = transaction.Savepoints.LastOrDefault(transaction.FirstStep);
         if (transaction.Savepoints is [var first, _, ..]) transaction.MaybeUndone = (Math.Min(first, transaction.MaybeUndone.After), last);
-        if (transaction.LastSaveStep > last) _stale.RolledBackToSavepoint();
+        LostSavesAfter(last);
         _rows?.Undo(transaction, last, Ending.Rollback);
+    }
+
+    public void LostSavesAfter(long savepointStep)
+    {
+        if (_transaction?.LastSaveStep > savepointStep) _stale.RolledBackToSavepoint();
     }
 
     public void TransactionEnded(object id, bool isCommitted)
@@ -161,6 +168,8 @@ internal sealed class WatchedContext(DbContext db)
         (_transaction, _endedId) = (null, id);
         if (isCommitted) Commit(transaction);
         else _rows?.Undo(transaction, transaction.FirstStep, Ending.Rollback);
+        // In a context without the interceptor, the application's interceptors run after the last check.
+        if (Strict?.FindUnsavedIn(id) is { } late) throw Breach.DuringCommit.For(db, late);
     }
 
     /// <summary>Returns a message of a strict outbox that this transaction lacks; null: none, or the transaction has ended.</summary>

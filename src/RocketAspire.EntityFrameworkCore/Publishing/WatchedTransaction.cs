@@ -18,6 +18,9 @@ internal sealed class WatchedTransaction(object id, long firstStep)
 
     public bool IsOpenScope { get; set; }
 
+    /// <summary>Whether a strict outbox has seen it end without a commit through its context.</summary>
+    public bool IsUndone { get; set; }
+
     public bool IsCommitted { get; private set; }
 
     /// <summary>Whether it has a change that the context won't repeat by itself: a statement, or an accepted save.</summary>

@@ -9,11 +9,12 @@ internal static class StrictPrograms
     public static readonly Dictionary<string, Func<ShopDb, bool, Task>> ByRemedy = new()
     {
         ["call SaveChanges after Publish and before the commit"] = CommitWithChangesAsync,
-        ["call ChangeTracker.Clear() and load"] = SaveAfterRollbackAsync,
+        ["call ChangeTracker.Clear() and make"] = SaveAfterRollbackAsync,
         ["call Publish after you begin"] = PublishBeforeTransactionAsync,
         ["to a savepoint that precedes Publish"] = ClearInTransactionAsync,
         ["call SaveChanges before you create a savepoint"] = CrossSavepointAsync,
         ["call ChangeTracker.Clear(), and make the changes again"] = DetachAfterFailureAsync,
+        ["after a rollback, also to a savepoint"] = RepeatAfterOuterSavepointAsync,
     };
 
     private static async Task CommitWithChangesAsync(ShopDb db, bool isCured)
@@ -82,6 +83,21 @@ internal static class StrictPrograms
         if (isCured) db.ChangeTracker.Clear();
         Place(db, 1);
         await db.SaveChangesAsync();
+    }
+
+    private static async Task RepeatAfterOuterSavepointAsync(ShopDb db, bool isCured)
+    {
+        await using var transaction = await db.Database.BeginTransactionAsync();
+        await transaction.CreateSavepointAsync("first");
+        db.Add(new Order(1));
+        await db.SaveChangesAsync();
+        await transaction.CreateSavepointAsync("second");
+        await transaction.RollbackToSavepointAsync("first");
+        if (isCured) db.ChangeTracker.Clear();
+        if (await db.Orders.FindAsync(1) is null) db.Add(new Order(1));
+        db.Publish(new OrderPlaced(1));
+        await db.SaveChangesAsync();
+        await transaction.CommitAsync();
     }
 
     private static void Place(ShopDb db, int id)

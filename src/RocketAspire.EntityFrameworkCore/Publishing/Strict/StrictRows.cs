@@ -1,6 +1,5 @@
 using System.Transactions;
 using Microsoft.EntityFrameworkCore;
-using Microsoft.EntityFrameworkCore.Storage;
 using Microsoft.Extensions.Logging;
 using RocketAspire.EntityFrameworkCore.Outbox;
 using RocketAspire.EntityFrameworkCore.Tables;
@@ -24,15 +23,16 @@ internal sealed class StrictRows(DbContext db, TrackedChanges changes, ILogger l
     // A transaction that begins meanwhile is the save's own.
     private bool _isSaving;
 
-    // The execution strategy whose transaction has lost an accepted save and its messages; null: none.
-    private object? _undoneStrategy;
+    public bool HasLostSave { get; private set; }
 
-    public bool RepeatsUndoneSave => _undoneStrategy is not null && _undoneStrategy == ExecutionStrategy.Current;
+    public bool HasEnded { get; private set; }
 
     private IEnumerable<PublishedRow> Unsaved => _unsaved.Where(static row => row.Doubt != Doubt.Withdrawn);
 
     public string Add(OutboxTarget? target, OutboxRow row, WatchedTransaction? transaction, long step, Announced announces)
     {
+        // EF doesn't report a save that fails while it detects changes.
+        _isSaving = false;
         if (transaction is { HasMessages: false }) GuardCommit(transaction);
         if (TakeReplaced(row, transaction) is { } replaced)
         {
@@ -63,7 +63,7 @@ internal sealed class StrictRows(DbContext db, TrackedChanges changes, ILogger l
     {
         _saved.ReleaseAccepted();
         Check(transaction);
-        _isSaving = true;
+        _isSaving = transaction is null;
     }
 
     public void SaveFailed(WatchedTransaction? transaction, bool hasSeenWrite)
@@ -79,7 +79,7 @@ internal sealed class StrictRows(DbContext db, TrackedChanges changes, ILogger l
     {
         _isSaving = false;
         _replaceable = null;
-        ForgetGivenUp();
+        _unsaved.RemoveAll(static row => row.Doubt == Doubt.Withdrawn);
         return _saved.TakeFrom(_unsaved, transaction, step).Count;
     }
 
@@ -97,9 +97,8 @@ internal sealed class StrictRows(DbContext db, TrackedChanges changes, ILogger l
 
     public IEnumerable<DbContext> SavesBeforeCommit(WatchedTransaction transaction)
     {
-        if (_isSaving)
+        if (Unsaved.Any(IsWrittenByRunningSave))
         {
-            // At the commit of a save's own transaction, its rows still count as added, but they have their ids.
             if (Unsaved.FirstOrDefault(row => changes.IdOf(row) is null) is { } late) throw Breach.Unsaved.For(db, late);
             yield break;
         }
@@ -118,7 +117,8 @@ internal sealed class StrictRows(DbContext db, TrackedChanges changes, ILogger l
         var isSavepoint = step > transaction.FirstStep;
         // EF doesn't name the savepoint, so the rollback may have gone to any of them.
         transaction.Dropped = isSavepoint ? transaction.UnsavedAtSavepoint : null;
-        if (!isSavepoint && transaction is { HasMessages: true, LastSaveStep: > 0 }) _undoneStrategy = transaction.Strategy;
+        transaction.IsUndone = !isSavepoint;
+        if (transaction is { IsUndone: true, LastSaveStep: > 0 }) HasLostSave = transaction.HasMessages;
         _unsaved.InsertRange(0, _saved.TakeUnaccepted(transaction.TakeSavedAfter(step)));
         var undone = Unsaved.Where(row => row.Transaction == transaction).ToList();
         if (undone.Count == 0) return;
@@ -139,6 +139,7 @@ internal sealed class StrictRows(DbContext db, TrackedChanges changes, ILogger l
 
     public void End(WatchedTransaction? last)
     {
+        HasEnded = true;
         if (_unsaved.Count == 0) return;
         var added = changes.AddedEntities();
         var lost = Unsaved.Where(row => added.Contains(row.Row) ? MayHaveStoredData(row) : FollowsCommittedSave(row)).ToList();
@@ -174,6 +175,10 @@ internal sealed class StrictRows(DbContext db, TrackedChanges changes, ILogger l
         if (row.Doubt == Doubt.OtherTransaction || row.Transaction != transaction) return Breach.OtherTransaction;
         return null;
     }
+
+    /// <summary>At the commit of a save's own transaction, its rows still count as added, but they have their ids.</summary>
+    private bool IsWrittenByRunningSave(PublishedRow row) =>
+        row is { Transaction: null, Doubt: < Doubt.UndoneChanges } && changes.IsAdded(row) && changes.IdOf(row) is not null;
 
     private bool AreOnlyChanges() => !changes.HasOthers() && !_saved.HasUnaccepted;
 
@@ -213,13 +218,8 @@ internal sealed class StrictRows(DbContext db, TrackedChanges changes, ILogger l
 
     private void GuardCommit(WatchedTransaction transaction)
     {
-        if (transaction.Id is Transaction scope) CommitGuards.Add(scope, Guard);
-        else if (transaction.IsForeign) CommitGuards.Add(db.Database.CurrentTransaction!.GetDbTransaction(), Guard);
-
-        Exception? Guard()
-        {
-            if (transaction.Dropped is { } parted) return Breach.CrossesSavepoint.For(db, parted);
-            return FindUnsavedIn(transaction.Id) is { } unsaved ? Breach.Unsaved.For(db, unsaved) : null;
-        }
+        var guard = new CommitGuard(db, this, transaction);
+        if (transaction.Id is Transaction scope) guard.EnlistIn(scope);
+        else if (db.Database.IsRelational()) SharedTransactions.Add(guard);
     }
 }

@@ -16,6 +16,9 @@ internal sealed class StrictTransaction(
     ISqlGenerationHelper sql)
     : RelationalTransaction(connection, inner.GetDbTransaction(), inner.TransactionId, logger, transactionOwned: false, sql)
 {
+    // EF's events don't name the savepoint of a rollback.
+    private readonly Dictionary<string, long> _savepointSteps = [];
+
     public override bool SupportsSavepoints => inner.SupportsSavepoints;
 
     private WatchedContext? Watched => WatchedContext.Find(Connection.Context);
@@ -28,15 +31,29 @@ internal sealed class StrictTransaction(
 
     public override Task RollbackAsync(CancellationToken cancellationToken = default) => inner.RollbackAsync(cancellationToken);
 
-    public override void CreateSavepoint(string name) => inner.CreateSavepoint(name);
+    public override void CreateSavepoint(string name)
+    {
+        inner.CreateSavepoint(name);
+        _savepointSteps[name] = Watched?.Step ?? 0;
+    }
 
-    public override Task CreateSavepointAsync(string name, CancellationToken cancellationToken = default) =>
-        inner.CreateSavepointAsync(name, cancellationToken);
+    public override async Task CreateSavepointAsync(string name, CancellationToken cancellationToken = default)
+    {
+        await inner.CreateSavepointAsync(name, cancellationToken).ConfigureAwait(false);
+        _savepointSteps[name] = Watched?.Step ?? 0;
+    }
 
-    public override void RollbackToSavepoint(string name) => inner.RollbackToSavepoint(name);
+    public override void RollbackToSavepoint(string name)
+    {
+        inner.RollbackToSavepoint(name);
+        Watched?.LostSavesAfter(_savepointSteps.GetValueOrDefault(name));
+    }
 
-    public override Task RollbackToSavepointAsync(string name, CancellationToken cancellationToken = default) =>
-        inner.RollbackToSavepointAsync(name, cancellationToken);
+    public override async Task RollbackToSavepointAsync(string name, CancellationToken cancellationToken = default)
+    {
+        await inner.RollbackToSavepointAsync(name, cancellationToken).ConfigureAwait(false);
+        Watched?.LostSavesAfter(_savepointSteps.GetValueOrDefault(name));
+    }
 
     public override void ReleaseSavepoint(string name) => inner.ReleaseSavepoint(name);
 
