@@ -115,7 +115,9 @@ public sealed class NodeCommandTests
         Assert.SkipWhen(Wine.IsInUse, Wine.NoUnixSockets);
         List<object> masters = [], voters = [];
         string folder = "";
-        Model(["--port-offset=0"], cluster =>
+        // Its path is short enough for a socket, also on macOS.
+        using var data = new TemporaryFolder();
+        Model(["--port-offset=0", "--data-path", data.Path], cluster =>
         {
             masters = Args(Node(cluster, "broker-a"));
             cluster.WithDLedger("broker-x", 3);

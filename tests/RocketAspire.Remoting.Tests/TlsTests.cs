@@ -140,11 +140,15 @@ public sealed class TlsTests : IAsyncDisposable
         Assert.Equal("x", await EchoByAsync(old, address, "x"));
 
         second.Issue(_folder["new.pem"], _folder["new.key"]);
-        File.Move(_folder["new.pem"], _folder["server.pem"], overwrite: true);
+        await ReplaceAsync("new.pem", "server.pem");
         Assert.Equal("x", await EchoAsync(address, Trusting("first.pem"), "x"));
-        File.Move(_folder["new.key"], _folder["server.key"], overwrite: true);
+        await ReplaceAsync("new.key", "server.key");
         await Eventually.TrueAsync("the new certificate to be shown", () => IsTrustedAsync(address, "second.pem"));
         Assert.Equal("still there", await EchoByAsync(old, address, "still there"));
+
+        // Windows refuses it while the server reads the file.
+        Task ReplaceAsync(string from, string to) => Eventually.TrueAsync(
+            $"the new {to}", () => Record.Exception(() => File.Move(_folder[from], _folder[to], overwrite: true)) is null);
     }
 
     [Fact]
@@ -327,7 +331,9 @@ public sealed class TlsTests : IAsyncDisposable
                         new PbeParameters(PbeEncryptionAlgorithm.Aes128Cbc, HashAlgorithmName.SHA256, 1000)
                     )
             );
-            File.WriteAllText(path, issued.ExportCertificatePem() + "\n" + _certificate.ExportCertificatePem());
+            // On Windows, .NET adds the rest of a server's chain to the system's store, where each run would leave its roots.
+            var rest = OperatingSystem.IsWindows() ? "" : _certificate.ExportCertificatePem();
+            File.WriteAllText(path, issued.ExportCertificatePem() + "\n" + rest);
         }
     }
 }
