@@ -20,7 +20,7 @@ internal sealed partial class InstanceClaims(ILogger logger) : IDisposable
     {
         if (name is null) return true;
         var identity = Encoding.UTF8.GetBytes($"{options.NameServers} {options.NamespaceV2} {member} {LocalAddress.V4}@{name}");
-        var path = Path.Combine(Path.GetTempPath(), "rocketmq-instance-" + Convert.ToHexStringLower(SHA256.HashData(identity), 0, 16));
+        var path = Path.Combine(Path.GetTempPath(), "rocketmq-instance-" + Convert.ToHexString(SHA256.HashData(identity), 0, 16));
         try
         {
             _held.Add(File.OpenHandle(path, FileMode.OpenOrCreate, FileAccess.Read, FileShare.None, FileOptions.DeleteOnClose));
