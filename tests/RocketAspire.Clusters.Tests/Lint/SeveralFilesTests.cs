@@ -91,6 +91,14 @@ public sealed class SeveralFilesTests
         Assert.False(LintCommand.HasFailed(remarks));
     }
 
+    [Fact]
+    public void A_numbered_slave_is_sent_to_the_master_with_its_number()
+    {
+        var remarks = Lint(["1.conf|brokerName=mq-master-1", "2.conf|brokerName=mq-master-2", "s.conf|" + Slave + "mq-slave-2"]);
+
+        Assert.Contains("such as mq-master-2", Assert.Single(remarks).Message, StringComparison.Ordinal);
+    }
+
     private static IReadOnlyList<LintRemark> Lint(string[] files) => RocketMQLint.Check(
         [.. files.Select(file => file.Split('|')).Select(lines => (lines[0], Encoding.UTF8.GetBytes(string.Join('\n', lines[1..]))))]);
 }
