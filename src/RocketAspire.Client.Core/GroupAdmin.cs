@@ -308,9 +308,10 @@ public sealed class GroupAdmin
         var isOneTopic = !string.IsNullOrWhiteSpace(topic);
         var nodes = await _calls.MastersForAsync(isOneTopic ? topic : null, cancellationToken).ConfigureAwait(false);
         var hasOffsets = false;
+        // A slave's offsets can be old, so it only shows that there is no group to copy.
         var change = new MasterChange(
             _calls, $"group {to} did not get the offsets of {from} on all brokers", CloneAtAsync,
-            slave => _calls.TablesOf(slave.Address, cancellationToken).HasCopiedOffsetsAsync(from, to, isOneTopic ? topic : null));
+            slave => _calls.TablesOf(slave.Address, cancellationToken).LacksGroupAsync(from, withOffsets: true));
         await change.RunAsync(nodes).ConfigureAwait(false);
         if (!isOneTopic && !hasOffsets) _calls.Connection.AdminWarnings.Add($"group {from} has no offsets, so group {to} got none");
 

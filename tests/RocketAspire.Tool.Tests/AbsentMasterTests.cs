@@ -1,5 +1,6 @@
 using RocketAspire.Client;
 using RocketAspire.Protocol.Bodies;
+using RocketAspire.Protocol.Messages;
 using RocketAspire.Protocol.Remoting;
 using RocketAspire.TestSupport;
 
@@ -13,6 +14,7 @@ public sealed class AbsentMasterTests : IAsyncDisposable
 
     private readonly StubCluster _stubs = new();
     private readonly CollectedLogs _logs = new();
+    private readonly HashSet<string?> _routed = [TopicNames.SelfTest, "Orders", "%RETRY%uncopied"];
 
     private static CancellationToken Ct => TestContext.Current.CancellationToken;
 
@@ -29,7 +31,7 @@ public sealed class AbsentMasterTests : IAsyncDisposable
         await admin.Topics.CreateOrUpdateAsync(Orders with { Attributes = null }, null, Ct);
         await admin.Topics.CreateOrUpdateAsync(Orders with { Attributes = new() { ["+message.type"] = "FIFO" } }, ["broker-a"], Ct);
         await admin.Groups.CreateOrUpdateAsync(Billing, null, Ct);
-        await admin.Groups.CloneOffsetsAsync("billing", "copy", "Orders", Ct);
+        await admin.Groups.CloneOffsetsAsync("absent", "copy", "Orders", Ct);
         await admin.Groups.DeleteAsync("absent", withOffsets: true, Ct);
 
         Assert.Contains(_logs.Warnings, static line => line.Contains("skipped the master of broker-a", StringComparison.Ordinal));
@@ -50,6 +52,8 @@ public sealed class AbsentMasterTests : IAsyncDisposable
             () => admin.Topics.DeleteAsync("Orders", Ct),
             () => admin.Groups.CreateOrUpdateAsync(Billing with { ConsumeMessageOrderly = true }, null, Ct),
             () => admin.Groups.CloneOffsetsAsync("billing", "new", null, Ct),
+            () => admin.Groups.CloneOffsetsAsync("billing", "copy", "Orders", Ct),
+            () => admin.Groups.CloneOffsetsAsync("billing", "new", "OffsetsNotCopied", Ct),
             () => admin.Groups.DeleteAsync("billing", withOffsets: false, Ct),
             () => admin.Groups.DeleteAsync("copy", withOffsets: true, Ct),
             () => admin.Topics.DeleteAsync("%RETRY%uncopied", Ct),
@@ -70,6 +74,32 @@ public sealed class AbsentMasterTests : IAsyncDisposable
             await Assert.ThrowsAsync<RocketMQBrokerNotFoundException>(() => admin.Topics.CreateOrUpdateAsync(Orders, null, Ct));
     }
 
+    [Fact]
+    public async Task A_route_shows_that_the_slave_missed_a_resize_or_a_deletion()
+    {
+        var old = Orders with { WriteQueueNums = 2 };
+        await using var connection = await ConnectAsync(false, await SlaveAsync(old));
+        var admin = new RocketMQAdmin(connection);
+
+        await Assert.ThrowsAsync<RocketMQBrokerNotFoundException>(() => admin.Topics.CreateOrUpdateAsync(old, null, Ct));
+        _routed.Remove("Orders");
+        await Assert.ThrowsAsync<RocketMQBrokerNotFoundException>(() => admin.Topics.CreateOrUpdateAsync(old, null, Ct));
+    }
+
+    [Fact]
+    public async Task Name_servers_that_never_saw_the_master_allow_a_declaration_and_no_deletion()
+    {
+        _routed.Clear();
+        await using var connection = await ConnectAsync(false, await SlaveAsync(Orders));
+        var admin = new RocketMQAdmin(connection);
+
+        await admin.Topics.CreateOrUpdateAsync(Orders, null, Ct);
+
+        await Assert.ThrowsAsync<RocketMQBrokerNotFoundException>(() => admin.Topics.DeleteAsync("Uncopied", Ct));
+        await Assert.ThrowsAsync<RocketMQBrokerNotFoundException>(() => admin.Groups.DeleteAsync("uncopied", false, Ct));
+        await Assert.ThrowsAsync<RocketMQBrokerNotFoundException>(() => admin.Groups.CloneOffsetsAsync("uncopied", "new", null, Ct));
+    }
+
     private Task<string> SlaveAsync(TopicConfig topic)
     {
         byte[] topics = [.. """{"topicConfigTable":{"Orders":"""u8, .. topic.Encode(), .. "}}"u8];
@@ -86,10 +116,11 @@ public sealed class AbsentMasterTests : IAsyncDisposable
         var nodes = slaves.Index().ToDictionary(static one => one.Index + 1L, static one => one.Item);
         if (isMasterListed) nodes[0] = StubCluster.UnusedAddress();
         var info = new ClusterInfo { BrokerAddrTable = { ["broker-a"] = new() { BrokerName = "broker-a", BrokerAddrs = new(nodes) } } };
-        var route = new TopicRouteData { BrokerDatas = [.. info.BrokerAddrTable.Values], QueueDatas = [new() { BrokerName = "broker-a" }] };
+        QueueData queues = new() { BrokerName = "broker-a", ReadQueueNums = Orders.ReadQueueNums, WriteQueueNums = Orders.WriteQueueNums };
+        var route = new TopicRouteData { BrokerDatas = [.. info.BrokerAddrTable.Values], QueueDatas = [queues] };
         var nameServer = await _stubs.ServeAsync(
             (RequestCode.GetBrokerClusterInfo, request => request.CreateResponse(ResponseCode.Success, body: info.Encode(quoteKeys: true))),
-            (RequestCode.GetRouteinfoByTopic, request => request.ExtFields["topic"] == "%RETRY%uncopied"
+            (RequestCode.GetRouteinfoByTopic, request => _routed.Contains(request.ExtFields["topic"])
                 ? request.CreateResponse(ResponseCode.Success, body: route.Encode(quoteKeys: true))
                 : request.CreateResponse(ResponseCode.TopicNotExist)),
             (RequestCode.DeleteTopicInNamesrv, static request => request.CreateResponse(ResponseCode.Success)));

@@ -57,7 +57,9 @@ internal sealed class MasterChange(AdminCalls calls, string failure, Func<string
         var slaves = view.Only([group]).Nodes.Where(static node => !node.IsMaster);
         var answers = await Task.WhenAll(slaves.Select(AskAsync)).ConfigureAwait(false);
         if (answers.Contains(false) || !answers.Contains(true)) return false;
-        calls.Connection.AdminWarnings.Add($"a change skipped the master of {group}, which is down; its slave has the result already");
+        calls.Connection.AdminWarnings.Add(
+            $"a change skipped the master of {group}, which is down; its slave has the result already. If the change undoes one of "
+            + "that master's last minute, repeat it when the master is back");
         return true;
     }
 

@@ -21,6 +21,7 @@ internal sealed class TableComparison(AdminCalls calls, string address, Cancella
         var topics = await TopicsAsync().ConfigureAwait(false);
         if (!topics.TopicConfigTable.TryGetValue(wanted.TopicName, out var found)) return false;
         if (found != wanted with { Attributes = found.Attributes, Order = found.Order }) return false;
+        if (await RouteDiffersAsync(wanted).ConfigureAwait(false)) return false;
         var hasAll = found.Order == wanted.Order && HasAttributes(found.Attributes, wanted.Attributes);
         return hasAll || await IsRelease4Async().ConfigureAwait(false);
     }
@@ -37,13 +38,18 @@ internal sealed class TableComparison(AdminCalls calls, string address, Cancella
     }
 
     public async Task<bool> LacksTopicAsync(string topic) =>
-        !await IsRoutedAsync(topic).ConfigureAwait(false) && !await HasTopicAsync(topic).ConfigureAwait(false);
+        await HasRoutesAsync().ConfigureAwait(false)
+        && !await IsRoutedAsync(topic).ConfigureAwait(false)
+        && !await HasTopicAsync(topic).ConfigureAwait(false);
 
     public async Task<bool> LacksGroupAsync(string group, bool withOffsets)
     {
         var table = await GroupsAsync().ConfigureAwait(false);
-        if (table.Groups.ContainsKey(group) || await HasMissedAsync(group).ConfigureAwait(false)) return false;
-        return !withOffsets || (await OffsetsAsync().ConfigureAwait(false)).Keys.All(key => key.Group != group);
+        if (table.Groups.ContainsKey(group)) return false;
+        if (!withOffsets) return !await MayHaveMissedAsync(group).ConfigureAwait(false);
+        if (!await LacksTopicAsync(TopicNames.Retry(group)).ConfigureAwait(false)) return false;
+        var offsets = await OffsetsAsync().ConfigureAwait(false);
+        return offsets.Keys.All(key => key.Group != group);
     }
 
     /// <summary>Returns the topics in which a group has offsets, and whether another group has the same ones.</summary>
@@ -53,14 +59,6 @@ internal sealed class TableComparison(AdminCalls calls, string address, Cancella
         return [.. offsets.Keys.Where(key => key.Group == from).Select(key => (key.Topic, IsCopied(key.Topic)))];
 
         bool IsCopied(string topic) => offsets.TryGetValue((topic, to), out var copies) && !offsets[(topic, from)].Except(copies).Any();
-    }
-
-    /// <param name="topic">Null: all but the retry topics.</param>
-    public async Task<bool> HasCopiedOffsetsAsync(string from, string to, string? topic)
-    {
-        if (await HasMissedAsync(from).ConfigureAwait(false)) return false;
-        var topics = await CompareOffsetsAsync(from, to).ConfigureAwait(false);
-        return topics.Where(one => topic is null ? !PopTopics.IsRetry(one.Topic) : one.Topic == topic).All(static one => one.IsCopied);
     }
 
     /// <summary>A change sets <c>+name</c>, removes <c>-name</c>, and keeps the other attributes.</summary>
@@ -78,16 +76,31 @@ internal sealed class TableComparison(AdminCalls calls, string address, Cancella
     };
 
     /// <summary>The route of a retry topic shows that a group has consumed at the master, also before the slave has copied it.</summary>
-    private async Task<bool> HasMissedAsync(string group)
+    private async Task<bool> MayHaveMissedAsync(string group)
     {
+        if (!await HasRoutesAsync().ConfigureAwait(false)) return true;
         var retries = TopicNames.Retry(group);
         return await IsRoutedAsync(retries).ConfigureAwait(false) && !await HasTopicAsync(retries).ConfigureAwait(false);
     }
 
-    private async Task<bool> IsRoutedAsync(string topic)
+    /// <summary>A master registers a change at once, while its slave may copy it a minute later.</summary>
+    private async Task<bool> RouteDiffersAsync(TopicConfig wanted)
+    {
+        var queues = await RoutedQueuesAsync(wanted.TopicName).ConfigureAwait(false);
+        if (queues is null) return await HasRoutesAsync().ConfigureAwait(false);
+        return (queues.ReadQueueNums, queues.WriteQueueNums) != (wanted.ReadQueueNums, wanted.WriteQueueNums);
+    }
+
+    /// <summary>Name servers that started after the master's end know none of its topics, so a missing route proves nothing.</summary>
+    private Task<bool> HasRoutesAsync() => IsRoutedAsync(TopicNames.SelfTest);
+
+    private async Task<bool> IsRoutedAsync(string topic) => await RoutedQueuesAsync(topic).ConfigureAwait(false) is not null;
+
+    private async Task<QueueData?> RoutedQueuesAsync(string topic)
     {
         var route = await calls.Views.RouteAsync(topic, cancellationToken).ConfigureAwait(false);
-        return route?.BrokerDatas.Any(group => group.BrokerAddrs.ContainsValue(address)) == true;
+        var group = route?.BrokerDatas.FirstOrDefault(one => one.BrokerAddrs.ContainsValue(address));
+        return route?.QueueDatas.FirstOrDefault(one => one.BrokerName == group?.BrokerName);
     }
 
     private async Task<bool> HasTopicAsync(string topic) => (await TopicsAsync().ConfigureAwait(false)).TopicConfigTable.ContainsKey(topic);
