@@ -11,6 +11,7 @@ public sealed class IgnoredSettingsTests
     [InlineData("RocketMQ:rocketmq:TemporaryData", "true", true)]
     [InlineData("RocketMQ:DataPath", "other", false)]
     [InlineData("RocketMQ:DataPath", "other", true)]
+    [InlineData("temporary-data", "true", false)]
     public async Task A_late_setting_that_was_to_protect_kept_data_refuses_the_start(string key, string value, bool isReadAgain)
     {
         using var folder = new TemporaryFolder();
@@ -29,6 +30,7 @@ public sealed class IgnoredSettingsTests
     [InlineData("RocketMQ:TemporaryData", "false", true)]
     [InlineData("RocketMQ:TemporaryData", "true", false)]
     [InlineData("RocketMQ:DataPath", "other", false)]
+    [InlineData("topology", "dledger", true)]
     public async Task Another_late_setting_gets_a_warning(string key, string value, bool keepsData)
     {
         using var folder = new TemporaryFolder();

@@ -18,6 +18,10 @@ internal sealed class LateSettings(IDistributedApplicationBuilder app, RocketMQC
 
     private readonly Dictionary<ClusterOption, GivenSetting?> _used = [];
 
+    // .NET lists each switch as a key outside the section, so a test may expect that such a key works as a switch.
+    private readonly Dictionary<ClusterOption, string?> _switchKeys =
+        SettingsReader.OnlyOurs.ToDictionary(static option => option, option => app.Configuration[option.Name]);
+
     /// <summary>Call it each time that the cluster has read its settings.</summary>
     public void NoteRead()
     {
@@ -32,13 +36,21 @@ internal sealed class LateSettings(IDistributedApplicationBuilder app, RocketMQC
     /// <exception cref="RocketMQSettingException">The cluster would run on kept data that a late setting was meant to protect.</exception>
     public void Check()
     {
-        foreach (var (option, now) in Read(cluster.Notices.Warn))
+        foreach (var (option, given) in Read(cluster.Notices.Warn))
         {
+            var now = LateSwitch(option) ?? given;
             var used = _used.GetValueOrDefault(option);
             if (EndangersData(option, used, now))
                 throw new RocketMQSettingException(Describe(used, now, $"the cluster would use the kept data in {cluster.DataPath}"));
             if (now?.Value != used?.Value) cluster.Notices.Warn(Describe(used, now, $"{cluster.Name} ignores the change"));
         }
+    }
+
+    private GivenSetting? LateSwitch(ClusterOption option)
+    {
+        if (HostKinds.ReaderOf(app).IgnoresSwitches || !_switchKeys.TryGetValue(option, out var first)) return null;
+        if (app.Configuration[option.Name] is not { } value || value == first) return null;
+        return SettingsReader.Given(option, SettingSource.Switch, option.Name, value);
     }
 
     private bool EndangersData(ClusterOption option, GivenSetting? used, GivenSetting? now)

@@ -21,7 +21,7 @@ internal sealed class SettingsReader
     ];
 
     /// <summary>No application has a switch of these names, so a wrong value is a mistake. Other names are common.</summary>
-    private static readonly ClusterOption[] OnlyOurs =
+    public static readonly ClusterOption[] OnlyOurs =
     [
         ClusterOptions.Topology, ClusterOptions.BehaveLike, ClusterOptions.PortOffset, ClusterOptions.NameServers,
         ClusterOptions.ReadyLimit, ClusterOptions.ProxyRemoting, ClusterOptions.DataPath, ClusterOptions.Publish,
@@ -186,7 +186,7 @@ internal sealed class SettingsReader
     }
 
     /// <summary>.NET's configuration turns the <c>true</c> of a JSON file into <c>True</c>.</summary>
-    private static GivenSetting Given(ClusterOption option, SettingSource source, string shown, string value) =>
+    public static GivenSetting Given(ClusterOption option, SettingSource source, string shown, string value) =>
         new(option.Name, shown, option is ClusterOption<bool?> && bool.TryParse(value, out var isOn) ? isOn ? "true" : "false" : value)
         {
             Source = source,
