@@ -16,7 +16,7 @@ public sealed class OrderWorkerTests
     public async Task The_statistics_count_an_order()
     {
         var token = TestContext.Current.CancellationToken;
-        await using var rocketmq = await RocketMQTestServer.StartAsync(cancellationToken: token);
+        await using var rocketmq = await RocketMQTestServer.StartAsync(new() { WaitTimeout = TimeSpan.FromMinutes(1) }, token);
         await rocketmq.CreateTopicAsync("Orders", cancellationToken: token);
         await using var factory = new WebApplicationFactory<WorkerDb>().WithWebHostBuilder(web => web
             .UseSetting("ConnectionStrings:notices", rocketmq.ConnectionString)
@@ -35,7 +35,7 @@ public sealed class OrderWorkerTests
     [Fact]
     public async Task An_order_that_arrives_twice_gets_one_parcel_and_one_notice_five_seconds_later()
     {
-        await using var rocketmq = await RocketMQTestServer.StartAsync(cancellationToken: Ct);
+        await using var rocketmq = await RocketMQTestServer.StartAsync(new() { WaitTimeout = TimeSpan.FromMinutes(1) }, Ct);
         await using var worker = await StartAsync(rocketmq);
         rocketmq.AddFault(RocketMQFaults.LostAnswer, "Orders");
 
@@ -51,7 +51,7 @@ public sealed class OrderWorkerTests
     [Fact]
     public async Task An_unreadable_message_becomes_a_dead_letter_and_blocks_no_order()
     {
-        await using var rocketmq = await RocketMQTestServer.StartAsync(cancellationToken: Ct);
+        await using var rocketmq = await RocketMQTestServer.StartAsync(new() { WaitTimeout = TimeSpan.FromMinutes(1) }, Ct);
         await using var worker = await StartAsync(rocketmq);
         byte[] nonsense = [1, 2, 3];
 

@@ -89,6 +89,9 @@ public sealed class TlsServer : IAsyncDisposable
                 ? stream
                 : throw new AuthenticationException("only TLS is spoken here (tls.server.mode=enforcing)");
         }
+
+        // The first connection may create the certificate, and that time doesn't count against the peer.
+        var options = Volatile.Read(ref _options).Value;
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         using var timer = _time.CreateTimer(
             static state => ((CancellationTokenSource)state!).Cancel(),
@@ -99,7 +102,7 @@ public sealed class TlsServer : IAsyncDisposable
         var secured = new SslStream(stream, leaveInnerStreamOpen: false);
         try
         {
-            await secured.AuthenticateAsServerAsync(Volatile.Read(ref _options).Value, limit.Token).ConfigureAwait(false);
+            await secured.AuthenticateAsServerAsync(options, limit.Token).ConfigureAwait(false);
             return secured;
         }
         catch
