@@ -64,6 +64,7 @@ public static partial class TestProgram
         using var controlBreak = PosixSignalRegistration.Create(PosixSignal.SIGQUIT, Handle);
         File.WriteAllText(Path.Combine(folder, "started"), "");
         stop.Task.Wait();
+        // This imitates a service's last work, during which a broker that stops too early would end.
         Thread.Sleep(TimeSpan.FromSeconds(1));
         using var client = new TcpClient();
         client.Connect(address);

@@ -58,8 +58,8 @@ internal sealed class MasterChange(AdminCalls calls, string failure, Func<string
         var answers = await Task.WhenAll(slaves.Select(AskAsync)).ConfigureAwait(false);
         if (answers.Contains(false) || !answers.Contains(true)) return false;
         calls.Connection.AdminWarnings.Add(
-            $"a change skipped the master of {group}, which is down; its slave has the result already. If the change undoes one of "
-            + "that master's last minute, repeat it when the master is back");
+            $"a change skipped the master of {group}, which is down; its slave has the result already. A slave can lag by a minute, "
+            + "so check the result when the master is back");
         return true;
     }
 

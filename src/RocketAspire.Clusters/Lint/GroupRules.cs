@@ -71,13 +71,14 @@ internal static partial class GroupRules
     private static GroupFinding OfLoneSlave(BrokerNode slave, List<BrokerNode> all)
     {
         var problem = $"{slave.BrokerName} has no master in {slave.ClusterName}";
+        var slaveDigits = slave.BrokerName.Where(char.IsAsciiDigit);
         var namesakes = all.Where(node => node.IsMaster && IsNamedAfter(slave.BrokerName, node.BrokerName));
         return namesakes.MaxBy(HasSameNumber) is { } master
             ? new(slave, BrokerConf.BrokerName, $"{problem}; {Remedy}, such as {master.BrokerName} of {master.Name}")
             : new(slave, BrokerConf.BrokerName, $"{problem}; start the master if it still has its store, or add its file, and {Remedy}",
                 MayBeElsewhere: true);
 
-        bool HasSameNumber(BrokerNode node) => node.BrokerName[^1] == slave.BrokerName[^1];
+        bool HasSameNumber(BrokerNode node) => node.BrokerName.Where(char.IsAsciiDigit).SequenceEqual(slaveDigits);
     }
 
     /// <summary>Whether two names differ only in letter case or in the words for their roles: <c>broker-a-s</c>, <c>broker-a</c>.</summary>

@@ -94,7 +94,7 @@ public sealed class SeveralFilesTests
     [Fact]
     public void A_numbered_slave_is_sent_to_the_master_with_its_number()
     {
-        var remarks = Lint(["1.conf|brokerName=mq-master-1", "2.conf|brokerName=mq-master-2", "s.conf|" + Slave + "mq-slave-2"]);
+        var remarks = Lint(["12.conf|brokerName=mq-master-12", "2.conf|brokerName=mq-master-2", "s.conf|" + Slave + "mq-slave-2"]);
 
         Assert.Contains("such as mq-master-2", Assert.Single(remarks).Message, StringComparison.Ordinal);
     }

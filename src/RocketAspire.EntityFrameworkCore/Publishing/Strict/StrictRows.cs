@@ -177,8 +177,12 @@ internal sealed class StrictRows(DbContext db, TrackedChanges changes, ILogger l
     }
 
     /// <summary>At the commit of a save's own transaction, its rows still count as added, but they have their ids.</summary>
-    private bool IsWrittenByRunningSave(PublishedRow row) =>
-        row is { Transaction: null, Doubt: < Doubt.UndoneChanges } && changes.IsAdded(row) && changes.IdOf(row) is not null;
+    private bool IsWrittenByRunningSave(PublishedRow row)
+    {
+        var isUndone = row.Doubt is Doubt.UndoneChanges or Doubt.UndoneSave or Doubt.Withdrawn;
+        if (isUndone || row.Transaction is not null) return false;
+        return changes.IsAdded(row) && changes.IdOf(row) is not null;
+    }
 
     private bool AreOnlyChanges() => !changes.HasOthers() && !_saved.HasUnaccepted;
 
