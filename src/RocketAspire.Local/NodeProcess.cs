@@ -6,7 +6,7 @@ using RocketAspire.Platform;
 
 namespace RocketAspire.Local;
 
-public enum NodeState
+public enum NodeProcessState
 {
     Stopped,
     Running,
@@ -52,7 +52,7 @@ public sealed class NodeProcess : ILocalNode
     /// <summary>It lies outside of the store, which a test may remove.</summary>
     public string FaultSocket => Path.Combine(Folder, "fault.sock");
 
-    public NodeState State => _run?.State ?? NodeState.Stopped;
+    public NodeProcessState State => _run?.State ?? NodeProcessState.Stopped;
 
     /// <summary>The id of the process that started last.</summary>
     public int ProcessId => _run?.Id ?? throw new InvalidOperationException($"{Name} has not started yet");
@@ -67,7 +67,7 @@ public sealed class NodeProcess : ILocalNode
     {
         lock (_gate)
         {
-            if (State != NodeState.Stopped) return;
+            if (State != NodeProcessState.Stopped) return;
             var run = _run = new Run(Process.Start(StartInfo())!);
             run.Process.StandardInput.Close();
             // A read from a pipe blocks its thread on Windows, so the pool's threads don't do it.
@@ -87,7 +87,7 @@ public sealed class NodeProcess : ILocalNode
         Run run;
         lock (_gate)
         {
-            if (State == NodeState.Stopped) return 0;
+            if (State == NodeProcessState.Stopped) return 0;
             run = _run!;
             run.IsEndWanted = true;
             if (asks)
@@ -101,7 +101,7 @@ public sealed class NodeProcess : ILocalNode
         if (asks && run.Ended.Wait(timeout)) return run.ExitCode;
         lock (_gate)
         {
-            if (run.State != NodeState.Stopped) run.Process.Kill();
+            if (run.State != NodeProcessState.Stopped) run.Process.Kill();
         }
 
         run.Ended.Wait();
@@ -109,9 +109,9 @@ public sealed class NodeProcess : ILocalNode
     }
 
     /// <summary>Freezes all threads of the process; its connections stay open.</summary>
-    public void Pause() => Change(NodeState.Running, NodeState.Paused, SystemProcesses.Current.Pause);
+    public void Pause() => Change(NodeProcessState.Running, NodeProcessState.Paused, SystemProcesses.Current.Pause);
 
-    public void Resume() => Change(NodeState.Paused, NodeState.Running, SystemProcesses.Current.Resume);
+    public void Resume() => Change(NodeProcessState.Paused, NodeProcessState.Running, SystemProcesses.Current.Resume);
 
     /// <summary>The last lines of its log, for a failure's message.</summary>
     public string LastLines(int lines)
@@ -148,7 +148,7 @@ public sealed class NodeProcess : ILocalNode
         return start;
     }
 
-    private void Change(NodeState from, NodeState to, Action<int> signal)
+    private void Change(NodeProcessState from, NodeProcessState to, Action<int> signal)
     {
         lock (_gate)
         {
@@ -194,7 +194,7 @@ public sealed class NodeProcess : ILocalNode
             run.ExitCode = run.Process.ExitCode;
             run.Process.Dispose();
             if (!run.IsEndWanted) Report($"{Name} ended by itself with exit code {run.ExitCode}: {LastLines(1)}");
-            run.State = NodeState.Stopped;
+            run.State = NodeProcessState.Stopped;
         }
     }
 
@@ -207,7 +207,7 @@ public sealed class NodeProcess : ILocalNode
     /// <summary>One process of the node, from its start to its end.</summary>
     private sealed class Run(Process process)
     {
-        public volatile NodeState State = NodeState.Running;
+        public volatile NodeProcessState State = NodeProcessState.Running;
         public volatile bool HasOutput;
         public bool IsEndWanted;
         public int ExitCode;

@@ -97,7 +97,7 @@ internal sealed class TestCluster : IAsyncDisposable
     public BrokerNode Broker(string name) => Topology.Brokers.Single(b => b.Name == name);
 
     /// <summary>Whether it has a process, which may be paused.</summary>
-    public bool IsAlive(string node) => _processes[node].State != NodeState.Stopped;
+    public bool IsAlive(string node) => _processes[node].State != NodeProcessState.Stopped;
 
     /// <summary>All at once, as a crash of their machine does.</summary>
     public Task KillAsync(params string[] nodes) => Task.WhenAll(nodes.Select(node => Task.Run(_processes[node].Kill)));

@@ -91,6 +91,6 @@ internal sealed class DLedgerCluster : IAsyncDisposable
     private async Task<NodeProcess?> LeaderAsync()
     {
         var address = (await _admin.GetClusterInfoAsync(Ct)).BrokerAddrTable.Values.SingleOrDefault()?.MasterAddress;
-        return _nodes.Brokers.FirstOrDefault(node => node.Address == address && node.State == NodeState.Running);
+        return _nodes.Brokers.FirstOrDefault(node => node.Address == address && node.State == NodeProcessState.Running);
     }
 }

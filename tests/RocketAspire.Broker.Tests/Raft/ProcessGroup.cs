@@ -53,7 +53,7 @@ internal sealed class ProcessGroup : IAsyncDisposable
         NodeProcess? leader = null;
         await Eventually.TrueAsync("a leader", async () =>
         {
-            foreach (var node in Nodes.Where(static node => node.State == NodeState.Running))
+            foreach (var node in Nodes.Where(static node => node.State == NodeProcessState.Running))
                 if (await SendAsync(node.Address, "probe", "probes") == ResponseCode.Success) leader = node;
             return leader is not null;
         });

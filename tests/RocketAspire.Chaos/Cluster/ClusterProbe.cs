@@ -19,7 +19,7 @@ internal sealed class ClusterProbe(ProcessCluster cluster, RocketMQConnection co
     /// <summary>One past the node's last whole record in bytes; null when it doesn't answer.</summary>
     public async Task<long?> LogEndAsync(NodeProcess broker)
     {
-        if (broker.State != NodeState.Running) return null;
+        if (broker.State != NodeProcessState.Running) return null;
         try
         {
             var info = await _admin.GetBrokerRuntimeInfoAsync(broker.Address).ConfigureAwait(false);

@@ -55,7 +55,7 @@ internal sealed class ProcessFaults(ProcessCluster cluster, ClusterProbe probe, 
 
     /// <summary>The first controller that answers leads, and each is inside a name server.</summary>
     private NodeProcess LeadingController() =>
-        cluster.NameServers.FirstOrDefault(static node => node.State == NodeState.Running) ?? cluster.NameServers[0];
+        cluster.NameServers.FirstOrDefault(static node => node.State == NodeProcessState.Running) ?? cluster.NameServers[0];
 
     private IReadOnlyList<NodeProcess> Majority(string group, Random random)
     {

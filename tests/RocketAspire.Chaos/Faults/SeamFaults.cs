@@ -78,7 +78,7 @@ internal sealed class SeamFaults(ProcessCluster cluster, ClusterProbe probe, Pro
         {
             // A node that is paused keeps what it suffers, and hears of its end only when it goes on.
             await Wait.UntilAsync(
-                    () => Task.FromResult(broker.State != NodeState.Paused),
+                    () => Task.FromResult(broker.State != NodeProcessState.Paused),
                     PauseLimit,
                     Between,
                     CancellationToken.None
@@ -93,7 +93,7 @@ internal sealed class SeamFaults(ProcessCluster cluster, ClusterProbe probe, Pro
     }
 
     private static Task<bool> TellAsync(NodeProcess broker, string command) =>
-        broker.State == NodeState.Running ? FaultSocket.TellAsync(broker.FaultSocket, command) : Task.FromResult(false);
+        broker.State == NodeProcessState.Running ? FaultSocket.TellAsync(broker.FaultSocket, command) : Task.FromResult(false);
 
     /// <summary>Each node of one part loses every node of the other.</summary>
     private static List<(NodeProcess, string)> Halves(IReadOnlyList<NodeProcess> group, Random random)
