@@ -6,17 +6,13 @@ using RocketAspire.Clusters.Publishing.Records;
 using RocketAspire.Clusters.Settings;
 using RocketAspire.Hosting.Access;
 using RocketAspire.Hosting.Connections;
-using RocketAspire.Hosting.Declarations;
-using RocketAspire.Hosting.Doctor;
 using RocketAspire.Hosting.Engines;
-using RocketAspire.Hosting.Faults;
 using RocketAspire.Hosting.Lifetime;
 using RocketAspire.Hosting.Publishing;
-using RocketAspire.Hosting.Readiness;
-using RocketAspire.Hosting.Reporting;
 using RocketAspire.Hosting.Settings;
 using RocketAspire.Hosting.Standalone;
 using RocketAspire.Hosting.Topology;
+using RocketAspire.Hosting.Workarounds;
 using RocketAspire.Protocol.Config;
 
 namespace RocketAspire.Hosting;
@@ -99,14 +95,21 @@ internal sealed class ClusterBuilder : IResourceAnnotation
 
     public TimeSpan ReadyLimit => _settings.ReadyLimit ?? Engine.ReadyLimit;
 
+    /// <summary>Whether the user wants the doctor's examination and nothing else.</summary>
+    public bool IsForDoctor => _settings.Doctor;
+
     /// <summary>What keeps the cluster as it is planned from starting; null when nothing does.</summary>
-    public RocketMQSettingException? Problem =>
-        _settingsProblem ?? (_cluster.Resource.Existing is null ? _engineProblem : null) ?? _problems.Count switch
+    public RocketMQSettingException? Problem
+    {
+        get
         {
-            0 => null,
-            1 => new(_problems[0]),
-            var count => new($"{_problems[0]} (and {count - 1} more)"),
-        };
+            if (_settingsProblem is not null) return _settingsProblem;
+            if (_engineProblem is not null && _cluster.Resource.Existing is null) return _engineProblem;
+            if (_problems.Count == 0) return null;
+            var others = _problems.Count - 1;
+            return new(others == 0 ? _problems[0] : $"{_problems[0]} (and {others} more)");
+        }
+    }
 
     public string BindAddress => PlacementAt(_ports.Offset).BindAddress ?? "0.0.0.0";
 
@@ -140,44 +143,15 @@ internal sealed class ClusterBuilder : IResourceAnnotation
         var builder = new ClusterBuilder(app, cluster);
         cluster.WithAnnotation(builder);
         HostTask.AddTo(app.Services);
-        app.Eventing.Subscribe<BeforeStartEvent>((e, _) =>
+        if (!builder._runs)
         {
-            cluster.Resource.Notices.Start(cluster.Resource, e.Services);
-            if (builder._runs) builder.Complete();
-            else HostKinds.ReaderOf(app).CheckSections(app.Configuration, refuses: false, cluster.Resource.Notices.Warn);
-            builder.CheckSettings();
-            ServiceConnections.Adapt(app, cluster.Resource);
-            ProxyClients.WarnOfMissingProxy(app, cluster.Resource);
-            return Task.CompletedTask;
-        });
-        if (app.ExecutionContext.IsPublishMode) return ClusterPipeline.Attach(cluster);
-        if (!builder._runs) return PublishCommand.Attach(cluster);
-        // Also for a folder that is kept: the nodes end before the AppHost does.
-        var caretaker = Caretaker.Of(app);
-        OrderlyEnd.AddTo(app);
+            ClusterStart.AttachForPublishing(cluster);
+            return app.ExecutionContext.IsPublishMode ? ClusterPipeline.Attach(cluster) : PublishCommand.Attach(cluster);
+        }
+
         builder.OpenDataFolder();
         builder.Plan();
-        app.Eventing.Subscribe<BeforeStartEvent>((_, _) =>
-        {
-            // The finished plan can't work, so its nodes leave the model.
-            if (builder.Planned is null) builder.Engine.Follow(cluster);
-            foreach (var line in builder.CallsWithoutEffect()) cluster.Resource.Notices.Warn($"{name}: {line}");
-            var refuses = HostKinds.Of(app) != HostKind.Application;
-            builder.Try(() => HostKinds.ReaderOf(app).CheckSections(app.Configuration, refuses, cluster.Resource.Notices.Warn));
-            return Task.CompletedTask;
-        });
-        // Before a node starts, the first delays it for the cluster's waits, the second notes it, and ClusterStart may refuse it.
-        ClusterLife.Attach(cluster);
-        ClusterReadiness.Attach(cluster);
-        ClusterCommands.Attach(cluster);
-        DeclaredResources.Attach(cluster);
-        var prepare = ClusterStart.Attach(cluster, builder);
-        ContainerClients.Attach(cluster, () => builder.Engine.ClientNetwork, prepare);
-        StandaloneHost.Attach(app, () => caretaker.AllEndedUnreported);
-        ClusterReporter.Attach(app);
-        QuietHealthService.AddTo(app.Services, ClusterReadiness.Of(cluster.Resource));
-        ClusterDisplay.Attach(cluster);
-        ClusterDoctor.Attach(app, builder._settings.Doctor);
+        ClusterStart.Attach(cluster);
         return cluster;
     }
 
@@ -275,11 +249,13 @@ internal sealed class ClusterBuilder : IResourceAnnotation
 
     /// <summary>The output folder as the user gave it; null when the cluster is to run.</summary>
     /// <exception cref="RocketMQSettingException">The settings are wrong, or the cluster isn't to be published.</exception>
-    public string? OutputPath() =>
-        _runs || _app.ExecutionContext.IsPublishMode ? null
-        : _settingsProblem is not null || _publish is null ? throw _settingsProblem!
-        : PublishStep.Publishes(_cluster.Resource) ? _publish.OutputPath
-        : throw new RocketMQSettingException($"--publish: the AppHost excludes {Name}, or names an existing cluster for it");
+    public string? OutputPath()
+    {
+        if (_runs || _app.ExecutionContext.IsPublishMode) return null;
+        if (_settingsProblem is not null) throw _settingsProblem;
+        if (PublishStep.Publishes(_cluster.Resource)) return _publish!.OutputPath;
+        throw new RocketMQSettingException($"--publish: the AppHost excludes {Name}, or names an existing cluster for it");
+    }
 
     /// <summary>What <c>--publish</c> writes into the folder.</summary>
     /// <exception cref="RocketMQSettingException">What was asked for doesn't make a cluster that could work.</exception>
@@ -350,7 +326,8 @@ internal sealed class ClusterBuilder : IResourceAnnotation
         if (hasContainer) Engine.ServeContainers(cluster);
         var needsProxy = hasContainer && !_wantsProxyRemoting && _settings.ProxyRemoting is null && ClusterRequest.HasOwnProxy(_settings);
         if (needsProxy) (_wantsProxyRemoting, _proxyRemotingPort) = (true, ProxyRemotingPort.Free(BindAddress));
-        if (cluster.Existing is null && (needsProxy || cluster.Accounts is not null || _parameterSettings.Count > 0))
+        var hasLateValues = cluster.Accounts is not null || _parameterSettings.Count > 0;
+        if (cluster.Existing is null && (needsProxy || hasLateValues))
         {
             Try(() => Completed());
             Plan();
@@ -368,6 +345,15 @@ internal sealed class ClusterBuilder : IResourceAnnotation
         Try(() => AddressSettings.Check(Finished, PlacementAt(_ports.Offset), _cluster.Resource.Notices.WarnOfPart));
     }
 
+    /// <summary>Removes the nodes of a finished plan that can't work, and reports the calls and sections that have no effect.</summary>
+    public void CheckCalls()
+    {
+        if (Planned is null) Engine.Follow(_cluster);
+        foreach (var line in CallsWithoutEffect()) _cluster.Resource.Notices.Warn($"{Name}: {line}");
+        var refuses = HostKinds.Of(_app) != HostKind.Application;
+        Try(() => HostKinds.ReaderOf(_app).CheckSections(_app.Configuration, refuses, _cluster.Resource.Notices.Warn));
+    }
+
     private ClusterRequest ReadRequest()
     {
         var request = ClusterRequest.Read(_app, _cluster.Resource, _chosen);
@@ -375,12 +361,18 @@ internal sealed class ClusterBuilder : IResourceAnnotation
         return request;
     }
 
-    private IEnumerable<string> CallsWithoutEffect() =>
-        from setting in SettingsReader.Latest(_chosen)
-        where setting.Value == "true" && _cluster.Resource.Existing is null && Problem is null
-        where (setting.Name == ClusterOptions.Proxy.Name && _settings.Engine == ClusterEngine.Distribution)
-            || (setting.Name == ClusterOptions.Dashboard.Name && _settings.Engine != ClusterEngine.Container)
-        select $"{setting.Shown} has no effect with the engine {_settings.Engine.ToString().ToLowerInvariant()}";
+    private IEnumerable<string> CallsWithoutEffect()
+    {
+        if (_cluster.Resource.Existing is not null || Problem is not null) yield break;
+        var engine = _settings.Engine;
+        foreach (var setting in SettingsReader.Latest(_chosen).Where(static one => one.Value == "true"))
+        {
+            var lacksProxy = setting.Name == ClusterOptions.Proxy.Name && engine == ClusterEngine.Distribution;
+            var lacksDashboard = setting.Name == ClusterOptions.Dashboard.Name && engine != ClusterEngine.Container;
+            if (!lacksProxy && !lacksDashboard) continue;
+            yield return $"{setting.Shown} has no effect with the engine {engine.ToString().ToLowerInvariant()}";
+        }
+    }
 
     private ClusterPlan Named(string topology) => ClusterPlan.Named(topology, Name + "-cluster")!;
 

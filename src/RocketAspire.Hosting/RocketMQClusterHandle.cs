@@ -4,8 +4,8 @@ using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
 using RocketAspire.Client;
 using RocketAspire.Clusters.Waits;
-using RocketAspire.Hosting.Lifetime;
 using RocketAspire.Hosting.Messages;
+using RocketAspire.Hosting.Nodes;
 using RocketAspire.Hosting.Readiness;
 using RocketAspire.Protocol.Messages;
 
@@ -62,13 +62,8 @@ public sealed class RocketMQClusterHandle
     /// <exception cref="TimeoutException">
     /// The cluster wasn't healthy within <see cref="WaitTimeout"/>. The message gives the reason.
     /// </exception>
-    public Task WaitUntilHealthyAsync(CancellationToken cancellationToken = default) => WaitAsync(
-        $"{Resource.Name} to be healthy",
-        Resource.Nodes,
-        () => Resource.Refusals.FirstOrDefault() is { Key: not null } refused
-            ? throw new InvalidOperationException($"{refused.Key} can't start: {refused.Value}")
-            : _readiness is { IsReady: true, WasAnnounced: true } && IsHealthy(Resource) && Resource.Declared.TrueForAll(IsHealthy),
-        cancellationToken);
+    public Task WaitUntilHealthyAsync(CancellationToken cancellationToken = default) =>
+        WaitAsync($"{Resource.Name} to be healthy", Resource.Nodes, IsHealthy, cancellationToken);
 
     /// <summary>
     /// Returns the broker that accepts a broker group's messages: its elected leader or its master. It waits for the cluster to start and
@@ -94,18 +89,19 @@ public sealed class RocketMQClusterHandle
         string group, RocketMQNodeHandle? otherThan = null, CancellationToken cancellationToken = default)
     {
         ThrowIfBroken();
-        var members = Resource.Nodes.Where(node => _readiness.BrokerOf(node)?.BrokerName == group).ToList();
+        var members = new GroupNodes(Resource, group).All;
         if (members.Count == 0)
             throw new ArgumentException($"{Resource.Name} has no group '{group}'; it has {string.Join(", ", Groups)}", nameof(group));
         if (otherThan is not null && !members.Contains(otherThan.Resource))
             throw new ArgumentException($"{otherThan} is no node of {group}", nameof(otherThan));
-        if (otherThan is not null && _readiness.BrokerOf(otherThan.Resource)!.IsMaster)
+        if (otherThan is not null && otherThan.Resource.Broker!.IsMaster)
             throw new InvalidOperationException($"no slave replaces the master {otherThan}; dledger and controller elect a leader");
 
         // A fault before the first readiness would count as a failed start.
         if (!_readiness.WasAnnounced) await WaitUntilHealthyAsync(cancellationToken).ConfigureAwait(false);
         List<LiveMaster> leaders = [];
-        await WaitAsync($"a leader of {group}{(otherThan is null ? "" : $" other than {otherThan}")}", members, () =>
+        var what = otherThan is null ? $"a leader of {group}" : $"a leader of {group} other than {otherThan}";
+        await WaitAsync(what, members, () =>
         {
             // For a moment after a change, the former leader may not have been asked again.
             leaders = [.. _readiness.Masters.Where(master => master.Group == group)];
@@ -227,13 +223,13 @@ public sealed class RocketMQClusterHandle
         ThrowIfBroken();
         if (Resource.Existing is not null) throw new InvalidOperationException($"the AppHost doesn't run the nodes of {Resource.Name}");
         // Aspire would take the new state for a forced start.
-        if (StateOf(Resource)!.State?.Text == KnownResourceStates.Waiting)
+        if (SnapshotOf(Resource)!.State?.Text == KnownResourceStates.Waiting)
             throw new InvalidOperationException($"{Resource.Name} still waits for another resource, so none of its nodes runs");
         await SetStateAsync(KnownResourceStates.Stopping).ConfigureAwait(false);
         try
         {
-            foreach (var kind in Nodes.GroupBy(static node => node.Resource.IsNameServer).OrderBy(static kind => kind.Key))
-                await Task.WhenAll(kind.Select(node => node.StopAsync(cancellationToken))).ConfigureAwait(false);
+            await StopAllAsync(Nodes.Where(static node => !node.Resource.IsNameServer)).ConfigureAwait(false);
+            await StopAllAsync(Nodes.Where(static node => node.Resource.IsNameServer)).ConfigureAwait(false);
         }
         catch
         {
@@ -241,7 +237,9 @@ public sealed class RocketMQClusterHandle
             throw;
         }
 
-        await ClusterLife.Of(Resource).FinishAsync(_services, cancellationToken).ConfigureAwait(false);
+        await Parts.FinishAsync(cancellationToken).ConfigureAwait(false);
+
+        Task StopAllAsync(IEnumerable<RocketMQNodeHandle> nodes) => Task.WhenAll(nodes.Select(node => node.StopAsync(cancellationToken)));
     }
 
     /// <summary>Starts each node that isn't running, and waits until the cluster is healthy.</summary>
@@ -267,17 +265,15 @@ public sealed class RocketMQClusterHandle
         await StartAsync(cancellationToken).ConfigureAwait(false);
     }
 
-    internal CustomResourceSnapshot? StateOf(IResource resource) =>
-        Notifications.TryGetCurrentState(resource.Name, out var current) ? current.Snapshot : null;
+    internal ClusterParts Parts => ClusterParts.Of(_services, Resource);
 
-    internal async Task RunAsync(IRocketMQNode node, string command, CancellationToken cancellationToken)
+    internal ResourceCommandService Commands => _services.GetRequiredService<ResourceCommandService>();
+
+    /// <summary>The node's state, with all that Aspire has reported so far.</summary>
+    internal NodeState StateOf(IRocketMQNode node)
     {
-        if (!node.Annotations.OfType<ResourceCommandAnnotation>().Any(one => one.Name == command))
-            throw new InvalidOperationException($"{node.Name} has no command '{command}' with this engine");
-        var result = await _services.GetRequiredService<ResourceCommandService>().ExecuteCommandAsync(node.Name, command, cancellationToken)
-            .ConfigureAwait(false);
-        cancellationToken.ThrowIfCancellationRequested();
-        if (!result.Success) throw new InvalidOperationException($"'{command}' of {node.Name} failed: {result.Message}");
+        Parts.Feed.CatchUp(node);
+        return node.State;
     }
 
     /// <summary>Returns when the condition holds and Aspire shows it.</summary>
@@ -285,6 +281,7 @@ public sealed class RocketMQClusterHandle
     internal async Task WaitAsync(string what, IEnumerable<IRocketMQNode> concerned, Func<bool> isMet, CancellationToken cancellationToken)
     {
         var limit = new WaitLimit(WaitTimeout, IsDebugged);
+        Parts.Feed.CatchUp();
         while (!isMet())
         {
             ThrowIfBroken();
@@ -295,10 +292,9 @@ public sealed class RocketMQClusterHandle
             await Task.Delay(Pause, CancellationToken.None).ConfigureAwait(false);
         }
 
-        await IClusterDisplay.Of(Resource).ShowAsync(null, cancellationToken).ConfigureAwait(false);
+        await Parts.ShowAsync(cancellationToken).ConfigureAwait(false);
 
-        string Reason() => _readiness.ProblemsOf(concerned) ?? Resource.Declared.SelectMany(child => StateOf(child)?.HealthReports ?? [])
-            .FirstOrDefault(static report => report.Status == HealthStatus.Unhealthy)?.Description ?? "its nodes are well";
+        string Reason() => _readiness.ProblemsOf(concerned) ?? ProblemOfDeclarations() ?? "its nodes are well";
     }
 
     /// <summary>Connects to the cluster for one call, once the cluster has started.</summary>
@@ -316,7 +312,7 @@ public sealed class RocketMQClusterHandle
     }
 
     internal bool AreDeclarationsInPlace =>
-        Resource.Declared.TrueForAll(child => StateOf(child)?.HealthStatus is HealthStatus.Healthy or HealthStatus.Degraded);
+        Resource.Declared.TrueForAll(child => SnapshotOf(child)?.HealthStatus is HealthStatus.Healthy or HealthStatus.Degraded);
 
     private static string Named(string name, [CallerArgumentExpression(nameof(name))] string? parameter = null)
     {
@@ -332,18 +328,39 @@ public sealed class RocketMQClusterHandle
 
     private ResourceNotificationService Notifications => _services.GetRequiredService<ResourceNotificationService>();
 
-    private bool IsHealthy(IResource resource) => StateOf(resource)?.HealthStatus == HealthStatus.Healthy;
+    private CustomResourceSnapshot? SnapshotOf(IResource resource) =>
+        Notifications.TryGetCurrentState(resource.Name, out var current) ? current.Snapshot : null;
+
+    /// <summary>Includes what Aspire shows, because that has the checks that the AppHost has added.</summary>
+    private bool IsHealthy()
+    {
+        foreach (var node in Resource.Nodes)
+        {
+            if (node.State.Refusal is { } refusal) throw new InvalidOperationException($"{node.Name} can't start: {refusal}");
+        }
+
+        if (!_readiness.IsReady || !_readiness.WasAnnounced) return false;
+        return IsShownHealthy(Resource) && Resource.Declared.TrueForAll(IsShownHealthy);
+
+        bool IsShownHealthy(IResource resource) => SnapshotOf(resource)?.HealthStatus == HealthStatus.Healthy;
+    }
+
+    private string? ProblemOfDeclarations()
+    {
+        var reports = Resource.Declared.SelectMany(child => SnapshotOf(child)?.HealthReports ?? []);
+        return reports.FirstOrDefault(static report => report.Status == HealthStatus.Unhealthy)?.Description;
+    }
 
     private async Task SetStateAsync(string state)
     {
         await Notifications.PublishUpdateAsync(Resource, s => s with { State = state }).ConfigureAwait(false);
-        await IClusterDisplay.Of(Resource).ShowAsync(null, CancellationToken.None).ConfigureAwait(false);
+        await Parts.ShowAsync(CancellationToken.None).ConfigureAwait(false);
     }
 
     private void ThrowIfBroken()
     {
         if (ClusterBuilder.Of(Resource).Problem is { } problem)
             throw new InvalidOperationException($"{Resource.Name} can't start: {problem.Message}");
-        if (StateOf(Resource) is null) throw new InvalidOperationException("the application has not started: call StartAsync first");
+        if (SnapshotOf(Resource) is null) throw new InvalidOperationException("the application has not started: call StartAsync first");
     }
 }

@@ -1,10 +1,11 @@
-using System.Collections.Concurrent;
 using System.ComponentModel;
 using Aspire.Hosting;
 using Aspire.Hosting.ApplicationModel;
 using RocketAspire.Hosting.Access;
 using RocketAspire.Hosting.Connections;
+using RocketAspire.Hosting.Nodes;
 using RocketAspire.Hosting.Topology;
+using RocketAspire.Hosting.Workarounds;
 
 namespace RocketAspire.Hosting;
 
@@ -12,9 +13,13 @@ namespace RocketAspire.Hosting;
 /// A RocketMQ cluster, and the parent resource of its nodes, topics and consumer groups. Create one with <c>AddRocketMQ</c>.
 /// </summary>
 [AspireExport]
-[method: EditorBrowsable(EditorBrowsableState.Never)]
-public sealed class RocketMQClusterResource(string name) : Resource(name), IResourceWithConnectionString, IResourceWithWaitSupport
+public sealed class RocketMQClusterResource : Resource, IResourceWithConnectionString, IResourceWithWaitSupport
 {
+    /// <summary>Creates a resource without nodes. Use <c>AddRocketMQ</c> instead.</summary>
+    /// <param name="name">The name of the resource.</param>
+    [EditorBrowsable(EditorBrowsableState.Never)]
+    public RocketMQClusterResource(string name) : base(name) => NodeStates = new(this);
+
     /// <summary>
     /// The name servers, followed by the brokers, with each master before its slaves. The list is empty for an existing cluster, while
     /// publishing, and while the planned nodes, topics or groups are invalid.
@@ -36,14 +41,11 @@ public sealed class RocketMQClusterResource(string name) : Resource(name), IReso
     /// <summary>What the names of the volumes begin with in which containers keep their stores; null when the AppHost chose none.</summary>
     internal string? DataVolume { get; set; }
 
-    /// <summary>Why the nodes of these names were not started, in one line each.</summary>
-    internal ConcurrentDictionary<string, string> Refusals { get; } = new(StringComparer.Ordinal);
+    /// <inheritdoc cref="Hosting.Nodes.NodeStates"/>
+    internal NodeStates NodeStates { get; }
 
-    /// <summary>What is wrong with the nodes of these names, as far as more is known than that they don't answer.</summary>
-    internal ConcurrentDictionary<string, string> Faults { get; } = new(StringComparer.Ordinal);
-
-    /// <summary>The names of the nodes that the command <c>kill</c> has ended since their last start.</summary>
-    internal ConcurrentDictionary<string, bool> KilledByCommand { get; } = new(StringComparer.Ordinal);
+    /// <inheritdoc cref="OwnHealthChecks"/>
+    internal OwnHealthChecks HealthChecks { get; } = new();
 
     /// <summary>The broker groups that a test keeps without a leader. It is its own lock.</summary>
     internal HashSet<string> GroupsInOutage { get; } = new(StringComparer.Ordinal);

@@ -3,6 +3,7 @@ using Aspire.Hosting.ApplicationModel;
 using RocketAspire.Client;
 using RocketAspire.Clusters.Topology;
 using RocketAspire.Hosting.Readiness;
+using RocketAspire.Hosting.Workarounds;
 using RocketAspire.Protocol.Bodies;
 using RocketAspire.Protocol.Config;
 
@@ -132,7 +133,7 @@ public static class RocketMQDeclarationExtensions
         var child = cluster.ApplicationBuilder.AddResource(resource).WithIconName(icon).WithTypeLabel(label)
             .WithInitialState(new() { ResourceType = type, Properties = [] });
         cluster.Resource.Declared.Add(resource);
-        return cluster.Resource.HasAnnotationOfType<ClusterReadiness>() ? child.WithHealthCheck(ClusterReadiness.KeyOf(resource)) : child;
+        return cluster.Resource.HasAnnotationOfType<ClusterReadiness>() ? child.WithHealthCheck(OwnHealthChecks.KeyOf(resource)) : child;
     }
 
     private static IResourceBuilder<T> Add<T>(IResourceBuilder<RocketMQClusterResource> cluster, T resource) where T : IResource

@@ -1,6 +1,6 @@
 using Aspire.Hosting.ApplicationModel;
 using RocketAspire.Hosting.Faults;
-using RocketAspire.Hosting.Readiness;
+using RocketAspire.Hosting.Nodes;
 
 namespace RocketAspire.Hosting;
 
@@ -37,9 +37,9 @@ public sealed class RocketMQNodeHandle
     public async Task StopAsync(CancellationToken cancellationToken = default)
     {
         // A paused process can't end gracefully.
-        if (IsPaused) await ResumeAsync(cancellationToken).ConfigureAwait(false);
-        if (!HasEnded) await RunAsync(KnownResourceCommands.StopCommand, cancellationToken).ConfigureAwait(false);
-        await _cluster.WaitAsync($"{Name} to end", [Resource], () => HasEnded, cancellationToken).ConfigureAwait(false);
+        if (State.IsPaused) await ResumeAsync(cancellationToken).ConfigureAwait(false);
+        if (!IsStopped) await RunAsync(KnownResourceCommands.StopCommand, cancellationToken).ConfigureAwait(false);
+        await _cluster.WaitAsync($"{Name} to end", [Resource], () => IsStopped, cancellationToken).ConfigureAwait(false);
     }
 
     /// <summary>
@@ -51,43 +51,48 @@ public sealed class RocketMQNodeHandle
     public async Task StartAsync(CancellationToken cancellationToken = default)
     {
         // Aspire would replace a node that is starting.
-        if (HasEnded) await RunAsync(KnownResourceCommands.StartCommand, cancellationToken).ConfigureAwait(false);
-        await _cluster.WaitAsync($"{Name} to run", [Resource], () => IsRunning || Refusal is not null, cancellationToken)
-            .ConfigureAwait(false);
-        if (Refusal is { } refusal) throw new InvalidOperationException($"{Name} can't start: {refusal}");
+        if (IsStopped) await RunAsync(KnownResourceCommands.StartCommand, cancellationToken).ConfigureAwait(false);
+        await _cluster.WaitAsync($"{Name} to run", [Resource], RunsOrIsRefused, cancellationToken).ConfigureAwait(false);
+        if (State.Refusal is { } refusal) throw new InvalidOperationException($"{Name} can't start: {refusal}");
+
+        bool RunsOrIsRefused() => State.IsRunning || State.Refusal is not null;
     }
 
     /// <summary>Freezes the node until <see cref="ResumeAsync"/>. Its connections stay open, but it answers nothing.</summary>
     /// <exception cref="InvalidOperationException">The command failed, for example because the node isn't running.</exception>
-    public Task PauseAsync(CancellationToken cancellationToken = default) => RunAsync("pause", cancellationToken);
+    public Task PauseAsync(CancellationToken cancellationToken = default) => RunAsync(NodeCommand.Pause, cancellationToken);
 
     /// <summary>Resumes a node that <see cref="PauseAsync"/> has frozen.</summary>
     /// <exception cref="InvalidOperationException">The command failed, for example because the node isn't running.</exception>
-    public Task ResumeAsync(CancellationToken cancellationToken = default) => RunAsync("resume", cancellationToken);
+    public Task ResumeAsync(CancellationToken cancellationToken = default) => RunAsync(NodeCommand.Resume, cancellationToken);
 
     /// <summary>
     /// Partitions the node until <see cref="HealAsync"/>. An embedded broker loses contact with its group and the name servers, but clients
     /// still reach it. A container is disconnected from its network, so clients don't.
     /// </summary>
     /// <exception cref="InvalidOperationException">The engine can't isolate this node, or the command failed.</exception>
-    public Task IsolateAsync(CancellationToken cancellationToken = default) => RunAsync("isolate", cancellationToken);
+    public Task IsolateAsync(CancellationToken cancellationToken = default) => RunAsync(NodeCommand.Isolate, cancellationToken);
 
     /// <summary>Ends all network faults of the node.</summary>
     /// <exception cref="InvalidOperationException">The engine has no network faults for this node, or the command failed.</exception>
-    public Task HealAsync(CancellationToken cancellationToken = default) => RunAsync("heal", cancellationToken);
+    public Task HealAsync(CancellationToken cancellationToken = default) => RunAsync(NodeCommand.Heal, cancellationToken);
 
     public override string ToString() => Name;
 
-    internal bool IsPaused => _cluster.StateOf(Resource)?.State?.Text == NodeStates.Paused;
+    internal NodeState State => _cluster.StateOf(Resource);
 
-    internal bool IsIsolated => _cluster.StateOf(Resource)?.State?.Text == NodeStates.Isolated;
+    private bool IsStopped => State is { HasEnded: true } or { Phase: NodePhase.NotStarted };
 
-    internal bool IsRunning => _cluster.StateOf(Resource) is { } shown && NodeStates.IsRunning(shown);
-
-    private bool HasEnded => _cluster.StateOf(Resource) is { } shown
-        && (NodeStates.HasEnded(shown) || shown.State?.Text == KnownResourceStates.NotStarted);
-
-    private string? Refusal => Resource.Cluster.Refusals.GetValueOrDefault(Name);
-
-    private Task RunAsync(string command, CancellationToken cancellationToken) => _cluster.RunAsync(Resource, command, cancellationToken);
+    /// <summary>
+    /// Runs the command that the dashboard's button runs. The fault commands are in <see cref="ProcessCommands"/>,
+    /// <see cref="BrokerFaultCommands"/> and <see cref="Engines.Containers.ContainerCommands"/>.
+    /// </summary>
+    private async Task RunAsync(string command, CancellationToken cancellationToken)
+    {
+        var hasCommand = Resource.Annotations.OfType<ResourceCommandAnnotation>().Any(one => one.Name == command);
+        if (!hasCommand) throw new InvalidOperationException($"{Name} has no command '{command}' with this engine");
+        var result = await _cluster.Commands.ExecuteCommandAsync(Name, command, cancellationToken).ConfigureAwait(false);
+        cancellationToken.ThrowIfCancellationRequested();
+        if (!result.Success) throw new InvalidOperationException($"'{command}' of {Name} failed: {result.Message}");
+    }
 }

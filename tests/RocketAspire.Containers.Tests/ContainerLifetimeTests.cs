@@ -123,7 +123,8 @@ public sealed partial class ContainerLifetimeTests
         {
             var start = await OurImage.RunAsync(
             [
-                "run", "--detach", "--name", Name, "--network", "none", "--no-healthcheck", .. files.Options(folder.Path, "proxy"),
+                "run", "--detach", "--name", Name, "--network", "none", "--no-healthcheck",
+                .. ClusterContainers.ConfigOptions(files, folder.Path, "proxy"),
                 OurImage.Name, "sh", "-c", Scripts, "sh", .. files.Command("mqnamesrv", "-c", "unread.conf"),
             ]);
             Assert.True(start.IsGood, start.Reason);

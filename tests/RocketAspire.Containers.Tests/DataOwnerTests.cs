@@ -45,6 +45,6 @@ public sealed class DataOwnerTests : IDisposable
         Assert.Null(await files.ChooseUserAsync(_data.Path, "namesrv-1", OurImage.Name, [], TestContext.Current.CancellationToken));
 
         Assert.Equal(["sh", "/etc/rocketmq/as-owner.sh", "sh"], files.Command("mqnamesrv", "-c", "namesrv-1.conf")[..3]);
-        Assert.Contains("0:0", files.Options(_data.Path, "namesrv-1"));
+        Assert.Contains("0:0", ClusterContainers.ConfigOptions(files, _data.Path, "namesrv-1"));
     }
 }

@@ -1,7 +1,7 @@
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
 using Microsoft.Extensions.Logging;
-using RocketAspire.Hosting.Readiness;
+using RocketAspire.Hosting.Workarounds;
 using RocketAspire.TestSupport;
 
 namespace RocketAspire.Hosting.Tests;
@@ -16,10 +16,9 @@ public sealed class HealthLogTests
         builder.Services.AddSingleton<ILoggerFactory>(logs);
         foreach (var name in (string[])["shop", "bank"])
         {
-            var readiness = ClusterReadiness.Of(builder.AddRocketMQ(name).Resource);
+            var checks = builder.AddRocketMQ(name).Resource.HealthChecks;
             var check = new CurrentHealth(static () => HealthCheckResult.Degraded("a node is down"), static () => false);
-            builder.Services.Configure<HealthCheckServiceOptions>(
-                all => readiness.AddCheck(all, new ContainerResource($"my-{name}"), check));
+            builder.Services.Configure<HealthCheckServiceOptions>(all => checks.Add(all, new ContainerResource($"my-{name}"), check));
         }
 
         builder.Services.AddHealthChecks().AddCheck("my-database", static () => HealthCheckResult.Unhealthy("no database"), ["rocketmq"]);

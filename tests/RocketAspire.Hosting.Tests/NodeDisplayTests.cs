@@ -1,3 +1,6 @@
+using RocketAspire.Hosting.Faults;
+using RocketAspire.Hosting.Nodes;
+using RocketAspire.Hosting.Readiness;
 using RocketAspire.Hosting.Reporting;
 using static RocketAspire.Hosting.Tests.TestModel;
 
@@ -10,26 +13,46 @@ public sealed class NodeDisplayTests
         {"ok":true,"pid":1,"peers":{},"disk":{"slowMs":0,"full":false,"failFlush":false},"clock":{"offsetMs":0}}
         """;
 
+    private static readonly NodeState Running = new() { Phase = NodePhase.Running };
+
     [Fact]
     public void A_paused_node_says_so_until_it_is_resumed() => Node(node =>
     {
-        var paused = NodeDisplay.Describe(Snapshot(KnownResourceStates.Running, "resume"), node, FaultsInForce.None);
+        var state = Running with { Pause = NodePause.ByCommand };
+        var paused = NodeDisplay.Describe(Snapshot(KnownResourceStates.Running), node, state);
         Assert.Equal(new ResourceStateSnapshot("Paused", "warning"), paused.State);
         Assert.Equal(
             ["Role: SYNC_MASTER", "Fault: paused: its connections stay open and fall silent (Resume ends it)"],
             Shown(paused)
         );
-        Assert.Same(paused, NodeDisplay.Describe(paused, node, FaultsInForce.None));
+        Assert.Same(paused, NodeDisplay.Describe(paused, node, state));
 
-        var resumed = NodeDisplay.Describe(paused with { Commands = [] }, node, FaultsInForce.None);
+        var resumed = NodeDisplay.Describe(paused, node, Running);
         Assert.Equal((KnownResourceStates.Running, null), (resumed.State!.Text, resumed.State.Style));
         Assert.Equal(["Role: SYNC_MASTER"], Shown(resumed));
     });
 
     [Fact]
     public void A_container_that_somebody_else_paused_keeps_the_control_planes_word() => Node(node =>
-        Assert.Equal("Paused", NodeDisplay.Describe(Snapshot("Paused"), node, FaultsInForce.None).State!.Text)
-    );
+    {
+        node.Cluster.NodeStates.NoteReport(node, ControlPlaneFeed.Read(Snapshot("Paused")));
+        Assert.Equal("Paused", NodeDisplay.Describe(Snapshot("Paused"), node, node.State).State!.Text);
+    });
+
+    [Fact]
+    public void An_enabled_button_changes_nothing_that_is_shown() => Node(node =>
+    {
+        var shown = NodeDisplay.Describe(Snapshot(KnownResourceStates.Running, "resume", "heal"), node, Running);
+        Assert.Equal(KnownResourceStates.Running, shown.State!.Text);
+        Assert.Equal(["Role: SYNC_MASTER"], Shown(shown));
+    });
+
+    [Fact]
+    public void A_pause_does_not_hide_an_end_that_the_state_lacks_yet() => Node(node =>
+    {
+        var shown = NodeDisplay.Describe(Snapshot(KnownResourceStates.Exited), node, Running with { Pause = NodePause.ByCommand });
+        Assert.Equal(KnownResourceStates.Exited, shown.State!.Text);
+    });
 
     [Fact]
     public void An_isolated_node_says_from_whom_and_other_faults_leave_its_state_alone() => Node(node =>
@@ -54,7 +77,7 @@ public sealed class NodeDisplayTests
                 + "its clock is 3600 s behind (Clock right ends it)",
             Shown(slow)[^1]
         );
-        Assert.Equal(FaultsInForce.None, Read(Nothing));
+        Assert.Equal(FaultsInForce.None, Read(Nothing).Faults);
     });
 
     [Theory]
@@ -65,26 +88,28 @@ public sealed class NodeDisplayTests
     [InlineData(0, null)]
     public void A_node_that_ended_says_what_ended_it(int code, string? fault) => Node(node =>
     {
-        var ended = NodeDisplay.Describe(Snapshot(KnownResourceStates.Exited) with { ExitCode = code }, node, FaultsInForce.None);
-        Assert.Equal(fault, NodeDisplay.FaultOf(ended));
+        var ended = Reported(node, Snapshot(KnownResourceStates.Exited) with { ExitCode = code });
+        Assert.Equal(fault, FaultOf(ended));
         Assert.Equal(KnownResourceStates.Exited, ended.State!.Text);
     });
 
     [Fact]
-    public void The_list_shows_what_a_node_does_now() => Node(node =>
+    public void The_list_shows_what_a_node_does_now()
     {
-        var leader = NodeDisplay.Describe(Snapshot(KnownResourceStates.Running), node, FaultsInForce.None, "leader");
+        var node = NodesOf("--topology", "dledger")["broker-a-n0"];
+        var leading = Running with { Probe = new(null, null) { Leads = true } };
+        var leader = NodeDisplay.Describe(Snapshot(KnownResourceStates.Running), node, leading);
         Assert.Equal([("leader", false)], leader.Urls.Select(static url => (url.DisplayProperties.DisplayName, url.IsInternal)));
-        Assert.Same(leader, NodeDisplay.Describe(leader, node, FaultsInForce.None, "leader"));
-        Assert.Empty(NodeDisplay.Describe(leader, node, FaultsInForce.None).Urls);
-    });
+        Assert.Same(leader, NodeDisplay.Describe(leader, node, leading));
+        Assert.Empty(NodeDisplay.Describe(leader, node, Running).Urls);
+    }
 
     [Fact]
     public void A_node_that_was_not_started_says_why() => Node(node =>
     {
-        node.Cluster.Refusals[node.Name] = "port 10911 is taken";
-        var refused = NodeDisplay.Describe(Snapshot(KnownResourceStates.FailedToStart), node, FaultsInForce.None);
-        Assert.Equal("not started: port 10911 is taken", NodeDisplay.FaultOf(refused));
+        node.Cluster.NodeStates.NoteRefusal(node, "port 10911 is taken");
+        var refused = Reported(node, Snapshot(KnownResourceStates.FailedToStart));
+        Assert.Equal("not started: port 10911 is taken", FaultOf(refused));
     });
 
     [Fact]
@@ -105,7 +130,17 @@ public sealed class NodeDisplayTests
     private static void Node(Action<IRocketMQNode> use) =>
         Model([], cluster => use(cluster.Resource.Nodes.Single(static n => n.Name == "broker-a")));
 
-    private static FaultsInForce Read(string answer) => FaultsInForce.Read(answer, static peer => "node-" + peer);
+    private static NodeState Read(string answer) =>
+        Running with { Faults = FaultReport.Read(answer, static peer => "node-" + peer, elects: false) };
+
+    private static CustomResourceSnapshot Reported(IRocketMQNode node, CustomResourceSnapshot snapshot)
+    {
+        node.Cluster.NodeStates.NoteReport(node, ControlPlaneFeed.Read(snapshot));
+        return NodeDisplay.Describe(snapshot, node, node.State);
+    }
+
+    private static object? FaultOf(CustomResourceSnapshot snapshot) =>
+        snapshot.Properties.FirstOrDefault(static property => property.Name == NodeDisplay.Fault)?.Value;
 
     private static CustomResourceSnapshot Snapshot(string state, params string[] enabled) => new()
     {

@@ -56,7 +56,7 @@ public sealed class StartFilesTests : IDisposable
         Write(files, "5.3.3");
 
         Assert.EndsWith("can't mount it: " + reason, files.Describe(_data.Path), StringComparison.Ordinal);
-        Assert.DoesNotContain("--mount", files.Options(_data.Path, "broker-a"));
+        Assert.DoesNotContain("--mount", ClusterContainers.ConfigOptions(files, _data.Path, "broker-a"));
         Assert.Contains("ROCKETMQ_FILE_1=", File.ReadAllText(_data["broker-a/container.env"]), StringComparison.Ordinal);
         Assert.False(File.Exists(_data["namesrv-1/container/probe"]));
     }
@@ -71,7 +71,7 @@ public sealed class StartFilesTests : IDisposable
 
         Assert.NotNull(await files.ChooseUserAsync(_data.Path, "namesrv-1", "image", [], TestContext.Current.CancellationToken));
 
-        Assert.DoesNotContain("--user", files.Options(_data.Path, "broker-a"));
+        Assert.DoesNotContain("--user", ClusterContainers.ConfigOptions(files, _data.Path, "broker-a"));
         Assert.Equal("/etc/rocketmq/run-node.sh", files.Command("mqbroker", "-c", "broker-a.conf")[1]);
     }
 

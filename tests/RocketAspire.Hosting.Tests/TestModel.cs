@@ -39,6 +39,14 @@ internal static class TestModel
         Assert.False(Directory.Exists(folder), "the temporary folder is left");
     }
 
+    /// <summary>The nodes of a cluster, by name. Their states can be written, because no application does.</summary>
+    public static Dictionary<string, IRocketMQNode> NodesOf(params string[] args)
+    {
+        Dictionary<string, IRocketMQNode> nodes = [];
+        Model(args, cluster => nodes = cluster.Resource.Nodes.ToDictionary(static node => node.Name));
+        return nodes;
+    }
+
     /// <summary>The variables of a resource, as the network that it is in sees them.</summary>
     public static List<string> VariablesOf(IResourceBuilder<IResource> client, NetworkIdentifier? network = null)
     {

@@ -12,25 +12,19 @@ namespace RocketAspire.Hosting.Connections;
 /// </summary>
 internal static class ContainerClients
 {
-    /// <param name="network">Returns the network that the containers must join; null when there is none.</param>
+    /// <summary>Puts them on the cluster's network, and warns of those that can't reach the brokers.</summary>
+    /// <param name="network">The network that the containers must join; null when there is none.</param>
     /// <param name="prepare">Makes what the cluster's nodes need on this machine, that network included.</param>
-    public static void Attach(
-        IResourceBuilder<RocketMQClusterResource> cluster,
-        Func<string?> network,
-        Func<CancellationToken, Task> prepare
-    )
+    public static void Connect(
+        IResourceBuilder<RocketMQClusterResource> cluster, IServiceProvider services, string? network,
+        Func<CancellationToken, Task> prepare)
     {
         var app = cluster.ApplicationBuilder;
-        app.Eventing.Subscribe<BeforeStartEvent>((e, _) =>
+        foreach (var client in ServiceConnections.ServicesOf(app, cluster.Resource).OfType<ContainerResource>())
         {
-            foreach (var client in ServiceConnections.ServicesOf(app, cluster.Resource).OfType<ContainerResource>())
-            {
-                if (network() is { } name) Join(app, client, name, prepare);
-                if (Obstacle(client, cluster.Resource) is { } obstacle) Tell(e.Services, cluster.Resource, client, obstacle);
-            }
-
-            return Task.CompletedTask;
-        });
+            if (network is not null) Join(app, client, network, prepare);
+            if (Obstacle(client, cluster.Resource) is { } obstacle) Tell(services, cluster.Resource, client, obstacle);
+        }
     }
 
     /// <summary>Whether the brokers tell clients an address that means the container itself.</summary>
@@ -57,16 +51,25 @@ internal static class ContainerClients
     }
 
     /// <summary>Says which clients in a container can't reach the cluster, and the remedy; null when all can.</summary>
-    internal static string? Obstacle(IResource client, RocketMQClusterResource cluster) => !MissesBrokers(client, cluster) ? null
-        : $"{client.Name} is a container, and the brokers of {cluster.Name} tell clients a loopback address, which is the container itself "
-            + (AddressesFor(client, cluster).Count > 0
-                ? PoppingGroupOf(client, cluster) is { } group
-                    ? $"there: it gets the proxy, where only clients of RocketMQ 5 can pop, so a .NET consumer of {group.Name} fails"
-                    : "there: it gets the proxy, which serves the .NET client and clients of RocketMQ 5"
-                : cluster.Proxy is { } proxy && ClusterBuilder.Of(cluster).HasInModel(proxy.Resource)
-                    ? "there: only clients of RocketMQ 5 work in it, at the proxy (connection property ProxyEndpoint)"
-                    : "there: no client works in it")
-            + "; to let all clients connect, start the AppHost with --host and an address of this machine that containers reach";
+    internal static string? Obstacle(IResource client, RocketMQClusterResource cluster)
+    {
+        if (!MissesBrokers(client, cluster)) return null;
+        return $"{client.Name} is a container, and the brokers of {cluster.Name} tell clients a loopback address, which is the container "
+            + $"itself there: {WhatWorksIn(client, cluster)}; "
+            + "to let all clients connect, start the AppHost with --host and an address of this machine that containers reach";
+    }
+
+    private static string WhatWorksIn(IResource client, RocketMQClusterResource cluster)
+    {
+        var getsProxy = AddressesFor(client, cluster).Count > 0;
+        if (getsProxy && PoppingGroupOf(client, cluster) is { } group)
+            return $"it gets the proxy, where only clients of RocketMQ 5 can pop, so a .NET consumer of {group.Name} fails";
+        if (getsProxy) return "it gets the proxy, which serves the .NET client and clients of RocketMQ 5";
+
+        var hasProxy = cluster.Proxy is { } proxy && ClusterBuilder.Of(cluster).HasInModel(proxy.Resource);
+        if (hasProxy) return "only clients of RocketMQ 5 work in it, at the proxy (connection property ProxyEndpoint)";
+        return "no client works in it";
+    }
 
     private static RocketMQConsumerGroupResource? PoppingGroupOf(IResource client, RocketMQClusterResource cluster) =>
         ServiceConnections.ReferencesOf(client, cluster).OfType<RocketMQConsumerGroupResource>()

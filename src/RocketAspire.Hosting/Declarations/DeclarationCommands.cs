@@ -5,6 +5,7 @@ using Aspire.Hosting.ApplicationModel;
 using RocketAspire.Client;
 using RocketAspire.Hosting.Faults;
 using RocketAspire.Hosting.Readiness;
+using RocketAspire.Hosting.Workarounds;
 using RocketAspire.Operations;
 
 namespace RocketAspire.Hosting.Declarations;
@@ -46,7 +47,7 @@ internal sealed class DeclarationCommands(Func<CancellationToken, OperationConte
 
     private static bool IsOrdered(RocketMQTopicResource topic) => topic.Declaration.Kind == TopicKind.Fifo;
 
-    private static bool IsEnabled(CustomResourceSnapshot snapshot) => NodeStates.IsRunning(snapshot);
+    private static bool IsEnabled(CustomResourceSnapshot snapshot) => snapshot.IsRunning;
 
     private async Task<CommandOutcome> SendAsync(RocketMQTopicResource topic, ExecuteCommandContext context)
     {

@@ -101,8 +101,8 @@ internal sealed class DeclarationDisplay(RocketMQClusterResource cluster, Declar
         var missing = absent.Union(figures.SelectMany(static f => f.Read.Missing)).Order(StringComparer.Ordinal).ToList();
         string? Exact(Figure f) => absent.Count > 0 || f.Read.Missing.Any() ? null : f.Read.Value?.ToString(CultureInfo.InvariantCulture);
         string Text(Figure f) => Exact(f) ?? (f.Read.Value > 0 ? $"at least {f.Read.Value}" : Unknown);
-        var readiness = ClusterReadiness.Of(cluster);
-        var works = readiness.CheckOf(ClusterReadiness.KeyOf(child))?.Read().Status == HealthStatus.Healthy ? readiness.StillWorks() : null;
+        var isInPlace = cluster.HealthChecks.StatusOf(child) == HealthStatus.Healthy;
+        var works = isInPlace ? ClusterReadiness.Of(cluster).StillWorks() : null;
         var summary = string.Join(", ", figures.Select(f => $"{f.Label} {Text(f)}"));
         if (missing.Count > 0) summary += $" (without {string.Join(", ", missing)})";
         List<ResourcePropertySnapshot> properties =

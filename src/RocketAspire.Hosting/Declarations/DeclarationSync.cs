@@ -68,7 +68,8 @@ internal sealed class DeclarationSync(RocketMQClusterResource cluster, ClusterRe
         return problems.Count == 0 ? HealthCheckResult.Healthy() : HealthCheckResult.Unhealthy(string.Join("; ", problems.Distinct()));
     }
 
-    public async Task RunAsync(OperationContext call)
+    /// <param name="showAsync">Publishes the health after each pass.</param>
+    public async Task RunAsync(OperationContext call, Func<CancellationToken, Task> showAsync)
     {
         readiness.Changed += _wake.Set;
         var pace = IsExisting ? Existing : Own;
@@ -77,6 +78,7 @@ internal sealed class DeclarationSync(RocketMQClusterResource cluster, ClusterRe
             try
             {
                 await PassAsync(call, pace).ConfigureAwait(false);
+                await showAsync(call.Token).ConfigureAwait(false);
                 failure = null;
             }
             catch (Exception e) when (!call.Token.IsCancellationRequested && e is not ObjectDisposedException)
@@ -138,7 +140,6 @@ internal sealed class DeclarationSync(RocketMQClusterResource cluster, ClusterRe
 
         _uneven = DeclaredFigures.UnevenOf([.. _runs.Values.Select(static run => run.Read)]);
         if (masters.Count > 0) Tell(masters);
-        await IClusterDisplay.Of(cluster).ShowAsync(null, call.Token).ConfigureAwait(false);
     }
 
     private async Task SyncAsync(OperationContext call, LiveMaster master, MasterRun run, Pace pace)

@@ -1,5 +1,5 @@
+using Aspire.Hosting;
 using Aspire.Hosting.ApplicationModel;
-using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
 using RocketAspire.Client;
 using RocketAspire.Client.Admin;
@@ -17,41 +17,39 @@ internal sealed class DeclaredResources(RocketMQClusterResource cluster, Cluster
     private readonly DeclarationSync _sync = new(cluster, readiness);
     private volatile OperationContext? _call;
 
-    public static void Attach(IResourceBuilder<RocketMQClusterResource> cluster)
-    {
-        var (app, declared) = (cluster.ApplicationBuilder, new DeclaredResources(cluster.Resource, ClusterReadiness.Of(cluster.Resource)));
-        app.Services.Configure<HealthCheckServiceOptions>(declared.Register);
-        app.Eventing.Subscribe<BeforeStartEvent>((e, _) =>
-        {
-            if (cluster.Resource.Declared.Count == 0 || ClusterBuilder.Of(cluster).Problem is not null) return Task.CompletedTask;
-            var display = new DeclarationDisplay(cluster.Resource, declared._sync, e.Services);
-            var commands = new DeclarationCommands(declared.Connection, display);
-            foreach (var child in cluster.Resource.Declared)
-            {
-                (child is RocketMQTopicResource topic ? commands.Of(topic) : commands.Of((RocketMQConsumerGroupResource)child))
-                    .Add(app.CreateResourceBuilder(child));
-            }
-
-            HostTask.Start(e.Services, "the creation of topics and groups", stopping => declared.RunAsync(display, stopping));
-            return Task.CompletedTask;
-        });
-    }
-
-    private void Register(HealthCheckServiceOptions options)
+    public void AddHealthChecks(HealthCheckServiceOptions options)
     {
         foreach (var child in cluster.Declared)
-            readiness.AddCheck(options, child, new(() => HealthOf(child), () => _sync.IsUnchecked(child)));
+            cluster.HealthChecks.Add(options, child, new(() => HealthOf(child), isStarting: () => _sync.IsUnchecked(child)));
     }
 
-    private HealthCheckResult HealthOf(IResource child) =>
-        _sync.HealthOf(child) is var own && own.Status == HealthStatus.Healthy && readiness.StillWorks() is { } text
-            ? HealthCheckResult.Healthy($"{child.Name} {text}")
-            : own;
+    /// <summary>Adds the commands, and creates the topics and groups once the cluster is ready.</summary>
+    public void Start(IDistributedApplicationBuilder app, IServiceProvider services)
+    {
+        if (cluster.Declared.Count == 0) return;
+        var display = new DeclarationDisplay(cluster, _sync, services);
+        var commands = new DeclarationCommands(Connection, display);
+        foreach (var child in cluster.Declared)
+        {
+            var command = child is RocketMQTopicResource topic ? commands.Of(topic) : commands.Of((RocketMQConsumerGroupResource)child);
+            command.Add(app.CreateResourceBuilder(child));
+        }
+
+        var parts = ClusterParts.Of(services, cluster);
+        HostTask.Start(services, "the creation of topics and groups", stopping => RunAsync(parts, display, stopping));
+    }
+
+    private HealthCheckResult HealthOf(IResource child)
+    {
+        var own = _sync.HealthOf(child);
+        if (own.Status != HealthStatus.Healthy) return own;
+        return readiness.StillWorks() is { } text ? HealthCheckResult.Healthy($"{child.Name} {text}") : own;
+    }
 
     private OperationContext Connection(CancellationToken cancellationToken) =>
         (_call ?? throw new InvalidOperationException($"{cluster.Name} is not ready yet")) with { Token = cancellationToken };
 
-    private async Task RunAsync(DeclarationDisplay display, CancellationToken stopping)
+    private async Task RunAsync(ClusterParts parts, DeclarationDisplay display, CancellationToken stopping)
     {
         await readiness.FirstReady.WaitAsync(stopping).ConfigureAwait(false);
         var connection = readiness.Connect(RequestTimeout);
@@ -60,7 +58,7 @@ internal sealed class DeclaredResources(RocketMQClusterResource cluster, Cluster
             var planned = cluster.Existing is null ? cluster.Topology!.Brokers.Select(static one => new ExpectedGroup(one.BrokerName)) : [];
             var admin = new RocketMQAdmin(connection, AdminScope.Quiet with { Expected = () => planned });
             var call = _call = new(connection, admin, admin, "rocketaspire-apphost", stopping);
-            await Task.WhenAll(_sync.RunAsync(call), display.RunAsync(call)).ConfigureAwait(false);
+            await Task.WhenAll(_sync.RunAsync(call, parts.ShowAsync), display.RunAsync(call)).ConfigureAwait(false);
         }
     }
 }

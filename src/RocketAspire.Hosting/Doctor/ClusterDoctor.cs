@@ -1,5 +1,4 @@
 using System.Globalization;
-using Aspire.Hosting;
 using Aspire.Hosting.ApplicationModel;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
@@ -8,6 +7,7 @@ using RocketAspire.Clusters.Doctor;
 using RocketAspire.Clusters.Doctor.Checks;
 using RocketAspire.Clusters.Readiness;
 using RocketAspire.Hosting.Engines;
+using RocketAspire.Hosting.Nodes;
 using RocketAspire.Hosting.Readiness;
 using RocketAspire.Hosting.Standalone;
 using RocketAspire.Hosting.Topology;
@@ -34,20 +34,16 @@ internal sealed class ClusterDoctor
         _isAsked = isAsked;
     }
 
-    /// <summary>Adds one doctor for all clusters of the AppHost.</summary>
+    /// <summary>Starts the one doctor for all clusters of the AppHost.</summary>
     /// <param name="isAsked">Whether the user wants the examination and nothing else.</param>
-    public static void Attach(IDistributedApplicationBuilder app, bool isAsked)
+    public static void Start(DistributedApplicationModel model, IServiceProvider services, bool isAsked)
     {
-        if (app.Services.Any(s => s.ServiceType == typeof(Attached))) return;
-        app.Services.AddSingleton<Attached>();
-        app.Eventing.Subscribe<BeforeStartEvent>((e, _) =>
-        {
-            // Only this thread may read the model now: the next subscribers add resources, such as Aspire's dashboard.
-            RocketMQClusterResource[] clusters = [.. e.Model.Resources.OfType<RocketMQClusterResource>()
-                .Where(static cluster => cluster.Existing is null && !cluster.HasAnnotationOfType<ExplicitStartupAnnotation>())];
-            HostTask.Start(e.Services, "the doctor", stopping => new ClusterDoctor(e.Services, isAsked).RunAsync(clusters, stopping));
-            return Task.CompletedTask;
-        });
+        // Only this thread may read the model now: the next subscribers add resources, such as Aspire's dashboard.
+        RocketMQClusterResource[] clusters = [.. model.Resources.OfType<RocketMQClusterResource>().Where(StartsHere)];
+        HostTask.Start(services, "the doctor", stopping => new ClusterDoctor(services, isAsked).RunAsync(clusters, stopping));
+
+        static bool StartsHere(RocketMQClusterResource cluster) =>
+            cluster.Existing is null && !cluster.HasAnnotationOfType<ExplicitStartupAnnotation>();
     }
 
     /// <summary>
@@ -84,7 +80,9 @@ internal sealed class ClusterDoctor
         var engine = ClusterBuilder.Of(cluster).Engine;
         var ready = await ReadyAsync(cluster, ClusterBuilder.Of(cluster).ReadyLimit, stopping).ConfigureAwait(false);
         // A node that wasn't started has told its reason, and the checks would only find what follows from it.
-        if (!_isAsked && (ready.Severity == DoctorSeverity.Ok || !cluster.Refusals.IsEmpty)) return false;
+        var isExplained = cluster.Nodes.Any(static node => node.State.Refusal is not null);
+        var needsExamination = ready.Severity != DoctorSeverity.Ok && !isExplained;
+        if (!_isAsked && !needsExamination) return false;
         var findings = await Examination
             .RunAsync(ready, token => ExamineAsync(cluster, engine, ready, token), _time, stopping)
             .ConfigureAwait(false);
@@ -135,7 +133,7 @@ internal sealed class ClusterDoctor
         try
         {
             await foreach (var e in notifications.WatchAsync(limit.Token).ConfigureAwait(false))
-                if (nodes.Contains(e.Resource.Name) && WasStarted(e.Snapshot)) return;
+                if (nodes.Contains(e.Resource.Name) && ControlPlaneFeed.Read(e.Snapshot).Phase.WasStarted) return;
         }
         catch (OperationCanceledException) when (!stopping.IsCancellationRequested)
         {
@@ -151,7 +149,7 @@ internal sealed class ClusterDoctor
     )
     {
         var topology = cluster.Topology!;
-        if (!cluster.Nodes.Any(WasStarted))
+        if (!cluster.Nodes.Any(static node => node.State.Phase.WasStarted))
         {
             return
             [
@@ -187,14 +185,6 @@ internal sealed class ClusterDoctor
         }
     }
 
-    private bool WasStarted(IRocketMQNode node) =>
-        _services.GetRequiredService<ResourceNotificationService>().TryGetCurrentState(node.Name, out var e)
-        && WasStarted(e.Snapshot);
-
-    private static bool WasStarted(CustomResourceSnapshot snapshot) =>
-        snapshot.State?.Text is { Length: > 0 } state
-        && state != KnownResourceStates.NotStarted && state != KnownResourceStates.Starting && state != KnownResourceStates.Waiting;
-
     private static MachineFacts MachineOf(ClusterTopology topology, NodeEngine engine)
     {
         var memory = new MachineMemory();
@@ -202,7 +192,4 @@ internal sealed class ClusterDoctor
             .Concat(topology.Brokers.Select(broker => engine.HeapBytes(broker.IsDLedger))).ToList();
         return new MachineFacts(memory.Total(), memory.Limit(), (long?)heaps.Average(), heaps.Count);
     }
-
-    /// <summary>Marks an AppHost that has its doctor.</summary>
-    private sealed class Attached;
 }

@@ -2,15 +2,16 @@ using System.Diagnostics;
 using System.Net;
 using Aspire.Hosting;
 using Aspire.Hosting.ApplicationModel;
-using Microsoft.Extensions.DependencyInjection;
 using RocketAspire.Clusters.Publishing;
 using RocketAspire.Clusters.Settings;
 using RocketAspire.Clusters.Topology;
 using RocketAspire.Hosting.Engines.Distribution;
 using RocketAspire.Hosting.Faults;
 using RocketAspire.Hosting.Lifetime;
+using RocketAspire.Hosting.Nodes;
 using RocketAspire.Hosting.Settings;
 using RocketAspire.Hosting.Topology;
+using RocketAspire.Hosting.Workarounds;
 using RocketAspire.Platform;
 using RocketAspire.Protocol.Config;
 
@@ -44,11 +45,6 @@ internal sealed class DistributionEngine : NodeEngine
         }
         _settings = settings;
         (_chosenHome, _home) = (home, RocketMQHome.Open(home ?? app.Configuration[RocketMQHome.Variable]));
-        // Subscribed first, so that the port check doesn't find the previous process.
-        app.Eventing.Subscribe<BeforeResourceStartedEvent>(
-            (e, cancellationToken) => e.Resource is RocketMQProcessResource ? PreviousEndedAsync(e, cancellationToken) : Task.CompletedTask
-        );
-        LogCollector.Attach(app);
     }
 
     /// <summary>Six JVMs need almost half a minute to start on a laptop.</summary>
@@ -57,10 +53,17 @@ internal sealed class DistributionEngine : NodeEngine
     public override long? HeapBytes(bool isDLedger) =>
         HeapOptions.MaxBytes(_settings.Containers.HeapOf(isDLedger)) is > 0 and var bytes ? bytes : null;
 
-    public override string? ExposureWarning =>
-        _settings.Host is not null && !(IPAddress.TryParse(_settings.Host, out var host) && IPAddress.IsLoopback(host)) ? null
-        : $"RocketMQ {_home.Release} can't bind its {(_home.Release.Reads(BrokerConf.BindAddress) ? "replication ports" : "nodes")} to "
-            + "loopback, so other machines can reach them unless a firewall blocks them";
+    public override string? ExposureWarning
+    {
+        get
+        {
+            var wantsLoopback = _settings.Host is null || (IPAddress.TryParse(_settings.Host, out var host) && IPAddress.IsLoopback(host));
+            if (!wantsLoopback) return null;
+            var unbound = _home.Release.Reads(BrokerConf.BindAddress) ? "replication ports" : "nodes";
+            return $"RocketMQ {_home.Release} can't bind its {unbound} to loopback, "
+                + "so other machines can reach them unless a firewall blocks them";
+        }
+    }
 
     /// <summary>Only a white address would admit them, and on one machine that would admit each client.</summary>
     public override bool CopiesCanSign(ClusterTopology topology) =>
@@ -89,6 +92,13 @@ internal sealed class DistributionEngine : NodeEngine
         if (TriesOffsetsRepair(topology)) RepairScript.Write(dataPath, _java);
         if (topology.Access is null || _home.Release >= ApacheRelease.FirstWithUsers) return;
         foreach (var broker in topology.Brokers) _home.CopyLogSettingsTo(Path.Combine(dataPath, broker.Name));
+    }
+
+    public override async Task PrepareNodeAsync(IRocketMQNode node, IServiceProvider services, CancellationToken cancellationToken)
+    {
+        // A launcher that was killed leaves a node that is still ending, with its ports and its store's lock.
+        if (node.State.Run.ProcessId is { } launcher) await GoneAsync(launcher, cancellationToken).ConfigureAwait(false);
+        node.Annotations.OfType<LogCollector>().Single().Start(node, services);
     }
 
     protected override bool TryAdopt(RocketMQSettings settings, string? distributionHome) =>
@@ -129,24 +139,23 @@ internal sealed class DistributionEngine : NodeEngine
             : "";
 
     /// <summary>A JVM has no fault control for disk, clock and network, so only the process commands apply.</summary>
-    protected override void AddCommands(IResourceBuilder<IRocketMQNode> builder, IReadOnlyList<(string Node, string Peer)> others) =>
-        NodeCommands.AddProcessCommandsTo(builder);
+    protected override IEnumerable<NodeCommand> CommandsOf(IRocketMQNode node, IReadOnlyList<(string Node, string Peer)> others) =>
+        new ProcessCommands(node).All();
 
     /// <summary>Reads an environment variable through the configuration.</summary>
     private string? Given(string variable) => App.Configuration[variable];
 
-    private static Task EndAsync(IReadOnlyList<ResourceEvent> nodes, CancellationToken cancellationToken) => Task.WhenAll(
-        from node in nodes
-        let launcher = NodeProcessId.Of(node.Snapshot)
-        where launcher is not null && SystemProcesses.Current.Terminate(launcher.Value)
-        select GoneAsync(launcher.Value, cancellationToken));
-
-    /// <summary>A launcher that was killed leaves a node that is still ending, with its ports and its store's lock.</summary>
-    private static async Task PreviousEndedAsync(BeforeResourceStartedEvent e, CancellationToken cancellationToken)
+    private static Task EndAsync(IReadOnlyList<ResourceEvent> nodes, CancellationToken cancellationToken)
     {
-        var notifications = e.Services.GetRequiredService<ResourceNotificationService>();
-        if (notifications.TryGetCurrentState(e.Resource.Name, out var current) && NodeProcessId.Of(current.Snapshot) is { } launcher)
-            await GoneAsync(launcher, cancellationToken).ConfigureAwait(false);
+        List<Task> ends = [];
+        foreach (var node in nodes)
+        {
+            if (NodeProcessId.Of(node.Snapshot) is not { } launcher) continue;
+            var wasRunning = SystemProcesses.Current.Terminate(launcher);
+            if (wasRunning) ends.Add(GoneAsync(launcher, cancellationToken));
+        }
+
+        return Task.WhenAll(ends);
     }
 
     private static async Task GoneAsync(int launcher, CancellationToken cancellationToken)

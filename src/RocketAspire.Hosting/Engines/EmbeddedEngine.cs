@@ -7,6 +7,7 @@ using RocketAspire.Clusters.Topology;
 using RocketAspire.Hosting.Faults;
 using RocketAspire.Hosting.Settings;
 using RocketAspire.Hosting.Topology;
+using RocketAspire.Hosting.Workarounds;
 using RocketAspire.Platform;
 
 namespace RocketAspire.Hosting.Engines;
@@ -23,6 +24,8 @@ internal sealed class EmbeddedEngine : NodeEngine
     private bool TracesHousekeeping => _settings.Get(ClusterOptions.TraceHousekeeping) == true;
 
     private bool SendsTelemetry => _settings.Telemetry ?? (_settings.Sample || TracesHousekeeping);
+
+    private string BindAddress => Placement(0, "").BindAddress ?? "0.0.0.0";
 
     public EmbeddedEngine(IDistributedApplicationBuilder app, RocketMQSettings settings)
         : base(app)
@@ -65,6 +68,12 @@ internal sealed class EmbeddedEngine : NodeEngine
     public override EndpointReference? OpenProxyRemoting(ProxyPlace place, int port) =>
         _proxy is null ? null : ProxyRemotingPort.Add(_proxy, place, port);
 
+    public override void AvoidTakenPorts(RocketMQClusterResource cluster)
+    {
+        if (_proxy is null || !App.Resources.Contains(_proxy.Resource)) return;
+        if (ProxyRemotingPort.MoveIfTaken(_proxy.Resource, App.Resources, BindAddress) is { } moved) cluster.Notices.SayOfPart(moved);
+    }
+
     protected override IEnumerable<IResource> OptionalResources => _proxy is null ? [] : [_proxy.Resource];
 
     protected override bool TryAdopt(RocketMQSettings settings, string? distributionHome)
@@ -81,11 +90,19 @@ internal sealed class EmbeddedEngine : NodeEngine
         return SendsTelemetry ? node.WithOtlpExporter() : node;
     }
 
-    // The process runs in the data folder, so a relative path of the store counts from there.
-    protected override NodeFaults? FaultsOf(string name, PlannedNode plan) =>
-        plan.Broker is { } broker && _sockets.PathFor(name, Path.GetFullPath(broker.StoreDirectory, plan.DataPath)) is { } socket
-            ? new NodeFaults(name, socket)
-            : null;
+    protected override IEnumerable<NodeCommand> CommandsOf(IRocketMQNode node, IReadOnlyList<(string Node, string Peer)> others)
+    {
+        var ofProcess = new ProcessCommands(node).All();
+        return node.IsNameServer ? ofProcess : ofProcess.Concat(new BrokerFaultCommands(node, others).All());
+    }
+
+    protected override NodeFaults? FaultsOf(string name, PlannedNode plan)
+    {
+        if (plan.Broker is not { } broker) return null;
+        // The process runs in the data folder, so a relative path of the store counts from there.
+        var store = Path.GetFullPath(broker.StoreDirectory, plan.DataPath);
+        return _sockets.PathFor(name, store) is { } socket ? new NodeFaults(name, socket) : null;
+    }
 
     /// <summary>Its ports stay when the plan changes; what else it is told is read from the plan when it starts.</summary>
     protected override void AddOptionalResources(IResourceBuilder<RocketMQClusterResource> cluster, ClusterTopology topology)
@@ -104,7 +121,7 @@ internal sealed class EmbeddedEngine : NodeEngine
 
     private IResourceBuilder<ExecutableResource> AddProxy(RocketMQClusterResource cluster, ProxyPlace place)
     {
-        var address = Placement(0, "").BindAddress ?? "0.0.0.0";
+        var address = BindAddress;
         var proxy = App.AddResource(new ExecutableResource(cluster.Name + "-proxy", _executable ?? "dotnet", cluster.DataPath))
             .WithArgs(context => AddAll(context.Args, ProxyArguments(cluster, place)))
             .WithEnvironment(context => cluster.ToolAccount?.Tell(context.EnvironmentVariables))
@@ -127,12 +144,6 @@ internal sealed class EmbeddedEngine : NodeEngine
             .WithParentRelationship(cluster)
             .RefuseWhenTaken(cluster, () => PortCheck.OptionalPortTaken(address, place.Port, "proxy", "proxy for clients of RocketMQ 5"))
             .StartAfter(cluster);
-        App.Eventing.Subscribe<BeforeStartEvent>((e, _) =>
-        {
-            if (!e.Model.Resources.Contains(proxy.Resource)) return Task.CompletedTask;
-            if (ProxyRemotingPort.MoveIfTaken(proxy.Resource, e.Model.Resources, address) is { } moved) cluster.Notices.SayOfPart(moved);
-            return Task.CompletedTask;
-        });
         if (SendsTelemetry) proxy.WithOtlpExporter();
         if (TracesHousekeeping) proxy.WithEnvironment("ROCKETMQ_TRACE_HOUSEKEEPING", "true");
         if (!_settings.Doctor) ProxyAddress.TellWhenReady(App, proxy.Resource, place, cluster.Notices);

@@ -3,9 +3,9 @@ using Aspire.Hosting.ApplicationModel;
 using RocketAspire.Hosting.Doctor;
 using RocketAspire.Hosting.Engines.Containers;
 using RocketAspire.Hosting.Faults;
-using RocketAspire.Hosting.Readiness;
 using RocketAspire.Hosting.Settings;
 using RocketAspire.Hosting.Topology;
+using RocketAspire.Hosting.Workarounds;
 
 namespace RocketAspire.Hosting.Engines;
 
@@ -48,6 +48,15 @@ internal abstract class NodeEngine(IDistributedApplicationBuilder app)
     /// </summary>
     /// <exception cref="RocketMQSettingException">Something is missing, in one line with the next step.</exception>
     public abstract Task PrepareAsync(ClusterTopology topology, string dataPath, CancellationToken cancellationToken);
+
+    /// <summary>Moves the ports that the finished model has given to other resources.</summary>
+    public virtual void AvoidTakenPorts(RocketMQClusterResource cluster)
+    {
+    }
+
+    /// <summary>Runs before each start of a node, and before the checks of its ports and its store.</summary>
+    public virtual Task PrepareNodeAsync(IRocketMQNode node, IServiceProvider services, CancellationToken cancellationToken) =>
+        Task.CompletedTask;
 
     /// <summary>How long a cluster may take to get ready before the doctor looks at it.</summary>
     public virtual TimeSpan ReadyLimit => TimeSpan.FromSeconds(30);
@@ -102,7 +111,8 @@ internal abstract class NodeEngine(IDistributedApplicationBuilder app)
         var nodes = plans.ConvertAll(FollowNode);
         foreach (var node in nodes)
         {
-            var group = nodes.Where(other => other != node && other.Plan.Broker is { } b && b.BrokerName == node.Plan.Broker?.BrokerName);
+            var groupName = node.Plan.Broker?.BrokerName;
+            var group = groupName is null ? [] : nodes.FindAll(other => other != node && other.Plan.Broker?.BrokerName == groupName);
             FollowGroup(node, [.. group.Select(static other => (other.Builder.Resource.Name, other.Plan.Identity.PeerName))]);
             node.Plan.Identity.Faults?.Peers = [.. group.Prepend(node).Select(static one => one.Plan.Identity.PeerName).Order()];
         }
@@ -140,8 +150,7 @@ internal abstract class NodeEngine(IDistributedApplicationBuilder app)
     protected virtual NodeFaults? FaultsOf(string name, PlannedNode plan) => null;
 
     /// <param name="others">The other nodes of its group by their names as peers; none for a name server.</param>
-    protected virtual void AddCommands(IResourceBuilder<IRocketMQNode> builder, IReadOnlyList<(string Node, string Peer)> others) =>
-        NodeCommands.AddTo(builder, others);
+    protected abstract IEnumerable<NodeCommand> CommandsOf(IRocketMQNode node, IReadOnlyList<(string Node, string Peer)> others);
 
     public static void AddAll(IList<object> arguments, IEnumerable<string> more)
     {
@@ -188,7 +197,7 @@ internal abstract class NodeEngine(IDistributedApplicationBuilder app)
         var annotations = node.Builder.Resource.Annotations;
         foreach (var command in node.Commands) annotations.Remove(command);
         var count = annotations.Count;
-        AddCommands(node.Builder, others);
+        foreach (var command in CommandsOf(node.Builder.Resource, others)) command.AddTo(node.Builder);
         (node.Others, node.Commands) = (others, [.. annotations.Skip(count)]);
     }
 
@@ -208,7 +217,7 @@ internal abstract class NodeEngine(IDistributedApplicationBuilder app)
                 .WithIconName(plan.Identity.IsNameServer ? "Router" : "Mail")
                 .WithTypeLabel(plan.Identity.IsNameServer ? "RocketMQ name server" : "RocketMQ broker")
                 .WithParentRelationship(plan.Identity.Cluster);
-            Builder.WithHealthCheck(ClusterReadiness.KeyOf(Builder.Resource));
+            Builder.WithHealthCheck(OwnHealthChecks.KeyOf(Builder.Resource));
         }
 
         public IResourceBuilder<IRocketMQNode> Builder { get; }

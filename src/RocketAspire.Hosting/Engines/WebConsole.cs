@@ -3,9 +3,10 @@ using Aspire.Hosting;
 using Aspire.Hosting.ApplicationModel;
 using RocketAspire.Clusters.Readiness;
 using RocketAspire.Clusters.Settings;
-using RocketAspire.Hosting.Readiness;
+using RocketAspire.Hosting.Nodes;
 using RocketAspire.Hosting.Settings;
 using RocketAspire.Hosting.Standalone;
+using RocketAspire.Hosting.Workarounds;
 using RocketAspire.Platform;
 
 namespace RocketAspire.Hosting.Engines;
@@ -122,8 +123,7 @@ internal sealed class WebConsole(IResourceBuilder<RocketMQClusterResource> clust
     /// <summary>Brokers don't know their resources' names, and name servers don't list a node that has already ended.</summary>
     private string NodeList()
     {
-        var readiness = ClusterReadiness.Of(cluster.Resource);
-        var nodes = cluster.Resource.Nodes.Select(node => $"{node.Name},{readiness.BrokerOf(node)?.BrokerName},{node.Address}");
+        var nodes = cluster.Resource.Nodes.Select(static node => $"{node.Name},{node.Broker?.BrokerName},{node.Address}");
         return string.Join(';', nodes);
     }
 

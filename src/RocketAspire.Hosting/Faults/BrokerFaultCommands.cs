@@ -1,6 +1,8 @@
 using System.Text.Json.Nodes;
 using Aspire.Hosting;
 using Aspire.Hosting.ApplicationModel;
+using RocketAspire.Hosting.Nodes;
+using RocketAspire.Hosting.Workarounds;
 
 namespace RocketAspire.Hosting.Faults;
 
@@ -9,12 +11,7 @@ namespace RocketAspire.Hosting.Faults;
 /// each fault has a strength that is easy to notice.
 /// </summary>
 /// <param name="others">The other nodes of its group by their names as peers.</param>
-/// <param name="canAnswer">Whether the broker runs and isn't paused.</param>
-internal sealed class BrokerFaultCommands(
-    IRocketMQNode node,
-    IReadOnlyList<(string Node, string Peer)> others,
-    Func<CustomResourceSnapshot, bool> canAnswer
-)
+internal sealed class BrokerFaultCommands(IRocketMQNode node, IReadOnlyList<(string Node, string Peer)> others)
 {
     private const string Group = "group";
 
@@ -227,7 +224,7 @@ internal sealed class BrokerFaultCommands(
             display,
             reason + description,
             context => RunAsync(fault, context.Arguments, context.CancellationToken),
-            s => node.Faults is not null && canAnswer(s)
+            shown => node.Faults is not null && shown.IsRunning && !node.State.IsPaused
         )
         {
             Arguments = arguments,

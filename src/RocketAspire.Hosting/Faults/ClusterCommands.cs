@@ -1,20 +1,19 @@
 using System.Text.Json.Nodes;
 using Aspire.Hosting.ApplicationModel;
-using RocketAspire.Hosting.Readiness;
+using RocketAspire.Hosting.Nodes;
+using RocketAspire.Hosting.Workarounds;
 
 namespace RocketAspire.Hosting.Faults;
 
 /// <summary>The commands of a whole cluster.</summary>
 internal static class ClusterCommands
 {
-    /// <summary>Adds them at the start, when the broker groups are known.</summary>
-    public static void Attach(IResourceBuilder<RocketMQClusterResource> cluster) =>
-        cluster.ApplicationBuilder.Eventing.Subscribe<BeforeStartEvent>((e, _) =>
-        {
-            if (cluster.Resource.Nodes.Count == 0 || ClusterBuilder.Of(cluster).Problem is not null) return Task.CompletedTask;
-            foreach (var command in All(new(e.Services, cluster.Resource))) command.Add(cluster);
-            return Task.CompletedTask;
-        });
+    /// <summary>Call it at the start, when the broker groups are known.</summary>
+    public static void AddTo(IResourceBuilder<RocketMQClusterResource> cluster, IServiceProvider services)
+    {
+        if (cluster.Resource.Nodes.Count == 0) return;
+        foreach (var command in All(new(services, cluster.Resource))) command.Add(cluster);
+    }
 
     private static IEnumerable<NodeCommand> All(RocketMQClusterHandle cluster)
     {
@@ -22,9 +21,9 @@ internal static class ClusterCommands
         yield return Command("Start", "Play", "Starts each node that doesn't run.", cluster.StartAsync, $"{name} is ready.",
             static s => s.State?.Text != KnownResourceStates.Starting && s.State?.Text != KnownResourceStates.Stopping);
         yield return Command("Stop", "Stop", "Stops all nodes gracefully.", cluster.StopAsync,
-            $"{name} is stopped. Its data stays; 'start' starts it again.", NodeStates.IsRunning);
+            $"{name} is stopped. Its data stays; 'start' starts it again.", IsRunning);
         yield return Command("Restart", "ArrowCounterclockwise", "Stops all nodes and starts them with their data.", cluster.RestartAsync,
-            $"{name} is ready again.", NodeStates.IsRunning);
+            $"{name} is ready again.", IsRunning);
 
         foreach (var command in OfGroups(cluster))
         {
@@ -51,7 +50,7 @@ internal static class ClusterCommands
             var leader = await cluster.GetLeaderAsync(chosen, context.CancellationToken).ConfigureAwait(false);
             await leader.KillAsync(context.CancellationToken).ConfigureAwait(false);
             return new($"{leader} is killed. 'start' starts it with its data.", KeyValuePair.Create("node", (JsonNode?)leader.Name));
-        }, NodeStates.IsRunning)
+        }, IsRunning)
         {
             Arguments = [group],
         };
@@ -60,7 +59,7 @@ internal static class ClusterCommands
         const string Drill =
             "Kills the leader or the master of a broker group while messages flow, starts it again, and counts the losses.";
         yield return new("drill", "Failover drill", Drill,
-            context => drill.RunAsync(groups[group.Of(context.Arguments)], context.CancellationToken), NodeStates.IsRunning)
+            context => drill.RunAsync(groups[group.Of(context.Arguments)], context.CancellationToken), IsRunning)
         {
             Arguments = [group],
         };
@@ -69,17 +68,15 @@ internal static class ClusterCommands
     /// <summary>The wait for a leader would last until its limit.</summary>
     private static void ThrowIfNoneCanLead(RocketMQClusterHandle cluster, string group)
     {
-        var readiness = ClusterReadiness.Of(cluster.Resource);
-        var candidates = cluster.Resource.Nodes
-            .Where(node => readiness.BrokerOf(node) is ({ IsMaster: true } or { HasElectedMaster: true }) and var broker
-                && broker.BrokerName == group)
-            .ToList();
-        var ended = candidates.FindAll(node => cluster.StateOf(node) is { } state && NodeStates.HasEnded(state));
-        var needed = candidates.Exists(node => readiness.BrokerOf(node)!.IsDLedger) ? (candidates.Count / 2) + 1 : 1;
-        if (ended.Count == 0 || candidates.Count - ended.Count >= needed) return;
+        var nodes = new GroupNodes(cluster.Resource, group);
+        var ended = nodes.Candidates.FindAll(node => cluster.StateOf(node).HasEnded);
+        var remaining = nodes.Candidates.Count - ended.Count;
+        if (ended.Count == 0 || remaining >= nodes.NeededToLead) return;
         throw new InvalidOperationException(
             $"{group} has no leader without {string.Join(" or ", ended.Select(static node => node.Name))}; 'start' starts a node");
     }
+
+    private static bool IsRunning(CustomResourceSnapshot shown) => shown.IsRunning;
 
     private static NodeCommand Command(
         string display, string icon, string description, Func<CancellationToken, Task> run, string done,

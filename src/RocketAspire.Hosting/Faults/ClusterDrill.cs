@@ -2,6 +2,7 @@ using System.Text.Json;
 using System.Text.Json.Nodes;
 using RocketAspire.Clusters.Drills;
 using RocketAspire.Clusters.Topology;
+using RocketAspire.Hosting.Nodes;
 using RocketAspire.Hosting.Readiness;
 
 namespace RocketAspire.Hosting.Faults;
@@ -30,7 +31,8 @@ internal sealed class ClusterDrill(RocketMQClusterHandle cluster)
         {
             var failure = "the drill couldn't measure: " + e.Message;
             // These lines name the command that ends each injected fault.
-            var faults = cluster.Resource.Faults.Select(static fault => $"{fault.Key}: {fault.Value}").ToList();
+            var faulty = cluster.Resource.Nodes.Where(static node => node.State.Fault is not null);
+            var faults = faulty.Select(static node => $"{node.Name}: {node.State.Fault}").ToList();
             if (faults.Count > 0) failure += ". Faults in force: " + string.Join("; ", faults);
             cluster.Resource.Notices.SayOfPart(failure);
             throw new InvalidOperationException(failure, e);
@@ -48,38 +50,41 @@ internal sealed class ClusterDrill(RocketMQClusterHandle cluster)
     {
         // A kill before the first readiness would count as a failed start.
         if (!_readiness.WasAnnounced) await cluster.WaitUntilHealthyAsync(token).ConfigureAwait(false);
+        var members = new GroupNodes(cluster.Resource, group).All;
         // A test may have injected a fault a moment ago, without a command.
-        var display = IClusterDisplay.Of(cluster.Resource);
-        var members = cluster.Resource.Nodes.Where(node => _readiness.BrokerOf(node)?.BrokerName == group).ToList();
-        await Task.WhenAll(members.Select(node => display.ShowAsync(node, token))).ConfigureAwait(false);
+        await Task.WhenAll(members.Select(node => cluster.Parts.RefreshAsync(node, token))).ConfigureAwait(false);
         var addresses = members.ToDictionary(static node => node.Name, static node => node.Address);
         var connection = _readiness.Connect(RequestTimeout);
         await using (connection.ConfigureAwait(false))
         {
-            var drill = new FailoverDrill(connection, new Nodes(cluster, group, addresses), cluster.WaitTimeout, Say);
+            var drill = new FailoverDrill(connection, new DrillNodes(cluster, group, addresses), cluster.WaitTimeout, Say);
             return await drill.RunAsync(token).ConfigureAwait(false);
         }
     }
 
     private void Say(string text) => cluster.Resource.Notices.SayOfPart("drill: " + text);
 
-    private sealed record Nodes(RocketMQClusterHandle Cluster, string Group, IReadOnlyDictionary<string, string> Addresses) : IDrillNodes
+    private sealed record DrillNodes(RocketMQClusterHandle Cluster, string Group, IReadOnlyDictionary<string, string> Addresses)
+        : IDrillNodes
     {
         public string StopVerb => "killed";
 
-        public string? IsolationOf(string node) => ClusterReadiness.Of(Cluster.Resource).ImpairmentOf(Cluster.GetNode(node).Resource);
+        public string? IsolationOf(string node) => Cluster.GetNode(node).State.Isolation;
 
         /// <summary>Only the engine without <c>behaveLike</c> elects a leader without a majority of the controllers.</summary>
         public Task PrepareAsync(string node, CancellationToken token)
         {
-            var (topology, readiness) = (Cluster.Resource.Topology!, ClusterReadiness.Of(Cluster.Resource));
-            var broker = readiness.BrokerOf(Cluster.GetNode(node).Resource)!;
-            if (!broker.IsControlled || topology.Abilities == BrokerAbilities.OfEngine) return Task.CompletedTask;
+            var topology = Cluster.Resource.Topology!;
+            var isControlled = Cluster.GetNode(node).Resource.Broker!.IsControlled;
+            if (!isControlled || topology.Abilities == BrokerAbilities.OfEngine) return Task.CompletedTask;
+
+            var answering = ClusterReadiness.Of(Cluster.Resource).NameServers.ToList();
             var controllers = topology.NameServers.Where(static one => ControllerRules.AddressOf(one.Conf) is not null).ToList();
-            var away = controllers.ExceptBy(readiness.NameServers, static one => one.Address).Select(static one => one.Name).ToList();
-            return away.Count == 0 || 2 * away.Count < controllers.Count
-                ? Task.CompletedTask
-                : throw DrillException.Keeps(node, $"the controllers have no majority. Repair {string.Join(" and ", away)} first");
+            var away = controllers.FindAll(one => !answering.Contains(one.Address));
+            var haveMajority = away.Count == 0 || 2 * away.Count < controllers.Count;
+            if (haveMajority) return Task.CompletedTask;
+            var names = string.Join(" and ", away.Select(static one => one.Name));
+            throw DrillException.Keeps(node, $"the controllers have no majority. Repair {names} first");
         }
 
         /// <summary>A kill that is cancelled may still take effect, after the start has found the node running.</summary>

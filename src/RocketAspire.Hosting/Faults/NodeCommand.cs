@@ -5,7 +5,7 @@ using Aspire.Hosting;
 using Aspire.Hosting.ApplicationModel;
 using Microsoft.Extensions.DependencyInjection;
 using RocketAspire.Client;
-using RocketAspire.Hosting.Readiness;
+using RocketAspire.Hosting.Nodes;
 
 namespace RocketAspire.Hosting.Faults;
 
@@ -27,7 +27,7 @@ internal sealed record CommandOutcome(string Done, params IEnumerable<KeyValuePa
 /// <param name="Run">
 /// Runs the command. It throws <see cref="InvalidOperationException"/> or <see cref="RocketMQSettingException"/> with the reason.
 /// </param>
-/// <param name="IsEnabled">Whether the command applies to a node in this state.</param>
+/// <param name="IsEnabled">Whether the dashboard offers the command for a resource in this state. Only its button depends on it.</param>
 internal sealed record NodeCommand(
     string Name,
     string Display,
@@ -37,6 +37,10 @@ internal sealed record NodeCommand(
 )
 {
     public const string Kill = "kill";
+    public const string Pause = "pause";
+    public const string Resume = "resume";
+    public const string Isolate = "isolate";
+    public const string Heal = "heal";
 
     // Node names and apostrophes stay readable in a terminal.
     private static readonly JsonSerializerOptions Readable = new() { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping };
@@ -97,13 +101,18 @@ internal sealed record NodeCommand(
     /// <summary>Returns when the states and the health of the cluster show the command's effect.</summary>
     private async Task<CommandOutcome> RunOnAsync(IRocketMQNode node, ExecuteCommandContext context)
     {
+        var parts = ClusterParts.Of(context.Services, node.Cluster);
+        parts.Feed.CatchUp(node);
         // Aspire also runs a disabled command when a program calls it.
-        var notifications = context.Services.GetRequiredService<ResourceNotificationService>();
-        if (notifications.TryGetCurrentState(context.ResourceName, out var current) && !NodeStates.IsRunning(current.Snapshot))
+        if (!node.State.IsRunning)
             throw new InvalidOperationException($"{node.Name} doesn't run, so '{Name}' has no effect; 'start' starts it");
-        if (Name == Kill) node.Cluster.KilledByCommand[node.Name] = true;
+
         var outcome = await Run(context).ConfigureAwait(false);
-        await IClusterDisplay.Of(node.Cluster).ShowAsync(node, context.CancellationToken).ConfigureAwait(false);
+        // Aspire computes the states of the buttons again at each update.
+        var notifications = context.Services.GetRequiredService<ResourceNotificationService>();
+        await notifications.PublishUpdateAsync(node, context.ResourceName, static shown => shown).ConfigureAwait(false);
+        await parts.RefreshAsync(node, context.CancellationToken).ConfigureAwait(false);
+        await parts.ShowAsync(context.CancellationToken).ConfigureAwait(false);
         return outcome;
     }
 

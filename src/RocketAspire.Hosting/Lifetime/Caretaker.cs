@@ -5,6 +5,7 @@ using Aspire.Hosting;
 using Aspire.Hosting.ApplicationModel;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
+using RocketAspire.Hosting.Workarounds;
 using RocketAspire.Platform;
 
 namespace RocketAspire.Hosting.Lifetime;
@@ -54,12 +55,6 @@ internal sealed class Caretaker : IHostedLifecycleService, IDisposable
         app.Services.AddSingleton(new Holder(caretaker));
         app.Services.AddSingleton(_ => caretaker);
         app.Services.AddSingleton<IHostedService>(static services => services.GetRequiredService<Caretaker>());
-        app.Eventing.Subscribe<BeforeStartEvent>((e, _) =>
-        {
-            // Resolving it here makes the container dispose of it when the start fails later.
-            e.Services.GetRequiredService<Caretaker>().Start(e.Services);
-            return Task.CompletedTask;
-        });
         return caretaker;
     }
 
@@ -190,7 +185,7 @@ internal sealed class Caretaker : IHostedLifecycleService, IDisposable
         }
     }
 
-    private void Start(IServiceProvider services)
+    public void Start(IServiceProvider services)
     {
         // Without a shell, the next start removes the folders that a killed AppHost leaves.
         if (SystemProcesses.Current.HasShell)
@@ -221,9 +216,8 @@ internal sealed class Caretaker : IHostedLifecycleService, IDisposable
         await foreach (var e in notifications.WatchAsync(stopping).ConfigureAwait(false))
         {
             if (!IsOfCluster(e.Resource)) continue;
-            var state = e.Snapshot.State?.Text;
-            Note(e.ResourceId, KnownResourceStates.TerminalStates.Contains(state) ? null : NodeProcessId.Of(e.Snapshot));
-            if (state == KnownResourceStates.Starting) _starting[e.ResourceId] = true;
+            Note(e.ResourceId, e.Snapshot.HasEnded ? null : NodeProcessId.Of(e.Snapshot));
+            if (e.Snapshot.State?.Text == KnownResourceStates.Starting) _starting[e.ResourceId] = true;
             else _starting.TryRemove(e.ResourceId, out _);
         }
     }

@@ -1,7 +1,6 @@
 using Aspire.Hosting.ApplicationModel;
 using Aspire.Hosting.Eventing;
 using Microsoft.Extensions.DependencyInjection;
-using RocketAspire.Hosting.Waiting;
 
 namespace RocketAspire.Hosting.Lifetime;
 
@@ -9,8 +8,10 @@ namespace RocketAspire.Hosting.Lifetime;
 /// Raises Aspire's events for a cluster, which has no process of its own. It starts when one of its nodes does, and each node first waits
 /// for what precedes the cluster's start: its own waits, and the AppHost's handlers.
 /// </summary>
-internal sealed class ClusterLife(RocketMQClusterResource cluster, IDistributedApplicationEventing eventing) : IResourceAnnotation
+internal sealed class ClusterLife(RocketMQClusterResource cluster, IServiceProvider services)
 {
+    private readonly IDistributedApplicationEventing _eventing = services.GetRequiredService<IDistributedApplicationEventing>();
+    private readonly ResourceNotificationService _notifications = services.GetRequiredService<ResourceNotificationService>();
     private readonly Lock _gate = new();
 
     // The nodes that the current start has served. When it has failed, the second request of a node begins the next start.
@@ -21,93 +22,91 @@ internal sealed class ClusterLife(RocketMQClusterResource cluster, IDistributedA
     /// <summary>Whether a wait or a handler has failed the last start.</summary>
     public bool HasFailed => _start is { IsFaulted: true };
 
-    public static ClusterLife Of(RocketMQClusterResource cluster) => cluster.Annotations.OfType<ClusterLife>().Single();
+    /// <summary>Whether the waits and handlers that precede the cluster's start have ended.</summary>
+    public bool MayRun => _hasConnectionStrings && _start is { IsCompletedSuccessfully: true };
 
-    public static void Attach(IResourceBuilder<RocketMQClusterResource> cluster)
+    /// <summary>Applies the cluster's waits and its explicit start to its nodes.</summary>
+    public void AdaptModel()
     {
-        var (resource, eventing) = (cluster.Resource, cluster.ApplicationBuilder.Eventing);
-        var life = new ClusterLife(resource, eventing);
-        ClusterStates.Attach(
-            cluster.WithAnnotation(life), () => life is { _hasConnectionStrings: true, _start.IsCompletedSuccessfully: true });
-        eventing.Subscribe<BeforeStartEvent>((_, _) =>
-        {
-            // The cluster's health includes its nodes, and they would wait for themselves.
-            foreach (var wait in resource.Annotations.OfType<WaitAnnotation>().Where(w => resource.Nodes.Contains(w.Resource)).ToList())
-                resource.Annotations.Remove(wait);
-            if (!resource.HasAnnotationOfType<ExplicitStartupAnnotation>()) return Task.CompletedTask;
-            foreach (var node in resource.Nodes) node.Annotations.Add(new ExplicitStartupAnnotation());
-            return Task.CompletedTask;
-        });
-        eventing.Subscribe<InitializeResourceEvent>(resource, life.InitializeAsync);
-        eventing.Subscribe<BeforeResourceStartedEvent>((e, token) => e.Resource is IRocketMQNode node && node.Cluster == resource
-            ? life.AdmitAsync(node, e.Services, token)
-            : Task.CompletedTask);
+        // The cluster's health includes its nodes, and they would wait for themselves.
+        var waitsForNodes = cluster.Annotations.OfType<WaitAnnotation>().Where(wait => cluster.Nodes.Contains(wait.Resource)).ToList();
+        foreach (var wait in waitsForNodes) cluster.Annotations.Remove(wait);
+
+        if (!cluster.HasAnnotationOfType<ExplicitStartupAnnotation>()) return;
+        foreach (var node in cluster.Nodes) node.Annotations.Add(new ExplicitStartupAnnotation());
     }
 
-    /// <summary>Publishes that all nodes have stopped. The next node that starts begins a new start.</summary>
-    public async Task FinishAsync(IServiceProvider services, CancellationToken cancellationToken)
-    {
-        var notifications = services.GetRequiredService<ResourceNotificationService>();
-        lock (_gate) _start = null;
-        await notifications
-            .PublishUpdateAsync(cluster, static s => s with { State = KnownResourceStates.Finished, StopTimeStamp = DateTime.UtcNow })
-            .ConfigureAwait(false);
-        await ClusterStates.Of(cluster).UpdateAsync(CancellationToken.None).ConfigureAwait(false);
-        foreach (var one in cluster.Declared.Prepend(cluster))
-        {
-            if (notifications.TryGetCurrentState(one.Name, out var end))
-                await eventing.PublishAsync(new ResourceStoppedEvent(one, services, end), cancellationToken).ConfigureAwait(false);
-        }
-    }
-
-    private async Task InitializeAsync(InitializeResourceEvent e, CancellationToken cancellationToken)
+    /// <summary>Begins the first start, and announces the connection strings.</summary>
+    public async Task InitializeAsync(CancellationToken cancellationToken)
     {
         // An existing cluster has no node that a command could start.
-        if (cluster.Existing is null && cluster.HasAnnotationOfType<ExplicitStartupAnnotation>())
-        {
-            await e.Notifications.PublishUpdateAsync(cluster, static s => s with { State = s.State ?? KnownResourceStates.NotStarted })
-                .ConfigureAwait(false);
-        }
+        var waitsForCommand = cluster.Existing is null && cluster.HasAnnotationOfType<ExplicitStartupAnnotation>();
+        if (waitsForCommand)
+            await PublishAsync(static s => s with { State = s.State ?? KnownResourceStates.NotStarted }).ConfigureAwait(false);
         else
-        {
-            _ = StartFor(cluster, e.Services, cancellationToken);
-        }
+            _ = StartFor(cluster, cancellationToken);
 
         try
         {
             foreach (var one in cluster.Declared.Prepend(cluster))
-                await eventing.PublishAsync(new ConnectionStringAvailableEvent(one, e.Services), cancellationToken).ConfigureAwait(false);
+                await _eventing.PublishAsync(new ConnectionStringAvailableEvent(one, services), cancellationToken).ConfigureAwait(false);
             _hasConnectionStrings = true;
         }
         catch (Exception failure) when (!cancellationToken.IsCancellationRequested)
         {
-            await FailAsync(e.Notifications, failure).ConfigureAwait(false);
+            await FailAsync(failure).ConfigureAwait(false);
         }
     }
 
-    private async Task AdmitAsync(IRocketMQNode node, IServiceProvider services, CancellationToken cancellationToken)
+    /// <summary>Returns when the cluster may start.</summary>
+    /// <exception cref="RocketMQSettingException">A wait or a handler has failed the cluster's start.</exception>
+    public async Task AdmitAsync(IRocketMQNode node, CancellationToken cancellationToken)
     {
-        cluster.Refusals.TryRemove(node.Name, out _);
         try
         {
             // The start serves all nodes, so the end of one node's command doesn't cancel it.
-            await StartFor(node, services, HostTask.StoppingOf(services)).WaitAsync(cancellationToken).ConfigureAwait(false);
+            await StartFor(node, HostTask.StoppingOf(services)).WaitAsync(cancellationToken).ConfigureAwait(false);
         }
         catch (Exception e) when (!cancellationToken.IsCancellationRequested)
         {
-            throw new RocketMQSettingException(cluster.Refusals[node.Name] = e.Message);
+            throw new RocketMQSettingException(e.Message);
         }
     }
 
-    private Task StartFor(IResource asking, IServiceProvider services, CancellationToken cancellationToken)
+    /// <summary>Publishes that the cluster as a whole can't start. Its nodes say so too when they are refused.</summary>
+    public Task FailAsync(Exception reason)
+    {
+        cluster.Notices.Outage(cluster, $"{cluster.Name} can't start: {reason.Message}");
+        var failed = new ResourceStateSnapshot(KnownResourceStates.FailedToStart, KnownResourceStateStyles.Error);
+        return PublishAsync(s => s with { State = failed });
+    }
+
+    /// <summary>Publishes that all nodes have stopped. The next node that starts begins a new start.</summary>
+    public Task FinishAsync()
+    {
+        lock (_gate) _start = null;
+        return PublishAsync(static s => s with { State = KnownResourceStates.Finished, StopTimeStamp = DateTime.UtcNow });
+    }
+
+    public async Task RaiseStoppedEventsAsync(CancellationToken cancellationToken)
+    {
+        foreach (var one in cluster.Declared.Prepend(cluster))
+        {
+            if (_notifications.TryGetCurrentState(one.Name, out var end))
+                await _eventing.PublishAsync(new ResourceStoppedEvent(one, services, end), cancellationToken).ConfigureAwait(false);
+        }
+    }
+
+    private Task StartFor(IResource asking, CancellationToken cancellationToken)
     {
         if (ClusterBuilder.Of(cluster).Problem is not null) return Task.CompletedTask;
         lock (_gate)
         {
-            if (_start is null || (HasFailed && _served.Contains(asking)))
+            var triesAgain = HasFailed && _served.Contains(asking);
+            if (_start is null || triesAgain)
             {
                 _served.Clear();
-                _start = StartAsync(services, cancellationToken);
+                _start = StartAsync(cancellationToken);
             }
 
             _served.Add(asking);
@@ -115,33 +114,27 @@ internal sealed class ClusterLife(RocketMQClusterResource cluster, IDistributedA
         }
     }
 
-    private async Task StartAsync(IServiceProvider services, CancellationToken cancellationToken)
+    private async Task StartAsync(CancellationToken cancellationToken)
     {
-        var notifications = services.GetRequiredService<ResourceNotificationService>();
         // The caller holds the lock, which the AppHost's handlers must not run under.
-        await notifications.PublishUpdateAsync(cluster, Starting).ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
+        await PublishAsync(Starting).ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
         try
         {
             // Aspire's own handler of this event carries out the cluster's waits.
-            await eventing.PublishAsync(new BeforeResourceStartedEvent(cluster, services), cancellationToken).ConfigureAwait(false);
+            await _eventing.PublishAsync(new BeforeResourceStartedEvent(cluster, services), cancellationToken).ConfigureAwait(false);
             cancellationToken.ThrowIfCancellationRequested();
         }
         catch (Exception e) when (!cancellationToken.IsCancellationRequested)
         {
-            await FailAsync(notifications, e).ConfigureAwait(false);
+            await FailAsync(e).ConfigureAwait(false);
             throw new RocketMQSettingException(e.Message);
         }
 
-        await notifications.PublishUpdateAsync(cluster, static s => s.State?.Text == KnownResourceStates.Waiting ? Starting(s) : s)
-            .ConfigureAwait(false);
+        await PublishAsync(static s => s.State?.Text == KnownResourceStates.Waiting ? Starting(s) : s).ConfigureAwait(false);
     }
 
-    private Task FailAsync(ResourceNotificationService notifications, Exception reason)
-    {
-        cluster.Notices.Outage(cluster, $"{cluster.Name} can't start: {reason.Message}");
-        var failed = new ResourceStateSnapshot(KnownResourceStates.FailedToStart, KnownResourceStateStyles.Error);
-        return notifications.PublishUpdateAsync(cluster, s => s with { State = failed });
-    }
+    private Task PublishAsync(Func<CustomResourceSnapshot, CustomResourceSnapshot> change) =>
+        _notifications.PublishUpdateAsync(cluster, change);
 
     private static CustomResourceSnapshot Starting(CustomResourceSnapshot snapshot) =>
         snapshot with { State = KnownResourceStates.Starting, StartTimeStamp = DateTime.UtcNow, StopTimeStamp = null };

@@ -4,7 +4,7 @@ using Aspire.Hosting.ApplicationModel;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Options;
-using RocketAspire.Hosting.Readiness;
+using RocketAspire.Hosting.Workarounds;
 
 namespace RocketAspire.Hosting.Lifetime;
 
@@ -41,7 +41,6 @@ internal sealed class OrderlyEnd(
 
     public static void AddTo(IDistributedApplicationBuilder app)
     {
-        if (app.Services.Any(static s => s.ImplementationType == typeof(OrderlyEnd))) return;
         app.Services.AddHostedService<OrderlyEnd>();
         // By then Aspire has added its commands.
         app.Eventing.Subscribe<InitializeResourceEvent>(static (e, _) =>
@@ -146,7 +145,7 @@ internal sealed class OrderlyEnd(
         var running = new List<ResourceEvent>();
         foreach (var node in nodes)
         {
-            if (!notifications.TryGetCurrentState(node.Name, out var current) || !NodeStates.IsRunning(current.Snapshot)) continue;
+            if (!notifications.TryGetCurrentState(node.Name, out var current) || !current.Snapshot.IsRunning) continue;
             running.Add(current);
             // Without this state the reporter would show the end as a failure.
             await notifications.PublishUpdateAsync(node, static s => s with { State = KnownResourceStates.Stopping }).ConfigureAwait(false);

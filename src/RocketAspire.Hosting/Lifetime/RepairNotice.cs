@@ -18,14 +18,14 @@ internal sealed class RepairNotice(RocketMQClusterResource cluster, ClusterBuild
     private readonly ConcurrentDictionary<string, bool> _warned = [];
 
     /// <summary>Asks all brokers when the cluster is ready, and later each one that has restarted.</summary>
-    public Task OnReadyAsync(ResourceReadyEvent e, CancellationToken cancellationToken)
+    public void OnReady(ResourceReadyEvent e)
     {
+        if (cluster.Topology is not { } topology) return;
         var node = e.Resource as IRocketMQNode;
-        if (e.Resource != cluster && node?.Cluster != cluster) return Task.CompletedTask;
-        if (cluster is not { Existing: null, Topology: { } topology }) return Task.CompletedTask;
-        var isDue = plan.Engine.TriesOffsetsRepair(topology) && (node is null || ClusterReadiness.Of(cluster).WasAnnounced);
-        if (isDue) HostTask.Start(e.Services, "the check of the offsets repair", stopping => TellAsync(topology, node, stopping));
-        return Task.CompletedTask;
+        var hasRestarted = node?.Cluster == cluster && ClusterReadiness.Of(cluster).WasAnnounced;
+        if (e.Resource != cluster && !hasRestarted) return;
+        if (!plan.Engine.TriesOffsetsRepair(topology)) return;
+        HostTask.Start(e.Services, "the check of the offsets repair", stopping => TellAsync(topology, node, stopping));
     }
 
     /// <returns>Null when the broker doesn't answer.</returns>

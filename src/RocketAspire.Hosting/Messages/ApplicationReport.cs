@@ -1,6 +1,7 @@
 using Aspire.Hosting.ApplicationModel;
 using Microsoft.Extensions.DependencyInjection;
 using RocketAspire.Hosting.Readiness;
+using RocketAspire.Hosting.Workarounds;
 
 namespace RocketAspire.Hosting.Messages;
 
@@ -28,7 +29,7 @@ internal static class ApplicationReport
         services.GetRequiredService<ResourceNotificationService>().TryGetCurrentState(program.Name, out var current);
         if (current?.Snapshot.IsHidden == true) return "";
         List<string> lines = [];
-        if (current?.Snapshot is { } shown && !NodeStates.IsRunning(shown))
+        if (current?.Snapshot is { } shown && !shown.IsRunning)
             lines.Add($"Its state is {shown.State?.Text}{(shown.ExitCode is { } code ? $", with exit code {code}" : "")}.");
         try
         {

@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using RocketAspire.Client;
 using RocketAspire.Client.Admin;
+using RocketAspire.Hosting.Nodes;
 using RocketAspire.Hosting.Readiness;
 using RocketAspire.Operations;
 using RocketAspire.Protocol.Bodies;
@@ -60,18 +61,17 @@ internal sealed class ClusterReading
     /// <summary>The plan also knows the groups that the name servers have dropped.</summary>
     private static IEnumerable<BrokerReading> Planned(RocketMQClusterResource cluster, OperationContext call)
     {
-        var readiness = ClusterReadiness.Of(cluster);
         return
             from node in cluster.Nodes
-            let broker = readiness.BrokerOf(node)
-            let status = readiness.StatusOf(node)
+            let broker = node.Broker
+            let status = node.State.Probe
             where broker is not null
             let leads = broker.IsMaster || status.Leads
             select new BrokerReading(call, broker.BrokerName, node.Name, node.Address)
             {
                 Answers = status.Answers,
                 Leads = leads,
-                IsStale = !leads && readiness.MayLackMessages(node),
+                IsStale = !leads && ClusterReadiness.MayLackMessages(node),
             };
     }
 

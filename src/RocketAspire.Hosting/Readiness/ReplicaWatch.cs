@@ -1,15 +1,14 @@
 using System.Collections.Concurrent;
 using RocketAspire.Client;
 using RocketAspire.Clusters.Doctor.Replication;
-using RocketAspire.Hosting.Topology;
+using RocketAspire.Hosting.Nodes;
 using RocketAspire.Operations;
 using RocketAspire.Operations.Replicas;
 
 namespace RocketAspire.Hosting.Readiness;
 
-/// <summary>Applies the <see cref="ReplicaCheck"/> to what the brokers of a running cluster report.</summary>
-/// <param name="leaderOf">The node that takes a group's messages now; null when none does.</param>
-internal sealed class ReplicaWatch(Func<string, string?> leaderOf, TimeProvider time)
+/// <summary>Applies the <see cref="ReplicaCheck"/> to what the brokers report, and writes each one's <see cref="NodeState.Lag"/>.</summary>
+internal sealed class ReplicaWatch(ClusterReadiness readiness, TimeProvider time)
 {
     /// <summary>A broker rests this many times as long as it has worked on an answer.</summary>
     private const int RestFactor = 10;
@@ -18,49 +17,45 @@ internal sealed class ReplicaWatch(Func<string, string?> leaderOf, TimeProvider 
     private static readonly TimeSpan LongestPause = TimeSpan.FromSeconds(30);
 
     private readonly Dictionary<string, ReplicaCheck> _groups = [];
-    private readonly ConcurrentDictionary<string, Report> _reports = [];
+    private readonly ConcurrentDictionary<IRocketMQNode, bool> _isOfEngine = [];
 
-    /// <inheritdoc cref="ReplicaCheck.WhyBehind"/>
-    public string? WhyBehind(string node) => _reports.GetValueOrDefault(node)?.WhyBehind;
-
-    /// <inheritdoc cref="ReplicaCheck.LagOf"/>
-    public long? LagOf(string node) => _reports.GetValueOrDefault(node)?.LagBytes;
-
-    public void Forget(string node) => _reports.TryRemove(node, out _);
-
-    public void Note(string node, BrokerNode broker, IReadOnlyDictionary<string, string> runtime, long askedAt)
+    public void Note(IRocketMQNode node, IReadOnlyDictionary<string, string> runtime, long askedAt)
     {
+        var broker = node.Broker!;
+        _isOfEngine[node] = runtime.DeclaresCapabilities;
         lock (_groups)
         {
             if (!_groups.TryGetValue(broker.BrokerName, out var check)) _groups[broker.BrokerName] = check = new(time);
-            check.Follow(leaderOf(broker.BrokerName));
-            var leads = check.Leader == node;
+            check.Follow(readiness.Masters.FirstOrDefault(master => master.Group == broker.BrokerName)?.Node);
+            var leads = check.Leader == node.Name;
             if (leads) check.NoteLeader(runtime);
-            var report = new Report(runtime.DeclaresCapabilities);
-            _reports[node] = leads || broker.IsMaster
-                ? report with { LagBytes = 0 }
-                : report with { WhyBehind = check.WhyBehind(runtime, askedAt), LagBytes = check.LagOf(runtime) };
+
+            var isReplica = !leads && !broker.IsMaster;
+            var lag = isReplica ? new ReplicaLag(check.LagOf(runtime), check.WhyBehind(runtime, askedAt)) : new ReplicaLag(Bytes: 0);
+            node.Cluster.NodeStates.NoteLag(node, lag);
         }
     }
 
     /// <summary>Asks one of Apache's brokers, which can need seconds for the answer. The probes pass on what the engine reports.</summary>
-    /// <param name="mayAsk">False while the cluster starts, and while the node is down.</param>
-    public async Task PollAsync(string node, BrokerNode broker, RocketMQConnection connection, Func<bool> mayAsk, CancellationToken token)
+    /// <param name="hasNetwork">Null for a node that needs no network of containers.</param>
+    public async Task PollAsync(IRocketMQNode node, RocketMQConnection connection, Func<bool>? hasNetwork, CancellationToken token)
     {
         var pause = ShortestPause;
         while (true)
         {
             await Task.Delay(pause, time, token).ConfigureAwait(false);
-            if (_reports.GetValueOrDefault(node) is { IsOfEngine: true }) return;
-            if (!mayAsk()) continue;
+            if (_isOfEngine.GetValueOrDefault(node)) return;
+            var mayAsk = readiness.WasAnnounced && node.State.Probe.Answers && hasNetwork?.Invoke() != false;
+            if (!mayAsk) continue;
+
             var askedAt = time.GetTimestamp();
-            var answer = await NodeAnswer.OfAsync(BrokerRuntime.ReadAsync(connection, broker.Address, token)).ConfigureAwait(false);
-            if (answer.Value is { } runtime) Note(node, broker, runtime, askedAt);
+            var answer = await NodeAnswer.OfAsync(BrokerRuntime.ReadAsync(connection, node.Address, token)).ConfigureAwait(false);
+            if (answer.Value is { } runtime) Note(node, runtime, askedAt);
+
             // Users wait for the recovery of a degraded replica.
-            var rest = (WhyBehind(node) is null ? RestFactor : 1) * time.GetElapsedTime(askedAt);
+            var isBehind = node.State.Lag?.WhyBehind is not null;
+            var rest = (isBehind ? 1 : RestFactor) * time.GetElapsedTime(askedAt);
             pause = TimeSpan.FromTicks(Math.Clamp(rest.Ticks, ShortestPause.Ticks, LongestPause.Ticks));
         }
     }
-
-    private sealed record Report(bool IsOfEngine, string? WhyBehind = null, long? LagBytes = null);
 }

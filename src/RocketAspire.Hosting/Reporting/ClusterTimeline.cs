@@ -2,8 +2,10 @@ using System.Globalization;
 using Aspire.Hosting.ApplicationModel;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
+using RocketAspire.Hosting.Nodes;
 using RocketAspire.Hosting.Readiness;
 using RocketAspire.Hosting.Telemetry;
+using RocketAspire.Hosting.Workarounds;
 using RocketAspire.Operations.Timelines;
 
 namespace RocketAspire.Hosting.Reporting;
@@ -38,10 +40,10 @@ internal sealed class ClusterTimeline(RocketMQClusterResource cluster, IServiceP
             return Task.CompletedTask;
         }
 
-        foreach (var nodes in cluster.Nodes.GroupBy(node => _readiness.BrokerOf(node)?.BrokerName ?? ""))
+        foreach (var nodes in cluster.Nodes.GroupBy(static node => node.Broker?.BrokerName ?? ""))
         {
             if (!_groups.TryGetValue(nodes.Key, out var timeline)) _groups[nodes.Key] = timeline = new(nodes.Key);
-            var elects = _readiness.BrokerOf(nodes.First()) is { HasElectedMaster: true };
+            var elects = nodes.First().Broker?.HasElectedMaster == true;
             var isAtStart = !timeline.HasSeenLeader;
             foreach (var entry in timeline.Look(DateTimeOffset.Now, elects, [.. nodes.Select(See)]))
             {
@@ -57,16 +59,18 @@ internal sealed class ClusterTimeline(RocketMQClusterResource cluster, IServiceP
 
     private bool IsRunning() =>
         services.GetRequiredService<ResourceNotificationService>().TryGetCurrentState(cluster.Name, out var current)
-        && NodeStates.IsRunning(current.Snapshot);
+        && current.Snapshot.IsRunning;
 
-    private BrokerSample? Sample(IRocketMQNode node) => _readiness.BrokerOf(node) is { } broker
-        ? new(broker.BrokerName, node.Name, See(node).Leads, _readiness.LagOf(node))
-        : null;
-
-    private SeenNode See(IRocketMQNode node)
+    private static BrokerSample? Sample(IRocketMQNode node)
     {
-        var status = _readiness.StatusOf(node);
-        var leads = status.Own is null && (status.Leads || _readiness.BrokerOf(node) is { IsMaster: true });
-        return new(node.Name, status.Answers, leads, status.Takeover?.AsOfNow);
+        if (node.Broker is not { } broker) return null;
+        var state = node.State;
+        return new(broker.BrokerName, node.Name, state.TakesMessages(node.Broker), state.Probe.Answers ? state.Lag?.Bytes : null);
+    }
+
+    private static SeenNode See(IRocketMQNode node)
+    {
+        var state = node.State;
+        return new(node.Name, state.Probe.Answers, state.TakesMessages(node.Broker), state.Probe.Takeover?.AsOfNow);
     }
 }

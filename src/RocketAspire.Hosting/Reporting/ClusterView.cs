@@ -4,7 +4,28 @@ using Spectre.Console;
 namespace RocketAspire.Hosting.Reporting;
 
 /// <summary>One node as the user sees it.</summary>
-internal sealed record NodeRow(string Node, string Role, string Address, string State, bool IsBad);
+/// <param name="State">The text for <paramref name="Condition"/>, which may add an exit code.</param>
+internal sealed record NodeRow(string Node, string Role, string Address, string State, NodeCondition Condition)
+{
+    public bool IsBad => Condition is NodeCondition.Ended or NodeCondition.Unhealthy or NodeCondition.Paused or NodeCondition.Isolated;
+
+    /// <summary>Whether the node has finished its start, and still runs.</summary>
+    public bool WasUp => Condition is not (NodeCondition.Pending or NodeCondition.Stopping or NodeCondition.Ended);
+}
+
+/// <summary>What the last column of the table says about a node.</summary>
+internal enum NodeCondition
+{
+    /// <summary>The node hasn't been healthy since its start.</summary>
+    Pending,
+    Ready,
+    Degraded,
+    Unhealthy,
+    Paused,
+    Isolated,
+    Stopping,
+    Ended,
+}
 
 /// <summary>Where the cluster's states are shown.</summary>
 internal abstract class ClusterView
@@ -27,6 +48,8 @@ internal abstract class ClusterView
 /// <summary>Prints the table once, when the start has ended or takes long, and then one line for each change.</summary>
 internal sealed class PlainView : ClusterView
 {
+    private static readonly NodeRow Header = new("node", "role", "address", "state", NodeCondition.Pending);
+
     private IReadOnlyList<NodeRow>? _starting = [];
 
     public override void Show(IReadOnlyList<NodeRow> rows, NodeRow changed)
@@ -39,7 +62,7 @@ internal sealed class PlainView : ClusterView
     {
         // One write keeps the table together while Aspire logs.
         if (_starting is { Count: > 0 } rows)
-            Line(string.Join(Environment.NewLine, rows.Prepend(new("node", "role", "address", "state", IsBad: false)).Select(Text)));
+            Line(string.Join(Environment.NewLine, rows.Prepend(Header).Select(Text)));
         _starting = null;
         return Task.CompletedTask;
     }
@@ -91,10 +114,13 @@ internal sealed class LiveView : ClusterView
     {
         var table = new Table().Border(TableBorder.Rounded).AddColumns("node", "role", "address", "state");
         foreach (var row in rows)
-        {
-            var color = row.IsBad ? Color.Red : row.State == ClusterReporter.ReadyState ? Color.Green : Color.Yellow;
-            table.AddRow(new Text(row.Node), new Text(row.Role), new Text(row.Address), new Text(row.State, new Style(color)));
-        }
+            table.AddRow(new Text(row.Node), new Text(row.Role), new Text(row.Address), new Text(row.State, new Style(ColorOf(row))));
         return table;
+    }
+
+    private static Color ColorOf(NodeRow row)
+    {
+        if (row.IsBad) return Color.Red;
+        return row.Condition == NodeCondition.Ready ? Color.Green : Color.Yellow;
     }
 }

@@ -1,5 +1,4 @@
 using Aspire.Hosting;
-using Aspire.Hosting.ApplicationModel;
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
@@ -33,13 +32,14 @@ internal sealed class ClusterPorts(IDistributedApplicationBuilder app, RocketMQS
         if (WantsBlock()) _block = PortBlock.Reserve(offset => place(offset) is { } there && isFree(offset, there));
         else if (!settings.HasPortOffset) _block = PortBlock.TryUsual();
         if (_block is null) return;
-        // Resolved when the application starts, so that the lock on the ports goes with the application.
         var block = _block;
         app.Services.AddSingleton(_ => block);
-        app.Eventing.Subscribe<BeforeStartEvent>((e, _) => Task.FromResult(e.Services.GetServices<PortBlock>().Count()));
         // A usual host reads these options when it is built, so an application that never starts releases its ports too.
         app.Services.AddOptions<ConsoleLifetimeOptions>().Configure<IEnumerable<PortBlock>>(static (_, _) => { });
     }
+
+    /// <summary>Hands the locks on the ports to the application, which releases them when it is disposed of.</summary>
+    public static void HoldUntilEnd(IServiceProvider services) => _ = services.GetServices<PortBlock>();
 
     private bool WantsBlock()
     {
@@ -48,6 +48,8 @@ internal sealed class ClusterPorts(IDistributedApplicationBuilder app, RocketMQS
         // The first cluster has the ports that the user asked for.
         if (app.Resources.OfType<RocketMQClusterResource>().Any(static other => other.Nodes.Count > 0)) return true;
         if (settings.HasPortOffset) return false;
-        return app.Configuration.GetValue<bool>("DcpPublisher:RandomizePorts") || (IsDisplaced = PortBlock.IsUsualTaken());
+        if (app.Configuration.GetValue<bool>("DcpPublisher:RandomizePorts")) return true;
+        IsDisplaced = PortBlock.IsUsualTaken();
+        return IsDisplaced;
     }
 }

@@ -1,26 +1,20 @@
 using Aspire.Hosting;
 using Aspire.Hosting.ApplicationModel;
-using Microsoft.Extensions.DependencyInjection;
 using RocketAspire.Hosting.Settings;
 using RocketAspire.Platform;
 
 namespace RocketAspire.Hosting.Standalone;
 
-/// <summary>Adds what only an AppHost for clusters needs, once. A user's application gets none of it.</summary>
-internal sealed class StandaloneHost
+/// <summary>Starts what only an AppHost for clusters needs. A user's application gets none of it.</summary>
+internal static class StandaloneHost
 {
     /// <param name="allEndedUnreported">Whether all processes that the control plane shows as running have ended.</param>
-    public static void Attach(IDistributedApplicationBuilder app, Func<bool> allEndedUnreported)
+    public static void Start(IDistributedApplicationBuilder app, IServiceProvider services, Func<bool> allEndedUnreported)
     {
         var kind = HostKinds.Of(app);
-        if (kind == HostKind.Application || app.Services.Any(static s => s.ServiceType == typeof(StandaloneHost))) return;
-        app.Services.AddSingleton<StandaloneHost>();
+        if (kind == HostKind.Application) return;
         app.Eventing.Subscribe<BeforeResourceStartedEvent>(DashboardDelay.WaitAsync);
         if (kind != HostKind.Cluster || !SystemProcesses.Current.HasShell) return;
-        app.Eventing.Subscribe<BeforeStartEvent>((e, _) =>
-        {
-            HostTask.Start(e.Services, "the control plane's watch", stopping => ControlPlaneWatch.RunAsync(allEndedUnreported, stopping));
-            return Task.CompletedTask;
-        });
+        HostTask.Start(services, "the control plane's watch", stopping => ControlPlaneWatch.RunAsync(allEndedUnreported, stopping));
     }
 }

@@ -1,8 +1,8 @@
 using System.Text.Json.Nodes;
 using Aspire.Hosting.ApplicationModel;
-using Microsoft.Extensions.DependencyInjection;
 using RocketAspire.Hosting.Faults;
-using RocketAspire.Hosting.Readiness;
+using RocketAspire.Hosting.Nodes;
+using RocketAspire.Hosting.Workarounds;
 
 namespace RocketAspire.Hosting.Engines.Containers;
 
@@ -11,169 +11,108 @@ namespace RocketAspire.Hosting.Engines.Containers;
 /// <param name="Network">The network on which it has its own address; null when its ports are reached in another way.</param>
 internal sealed record NodeContainer(ContainerProgram Program, string Name, string? Network);
 
-/// <summary>The fault commands of a container. Aspire provides start, stop and restart.</summary>
-internal sealed class ContainerCommands
+/// <summary>
+/// The fault commands of a container. Each one acts, asks the engine for the effect, and then writes it to <see cref="NodeStates"/>.
+/// Aspire provides start, stop and restart.
+/// </summary>
+internal sealed class ContainerCommands(IRocketMQNode node, NodeContainer container)
 {
     private const int PauseTries = 5;
     private const string State = "{{.State.Status}}";
     private const string Networks = "{{range $name, $_ := .NetworkSettings.Networks}}{{$name}} {{end}}";
 
-    private static readonly TimeSpan EndLimit = TimeSpan.FromSeconds(15);
     private static readonly TimeSpan BetweenPauses = TimeSpan.FromMilliseconds(300);
 
-    private readonly IRocketMQNode _node;
-    private readonly NodeContainer _container;
-
-    // The start time of the container that was paused or isolated. A restarted container has another, so its fault has ended.
-    private DateTime? _paused;
-    private DateTime? _isolated;
-
-    private ContainerCommands(IRocketMQNode node, NodeContainer container)
-    {
-        _node = node;
-        _container = container;
-    }
-
-    public static void AddTo(IResourceBuilder<IRocketMQNode> builder, NodeContainer container)
-    {
-        foreach (var command in new ContainerCommands(builder.Resource, container).All()) command.AddTo(builder);
-    }
+    private NodeStates States => node.Cluster.NodeStates;
 
     /// <summary>Aspire also runs a disabled command when a program calls it.</summary>
-    private string Network => _container.Network ?? throw new InvalidOperationException(
-        $"{_node.Name} has no address of its own, so it can't leave its network; use 'pause', or --network bridge on Linux");
+    private string Network => container.Network ?? throw new InvalidOperationException(
+        $"{node.Name} has no address of its own, so it can't leave its network; use 'pause', or --network bridge on Linux");
 
-    private IEnumerable<NodeCommand> All()
+    public IEnumerable<NodeCommand> All()
     {
-        yield return Command(
-            NodeCommand.Kill,
-            "Kill",
-            "Ends the container at once, as a crash does. Its data stays; Start brings it back.",
-            KillAsync,
-            IsRunning
-        ) with
+        const string Kill = "Ends the container at once, as a crash does. Its data stays; Start brings it back.";
+        yield return new(NodeCommand.Kill, "Kill", Kill, KillAsync, static shown => shown.IsRunning)
         {
-            Confirmation = $"Kill {_node.Name}?",
+            Confirmation = $"Kill {node.Name}?",
         };
-        yield return Command(
-            "pause",
-            "Pause",
-            "Stops the container's processes where they are; its connections stay open and fall silent.",
-            async (context, started) =>
-            {
-                await PauseAsync(context).ConfigureAwait(false);
-                _paused = started;
-                return $"{_node.Name} is paused until 'resume'.";
-            },
-            s => IsRunning(s) && s.StartTimeStamp != _paused
-        ) with
+
+        const string Pause = "Stops the container's processes where they are; its connections stay open and fall silent.";
+        yield return new(NodeCommand.Pause, "Pause", Pause, PauseAsync, shown => shown.IsRunning && !node.State.IsPaused)
         {
-            Confirmation = $"Pause {_node.Name}?",
+            Confirmation = $"Pause {node.Name}?",
         };
-        yield return Command(
-            "resume",
-            "Resume",
-            "Lets a paused container go on.",
-            async (context, _) =>
-            {
-                await ResumeAsync(context).ConfigureAwait(false);
-                _paused = null;
-                return $"{_node.Name} runs again.";
-            },
-            s => IsRunning(s) && s.StartTimeStamp == _paused
-        );
-        foreach (var command in NetworkCommands()) yield return command;
+
+        const string Resume = "Lets a paused container go on.";
+        yield return new(NodeCommand.Resume, "Resume", Resume, ResumeAsync, shown => shown.IsRunning && node.State.IsPaused);
+
+        var hasAddress = container.Network is not null;
+        var obstacle = hasAddress ? "" : "Not possible here: the container has no address of its own. ";
+        var isolate = obstacle + "Takes the container off its network: no node and no client reaches it, and it reaches none.";
+        yield return new(
+            NodeCommand.Isolate, "Isolate", isolate, IsolateAsync, shown => hasAddress && shown.IsRunning && !node.State.IsDisconnected)
+        {
+            Confirmation = $"Isolate {node.Name}?",
+        };
+
+        var heal = obstacle + "Puts the container on its network again, under the same address.";
+        yield return new(NodeCommand.Heal, "Heal", heal, HealAsync, shown => shown.IsRunning && node.State.IsDisconnected);
     }
 
-    private IEnumerable<NodeCommand> NetworkCommands()
+    private async Task<CommandOutcome> KillAsync(ExecuteCommandContext context)
     {
-        var onHost = _container.Network is null ? "Not possible here: the container has no address of its own. " : "";
-        yield return Command(
-            "isolate",
-            "Isolate",
-            onHost + "Takes the container off its network: no node and no client reaches it, and it reaches none.",
-            async (context, started) =>
-            {
-                await EngineAsync(context, "network", "disconnect", Network, _container.Name).ConfigureAwait(false);
-                await ConfirmAsync(context, Networks, names => !names.Contains(_container.Network)).ConfigureAwait(false);
-                _isolated = started;
-                return $"Nothing passes between {_node.Name} and other nodes or clients until 'heal'.";
-            },
-            s => _container.Network is not null && IsRunning(s) && s.StartTimeStamp != _isolated
-        ) with
-        {
-            Confirmation = $"Isolate {_node.Name}?",
-        };
-        yield return Command(
-            "heal",
-            "Heal",
-            onHost + "Puts the container on its network again, under the same address.",
-            async (context, _) =>
-            {
-                var address = _node.Address[.._node.Address.LastIndexOf(':')];
-                await EngineAsync(context, "network", "connect", "--ip", address, Network, _container.Name)
-                    .ConfigureAwait(false);
-                await ConfirmAsync(context, Networks, names => names.Contains(_container.Network)).ConfigureAwait(false);
-                _isolated = null;
-                return $"The network of {_node.Name} works again.";
-            },
-            s => _container.Network is not null && IsRunning(s) && s.StartTimeStamp == _isolated
-        );
+        await NodeKill.RunAsync(node, context, () => EngineAsync(context, "kill", container.Name)).ConfigureAwait(false);
+        return Outcome($"{node.Name} is killed. Its data stays; 'start' starts it again.");
     }
 
-    /// <param name="name">The name that tools and tests use.</param>
-    /// <param name="display">The label of its button.</param>
-    /// <param name="run">Gets the container's start time, and returns one sentence about what it did.</param>
-    /// <param name="isEnabled">Whether the command applies to a container in this state.</param>
-    private NodeCommand Command(
-        string name,
-        string display,
-        string description,
-        Func<ExecuteCommandContext, DateTime?, Task<string>> run,
-        Func<CustomResourceSnapshot, bool> isEnabled
-    ) =>
-        new(
-            name,
-            display,
-            description,
-            async context =>
-            {
-                var notifications = context.Services.GetRequiredService<ResourceNotificationService>();
-                var started = notifications.TryGetCurrentState(context.ResourceName, out var current)
-                    ? current.Snapshot.StartTimeStamp
-                    : null;
-                var done = await run(context, started).ConfigureAwait(false);
-                // Aspire computes the commands' states again after each update.
-                await notifications.PublishUpdateAsync(_node, context.ResourceName, static s => s).ConfigureAwait(false);
-                return new CommandOutcome(done, KeyValuePair.Create("container", (JsonNode?)_container.Name));
-            },
-            isEnabled
-        );
-
-    private async Task<string> KillAsync(ExecuteCommandContext context, DateTime? started)
+    private async Task<CommandOutcome> PauseAsync(ExecuteCommandContext context)
     {
-        await EngineAsync(context, "kill", _container.Name).ConfigureAwait(false);
-        using var limit = CancellationTokenSource.CreateLinkedTokenSource(context.CancellationToken);
-        limit.CancelAfter(EndLimit);
-        // A user who kills a node starts it next, which works once Aspire has seen that it ended.
-        await context
-            .Services.GetRequiredService<ResourceNotificationService>()
-            .WaitForResourceAsync(_node.Name, e => !IsRunning(e.Snapshot) || e.Snapshot.StartTimeStamp != started, limit.Token)
-            .ConfigureAwait(false);
-        return $"{_node.Name} is killed. Its data stays; 'start' starts it again.";
+        var run = node.State.Run;
+        await FreezeAsync(context).ConfigureAwait(false);
+        States.NotePaused(node, run);
+        return Outcome($"{node.Name} is paused until 'resume'.");
     }
+
+    private async Task<CommandOutcome> ResumeAsync(ExecuteCommandContext context)
+    {
+        var run = node.State.Run;
+        await ThawAsync(context).ConfigureAwait(false);
+        States.NoteResumed(node, run);
+        return Outcome($"{node.Name} runs again.");
+    }
+
+    private async Task<CommandOutcome> IsolateAsync(ExecuteCommandContext context)
+    {
+        var run = node.State.Run;
+        await EngineAsync(context, "network", "disconnect", Network, container.Name).ConfigureAwait(false);
+        await ConfirmAsync(context, Networks, names => !names.Contains(Network)).ConfigureAwait(false);
+        States.NoteDisconnected(node, run, isDisconnected: true);
+        return Outcome($"Nothing passes between {node.Name} and other nodes or clients until 'heal'.");
+    }
+
+    private async Task<CommandOutcome> HealAsync(ExecuteCommandContext context)
+    {
+        var run = node.State.Run;
+        var address = node.Address[..node.Address.LastIndexOf(':')];
+        await EngineAsync(context, "network", "connect", "--ip", address, Network, container.Name).ConfigureAwait(false);
+        await ConfirmAsync(context, Networks, names => names.Contains(Network)).ConfigureAwait(false);
+        States.NoteDisconnected(node, run, isDisconnected: false);
+        return Outcome($"The network of {node.Name} works again.");
+    }
+
+    private CommandOutcome Outcome(string done) => new(done, KeyValuePair.Create("container", (JsonNode?)container.Name));
 
     /// <summary>
     /// On a busy machine the cgroup freezer doesn't always stop all threads within the engine's timeout. The engine then
     /// resumes the container.
     /// </summary>
-    private async Task PauseAsync(ExecuteCommandContext context)
+    private async Task FreezeAsync(ExecuteCommandContext context)
     {
         for (var tries = 1; ; tries++)
         {
             try
             {
-                await EngineAsync(context, "pause", _container.Name).ConfigureAwait(false);
+                await EngineAsync(context, "pause", container.Name).ConfigureAwait(false);
                 await ConfirmAsync(context, State, static state => state is ["paused"]).ConfigureAwait(false);
                 return;
             }
@@ -187,11 +126,11 @@ internal sealed class ContainerCommands
     /// <summary>
     /// On a busy machine the kernel can thaw a paused container. The engine then refuses to resume it, because it already runs.
     /// </summary>
-    private async Task ResumeAsync(ExecuteCommandContext context)
+    private async Task ThawAsync(ExecuteCommandContext context)
     {
         try
         {
-            await EngineAsync(context, "unpause", _container.Name).ConfigureAwait(false);
+            await EngineAsync(context, "unpause", container.Name).ConfigureAwait(false);
         }
         catch (InvalidOperationException)
         {
@@ -204,17 +143,15 @@ internal sealed class ContainerCommands
     /// <summary>Asks the engine for the effect of a command.</summary>
     private async Task ConfirmAsync(ExecuteCommandContext context, string format, Func<string[], bool> isDone)
     {
-        var answer = await _container.Program.RunAsync(["inspect", "--format", format, _container.Name], context.CancellationToken)
+        var answer = await container.Program.RunAsync(["inspect", "--format", format, container.Name], context.CancellationToken)
             .ConfigureAwait(false);
         if (!answer.IsGood || !isDone(answer.Output.Trim().Split(' ')))
-            throw new InvalidOperationException($"the command had no effect; {_container.Program.Name} shows: {answer.Reason}");
+            throw new InvalidOperationException($"the command had no effect; {container.Program.Name} shows: {answer.Reason}");
     }
 
     private async Task EngineAsync(ExecuteCommandContext context, params IEnumerable<string> arguments)
     {
-        var answer = await _container.Program.RunAsync(arguments, context.CancellationToken).ConfigureAwait(false);
-        if (!answer.IsGood) throw new InvalidOperationException($"{_container.Name}: {answer.Reason}");
+        var answer = await container.Program.RunAsync(arguments, context.CancellationToken).ConfigureAwait(false);
+        if (!answer.IsGood) throw new InvalidOperationException($"{container.Name}: {answer.Reason}");
     }
-
-    private static bool IsRunning(CustomResourceSnapshot snapshot) => NodeStates.IsRunning(snapshot);
 }

@@ -5,6 +5,7 @@ using RocketAspire.Clusters.Publishing;
 using RocketAspire.Clusters.Publishing.Containers;
 using RocketAspire.Clusters.Settings;
 using RocketAspire.Hosting.Doctor;
+using RocketAspire.Hosting.Faults;
 using RocketAspire.Hosting.Lifetime;
 using RocketAspire.Hosting.Settings;
 using RocketAspire.Hosting.Topology;
@@ -13,7 +14,8 @@ using RocketAspire.Protocol.Config;
 namespace RocketAspire.Hosting.Engines.Containers;
 
 /// <summary>
-/// Name servers and brokers of Apache's image, or of one laid out like it, each with its generated settings.
+/// The engine for Apache's image, or for one laid out like it. It prepares image, network, files and stores for the containers that
+/// <see cref="ClusterContainers"/> describes.
 /// </summary>
 internal sealed class ContainerNodes : NodeEngine
 {
@@ -22,19 +24,12 @@ internal sealed class ContainerNodes : NodeEngine
 
     private const string RuntimeKey = "DcpPublisher:ContainerRuntime";
 
-    // Proxy and dashboard have no store to flush.
-    private const string SecondsWithoutStore = "5";
-
-    // What the engine itself needs to stop containers, on a busy machine.
-    private static readonly TimeSpan EngineDelay = TimeSpan.FromSeconds(10);
-
     private readonly RocketMQSettings _settings;
     private readonly ContainerProgram _program;
     private readonly ContainerSlot _slot;
     private readonly ContainerNetwork _network;
     private readonly ContainerImage _image;
-    private readonly ContainerOptionalResources _optional;
-    private readonly Dictionary<string, IResourceBuilder<RocketMQContainerResource>> _containers = new(StringComparer.OrdinalIgnoreCase);
+    private readonly ClusterContainers _containers;
     private readonly SharedNetwork? _shared;
     private readonly StartFiles _files;
 
@@ -60,8 +55,9 @@ internal sealed class ContainerNodes : NodeEngine
         _network = ContainerNetwork.Choose(settings, _program, _slot);
         _image = ContainerImage.Look(_program, settings.Containers.FullImage);
         _files = new StartFiles(_program);
-        _optional = new ContainerOptionalResources(app, _program, settings.Containers, _files, Join);
         _shared = _network.Reach == ContainerReach.Shared ? new(_program, _slot, Caretaker.Of(app)) : null;
+        var runner = new ContainerRunner(app, _program, _slot, _network, _shared, _image);
+        _containers = new ClusterContainers(app, settings.Containers, _image, _files, runner);
     }
 
     /// <summary>
@@ -72,7 +68,7 @@ internal sealed class ContainerNodes : NodeEngine
 
     protected override bool ListensOnItsAddress => _network.IsOneNamespace;
 
-    public override bool HasDashboard => _optional.HasDashboard;
+    public override bool HasDashboard => _containers.HasDashboard;
 
     public override bool HoldsPorts => _shared is not null;
 
@@ -116,7 +112,7 @@ internal sealed class ContainerNodes : NodeEngine
             .PullIfMissingAsync(_program, _settings.Containers.Image is null ? "--engine container" : "--image", cancellationToken)
             .ConfigureAwait(false);
         string[] names = [.. topology.NameServers.Select(n => n.Name), .. topology.Brokers.Select(b => b.Name)];
-        await _slot.ClaimContainersAsync(names.Concat(_optional.Added.Keys), cancellationToken).ConfigureAwait(false);
+        await _slot.ClaimContainersAsync(names.Concat(_containers.Optional.Keys), cancellationToken).ConfigureAwait(false);
         // Podman removes it only after the containers that use its network.
         if (_shared is not null) await _slot.ClaimContainersAsync([SharedNetwork.Name], cancellationToken).ConfigureAwait(false);
         if (_network.Reach != ContainerReach.Host) await _slot.CreateNetworkAsync(cancellationToken).ConfigureAwait(false);
@@ -144,7 +140,7 @@ internal sealed class ContainerNodes : NodeEngine
     public override void ServeContainers(RocketMQClusterResource cluster)
     {
         if (_shared is null || _settings.WithoutProxy || ApacheRelease.OfImage(_image.Name)?.HasPop == false) return;
-        _optional.AddProxy(cluster, _image.Name, _portOffset);
+        _containers.AddProxy(cluster, _portOffset);
         cluster.ProxyOfContainers = (_shared.Address, ProxyFile.GrpcPort + _portOffset, ProxyFile.RemotingPort + _portOffset);
     }
 
@@ -155,12 +151,12 @@ internal sealed class ContainerNodes : NodeEngine
     public override bool TriesOffsetsRepair(ClusterTopology topology) =>
         !_image.IsOurs && _settings.Containers.OffsetsRepair != false && OffsetsRepair.Fits(topology, topology.Abilities.Exact);
 
-    protected override IEnumerable<IResource> OptionalResources => _optional.Added.Values;
+    protected override IEnumerable<IResource> OptionalResources => _containers.Optional.Values;
 
     /// <exception cref="RocketMQSettingException">A file can't be written.</exception>
     private async Task WriteFilesAsync(ClusterTopology topology, string dataPath, CancellationToken cancellationToken)
     {
-        var hasProxy = _optional.Added.ContainsKey(ContainerOptionalResources.Proxy);
+        var hasProxy = _containers.Optional.ContainsKey(ClusterContainers.Proxy);
         var proxy = hasProxy ? ProxyFile.Write(topology, _portOffset, null, _shared?.Address) : null;
         try
         {
@@ -194,9 +190,9 @@ internal sealed class ContainerNodes : NodeEngine
         if (PortCheck.FirstTaken(topology, RocketMQSettings.Loopback) is { } taken)
             throw new RocketMQSettingException(taken, RocketMQSettingException.Machine);
         List<int> ports = [.. topology.NodePorts().Select(static port => port.Port)];
-        _dashboardPortTaken = ContainerOptionalResources.DashboardPortTaken();
-        if (_optional.HasDashboard && _dashboardPortTaken is null) ports.Add(ApacheDashboard.Port);
-        if (!_optional.Added.ContainsKey(ContainerOptionalResources.Proxy)) return ports;
+        _dashboardPortTaken = DashboardPortTaken();
+        if (_containers.HasDashboard && _dashboardPortTaken is null) ports.Add(ApacheDashboard.Port);
+        if (!_containers.Optional.ContainsKey(ClusterContainers.Proxy)) return ports;
         var proxy = ProxyFile.GrpcPort + _portOffset;
         if (PortCheck.WhyTaken(IPAddress.Loopback, proxy) is not { } reason) return [.. ports, proxy];
         _cluster.Notices.WarnOfPart($"proxy: port {proxy} {reason}, so only containers reach the proxy");
@@ -206,118 +202,46 @@ internal sealed class ContainerNodes : NodeEngine
     protected override bool TryAdopt(RocketMQSettings settings, string? distributionHome) =>
         settings.Engine == ClusterEngine.Container && settings.Containers == _settings.Containers;
 
+    protected override IResourceBuilder<IRocketMQNode> Add(string name, Func<PlannedNode> plan) =>
+        plan().Broker is null ? _containers.AddNameServer(name, plan) : _containers.AddBroker(name, plan);
+
+    protected override void Update(PlannedNode plan)
+    {
+        ChooseStores(plan.Identity.Cluster);
+        _containers.MountStore(plan, _volumeOf?.Invoke(plan.Name));
+    }
+
+    protected override void AddOptionalResources(IResourceBuilder<RocketMQClusterResource> cluster, ClusterTopology topology)
+    {
+        _cluster = cluster.Resource;
+        _containers.AddDashboard(_cluster, () => _shared is null ? DashboardPortTaken() : _dashboardPortTaken);
+        if (_settings.Containers.Proxy) _containers.AddProxy(_cluster, _portOffset);
+    }
+
+    protected override IEnumerable<NodeCommand> CommandsOf(IRocketMQNode node, IReadOnlyList<(string Node, string Peer)> others)
+    {
+        // A published port still leads to a container that has left the cluster's network.
+        var network = _network.Reach == ContainerReach.OwnAddress ? _slot.Network : null;
+        return new ContainerCommands(node, new(_program, ContainerRunner.NameOf(node), network)).All();
+    }
+
+    /// <summary>Why the dashboard can't have its port; null when it can.</summary>
+    private static string? DashboardPortTaken()
+    {
+        if (PortCheck.WhyTaken(IPAddress.Loopback, ApacheDashboard.Port) is not { } reason) return null;
+        return $"dashboard: port {ApacheDashboard.Port} {reason}, and Apache's dashboard works only there; the cluster runs without it";
+    }
+
     /// <summary>Chooses between volumes and folders for the stores.</summary>
     private void ChooseStores(RocketMQClusterResource cluster)
     {
         _keepsVolumes = cluster.DataVolume is not null;
         _files.KeepsStores = _keepsVolumes || !cluster.IsDataTemporary;
         // A volume works with each engine, also with one that doesn't see the folder or can't write there as the user.
-        var isTemporary = cluster.IsDataTemporary
-            && (_settings.Containers.Volumes ?? !(Environment.IsPrivilegedProcess && _program.IsLocal));
-        _volumeOf = cluster.DataVolume is { } volume ? node => $"{volume}-{node}" : isTemporary ? _slot.VolumeName : null;
-    }
-
-    protected override void AddOptionalResources(IResourceBuilder<RocketMQClusterResource> cluster, ClusterTopology topology)
-    {
-        _cluster = cluster.Resource;
-        _optional.AddDashboard(
-            cluster.Resource, () => _shared is null ? ContainerOptionalResources.DashboardPortTaken() : _dashboardPortTaken);
-        if (_settings.Containers.Proxy) _optional.AddProxy(cluster.Resource, _image.Name, _portOffset);
-    }
-
-    private IResourceBuilder<IResourceWithEndpoints> Join(IResourceBuilder<ContainerResource> container, string name)
-    {
-        container.WithContainerName(_slot.ContainerName(name))
-            .WithContainerRuntimeArgs(["--no-healthcheck", .. _slot.Label, .. Network(null)]);
-        // The dashboard has no login, and would listen on all addresses of this machine.
-        if (name == ContainerOptionalResources.Dashboard && _network.Reach == ContainerReach.Host)
-            container.WithEnvironment("SERVER_ADDRESS", RocketMQSettings.Loopback);
-        if (!_network.IsOneNamespace) return App.AddResource(container.Resource);
-        var process = App.AddResource(new ExecutableResource(container.Resource.Name, _program.Name, Path.GetTempPath()))
-            .Runs(_program, container.Resource);
-        OrderlyEnd.Attach(process, (running, token) => EndAsync(running, SecondsWithoutStore, token));
-        return process;
-    }
-
-    /// <summary>Mounts the node's store, which moves with the data folder.</summary>
-    protected override void Update(PlannedNode plan)
-    {
-        var container = _containers[plan.Name];
-        var folder = plan.Broker is null ? ContainerPlacement.NameServerFolder : ContainerPlacement.Home + "/store";
-        var annotations = container.Resource.Annotations;
-        foreach (var mount in annotations.OfType<ContainerMountAnnotation>().Where(one => one.Target == folder).ToList())
-            annotations.Remove(mount);
-        ChooseStores(plan.Identity.Cluster);
-        if (_volumeOf is { } volumeOf) container.WithVolume(volumeOf(plan.Name), folder);
-        else container.WithBindMount(ContainerStores.FolderOf(plan.DataPath, plan.Name, plan.Broker is null), folder);
-    }
-
-    protected override void AddCommands(IResourceBuilder<IRocketMQNode> builder, IReadOnlyList<(string Node, string Peer)> others)
-    {
-        var name = builder.Resource.Annotations.OfType<ContainerNameAnnotation>().Last().Name;
-        // A published port still leads to a container that has left the cluster's network.
-        ContainerCommands.AddTo(builder, new(_program, name, _network.Reach == ContainerReach.OwnAddress ? _slot.Network : null));
-    }
-
-    protected override IResourceBuilder<IRocketMQNode> Add(string name, Func<PlannedNode> plan)
-    {
-        var first = plan();
-        var container = _containers[first.Name] = App.CreateResourceBuilder(new RocketMQContainerResource(name, first.Identity))
-            .WithImage(_image.Name)
-            .WithContainerName(_slot.ContainerName(first.Name));
-        // A broker that closes its files in order needs no recovery, also when the engine's own command stops it.
-        List<string> runtime = ["--no-healthcheck", "--stop-timeout", OrderlyEnd.Seconds, .. _slot.Label];
-        if (_shared is null) runtime.AddRange(["--hostname", name]);
-        // The host's DNS doesn't know the container's name. A JVM repeats the lookup, for more than a minute when no answer comes.
-        if (_network.Reach == ContainerReach.Host) runtime.AddRange(["--add-host", $"{name}:{RocketMQSettings.Loopback}"]);
-        if (!_image.IsOurs)
-        {
-            var heap = _settings.Containers.HeapOf(first.Broker?.IsDLedger == true);
-            var memory = first.Broker is null ? NodeMemory.Of(heap) : NodeMemory.OfBroker(heap);
-            foreach (var (variable, value) in memory.Variables) container.WithEnvironment(variable, (string?)value);
-        }
-
-        var (launcher, file) = (first.Broker is null ? "mqnamesrv" : "mqbroker", StartFiles.FileOf(first.Name));
-        container.WithArgs(context => AddAll(context.Args, [.. _files.Command(launcher, "-c", file), .. plan().LeaderArguments]))
-            .WithContainerRuntimeArgs(context =>
-                AddAll(context.Args, [.. runtime, .. _files.Options(plan().DataPath, first.Name), .. Network(plan())]));
-        IResourceBuilder<IRocketMQNode> added = _network.IsOneNamespace
-            ? App.AddResource(new RocketMQProcessResource(name, first.Identity, _program.Name, first.DataPath))
-                .Runs(_program, container.Resource)
-            : App.AddResource(container.Resource);
-        OrderlyEnd.Attach(added, EndNodesAsync);
-        return added;
-    }
-
-    private Task EndNodesAsync(IReadOnlyList<ResourceEvent> nodes, CancellationToken cancellationToken) =>
-        EndAsync(nodes, OrderlyEnd.Seconds, cancellationToken);
-
-    /// <summary>The control plane can't stop a paused container, and gives one 10 s: enough for our own nodes, not for Apache's.</summary>
-    private async Task EndAsync(IReadOnlyList<ResourceEvent> nodes, string seconds, CancellationToken cancellationToken)
-    {
-        string[] names = [.. nodes.Select(n => n.Resource.Annotations.OfType<ContainerNameAnnotation>().Last().Name)];
-        var paused = (
-            await _program.RunAsync(["ps", "--filter", "status=paused", "--format", "{{.Names}}"], cancellationToken).ConfigureAwait(false)
-        )
-            .Output.Split('\n')
-            .Intersect(names)
-            .ToList();
-        if (paused.Count > 0) await _program.RunAsync(["unpause", .. paused], cancellationToken).ConfigureAwait(false);
-        // On Windows, the end of the engine's program doesn't end its container.
-        if (_image.IsOurs && !_network.IsOneNamespace) return;
-        await _program
-            .RunAsync(["stop", "-t", seconds, .. names], OrderlyEnd.Limit + EngineDelay, cancellationToken)
-            .ConfigureAwait(false);
-    }
-
-    /// <param name="node">Null for a container that is no node: it gets any free address, and is found at a published port.</param>
-    private IEnumerable<string> Network(PlannedNode? node)
-    {
-        if (_network.Reach == ContainerReach.Host) return ["--network", "host"];
-        if (_shared is not null) return _shared.Options;
-        if (node is null) return ["--network", _slot.Network];
-        if (_network.Reach == ContainerReach.OwnAddress) return NetworkArguments.Join(_program.Name, _slot.Network, node.Host);
-        var ports = node.Broker is { } b ? NodeView.OfBroker(node.Name, node.Host, b.Conf).Ports.Select(p => p.Port) : [node.Port];
-        return ["--network", _slot.Network, .. ports.SelectMany(port => (string[])["--publish", $"{node.Host}:{port}:{port}"])];
+        var canWriteFolders = Environment.IsPrivilegedProcess && _program.IsLocal;
+        var prefersVolumes = _settings.Containers.Volumes ?? !canWriteFolders;
+        if (cluster.DataVolume is { } volume) _volumeOf = node => $"{volume}-{node}";
+        else if (cluster.IsDataTemporary && prefersVolumes) _volumeOf = _slot.VolumeName;
+        else _volumeOf = null;
     }
 }

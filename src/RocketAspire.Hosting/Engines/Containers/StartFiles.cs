@@ -17,6 +17,8 @@ internal sealed class StartFiles(ContainerProgram program)
     /// <summary>SELinux keeps a container from the user's files, and a new label would remain on them.</summary>
     public static readonly string[] MountOptions = Directory.Exists("/sys/fs/selinux") ? ["--security-opt", "label=disable"] : [];
 
+    public static readonly string[] AsRoot = ["--user", "0:0"];
+
     private const string FolderName = "container";
     private const string OwnerScript = "as-owner.sh";
     private const string ProbeFile = "probe";
@@ -26,7 +28,6 @@ internal sealed class StartFiles(ContainerProgram program)
     private const UnixFileMode Readable = (UnixFileMode)0b110_100_100;
     private const UnixFileMode Listable = (UnixFileMode)0b111_101_101;
 
-    private static readonly string[] AsRoot = ["--user", "0:0"];
     private static readonly string[] AsOwner = ["sh", $"{ContainerFiles.ConfigFolder}/{OwnerScript}"];
     private static readonly string[] ReadProbe = ["cat", $"{ContainerFiles.ConfigFolder}/{ProbeFile}"];
 
@@ -38,7 +39,15 @@ internal sealed class StartFiles(ContainerProgram program)
     /// <summary>Whether the stores outlast the run, so that one of them can be lost. Only then does a new master wait.</summary>
     public bool KeepsStores { get; set; }
 
+    /// <summary>False when <see cref="ProbeAsync"/> has found that the engine can't mount the folders.</summary>
+    public bool AreMounted => _whyNotMounted is null;
+
     public static string FileOf(string node) => node + ".conf";
+
+    /// <summary>The folder on this machine with the node's settings and scripts.</summary>
+    public static string FolderOf(string dataPath, string node) => Path.Combine(dataPath, node, FolderName);
+
+    public static string EnvironmentOf(string dataPath, string node) => Path.Combine(dataPath, node, "container.env");
 
     /// <summary>Runs the script that published containers run.</summary>
     public string[] Command(string launcher, string option, string file)
@@ -48,13 +57,6 @@ internal sealed class StartFiles(ContainerProgram program)
         if (_whyNotMounted is not null) return CarriedFiles.Before(run);
         return RunsAsOwner ? [.. AsOwner, .. run] : run;
     }
-
-    /// <summary>The engine's options for one container. They depend on <see cref="ProbeAsync"/>, so read them when it starts.</summary>
-    public string[] Options(string dataPath, string node) =>
-    [
-        .. MountOptions, .. _whyNotMounted is null ? Mount(FolderOf(dataPath, node)) : [], .. RunsAsOwner ? AsRoot : [],
-        "--env-file", EnvironmentOf(dataPath, node),
-    ];
 
     /// <summary>One line that tells the user where the files are.</summary>
     public string Describe(string dataPath) => _whyNotMounted is null
@@ -72,7 +74,9 @@ internal sealed class StartFiles(ContainerProgram program)
         var (folder, token) = (FolderOf(dataPath, node), Guid.NewGuid().ToString("N"));
         Replace(folder, [(ProbeFile, token)]);
         var answer = await RunAsync(folder, image, options, ReadProbe, cancellationToken).ConfigureAwait(false);
-        _whyNotMounted = !answer.IsGood ? answer.Reason : answer.Output.Trim() == token ? null : "a container sees another folder there";
+        if (!answer.IsGood) _whyNotMounted = answer.Reason;
+        else if (answer.Output.Trim() != token) _whyNotMounted = "a container sees another folder there";
+        else _whyNotMounted = null;
     }
 
     /// <summary>
@@ -121,7 +125,7 @@ internal sealed class StartFiles(ContainerProgram program)
                 [("ROCKETMQ_PEERS", string.Join(' ', peers)), .. variables], offsetsRepair);
         }
 
-        if (proxy is not null) Write(dataPath, ContainerOptionalResources.Proxy, [(ProxyFile.Name, proxy), .. access], [.. variables]);
+        if (proxy is not null) Write(dataPath, ClusterContainers.Proxy, [(ProxyFile.Name, proxy), .. access], [.. variables]);
     }
 
     private void Write(
@@ -140,7 +144,8 @@ internal sealed class StartFiles(ContainerProgram program)
         string folder, string image, string[] options, string[] command, CancellationToken cancellationToken) =>
         program.RunAsync(
             [
-                "run", "--rm", "--no-healthcheck", "--network", "none", .. options, .. MountOptions, .. Mount(folder),
+                "run", "--rm", "--no-healthcheck", "--network", "none", .. options, .. MountOptions,
+                .. ClusterContainers.ConfigMount(folder),
                 "--entrypoint", command[0], image, .. command[1..],
             ],
             cancellationToken);
@@ -167,11 +172,4 @@ internal sealed class StartFiles(ContainerProgram program)
             // exFAT and some network shares have no modes. The probe shows whether the image's user can read there.
         }
     }
-
-    private static string FolderOf(string dataPath, string node) => Path.Combine(dataPath, node, FolderName);
-
-    private static string EnvironmentOf(string dataPath, string node) => Path.Combine(dataPath, node, "container.env");
-
-    /// <summary>Unlike <c>--volume</c>, this form takes a drive letter, and creates no missing folder on a remote machine.</summary>
-    private static string[] Mount(string folder) => ["--mount", $"type=bind,source={folder},target={ContainerFiles.ConfigFolder},readonly"];
 }

@@ -1,4 +1,3 @@
-using Aspire.Hosting;
 using Aspire.Hosting.ApplicationModel;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
@@ -16,21 +15,14 @@ internal sealed class LogCollector(Func<string> file) : IResourceAnnotation
 
     private int _isRunning;
 
-    /// <summary>Starts the collector of each node that has one, before the node starts for the first time.</summary>
-    public static void Attach(IDistributedApplicationBuilder app) =>
-        app.Eventing.Subscribe<BeforeResourceStartedEvent>(static (e, _) =>
-        {
-            e.Resource.Annotations.OfType<LogCollector>().SingleOrDefault()?.Start(e);
-            return Task.CompletedTask;
-        });
-
-    private void Start(BeforeResourceStartedEvent e)
+    /// <summary>Call it before the node starts. Only the first call has an effect.</summary>
+    public void Start(IResource node, IServiceProvider services)
     {
         if (Interlocked.Exchange(ref _isRunning, 1) != 0) return;
         var log = new GrowingLog(file(), skipsWhatIsThere: true);
-        var logger = e.Services.GetRequiredService<ResourceLoggerService>().GetLogger(e.Resource);
-        var stopped = e.Services.GetRequiredService<IHostApplicationLifetime>().ApplicationStopped;
-        HostTask.Start(e.Services, $"the log of {e.Resource.Name}", _ => RunAsync(log, logger, stopped));
+        var logger = services.GetRequiredService<ResourceLoggerService>().GetLogger(node);
+        var stopped = services.GetRequiredService<IHostApplicationLifetime>().ApplicationStopped;
+        HostTask.Start(services, $"the log of {node.Name}", _ => RunAsync(log, logger, stopped));
     }
 
     private static async Task RunAsync(GrowingLog log, ILogger logger, CancellationToken stopped)

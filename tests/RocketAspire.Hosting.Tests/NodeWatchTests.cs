@@ -1,33 +1,38 @@
 using RocketAspire.Clusters.Readiness;
+using RocketAspire.Hosting.Nodes;
 using RocketAspire.Hosting.Readiness;
 using RocketAspire.TestSupport;
 
 namespace RocketAspire.Hosting.Tests;
 
-public sealed class NodeReadinessTests
+public sealed class NodeWatchTests
 {
+    private readonly IRocketMQNode _node = TestModel.NodesOf()["broker-a"];
+
+    private NodeStates States => _node.Cluster.NodeStates;
+
     [Fact]
     public async Task A_node_that_is_started_anew_is_not_ready_because_it_was()
     {
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(TestContext.Current.CancellationToken);
-        var readiness = new NodeReadiness(TimeSpan.FromMinutes(1), static () => { }, TimeProvider.System);
+        var watch = new NodeWatch(_node, TimeSpan.FromMinutes(1), TimeProvider.System);
         var probe = new ManualProbe();
-        var running = readiness.RunAsync(probe, stop.Token);
+        var running = watch.RunAsync(probe, stop.Token);
         await probe.AskedAsync();
         probe.Answer(null);
-        await ReadyAsync(readiness);
+        await ReadyAsync();
 
-        readiness.Forget();
-        Assert.NotNull(readiness.Status.Whole);
+        States.NoteStart(_node);
+        Assert.NotNull(_node.State.Probe.ClusterProblem);
         // Asked at once, not after the steady pause; and forgotten again while that answer is on its way.
         await probe.AskedAsync();
-        readiness.Forget();
+        States.NoteStart(_node);
         probe.Answer(null);
         await probe.AskedAsync();
-        Assert.NotNull(readiness.Status.Whole);
+        Assert.NotNull(_node.State.Probe.ClusterProblem);
         Assert.Equal(2, probe.Forgotten);
         probe.Answer(null);
-        await ReadyAsync(readiness);
+        await ReadyAsync();
         await stop.CancelAsync();
         await running.WaitAsync(Eventually.Limit, TestContext.Current.CancellationToken);
     }
@@ -36,14 +41,14 @@ public sealed class NodeReadinessTests
     public async Task A_question_that_fails_unforeseen_is_told_and_asked_again()
     {
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(TestContext.Current.CancellationToken);
-        var readiness = new NodeReadiness(TimeSpan.FromMinutes(1), static () => { }, TimeProvider.System);
+        var watch = new NodeWatch(_node, TimeSpan.FromMinutes(1), TimeProvider.System);
         var looks = 0;
         var probe = new ManualProbe(() => ++looks > 1 ? true : throw new InvalidOperationException("out of order"));
-        var running = readiness.RunAsync(probe, stop.Token);
+        var running = watch.RunAsync(probe, stop.Token);
         await probe.AskedAsync();
-        Assert.Equal("can't be asked: out of order", readiness.Status.Whole);
+        Assert.Equal("can't be asked: out of order", _node.State.Probe.ClusterProblem);
         probe.Answer(null);
-        await ReadyAsync(readiness);
+        await ReadyAsync();
         await stop.CancelAsync();
         await running.WaitAsync(Eventually.Limit, TestContext.Current.CancellationToken);
     }
@@ -71,25 +76,24 @@ public sealed class NodeReadinessTests
     public async Task A_node_that_is_down_leads_no_group_even_if_its_last_answer_arrives_later()
     {
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(TestContext.Current.CancellationToken);
-        var readiness = new NodeReadiness(TimeSpan.Zero, static () => { }, TimeProvider.System);
+        var watch = new NodeWatch(_node, TimeSpan.Zero, TimeProvider.System);
         var probe = new ManualProbe();
-        var running = readiness.RunAsync(probe, stop.Token);
+        var running = watch.RunAsync(probe, stop.Token);
         await probe.AskedAsync();
         probe.Answer(null, leads: true);
         await probe.AskedAsync();
-        var before = readiness.Status;
-        Assert.True(before.Leads);
+        var before = _node.State;
+        Assert.True(before.Probe.Leads);
 
-        readiness.SetDown("isolated");
+        States.NoteReport(_node, new(NodePhase.Exited));
         probe.Answer(null, leads: true);
         await Eventually.TrueAsync("the answer to be dropped", () => probe.Forgotten == 1);
-        Assert.Equal(new NodeStatus("isolated", "isolated", Leads: false, before.Epoch + 1), readiness.Status);
+        Assert.Equal((ProbeStatus.NotAsked, "exited", before.Epoch + 1), (_node.State.Probe, _node.State.Problem, _node.State.Epoch));
         await stop.CancelAsync();
         await running.WaitAsync(Eventually.Limit, TestContext.Current.CancellationToken);
     }
 
-    private static Task ReadyAsync(NodeReadiness readiness) =>
-        Eventually.TrueAsync("the node to be ready", () => readiness.Status.Whole is null);
+    private Task ReadyAsync() => Eventually.TrueAsync("the node to be ready", () => _node.State.Probe.ClusterProblem is null);
 
     private sealed class ManualProbe(Func<bool>? hasNetwork = null) : NodeProbe(account: null, hasNetwork)
     {

@@ -1,6 +1,6 @@
 using Microsoft.Extensions.Hosting;
 
-namespace RocketAspire.Hosting.Waiting;
+namespace RocketAspire.Hosting.Workarounds;
 
 /// <summary>Subscribes to events after Aspire's orchestrator has done so, and before it starts the first resource.</summary>
 internal sealed class LateSubscriptions(Action subscribe) : IHostedLifecycleService

@@ -2,18 +2,17 @@ using System.Diagnostics;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
 using Microsoft.Extensions.Options;
-using RocketAspire.Hosting.Readiness;
 
-namespace RocketAspire.Hosting.Reporting;
+namespace RocketAspire.Hosting.Workarounds;
 
 /// <summary>
 /// Runs the clusters' health checks, and passes all others to .NET's service. That service logs each result that isn't healthy, for each
 /// node, topic and group, although the reporter has named the problem. A log filter would silence the user's checks too.
 /// </summary>
 internal sealed class QuietHealthService(
-    HealthCheckService others, IOptions<HealthCheckServiceOptions> options, IEnumerable<ClusterReadiness> clusters) : HealthCheckService
+    HealthCheckService others, IOptions<HealthCheckServiceOptions> options, IEnumerable<OwnHealthChecks> clusters) : HealthCheckService
 {
-    public static void AddTo(IServiceCollection services, ClusterReadiness cluster)
+    public static void AddTo(IServiceCollection services, OwnHealthChecks cluster)
     {
         services.AddSingleton(cluster);
         var registered = services.LastOrDefault(static one => one.ServiceType == typeof(HealthCheckService) && !one.IsKeyedService);
@@ -22,7 +21,7 @@ internal sealed class QuietHealthService(
         services[services.IndexOf(registered)] = ServiceDescriptor.Singleton<HealthCheckService>(provider => new QuietHealthService(
             (HealthCheckService)ActivatorUtilities.CreateInstance(provider, type),
             provider.GetRequiredService<IOptions<HealthCheckServiceOptions>>(),
-            provider.GetServices<ClusterReadiness>()));
+            provider.GetServices<OwnHealthChecks>()));
     }
 
     public override async Task<HealthReport> CheckHealthAsync(
@@ -39,7 +38,7 @@ internal sealed class QuietHealthService(
     }
 
     private CurrentHealth? CheckOf(HealthCheckRegistration registration) =>
-        clusters.Select(cluster => cluster.CheckOf(registration.Name)).FirstOrDefault(static check => check is not null);
+        clusters.Select(cluster => cluster.Find(registration.Name)).FirstOrDefault(static check => check is not null);
 
     private async Task<KeyValuePair<string, HealthReportEntry>> CheckAsync(HealthCheckRegistration registration, CancellationToken token)
     {

@@ -1,7 +1,7 @@
 using System.Diagnostics;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
 
-namespace RocketAspire.Hosting.Readiness;
+namespace RocketAspire.Hosting.Workarounds;
 
 /// <summary>
 /// A health check that reads what background work has found. Aspire asks an unhealthy resource again only after growing pauses, so the

@@ -1,7 +1,7 @@
 using Aspire.Hosting;
 using Aspire.Hosting.ApplicationModel;
 
-namespace RocketAspire.Hosting.Engines.Containers;
+namespace RocketAspire.Hosting.Workarounds;
 
 /// <summary>
 /// Containers on the network of this machine or of another container. Aspire puts each of its containers on a network of its own, and no
@@ -10,9 +10,10 @@ namespace RocketAspire.Hosting.Engines.Containers;
 internal static class ContainerProcess
 {
     /// <param name="process">An executable resource whose command is the engine's program.</param>
-    /// <param name="program">Docker or Podman.</param>
     /// <param name="container">Describes the container. It is not in the model.</param>
-    public static IResourceBuilder<T> Runs<T>(this IResourceBuilder<T> process, ContainerProgram program, ContainerResource container)
+    /// <param name="removeAsync">Removes the container of this name, if it exists.</param>
+    public static IResourceBuilder<T> Runs<T>(
+        this IResourceBuilder<T> process, ContainerResource container, Func<string, CancellationToken, Task> removeAsync)
         where T : ExecutableResource
     {
         foreach (var endpoint in container.Annotations.OfType<EndpointAnnotation>())
@@ -31,7 +32,7 @@ internal static class ContainerProcess
         var name = container.Annotations.OfType<ContainerNameAnnotation>().Last();
         // Docker removes a container a moment after the program that ran it has ended.
         process.ApplicationBuilder.Eventing.Subscribe<BeforeResourceStartedEvent>(
-            process.Resource, (_, cancellationToken) => program.RunAsync(["rm", "--force", name.Name], cancellationToken));
+            process.Resource, (_, cancellationToken) => removeAsync(name.Name, cancellationToken));
         return process
             .WithAnnotation(name)
             .WithEnvironment(async context =>

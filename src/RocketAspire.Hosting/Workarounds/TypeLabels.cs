@@ -2,7 +2,7 @@ using System.Reflection;
 using Aspire.Hosting;
 using Aspire.Hosting.ApplicationModel;
 
-namespace RocketAspire.Hosting;
+namespace RocketAspire.Hosting.Workarounds;
 
 /// <summary>Names the type of a resource in the dashboard's list.</summary>
 internal static class TypeLabels

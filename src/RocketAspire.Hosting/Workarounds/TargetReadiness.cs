@@ -4,10 +4,8 @@ using Aspire.Hosting.ApplicationModel;
 using Aspire.Hosting.Eventing;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
-using RocketAspire.Hosting.Connections;
-using RocketAspire.Hosting.Readiness;
 
-namespace RocketAspire.Hosting.Waiting;
+namespace RocketAspire.Hosting.Workarounds;
 
 /// <summary>
 /// Decides when <c>WaitFor</c> of a cluster, a topic or a group ends: when the target can be used and its ready handlers have run, or when
@@ -23,7 +21,7 @@ internal sealed class TargetReadiness(RocketMQClusterResource cluster, IResource
     private readonly ResourceNotificationService _notifications = services.GetRequiredService<ResourceNotificationService>();
     private volatile Task? _outcome;
     private volatile bool _wasRaised;
-    private long? _usableSince;
+    private long? _degradedSince;
 
     private bool HasSucceeded => _outcome is { IsCompletedSuccessfully: true };
 
@@ -33,24 +31,20 @@ internal sealed class TargetReadiness(RocketMQClusterResource cluster, IResource
     /// <summary>The target has ended. Unless its handlers have succeeded, services wait for those of its next start.</summary>
     public void NoteEnd()
     {
-        if (!HasSucceeded) (_outcome, _wasRaised, _usableSince) = (null, false, null);
+        if (!HasSucceeded) (_outcome, _wasRaised, _degradedSince) = (null, false, null);
     }
 
-    /// <summary>Completes a wait that the gate has ended.</summary>
     /// <exception cref="DistributedApplicationException">A ready handler has failed.</exception>
-    public Task AdmitAsync(CancellationToken cancellationToken) => _outcome is { IsFaulted: true } failure ? failure
-        : target == cluster ? ProxyClients.WaitAsync(cluster, _notifications, cancellationToken)
-        : Task.CompletedTask;
+    public void ThrowIfFailed() => _outcome?.GetAwaiter().GetResult();
 
     public void Start() => HostTask.Start(services, $"the wait for {target.Name}", async stopping =>
     {
         Exception? known = null;
         while (!HasSucceeded)
         {
+            var handlers = _notifications.WaitForResourceHealthyAsync(target.Name, WaitBehavior.WaitOnResourceUnavailable, stopping);
             // Aspire keeps the failure of a handler until the handlers of the next start have ended.
-            known = await ObserveAsync(
-                _notifications.WaitForResourceHealthyAsync(target.Name, WaitBehavior.WaitOnResourceUnavailable, stopping), known, stopping)
-                .ConfigureAwait(false);
+            known = await ObserveAsync(handlers, known, stopping).ConfigureAwait(false);
             await Task.Delay(AfterFailure, stopping).ConfigureAwait(false);
         }
     });
@@ -58,19 +52,32 @@ internal sealed class TargetReadiness(RocketMQClusterResource cluster, IResource
     /// <param name="shown">The snapshot of the target, which runs.</param>
     public bool EndsWaits(CustomResourceSnapshot shown)
     {
-        var readiness = ClusterReadiness.Of(cluster);
-        var isUsable = shown.HealthReports.Length > 0 && shown.HealthReports.All(report => readiness.CheckOf(report.Name) is { } own
-            ? own.Read().Status != HealthStatus.Unhealthy
-            : report.Status == HealthStatus.Healthy);
+        var isUsable = shown.HealthReports.Length > 0 && shown.HealthReports.All(AllowsUse);
         if (_outcome is { } outcome) return outcome.IsFaulted || isUsable;
-        // Aspire raises no ready event while a node is missing, also when the cluster lost it just before the target's first check.
-        _usableSince = isUsable && readiness.Health().Status == HealthStatus.Degraded ? _usableSince ?? Stopwatch.GetTimestamp() : null;
-        if (_wasRaised || _usableSince is not { } since || Stopwatch.GetElapsedTime(since) < EventDelay) return false;
+
+        var isDegraded = isUsable && cluster.HealthChecks.StatusOf(cluster) == HealthStatus.Degraded;
+        if (isDegraded) RaiseOverdueEvent();
+        else _degradedSince = null;
+        return false;
+    }
+
+    private bool AllowsUse(HealthReportSnapshot report)
+    {
+        if (cluster.HealthChecks.Find(report.Name) is not { } own) return report.Status == HealthStatus.Healthy;
+        return own.Read().Status != HealthStatus.Unhealthy;
+    }
+
+    /// <summary>Aspire raises no ready event while a node is missing, also when that was lost just before the first check.</summary>
+    private void RaiseOverdueEvent()
+    {
+        _degradedSince ??= Stopwatch.GetTimestamp();
+        var isOverdue = Stopwatch.GetElapsedTime(_degradedSince.Value) >= EventDelay;
+        if (_wasRaised || !isOverdue) return;
+
         NoteEvent();
         var eventing = services.GetRequiredService<IDistributedApplicationEventing>();
         HostTask.Start(services, $"the ready event of {target.Name}", stopping =>
             ObserveAsync(eventing.PublishAsync(new ResourceReadyEvent(target, services), stopping), null, stopping));
-        return false;
     }
 
     /// <param name="known">A failure that is no news.</param>
@@ -86,7 +93,7 @@ internal sealed class TargetReadiness(RocketMQClusterResource cluster, IResource
         catch (Exception e) when (!stopping.IsCancellationRequested)
         {
             // The end of the target cancels its handlers.
-            var runs = _notifications.TryGetCurrentState(target.Name, out var now) && NodeStates.IsRunning(now.Snapshot);
+            var runs = _notifications.TryGetCurrentState(target.Name, out var now) && now.Snapshot.IsRunning;
             if (e == known || !runs || HasSucceeded) return e;
             var line = $"a ready handler of {target.Name} failed; restart {cluster.Name} to run it again: {e.Message}";
             _outcome = Task.FromException(new DistributedApplicationException(line, e));

@@ -1,0 +1,15 @@
+using RocketAspire.Hosting.Topology;
+
+namespace RocketAspire.Hosting.Nodes;
+
+/// <summary>The properties of a node that aren't a part of the public <see cref="IRocketMQNode"/>.</summary>
+internal static class NodeProperties
+{
+    extension(IRocketMQNode node)
+    {
+        public NodeState State => node.Cluster.NodeStates.Of(node);
+
+        /// <summary>The node in the cluster's topology; null for a name server.</summary>
+        public BrokerNode? Broker => node.Cluster.Topology?.Brokers.FirstOrDefault(broker => broker.Address == node.Address);
+    }
+}
