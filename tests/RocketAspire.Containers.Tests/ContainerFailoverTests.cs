@@ -1,3 +1,4 @@
+using RocketAspire.Client;
 using RocketAspire.Hosting;
 using RocketAspire.TestSupport;
 using RocketAspire.TestSupport.AppHosts;
@@ -28,6 +29,35 @@ public sealed class ContainerFailoverTests : IDisposable
     public ContainerFailoverTests() => _limit.CancelAfter(TimeSpan.FromMinutes(4));
 
     public void Dispose() => _limit.Dispose();
+
+    [Theory]
+    [InlineData("dledger", OutageKind.Kill)]
+    [InlineData("2m-2s-sync", OutageKind.Silence, Traits = ["Run", "Full"])]
+    public async Task Sends_fail_while_a_test_holds_an_outage_and_earlier_messages_survive_it(string topology, OutageKind kind)
+    {
+        OurImage.Need();
+        await using var cluster = await StartAsync(topology, "--name-servers", "1", "--engine", "container", "--image", OurImage.Name);
+        var (rocketmq, ct) = (cluster.App.GetRocketMQ(FailoverCluster.Name), cluster.Ct);
+        var options = new RocketMQProducerOptions { NameServers = cluster.Topology.NameServerList, Group = "shop" };
+        await using var producer = await RocketMQProducer.StartAsync(options, ct);
+        var before = await producer.SendAsync(new RocketMQMessage(Topic, "before"u8.ToArray()), ct);
+
+        await using var outage = await rocketmq.StartOutageAsync(kind: kind, cancellationToken: ct);
+        // An outage of DLedger pauses a follower.
+        Assert.Contains(rocketmq.Nodes, IsShownPaused);
+        var during = new RocketMQMessage(Topic, "during"u8.ToArray());
+        await Assert.ThrowsAnyAsync<RocketMQException>(() => producer.SendAsync(during, ct).AsTask());
+        await outage.EndAsync(ct);
+
+        Assert.DoesNotContain(rocketmq.Nodes, IsShownPaused);
+        var after = await producer.SendAsync(new RocketMQMessage(Topic, "after"u8.ToArray()), ct);
+        Assert.True(before.IsAcknowledged && after.IsAcknowledged, $"before: {before.Status}; after: {after.Status}");
+        await rocketmq.WaitForMessagesAsync(Topic, [before.MessageId, after.MessageId], static m => m.MessageId, cancellationToken: ct);
+        await rocketmq.WaitUntilHealthyAsync(ct);
+
+        bool IsShownPaused(RocketMQNodeHandle node) =>
+            cluster.App.ResourceNotifications.TryGetCurrentState(node.Name, out var e) && e.Snapshot.State?.Text == "Paused";
+    }
 
     [Fact]
     [Trait("Run", "Full")]
