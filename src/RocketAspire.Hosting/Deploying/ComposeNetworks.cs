@@ -28,14 +28,14 @@ internal sealed class ComposeNetworks(PipelineStepContext context, DeployedClust
         lock (Gate) return Files().Any(file => KeyOf(RootOf(Read(file))) is not null);
     }
 
-    public async Task JoinAsync()
+    public void Join()
     {
         List<string> joined;
-        lock (Gate) joined = [.. Files().SelectMany(Join)];
-        if (cluster.Services.Except(joined, StringComparer.OrdinalIgnoreCase).ToList() is not [_, ..] others) return;
-        await DeployTarget.WarnAsync(context,
-            $"{string.Join(", ", others)} can't reach {cluster.Name}: no service in {FileName} could join the network {Network}")
-            .ConfigureAwait(false);
+        lock (Gate) joined = [.. Files().SelectMany(JoinIn)];
+        var others = cluster.Services.Except(joined, StringComparer.OrdinalIgnoreCase).ToList();
+        if (others.Count == 0) return;
+        StepReport.Warn(context,
+            $"{string.Join(", ", others)} can't reach {cluster.Name}: no service in {FileName} could join the network {Network}");
     }
 
     private static YamlStream Read(string file)
@@ -47,24 +47,40 @@ internal sealed class ComposeNetworks(PipelineStepContext context, DeployedClust
 
     private static YamlMappingNode RootOf(YamlStream yaml) => (YamlMappingNode)yaml.Documents[0].RootNode;
 
-    private static YamlNode? Child(YamlNode? parent, string key) =>
-        parent is YamlMappingNode map && map.Children.TryGetValue(key, out var child) ? child : null;
+    private static YamlNode? Child(YamlNode? parent, string key)
+    {
+        if (parent is not YamlMappingNode map) return null;
+        return map.Children.TryGetValue(key, out var child) ? child : null;
+    }
 
     /// <summary>One environment has the output folder for itself, and several have a folder each.</summary>
     private IEnumerable<string> Files()
     {
         var output = context.Services.GetRequiredService<IPipelineOutputService>();
         var environments = context.Model.Resources.OfType<IComputeEnvironmentResource>().ToList();
-        return environments.Select(one => environments.Count == 1 ? output.GetOutputDirectory() : output.GetOutputDirectory(one))
-            .Select(static folder => Path.Combine(folder, FileName)).Where(File.Exists);
+        foreach (var environment in environments)
+        {
+            var folder = environments.Count == 1 ? output.GetOutputDirectory() : output.GetOutputDirectory(environment);
+            var file = Path.Combine(folder, FileName);
+            if (File.Exists(file)) yield return file;
+        }
     }
 
-    private string? KeyOf(YamlMappingNode root) => (Child(root, Networks) as YamlMappingNode)?.Children
-        .Where(network => (Child(network.Value, "name") ?? network.Key).ToString() == Network)
-        .Select(static network => network.Key.ToString()).FirstOrDefault();
+    /// <returns>The key under which the file has the cluster's network; null when it lacks that network.</returns>
+    private string? KeyOf(YamlMappingNode root)
+    {
+        if (Child(root, Networks) is not YamlMappingNode networks) return null;
+        foreach (var (key, network) in networks.Children)
+        {
+            var name = Child(network, "name") ?? key;
+            if (name.ToString() == Network) return key.ToString();
+        }
+
+        return null;
+    }
 
     /// <returns>The services that are on the network now.</returns>
-    private List<string> Join(string file)
+    private List<string> JoinIn(string file)
     {
         var yaml = Read(file);
         var root = RootOf(yaml);
@@ -72,7 +88,8 @@ internal sealed class ComposeNetworks(PipelineStepContext context, DeployedClust
         if (key is null)
         {
             key = Network;
-            if (Child(root, Networks) is not YamlMappingNode networks) root.Children[Networks] = networks = [];
+            var networks = Child(root, Networks) as YamlMappingNode ?? [];
+            root.Children[Networks] = networks;
             networks.Add(key, new YamlMappingNode { { "name", Network }, { "external", "true" } });
         }
 
@@ -81,7 +98,8 @@ internal sealed class ComposeNetworks(PipelineStepContext context, DeployedClust
         {
             if (Child(Child(root, "services"), name.ToLowerInvariant()) is not YamlMappingNode service) continue;
             if (Child(service, "network_mode") is not null) continue;
-            if (Child(service, Networks) is not YamlSequenceNode list) service.Children[Networks] = list = new("default");
+            var list = Child(service, Networks) as YamlSequenceNode ?? new("default");
+            service.Children[Networks] = list;
             if (!list.Children.Contains(key)) list.Add(key);
             joined.Add(name);
         }

@@ -17,24 +17,16 @@ internal sealed class ComposeServices(PipelineStepContext context, ComposeSite s
 {
     private const string Prefix = "aspire-";
 
-    private IEnumerable<string> OwnProjects
-    {
-        get
-        {
-            var hash = context.Services.GetRequiredService<IConfiguration>()["AppHost:PathSha256"];
-            var suffix = hash is { Length: >= 8 } ? "-" + hash[..8] : "";
-            return context.Model.Resources.OfType<IComputeEnvironmentResource>()
-                .Select(environment => $"{Prefix}{environment.Name}{suffix}".ToLowerInvariant());
-        }
-    }
+    private IEnumerable<IComputeEnvironmentResource> Environments => context.Model.Resources.OfType<IComputeEnvironmentResource>();
 
     /// <param name="own">The environment of this deployment.</param>
     /// <exception cref="RocketMQSettingException">Aspire would replace the services of another environment.</exception>
     public async Task DemandOwnAsync(string own)
     {
         var engine = await site.EngineAsync().ConfigureAwait(false);
-        foreach (var project in OwnProjects)
+        foreach (var resource in Environments)
         {
+            var project = ProjectOf(resource);
             var containers = await site.ContainersAsync(project).ConfigureAwait(false);
             foreach (var container in containers.Where(one => one.Project == project && IsService(one)))
             {
@@ -43,7 +35,7 @@ internal sealed class ComposeServices(PipelineStepContext context, ComposeSite s
                 throw new RocketMQSettingException(
                     $"Aspire would replace the services of {environment} in the Compose project {project}; deploy {own} to another "
                     + "machine, or give it its own name in the AppHost: AddDockerComposeEnvironment("
-                    + $"builder.Environment.EnvironmentName.ToLowerInvariant() == \"{own}\" ? \"{own}\" : \"{NameIn(project)}\"). "
+                    + $"builder.Environment.EnvironmentName.ToLowerInvariant() == \"{own}\" ? \"{own}\" : \"{resource.Name}\"). "
                     + $"If {environment} no longer needs those services, run {engine} compose -p {project} down instead");
             }
         }
@@ -53,35 +45,48 @@ internal sealed class ComposeServices(PipelineStepContext context, ComposeSite s
     {
         var engine = await site.EngineAsync().ConfigureAwait(false);
         var all = await site.ContainersAsync(null).ConfigureAwait(false);
-        var others = all.Where(one =>
-            one.Project?.StartsWith(Prefix, StringComparison.Ordinal) == true && !OwnProjects.Contains(one.Project));
-        foreach (var set in others.Where(one => one.IsRunning && Uses(one, cluster)).GroupBy(static one => one.Project))
+        var users = all.Where(one => IsOfOtherAspireProject(one) && one.IsRunning && Uses(one, cluster));
+        foreach (var set in users.GroupBy(static one => one.Project))
         {
             // A project without any of these services is another application on the same cluster.
             if (!set.Any(IsService)) continue;
-            var names = string.Join(", ", set.Select(static one => one.Service).Distinct().Order(StringComparer.Ordinal));
-            await DeployTarget.WarnAsync(context,
-                $"a second set of services keeps running on {cluster.Name}, in the same consumer groups: {names} from "
+            StepReport.Warn(context,
+                $"a second set of services keeps running on {cluster.Name}, in the same consumer groups: "
+                + $"{string.Join(", ", ComposeState.ServicesOf(set))} from "
                 + $"{set.First().Folder}; if that is an earlier checkout of this AppHost, run {engine} compose -p {set.Key} down. "
-                + "Aspire gives each path its own services and volumes, so always deploy from the same one").ConfigureAwait(false);
+                + "Aspire gives each path its own services and volumes, so always deploy from the same one");
         }
     }
 
-    private string NameIn(string project) =>
-        context.Model.Resources.OfType<IComputeEnvironmentResource>().Zip(OwnProjects).First(pair => pair.Second == project).First.Name;
+    private static bool Uses(ComposeContainer container, DeployedCluster cluster)
+    {
+        if (cluster.Content.KnownIn is not null) return container.Networks.Contains(cluster.Project + ComposeNetworks.Suffix);
+        var firstNameServer = cluster.Content.NameServers.Split(';')[0];
+        return container.Variables.Values.Any(value => value.Contains(firstNameServer, StringComparison.Ordinal));
+    }
+
+    private string ProjectOf(IResource environment)
+    {
+        var hash = context.Services.GetRequiredService<IConfiguration>()["AppHost:PathSha256"];
+        var suffix = hash is { Length: >= 8 } ? "-" + hash[..8] : "";
+        return $"{Prefix}{environment.Name}{suffix}".ToLowerInvariant();
+    }
+
+    private bool IsOfOtherAspireProject(ComposeContainer container)
+    {
+        if (container.Project is null || !container.Project.StartsWith(Prefix, StringComparison.Ordinal)) return false;
+        return Environments.All(environment => ProjectOf(environment) != container.Project);
+    }
 
     private bool IsService(ComposeContainer container) => services.Contains(container.Service, StringComparer.OrdinalIgnoreCase);
-
-    private static bool Uses(ComposeContainer container, DeployedCluster cluster) => cluster.Content.KnownIn is null
-        ? container.Variables.Values.Any(value => value.Contains(cluster.Content.NameServers.Split(';')[0], StringComparison.Ordinal))
-        : container.Networks.Contains(cluster.Project + ComposeNetworks.Suffix);
 
     /// <summary>Aspire names its file of variables after the environment. Without that label, the owner of the cluster tells it.</summary>
     private async Task<string?> EnvironmentOfAsync(ComposeContainer container)
     {
         const string File = ".env.";
-        if (container.EnvironmentFile?.Split('/', '\\')[^1] is { } name && name.StartsWith(File, StringComparison.Ordinal))
-            return name[File.Length..].ToLowerInvariant();
+        var name = container.EnvironmentFile?.Split('/', '\\')[^1] ?? "";
+        if (name.StartsWith(File, StringComparison.Ordinal)) return name[File.Length..].ToLowerInvariant();
+
         foreach (var network in container.Networks.Where(static one => one.EndsWith(ComposeNetworks.Suffix, StringComparison.Ordinal)))
         {
             var owner = await site.OwnerAsync(network[..^ComposeNetworks.Suffix.Length]).ConfigureAwait(false);

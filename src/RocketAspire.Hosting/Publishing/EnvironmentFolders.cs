@@ -38,6 +38,9 @@ internal sealed class EnvironmentFolders(string path, DeployedApplication applic
 {
     private const string Production = "production";
 
+    /// <summary>With the name of an environment behind it: Aspire's file of variables for Compose.</summary>
+    private const string VariablesFile = ".env.";
+
     private string OwnPath => $"{path}.{application.Environment}";
 
     /// <param name="givenProject">The Compose project or the namespace that this environment's settings name.</param>
@@ -47,70 +50,132 @@ internal sealed class EnvironmentFolders(string path, DeployedApplication applic
     {
         var own = FormerFolder.Open(OwnPath);
         if (own.Record is not null) return new(own, Claims: true) { UsualProject = own.Record.Project };
+
         var first = FormerFolder.Open(path);
-        if (first.Record is null || first.Record.Environment == application.Environment) return new(first, Claims: true);
+        if (first.Record is null) return new(first, Claims: true);
 
         var owner = first.Record.Environment;
-        var taken = owner is null ? await TakeUnclaimedAsync(first, givenProject, readTarget).ConfigureAwait(false) : null;
-        var reason = owner is null ? $"{application.Environment} doesn't run the cluster of {path}" : $"{path} belongs to {owner}";
-        var warning = $"{reason}, so {application.Environment} gets a new record and secrets in {OwnPath}; if it has a cluster "
-            + "already, replace that new folder with a copy of the cluster's own";
-        return taken ?? new(own, Claims: true)
+        if (owner == application.Environment) return new(first, Claims: true);
+        if (owner is not null)
         {
-            UsualProject = Path.GetFileName(path).ToLowerInvariant(),
-            Beside = first,
             // A deployment sees by itself whether the environment has a cluster.
-            Warning = owner is null || use != FolderUse.Deploy ? warning : null,
-        };
+            var warning = use == FolderUse.Deploy ? null : NewFolderWarning($"{path} belongs to {owner}");
+            return NewBeside(first, own, warning);
+        }
+
+        var taken = await TakeUnclaimedAsync(first, first.Record, givenProject, readTarget).ConfigureAwait(false);
+        if (taken is not null) return taken;
+        return NewBeside(first, own, NewFolderWarning($"{application.Environment} doesn't run the cluster of {path}"));
     }
+
+    private static bool HasNodesSecret(FormerFolder folder) => folder.Secrets.ContainsKey(PublishedSecrets.SecretVariable);
+
+    private static List<string> FilesWithAny(List<string> secrets, string? place, string pattern)
+    {
+        List<string> files = [];
+        if (secrets.Count == 0 || !Directory.Exists(place)) return files;
+        foreach (var file in Directory.EnumerateFiles(place, pattern))
+        {
+            // The pattern ".env.*" also matches this name.
+            if (Path.GetFileName(file) == ".env") continue;
+            var text = File.ReadAllText(file);
+            if (secrets.Exists(secret => text.Contains(secret, StringComparison.Ordinal))) files.Add(file);
+        }
+
+        return files;
+    }
+
+    private EnvironmentFolder NewBeside(FormerFolder first, FormerFolder own, string? warning) => new(own, Claims: true)
+    {
+        UsualProject = Path.GetFileName(path).ToLowerInvariant(),
+        Beside = first,
+        Warning = warning,
+    };
+
+    private string NewFolderWarning(string reason) =>
+        $"{reason}, so {application.Environment} gets a new record and secrets in {OwnPath}; if it has a cluster "
+        + "already, replace that new folder with a copy of the cluster's own";
 
     /// <summary>Records up to 0.3.0 and those of <c>--publish</c> name no environment. Only a target can settle whose they are.</summary>
     /// <returns>Null when the folder is another environment's.</returns>
     private async Task<EnvironmentFolder?> TakeUnclaimedAsync(
-        FormerFolder folder, string? givenProject, Func<string?, Task<SiteState?>> readTarget)
+        FormerFolder folder, ClusterRecord record, string? givenProject, Func<string?, Task<SiteState?>> readTarget)
     {
-        var (users, project) = (UsersOf(folder), folder.Record!.Project);
-        var isLikely = users.Count == 0 ? application.Environment == Production : users.SetEquals([application.Environment]);
-        if (isLikely && use != FolderUse.Deploy) return new(folder, Claims: false);
-        var namesOtherCluster = givenProject is not null && project is not null && givenProject != project;
-        if (!isLikely && namesOtherCluster && (use != FolderUse.Publish || folder.Record.IsProjectPinned)) return null;
+        var claimed = new EnvironmentFolder(folder, Claims: true);
+        var borrowed = new EnvironmentFolder(folder, Claims: false);
 
-        var target = await readTarget(project).ConfigureAwait(false);
-        if (target is { HasCluster: true }) return RunsFrom(folder, target) ? new(folder, Claims: true) : null;
+        // What this machine and the settings tell.
+        var users = UsersOf(folder);
+        var isLikelyOwn = IsLikelyOwner(users);
+        if (isLikelyOwn && use != FolderUse.Deploy) return borrowed;
+        if (!isLikelyOwn && NamesOtherCluster(record, givenProject)) return null;
 
-        var hasUnknownOwner = users.Count == 0 && folder.Secrets.ContainsKey(PublishedSecrets.SecretVariable);
-        if (target is not null && use == FolderUse.Deploy) return isLikely && !hasUnknownOwner ? new(folder, Claims: true) : null;
-        if (target is not null && use == FolderUse.Prepare && hasUnknownOwner) return null;
-        if (users.Count > 0 && !users.Contains(application.Environment)) return null;
+        // What the target tells.
+        var target = await readTarget(record.Project).ConfigureAwait(false);
+        if (target is { HasCluster: true }) return RunsFrom(folder, target) ? claimed : null;
 
-        // A released pipeline takes its files from this folder, and would ship outdated ones.
+        var isTargetEmpty = target is not null;
+        var hasUnknownOwner = users.Count == 0 && HasNodesSecret(folder);
+        if (isTargetEmpty && hasUnknownOwner && use != FolderUse.Publish) return null;
+        if (isTargetEmpty && use == FolderUse.Deploy) return isLikelyOwn ? claimed : null;
+
+        var isUsedOnlyByOthers = users.Count > 0 && !users.Contains(application.Environment);
+        if (isUsedOnlyByOthers) return null;
+
+        // Nothing settles it. A released pipeline takes its files from this folder, and would ship outdated ones.
+        if (isLikelyOwn || folder.Secrets.Count == 0) return borrowed;
         var warning = $"the record in {path} names no environment, so {application.Environment} has used its secrets; add the line "
             + $"'{RecordFile.EnvironmentMark}NAME' with the name of the folder's owner to {RecordFile.Name}";
-        return new(folder, Claims: false) { Warning = isLikely || folder.Secrets.Count == 0 ? null : warning };
+        return borrowed with { Warning = warning };
+    }
+
+    /// <param name="users">The environments that have used the folder's secrets.</param>
+    private bool IsLikelyOwner(HashSet<string> users)
+    {
+        if (users.Count == 0) return application.Environment == Production;
+        return users.SetEquals([application.Environment]);
+    }
+
+    /// <summary>Whether this environment's settings put its cluster into another project than the record's.</summary>
+    private bool NamesOtherCluster(ClusterRecord record, string? givenProject)
+    {
+        if (givenProject is null || record.Project is null) return false;
+        if (givenProject == record.Project) return false;
+
+        // A publish may be the first to name the project, which the record has only derived from its folder.
+        return use != FolderUse.Publish || record.IsProjectPinned;
     }
 
     private bool RunsFrom(FormerFolder folder, SiteState target)
     {
-        if (target.Owner is { } owner && !application.HasEnvironmentOf(owner)) return false;
-        if (target.NodesSecret is null || !folder.Secrets.ContainsKey(PublishedSecrets.SecretVariable)) return true;
+        var isOfOtherEnvironment = target.Owner is not null && !application.HasEnvironmentOf(target.Owner);
+        if (isOfOtherEnvironment) return false;
+        if (target.NodesSecret is null || !HasNodesSecret(folder)) return true;
         return folder.Secrets.Values.Contains(target.NodesSecret);
     }
 
     /// <summary>The environments for which Aspire has stored one of the folder's secrets on this machine.</summary>
     private HashSet<string> UsersOf(FormerFolder folder)
     {
-        const string Variables = ".env.";
-        var secrets = folder.Secrets.Where(static pair => pair.Key.EndsWith("_SECRET", StringComparison.Ordinal)).ToList();
-        var ofCompose = FilesIn(Path.GetDirectoryName(path), Variables + "*")
-            .Select(static file => Path.GetFileName(file)[Variables.Length..]);
-        var ofCache = FilesIn(cacheFolder, "*.json").Select(static file => Path.GetFileNameWithoutExtension(file));
-        return [.. ofCompose.Concat(ofCache).Select(static name => name.ToLowerInvariant())];
+        List<string> secrets = [];
+        foreach (var (name, value) in folder.Secrets)
+        {
+            if (name.EndsWith("_SECRET", StringComparison.Ordinal)) secrets.Add(value);
+        }
 
-        IEnumerable<string> FilesIn(string? place, string pattern) => secrets.Count == 0 || !Directory.Exists(place) ? []
-            : from file in Directory.EnumerateFiles(place, pattern)
-              where Path.GetFileName(file) != ".env"
-              let text = File.ReadAllText(file)
-              where secrets.Exists(secret => text.Contains(secret.Value, StringComparison.Ordinal))
-              select file;
+        HashSet<string> users = [];
+        foreach (var file in FilesWithAny(secrets, Path.GetDirectoryName(path), VariablesFile + "*"))
+        {
+            var environment = Path.GetFileName(file)[VariablesFile.Length..];
+            users.Add(environment.ToLowerInvariant());
+        }
+
+        foreach (var file in FilesWithAny(secrets, cacheFolder, "*.json"))
+        {
+            var environment = Path.GetFileNameWithoutExtension(file);
+            users.Add(environment.ToLowerInvariant());
+        }
+
+        return users;
     }
 }

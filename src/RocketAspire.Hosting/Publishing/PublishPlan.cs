@@ -5,28 +5,22 @@ using RocketAspire.Hosting.Deploying;
 namespace RocketAspire.Hosting.Publishing;
 
 /// <summary>What one run of Aspire's pipeline does with a cluster. It is made once, before Aspire reads a parameter.</summary>
-internal sealed record PublishPlan
+internal sealed record PublishPlan(PipelineRun Run)
 {
-    /// <summary>For a cluster that is excluded, or that exists already.</summary>
-    public static PublishPlan Nothing { get; } = new();
-
     /// <summary>The folder of this environment, as it was before this run.</summary>
     public FormerFolder Folder { get; init; } = FormerFolder.None;
 
-    /// <summary>Null when nothing is published.</summary>
+    /// <summary>Null when nothing is published: the cluster is excluded, exists already, or has a problem.</summary>
     public PublishedCluster? Content { get; init; }
 
     /// <summary>Why the cluster can't be published.</summary>
     public RocketMQSettingException? Problem { get; init; }
 
-    /// <summary>Whether the services can reach the published addresses.</summary>
-    public bool IsReached { get; init; }
+    /// <summary>The content, if the services can reach its addresses.</summary>
+    public PublishedCluster? Reached { get; init; }
 
     /// <summary>Where the services get their cluster. Null when no deployment can start it there.</summary>
     public DeployTarget? Target { get; init; }
-
-    /// <summary>Whether this run is known to deploy the cluster.</summary>
-    public bool Deploys { get; init; }
 
     /// <summary>
     /// Whether the folder changes only after the images are built. Its record protects the former nodes until they are removed, and the

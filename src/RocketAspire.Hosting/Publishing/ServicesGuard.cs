@@ -1,0 +1,26 @@
+using Aspire.Hosting.ApplicationModel;
+using Aspire.Hosting.Pipelines;
+using RocketAspire.Hosting.Connections;
+using RocketAspire.Hosting.Deploying;
+
+// Aspire marks its pipeline API as experimental, so a later version may change it.
+#pragma warning disable ASPIREPIPELINES001
+
+namespace RocketAspire.Hosting.Publishing;
+
+/// <summary>Staging must not replace the services of production, wherever its cluster runs.</summary>
+internal static class ServicesGuard
+{
+    /// <exception cref="RocketMQSettingException">Aspire would replace the Compose services of another environment.</exception>
+    public static async Task DemandOwnAsync(PipelineStepContext context, IResourceBuilder<RocketMQClusterResource> cluster, PipelineRun run)
+    {
+        if (ApplicationEnvironment.Of(context.Model) != PublishTarget.Compose) return;
+        if (run.IsClusterAlone) return;
+
+        var app = cluster.ApplicationBuilder;
+        var names = ServiceConnections.ServicesOf(app, cluster.Resource).ConvertAll(static service => service.Name);
+        var site = new ComposeSite(context.Services, context.CancellationToken);
+        var services = new ComposeServices(context, site, names);
+        await services.DemandOwnAsync(DeployedApplication.Of(app).Environment).ConfigureAwait(false);
+    }
+}
