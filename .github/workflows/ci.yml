@@ -73,6 +73,20 @@ jobs:
       - name: Check the format and run the analyzers
         run: RunAnalyzers=true dotnet format --no-restore --verify-no-changes
 
+  environments:
+    name: Aspire's packages for Docker and Kubernetes
+    runs-on: ubuntu-24.04
+    timeout-minutes: 30
+    steps:
+      - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
+        with:
+          persist-credentials: false
+      - uses: actions/setup-dotnet@a98b56852c35b8e3190ac28c8c2271da59106c68 # v6.0.0
+        with:
+          dotnet-version: 10.0.x
+      - name: Publish and deploy with the manual's snippets
+        run: dotnet test -p:Tests=Manual --project tests/RocketAspire.AppHost.Long.Tests --explicit only --filter-class '*AspireEnvironmentsTests'
+
   apache:
     name: Scenarios on Apache RocketMQ ${{ matrix.release }}
     runs-on: ubuntu-24.04

@@ -2,7 +2,7 @@ using RocketAspire.Hosting;
 
 namespace RocketAspire.Docs.Tests;
 
-/// <summary>Compiled, never run.</summary>
+/// <summary>This project only compiles them.</summary>
 internal static class ProductionSnippets
 {
     public static void Describe(IDistributedApplicationBuilder builder)
@@ -17,7 +17,8 @@ internal static class ProductionSnippets
         builder.AddProject<Projects.Shop>("shop").WithReference(rocketmq).WaitFor(rocketmq);
     }
 
-    // These compile only with Aspire.Hosting.Docker and Aspire.Hosting.Kubernetes, which the repository doesn't reference.
+    // These need Aspire.Hosting.Docker and Aspire.Hosting.Kubernetes, which the repository doesn't reference.
+    // AspireEnvironmentsTests compiles this file into an AppHost with both packages and this symbol, and runs them.
 #if ASPIRE_ENVIRONMENTS
     public static void OnDocker(IDistributedApplicationBuilder builder, IResourceBuilder<RocketMQClusterResource> rocketmq)
     {
