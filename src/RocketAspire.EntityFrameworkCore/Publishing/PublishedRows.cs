@@ -27,6 +27,8 @@ internal sealed class PublishedRows(DbContext db, TrackedChanges changes, ILogge
 
     public bool HasLostSave => _failed is { HasUndoneSave: true };
 
+    private bool IsRepeated => _failed is { IsRepeated: true };
+
     private FailedWork Failed => _failed ??= new(changes, _unsaved);
 
     public string Add(OutboxTarget? target, OutboxRow row, WatchedTransaction? transaction, long step, Announced announces)
@@ -40,7 +42,10 @@ internal sealed class PublishedRows(DbContext db, TrackedChanges changes, ILogge
             _failed?.Add(published);
         }
 
-        (published.Step, published.Transaction, published.Announces, published.Doubt) = (step, transaction, announces, Doubt.None);
+        published.Step = step;
+        published.Transaction = transaction;
+        published.Announces = announces;
+        published.Doubt = Doubt.None;
         transaction?.Unsaved.Push(published);
         _lastStep = step;
         return published.Row.MessageId;
@@ -50,18 +55,14 @@ internal sealed class PublishedRows(DbContext db, TrackedChanges changes, ILogge
     {
         _saved.ReleaseAccepted();
         ForgetCleared();
-        if (_unsaved.Find(static row => row.Doubt == Doubt.UndoneSave) is { Row: var orphan })
-            throw StaleEntities.Refusal(db, $"message {orphan.MessageId} for {orphan.Topic}");
+        var orphan = _unsaved.Find(static row => row.Doubt == Doubt.UndoneSave);
+        if (orphan is not null) throw StaleEntities.Refusal(db, $"message {orphan.Row.MessageId} for {orphan.Row.Topic}");
         _failed?.Distrust(_unsaved);
     }
 
     public void SaveFailed(WatchedTransaction? transaction, bool hasSeenWrite)
     {
-        if (transaction is not null && !hasSeenWrite && changes.HasOthers())
-        {
-            foreach (var row in transaction.Unsaved.Where(changes.IsAdded)) row.Announces = Announced.Unknown;
-        }
-
+        if (transaction is not null && !hasSeenWrite) AttributeToFailedSave(transaction);
         foreach (var row in _unsaved) row.Distrust(Doubt.FailedSave);
         if (_unsaved.Count > 0) Failed.SaveFailed(_lastStep);
     }
@@ -69,23 +70,39 @@ internal sealed class PublishedRows(DbContext db, TrackedChanges changes, ILogge
     public int Saved(WatchedTransaction? transaction, long step, int entities)
     {
         var rows = _saved.TakeFrom(_unsaved, transaction, step);
-        WarnOfDoubts(rows, transaction, entities > rows.Count);
+        WarnOfWithdrawn();
+        WarnOfOutdated(rows, transaction, hasOtherChanges: entities > rows.Count);
         _failed = null;
         if (transaction is null) return rows.Count;
+
         transaction.Unsaved.Clear();
-        _unsaved.ForEach(transaction.Unsaved.Push);
-        // No entity shares the fate of these messages.
-        if (entities == rows.Count) rows.ForEach(static row => row.Announces = Announced.Statement);
+        foreach (var row in _unsaved) transaction.Unsaved.Push(row);
+        var hasOnlyMessages = entities == rows.Count;
+        if (hasOnlyMessages)
+        {
+            // No entity shares the fate of these messages.
+            foreach (var row in rows) row.Announces = Announced.Statement;
+        }
+
         return rows.Count;
     }
 
-    public bool FollowsMessageOf(WatchedTransaction transaction) => transaction.Unsaved.TryPeek(out var last) && changes.IsAdded(last);
+    public bool FollowsMessageOf(WatchedTransaction transaction)
+    {
+        if (transaction.Unsaved.Count == 0) return false;
+        var last = transaction.Unsaved.Peek();
+        return changes.IsAdded(last);
+    }
 
     public bool MustSaveBeforeSavepoint(WatchedTransaction transaction)
     {
-        if (!transaction.HasWritten || !FollowsMessageOf(transaction)) return false;
-        if (!AreOnlyChanges() || _unsaved.Exists(static row => row.Doubt != Doubt.None)) return false;
-        _savedBySavepoint = _unsaved.Find(row => row.Announces != Announced.InterceptedSave && row.Step > transaction.LastReleaseStep);
+        if (!transaction.HasWritten) return false;
+        if (!FollowsMessageOf(transaction)) return false;
+        var savesOnlyMessages = PrepareSaveOfMessages();
+        if (!savesOnlyMessages) return false;
+        if (_unsaved.Exists(IsInDoubt)) return false;
+
+        _savedBySavepoint = _unsaved.Find(row => MayAnnounceLaterChange(row, transaction));
         return true;
     }
 
@@ -101,139 +118,325 @@ internal sealed class PublishedRows(DbContext db, TrackedChanges changes, ILogge
 
     public void Undo(WatchedTransaction transaction, long step, Ending ending)
     {
-        var isRollback = ending != Ending.Unseen;
-        List<PublishedRow> rows = [];
-        while (transaction.Unsaved.TryPeek(out var row) && row.Step > step) rows.Add(transaction.Unsaved.Pop());
-        var hasWritten = transaction.HasWritten || step > transaction.FirstStep;
-        // With other changes, the next save stores both, as it does with any row.
-        var withdraws = isRollback && rows.Count > 0 && !changes.HasOthers();
-        foreach (var row in rows.Where(changes.IsAdded))
+        var rows = TakeUnsavedAfter(transaction, step);
+        WithdrawOrDistrust(rows, transaction, step, ending);
+
+        var undoesAcceptedSave = transaction.LastSaveStep > step;
+        if (undoesAcceptedSave)
         {
-            // Before an explicit rollback, the application may publish about the failure.
-            var followsEarlierSave = row.Announces == Announced.EarlierSave && ending != Ending.Rollback;
-            var followsSave = row.Announces == Announced.InterceptedSave || followsEarlierSave;
-            if (withdraws) Failed.Withdraw(row, ending, followsSave);
-            else if (followsSave && (isRollback || !transaction.IsForeign)) row.Distrust(Doubt.UndoneSave);
-            else if (hasWritten || row.Announces != Announced.Unknown) row.Distrust(Doubt.UndoneChanges);
-            else if (ending == Ending.Rollback || row.Doubt == Doubt.None) row.Distrust(Doubt.EndedTransaction);
+            // A retry follows a disposal without the application's notice, and would publish for changes that EF doesn't save again.
+            HasWithdrawnEvents = ending == Ending.Rollback && rows.Exists(IsWithdrawnEvent);
         }
 
-        var withdrawsEvents = rows.Exists(static row => row is { Announces: Announced.InterceptedSave, Doubt: Doubt.Withdrawn });
-        // A retry follows a disposal without the application's notice, and would publish for changes that EF doesn't save again.
-        if (transaction.LastSaveStep > step) HasWithdrawnEvents = withdrawsEvents && ending == Ending.Rollback;
-        if (transaction.Dropped?.Step > step) transaction.Dropped = null;
-        if (isRollback || !transaction.IsForeign) rows.AddRange(UndoSaves(transaction, step));
-        foreach (var row in rows) (row.Transaction, row.Announces) = (null, Announced.Unknown);
+        var undoesDropped = transaction.Dropped is { } dropped && dropped.Step > step;
+        if (undoesDropped) transaction.Dropped = null;
+
+        if (AreSavesUndone(transaction, ending))
+        {
+            var unaccepted = UndoSaves(transaction, step);
+            rows.AddRange(unaccepted);
+        }
+
+        foreach (var row in rows)
+        {
+            row.Transaction = null;
+            row.Announces = Announced.Unknown;
+        }
+
         if (_unsaved.Count > 0) Failed.TransactionFailed(transaction, step, _lastStep, hadMessages: rows.Count > 0);
     }
 
     public void End(WatchedTransaction? last)
     {
-        if (last is { Id: Guid, IsForeign: false }) ReportEarlier(last, last.Saved.Select(static saved => saved.Message));
-        if (_failed?.Disposed is { } disposed) Warn(Log.MessageDisposed, disposed.Row);
-        if (_unsaved.Count == 0) return;
-        var added = changes.AddedEntities();
-        ReportCleared(_unsaved.Where(row => !added.Contains(row.Row)));
-        if (_unsaved.FindAll(row => added.Contains(row.Row) && !IsGivenUp(row)) is [var first, ..] lost)
-            Log.MessagesNotSaved(logger, db.GetType().Name, lost.Count, first.Row.MessageId, first.Row.Topic);
+        if (last is not null && EndsWithContext(last))
+        {
+            var undone = last.Saved.Select(static saved => saved.Message);
+            ReportEarlier(last, undone);
+        }
 
-        // After a failed save, the application has got an exception.
-        bool IsGivenUp(PublishedRow row) => row.Doubt == Doubt.FailedSave && (row.Transaction is { IsCommitted: false } || !IsOwed(row));
+        if (_failed?.Disposed is { } disposed) Warn(Log.MessageDisposed, disposed.Row);
+        if (_unsaved.Count > 0) ReportUnsaved();
+    }
+
+    private static bool IsInDoubt(PublishedRow row) => row.Doubt != Doubt.None;
+
+    private static bool IsWithdrawnEvent(PublishedRow row) => row.Announces == Announced.InterceptedSave && row.Doubt == Doubt.Withdrawn;
+
+    private static bool MayAnnounceLaterChange(PublishedRow row, WatchedTransaction transaction) =>
+        row.Announces != Announced.InterceptedSave && row.Step > transaction.LastReleaseStep;
+
+    /// <summary>A scope's transaction and a foreign one may still commit after the context has ended.</summary>
+    private static bool EndsWithContext(WatchedTransaction transaction)
+    {
+        var isScope = transaction.Id is not Guid;
+        return !isScope && !transaction.IsForeign;
+    }
+
+    /// <summary>A foreign transaction that has ended without an event may have committed.</summary>
+    private static bool AreSavesUndone(WatchedTransaction transaction, Ending ending) => ending != Ending.Unseen || !transaction.IsForeign;
+
+    /// <summary>Removes the messages that were published after a step, and returns them, the latest first.</summary>
+    private static List<PublishedRow> TakeUnsavedAfter(WatchedTransaction transaction, long step)
+    {
+        List<PublishedRow> rows = [];
+        var unsaved = transaction.Unsaved;
+        while (unsaved.Count > 0 && unsaved.Peek().Step > step)
+        {
+            var row = unsaved.Pop();
+            rows.Add(row);
+        }
+
+        return rows;
+    }
+
+    private static bool FollowsSave(PublishedRow row, Ending ending)
+    {
+        if (row.Announces == Announced.InterceptedSave) return true;
+        // Before an explicit rollback, the application may publish about the failure.
+        return row.Announces == Announced.EarlierSave && ending != Ending.Rollback;
+    }
+
+    /// <returns>None: the ending adds no doubt to the message.</returns>
+    private static Doubt DoubtAfterUndo(PublishedRow row, WatchedTransaction transaction, Ending ending, bool hasWritten)
+    {
+        if (FollowsSave(row, ending) && AreSavesUndone(transaction, ending)) return Doubt.UndoneSave;
+        if (hasWritten || row.Announces != Announced.Unknown) return Doubt.UndoneChanges;
+        if (ending == Ending.Rollback || !IsInDoubt(row)) return Doubt.EndedTransaction;
+        return Doubt.None;
+    }
+
+    /// <summary>A rollback may have gone to an earlier savepoint, and an outer scope may still fail.</summary>
+    private static bool MayBeUndone(PublishedRow row, WatchedTransaction? current)
+    {
+        var own = row.Transaction;
+        if (own is null) return false;
+
+        var (after, until) = own.MaybeUndone;
+        var isAmongUndoneSteps = after < row.Step && row.Step < until;
+        var isOfOuterScope = own.IsOpenScope && own != current;
+        return isAmongUndoneSteps || isOfOuterScope;
+    }
+
+    /// <summary>If the failed save had changes of the application, the transaction's messages count as announcing them.</summary>
+    private void AttributeToFailedSave(WatchedTransaction transaction)
+    {
+        if (!changes.HasOthers()) return;
+        foreach (var row in transaction.Unsaved)
+        {
+            if (changes.IsAdded(row)) row.Announces = Announced.Unknown;
+        }
+    }
+
+    private void WithdrawOrDistrust(List<PublishedRow> rows, WatchedTransaction transaction, long step, Ending ending)
+    {
+        if (rows.Count == 0) return;
+
+        var isRollback = ending != Ending.Unseen;
+        var isSavepoint = step > transaction.FirstStep;
+        var hasWritten = transaction.HasWritten || isSavepoint;
+        // With other changes, the next save stores both, as it does with any row.
+        var withdraws = isRollback && !changes.HasOthers();
+        foreach (var row in rows)
+        {
+            if (!changes.IsAdded(row)) continue;
+            if (withdraws) Failed.Withdraw(row, ending, FollowsSave(row, ending));
+            else row.Distrust(DoubtAfterUndo(row, transaction, ending, hasWritten));
+        }
     }
 
     /// <summary>A commit saves messages if nothing else is unsaved. It leaves those of failed work for the application's save.</summary>
     private IEnumerable<DbContext> SavesOfMessages(WatchedTransaction transaction)
     {
-        // At the commit of a save's own transaction, its rows still count as added, but they have their ids.
-        while (_unsaved is [.., var last] && !(changes.IsAdded(last) && changes.IdOf(last) is not null))
+        while (_unsaved.Count > 0)
         {
-            if (!changes.IsAdded(last)) ForgetCleared();
-            if (!AreOnlyChanges()) yield break;
-            var aside = _unsaved.FindAll(static row => row.Doubt != Doubt.None);
-            // A message from before a strategy's work holds for each attempt.
-            if (aside.Count == _unsaved.Count && _failed is { IsRepeated: true }) aside.RemoveAll(static row => row.Strategy is null);
+            var last = _unsaved[^1];
+            var isAdded = changes.IsAdded(last);
+            // At the commit of a save's own transaction, its rows still count as added, but they have their ids.
+            var isBeingSaved = isAdded && changes.IdOf(last) is not null;
+            if (isBeingSaved) yield break;
+            if (!isAdded) ForgetCleared();
+
+            var savesOnlyMessages = PrepareSaveOfMessages();
+            if (!savesOnlyMessages) yield break;
+            var aside = RowsOfFailedWork();
             if (aside.Count == _unsaved.Count) yield break;
+
             _unsaved.RemoveAll(aside.ToHashSet().Contains);
-            if (_unsaved.Find(row => row.Transaction != transaction) is { } earlier) Warn(Log.EarlierMessageCommitted, earlier.Row);
-            aside.ForEach(changes.Detach);
+            WarnOfEarlierCommitted(transaction);
+            foreach (var row in aside) changes.Detach(row);
             try
             {
                 yield return db;
             }
             finally
             {
-                aside.ForEach(changes.Add);
-                aside.ForEach(static row => row.Distrust(Doubt.UndoneChanges));
-                _unsaved.InsertRange(0, aside);
+                PutBack(aside);
             }
         }
     }
 
-    private void Warn(Action<ILogger, string, string, string> log, OutboxRow row) =>
-        log(logger, db.GetType().Name, row.MessageId, row.Topic);
+    private List<PublishedRow> RowsOfFailedWork()
+    {
+        var rows = _unsaved.FindAll(IsInDoubt);
+        var areAllInDoubt = rows.Count == _unsaved.Count;
+        // A message from before a strategy's work holds for each attempt.
+        if (areAllInDoubt && IsRepeated) rows.RemoveAll(static row => row.Strategy is null);
+        return rows;
+    }
+
+    private void PutBack(List<PublishedRow> aside)
+    {
+        foreach (var row in aside) changes.Add(row);
+        foreach (var row in aside) row.Distrust(Doubt.UndoneChanges);
+        _unsaved.InsertRange(0, aside);
+    }
 
     /// <returns>The rows that the context saves again, because it hasn't accepted them.</returns>
     private List<PublishedRow> UndoSaves(WatchedTransaction transaction, long step)
     {
-        var isSavepoint = step > transaction.FirstStep;
         var undone = transaction.TakeSavedAfter(step);
         var kept = _saved.TakeUnaccepted(undone);
-        ReportEarlier(transaction, undone.Except(kept));
-        if (isSavepoint) transaction.Dropped ??= undone.Except(kept).LastOrDefault(row => row.Step < step);
-        if (isSavepoint && _savedBySavepoint is { } guessed && guessed.Transaction == transaction && guessed.Step < step)
-            Warn(Log.SavepointKeptMessage, guessed.Row);
+        var lost = undone.Except(kept).ToList();
+        ReportEarlier(transaction, lost);
+
+        var isSavepoint = step > transaction.FirstStep;
+        if (isSavepoint)
+        {
+            transaction.Dropped ??= lost.FindLast(row => row.Step < step);
+            WarnOfKeptBySavepoint(transaction, step);
+        }
+
         _savedBySavepoint = null;
         if (kept.Count == 0) return kept;
-        kept.ForEach(static row => row.Distrust(Doubt.FailedSave));
-        kept.ForEach(Failed.Add);
+
+        foreach (var row in kept) row.Distrust(Doubt.FailedSave);
+        foreach (var row in kept) Failed.Add(row);
         _unsaved.InsertRange(0, kept);
         return kept;
     }
 
-    private void WarnOfDoubts(List<PublishedRow> saved, WatchedTransaction? transaction, bool hasOtherChanges)
+    /// <summary>Brings the unsaved messages up to date, unless the context has other changes.</summary>
+    /// <returns>Whether a save would store unsaved messages and nothing else.</returns>
+    private bool PrepareSaveOfMessages()
     {
-        if (_failed?.Disposed is { } disposed) Warn(Log.MessageDisposed, disposed.Row);
-        else if (_failed?.Withdrawn is { } withdrawn) Warn(Log.MessageWithdrawn, withdrawn.Row);
-        // A save or a strategy that only tries again stores the same changes and messages.
-        var newer = saved.Find(row => row.Failures > saved[0].Failures);
-        var harmless = _failed is { IsRepeated: true } && hasOtherChanges ? Doubt.EndedTransaction : Doubt.FailedSave;
-        var outdated = saved.Find(row => row.Doubt > (newer is null ? harmless : Doubt.None) || MayBeUndone(row));
-        if (outdated is null) return;
-        Warn(newer?.Row.Topic == outdated.Row.Topic ? Log.MessageMayRepeat : Log.OutdatedMessageSaved, outdated.Row);
+        if (_unsaved.Count == 0) return false;
+        if (changes.HasOthers()) return false;
 
-        // A rollback may have gone to an earlier savepoint, and an outer scope may still fail.
-        bool MayBeUndone(PublishedRow row) => row.Transaction is { MaybeUndone: var (after, until) } own
-            && ((after < row.Step && row.Step < until) || (own.IsOpenScope && own != transaction));
-    }
-
-    /// <summary>Whether a save would store unsaved messages and nothing else.</summary>
-    private bool AreOnlyChanges()
-    {
-        if (_unsaved.Count == 0 || changes.HasOthers()) return false;
         ForgetCleared();
         _failed?.Distrust(_unsaved);
-        return _unsaved.Count > 0 && _unsaved.TrueForAll(row => changes.IdOf(row) is null) && !_saved.HasUnaccepted;
+        if (_unsaved.Count == 0) return false;
+
+        var areAllNew = _unsaved.TrueForAll(row => changes.IdOf(row) is null);
+        return areAllNew && !_saved.HasUnaccepted;
     }
 
     private void ForgetCleared()
     {
         if (_unsaved.TrueForAll(changes.IsAdded)) return;
-        ReportCleared(_unsaved.Where(row => !changes.IsAdded(row)));
-        _unsaved.RemoveAll(row => !changes.IsAdded(row));
+        ReportCleared(_unsaved.Where(IsCleared));
+        _unsaved.RemoveAll(IsCleared);
+    }
+
+    private bool IsCleared(PublishedRow row) => !changes.IsAdded(row);
+
+    private void Warn(Action<ILogger, string, string, string> log, OutboxRow row) =>
+        log(logger, db.GetType().Name, row.MessageId, row.Topic);
+
+    private void WarnOfEarlierCommitted(WatchedTransaction committing)
+    {
+        var earlier = _unsaved.Find(row => row.Transaction != committing);
+        if (earlier is not null) Warn(Log.EarlierMessageCommitted, earlier.Row);
+    }
+
+    private void WarnOfKeptBySavepoint(WatchedTransaction transaction, long step)
+    {
+        var row = _savedBySavepoint;
+        if (row is null) return;
+        var outlivesRollback = row.Transaction == transaction && row.Step < step;
+        if (outlivesRollback) Warn(Log.SavepointKeptMessage, row.Row);
+    }
+
+    private void WarnOfWithdrawn()
+    {
+        if (_failed is null) return;
+        if (_failed.Disposed is { } disposed) Warn(Log.MessageDisposed, disposed.Row);
+        else if (_failed.Withdrawn is { } withdrawn) Warn(Log.MessageWithdrawn, withdrawn.Row);
+    }
+
+    private void WarnOfOutdated(List<PublishedRow> saved, WatchedTransaction? transaction, bool hasOtherChanges)
+    {
+        var newer = saved.Find(row => row.Failures > saved[0].Failures);
+        var harmless = WorstHarmlessDoubt(hasNewerMessage: newer is not null, hasOtherChanges);
+        var outdated = saved.Find(row => row.Doubt > harmless || MayBeUndone(row, transaction));
+        if (outdated is null) return;
+
+        var mayRepeat = newer is not null && newer.Row.Topic == outdated.Row.Topic;
+        if (mayRepeat) Warn(Log.MessageMayRepeat, outdated.Row);
+        else Warn(Log.OutdatedMessageSaved, outdated.Row);
+    }
+
+    /// <summary>A save or a strategy that only tries again stores the same changes and messages.</summary>
+    private Doubt WorstHarmlessDoubt(bool hasNewerMessage, bool hasOtherChanges)
+    {
+        if (hasNewerMessage) return Doubt.None;
+        if (IsRepeated && hasOtherChanges) return Doubt.EndedTransaction;
+        return Doubt.FailedSave;
+    }
+
+    private void ReportUnsaved()
+    {
+        var added = changes.AddedEntities();
+        var cleared = _unsaved.Where(row => !added.Contains(row.Row));
+        ReportCleared(cleared);
+
+        var lost = _unsaved.FindAll(row => added.Contains(row.Row) && !IsGivenUp(row));
+        if (lost.Count == 0) return;
+        var first = lost[0].Row;
+        Log.MessagesNotSaved(logger, db.GetType().Name, lost.Count, first.MessageId, first.Topic);
     }
 
     private void ReportEarlier(WatchedTransaction failed, IEnumerable<PublishedRow> undone)
     {
-        if (undone.FirstOrDefault(row => row.Step < failed.FirstStep && IsOwed(row)) is { } row) Warn(Log.EarlierMessageUndone, row.Row);
+        var earlier = undone.FirstOrDefault(row => row.Step < failed.FirstStep && IsOwed(row));
+        if (earlier is not null) Warn(Log.EarlierMessageUndone, earlier.Row);
     }
 
     private void ReportCleared(IEnumerable<PublishedRow> cleared)
     {
-        if (cleared.FirstOrDefault(one => IsOwed(one) || one is { Doubt: Doubt.None, Transaction.HasWritten: true }) is not { } row) return;
-        if (row.Transaction is { IsCommitted: false, IsForeign: false } open) open.Dropped ??= row;
-        else Warn(Log.MessageDropped, row.Row);
+        var row = cleared.FirstOrDefault(MayBeMissed);
+        if (row is null) return;
+
+        // The commit of its transaction reports it, so that a rollback causes no warning.
+        if (row.Transaction is { IsCommitted: false, IsForeign: false } open)
+        {
+            open.Dropped ??= row;
+            return;
+        }
+
+        Warn(Log.MessageDropped, row.Row);
+    }
+
+    /// <summary>After a failed save, the application has got an exception.</summary>
+    private bool IsGivenUp(PublishedRow row)
+    {
+        if (row.Doubt != Doubt.FailedSave) return false;
+        var isUncommitted = row.Transaction is { IsCommitted: false };
+        return isUncommitted || !IsOwed(row);
+    }
+
+    /// <summary>Whether a message that the application has cleared may belong to data that stays.</summary>
+    private bool MayBeMissed(PublishedRow row)
+    {
+        if (IsOwed(row)) return true;
+        var hasTransactionWritten = row.Transaction is { HasWritten: true };
+        return hasTransactionWritten && !IsInDoubt(row);
     }
 
     /// <summary>Whether the data of a message may be stored without it.</summary>
-    private bool IsOwed(PublishedRow row) => row.Announces != Announced.Unknown || (row.Step <= _leftStep && row.Doubt != Doubt.Withdrawn);
+    private bool IsOwed(PublishedRow row)
+    {
+        if (row.Announces != Announced.Unknown) return true;
+        var isLeftByCommit = row.Step <= _leftStep;
+        return isLeftByCommit && row.Doubt != Doubt.Withdrawn;
+    }
 }

@@ -26,6 +26,8 @@ internal readonly record struct SlaveOffset(OffsetKey Key, long AtMaster, long A
 /// </summary>
 internal sealed class SlaveProgress
 {
+    private const long NoOffset = -1;
+
     private readonly Lock _gate = new();
     private readonly Dictionary<OffsetKey, long> _master;
 
@@ -71,7 +73,7 @@ internal sealed class SlaveProgress
     }
 
     /// <summary>What the master should get now.</summary>
-    public List<SlaveOffset> Due => AheadOfMaster(_advanced.Except(_changed).Except(_kept));
+    public List<SlaveOffset> Due => AheadOfMaster(_advanced.Where(MayCopy));
 
     /// <summary>All progress that the master lacks, also where it keeps its own offset.</summary>
     public List<SlaveOffset> Lacking => AheadOfMaster(_advanced);
@@ -82,15 +84,9 @@ internal sealed class SlaveProgress
         lock (_gate)
         {
             var last = _lastReadings.GetValueOrDefault(slave, offsets);
-            foreach (var (key, offset) in offsets.Where(one => _wasAway && one.Value < last.GetValueOrDefault(one.Key)))
-                _lowered.TryAdd(key, offset);
+            if (_wasAway) NoteLowered(last, offsets);
             _lastReadings[slave] = offsets;
-            foreach (var (key, offset) in offsets.Where(one => one.Key.IsOfApplication && one.Value > _slaves.GetValueOrDefault(one.Key)))
-            {
-                _slaves[key] = offset;
-                _advanced.Add(key);
-                _changed.Remove(key);
-            }
+            NoteAdvanced(offsets);
         }
     }
 
@@ -99,22 +95,21 @@ internal sealed class SlaveProgress
     {
         lock (_gate)
         {
-            foreach (var key in offsets?.Keys.Union(_master.Keys).Where(static key => key.IsOfApplication).ToList() ?? [])
+            if (offsets is null)
             {
-                var (before, now) = (_master.GetValueOrDefault(key, -1), offsets!.GetValueOrDefault(key, -1));
-                if (now == before) continue;
-                _master[key] = now;
-                // A reset or a deletion.
-                if (now < before) _kept.Add(key);
-                var isLastCommit = _wasAway && _committing.Contains(key.Group);
-                if (!isLastCommit) _changed.Add(key);
-                if (!_wasAway) _committing.Add(key.Group);
+                _wasAway = true;
+                return;
             }
 
-            _wasAway = offsets is null;
-            if (_wasAway) return;
-            _kept.UnionWith(_lowered.Keys.Where(key => _lowered[key] != _master.GetValueOrDefault(key, -1)));
-            _lowered.Clear();
+            // A copy, because the loop adds to the master's offsets.
+            var keys = offsets.Keys.Union(_master.Keys).ToList();
+            foreach (var key in keys)
+            {
+                if (key.IsOfApplication) NoteMasterOffset(key, offsets.GetValueOrDefault(key, NoOffset));
+            }
+
+            _wasAway = false;
+            SettleLowered();
         }
     }
 
@@ -128,12 +123,71 @@ internal sealed class SlaveProgress
         lock (_gate) _kept.Add(key);
     }
 
+    private void NoteLowered(IReadOnlyDictionary<OffsetKey, long> last, IReadOnlyDictionary<OffsetKey, long> offsets)
+    {
+        foreach (var (key, offset) in offsets)
+        {
+            var hasFallen = offset < last.GetValueOrDefault(key);
+            if (hasFallen) _lowered.TryAdd(key, offset);
+        }
+    }
+
+    private void NoteAdvanced(IReadOnlyDictionary<OffsetKey, long> offsets)
+    {
+        foreach (var (key, offset) in offsets)
+        {
+            if (!key.IsOfApplication) continue;
+            var highest = _slaves.GetValueOrDefault(key);
+            if (offset <= highest) continue;
+
+            _slaves[key] = offset;
+            _advanced.Add(key);
+            _changed.Remove(key);
+        }
+    }
+
+    private void NoteMasterOffset(OffsetKey key, long now)
+    {
+        var before = _master.GetValueOrDefault(key, NoOffset);
+        if (now == before) return;
+        _master[key] = now;
+
+        var isResetOrDeleted = now < before;
+        if (isResetOrDeleted) _kept.Add(key);
+
+        var isLastCommit = _wasAway && _committing.Contains(key.Group);
+        if (!isLastCommit) _changed.Add(key);
+        if (!_wasAway) _committing.Add(key.Group);
+    }
+
+    /// <summary>An offset that fell to another value than the master's is a consumer's seek, so the master keeps its own.</summary>
+    private void SettleLowered()
+    {
+        foreach (var (key, offset) in _lowered)
+        {
+            var isCopyOfMaster = offset == _master.GetValueOrDefault(key, NoOffset);
+            if (!isCopyOfMaster) _kept.Add(key);
+        }
+
+        _lowered.Clear();
+    }
+
+    private bool MayCopy(OffsetKey key) => !_changed.Contains(key) && !_kept.Contains(key);
+
+    /// <param name="keys">A query that runs under the lock.</param>
     private List<SlaveOffset> AheadOfMaster(IEnumerable<OffsetKey> keys)
     {
         lock (_gate)
         {
-            var all = keys.Select(key => new SlaveOffset(key, Math.Max(0, _master.GetValueOrDefault(key)), _slaves[key]));
-            return [.. all.Where(static one => one.AtSlave > one.AtMaster)];
+            List<SlaveOffset> ahead = [];
+            foreach (var key in keys)
+            {
+                var atMaster = Math.Max(0, _master.GetValueOrDefault(key));
+                var atSlave = _slaves[key];
+                if (atSlave > atMaster) ahead.Add(new SlaveOffset(key, atMaster, atSlave));
+            }
+
+            return ahead;
         }
     }
 }
