@@ -63,7 +63,9 @@ internal sealed record OuterProgram(IReadOnlyList<string> Words, TimeSpan Limit)
 
     /// <param name="keepsInput">Whether the caller writes to the program's input.</param>
     /// <returns>Null when the machine lacks the program.</returns>
-    public Process? TryStart(bool keepsInput = false)
+    public Process? TryStart(bool keepsInput = false) => Start(keepsInput).Process;
+
+    private (Process? Process, string? Failure) Start(bool keepsInput)
     {
         try
         {
@@ -76,19 +78,20 @@ internal sealed record OuterProgram(IReadOnlyList<string> Words, TimeSpan Limit)
                 StandardErrorEncoding = Encoding.UTF8,
             })!;
             if (!keepsInput) process.StandardInput.Close();
-            return process;
+            return (process, null);
         }
-        catch (Win32Exception)
+        catch (Win32Exception e)
         {
-            return null;
+            return (null, e.Message);
         }
     }
 
     private async Task<ProgramAnswer> RunProcessAsync(CancellationToken token)
     {
         token.ThrowIfCancellationRequested();
-        using var process = TryStart();
-        if (process is null) return ProgramAnswer.Missing(Words[0]);
+        var started = Start(keepsInput: false);
+        using var process = started.Process;
+        if (process is null) return ProgramAnswer.Missing(Words[0]) with { StartFailure = started.Failure };
         try
         {
             var output = ReadAsync(process.StandardOutput).WaitAsync(token);

@@ -8,6 +8,9 @@ internal sealed record ProgramAnswer(int ExitCode, string Output, string Error)
     /// <summary>Whether the machine lacks the program.</summary>
     public bool IsMissing { get; private init; }
 
+    /// <summary>Why the system hasn't started the program; null unless <see cref="IsMissing"/>.</summary>
+    public string? StartFailure { get; init; }
+
     /// <summary>Whether the program was ended at its time limit.</summary>
     public bool IsLate { get; private init; }
 

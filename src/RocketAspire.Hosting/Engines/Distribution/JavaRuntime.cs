@@ -1,6 +1,5 @@
-using System.ComponentModel;
-using System.Diagnostics;
 using System.Globalization;
+using RocketAspire.Clusters.Programs;
 using RocketAspire.Platform;
 
 namespace RocketAspire.Hosting.Engines.Distribution;
@@ -64,7 +63,8 @@ internal sealed record JavaRuntime(string Executable, int Major)
 
         foreach (var folder in (path ?? "").Split(Path.PathSeparator, StringSplitOptions.RemoveEmptyEntries))
         {
-            if (Path.Combine(folder, FileName) is var there && File.Exists(there)) return Path.GetFullPath(there);
+            var there = Path.Combine(folder, FileName);
+            if (File.Exists(there)) return Path.GetFullPath(there);
         }
         throw new RocketMQSettingException(
             $"--engine distribution: there is no Java here: set JAVA_HOME to a Java {Oldest} or later, or put its bin into PATH"
@@ -73,38 +73,20 @@ internal sealed record JavaRuntime(string Executable, int Major)
 
     private static async Task<string> AskAsync(string executable, CancellationToken cancellationToken)
     {
-        using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        limit.CancelAfter(AnswerLimit);
-        try
-        {
-            using var process = Process.Start(
-                new ProcessStartInfo(executable, ["-version"]) { RedirectStandardError = true, RedirectStandardOutput = true }
-            )!;
-            try
-            {
-                var output = process.StandardOutput.ReadToEndAsync(limit.Token);
-                // Java prints its version on standard error.
-                var told =
-                    await process.StandardError.ReadToEndAsync(limit.Token).ConfigureAwait(false) + await output.ConfigureAwait(false);
-                await process.WaitForExitAsync(limit.Token).ConfigureAwait(false);
-                return told;
-            }
-            finally
-            {
-                if (!process.HasExited) process.Kill();
-            }
-        }
-        catch (Win32Exception e)
-        {
-            throw new RocketMQSettingException($"--engine distribution: {executable} can't be run: {e.Message}");
-        }
-        catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
+        var java = new OuterProgram([executable], AnswerLimit) { Token = cancellationToken };
+        var answer = await java.AskAsync("-version").ConfigureAwait(false);
+        if (answer.IsMissing)
+            throw new RocketMQSettingException($"--engine distribution: {executable} can't be run: {answer.StartFailure}");
+        if (answer.IsLate)
         {
             throw new RocketMQSettingException(
-                $"--engine distribution: {executable} -version did not answer within {AnswerLimit.TotalSeconds:0} s",
+                $"--engine distribution: {executable} -version did not answer within {java.LimitSeconds} s",
                 RocketMQSettingException.Machine
             );
         }
+
+        // Java prints its version on standard error.
+        return answer.Error + answer.Output;
     }
 
     private static string FirstLine(string text) => text.Trim().Split('\n')[0].Trim();
