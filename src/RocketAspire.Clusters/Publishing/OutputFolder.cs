@@ -64,11 +64,6 @@ internal sealed class OutputFolder
 
     public static RocketMQSettingException NotOurs(string shown) => new($"{shown}: isn't empty; nothing is overwritten");
 
-    /// <summary>Checks and writes in one step.</summary>
-    /// <exception cref="RocketMQSettingException">The folder can't be used; it is as it was before.</exception>
-    public static void Renew(string path, IReadOnlyList<PublishedFile> files) =>
-        new OutputFolder(path, FormerFolder.Open(path), files).Write();
-
     /// <exception cref="RocketMQSettingException">The folder can't be written; it is as it was before.</exception>
     public void Write()
     {
