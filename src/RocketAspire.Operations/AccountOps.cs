@@ -1,4 +1,5 @@
 using RocketAspire.Client;
+using RocketAspire.Client.Admin;
 using RocketAspire.Protocol.Bodies;
 using RocketAspire.Protocol.Headers;
 using RocketAspire.Protocol.Remoting;
@@ -22,7 +23,7 @@ internal static class AccountOps
     {
         var view = await call.Admin.Calls.AllNodesAsync(call.Token).ConfigureAwait(false);
         call.Admin.Calls.Report(view.Gaps);
-        var lenient = call.Admin.WithAllGaps((node, reason) => call.Admin.Calls.Report([new(node.Address, reason)])).Calls;
+        var lenient = call.Admin.WithAllGaps((node, reason) => call.Admin.Calls.Report([ClusterGap.OfNode(node, reason)])).Calls;
         return await lenient.FromEachNodeAsync(view.Nodes, node => read(node.Address)).ConfigureAwait(false);
     }
 

@@ -10,6 +10,8 @@ internal sealed class OperationException(string refusal, params string[] values)
 {
     public string Refusal { get; } = refusal;
 
+    public IReadOnlyList<string> Values => values;
+
     /// <summary>An existing name that is close to the missing one.</summary>
     public string? Nearest { get; init; }
 

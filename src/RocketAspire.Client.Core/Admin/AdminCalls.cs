@@ -56,7 +56,8 @@ internal sealed record AdminCalls(RocketMQConnection Connection, AdminScope Scop
     public async Task<BrokerView> MastersForAsync(string? topic, CancellationToken cancellationToken)
     {
         var view = await Views.ReadAsync(cancellationToken).ConfigureAwait(false);
-        if (topic is null || view.Gaps is [] || view.Masters is []) return view;
+        var mayDropGaps = view.Gaps.Count > 0 && view.Masters.Count > 0;
+        if (topic is null || !mayDropGaps) return view;
         var holders = await HoldersAsync(topic, cancellationToken).ConfigureAwait(false);
         return view with { Gaps = [.. view.Gaps.IntersectBy(holders.Groups, static gap => gap.Group)] };
     }
@@ -67,11 +68,18 @@ internal sealed record AdminCalls(RocketMQConnection Connection, AdminScope Scop
     {
         var view = await Views.ReadAsync(cancellationToken).ConfigureAwait(false);
         if (view.Nodes is []) view.DemandGroups();
-        var reduced = Scope.Expected().Where(one => view.Only([one.Name]) is ({ } nodes, []) && nodes.Count < one.Nodes)
-            .DistinctBy(static one => one.Name)
-            .Select(static one => ClusterGap.Of(one.Name, $"has {one.Nodes} nodes, and one is not registered", one.Advice))
-            .Select(static gap => gap with { Group = "a node of " + gap.Group });
-        return view with { Gaps = [.. view.Gaps, .. reduced] };
+        List<ClusterGap> gaps = [.. view.Gaps];
+        foreach (var expected in Scope.Expected())
+        {
+            // This also skips a group that the scope expects twice.
+            if (gaps.Exists(gap => gap.Group == expected.Name)) continue;
+            var registered = view.Nodes.Count(node => node.BrokerName == expected.Name);
+            if (registered >= expected.Nodes) continue;
+            var missing = ClusterGap.Of(expected.Name, $"has {expected.Nodes} nodes, and one is not registered", expected.Advice);
+            gaps.Add(missing with { LacksOneNode = true });
+        }
+
+        return view with { Gaps = gaps };
     }
 
     /// <summary>Returns the broker groups that hold the topic, or may hold it.</summary>
@@ -106,28 +114,17 @@ internal sealed record AdminCalls(RocketMQConnection Connection, AdminScope Scop
     public static async Task OnEachAsync(
         string change, IReadOnlyList<string> addresses, Func<string, Task> make, IEnumerable<ClusterGap>? gaps = null)
     {
-        var outcomes = await Task.WhenAll(addresses.Select(async Task<(string Address, Exception? Failure)> (address) =>
+        var failures = await Task.WhenAll(addresses.Select(address => TryAsync(make, address))).ConfigureAwait(false);
+        List<string> changed = [];
+        List<(string Address, Exception Reason)> failed = [];
+        foreach (var gap in gaps ?? []) failed.Add((gap.LacksOneNode ? gap.Subject : gap.Group, gap.Reason));
+        foreach (var (address, failure) in addresses.Zip(failures))
         {
-            try
-            {
-                await make(address).ConfigureAwait(false);
-                return (Address: address, Failure: null);
-            }
-            catch (Exception e) when (IsRefusal(e))
-            {
-                return (address, e);
-            }
-        })).ConfigureAwait(false);
-        var failed = outcomes.Where(static o => o.Failure is not null).Select(static o => (o.Address, o.Failure!)).ToList();
-        failed.InsertRange(0, gaps?.Select(static gap => (gap.Group, gap.Reason)) ?? []);
-        if (failed.Count > 0)
-        {
-            throw new RocketMQPartialChangeException(
-                change,
-                [.. outcomes.Where(static o => o.Failure is null).Select(static o => o.Address)],
-                failed
-            );
+            if (failure is null) changed.Add(address);
+            else failed.Add((address, failure));
         }
+
+        if (failed.Count > 0) throw new RocketMQPartialChangeException(change, changed, failed);
     }
 
     /// <summary>
@@ -152,7 +149,7 @@ internal sealed record AdminCalls(RocketMQConnection Connection, AdminScope Scop
     {
         foreach (var gap in gaps)
         {
-            if (!gap.HasStandIn && OnOmitted is not null) OnOmitted(new(Scope.Cluster ?? "", gap.Group, 0, Address: ""), gap.Reason);
+            if (gap.IsWholeGroup && OnOmitted is not null) OnOmitted(new(Scope.Cluster ?? "", gap.Group, 0, Address: ""), gap.Reason);
             else if (Scope.OnGap is not null) Scope.OnGap(gap);
             else if (gap.HasStandIn) Connection.AdminWarnings.Add($"{gap.Reason.Message}; other nodes of {gap.Group} may be behind");
             else Connection.AdminWarnings.Add(gap.Reason.Message);
@@ -168,12 +165,27 @@ internal sealed record AdminCalls(RocketMQConnection Connection, AdminScope Scop
     public List<BrokerEndpoint> SilentLast(IEnumerable<BrokerEndpoint> nodes) =>
         [.. nodes.OrderBy(node => Silent.Why(node.Address) is not null)];
 
+    /// <returns>Null when the node has made the change.</returns>
+    private static async Task<Exception?> TryAsync(Func<string, Task> make, string address)
+    {
+        try
+        {
+            await make(address).ConfigureAwait(false);
+            return null;
+        }
+        catch (Exception e) when (IsRefusal(e))
+        {
+            return e;
+        }
+    }
+
     private async Task<IReadOnlyList<T>> FromGroupsAsync<T>(
         IEnumerable<IEnumerable<BrokerEndpoint>> groups, Func<BrokerEndpoint, Task<T>> ask)
     {
         var answers = await Task.WhenAll(groups.Select(group => FromGroupAsync([.. group], ask))).ConfigureAwait(false);
         var failed = answers.Where(static answer => answer.Failure is not null).ToList();
-        if (failed.Count > 0 && (OnOmitted is null || failed.Count == answers.Length)) ExceptionDispatchInfo.Throw(failed[0].Failure!);
+        var mayOmit = OnOmitted is not null && failed.Count < answers.Length;
+        if (failed.Count > 0 && !mayOmit) ExceptionDispatchInfo.Throw(failed[0].Failure!);
         foreach (var (node, _, failure) in failed) OnOmitted!(node, failure!);
         return [.. answers.Where(static answer => answer.Failure is null).Select(static answer => answer.Answer!)];
     }
@@ -181,7 +193,8 @@ internal sealed record AdminCalls(RocketMQConnection Connection, AdminScope Scop
     private async Task<(BrokerEndpoint Node, T? Answer, Exception? Failure)> FromGroupAsync<T>(
         IReadOnlyList<BrokerEndpoint> group, Func<BrokerEndpoint, Task<T>> ask)
     {
-        var (first, earlier) = (group[0], Silent.Why(group[0].Address));
+        var first = group[0];
+        var earlier = Silent.Why(first.Address);
         Exception? failure = null;
         foreach (var node in SilentLast(group))
         {
@@ -195,8 +208,9 @@ internal sealed record AdminCalls(RocketMQConnection Connection, AdminScope Scop
             try
             {
                 var answer = await ask(node).ConfigureAwait(false);
-                if (first.IsMaster && node != first && (earlier ?? failure) is { } why)
-                    Report([new(node.BrokerName, why, HasStandIn: true)]);
+                var standsInForMaster = first.IsMaster && node != first;
+                var why = earlier ?? failure;
+                if (standsInForMaster && why is not null) Report([new(node.BrokerName, why, HasStandIn: true)]);
                 return (node, answer, null);
             }
             catch (Exception e) when (Failures.IsTransport(e))

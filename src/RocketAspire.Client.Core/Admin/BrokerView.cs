@@ -12,8 +12,26 @@ internal sealed record ClusterGap(string Group, Exception Reason, bool HasStandI
     /// <summary>A master of Apache that starts without its store overwrites the topics and offsets of its slave.</summary>
     public const string MasterAdvice = "start the master only if it still has its store; otherwise rebuild it with rocketmq recover";
 
-    /// <summary>What is missing.</summary>
-    public string Subject => HasStandIn ? $"the master of {Group}" : Group;
+    /// <summary>Whether only one node is missing, for what each node stores by itself.</summary>
+    public bool LacksOneNode { get; init; }
+
+    /// <summary>The address of that node; null when it isn't registered.</summary>
+    public string? Node { get; init; }
+
+    public bool IsWholeGroup => !HasStandIn && !LacksOneNode;
+
+    /// <summary>What is missing, for people only.</summary>
+    public string Subject
+    {
+        get
+        {
+            if (LacksOneNode) return Node ?? $"a node of {Group}";
+            return HasStandIn ? $"the master of {Group}" : Group;
+        }
+    }
+
+    public static ClusterGap OfNode(BrokerEndpoint node, Exception reason) =>
+        new(node.BrokerName, reason) { LacksOneNode = true, Node = node.Address };
 
     public static ClusterGap Of(string group, string problem, string advice, bool hasStandIn = false) =>
         new(group, new RocketMQBrokerNotFoundException(group) { Details = ($"broker group {group} {problem}", advice) }, hasStandIn);

@@ -22,8 +22,7 @@ internal sealed class MasterChange(AdminCalls calls, string failure, Func<string
         if (brokerNames is not null) view.DemandMasters();
         if (brokerNames?.Except(view.Groups).FirstOrDefault() is { } unknown) throw new RocketMQBrokerNotFoundException(unknown);
         List<string> masters = [.. view.Masters.Select(static node => node.Address)];
-        var reachesNothing = masters is [] && view is not ([], []) && (view.Gaps is not [] || !calls.Scope.TrustsSlaves);
-        if (reachesNothing) throw new RocketMQBrokerNotFoundException(null);
+        if (ReachesNothing(view)) throw new RocketMQBrokerNotFoundException(null);
         try
         {
             await AdminCalls.OnEachAsync(failure, masters, make, view.Gaps).ConfigureAwait(false);
@@ -35,6 +34,15 @@ internal sealed class MasterChange(AdminCalls calls, string failure, Func<string
             var skipped = await Task.WhenAll(silent.Select(node => TrySkipAsync(view, node.BrokerName))).ConfigureAwait(false);
             if (skipped.Contains(false)) throw;
         }
+    }
+
+    /// <summary>Whether a group needs the change, and no master could get it.</summary>
+    private bool ReachesNothing(BrokerView view)
+    {
+        if (view.Masters.Count > 0) return false;
+        if (view.Gaps.Count > 0) return true;
+        var hasOnlySlaves = view.Nodes.Count > 0;
+        return hasOnlySlaves && !calls.Scope.TrustsSlaves;
     }
 
     private async Task<BrokerView> WithNeededGapsAsync(BrokerView view)

@@ -17,10 +17,20 @@ internal enum AnswerNeeds
     Nothing,
 }
 
+/// <summary>A node or broker group whose part is missing in an answer.</summary>
+/// <param name="Subject">How the answer names it, for people only.</param>
+/// <param name="Group">The broker group; null for a name server or a controller.</param>
+internal sealed record AnswerGap(string Subject, Exception Reason, string? Group = null, bool IsWholeGroup = false)
+{
+    public string Text => $"{Subject}: {ClusterSession.TextOf(Reason)}";
+
+    public static AnswerGap Of(ClusterGap gap) => new(gap.Subject, gap.Reason, gap.Group, gap.IsWholeGroup);
+}
+
 /// <summary>One command's connection to a cluster.</summary>
 internal sealed class ClusterSession : IAsyncDisposable
 {
-    private readonly SortedDictionary<string, string> _gaps = new(StringComparer.Ordinal);
+    private readonly SortedDictionary<string, AnswerGap> _gaps = new(StringComparer.Ordinal);
     private readonly ConcurrentDictionary<string, bool> _notes = new(StringComparer.Ordinal);
     private readonly ConcurrentDictionary<string, ClusterGap> _missing = new(StringComparer.Ordinal);
 
@@ -64,7 +74,8 @@ internal sealed class ClusterSession : IAsyncDisposable
     public AnswerNeeds Needs { get; set; }
 
     /// <summary>The missing groups and masters that reads have met, also those that the answer doesn't need.</summary>
-    public IEnumerable<ClusterGap> Missing => _missing.Values.OrderBy(static gap => gap.Group, StringComparer.Ordinal);
+    public IEnumerable<ClusterGap> Missing => _missing.Values
+        .OrderBy(static gap => gap.Group, StringComparer.Ordinal).ThenBy(static gap => gap.Subject, StringComparer.Ordinal);
 
     /// <summary>The last view of the cluster that a call has read.</summary>
     public BrokerView? LastView { get; private set; }
@@ -84,23 +95,25 @@ internal sealed class ClusterSession : IAsyncDisposable
     public RocketMQAdmin Reader { get; }
 
     /// <summary>The nodes whose part is missing in what <see cref="Reader"/> returned, with the reason.</summary>
-    public IReadOnlyList<KeyValuePair<string, string>> Gaps
+    public IReadOnlyList<AnswerGap> Gaps
     {
         get
         {
-            lock (_gaps) return [.. _gaps];
+            lock (_gaps) return [.. _gaps.Values];
         }
     }
 
     /// <summary>The advice about a missing group has the command that forgets it.</summary>
     public static string TextOf(Exception reason) => (reason as RocketMQBrokerNotFoundException)?.Explanation ?? reason.Message;
 
-    /// <summary>Notes a node that a query asked by itself.</summary>
-    public void AddGap(string node, Exception reason)
+    /// <summary>Notes a broker group that a query asked by itself.</summary>
+    public void AddGap(string group, Exception reason) => AddGap(new(group, reason, group, IsWholeGroup: true));
+
+    public void AddGap(AnswerGap gap)
     {
-        lock (_gaps)
-            if (!_gaps.TryAdd(node, TextOf(reason))) return;
-        GapFound?.Invoke(node, reason);
+        bool isNew;
+        lock (_gaps) isNew = _gaps.TryAdd(gap.Subject, gap);
+        if (isNew) GapFound?.Invoke(gap.Subject, gap.Reason);
     }
 
     public void AddNote(string text)
@@ -118,6 +131,8 @@ internal sealed class ClusterSession : IAsyncDisposable
     private void Report(ClusterGap gap)
     {
         _missing.TryAdd(gap.Subject, gap);
-        if (Needs == AnswerNeeds.EachMaster || (Needs == AnswerNeeds.EachGroup && !gap.HasStandIn)) AddGap(gap.Subject, gap.Reason);
+        if (Needs == AnswerNeeds.Nothing) return;
+        var standInIsEnough = gap.HasStandIn && Needs == AnswerNeeds.EachGroup;
+        if (!standInIsEnough) AddGap(AnswerGap.Of(gap));
     }
 }

@@ -44,7 +44,7 @@ internal static partial class FailureText
             Refusals.NoCluster => (ToolExit.NotFound, "see rocketmq broker list"),
             Refusals.SeveralClusters => (ToolExit.WrongArguments, "a context can save that option"),
             Refusals.NoAccount => (ToolExit.NotFound, "see rocketmq account list"),
-            Refusals.NoSetting when refused.Fill("{0}") is "controller" or "name-server" => (ToolExit.NotFound, "see rocketmq {0} config"),
+            Refusals.NoSetting when refused.Values[0] is "controller" or "name-server" => (ToolExit.NotFound, "see rocketmq {0} config"),
             Refusals.NoSetting => (ToolExit.NotFound, "see rocketmq broker config {0}"),
             Refusals.NoQueue => (ToolExit.NotFound, "see rocketmq topic show"),
             Refusals.NoGroupSettings => (ToolExit.NotFound, "create them with rocketmq group create"),

@@ -2,6 +2,7 @@ using RocketAspire.Client.Admin;
 using RocketAspire.Clusters.Publishing.Records;
 using RocketAspire.Hosting;
 using RocketAspire.Protocol.Config;
+using RocketAspire.Tool.Connections;
 using RocketAspire.Tool.Operations;
 
 namespace RocketAspire.Tool.Declarations;
@@ -16,10 +17,13 @@ internal static class RecordBeside
     public static async Task ExpectAsync(OperationCall call, string topicsFile, bool hasAccounts)
     {
         var file = Path.Combine(Path.GetDirectoryName(topicsFile)!, RecordFile.Name);
-        if (!File.Exists(file) || BrokersOf(call, file) is not [_, ..] published) return;
+        if (!File.Exists(file)) return;
+        var published = BrokersOf(call, file);
+        if (published.Count == 0) return;
         var view = await call.ViewAsync().ConfigureAwait(false);
         if (hasAccounts) await ReportMissingNodesAsync(call, view, published).ConfigureAwait(false);
-        if (published.Select(static node => node.Group!).Except(view.Groups).ToList() is not [_, ..] missing) return;
+        var missing = published.Select(static node => node.Group!).Except(view.Groups).ToList();
+        if (missing.Count == 0) return;
         if (await IsRecordedAsync(call, view, published).ConfigureAwait(false))
             call.Session.Expected = [.. call.Session.Expected, .. missing.Select(static name => new ExpectedGroup(name, Advice))];
         else
@@ -36,7 +40,7 @@ internal static class RecordBeside
             if (!await IsRecordedAsync(call, view, published).ConfigureAwait(false)) return;
             var problem = $"has {recorded} nodes and {registered} registered, so a node may lack accounts";
             var gap = ClusterGap.Of(group, problem, "run the command again when rocketmq broker list shows each node");
-            call.Session.AddGap("a node of " + group, gap.Reason);
+            call.Session.AddGap(AnswerGap.Of(gap with { LacksOneNode = true }));
         }
     }
 

@@ -119,8 +119,8 @@ internal sealed class ClusterTools(ChosenCluster cluster, bool allowsChanges, Ti
             text = JsonText.Of(answer, limits = limits with { Rows = rows });
         List<string> lines = [text, .. session.Notes.Select(static note => "Note: " + note)];
         if (limits.Rows != int.MaxValue) lines.Add($"Each list is cut after {limits.Rows} rows: ask for less, such as by filter or max.");
-        if (session.Gaps.Select(static gap => $"{gap.Key}: {gap.Value}").ToList() is [_, ..] gaps)
-            lines.Add($"Incomplete, because these nodes don't answer or refuse: {string.Join("; ", gaps)}");
+        var gaps = session.Gaps.Select(static gap => gap.Text).ToList();
+        if (gaps.Count > 0) lines.Add($"Incomplete, because these nodes don't answer or refuse: {string.Join("; ", gaps)}");
         return string.Join('\n', lines);
     }
 

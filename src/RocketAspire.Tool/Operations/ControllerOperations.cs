@@ -35,7 +35,7 @@ internal static class ControllerOperations
         var table = new AnswerTable("none", "id", "address", "answers", "role");
         foreach (var (address, (status, failure)) in addresses.Zip(all))
         {
-            if (failure is not null) call.Session.AddGap(address, failure);
+            if (failure is not null) call.Session.AddGap(new(address, failure));
             var role = status is null ? null : status.IsLeader ? "leader" : "follower";
             table.Add(members[address].FirstOrDefault(), address, status is not null, role);
         }

@@ -49,8 +49,8 @@ internal static class LagOperations
 
         var lag = reader.Explain(source);
         if (lag.Backlog == 0) lag = await WithRetriesAsync(call, group.Name, lag, source).ConfigureAwait(false);
-        // The session also knows broker groups of which no node is registered. Its name of a gap may have words around a group's name.
-        var others = call.Session.Gaps.Select(static gap => gap.Key).Where(gap => !gap.Split(' ').Intersect(source.Missing).Any());
+        // The session also knows broker groups of which no node is registered.
+        var others = call.Session.Gaps.Where(gap => !source.Missing.Contains(gap.Group)).Select(static gap => gap.Subject);
         return Present(group.Name, lag with { Missing = [.. source.Missing, .. others] }, call.IsComplete);
 
         async Task<LagSource> ReadAsync()

@@ -43,7 +43,7 @@ internal static class NameServerOperations
             }
             catch (Exception e) when (e is RemotingConnectException or RemotingSendException or RemotingTimeoutException)
             {
-                call.Session.AddGap(address, e);
+                call.Session.AddGap(new(address, e));
                 table.Add(address, false, null, null);
             }
         }

@@ -59,7 +59,7 @@ internal sealed record OperationCall : OperationContext
             await Lookup.ClusterAsync(this, operation.NeedsOneCluster && Values.Find("broker").Count == 0, Values.Find("broker"))
                 .ConfigureAwait(false);
             var answer = await (isPreview ? operation.PreviewAsync!(this) : operation.RunAsync(this)).ConfigureAwait(false);
-            foreach (var gap in Session.Missing.ExceptBy(Session.Gaps.Select(static one => one.Key), static one => one.Subject))
+            foreach (var gap in Session.Missing.ExceptBy(Session.Gaps.Select(static one => one.Subject), static one => one.Subject))
                 Note($"the answer doesn't cover {gap.Subject}: {ClusterSession.TextOf(gap.Reason)}");
             return answer;
         }
@@ -80,7 +80,7 @@ internal sealed record OperationCall : OperationContext
         var silent = answers.FindAll(static one => one.Task.Exception?.InnerException
             is RemotingConnectException or RemotingSendException or RemotingTimeoutException);
         if (silent.Count == answers.Count) silent.Clear();
-        foreach (var (address, task) in silent) Session.AddGap(address, task.Exception!.InnerException!);
+        foreach (var (address, task) in silent) Session.AddGap(new(address, task.Exception!.InnerException!));
         return await Task.WhenAll(answers.Except(silent).Select(static async one => (one.Address, await one.Task.ConfigureAwait(false))))
             .ConfigureAwait(false);
     }
@@ -107,32 +107,42 @@ internal sealed record OperationCall : OperationContext
         var failed = Array.FindAll(answers, static one => one.Failure is not null);
         var refusal = failed.Select(static one => one.Failure).OfType<RocketMQResponseException>().FirstOrDefault();
         if (refusal is not null && failed.Length == answers.Length) ExceptionDispatchInfo.Throw(refusal);
-        foreach (var (broker, _, failure) in failed) Session.AddGap($"{broker.BrokerName} ({broker.Address})", failure!);
+        foreach (var (broker, _, failure) in failed)
+            Session.AddGap(new($"{broker.BrokerName} ({broker.Address})", failure!, broker.BrokerName));
         return [.. answers.Select(static one => (one.Broker, one.Answer))];
     }
 
     /// <summary>Returns the text of a failure whose real cause is a missing node; null for each other failure.</summary>
     private string? CauseOf(Exception failure, Operation operation)
     {
+        if (!IsNotFound(failure)) return CauseOfRefusal(failure);
         // Consumers connect to slaves too, but a slave may lack a message. A wrapped failure concerns the target of a copy.
         var needsMaster = operation.Noun == "message" && failure is ToolException;
-        var missing = Session.Missing.Where(gap => needsMaster || !gap.HasStandIn)
-            .Select(static gap => $"{gap.Subject}: {ClusterSession.TextOf(gap.Reason)}")
-            .Concat(Session.Gaps.Select(static gap => $"{gap.Key}: {gap.Value}")).FirstOrDefault();
-        var isNotFound = failure is ToolException { ExitCode: ToolExit.NotFound, InnerException: not OperationException }
-            || failure is OperationException { Refusal: Refusals.NoClient }
-            || (failure is OperationException { Refusal: Refusals.NoQueue } queue && Session.Gaps.Any(gap => gap.Key == queue.Fill("{2}")));
-        if (isNotFound) return missing is null ? null : $"the nodes that answer don't have it, but it may be on {missing}";
+        var missing = Session.Missing.Where(gap => needsMaster || !gap.HasStandIn).Select(AnswerGap.Of);
+        var first = missing.Concat(Session.Gaps).FirstOrDefault();
+        return first is null ? null : $"the nodes that answer don't have it, but it may be on {first.Text}";
+    }
 
-        // A slave that stands in for its master refuses with misleading reasons.
-        if ((failure as RocketMQResponseException ?? failure.InnerException as RocketMQResponseException) is not { } refused
-            || FailureText.Of(refused)!.ExitCode == ToolExit.NotPermitted
-            || Session.LastView is not { } view
-            || view.Nodes.FirstOrDefault(one => one.Address == refused.Address)?.BrokerName is not { } name
-            || view.Only([name]).Masters is not [])
-        {
-            return null;
-        }
+    private bool IsNotFound(Exception failure)
+    {
+        if (failure is ToolException wrapper)
+            return wrapper.ExitCode == ToolExit.NotFound && wrapper.InnerException is not OperationException;
+        if (failure is not OperationException refused) return false;
+        if (refused.Refusal != Refusals.NoQueue) return refused.Refusal == Refusals.NoClient;
+        var group = refused.Values[2];
+        return Session.Gaps.Any(gap => gap.IsWholeGroup && gap.Group == group);
+    }
+
+    /// <summary>A slave that stands in for its master refuses with misleading reasons.</summary>
+    private string? CauseOfRefusal(Exception failure)
+    {
+        var refused = failure as RocketMQResponseException ?? failure.InnerException as RocketMQResponseException;
+        if (refused is null || FailureText.Of(refused)!.ExitCode == ToolExit.NotPermitted) return null;
+        if (Session.LastView is not { } view) return null;
+        var name = view.Nodes.FirstOrDefault(one => one.Address == refused.Address)?.BrokerName;
+        if (name is null) return null;
+        var hasMaster = view.Only([name]).Masters.Count > 0;
+        if (hasMaster) return null;
 
         var cause = $"broker group {name} has no master, and its slave can't stand in; {ClusterGap.MasterAdvice}";
         return failure is ToolException ? failure.Message.Replace(FailureText.Of(refused)!.Message, cause) : cause;
