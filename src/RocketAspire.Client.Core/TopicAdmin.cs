@@ -196,14 +196,18 @@ public sealed class TopicAdmin
     internal async Task<List<KeyValuePair<Protocol.Bodies.MessageQueue, TopicOffset>>> StatusAtAsync(
         BrokerEndpoint node, string topic, int readQueues, CancellationToken cancellationToken)
     {
-        var fields = new TopicRequestHeader(topic).ToExtFields();
-        var request = RemotingCommand.CreateRequest(RequestCode.GetTopicStatsInfo, fields);
-        var answer = await _calls.Connection.AskAsync(node.Address, request, cancellationToken).ConfigureAwait(false);
-        // A route can outlast the topic. A slave proves nothing, because it may not have copied the topic.
-        if (answer.Code == ResponseCode.TopicNotExist && node.IsMaster) return [];
-        if (answer.Code != ResponseCode.Success)
-            throw new RocketMQResponseException(node.Address, request.Code, answer.Code, answer.Remark);
-        var queues = ResponseBody.Read(node.Address, request.Code, answer, TopicStatsTable.Decode).Queues.ToList();
+        TopicStatsTable table;
+        try
+        {
+            table = await StatsAtAsync(node.Address, topic, timeout: null, cancellationToken).ConfigureAwait(false);
+        }
+        catch (RocketMQResponseException e) when (e.Code == ResponseCode.TopicNotExist && node.IsMaster)
+        {
+            // A route can outlast the topic. A slave proves nothing, because it may not have copied the topic.
+            return [];
+        }
+
+        var queues = table.Queues.ToList();
         for (var id = queues.Count; id < readQueues; id++)
         {
             var first = await OffsetAsync(RequestCode.GetMinOffset, id).ConfigureAwait(false);
@@ -213,9 +217,23 @@ public sealed class TopicAdmin
 
         return queues;
 
-        async Task<long> OffsetAsync(int code, int id) => AdminCalls.Offset(node.Address, code, await _calls
-            .DemandAsync(node.Address, code, new TopicQueueRequestHeader(topic, id).ToExtFields(), cancellationToken)
-            .ConfigureAwait(false));
+        async Task<long> OffsetAsync(int code, int id)
+        {
+            var fields = new TopicQueueRequestHeader(topic, id).ToExtFields();
+            var answer = await _calls.DemandAsync(node.Address, code, fields, cancellationToken).ConfigureAwait(false);
+            return AdminCalls.Offset(node.Address, code, answer);
+        }
+    }
+
+    /// <summary>Returns the queues of a topic as one broker lists them.</summary>
+    /// <param name="timeout">Null takes the connection's.</param>
+    /// <exception cref="RocketMQResponseException">The broker refuses, or lacks the topic.</exception>
+    internal async Task<TopicStatsTable> StatsAtAsync(string address, string topic, TimeSpan? timeout, CancellationToken cancellationToken)
+    {
+        var request = RemotingCommand.CreateRequest(RequestCode.GetTopicStatsInfo, new TopicRequestHeader(topic).ToExtFields());
+        var answer = await _calls.Connection.AskAsync(address, request, cancellationToken, timeout).ConfigureAwait(false);
+        if (answer.Code != ResponseCode.Success) throw new RocketMQResponseException(address, request.Code, answer.Code, answer.Remark);
+        return ResponseBody.Read(address, request.Code, answer, TopicStatsTable.Decode);
     }
 
     /// <summary>Returns the groups that consume the topic or have consumed it.</summary>

@@ -49,6 +49,25 @@ internal static class BrokerRuntime
         /// <summary>Up to which byte of the commit log the queues list its messages.</summary>
         public long? DispatchedEnd => runtime.LogEnd - (Whole(runtime, "dispatchBehindBytes") ?? 0);
 
+        /// <summary>Whether the broker has stored messages that its queues don't show yet.</summary>
+        public bool IsDispatching => Whole(runtime, "dispatchBehindBytes") > 0;
+
+        /// <summary>The timers that wait, including those that the broker hasn't taken from their queue yet.</summary>
+        public long? WaitingTimers
+        {
+            get
+            {
+                if (Whole(runtime, "timerCongestNum") is not { } taken) return null;
+                if (Whole(runtime, "timerOffsetBehind") is not { } notTaken) return null;
+                // Apache's broker subtracts each recall, also one that has no message.
+                return Math.Abs(taken) + Math.Max(0, notTaken);
+            }
+        }
+
+        /// <summary>The offset of a level's next delivery. Apache's broker reports it only after the level's first one.</summary>
+        public long? NextOfDelayLevel(int level) =>
+            WaitingQueues.Number(runtime.GetValueOrDefault($"scheduleMessageOffset_{level}")?.Split(',')[0]);
+
         /// <inheritdoc cref="BrokerTroubles.Store"/>
         public string? StoreProblem => runtime.GetValueOrDefault(BrokerTroubles.Store);
 

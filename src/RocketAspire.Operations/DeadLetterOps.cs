@@ -1,5 +1,6 @@
 using RocketAspire.Client;
 using RocketAspire.Operations.Pops;
+using RocketAspire.Operations.Reading;
 using RocketAspire.Protocol.Messages;
 using RocketAspire.Protocol.Remoting;
 
@@ -131,7 +132,7 @@ internal static class DeadLetterOps
         }
         catch (Exception e) when (e is ArgumentException or RocketMQResponseException { Code: ResponseCode.MessageIllegal }
             or OperationException { Refusal: Refusals.DamagedBody or Refusals.NoOriginal }
-            || (e is OperationException { Refusal: Refusals.NoTopic } missing && missing.Fill("{0}") == letter.OriginalTopic))
+            || (e is OperationException { Refusal: Refusals.NoTopic } missing && missing.Values[0] == letter.OriginalTopic))
         {
             call.Note($"dead letter {letter.Id} is left out: {e.Message}");
             return false;
@@ -171,11 +172,11 @@ internal static class DeadLetterOps
             var master = Lookup.MasterOf(route, data.BrokerName);
             for (var id = 0; id < data.ReadQueueNums; id++)
             {
-                var first = await call.Admin.GetMinOffsetAsync(master, topic, id, call.Token).ConfigureAwait(false);
-                var end = await call.Admin.GetMaxOffsetAsync(master, topic, id, call.Token).ConfigureAwait(false);
+                var queue = await new BrokerReader(call, master).QueueAsync(topic, id).ConfigureAwait(false);
                 var mark = await call.Admin.Groups.GetOffsetAsync(master, topic, id, GroupNames.Tools, call.Token).ConfigureAwait(false);
                 // A mark beyond the end belongs to a log that was lost.
-                queues.Add(new(master, id, mark is { } next && next >= first && next <= end ? next : first, end));
+                var left = mark > queue.End ? queue : queue.From(mark);
+                queues.Add(new(master, id, left.First, left.End));
             }
         }
 

@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using RocketAspire.Client;
+using RocketAspire.Operations.Reading;
 
 namespace RocketAspire.Operations;
 
@@ -9,11 +10,10 @@ namespace RocketAspire.Operations;
 /// <param name="most">With more messages than these, the searches are cheaper.</param>
 internal sealed class RecentRetries(OperationContext call, string master, string topic, DateTimeOffset since, long most)
 {
-    private const int Batch = 32;
-
     /// <summary>Another program may resend a letter meanwhile.</summary>
     private static readonly TimeSpan Age = TimeSpan.FromSeconds(1);
 
+    private readonly BrokerReader _reader = new(call, master);
     private readonly Dictionary<string, long> _lastStoredMs = [];
     private readonly Dictionary<int, long> _next = [];
     private long? _readAt;
@@ -23,7 +23,8 @@ internal sealed class RecentRetries(OperationContext call, string master, string
     /// <summary>False only when the topic has certainly stored no message with this id after that time.</summary>
     public async Task<bool> MayHaveAsync(string id, long afterMs)
     {
-        if (_isComplete && (_readAt is not { } readAt || Stopwatch.GetElapsedTime(readAt) >= Age))
+        var isFresh = _readAt is { } readAt && Stopwatch.GetElapsedTime(readAt) < Age;
+        if (_isComplete && !isFresh)
         {
             // It stays false when the reading throws.
             _isComplete = false;
@@ -31,14 +32,16 @@ internal sealed class RecentRetries(OperationContext call, string master, string
             _readAt = Stopwatch.GetTimestamp();
         }
 
-        return !_isComplete || afterMs < since.ToUnixTimeMilliseconds() || _lastStoredMs.GetValueOrDefault(id) > afterMs;
+        var coversTime = _isComplete && afterMs >= since.ToUnixTimeMilliseconds();
+        return !coversTime || _lastStoredMs.GetValueOrDefault(id) > afterMs;
     }
 
     private async Task<bool> TryReadAsync()
     {
         try
         {
-            if (await QueueSpan.ListAsync(call, master, topic).ConfigureAwait(false) is not { } queues) return false;
+            var queues = await _reader.TryListQueuesAsync(topic).ConfigureAwait(false);
+            if (queues is null) return false;
             foreach (var queue in queues)
                 if (!await TryReadAsync(queue).ConfigureAwait(false)) return false;
             return true;
@@ -50,19 +53,20 @@ internal sealed class RecentRetries(OperationContext call, string master, string
         }
     }
 
-    private async Task<bool> TryReadAsync(QueueSpan queue)
+    private async Task<bool> TryReadAsync(QueueRange queue)
     {
         if (!_next.TryGetValue(queue.Id, out var next))
             next = await call.Admin.Topics.SearchOffsetAsync(master, topic, queue.Id, since, call.Token).ConfigureAwait(false);
-        next = Math.Max(next, queue.First);
-        _count += queue.Behind(next);
+        var unread = queue.From(next);
+        _count += unread.Count;
         if (_count > most) return false;
-        var records = MessageFinder.ReadQueueAsync(call, master, (topic, queue.Id), next, Batch).Take((int)queue.Behind(next));
-        await foreach (var record in records.ConfigureAwait(false))
+        var messages = await _reader.PullAsync(unread, static one => (new StoredMessage(one).Id, one.StoreTimestamp, one.QueueOffset))
+            .ConfigureAwait(false);
+        next = unread.First;
+        foreach (var (id, storedMs, offset) in messages)
         {
-            var id = new StoredMessage(record).Id;
-            _lastStoredMs[id] = Math.Max(record.StoreTimestamp, _lastStoredMs.GetValueOrDefault(id));
-            next = record.QueueOffset + 1;
+            _lastStoredMs[id] = Math.Max(storedMs, _lastStoredMs.GetValueOrDefault(id));
+            next = offset + 1;
         }
 
         _next[queue.Id] = next;

@@ -1,4 +1,6 @@
 using RocketAspire.Client.Admin;
+using RocketAspire.Operations.Pops;
+using RocketAspire.Operations.Reading;
 using RocketAspire.Protocol.Bodies;
 using RocketAspire.Protocol.Messages;
 
@@ -12,9 +14,12 @@ internal sealed class WaitingCounts
 
     private readonly Dictionary<string, long> _counts = new(StringComparer.Ordinal);
     private readonly HashSet<string> _popping = new(StringComparer.Ordinal);
+    private readonly List<ReadGap> _gaps = [];
 
-    /// <summary>False when brokers have more such messages than were read, or didn't show them.</summary>
-    public bool IsComplete { get; private set; } = true;
+    /// <summary>The brokers that have more such messages than were read, or that didn't show them.</summary>
+    public IReadOnlyList<ReadGap> Gaps => _gaps;
+
+    public bool IsComplete => Gaps.Count == 0;
 
     /// <summary>Whether the delay levels, in which the retries of pulling groups wait, were counted completely.</summary>
     public bool HasAllLevels { get; private set; }
@@ -25,7 +30,12 @@ internal sealed class WaitingCounts
     public static async Task<WaitingCounts> ReadSomeDelayedAsync(OperationContext call, IEnumerable<string> masters)
     {
         var counts = new WaitingCounts { Most = 500 };
-        foreach (var master in masters) await counts.TryAsync(() => counts.AddDelayedAsync(call, master)).ConfigureAwait(false);
+        foreach (var address in masters)
+        {
+            var master = new BrokerReader(call, address);
+            await counts.TryAsync(master, () => counts.AddDelayedAsync(master)).ConfigureAwait(false);
+        }
+
         counts.HasAllLevels = counts.IsComplete;
         return counts;
     }
@@ -34,12 +44,12 @@ internal sealed class WaitingCounts
     {
         var counts = new WaitingCounts();
         var view = await call.ViewAsync().ConfigureAwait(false);
-        if (view.Gaps.Count > 0) counts.Cut();
-        var masters = view.Masters.Select(static one => one.Address).ToList();
-        foreach (var master in masters) await counts.TryAsync(() => counts.AddDelayedAsync(call, master)).ConfigureAwait(false);
+        foreach (var gap in view.Gaps) counts._gaps.Add(new(GapReason.Failed, gap.Group, Failure: gap.Reason));
+        var masters = view.Masters.Select(one => new BrokerReader(call, one.Address) { Group = one.BrokerName }).ToList();
+        foreach (var master in masters) await counts.TryAsync(master, () => counts.AddDelayedAsync(master)).ConfigureAwait(false);
         counts.HasAllLevels = counts.IsComplete;
-        foreach (var master in masters) await counts.TryAsync(() => counts.AddHalvesAsync(call, master)).ConfigureAwait(false);
-        await counts.TryAsync(() => counts.AddTimedAsync(call)).ConfigureAwait(false);
+        foreach (var master in masters) await counts.TryAsync(master, () => counts.AddHalvesAsync(master)).ConfigureAwait(false);
+        await counts.TryAsync(master: null, () => counts.AddTimedAsync(call)).ConfigureAwait(false);
         return counts;
     }
 
@@ -50,50 +60,50 @@ internal sealed class WaitingCounts
 
     private static string TopicOf(MessageRecord record) => MessageProperties.Get(record.Properties.Span, MessageProperties.RealTopic) ?? "";
 
-    private async Task AddDelayedAsync(OperationContext call, string master)
+    /// <summary>A check point of a pop waits in the timer until the message's invisible time ends.</summary>
+    private static string? PoppingGroupOf(MessageRecord record)
     {
-        var settings = await call.Admin.Brokers.GetConfigAsync(master, call.Token).ConfigureAwait(false);
-        var levels = WaitingQueues.DelayLevelsOf(settings);
+        var isOfPop = TopicOf(record).StartsWith(PopTopics.ReviveLog(""), StringComparison.Ordinal);
+        return isOfPop ? PopRecord.Of(record)?.Group : null;
+    }
+
+    private async Task AddDelayedAsync(BrokerReader master)
+    {
+        var setup = await master.Setup.ConfigureAwait(false);
+        var levels = await master.DelayedAsync(BrokerReader.DelayLevelsOf(setup.Settings)).ConfigureAwait(false);
+        if (levels.Sum(static level => level.Count) > Most) _gaps.Add(master.GapOf(GapReason.Limit));
         long left = Most;
-        foreach (var (level, from, to) in await WaitingQueues.DelayedAsync(call, master, levels).ConfigureAwait(false))
+        foreach (var level in levels)
         {
-            if (to - from > left) Cut();
-            var topics = await WaitingQueues.PullAsync(
-                call, master, (TopicNames.Schedule, level - 1), from, Math.Min(to, from + left), TopicOf)
-                .ConfigureAwait(false);
+            var topics = await master.PullAsync(level.Take(left), TopicOf).ConfigureAwait(false);
             topics.ForEach(Add);
             left -= topics.Count;
         }
     }
 
-    private async Task AddHalvesAsync(OperationContext call, string master)
+    private async Task AddHalvesAsync(BrokerReader master)
     {
-        var halves = await WaitingQueues.OpenHalvesAsync(call, master, Most, TopicOf).ConfigureAwait(false);
-        foreach (var topic in halves.Read(Cut)) Add(topic);
+        var (topics, isCut) = await WaitingQueues.OpenHalvesAsync(master, Most, TopicOf).ConfigureAwait(false);
+        if (isCut) _gaps.Add(master.GapOf(GapReason.Limit));
+        foreach (var topic in topics) Add(topic);
     }
 
     private async Task AddTimedAsync(OperationContext call)
     {
-        var timed = await WaitingQueues.TimedAsync(
+        var (timed, isCut) = await WaitingQueues.TimedAsync(
             call, DateTimeOffset.UtcNow, Most, static (record, _) => (TopicOf(record), PoppingGroupOf(record))).ConfigureAwait(false);
-        foreach (var (topic, group) in timed.Read(Cut))
+        if (isCut) _gaps.Add(new(GapReason.Limit));
+        foreach (var (topic, group) in timed)
         {
             Add(topic);
             if (group is not null) _popping.Add(group);
         }
     }
 
-    /// <summary>A check point of a pop waits in the timer until the message's invisible time ends. Its field c is the group.</summary>
-    private static string? PoppingGroupOf(MessageRecord record) =>
-        TopicOf(record).StartsWith(PopTopics.ReviveLog(""), StringComparison.Ordinal)
-            ? FastJson.Parse(record.Body.Span)["c"].AsString()
-            : null;
-
     private void Add(string topic) => _counts[topic] = Of(topic) + 1;
 
-    private void Cut() => IsComplete = false;
-
-    private async Task TryAsync(Func<Task> count)
+    /// <param name="master">Null for a count that reads all brokers together.</param>
+    private async Task TryAsync(BrokerReader? master, Func<Task> count)
     {
         try
         {
@@ -102,7 +112,7 @@ internal sealed class WaitingCounts
         catch (Exception e) when (AdminCalls.IsRefusal(e) || e is FastJsonException)
         {
             // The account may not read internal topics.
-            Cut();
+            _gaps.Add(new(GapReason.Failed, master?.Group, master?.Name, e));
         }
     }
 }

@@ -3,6 +3,7 @@ using RocketAspire.Client;
 using RocketAspire.Client.Admin;
 using RocketAspire.Console.Cluster;
 using RocketAspire.Operations;
+using RocketAspire.Operations.Reading;
 using RocketAspire.Protocol.Messages;
 
 namespace RocketAspire.Console.Messages;
@@ -22,59 +23,57 @@ public sealed class WaitingMessageReader(ClusterGateway gateway, ClusterPoller p
     {
         if (kind == WaitingKind.Timed) return await ReadTimedAsync(cancellationToken).ConfigureAwait(false);
         if (kind == WaitingKind.GivenUp) return await ReadGivenUpAsync(cancellationToken).ConfigureAwait(false);
-        var lists = await Task.WhenAll(
-                Masters()
-                    .Select(master =>
-                        kind == WaitingKind.Delayed ? ReadDelayedAsync(master, cancellationToken) : ReadHalfAsync(master, cancellationToken)
-                    )
-            )
-            .ConfigureAwait(false);
+        Func<BrokerState, CancellationToken, Task<WaitingMessages>> read = kind == WaitingKind.Delayed ? ReadDelayedAsync : ReadHalfAsync;
+        var lists = await Task.WhenAll(Masters().Select(master => read(master, cancellationToken))).ConfigureAwait(false);
         var all = new Limited<WaitingMessage>([.. lists.Select(static list => list.Messages)]);
-        return new(
-            all.Map(static messages => messages.OrderBy(static message => message.DueAt ?? message.Row.StoredAt)),
-            lists.Any(static list => list.Total is null) ? null : lists.Sum(static list => list.Total));
+        var sorted = all.Map(static messages => messages.OrderBy(static message => message.DueAt ?? message.Row.StoredAt));
+        var hasTotal = lists.All(static list => list.Total is not null);
+        return new(sorted, hasTotal ? lists.Sum(static list => list.Total) : null);
     }
 
     /// <summary>Parses a broker's setting messageDelayLevel, such as <c>1s 5s 1m</c>; invalid parts become null.</summary>
-    public static IReadOnlyList<TimeSpan?> Levels(string? setting) =>
-        [
-            .. (setting ?? "1s 5s 10s 30s 1m 2m 3m 4m 5m 6m 7m 8m 9m 10m 20m 30m 1h 2h")
-                .Split(' ', StringSplitOptions.RemoveEmptyEntries)
-                .Select(
-                    static TimeSpan? (part) =>
-                        long.TryParse(part.AsSpan(0, part.Length - 1), NumberStyles.None, CultureInfo.InvariantCulture, out var amount)
-                        && amount < 100_000
-                            ? part[^1] switch
-                            {
-                                's' => TimeSpan.FromSeconds(amount),
-                                'm' => TimeSpan.FromMinutes(amount),
-                                'h' => TimeSpan.FromHours(amount),
-                                'd' => TimeSpan.FromDays(amount),
-                                _ => null,
-                            }
-                            : null
-                ),
-        ];
+    public static IReadOnlyList<TimeSpan?> Levels(string? setting)
+    {
+        setting ??= "1s 5s 10s 30s 1m 2m 3m 4m 5m 6m 7m 8m 9m 10m 20m 30m 1h 2h";
+        return Array.ConvertAll(setting.Split(' ', StringSplitOptions.RemoveEmptyEntries), DelayOf);
+    }
+
+    private static TimeSpan? DelayOf(string level)
+    {
+        var isNumber = long.TryParse(level.AsSpan(0, level.Length - 1), NumberStyles.None, CultureInfo.InvariantCulture, out var amount);
+        if (!isNumber || amount >= 100_000) return null;
+        return level[^1] switch
+        {
+            's' => TimeSpan.FromSeconds(amount),
+            'm' => TimeSpan.FromMinutes(amount),
+            'h' => TimeSpan.FromHours(amount),
+            'd' => TimeSpan.FromDays(amount),
+            _ => null,
+        };
+    }
+
+    private BrokerReader ReaderOf(BrokerState master, CancellationToken cancellationToken) =>
+        new(gateway.Context with { Token = cancellationToken }, master.Address);
 
     private IEnumerable<BrokerState> Masters() => poller.Current.Groups.Select(static group => group.Master).OfType<BrokerState>();
 
     private async Task<WaitingMessages> ReadDelayedAsync(BrokerState master, CancellationToken cancellationToken)
     {
-        var call = gateway.Context with { Token = cancellationToken };
-        var settings = await gateway.Admin.Brokers.GetConfigAsync(master.Address, cancellationToken).ConfigureAwait(false);
-        var delays = Levels(settings.GetValueOrDefault("messageDelayLevel"));
-        var ranges = await WaitingQueues.DelayedAsync(call, master.Address, delays.Count).ConfigureAwait(false);
+        var reader = ReaderOf(master, cancellationToken);
+        var setup = await reader.Setup.ConfigureAwait(false);
+        var delays = Levels(setup.Settings.GetValueOrDefault("messageDelayLevel"));
+        var ranges = await reader.DelayedAsync(delays.Count).ConfigureAwait(false);
         var found = new List<WaitingMessage>();
-        foreach (var (level, from, to) in ranges)
+        foreach (var range in ranges)
         {
-            var delay = (long?)delays[level - 1]?.TotalMilliseconds;
-            found.AddRange(await WaitingQueues.PullAsync(
-                call, master.Address, (TopicNames.Schedule, level - 1), from, Math.Min(to, from + MaxPerQueue),
-                record => new WaitingMessage(new(record), master.Group, master.Address, record.StoreTimestamp + delay, level))
-                .ConfigureAwait(false));
+            var delay = (long?)delays[range.Id]?.TotalMilliseconds;
+            var level = range.Id + 1;
+            WaitingMessage Keep(MessageRecord record) =>
+                new(new(record), master.Group, master.Address, record.StoreTimestamp + delay, level);
+            found.AddRange(await reader.PullAsync(range.Take(MaxPerQueue), Keep).ConfigureAwait(false));
         }
 
-        return WaitingMessages.Of(found, ranges.Sum(static range => range.To - range.From));
+        return WaitingMessages.Of(found, ranges.Sum(static range => range.Count));
     }
 
     private async Task<WaitingMessages> ReadTimedAsync(CancellationToken cancellationToken)
@@ -93,7 +92,7 @@ public sealed class WaitingMessageReader(ClusterGateway gateway, ClusterPoller p
         var settings = await gateway.Admin.Brokers.GetConfigAsync(master.Address, cancellationToken).ConfigureAwait(false);
         var most = (int?)WaitingQueues.Number(settings.GetValueOrDefault("transactionCheckMax"));
         var (open, isCut) = await WaitingQueues.OpenHalvesAsync(
-            gateway.Context with { Token = cancellationToken }, master.Address, 10 * MaxPerQueue,
+            ReaderOf(master, cancellationToken), 10 * MaxPerQueue,
             record => new WaitingMessage(new(record), master.Group, master.Address, Checks: ChecksOf(record), MaxChecks: most))
             .ConfigureAwait(false);
         return WaitingMessages.Of(open, isCut ? null : open.Count);

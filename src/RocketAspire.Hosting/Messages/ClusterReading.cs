@@ -1,24 +1,34 @@
 using System.Collections.Concurrent;
+using System.Runtime.CompilerServices;
 using RocketAspire.Client;
 using RocketAspire.Client.Admin;
 using RocketAspire.Hosting.Nodes;
 using RocketAspire.Hosting.Readiness;
 using RocketAspire.Operations;
+using RocketAspire.Operations.Reading;
 using RocketAspire.Protocol.Bodies;
 using RocketAspire.Protocol.Messages;
 
 namespace RocketAspire.Hosting.Messages;
 
 /// <summary>One round of questions to a cluster's brokers. It records each broker group that didn't answer.</summary>
-internal sealed class ClusterReading
+internal sealed class ClusterReading(RetryCache retries)
 {
-    private readonly ConcurrentDictionary<string, string> _gaps = new(StringComparer.Ordinal);
+    /// <summary>Each call of a handle has its own connection and readings, and all share what earlier ones have pulled.</summary>
+    private static readonly ConditionalWeakTable<RocketMQClusterResource, RetryCache> Caches = [];
+
+    private readonly ConcurrentQueue<ReadGap> _gaps = new();
 
     /// <summary>All brokers, with the leaders first and those that don't answer last.</summary>
     public IReadOnlyList<BrokerReading> Brokers { get; private set; } = [];
 
-    /// <summary>Null while each question has had an answer from each broker group.</summary>
-    public string? Gap => _gaps.IsEmpty ? null : string.Join("; ", _gaps.Values.Order(StringComparer.Ordinal));
+    public RetryCache Retries => retries;
+
+    /// <summary>Whether each question has had an answer from each broker group.</summary>
+    public bool IsComplete => _gaps.IsEmpty;
+
+    /// <summary>Describes the gaps; null while the reading is complete.</summary>
+    public string? GapText => IsComplete ? null : string.Join("; ", _gaps.Select(static gap => gap.Text).Order(StringComparer.Ordinal));
 
     public static bool IsFault(Exception e) => AdminCalls.IsRefusal(e) || e is FastJsonException or InvalidDataException;
 
@@ -27,7 +37,7 @@ internal sealed class ClusterReading
     {
         var admin = new RocketMQAdmin(connection);
         var call = new OperationContext(connection, admin, admin, GroupNames.Tools, token);
-        var reading = new ClusterReading();
+        var reading = new ClusterReading(Caches.GetValue(cluster, static _ => new()));
         var brokers = cluster.Existing is null ? Planned(cluster, call) : await reading.RegisteredAsync(call).ConfigureAwait(false);
         reading.Brokers = [.. brokers.OrderByDescending(static broker => (broker.Answers, broker.Leads, !broker.IsStale))];
         return reading;
@@ -36,43 +46,50 @@ internal sealed class ClusterReading
     /// <summary>Asks the leader of each broker group, or else a replica. A group that has failed once isn't asked again.</summary>
     public async Task<List<T>> AskEachGroupAsync<T>(Func<BrokerReading, Task<T>> ask)
     {
-        var serving = Brokers.DistinctBy(static broker => broker.Group).Where(broker => !_gaps.ContainsKey(broker.Group));
-        var answers = await Task.WhenAll(serving.Select(TryAsync)).ConfigureAwait(false);
+        var failed = _gaps.Select(static gap => gap.Group).ToHashSet();
+        var serving = Brokers.DistinctBy(static broker => broker.Group).Where(broker => !failed.Contains(broker.Group));
+        var answers = await Task.WhenAll(serving.Select(broker => TryAskAsync(broker, ask))).ConfigureAwait(false);
         return [.. answers.SelectMany(static answer => answer)];
-
-        async Task<T[]> TryAsync(BrokerReading broker)
-        {
-            try
-            {
-                if (broker is { Answers: true, IsStale: false }) return [await ask(broker).ConfigureAwait(false)];
-                _gaps[broker.Group] = broker.Answers
-                    ? $"{broker.Group} has no leader, and {broker.Name} was away and may lack messages"
-                    : $"no node of {broker.Group} answers";
-            }
-            catch (Exception e) when (IsFault(e))
-            {
-                _gaps[broker.Group] = $"{broker.Group} can't be read ({e.Message})";
-            }
-
-            return [];
-        }
     }
 
     /// <summary>The plan also knows the groups that the name servers have dropped.</summary>
     private static IEnumerable<BrokerReading> Planned(RocketMQClusterResource cluster, OperationContext call)
     {
-        return
-            from node in cluster.Nodes
-            let broker = node.Broker
-            let status = node.State.Probe
-            where broker is not null
-            let leads = broker.IsMaster || status.Leads
-            select new BrokerReading(call, broker.BrokerName, node.Name, node.Address)
+        foreach (var node in cluster.Nodes)
+        {
+            if (node.Broker is not { } broker) continue;
+            var status = node.State.Probe;
+            var leads = broker.IsMaster || status.Leads;
+            yield return new(call, node.Address)
             {
+                Group = broker.BrokerName,
+                Name = node.Name,
                 Answers = status.Answers,
                 Leads = leads,
                 IsStale = !leads && ClusterReadiness.MayLackMessages(node),
             };
+        }
+    }
+
+    /// <returns>The answer, or none after a gap.</returns>
+    private async Task<T[]> TryAskAsync<T>(BrokerReading broker, Func<BrokerReading, Task<T>> ask)
+    {
+        if (!broker.Answers) return Missing(new(GapReason.NoNode, broker.Group));
+        if (broker.IsStale) return Missing(broker.GapOf(GapReason.StaleReplica));
+        try
+        {
+            return [await ask(broker).ConfigureAwait(false)];
+        }
+        catch (Exception e) when (IsFault(e))
+        {
+            return Missing(broker.GapOf(GapReason.Failed, e));
+        }
+
+        T[] Missing(ReadGap gap)
+        {
+            _gaps.Enqueue(gap);
+            return [];
+        }
     }
 
     private async Task<IEnumerable<BrokerReading>> RegisteredAsync(OperationContext call)
@@ -81,11 +98,11 @@ internal sealed class ClusterReading
         {
             var view = await call.ViewAsync().ConfigureAwait(false);
             view.DemandGroups();
-            return view.Nodes.Select(one => new BrokerReading(call, one.BrokerName, one.Address, one.Address) { Leads = one.IsMaster });
+            return view.Nodes.Select(one => new BrokerReading(call, one.Address) { Group = one.BrokerName, Leads = one.IsMaster });
         }
         catch (Exception e) when (IsFault(e))
         {
-            _gaps[""] = $"the name servers don't list the brokers ({e.Message})";
+            _gaps.Enqueue(new(GapReason.NoBrokerList, Failure: e));
             return [];
         }
     }

@@ -3,6 +3,7 @@ using RocketAspire.Client;
 using RocketAspire.Clusters.Readiness;
 using RocketAspire.Clusters.Waits;
 using RocketAspire.Hosting.Readiness;
+using RocketAspire.Operations.Reading;
 using RocketAspire.Protocol.Messages;
 
 namespace RocketAspire.Hosting.Messages;
@@ -62,14 +63,14 @@ internal sealed class ClusterWaits : IAsyncDisposable
             foreach (var nameServer in _readiness.NameServers)
             {
                 var route = await new RocketMQAdmin(_connection).GetRouteAsync(nameServer, TopicNames.Probe, token).ConfigureAwait(false);
-                if (route?.BrokerDatas.FirstOrDefault(one => one.BrokerName == group)?.MasterAddress is not { } address)
-                    return $"the name server {nameServer} lists no master of it";
+                var address = route?.BrokerDatas.FirstOrDefault(one => one.BrokerName == group)?.MasterAddress;
+                if (address is null) return $"the name server {nameServer} lists no master of it";
                 listed.Add(address);
             }
 
-            return listed.Count == 0 ? $"no name server of {_cluster.Name} answers"
-                : listed.Count > 1 ? "the name servers list different masters"
-                : await new MessageCheck(_connection, group).WriteProblemAsync(listed.Single(), token).ConfigureAwait(false);
+            if (listed.Count == 0) return $"no name server of {_cluster.Name} answers";
+            if (listed.Count > 1) return "the name servers list different masters";
+            return await new MessageCheck(_connection, group).WriteProblemAsync(listed.Single(), token).ConfigureAwait(false);
         }
         catch (Exception e) when (ClusterReading.IsFault(e))
         {

@@ -1,4 +1,5 @@
 using RocketAspire.Client;
+using RocketAspire.Operations.Reading;
 using RocketAspire.Protocol.Bodies;
 using RocketAspire.Protocol.Headers;
 using RocketAspire.Protocol.Messages;
@@ -13,7 +14,7 @@ internal sealed class GroupPosition(BrokerReading broker, string topic, string g
     public const string Broadcasting = "BROADCASTING";
 
     private readonly Dictionary<(string Topic, int Id), long> _offsets = [];
-    private long? _liteBacklog;
+    private bool _isLite;
 
     public BrokerReading Broker => broker;
 
@@ -25,74 +26,94 @@ internal sealed class GroupPosition(BrokerReading broker, string topic, string g
 
     private bool IsBroadcast => Members?.MessageModel == Broadcasting;
 
-    private string[] Sources =>
-        [topic, TopicNames.Retry(group), PopTopics.StoredRetry(topic, group, v2: false), PopTopics.StoredRetry(topic, group, v2: true)];
-
     public async Task<GroupPosition> ReadAsync()
     {
-        var (admin, token) = (broker.Call.Admin, broker.Call.Token);
-        Members = await admin.Groups.GetConnectionsAtAsync(broker.Address, group, token).ConfigureAwait(false);
-        var settings = (await broker.Groups.ConfigureAwait(false)).GetValueOrDefault(group);
-        if (settings is not null && GroupAttributes.LiteTopicOf(settings) == topic)
+        var call = broker.Call;
+        Members = await call.Admin.Groups.GetConnectionsAtAsync(broker.Address, group, call.Token).ConfigureAwait(false);
+        var groups = await broker.Groups.ConfigureAwait(false);
+        _isLite = groups.TryGetValue(group, out var settings) && GroupAttributes.LiteTopicOf(settings) == topic;
+        if (_isLite)
         {
-            _liteBacklog = Ready = (await admin.Groups.GetLiteInfoAsync(broker.Address, group, token).ConfigureAwait(false)).Backlog;
+            var lite = await call.Admin.Groups.GetLiteInfoAsync(broker.Address, group, call.Token).ConfigureAwait(false);
+            Ready = lite.Backlog;
             return this;
         }
 
-        await broker.Offsets.ConfigureAwait(false);
+        var stored = await broker.Offsets.ConfigureAwait(false);
         var queues = await QueuesAsync().ConfigureAwait(false);
         foreach (var queue in queues)
-            _offsets[(queue.Topic, queue.Id)] = IsBroadcast ? 0 : await broker.OffsetAsync(group, queue).ConfigureAwait(false);
-        foreach (var behind in queues.Where(queue => Left(queue) > 0).GroupBy(static queue => queue.Topic))
-            await AskMembersAsync(behind.Key, behind).ConfigureAwait(false);
+        {
+            var offset = IsBroadcast ? null : stored.Of(queue.Topic, group, queue.Id);
+            _offsets[(queue.Topic, queue.Id)] = offset ?? 0;
+        }
+
+        var unfinished = queues.FindAll(queue => Left(queue) > 0);
+        foreach (var ofSource in unfinished.GroupBy(static queue => queue.Topic))
+            await AskMembersAsync(ofSource.Key, ofSource).ConfigureAwait(false);
         Ready = queues.Sum(Left);
         return this;
     }
 
     /// <summary>Counts what lies beyond the position now, and what comes again later.</summary>
-    /// <remarks>
-    /// A failed message goes from its topic to a waiting queue, and from there to a retry topic. Each step adds before it removes. The
-    /// position, the progress of the waiting queues and the ends of the retry topics are read in that order, so no message slips through.
-    /// </remarks>
-    public async Task<(long Ready, long Later)> CountLeftAsync()
+    /// <param name="stopsAtFirst">Whether it is enough to know that a retry waits.</param>
+    /// <remarks>The order of the requests is the one that <see cref="PendingRetries"/> needs, so that no message slips through.</remarks>
+    public async Task<(long Ready, RetryCount Later)> CountLeftAsync(RetryCache cache, bool stopsAtFirst)
     {
-        if (_liteBacklog is { } lite) return (lite, 0);
-        await broker.Runtime.ConfigureAwait(false);
+        if (_isLite) return (Ready, new(0, null));
+        var pending = new PendingRetries(broker, cache, topic, group) { Leads = broker.Leads, StopsAtFirst = stopsAtFirst };
+        await pending.ReadProgressAsync().ConfigureAwait(false);
         var queues = await QueuesAsync().ConfigureAwait(false);
         var retries = queues.FindAll(queue => queue.Topic == TopicNames.Retry(group));
-        return (queues.Sum(Left), await new PendingRetries(broker, topic, group).CountAsync(Sources, retries).ConfigureAwait(false));
+        var later = await pending.CountAsync(retries).ConfigureAwait(false);
+        return (queues.Sum(Left), later);
     }
 
-    private long Left(QueueRange queue) => queue.CountFrom(_offsets.GetValueOrDefault((queue.Topic, queue.Id)));
+    private long Left(QueueRange queue) => queue.From(_offsets.GetValueOrDefault((queue.Topic, queue.Id))).Count;
 
     private async Task<List<QueueRange>> QueuesAsync()
     {
         List<QueueRange> queues = [];
-        foreach (var source in Sources.Distinct()) queues.AddRange(await broker.QueuesAsync(source).ConfigureAwait(false));
+        foreach (var source in PendingRetries.SourcesOf(topic, group).Distinct())
+            queues.AddRange(await broker.FilledQueuesAsync(source).ConfigureAwait(false));
         return queues;
     }
 
     /// <summary>Consumers commit their progress only every few seconds, and those of a broadcast never do.</summary>
     private async Task AskMembersAsync(string source, IEnumerable<QueueRange> queues)
     {
-        if (Members is not { Connections.Count: > 0 }) return;
+        var memberCount = Members?.Connections.Count ?? 0;
+        if (memberCount == 0) return;
+        if (await TryAskStatusAsync(source).ConfigureAwait(false) is not { } status) return;
+        var neededAnswers = IsBroadcast ? memberCount : 1;
+        if (status.Clients.Count < neededAnswers) return;
+        foreach (var queue in queues)
+        {
+            var key = (source, queue.Id);
+            var reported = ReportedOffsets(status, queue.Id);
+            _offsets[key] = IsBroadcast ? reported.Min() : Math.Max(_offsets[key], reported.Max());
+        }
+    }
+
+    /// <summary>One offset for each client; 0 for a client that doesn't have the queue.</summary>
+    private IEnumerable<long> ReportedOffsets(ConsumerStatusBody status, int queueId)
+    {
+        foreach (var (_, offsets) in status.Clients)
+            yield return offsets.FirstOrDefault(one => one.Key.BrokerName == broker.Group && one.Key.QueueId == queueId).Value;
+    }
+
+    private async Task<ConsumerStatusBody?> TryAskStatusAsync(string source)
+    {
         var fields = new GetConsumerStatusRequestHeader(source, group, ClientAddr: null).ToExtFields();
         var request = RemotingCommand.CreateRequest(RequestCode.InvokeBrokerToGetConsumerStatus, fields);
         try
         {
             var answer = await broker.Call.Connection.DemandAsync(broker.Address, request, broker.Call.Token).ConfigureAwait(false);
-            var clients = ConsumerStatusBody.Decode(answer.Body.Span).Clients;
-            if (clients.Count < (IsBroadcast ? Members.Connections.Count : 1)) return;
-            foreach (var queue in queues)
-            {
-                var reported = clients.Select(client =>
-                    client.Value.FirstOrDefault(one => one.Key.BrokerName == broker.Group && one.Key.QueueId == queue.Id).Value);
-                _offsets[(source, queue.Id)] = IsBroadcast ? reported.Min() : Math.Max(_offsets[(source, queue.Id)], reported.Max());
-            }
+            return ConsumerStatusBody.Decode(answer.Body.Span);
         }
         catch (Exception e) when (e is RocketMQException or RemotingTimeoutException or FastJsonException)
         {
             // Not each kind of client answers. The broker's offsets follow a little later.
+            return null;
         }
     }
 }

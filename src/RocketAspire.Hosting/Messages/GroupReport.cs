@@ -1,5 +1,6 @@
 using RocketAspire.Clusters.Waits;
 using RocketAspire.Operations;
+using RocketAspire.Protocol.Bodies;
 using RocketAspire.Protocol.Messages;
 
 namespace RocketAspire.Hosting.Messages;
@@ -11,63 +12,94 @@ internal sealed class GroupReport(ClusterReading reading)
     private const int MostTopics = 4;
     private const int MostLetters = 3;
 
+    private readonly HashSet<string> _topics = [];
+    private readonly List<SubscriptionGroupConfig> _groups = [];
+    private readonly List<(string Topic, string Group)> _offsetRows = [];
+
     /// <param name="group">Null describes all groups, because any of them may hold up the message that a topic lacks.</param>
     public async IAsyncEnumerable<string> LinesAsync(string topic, string? group)
     {
-        var topicTables = await reading.AskEachGroupAsync(static broker => broker.Topics).ConfigureAwait(false);
-        var groupTables = await reading.AskEachGroupAsync(static broker => broker.Groups).ConfigureAwait(false);
-        var offsets = await reading.AskEachGroupAsync(static broker => broker.Offsets).ConfigureAwait(false);
-        var topics = topicTables.SelectMany(static table => table.Keys).ToHashSet();
-        var groups = groupTables.SelectMany(static table => table.Keys).Where(static name => !GroupNames.IsSystem(name))
-            .Distinct().Order(StringComparer.Ordinal).ToList();
-        var read = offsets.SelectMany(static table => table.Keys).ToLookup(static key => key.Group, static key => key.Topic);
-        string[] named = group is null ? [] : [topic];
-        group ??= Names.GroupOf(topic);
-        if (reading.Gap is null && Names.GroupOf(topic) is null && !topics.Contains(topic))
-            yield return Names.NoSuch("topic", topic, [.. topics.Where(IsOfApplication).Order(StringComparer.Ordinal)]);
-        if (reading.Gap is null && group is not null && !groups.Contains(group)) yield return Names.NoSuch("group", group, groups);
+        await ReadTablesAsync().ConfigureAwait(false);
+        var groups = GroupsOfApplications();
+        var wanted = group ?? Names.GroupOf(topic);
+        var lacksTopic = Names.GroupOf(topic) is null && !_topics.Contains(topic);
+        if (reading.IsComplete && lacksTopic)
+            yield return Names.NoSuch("topic", topic, [.. _topics.Where(IsOfApplication).Order(StringComparer.Ordinal)]);
+        if (reading.IsComplete && wanted is not null && !groups.Contains(wanted)) yield return Names.NoSuch("group", wanted, groups);
 
-        var chosen = groups.Where(name => name == (group ?? name))
-            .OrderByDescending(name => (topics.Contains(TopicNames.Dlq(name)), read.Contains(name))).ToList();
-        foreach (var name in chosen.Take(MostGroups))
+        string[] named = group is null ? [] : [topic];
+        var chosen = groups.FindAll(name => wanted is null || name == wanted);
+        foreach (var name in chosen.OrderByDescending(Relevance).Take(MostGroups))
         {
-            var declared = groupTables.SelectMany(table => table.GetValueOrDefault(name)?.SubscriptionDataSet ?? [])
-                .Select(static one => one.Topic).OfType<string>();
-            await foreach (var line in DescribeAsync(name, [.. named, .. read[name], .. declared], topics).ConfigureAwait(false))
-                yield return line;
+            await foreach (var line in DescribeAsync(name, [.. named, .. TopicsOf(name)]).ConfigureAwait(false)) yield return line;
         }
 
         if (chosen.Count > MostGroups) yield return $"This report leaves out {chosen.Count - MostGroups} more groups.";
-        if (reading.Gap is { } gap) yield return $"This report is incomplete: {gap}.";
+        if (!reading.IsComplete) yield return $"This report is incomplete: {reading.GapText}.";
     }
 
     private static bool IsOfApplication(string topic) => Names.GroupOf(topic) is null && !TopicNames.IsSystem(topic);
 
-    private async IAsyncEnumerable<string> DescribeAsync(string group, string[] known, HashSet<string> existing)
+    private static string DescribeMembers(string group, List<ConsumerConnections> lists, List<SubscriptionData> subscribed)
     {
-        var lists = await reading.AskEachGroupAsync(broker =>
-            broker.Call.Admin.Groups.GetConnectionsAtAsync(broker.Address, group, broker.Call.Token)).ConfigureAwait(false);
-        var members = lists.SelectMany(static list => list?.Connections ?? []).Select(static one => one.ClientId).Distinct().ToList();
-        var subscribed = lists.SelectMany(static list => list?.Subscriptions ?? []).Where(static one => IsOfApplication(one.Topic))
-            .DistinctBy(static one => one.Topic).ToList();
-        var filters = subscribed.Count == 0
-            ? "no topic"
-            : Names.List(subscribed.ConvertAll(static one => $"{one.Topic} ({one.SubString})"));
-        yield return members.Count == 0
-            ? $"Group {group} has no consumer."
-            : $"Group {group} has the consumers {Names.List(members)}, and subscribes to {filters}.";
+        var connections = lists.SelectMany(static list => list.Connections);
+        var members = connections.Select(static one => one.ClientId).Distinct().ToList();
+        if (members.Count == 0) return $"Group {group} has no consumer.";
+        var filters = subscribed.ConvertAll(static one => $"{one.Topic} ({one.SubString})");
+        var subscriptions = filters.Count == 0 ? "no topic" : Names.List(filters);
+        return $"Group {group} has the consumers {Names.List(members)}, and subscribes to {subscriptions}.";
+    }
 
-        var topics = known.Union(subscribed.Select(static one => one.Topic)).Where(IsOfApplication).Where(existing.Contains).ToList();
+    private static string DescribeLetter(MessageRecord record)
+    {
+        var letter = new StoredMessage(record);
+        var line = MessageLine.Of(letter.Body.Span, letter.Received.Tag, letter.Received.Keys);
+        return letter.Received.DeadLetterReason is { } reason ? $"[{line}: {reason}]" : $"[{line}]";
+    }
+
+    private async Task ReadTablesAsync()
+    {
+        foreach (var table in await reading.AskEachGroupAsync(static broker => broker.Topics).ConfigureAwait(false))
+            _topics.UnionWith(table.Keys);
+        foreach (var table in await reading.AskEachGroupAsync(static broker => broker.Groups).ConfigureAwait(false))
+            _groups.AddRange(table.Values);
+        foreach (var table in await reading.AskEachGroupAsync(static broker => broker.Offsets).ConfigureAwait(false))
+            _offsetRows.AddRange(table.Rows.Keys);
+    }
+
+    private List<string> GroupsOfApplications()
+    {
+        var names = _groups.Select(static one => one.GroupName).Where(static name => !GroupNames.IsSystem(name));
+        return [.. names.Distinct().Order(StringComparer.Ordinal)];
+    }
+
+    private (bool HasDeadLetters, bool HasOffsets) Relevance(string group) =>
+        (_topics.Contains(TopicNames.Dlq(group)), _offsetRows.Exists(row => row.Group == group));
+
+    /// <summary>The topics in which a group has offsets, and then those that its settings declare.</summary>
+    private IEnumerable<string> TopicsOf(string group)
+    {
+        var read = _offsetRows.Where(row => row.Group == group).Select(static row => row.Topic);
+        var declared = _groups.Where(one => one.GroupName == group).SelectMany(static one => one.SubscriptionDataSet ?? []);
+        return read.Concat(declared.Select(static one => one.Topic).OfType<string>());
+    }
+
+    private async IAsyncEnumerable<string> DescribeAsync(string group, string[] known)
+    {
+        var answers = await reading.AskEachGroupAsync(broker =>
+            broker.Call.Admin.Groups.GetConnectionsAtAsync(broker.Address, group, broker.Call.Token)).ConfigureAwait(false);
+        var lists = answers.OfType<ConsumerConnections>().ToList();
+        var subscriptions = lists.SelectMany(static list => list.Subscriptions).DistinctBy(static one => one.Topic);
+        var subscribed = subscriptions.Where(static one => IsOfApplication(one.Topic)).ToList();
+        yield return DescribeMembers(group, lists, subscribed);
+
+        var candidates = known.Union(subscribed.Select(static one => one.Topic));
+        var topics = candidates.Where(topic => IsOfApplication(topic) && _topics.Contains(topic)).ToList();
         foreach (var topic in topics.Take(MostTopics))
         {
-            var left = await reading.AskEachGroupAsync(async broker =>
-            {
-                var position = await new GroupPosition(broker, topic, group).ReadAsync().ConfigureAwait(false);
-                return await position.CountLeftAsync().ConfigureAwait(false);
-            }).ConfigureAwait(false);
-            if (left.Count == 0) yield break;
-            yield return $"Group {group} in topic {topic}: backlog {left.Sum(static one => one.Ready)}, "
-                + $"waiting for a retry {left.Sum(static one => one.Later)}.";
+            var line = await DescribeBacklogAsync(group, topic).ConfigureAwait(false);
+            if (line is null) yield break;
+            yield return line;
         }
 
         if (topics.Count > MostTopics) yield return $"This report leaves out {topics.Count - MostTopics} more topics of group {group}.";
@@ -77,10 +109,18 @@ internal sealed class GroupReport(ClusterReading reading)
         if (letters.Count > 0) yield return $"Dead letters of group {group}: {Names.List(letters, MostLetters)}.";
     }
 
-    private static string DescribeLetter(MessageRecord record)
+    /// <returns>Null when no broker answers.</returns>
+    private async Task<string?> DescribeBacklogAsync(string group, string topic)
     {
-        var letter = new StoredMessage(record);
-        var line = MessageLine.Of(letter.Body.Span, letter.Received.Tag, letter.Received.Keys);
-        return letter.Received.DeadLetterReason is { } reason ? $"[{line}: {reason}]" : $"[{line}]";
+        var left = await reading.AskEachGroupAsync(async broker =>
+        {
+            var position = await new GroupPosition(broker, topic, group).ReadAsync().ConfigureAwait(false);
+            return await position.CountLeftAsync(reading.Retries, stopsAtFirst: false).ConfigureAwait(false);
+        }).ConfigureAwait(false);
+        if (left.Count == 0) return null;
+        var ready = left.Sum(static one => one.Ready);
+        var later = left.Sum(static one => one.Later.Found);
+        var atLeast = left.Exists(static one => one.Later.Gap is not null) ? "at least " : "";
+        return $"Group {group} in topic {topic}: backlog {ready}, waiting for a retry {atLeast}{later}.";
     }
 }

@@ -1,6 +1,8 @@
 using System.Collections.Concurrent;
 using RocketAspire.Client;
 using RocketAspire.Clusters.Waits;
+using RocketAspire.Operations;
+using RocketAspire.Operations.Reading;
 using RocketAspire.Protocol.Bodies;
 
 namespace RocketAspire.Hosting.Messages;
@@ -17,48 +19,47 @@ internal sealed class RemoteMessages(RocketMQClusterResource cluster, RocketMQCo
     public async Task<string?> WhyLateAsync(CancellationToken cancellationToken)
     {
         var reading = await BeginAsync(cancellationToken).ConfigureAwait(false);
-        var late = await reading.AskEachGroupAsync(static async broker =>
-            broker.Leads && !(await broker.Setup.ConfigureAwait(false)).IsEngine && await broker.IsDispatchingAsync().ConfigureAwait(false))
-            .ConfigureAwait(false);
+        var late = await reading.AskEachGroupAsync(IsLateAsync).ConfigureAwait(false);
         return late.Contains(true) ? "a broker has messages that aren't in their queues yet" : null;
     }
 
     public async Task<long> CountAsync(string topic, CancellationToken cancellationToken)
     {
         var reading = await BeginAsync(cancellationToken).ConfigureAwait(false);
-        var brokers = await reading.AskEachGroupAsync(broker => broker.QueuesAsync(topic)).ConfigureAwait(false);
-        return brokers.Sum(static queues => queues.Sum(static queue => queue.CountFrom(0)));
+        var brokers = await reading.AskEachGroupAsync(broker => broker.FilledQueuesAsync(topic)).ConfigureAwait(false);
+        return brokers.Sum(static queues => queues.Sum(static queue => queue.Count));
     }
 
     public async Task<TopicContents> ReadAsync(string topic, CancellationToken cancellationToken)
     {
         var reading = await BeginAsync(cancellationToken).ConfigureAwait(false);
         var parts = await reading
-            .AskEachGroupAsync(broker => broker.ReadAsync(topic, record => new RocketMQReceivedMessage(record, broker.Group)))
+            .AskEachGroupAsync(broker => broker.ReadAsync(topic, record => new RocketMQReceivedMessage(record, broker.Group!)))
             .ConfigureAwait(false);
         var unknown = await WhyUnknownAsync(reading, topic, group: null).ConfigureAwait(false);
         var messages = parts.SelectMany(static part => part).OrderBy(static one => (one.Record.StoreTimestamp, one.Record.PhysicalOffset));
-        return new([.. messages], reading.Gap ?? unknown);
+        return new([.. messages], reading.GapText ?? unknown);
     }
 
     public async Task<MessagesLeft> BacklogAsync(string topic, string group, CancellationToken cancellationToken)
     {
         var reading = await BeginAsync(cancellationToken).ConfigureAwait(false);
-        if (await WhyUnknownAsync(reading, topic, group).ConfigureAwait(false) is { } unknown) return new(0, reading.Gap ?? unknown);
+        var unknown = await WhyUnknownAsync(reading, topic, group).ConfigureAwait(false);
+        if (unknown is not null) return new(0, reading.GapText ?? unknown);
         // All positions come first, because a consumer may send a failed message to another broker.
         var positions = await reading.AskEachGroupAsync(broker => new GroupPosition(broker, topic, group).ReadAsync())
             .ConfigureAwait(false);
         var count = positions.Sum(static position => position.Ready);
         // The rest is expensive for Apache's brokers.
-        if (count > 0 || reading.Gap is not null) return new(count, reading.Gap);
-        var left = await reading.AskEachGroupAsync(async broker =>
-        {
-            await ThrowIfRetriesAreHiddenAsync(broker).ConfigureAwait(false);
-            var (ready, later) = await positions.Single(one => one.Broker == broker).CountLeftAsync().ConfigureAwait(false);
-            var isArriving = ready + later == 0 && await broker.IsDispatchingAsync().ConfigureAwait(false);
-            return new MessagesLeft(ready + later, isArriving ? $"{broker.Name} has messages that aren't in their queues yet" : null);
-        }).ConfigureAwait(false);
-        return new(left.Sum(static one => one.Count), reading.Gap ?? left.Find(static one => one.Gap is not null)?.Gap);
+        if (count > 0 || !reading.IsComplete) return new(count, reading.GapText);
+        var left = await reading
+            .AskEachGroupAsync(broker => CountLeftAsync(positions.Single(one => one.Broker == broker), reading.Retries))
+            .ConfigureAwait(false);
+        count = left.Sum(static one => one.Count);
+        if (!reading.IsComplete) return new(count, reading.GapText);
+        var gap = left.Find(static one => one.Gap is not null).Gap;
+        if (gap?.Reason == GapReason.Limit && count > 0) return new(count, $"at least {count} messages are left");
+        return new(count, gap?.Text);
     }
 
     /// <summary>Null when each node has the group's offsets at the ends of the topic's queues.</summary>
@@ -67,18 +68,21 @@ internal sealed class RemoteMessages(RocketMQClusterResource cluster, RocketMQCo
         string topic, string group, ConcurrentDictionary<string, List<QueueRange>> ends, CancellationToken cancellationToken)
     {
         var reading = await BeginAsync(cancellationToken).ConfigureAwait(false);
-        if (await WhyUnknownAsync(reading, topic, group).ConfigureAwait(false) is { } unknown) return reading.Gap ?? unknown;
+        var unknown = await WhyUnknownAsync(reading, topic, group).ConfigureAwait(false);
+        if (unknown is not null) return reading.GapText ?? unknown;
         var groups = await reading.AskEachGroupAsync(async leader =>
         {
             await ThrowIfWithoutOffsetsAsync(leader, group).ConfigureAwait(false);
-            var queues = ends.GetValueOrDefault(leader.Group) ?? await leader.QueuesAsync(topic).ConfigureAwait(false);
-            if (leader.Leads && queues.Count > 0) ends[leader.Group] = queues;
-            var nodes = reading.Brokers.Where(node => node.Group == leader.Group && queues.Count > 0);
+            var queues = ends.GetValueOrDefault(leader.Group!) ?? await leader.FilledQueuesAsync(topic).ConfigureAwait(false);
+            if (queues.Count == 0) return [];
+            if (leader.Leads) ends[leader.Group!] = queues;
+            var nodes = reading.Brokers.Where(node => node.Group == leader.Group);
             return await Task.WhenAll(nodes.Select(node => WhyBehindAsync(node, queues, group))).ConfigureAwait(false);
         }).ConfigureAwait(false);
-        var problems = groups.SelectMany(static nodes => nodes).ToList();
-        if (reading.Gap is null && problems.Count == 0) return $"topic {topic} has no message";
-        return string.Join("; ", problems.Append(reading.Gap).OfType<string>()) is { Length: > 0 } text ? text : null;
+        var answers = groups.SelectMany(static nodes => nodes).ToList();
+        if (reading.IsComplete && answers.Count == 0) return $"topic {topic} has no message";
+        var problems = answers.Append(reading.GapText).OfType<string>().ToList();
+        return problems.Count == 0 ? null : string.Join("; ", problems);
     }
 
     public async Task<IEnumerable<string>> ExplainAsync(string topic, string? group)
@@ -100,6 +104,26 @@ internal sealed class RemoteMessages(RocketMQClusterResource cluster, RocketMQCo
 
     public Exception Failure(string message) => new InvalidOperationException(message);
 
+    private static async Task<bool> IsLateAsync(BrokerReading broker)
+    {
+        if (!broker.Leads) return false;
+        var setup = await broker.Setup.ConfigureAwait(false);
+        if (setup.IsEngine) return false;
+        var runtime = await broker.Runtime.ConfigureAwait(false);
+        return runtime.IsDispatching;
+    }
+
+    private static async Task<(long Count, ReadGap? Gap)> CountLeftAsync(GroupPosition position, RetryCache cache)
+    {
+        var broker = position.Broker;
+        await ThrowIfRetriesAreHiddenAsync(broker).ConfigureAwait(false);
+        var (ready, later) = await position.CountLeftAsync(cache, stopsAtFirst: true).ConfigureAwait(false);
+        var count = ready + later.Found;
+        if (count > 0 || later.Gap is not null) return (count, later.Gap);
+        var runtime = await broker.Runtime.ConfigureAwait(false);
+        return (0, runtime.IsDispatching ? broker.GapOf(GapReason.Dispatching) : null);
+    }
+
     private static async Task<string?> WhyUnknownAsync(ClusterReading reading, string topic, string? group)
     {
         var topics = await reading.AskEachGroupAsync(static broker => broker.Topics).ConfigureAwait(false);
@@ -118,8 +142,8 @@ internal sealed class RemoteMessages(RocketMQClusterResource cluster, RocketMQCo
     private static async Task<string?> WhyBehindAsync(BrokerReading node, List<QueueRange> queues, string group)
     {
         if (!node.Answers) return $"{node.Name} doesn't answer";
-        var behind = 0L;
-        foreach (var queue in queues) behind += queue.CountFrom(await node.OffsetAsync(group, queue).ConfigureAwait(false));
+        var offsets = await node.Offsets.ConfigureAwait(false);
+        var behind = queues.Sum(queue => offsets.Backlog(group, queue).Count);
         return behind == 0 ? null : $"the offsets on {node.Name} are {behind} messages behind";
     }
 
@@ -127,8 +151,9 @@ internal sealed class RemoteMessages(RocketMQClusterResource cluster, RocketMQCo
     {
         var settings = (await broker.Groups.ConfigureAwait(false)).GetValueOrDefault(group);
         var members = await broker.Call.Admin.Groups.GetConnectionsAtAsync(broker.Address, group, broker.Call.Token).ConfigureAwait(false);
-        if (members?.MessageModel != GroupPosition.Broadcasting && (settings is null || GroupAttributes.LiteTopicOf(settings) is null))
-            return;
+        var broadcasts = members?.MessageModel == GroupPosition.Broadcasting;
+        var readsLiteTopics = settings is not null && GroupAttributes.LiteTopicOf(settings) is not null;
+        if (!broadcasts && !readsLiteTopics) return;
         throw new InvalidOperationException(
             $"Group {group} broadcasts or reads Lite topics, so it has no offsets in the topic's queues. Use WaitUntilConsumedAsync.");
     }
@@ -136,7 +161,9 @@ internal sealed class RemoteMessages(RocketMQClusterResource cluster, RocketMQCo
     private static async Task ThrowIfRetriesAreHiddenAsync(BrokerReading broker)
     {
         var setup = await broker.Setup.ConfigureAwait(false);
-        if (setup.IsEngine || Array.Find(HidingSettings, key => setup.Settings.GetValueOrDefault(key) == "true") is not { } setting) return;
+        if (setup.IsEngine) return;
+        var setting = Array.Find(HidingSettings, key => setup.Settings.GetValueOrDefault(key) == "true");
+        if (setting is null) return;
         throw new InvalidOperationException(
             $"{broker.Name} has {setting}=true, so no request shows its retries. Turn that off, or wait for the handler's result.");
     }

@@ -1,4 +1,5 @@
 using RocketAspire.Client;
+using RocketAspire.Operations.Reading;
 using RocketAspire.Protocol.Bodies;
 using RocketAspire.Protocol.Config;
 using RocketAspire.Protocol.Headers;
@@ -196,6 +197,16 @@ internal sealed class DrainPlan
         return _failsToCopyKinds[node.Name] = hasCopies && !setup.IsEngine && setup.Release?.FailsToCopyKinds == true;
     }
 
+    private async Task AddGroupAsync(DrainNode node, SubscriptionGroupConfig group, bool copies)
+    {
+        if (node.Tables.Groups.ContainsKey(group.GroupName)) return;
+        var isPlanned = _groups.Exists(one => one.Master == node.Broker && one.After.GroupName == group.GroupName);
+        if (isPlanned) return;
+        var mayCreate = copies || node.Has(BrokerConf.AutoCreateSubscriptionGroup.Name);
+        if (mayCreate) _groups.Add(GroupWrite.Of(await ReleaseAsync(node.Broker).ConfigureAwait(false), null, group));
+        else _obstacles.Add((DrainObstacle.MissingGroups, group.GroupName));
+    }
+
     private async Task AddGroupsAsync(DrainNode node, bool copies)
     {
         var source = _cluster.Source;
@@ -207,18 +218,12 @@ internal sealed class DrainPlan
             // The offsets of a deleted group stay behind.
             foreach (var group in source.Readers[name].Select(source.Tables.Groups.GetValueOrDefault).OfType<SubscriptionGroupConfig>())
             {
-                if (!node.Tables.Groups.ContainsKey(group.GroupName)
-                    && !_groups.Exists(one => one.Master == node.Broker && one.After.GroupName == group.GroupName))
-                {
-                    if (copies || node.Has(BrokerConf.AutoCreateSubscriptionGroup.Name))
-                        _groups.Add(GroupWrite.Of(await ReleaseAsync(node.Broker).ConfigureAwait(false), null, group));
-                    else
-                        _obstacles.Add((DrainObstacle.MissingGroups, group.GroupName));
-                }
-
+                await AddGroupAsync(node, group, copies).ConfigureAwait(false);
                 if (GroupAttributes.LiteTopicOf(group) == name) continue;
-                _starts.AddRange(Enumerable.Range(0, topic.ReadQueueNums).Where(id => node.OffsetOf(name, group.GroupName, id) is null)
-                    .Select(id => (node.Broker.Address, name, group.GroupName, id)));
+                for (var id = 0; id < topic.ReadQueueNums; id++)
+                {
+                    if (node.Offsets.Of(name, group.GroupName, id) is null) _starts.Add((node.Broker.Address, name, group.GroupName, id));
+                }
             }
         }
     }
@@ -245,7 +250,8 @@ internal sealed class DrainPlan
     private Task SetStartsAsync() => _call.ChangeEachAsync(_starts.GroupBy(static one => (one.Address, one.Topic)), async same =>
     {
         var (address, topic) = same.Key;
-        var queues = await QueueSpan.ReadAsync(_call, address, topic, same.Max(static one => one.QueueId) + 1).ConfigureAwait(false);
+        var count = same.Max(static one => one.QueueId) + 1;
+        var queues = await new BrokerReader(_call, address).QueuesAsync(topic, count).ConfigureAwait(false);
         foreach (var (_, _, group, id) in same)
             await _call.Admin.Groups.SetOffsetAsync(address, topic, id, group, queues[id].First, _call.Token).ConfigureAwait(false);
     });

@@ -1,5 +1,6 @@
+using RocketAspire.Client;
+using RocketAspire.Operations.Reading;
 using RocketAspire.Protocol.Bodies;
-using RocketAspire.Protocol.Remoting;
 
 namespace RocketAspire.Operations.Lag;
 
@@ -27,11 +28,18 @@ internal sealed record ProgressTable(IReadOnlyDictionary<string, ConsumeStats> G
         if (uneven.Count == 0) return new(groups, new HashSet<string>());
 
         // A topic without write queues has no row, so only the stored offsets tell which groups read it.
-        var request = RemotingCommand.CreateRequest(RequestCode.GetAllConsumerOffset);
-        var answer = await call.Connection.AskAsync(address, request, call.Token).ConfigureAwait(false);
-        if (answer.Code != ResponseCode.Success) return new(groups, groups.Keys.ToHashSet());
+        OffsetTable offsets;
+        try
+        {
+            offsets = await new BrokerReader(call, address).Offsets.ConfigureAwait(false);
+        }
+        catch (RocketMQResponseException)
+        {
+            return new(groups, groups.Keys.ToHashSet());
+        }
+
         var shortened = new HashSet<string>(StringComparer.Ordinal);
-        foreach (var ((topic, group), _) in ConsumerOffsets.Decode(answer.Body.Span))
+        foreach (var (topic, group) in offsets.Rows.Keys)
         {
             var rows = groups.GetValueOrDefault(group)?.Queues.Count(queue => queue.Key.Topic == topic);
             if (rows < uneven.GetValueOrDefault(topic)) shortened.Add(group);

@@ -46,7 +46,7 @@ internal sealed class ReviveQueue(OperationContext call, string broker, (string 
         await foreach (var record in ReadAsync(Math.Max(0, from - Batch)).TakeWhile(one => one.QueueOffset < end).ConfigureAwait(false))
         {
             var isInRange = record.QueueOffset >= from && record.QueueOffset < to;
-            if (isInRange || !OpenPops.IsCheckPoint(record)) pops.Add(record, isSettled: false);
+            if (isInRange || !PopRecord.IsCheckPoint(record)) pops.Add(record, isSettled: false);
             call.Advance();
         }
 

@@ -33,12 +33,15 @@ internal static class OffsetCheck
         var topics = tables.NeededOffsets.Where(one => one.Value > 0 && tables.Topics.ContainsKey(one.Key.Topic))
             .GroupBy(static one => one.Key.Topic).ToList();
         var queues = await FewAtATime.SelectAsync(topics, topic => queries.QueuesAsync(master, topic.Key), token).ConfigureAwait(false);
-        return
-        [
-            .. from topic in topics.Index()
-               from offset in topic.Item
-               where offset.Value > queues[topic.Index].GetValueOrDefault(offset.Key.Queue)?.MaxOffset
-               select offset.Key,
-        ];
+        List<OffsetKey> beyond = [];
+        foreach (var (ofTopic, ranges) in topics.Zip(queues))
+        {
+            foreach (var (key, offset) in ofTopic)
+            {
+                if (offset > ranges.GetValueOrDefault(key.Queue)?.End) beyond.Add(key);
+            }
+        }
+
+        return beyond;
     }
 }

@@ -1,8 +1,10 @@
 using RocketAspire.Client;
 using RocketAspire.Client.Admin;
 using RocketAspire.Operations;
+using RocketAspire.Operations.Reading;
 using RocketAspire.Protocol.Bodies;
 using RocketAspire.Protocol.Headers;
+using RocketAspire.Protocol.Messages;
 using RocketAspire.Protocol.Remoting;
 
 namespace RocketAspire.Clusters.Doctor.Replication;
@@ -13,12 +15,21 @@ internal sealed class BrokerQueries(RocketMQConnection connection, CancellationT
     /// <summary>A broker's tables can have megabytes.</summary>
     private static readonly TimeSpan LeastTimeout = TimeSpan.FromSeconds(15);
 
+    private TimeSpan Timeout => connection.Options.RequestTimeout > LeastTimeout ? connection.Options.RequestTimeout : LeastTimeout;
+
     public Task<IReadOnlyDictionary<string, string>> RuntimeAsync(string address) => BrokerRuntime.ReadAsync(connection, address, token);
 
-    public async Task<IReadOnlyDictionary<OffsetKey, long>> OffsetsAsync(string address) =>
-        ConsumerOffsets.Decode((await AskAsync(address, RequestCode.GetAllConsumerOffset).ConfigureAwait(false)).Span)
-            .SelectMany(static row => row.Value.Select(queue => (new OffsetKey(row.Key.Group, row.Key.Topic, queue.Key), queue.Value)))
-            .ToDictionary();
+    public async Task<IReadOnlyDictionary<OffsetKey, long>> OffsetsAsync(string address)
+    {
+        var table = await ReaderOf(address).Offsets.ConfigureAwait(false);
+        Dictionary<OffsetKey, long> offsets = [];
+        foreach (var ((topic, group), queues) in table.Rows)
+        {
+            foreach (var (id, offset) in queues) offsets[new(group, topic, id)] = offset;
+        }
+
+        return offsets;
+    }
 
     public async Task<IReadOnlyDictionary<string, TopicConfig>> TopicsAsync(string address) =>
         TopicConfigAndVersion.Decode((await AskAsync(address, RequestCode.GetAllTopicConfig).ConfigureAwait(false)).Span).TopicConfigTable;
@@ -46,26 +57,22 @@ internal sealed class BrokerQueries(RocketMQConnection connection, CancellationT
     }
 
     /// <summary>The bounds of each queue of a topic; empty when the broker lacks the topic.</summary>
-    public async Task<Dictionary<int, TopicOffset>> QueuesAsync(string address, string topic)
+    public async Task<Dictionary<int, QueueRange>> QueuesAsync(string address, string topic)
     {
-        try
-        {
-            var answer = await AskAsync(address, RequestCode.GetTopicStatsInfo, new TopicRequestHeader(topic).ToExtFields())
-                .ConfigureAwait(false);
-            return TopicStatsTable.Decode(answer.Span).Queues.ToDictionary(static one => one.Key.QueueId, static one => one.Value);
-        }
-        catch (RocketMQResponseException e) when (e.Code == ResponseCode.TopicNotExist)
-        {
-            return [];
-        }
+        var queues = await ReaderOf(address).ListQueuesAsync(topic).ConfigureAwait(false);
+        return queues.ToDictionary(static queue => queue.Id);
     }
 
-    private async Task<ReadOnlyMemory<byte>> AskAsync(string address, int code, ExtFields? fields = null)
+    private BrokerReader ReaderOf(string address)
     {
-        var timeout = connection.Options.RequestTimeout > LeastTimeout ? connection.Options.RequestTimeout : LeastTimeout;
-        var answer = await connection.AskAsync(address, RemotingCommand.CreateRequest(code, fields), token, timeout).ConfigureAwait(false);
-        return answer.Code == ResponseCode.Success
-            ? answer.Body
-            : throw new RocketMQResponseException(address, code, answer.Code, answer.Remark);
+        var admin = new RocketMQAdmin(connection);
+        return new(new(connection, admin, admin, GroupNames.Tools, token), address) { Timeout = Timeout };
+    }
+
+    private async Task<ReadOnlyMemory<byte>> AskAsync(string address, int code)
+    {
+        var answer = await connection.AskAsync(address, RemotingCommand.CreateRequest(code), token, Timeout).ConfigureAwait(false);
+        if (answer.Code != ResponseCode.Success) throw new RocketMQResponseException(address, code, answer.Code, answer.Remark);
+        return answer.Body;
     }
 }

@@ -2,7 +2,7 @@ using RocketAspire.Client;
 using RocketAspire.Client.Admin;
 using RocketAspire.Hosting.Doctor;
 using RocketAspire.Operations;
-using RocketAspire.Protocol.Bodies;
+using RocketAspire.Operations.Reading;
 
 namespace RocketAspire.Clusters.Doctor.Replication;
 
@@ -46,9 +46,9 @@ internal sealed class QueueCheck(ReplicaNode copy, ReplicaNode leader, RocketMQC
         }
     }
 
-    private static bool WasUsed(TopicOffset queue) => queue.MaxOffset > 0;
+    private static bool WasUsed(QueueRange queue) => queue.End > 0;
 
-    private static bool HasMessages(TopicOffset queue) => queue.MaxOffset > queue.MinOffset;
+    private static bool HasMessages(QueueRange queue) => queue.Count > 0;
 
     private static bool IsSevere(TopicState topic) => topic.Difference > Difference.OtherEnd;
 
@@ -93,24 +93,24 @@ internal sealed class QueueCheck(ReplicaNode copy, ReplicaNode leader, RocketMQC
         var latest = await _queries.QueuesAsync(leader.Address, topic.Name).ConfigureAwait(false);
         return topic with { Difference = Worst(latest) };
 
-        Difference Worst(Dictionary<int, TopicOffset> ofLeader) => topic.Wanted.Keys.Intersect(copied.Keys).Intersect(ofLeader.Keys)
+        Difference Worst(Dictionary<int, QueueRange> ofLeader) => topic.Wanted.Keys.Intersect(copied.Keys).Intersect(ofLeader.Keys)
             .Select(id => Compare(copied[id], topic.Wanted[id], ofLeader[id])).DefaultIfEmpty().Max();
     }
 
-    private Difference Compare(TopicOffset copied, TopicOffset wanted, TopicOffset latest)
+    private Difference Compare(QueueRange copied, QueueRange wanted, QueueRange latest)
     {
         // A replica that has started empty has no queue whose messages had all expired.
-        if (!HasMessages(latest)) return copied.MaxOffset == latest.MaxOffset ? Difference.None : Difference.OtherEnd;
+        if (!HasMessages(latest)) return copied.End == latest.End ? Difference.None : Difference.OtherEnd;
         if (HasExpiredAtCopy(latest)) return Difference.None;
-        if (copied.MaxOffset < Math.Min(wanted.MaxOffset, latest.MaxOffset)) return Difference.Shorter;
-        if (copied.MaxOffset > latest.MaxOffset) return Difference.OtherEnd;
-        var isComparable = copied.MaxOffset == latest.MaxOffset && copied.LastUpdateTimestamp > 0 && latest.LastUpdateTimestamp > 0;
-        return isComparable && copied.LastUpdateTimestamp != latest.LastUpdateTimestamp ? Difference.OtherMessage : Difference.None;
+        if (copied.End < Math.Min(wanted.End, latest.End)) return Difference.Shorter;
+        if (copied.End > latest.End) return Difference.OtherEnd;
+        var isComparable = copied.End == latest.End && copied.LastStoredMs > 0 && latest.LastStoredMs > 0;
+        return isComparable && copied.LastStoredMs != latest.LastStoredMs ? Difference.OtherMessage : Difference.None;
     }
 
     /// <remarks>Apache tells no time of a deleted message, and corrects the start of its queue only some seconds later.</remarks>
-    private bool HasExpiredAtCopy(TopicOffset queue) =>
-        queue.LastUpdateTimestamp <= 0 || (copy.LogStart > leader.LogStart && copy.MayHaveDeleted(queue.LastUpdateTimestamp, _time));
+    private bool HasExpiredAtCopy(QueueRange queue) =>
+        queue.LastStoredMs <= 0 || (copy.LogStart > leader.LogStart && copy.MayHaveDeleted(queue.LastStoredMs, _time));
 
     private ReplicationFault? Judge(List<TopicState> open)
     {
@@ -127,5 +127,5 @@ internal sealed class QueueCheck(ReplicaNode copy, ReplicaNode leader, RocketMQC
     }
 
     /// <param name="Wanted">The leader's queues when the check began.</param>
-    private sealed record TopicState(string Name, Dictionary<int, TopicOffset> Wanted, Difference Difference = Difference.None);
+    private sealed record TopicState(string Name, Dictionary<int, QueueRange> Wanted, Difference Difference = Difference.None);
 }

@@ -29,10 +29,10 @@ internal sealed class SurvivingLog
         var all = await FewAtATime.SelectAsync(topics, topic => queries.QueuesAsync(address, topic), token).ConfigureAwait(false);
         foreach (var (topic, queues) in topics.Zip(all))
         {
-            foreach (var (queue, (_, end, lastMs)) in queues)
+            foreach (var (id, queue) in queues)
             {
-                log._ends[(topic, queue)] = end;
-                if (lastMs > 0) log._lastStoredAt[(topic, queue)] = DateTimeOffset.FromUnixTimeMilliseconds(lastMs);
+                log._ends[(topic, id)] = queue.End;
+                if (queue.LastStoredMs > 0) log._lastStoredAt[(topic, id)] = DateTimeOffset.FromUnixTimeMilliseconds(queue.LastStoredMs);
             }
         }
 
