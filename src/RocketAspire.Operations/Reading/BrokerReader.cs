@@ -16,6 +16,8 @@ internal class BrokerReader(OperationContext call, string address)
 
     private const int PullSize = 32;
 
+    private Task<IReadOnlyDictionary<string, string>>? _runtime;
+
     public OperationContext Call => call;
 
     public string Address => address;
@@ -35,7 +37,7 @@ internal class BrokerReader(OperationContext call, string address)
 
     public Task<BrokerSetup> Setup => field ??= BrokerSetup.ReadAsync(call.Connection, address, call.Token);
 
-    public Task<IReadOnlyDictionary<string, string>> Runtime => field ??= BrokerRuntime.ReadAsync(call.Connection, address, call.Token);
+    public Task<IReadOnlyDictionary<string, string>> Runtime => _runtime ??= BrokerRuntime.ReadAsync(call.Connection, address, call.Token);
 
     public Task<OffsetTable> Offsets => field ??= ReadOffsetsAsync();
 
@@ -127,7 +129,12 @@ internal class BrokerReader(OperationContext call, string address)
         if (answer.Code != ResponseCode.Success || answer.Body.Length < OffsetAt + sizeof(long)) return 0;
         var countedBefore = BinaryPrimitives.ReadInt64BigEndian(answer.Body.Span[OffsetAt..]);
         var runtime = await BrokerRuntime.ReadAsync(call.Connection, address, call.Token).ConfigureAwait(false);
-        return runtime.WaitingTimers == 0 ? countedBefore : 0;
+        if (runtime.WaitingTimers == 0) return countedBefore;
+
+        // The request is expensive for Apache's brokers, so its answer also serves as Runtime. It can't when timers are skipped: only a
+        // later answer shows whether the queues have all that those timers have delivered.
+        _runtime ??= Task.FromResult(runtime);
+        return 0;
     }
 
     /// <summary>Returns what <paramref name="keep"/> makes of each message, because thousands of bodies could take gigabytes.</summary>

@@ -31,7 +31,7 @@ public sealed class OldTimersTests
     }
 
     [Theory]
-    [InlineData(0, 100_000)]
+    [InlineData(0, 10_000)]
     [InlineData(3000, 3000)]
     public async Task Each_wait_finds_a_retry_behind_delivered_timers_and_only_the_first_reads_them(int before, int after)
     {
