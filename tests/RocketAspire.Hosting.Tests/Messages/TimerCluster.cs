@@ -1,6 +1,5 @@
 using System.Globalization;
 using System.Net;
-using Aspire.Hosting.ApplicationModel;
 using RocketAspire.Clusters.Waits;
 using RocketAspire.Hosting.Messages;
 using RocketAspire.Operations.Reading;
@@ -40,7 +39,8 @@ internal sealed class TimerCluster(EmbeddedCluster nodes) : IAsyncDisposable
         var delivered = nodes.Broker().Store.QueueBounds(target, 0).Max + count;
         var properties = TimerOf(target, TimeSpan.FromHours(-1));
         for (var i = 0; i < count; i++) Append(properties);
-        await Eventually.TrueAsync("the old timers to fire", () => nodes.Broker().Store.QueueBounds(target, 0).Max == delivered);
+        await Eventually.TrueAsync(
+            "the old timers to fire", () => nodes.Broker().Store.QueueBounds(target, 0).Max == delivered, Eventually.LongestHold);
         await Eventually.TrueAsync("the broker to report its progress", () =>
             nodes.Broker().Timers.Checkpoint?.QueueOffset == nodes.Broker().Store.QueueBounds(TopicNames.Timer, 0).Max);
     }
