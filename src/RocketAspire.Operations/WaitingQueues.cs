@@ -19,7 +19,7 @@ internal static class WaitingQueues
         OperationContext call, DateTimeOffset now, int most, Func<MessageRecord, long, T> keep)
     {
         var found = new List<T>();
-        var seen = new HashSet<string>(StringComparer.Ordinal);
+        var seen = new HashSet<(string? Target, string Id)>();
         var recalled = new HashSet<string>(StringComparer.Ordinal);
         var examined = 0;
         var records = call.Admin.Messages.ScanAsync(new() { Topic = TopicNames.Timer, NewestFirst = true }, call.Token);
@@ -38,7 +38,8 @@ internal static class WaitingQueues
             var due = Number(message.Property(MessageProperties.TimerOutMs)) + TimerProperties.PrecisionMs ?? 0;
             if (due <= now.ToUnixTimeMilliseconds() || IsRecalled(message, recalled)) continue;
             // The broker rewrites messages with a distant delivery time; the newest copy is valid.
-            var isNewestCopy = seen.Add(message.MessageId);
+            // The retries of one message in several groups share its id, and differ in their topic.
+            var isNewestCopy = seen.Add((message.Property(MessageProperties.RealTopic), message.MessageId));
             if (isNewestCopy) found.Add(keep(record, due));
         }
 

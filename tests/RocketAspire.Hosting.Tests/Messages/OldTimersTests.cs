@@ -1,4 +1,5 @@
 using RocketAspire.Clusters.Waits;
+using RocketAspire.Operations;
 using RocketAspire.Operations.Reading;
 using RocketAspire.Protocol.Messages;
 using RocketAspire.TestSupport;
@@ -107,6 +108,21 @@ public sealed class OldTimersTests
 
         await AssertPollAsync(cluster, new(1, null), LaterPoll);
         Assert.Equal(2, store.QueueBounds(TopicNames.Timer, 0).Max);
+    }
+
+    [Fact]
+    public async Task The_timed_retries_of_one_message_count_in_each_of_their_groups()
+    {
+        await using var cluster = await TimerCluster.StartAsync();
+        cluster.AddRetry(Later, "billing", id: "order-1");
+        cluster.AddRetry(Later, "parcels", id: "order-1");
+        cluster.Nodes.Broker().Store.CatchUp();
+
+        var counts = await WaitingCounts.ReadAsync(cluster.Reader().Call);
+
+        Assert.Empty(counts.Gaps);
+        Assert.Equal(1, counts.Of(TopicNames.Retry("billing")));
+        Assert.Equal(1, counts.Of(TopicNames.Retry("parcels")));
     }
 
     private static async Task AssertPollAsync(TimerCluster cluster, MessagesLeft expected, int mostPulled)

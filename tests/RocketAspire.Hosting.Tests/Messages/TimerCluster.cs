@@ -47,11 +47,11 @@ internal sealed class TimerCluster(EmbeddedCluster nodes) : IAsyncDisposable
 
     public void AddReminder(TimeSpan delay) => Append(TimerOf(Reminders, delay));
 
-    public void AddRetry(TimeSpan delay)
+    public void AddRetry(TimeSpan delay, string group = Group, string? id = null)
     {
-        var properties = TimerOf(TopicNames.Retry(Group), delay);
+        var properties = TimerOf(TopicNames.Retry(group), delay);
         properties = MessageProperties.With(properties, MessageProperties.RetryTopic, Topic);
-        Append(MessageProperties.With(properties, MessageProperties.UniqKey, Guid.NewGuid().ToString("N")));
+        Append(MessageProperties.With(properties, MessageProperties.UniqKey, id ?? Guid.NewGuid().ToString("N")));
     }
 
     /// <summary>One poll of a new wait, and the number of messages that the broker has handed out for it.</summary>
