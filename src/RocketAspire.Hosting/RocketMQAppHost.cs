@@ -8,6 +8,7 @@ using RocketAspire.Hosting.Lint;
 using RocketAspire.Hosting.Publishing;
 using RocketAspire.Hosting.Settings;
 using RocketAspire.Hosting.Standalone;
+using RocketAspire.Hosting.Workarounds;
 using RocketAspire.Platform;
 
 namespace RocketAspire.Hosting;

@@ -4,6 +4,7 @@ using RocketAspire.Clusters.Settings;
 using RocketAspire.Hosting.Access;
 using RocketAspire.Hosting.Settings;
 using RocketAspire.Hosting.Topology;
+using RocketAspire.Hosting.Workarounds;
 using RocketAspire.Platform;
 using RocketAspire.Protocol.Config;
 

@@ -4,6 +4,7 @@ using RocketAspire.Clusters.Publishing;
 using RocketAspire.Clusters.Publishing.Records;
 using RocketAspire.Clusters.Settings;
 using RocketAspire.Hosting.Standalone;
+using RocketAspire.Hosting.Workarounds;
 
 namespace RocketAspire.Hosting.Publishing;
 

@@ -1,4 +1,5 @@
 using System.Threading.Channels;
+using RocketAspire.Hosting.Workarounds;
 using Spectre.Console;
 
 namespace RocketAspire.Hosting.Reporting;

@@ -3,6 +3,7 @@ using Aspire.Hosting;
 using Microsoft.Extensions.Configuration;
 using RocketAspire.Clusters.Settings;
 using RocketAspire.Hosting.Settings;
+using RocketAspire.Hosting.Workarounds;
 
 namespace RocketAspire.Hosting.Standalone;
 

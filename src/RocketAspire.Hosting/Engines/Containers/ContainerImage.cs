@@ -1,3 +1,5 @@
+using RocketAspire.Hosting.Workarounds;
+
 namespace RocketAspire.Hosting.Engines.Containers;
 
 /// <summary>A container image, and whether this machine has it.</summary>

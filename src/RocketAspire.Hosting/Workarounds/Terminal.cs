@@ -1,7 +1,7 @@
 using System.Text;
 using RocketAspire.Platform;
 
-namespace RocketAspire.Hosting;
+namespace RocketAspire.Hosting.Workarounds;
 
 /// <summary>
 /// Standard output as the user sees it. Aspire's command line tool writes an AppHost's output only to a log file, so under that tool each
