@@ -129,7 +129,11 @@ internal class BrokerReader(OperationContext call, string address)
         if (answer.Code != ResponseCode.Success || answer.Body.Length < OffsetAt + sizeof(long)) return 0;
         var countedBefore = BinaryPrimitives.ReadInt64BigEndian(answer.Body.Span[OffsetAt..]);
         var runtime = await BrokerRuntime.ReadAsync(call.Connection, address, call.Token).ConfigureAwait(false);
-        if (runtime.WaitingTimers == 0) return countedBefore;
+        if (runtime.WaitingTimers == 0)
+        {
+            var mayHideRetries = await MayHaveRetryTimersAsync().ConfigureAwait(false);
+            return mayHideRetries ? 0 : countedBefore;
+        }
 
         // The request is expensive for Apache's brokers, so its answer also serves as Runtime. It can't when timers are skipped: only a
         // later answer shows whether the queues have all that those timers have delivered.
@@ -151,6 +155,32 @@ internal class BrokerReader(OperationContext call, string address)
         var (kept, reachedEnd) = await PullRangeAsync(range, keep).ConfigureAwait(false);
         if (reachedEnd) return kept;
         throw new InvalidDataException($"{Name} doesn't hand out all messages of queue {range.Id} of topic {range.Topic}");
+    }
+
+    /// <summary>
+    /// Apache subtracts each recall from its total of waiting timers, also one without a message, so a total of 0 can hide a retry. Its
+    /// counts by topic can't, because no client recalls a retry.
+    /// </summary>
+    private async Task<bool> MayHaveRetryTimersAsync()
+    {
+        var request = RemotingCommand.CreateRequest(RequestCode.GetTimerMetrics);
+        var answer = await call.Connection.AskAsync(address, request, call.Token).ConfigureAwait(false);
+        if (answer.Code != ResponseCode.Success) return true;
+        return ResponseBody.Read(address, request.Code, answer, CountsRetryTimers);
+    }
+
+    /// <param name="metrics"><c>{"timingCount":{"TOPIC":{"count":1}}}</c>.</param>
+    internal static bool CountsRetryTimers(ReadOnlySpan<byte> metrics)
+    {
+        foreach (var (key, metric) in FastJson.Parse(metrics)["timingCount"].Properties)
+        {
+            var topic = key.AsString() ?? "";
+            var isRetryTopic = topic.StartsWith(TopicNames.RetryPrefix, StringComparison.Ordinal);
+            var isReviveLog = topic.StartsWith(PopTopics.ReviveLog(""), StringComparison.Ordinal);
+            if ((isRetryTopic || isReviveLog) && metric["count"].AsInt64(0) > 0) return true;
+        }
+
+        return false;
     }
 
     private async Task<(List<T> Kept, bool ReachedEnd)> PullRangeAsync<T>(QueueRange range, Func<MessageRecord, T> keep)

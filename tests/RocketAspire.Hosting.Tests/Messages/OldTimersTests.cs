@@ -1,3 +1,4 @@
+using System.Text;
 using RocketAspire.Clusters.Waits;
 using RocketAspire.Operations;
 using RocketAspire.Operations.Reading;
@@ -123,6 +124,17 @@ public sealed class OldTimersTests
         Assert.Empty(counts.Gaps);
         Assert.Equal(1, counts.Of(TopicNames.Retry("billing")));
         Assert.Equal(1, counts.Of(TopicNames.Retry("parcels")));
+    }
+
+    [Theory]
+    [InlineData("%RETRY%parcels", 1, true)]
+    [InlineData("rmq_sys_REVIVE_LOG_shop", 1, true)]
+    [InlineData("%RETRY%parcels", 0, false)]
+    [InlineData("Newsletter", 1, false)]
+    public void A_surplus_recall_does_not_hide_a_retry_in_Apaches_counts_by_topic(string topic, int count, bool hasRetry)
+    {
+        var metrics = $$"""{"timingCount":{"Reminders":{"count":-1,"timeStamp":1},"{{topic}}":{"count":{{count}},"timeStamp":1} } }""";
+        Assert.Equal(hasRetry, BrokerReader.CountsRetryTimers(Encoding.UTF8.GetBytes(metrics)));
     }
 
     private static async Task AssertPollAsync(TimerCluster cluster, MessagesLeft expected, int mostPulled)
