@@ -18,7 +18,8 @@ namespace RocketAspire.Hosting;
 
 /// <summary>
 /// The start of one cluster, in the order in which it happens: <see cref="StartAsync"/> before Aspire starts any resource,
-/// <see cref="InitializeAsync"/> when the model is final, <see cref="BeforeNodeAsync"/> for each node, and <see cref="OnReadyAsync"/>.
+/// <see cref="InitializeAsync"/> when the model is final, <see cref="BeforeNodeAsync"/> for each node, <see cref="OnReadyAsync"/> when the
+/// cluster is ready, and <see cref="AfterWaitsAsync"/> for each service that has waited for it.
 /// </summary>
 internal sealed class ClusterStart
 {
@@ -70,6 +71,30 @@ internal sealed class ClusterStart
             ProxyClients.WarnOfMissingProxy(app, cluster);
             return Task.CompletedTask;
         });
+    }
+
+    /// <summary>Registers what must exist before the application is built.</summary>
+    private void AddServices()
+    {
+        var services = _app.Services;
+        services.AddKeyedSingleton(_cluster, (provider, _) => new ClusterParts(_cluster, provider));
+        if (_isFirst)
+        {
+            services.AddSingleton(new ClusterOutcome(HostKinds.Of(_app)));
+            // Also with a folder that is kept: the nodes end before the AppHost does.
+            _ = Caretaker.Of(_app);
+            OrderlyEnd.AddTo(_app);
+        }
+
+        _builder.WithAnnotation(_readiness).WithHealthCheck(OwnHealthChecks.KeyOf(_cluster));
+        services.AddHealthChecks();
+        services.Configure<HealthCheckServiceOptions>(_readiness.AddHealthChecks);
+        services.Configure<HealthCheckServiceOptions>(_declared.AddHealthChecks);
+        QuietHealthService.AddTo(services, _cluster.HealthChecks);
+
+        // This handler must follow Aspire's own, which carries out the waits.
+        services.AddSingleton<IHostedService>(
+            new LateSubscriptions(() => _app.Eventing.Subscribe<BeforeResourceStartedEvent>(AfterWaitsAsync)));
     }
 
     private async Task StartAsync(BeforeStartEvent e, CancellationToken cancellationToken)
@@ -161,30 +186,7 @@ internal sealed class ClusterStart
         return Task.CompletedTask;
     }
 
-    /// <summary>Registers what must exist before the application is built.</summary>
-    private void AddServices()
-    {
-        var services = _app.Services;
-        services.AddKeyedSingleton(_cluster, (provider, _) => new ClusterParts(_cluster, provider));
-        if (_isFirst)
-        {
-            services.AddSingleton(new ClusterOutcome(HostKinds.Of(_app)));
-            // Also with a folder that is kept: the nodes end before the AppHost does.
-            _ = Caretaker.Of(_app);
-            OrderlyEnd.AddTo(_app);
-        }
-
-        _builder.WithAnnotation(_readiness).WithHealthCheck(OwnHealthChecks.KeyOf(_cluster));
-        services.AddHealthChecks();
-        services.Configure<HealthCheckServiceOptions>(_readiness.AddHealthChecks);
-        services.Configure<HealthCheckServiceOptions>(_declared.AddHealthChecks);
-        QuietHealthService.AddTo(services, _cluster.HealthChecks);
-
-        // This handler must follow Aspire's own, which carries out the waits.
-        services.AddSingleton<IHostedService>(
-            new LateSubscriptions(() => _app.Eventing.Subscribe<BeforeResourceStartedEvent>(AfterWaitsAsync)));
-    }
-
+    /// <summary>Runs for each resource when Aspire has carried out its waits.</summary>
     private Task AfterWaitsAsync(BeforeResourceStartedEvent e, CancellationToken cancellationToken) =>
         ClusterParts.Of(e.Services, _cluster).States.AdmitAsync(e.Resource, cancellationToken);
 }

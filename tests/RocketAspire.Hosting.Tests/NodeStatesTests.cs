@@ -159,6 +159,19 @@ public sealed class NodeStatesTests
         Assert.All(other.Nodes, static one => Assert.Equal(NodeState.Initial, one.State));
     });
 
+    [Theory]
+    [InlineData("single", 1, 1)]
+    [InlineData("2m-2s-async", 1, 1)]
+    [InlineData("2m-2s-sync", 1, 2)]
+    [InlineData("dledger", 2, 2)]
+    [InlineData("controller", 1, 2)]
+    public void A_group_knows_how_many_nodes_it_needs(string topology, int toLead, int toAcknowledge) =>
+        TestModel.Model(["--topology", topology], cluster =>
+        {
+            var group = new GroupNodes(cluster.Resource, "broker-a");
+            Assert.Equal((toLead, toAcknowledge), (group.NeededToLead, group.NeededToAcknowledge));
+        });
+
     private static (HealthStatus, string?) Read(HealthCheckResult result) => (result.Status, result.Description);
 
     private static CustomResourceSnapshot Snapshot(string state) =>

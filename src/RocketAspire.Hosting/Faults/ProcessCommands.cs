@@ -10,7 +10,7 @@ namespace RocketAspire.Hosting.Faults;
 
 /// <summary>
 /// The fault commands of a node's process, ours or Apache's. Users run them in the dashboard, and tests run them by name. Each one sends
-/// a signal, and writes the effect to <see cref="NodeStates"/>.
+/// a signal, and writes the effect to <see cref="NodeStates"/>. <see cref="NodeCommand"/> then waits until Aspire shows it.
 /// </summary>
 internal sealed class ProcessCommands(IRocketMQNode node)
 {

@@ -20,8 +20,11 @@ internal sealed class BrokerReading(OperationContext call, string address) : Bro
     public async Task<List<QueueRange>> FilledQueuesAsync(string topic)
     {
         var topics = await Topics.ConfigureAwait(false);
-        var reading = topics.ContainsKey(topic) ? QueuesAsync(topic) : QueuesAsync(topic, QueueCountOfUnknown(topic));
-        var queues = await reading.ConfigureAwait(false);
+        var config = topics.GetValueOrDefault(topic);
+        var count = config is null ? QueueCountOfUnknown(topic) : Math.Max(config.ReadQueueNums, config.WriteQueueNums);
+        // A master that lacks the end of its log lists several queues all the same. It refuses this request, which makes a gap.
+        if (count > 1) await Call.Admin.GetMaxOffsetAsync(Address, topic, 0, Call.Token).ConfigureAwait(false);
+        var queues = await QueuesAsync(topic, count).ConfigureAwait(false);
         return queues.FindAll(static queue => queue.Count > 0);
     }
 

@@ -23,6 +23,8 @@ internal sealed class GroupNodes(RocketMQClusterResource cluster, string name)
     {
         get
         {
+            // The planner gives such a group this minInSyncReplicas. With an even number of nodes, it is less than a majority.
+            if (All[0].Broker!.IsControlled) return (All.Count + 1) / 2;
             if (Elects) return Majority;
             var master = Candidates[0].Broker!;
             var waitsForSlave = master.IsSynchronousMaster && !master.Settings.Get(BrokerConf.EnableAutoInSyncReplicas);

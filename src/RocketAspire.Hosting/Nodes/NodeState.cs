@@ -5,8 +5,9 @@ using RocketAspire.Hosting.Topology;
 namespace RocketAspire.Hosting.Nodes;
 
 /// <summary>
-/// All that the AppHost knows about one name server or broker. Only <see cref="NodeStates"/> changes it. Health, display, handles and
-/// the drill read it as <c>node.State</c>.
+/// All that the AppHost knows about one name server or broker. Only <see cref="NodeStates"/> changes it. Display, handles and the drill
+/// read it as <c>node.State</c>, and <see cref="Readiness.ClusterReadiness.HealthOf"/> turns its <see cref="Problem"/> into the
+/// health report.
 /// </summary>
 internal sealed record NodeState
 {
@@ -106,6 +107,9 @@ internal sealed record NodeState
     /// <param name="broker">Null for a name server.</param>
     public bool TakesMessages(BrokerNode? broker) => IsWell && (Probe.Leads || broker?.IsMaster == true);
 
+    /// <summary>Whether a lag is all that is wrong with it.</summary>
+    public bool OnlyLags => IsWell && !IsIsolated && !Faults.HasFullDisk && Lag is { WhyBehind: not null, StoresNothing: false };
+
     private bool IsCutOff => IsRunning && (IsDisconnected || Faults.IsCutOff);
 
     private string? CauseOfEnd
@@ -160,4 +164,5 @@ internal sealed record ProbeStatus(string? OwnProblem, string? ClusterProblem)
 
 /// <param name="Bytes">The bytes of its leader's log that the broker lacks; 0 for the leader, and null while that is unknown.</param>
 /// <param name="WhyBehind">Null while the broker keeps up.</param>
-internal sealed record ReplicaLag(long? Bytes, string? WhyBehind = null);
+/// <param name="StoresNothing">Whether a fault of its store is the reason, and not the number of bytes.</param>
+internal sealed record ReplicaLag(long? Bytes, string? WhyBehind = null, bool StoresNothing = false);

@@ -8,6 +8,8 @@ namespace RocketAspire.Hosting.Readiness;
 /// <summary>Writes what Aspire reports about the nodes' processes and containers into their <see cref="NodeState"/>.</summary>
 internal sealed class ControlPlaneFeed(RocketMQClusterResource cluster, IServiceProvider services)
 {
+    private static readonly TimeSpan ReportLimit = TimeSpan.FromSeconds(15);
+
     private static readonly Dictionary<string, NodePhase> Phases = new(StringComparer.Ordinal)
     {
         [KnownResourceStates.NotStarted] = NodePhase.NotStarted,
@@ -22,7 +24,7 @@ internal sealed class ControlPlaneFeed(RocketMQClusterResource cluster, IService
     private readonly ResourceNotificationService _notifications = services.GetRequiredService<ResourceNotificationService>();
     private readonly Lock _gate = new();
 
-    /// <summary>Translates a node's snapshot. It takes nothing from what the display has added there.</summary>
+    /// <summary>Translates a node's snapshot. A state that the display has added says only that the node runs.</summary>
     public static NodeReport Read(CustomResourceSnapshot snapshot)
     {
         snapshot = NodeEnd.Correct(snapshot);
@@ -56,6 +58,23 @@ internal sealed class ControlPlaneFeed(RocketMQClusterResource cluster, IService
     public void CatchUp()
     {
         foreach (var node in cluster.Nodes) CatchUp(node);
+    }
+
+    /// <summary>Waits until Aspire's report shows the effect of a command.</summary>
+    /// <exception cref="TimeoutException">The control plane hasn't noticed it.</exception>
+    public async Task WaitAsync(IRocketMQNode node, Func<NodeReport, bool> showsEffect, CancellationToken cancellationToken)
+    {
+        using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
+        limit.CancelAfter(ReportLimit);
+        try
+        {
+            await _notifications.WaitForResourceAsync(node.Name, e => showsEffect(Read(e.Snapshot)), limit.Token).ConfigureAwait(false);
+        }
+        catch (OperationCanceledException) when (!cancellationToken.IsCancellationRequested)
+        {
+            throw new TimeoutException(
+                $"Aspire hasn't shown the effect on {node.Name} within {ReportLimit.TotalSeconds} s; look at its state before you go on");
+        }
     }
 
     private static NodePhase PhaseOf(CustomResourceSnapshot snapshot)

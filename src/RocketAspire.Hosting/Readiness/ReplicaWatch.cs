@@ -31,7 +31,8 @@ internal sealed class ReplicaWatch(ClusterReadiness readiness, TimeProvider time
             if (leads) check.NoteLeader(runtime);
 
             var isReplica = !leads && !broker.IsMaster;
-            var lag = isReplica ? new ReplicaLag(check.LagOf(runtime), check.WhyBehind(runtime, askedAt)) : new ReplicaLag(Bytes: 0);
+            var lag = new ReplicaLag(Bytes: 0);
+            if (isReplica) lag = new(check.LagOf(runtime), check.WhyBehind(runtime, askedAt), runtime.StoreProblem is not null);
             node.Cluster.NodeStates.NoteLag(node, lag);
         }
     }

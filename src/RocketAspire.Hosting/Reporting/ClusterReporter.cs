@@ -60,7 +60,7 @@ internal sealed class ClusterReporter(IServiceProvider services, ClusterView vie
     /// <summary>A replica's lag is another number at each look, so such a problem is the same while it concerns the same nodes.</summary>
     private static string SubjectOf(RocketMQClusterResource cluster, string problem)
     {
-        var lagging = cluster.Nodes.Where(static node => node.State.Lag?.WhyBehind is not null).ToList();
+        var lagging = cluster.Nodes.Where(static node => node.State.OnlyLags).ToList();
         if (lagging.Count == 0) return problem;
         var names = string.Join(", ", lagging.Select(static node => node.Name));
         return $"{names} behind; {ClusterReadiness.Of(cluster).ProblemsOf(cluster.Nodes.Except(lagging))}";

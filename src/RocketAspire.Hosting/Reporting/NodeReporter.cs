@@ -12,8 +12,8 @@ using RocketAspire.Hosting.Workarounds;
 namespace RocketAspire.Hosting.Reporting;
 
 /// <summary>
-/// Prints the table of nodes, a line for each later change, and why a node has failed. It takes the phases from Aspire's events, because
-/// a node's state holds only the latest one.
+/// Prints the table of nodes, a line for each later change, and why a node has failed. Each row repeats one of Aspire's events, so the
+/// terminal also shows a fault that is over by the time that the reporter gets to it.
 /// </summary>
 internal sealed class NodeReporter(IServiceProvider services, ClusterView view)
 {
@@ -78,8 +78,8 @@ internal sealed class NodeReporter(IServiceProvider services, ClusterView view)
 
         if (report.Phase == NodePhase.Stopping) return RowOf(node, NodeCondition.Stopping);
         if (report.Phase != NodePhase.Running) return RowOf(node, NodeCondition.Pending, state);
-        if (node.State.IsPaused) return RowOf(node, NodeCondition.Paused);
-        if (node.State.IsIsolated) return RowOf(node, NodeCondition.Isolated);
+        if (report.IsPaused == true || snapshot.State == AddedStates.Paused) return RowOf(node, NodeCondition.Paused);
+        if (snapshot.State == AddedStates.Isolated) return RowOf(node, NodeCondition.Isolated);
         if (snapshot.HealthStatus == HealthStatus.Healthy) return RowOf(node, NodeCondition.Ready);
         // A node counts as unhealthy only after it was healthy once. Before that it is starting.
         if (before?.WasUp == true) return RowOf(node, HealthOf(node, snapshot));

@@ -76,34 +76,28 @@ internal class BrokerReader(OperationContext call, string address)
     /// <returns>Empty when the broker lacks the topic.</returns>
     public async Task<List<QueueRange>> ListQueuesAsync(string topic)
     {
-        TopicStatsTable table;
         try
         {
-            table = await call.Admin.Topics.StatsAtAsync(address, topic, Timeout, call.Token).ConfigureAwait(false);
+            return await AskForQueuesAsync(topic).ConfigureAwait(false);
         }
         catch (RocketMQResponseException e) when (e.Code == ResponseCode.TopicNotExist)
         {
             return [];
         }
-
-        List<QueueRange> queues = [];
-        foreach (var (queue, bounds) in table.Queues.OrderBy(static one => one.Key.QueueId))
-            queues.Add(new(topic, queue.QueueId, bounds.MinOffset, bounds.MaxOffset) { LastStoredMs = bounds.LastUpdateTimestamp });
-        return queues;
     }
 
-    /// <summary>Like <see cref="ListQueuesAsync"/>, but null when the broker refuses, or when the ids don't count up from 0.</summary>
+    /// <summary>Like <see cref="ListQueuesAsync"/>, but null when the broker refuses, or lists no queues from 0 on.</summary>
     public async Task<List<QueueRange>?> TryListQueuesAsync(string topic)
     {
         try
         {
-            var queues = await ListQueuesAsync(topic).ConfigureAwait(false);
-            var hasHoles = queues.Count > 0 && queues[^1].Id != queues.Count - 1;
-            return hasHoles ? null : queues;
+            var queues = await AskForQueuesAsync(topic).ConfigureAwait(false);
+            var countsFromZero = queues.Count > 0 && queues[^1].Id == queues.Count - 1;
+            return countsFromZero ? queues : null;
         }
-        catch (RocketMQResponseException)
+        catch (RocketMQResponseException e)
         {
-            return null;
+            return e.Code == ResponseCode.TopicNotExist ? [] : null;
         }
     }
 
@@ -155,6 +149,15 @@ internal class BrokerReader(OperationContext call, string address)
         var (kept, reachedEnd) = await PullRangeAsync(range, keep).ConfigureAwait(false);
         if (reachedEnd) return kept;
         throw new InvalidDataException($"{Name} doesn't hand out all messages of queue {range.Id} of topic {range.Topic}");
+    }
+
+    private async Task<List<QueueRange>> AskForQueuesAsync(string topic)
+    {
+        var table = await call.Admin.Topics.StatsAtAsync(address, topic, Timeout, call.Token).ConfigureAwait(false);
+        List<QueueRange> queues = [];
+        foreach (var (queue, bounds) in table.Queues.OrderBy(static one => one.Key.QueueId))
+            queues.Add(new(topic, queue.QueueId, bounds.MinOffset, bounds.MaxOffset) { LastStoredMs = bounds.LastUpdateTimestamp });
+        return queues;
     }
 
     /// <summary>

@@ -77,6 +77,9 @@ internal sealed class ContainerCommands(IRocketMQNode node, NodeContainer contai
     {
         var run = node.State.Run;
         await ThawAsync(context).ConfigureAwait(false);
+        // The control plane's earlier report of the pause would bring it back.
+        var feed = ClusterParts.Of(context.Services, node.Cluster).Feed;
+        await feed.WaitAsync(node, static report => report.IsPaused != true, context.CancellationToken).ConfigureAwait(false);
         States.NoteResumed(node, run);
         return Outcome($"{node.Name} runs again.");
     }
