@@ -3,4 +3,4 @@ using RocketAspire.Tool;
 using RocketAspire.Tool.Commands;
 
 SystemProcesses.Current.UseUnicodeConsole();
-return await ToolCommand.RunAsync(args, ToolHost.OfProcess()).ConfigureAwait(false);
+return await ToolCommand.RunAsync(args, ToolHost.OfProcess());

@@ -36,7 +36,7 @@ internal static class AdoptCommand
             var path = FreeFolder(line.GetValue(target) ?? source);
             var options = HeapOf(line.GetValue(heap));
             var found = source is not null ? HandWrittenFiles.Read(source, line.GetValue(release))
-                : await AskAsync(choice, line.GetValue(release), host, token).ConfigureAwait(false);
+                : await AskAsync(choice, line.GetValue(release), host, token);
             var cluster = new AdoptedCluster(found, options);
             if (source is null) CheckComplete(cluster.Record, path);
             Write(cluster, path, host.Output);
@@ -79,9 +79,9 @@ internal static class AdoptCommand
         var named = FoundNodes.ReleaseOf(release);
         var chosen = (choice with { Timeout = choice.Timeout ?? RequestTimeout }).Resolve(host);
         var session = (chosen with { Cluster = null }).Open();
-        await using (session.ConfigureAwait(false))
+        await using (session)
         {
-            var found = await new ClusterSurvey(session, chosen.Cluster, token).RunAsync().ConfigureAwait(false);
+            var found = await new ClusterSurvey(session, chosen.Cluster, token).RunAsync();
             if (named is not null && found.Release is { } running && running != named)
                 found.Refuse($"--release {named}", $"the brokers run {running}; leave the option out");
             return found;

@@ -38,8 +38,8 @@ internal static class ConsoleCommand
             await using (var probe = new RocketMQConnection(options))
             {
                 var admin = new RocketMQAdmin(probe, new() { Cluster = cluster });
-                await admin.GetClusterInfoAsync(cancellationToken).ConfigureAwait(false);
-                await Lookup.ClusterAsync(new(probe, admin, admin, "", cancellationToken), isNeeded: false).ConfigureAwait(false);
+                await admin.GetClusterInfoAsync(cancellationToken);
+                await Lookup.ClusterAsync(new(probe, admin, admin, "", cancellationToken), isNeeded: false);
             }
 
             string[] switches =
@@ -49,7 +49,7 @@ internal static class ConsoleCommand
                 "--Expect:Context=" + chosen.Context?.Name, "--Expect:Folder=" + host.SettingsFolder,
             ];
             await using var console = ConsoleProcess.Start(options, switches, host.Errors);
-            var address = await console.WaitAsync(cancellationToken).ConfigureAwait(false)
+            var address = await console.WaitAsync(cancellationToken)
                 ?? throw new ToolException(ToolExit.Failed, "the console has not started");
             host.Output.WriteLine($"the console of {name} is at {address}; Ctrl+C ends it");
             if (host.IsTerminal && !line.GetValue(noBrowser)) Open(address);

@@ -42,8 +42,7 @@ internal static class ContextCommands
                     ConnectionChoice.GroupsOf(host, name).Of(context.Cluster));
             }
 
-            await new AnswerWriter(host, line.GetValue(output) == RootCommands.Json).WriteAsync(table, cancellationToken)
-                .ConfigureAwait(false);
+            await new AnswerWriter(host, line.GetValue(output) == RootCommands.Json).WriteAsync(table, cancellationToken);
             return ToolExit.Success;
         });
         return command;

@@ -28,8 +28,8 @@ internal static class DeploymentCommands
         command.SetAction(async (line, token) =>
         {
             using var deployment = Deployment.Open(line.GetValue(folder)!, line.GetValue(with), ReadLimit);
-            var options = await DeploymentConnection.OptionsAsync(deployment, connection.Read(line), host, token).ConfigureAwait(false);
-            return await VerifyAsync(deployment, options, host, line.GetValue(output) == RootCommands.Json, token).ConfigureAwait(false);
+            var options = await DeploymentConnection.OptionsAsync(deployment, connection.Read(line), host, token);
+            return await VerifyAsync(deployment, options, host, line.GetValue(output) == RootCommands.Json, token);
         });
         return command;
     }
@@ -38,13 +38,13 @@ internal static class DeploymentCommands
     public static async Task<int> VerifyAsync(
         Deployment deployment, RocketMQClientOptions options, ToolHost host, bool asJson, CancellationToken token)
     {
-        await using var cluster = await RunningCluster.LookAsync(deployment, options, token).ConfigureAwait(false);
+        await using var cluster = await RunningCluster.LookAsync(deployment, options, token);
         List<DoctorFinding> findings =
         [
             .. new NodeChecks(cluster).Findings,
-            .. await ReplicationAsync(cluster, TextWriter.Synchronized(host.Errors), token).ConfigureAwait(false),
-            .. await new RecordChecks(cluster, deployment.Record, token).RunAsync().ConfigureAwait(false),
-            .. cluster.NameServers.Any() ? await new UseChecks(cluster, deployment, token).RunAsync().ConfigureAwait(false) : [],
+            .. await ReplicationAsync(cluster, TextWriter.Synchronized(host.Errors), token),
+            .. await new RecordChecks(cluster, deployment.Record, token).RunAsync(),
+            .. cluster.NameServers.Any() ? await new UseChecks(cluster, deployment, token).RunAsync() : [],
         ];
         if (asJson) host.Output.WriteLine(JsonText.Of(DoctorOperation.ToTable(findings)));
         else
@@ -56,8 +56,8 @@ internal static class DeploymentCommands
     public static async Task<bool> ConfirmAsync(ToolHost host, string question, CancellationToken token)
     {
         host.Errors.Write(question + " [y/N] ");
-        await host.Errors.FlushAsync(token).ConfigureAwait(false);
-        var answer = await Task.Run(host.ReadLine, token).WaitAsync(token).ConfigureAwait(false);
+        await host.Errors.FlushAsync(token);
+        var answer = await Task.Run(host.ReadLine, token).WaitAsync(token);
         if (answer is null) host.Errors.WriteLine();
         return answer?.Trim().ToUpperInvariant() is "Y" or "YES";
     }
@@ -76,10 +76,10 @@ internal static class DeploymentCommands
             using var deployment = shared.Open(line, line.GetValue(folder)!);
             var settings = shared.Read(line, deployment);
             var named = NodesOf(deployment.Record, line.GetValue(nodes) ?? [], line.GetValue(all));
-            var options = await DeploymentConnection.OptionsAsync(deployment, connection.Read(line), host, token).ConfigureAwait(false);
+            var options = await DeploymentConnection.OptionsAsync(deployment, connection.Read(line), host, token);
             var restart = new RollingRestart(deployment, options, settings, text => Say(host.Output, text));
             restart.Named.AddRange(named);
-            var count = await RunAsync(restart, token).ConfigureAwait(false);
+            var count = await RunAsync(restart, token);
             foreach (var problem in restart.Unrepaired) Say(host.Output, $"warning: {problem}; run the command again, without nodes");
             host.Output.WriteLine($"{restart.Started} started, {count} restarted; all nodes answer and are in sync");
             return ToolExit.Success;
@@ -92,7 +92,7 @@ internal static class DeploymentCommands
     {
         try
         {
-            return await restart.RunAsync(token).ConfigureAwait(false);
+            return await restart.RunAsync(token);
         }
         catch (Exception e) when (token.IsCancellationRequested || FailureText.Of(e) is not null)
         {
@@ -123,8 +123,7 @@ internal static class DeploymentCommands
         RunningCluster cluster, TextWriter progress, CancellationToken token)
     {
         var reports = await Task.WhenAll(cluster.ReplicaGroups
-            .Select(group => ReplicationReport.OfAsync(group, cluster.Session.Connection, progress.WriteLine, token)))
-            .ConfigureAwait(false);
+            .Select(group => ReplicationReport.OfAsync(group, cluster.Session.Connection, progress.WriteLine, token)));
         return reports.SelectMany(static report => report.StrictFindings);
     }
 

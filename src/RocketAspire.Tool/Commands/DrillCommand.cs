@@ -79,7 +79,7 @@ internal sealed class DrillCommand
             var group = GroupOf(line, cluster.Topology.Brokers.Select(static node => node.BrokerName));
             await using var connection = new RocketMQConnection(LocalPlan.ClientOf(cluster.Nodes));
             var drill = new FailoverDrill(connection, new LocalDrillNodes(cluster.Nodes, group), LocalStartLimit, Say);
-            return await ReportAsync(line, drill, token).ConfigureAwait(false);
+            return await ReportAsync(line, drill, token);
         }
 
         static GivenSetting Given(string name, string value) => new(name, "--" + name, value);
@@ -90,17 +90,17 @@ internal sealed class DrillCommand
         using var deployment = _restart.Open(line, folder);
         var settings = _restart.Read(line, deployment);
         var group = GroupOf(line, deployment.Record.Active.Select(static node => node.Group).OfType<string>());
-        var options = await DeploymentConnection.OptionsAsync(deployment, _connection.Read(line), _host, token).ConfigureAwait(false);
-        var cluster = await RunningCluster.LookAsync(deployment, options, token).ConfigureAwait(false);
-        await using (cluster.ConfigureAwait(false))
+        var options = await DeploymentConnection.OptionsAsync(deployment, _connection.Read(line), _host, token);
+        var cluster = await RunningCluster.LookAsync(deployment, options, token);
+        await using (cluster)
         {
             var leader = LeaderOf(cluster, group);
             var silent = cluster.Nodes.Where(static one => one.Failure is not null).Select(static one => one.Name).ToList();
             if (silent.Count > 0) Say($"these nodes don't answer already: {string.Join(", ", silent)}");
-            if (!line.GetValue(_yes)) await ConfirmAsync(leader, token).ConfigureAwait(false);
-            await deployment.PrepareAsync(token).ConfigureAwait(false);
+            if (!line.GetValue(_yes)) await ConfirmAsync(leader, token);
+            await deployment.PrepareAsync(token);
             var nodes = new DeployedDrillNodes(deployment, cluster, group, settings, Say);
-            return await ReportAsync(line, new(cluster.Session.Connection, nodes, settings.Limit, Say), token).ConfigureAwait(false);
+            return await ReportAsync(line, new(cluster.Session.Connection, nodes, settings.Limit, Say), token);
         }
     }
 
@@ -131,7 +131,7 @@ internal sealed class DrillCommand
         var group = leader.Node.Group;
         var question = $"The drill stops the node that leads {group}, now {leader.Name}, and starts it again. Until {group} has a "
             + "master, sends of your services to it fail. Continue?";
-        if (await DeploymentCommands.ConfirmAsync(_host, question, token).ConfigureAwait(false)) return;
+        if (await DeploymentCommands.ConfirmAsync(_host, question, token)) return;
         throw NotMeasured("no node was stopped; answer y, or pass --yes");
     }
 
@@ -140,7 +140,7 @@ internal sealed class DrillCommand
         DrillVerdict verdict;
         try
         {
-            verdict = await drill.RunAsync(token).ConfigureAwait(false);
+            verdict = await drill.RunAsync(token);
         }
         catch (Exception e) when (e is DrillException || (!token.IsCancellationRequested && FailureText.Of(e) is not null))
         {

@@ -22,14 +22,14 @@ internal static class McpCommand
             var version = Assembly.GetExecutingAssembly().GetCustomAttribute<AssemblyInformationalVersionAttribute>()!.InformationalVersion;
             var (input, output) = host.OpenStreams();
             var transport = new StreamServerTransport(input, output, "rocketmq");
-            await using (transport.ConfigureAwait(false))
+            await using (transport)
             {
                 var server = McpServer.Create(transport, tools.ToServerOptions(version.Split('+')[0]));
-                await using (server.ConfigureAwait(false))
+                await using (server)
                 {
                     try
                     {
-                        await server.RunAsync(cancellationToken).ConfigureAwait(false);
+                        await server.RunAsync(cancellationToken);
                     }
                     catch (OperationCanceledException) when (cancellationToken.IsCancellationRequested)
                     {

@@ -39,10 +39,10 @@ internal static class NameCompletion
         var admin = new RocketMQAdmin(connection, AdminScope.OfService).WithAllGaps(static (_, _) => { });
         return subject switch
         {
-            InputSubject.Topic => await TopicsAsync(admin, limit.Token).ConfigureAwait(false),
-            InputSubject.Group => [.. (await admin.Groups.ListAsync(limit.Token).ConfigureAwait(false))
+            InputSubject.Topic => await TopicsAsync(admin, limit.Token),
+            InputSubject.Group => [.. (await admin.Groups.ListAsync(limit.Token))
                 .Select(static group => group.Name).Where(static name => !GroupNames.IsSystem(name))],
-            _ => [.. (await admin.Views.ReadAsync(limit.Token).ConfigureAwait(false)).Groups],
+            _ => [.. (await admin.Views.ReadAsync(limit.Token)).Groups],
         };
     }
 
@@ -50,8 +50,8 @@ internal static class NameCompletion
     {
         // Both wait for a silent name server at the same time.
         var (own, all) = (TopicOperations.OwnTopicsAsync(admin, cancellationToken), admin.GetTopicsAsync(cancellationToken));
-        await Task.WhenAll(own, all).ConfigureAwait(false);
-        return [.. (await all.ConfigureAwait(false)).Except(await own.ConfigureAwait(false))
+        await Task.WhenAll(own, all);
+        return [.. (await all).Except(await own)
             .Where(static name => !name.StartsWith('%') && !TopicNames.IsInternal(name))];
     }
 }

@@ -113,7 +113,7 @@ internal sealed class OperationCommand
         var chosen = _connection.Read(line).Resolve(_host);
         var account = chosen.Options.Credentials ?? _operation.DefaultAccount?.Invoke(given);
         var session = (chosen with { Options = chosen.Options with { Credentials = account } }).Open();
-        await using (session.ConfigureAwait(false))
+        await using (session)
         {
             session.GapFound += (node, reason) => Warn($"{node} {Fails(reason)}, so its part is missing: {ClusterSession.TextOf(reason)}");
             session.NoteFound += Warn;
@@ -123,13 +123,12 @@ internal sealed class OperationCommand
             var isDry = _operation.IsChange && line.GetValue(_dryRun);
             try
             {
-                var answer = await call.RunAsync(_operation, isDry).ConfigureAwait(false);
+                var answer = await call.RunAsync(_operation, isDry);
                 if (_operation.IsChange && answer is AnswerFacts facts) facts.With("cluster", session.Name);
                 // The table's own sentence would say that there is nothing.
                 if (!call.IsComplete && answer is AnswerTable { Rows.Count: 0 } empty)
                     answer = new AnswerTable("the list is unknown, because a node's part is missing", [.. empty.Columns]);
-                await new AnswerWriter(_host, asJson: line.GetValue(_output) == RootCommands.Json).WriteAsync(answer, stop.Token)
-                    .ConfigureAwait(false);
+                await new AnswerWriter(_host, asJson: line.GetValue(_output) == RootCommands.Json).WriteAsync(answer, stop.Token);
             }
             catch (OperationCanceledException) when (_operation.IsEndless && stop.IsCancellationRequested)
             {
@@ -137,7 +136,7 @@ internal sealed class OperationCommand
             }
             finally
             {
-                await stop.CancelAsync().ConfigureAwait(false);
+                await stop.CancelAsync();
             }
 
             return call.IsComplete ? session.ExitCode : ToolExit.Unreachable;
@@ -152,8 +151,8 @@ internal sealed class OperationCommand
     private async Task EndWithReaderAsync(CancellationTokenSource stop)
     {
         var token = stop.Token;
-        while (!_host.IsOutputClosed()) await Task.Delay(ReaderInterval, token).ConfigureAwait(false);
-        await stop.CancelAsync().ConfigureAwait(false);
+        while (!_host.IsOutputClosed()) await Task.Delay(ReaderInterval, token);
+        await stop.CancelAsync();
     }
 
     private static string Sentence(Input input) => char.ToUpperInvariant(input.Description[0]) + input.Description[1..];

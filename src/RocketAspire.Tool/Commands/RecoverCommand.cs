@@ -45,17 +45,17 @@ internal sealed class RecoverCommand(ToolHost host, ConnectionOptions connection
         using var deployment = _restart.Open(line, line.GetValue(_folder)!);
         var settings = _restart.Read(line, deployment);
         var targets = RecoveryTargets.Of(deployment.Record, line.GetValue(_names)!, line.GetValue(_setAside) ?? []);
-        var options = await DeploymentConnection.OptionsAsync(deployment, connection.Read(line), host, token).ConfigureAwait(false);
-        var plan = await PlanAsync(deployment, options, targets, token).ConfigureAwait(false);
+        var options = await DeploymentConnection.OptionsAsync(deployment, connection.Read(line), host, token);
+        var plan = await PlanAsync(deployment, options, targets, token);
         if (line.GetValue(_dryRun)) return ToolExit.Success;
-        var isConfirmed = line.GetValue(_yes) || await DeploymentCommands.ConfirmAsync(host, "Continue?", token).ConfigureAwait(false);
+        var isConfirmed = line.GetValue(_yes) || await DeploymentCommands.ConfirmAsync(host, "Continue?", token);
         if (!isConfirmed) throw new ToolException(ToolExit.Failed, "nothing was changed; answer y, or pass --yes");
 
         var recovery = new ClusterRecovery(deployment, options, settings, Say, token);
         try
         {
-            await recovery.RunAsync(plan).ConfigureAwait(false);
-            return await DeploymentCommands.VerifyAsync(deployment, options, host, asJson: false, token).ConfigureAwait(false);
+            await recovery.RunAsync(plan);
+            return await DeploymentCommands.VerifyAsync(deployment, options, host, asJson: false, token);
         }
         catch (Exception e) when (token.IsCancellationRequested || FailureText.Of(e) is not null)
         {
@@ -71,8 +71,8 @@ internal sealed class RecoverCommand(ToolHost host, ConnectionOptions connection
     private async Task<RecoveryPlan> PlanAsync(
         Deployment deployment, RocketMQClientOptions options, RecoveryTargets targets, CancellationToken token)
     {
-        await using var cluster = await RunningCluster.LookAsync(deployment, options, token).ConfigureAwait(false);
-        var plan = await new RecoveryPlanner(deployment, cluster, Say, token).PlanAsync(targets).ConfigureAwait(false);
+        await using var cluster = await RunningCluster.LookAsync(deployment, options, token);
+        var plan = await new RecoveryPlanner(deployment, cluster, Say, token).PlanAsync(targets);
         Say("plan:");
         foreach (var step in plan.Lines.Append("verify the cluster")) Say("  " + step);
         foreach (var warning in plan.Warnings) Say("WARNING: " + warning);

@@ -48,7 +48,7 @@ internal static class RunCommand
             else start.Environment[name] = value;
         }
 
-        var console = cluster.Console is null ? null : await cluster.Console.WaitAsync(stop).ConfigureAwait(false);
+        var console = cluster.Console is null ? null : await cluster.Console.WaitAsync(stop);
         host.Errors.WriteLine($"rocketmq: the cluster is ready at {cluster.Topology.NameServerList}"
             + (cluster.HasProxy ? $", its proxy at {cluster.Topology.Proxy!.Address}" : "")
             + (console is null ? "" : $", its console at {console}"));
@@ -56,7 +56,7 @@ internal static class RunCommand
         var watching = cluster.WatchAsync(host.Errors, ended.Token);
         try
         {
-            return await ProcessFamily.RunAsync(start, stop, host.Stop).ConfigureAwait(false);
+            return await ProcessFamily.RunAsync(start, stop, host.Stop);
         }
         catch (Win32Exception e)
         {
@@ -64,8 +64,8 @@ internal static class RunCommand
         }
         finally
         {
-            await ended.CancelAsync().ConfigureAwait(false);
-            if (await watching.ConfigureAwait(false) is { } failure) host.Errors.WriteLine("rocketmq: " + failure);
+            await ended.CancelAsync();
+            if (await watching is { } failure) host.Errors.WriteLine("rocketmq: " + failure);
         }
     }
 

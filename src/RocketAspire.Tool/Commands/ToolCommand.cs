@@ -20,13 +20,13 @@ internal static class ToolCommand
             var root = RootCommands.Create(host);
             if (Suggestions.Find(root, args) is { } words)
             {
-                foreach (var word in words) await host.Output.WriteLineAsync(word).ConfigureAwait(false);
+                foreach (var word in words) await host.Output.WriteLineAsync(word);
                 return ToolExit.Success;
             }
 
             // A body or a secret may begin with @, which would otherwise name a file of arguments.
             var line = root.Parse(args, new ParserConfiguration { ResponseFileTokenReplacer = null });
-            if (line.Action is ParseErrorAction) return await ExplainAsync(line, host).ConfigureAwait(false);
+            if (line.Action is ParseErrorAction) return await ExplainAsync(line, host);
             var settings = new InvocationConfiguration
             {
                 Output = host.Output,
@@ -34,7 +34,7 @@ internal static class ToolCommand
                 EnableDefaultExceptionHandler = false,
                 ProcessTerminationTimeout = null,
             };
-            return await line.InvokeAsync(settings, stop.Token).ConfigureAwait(false);
+            return await line.InvokeAsync(settings, stop.Token);
         }
         catch (OperationCanceledException) when (stop.IsCancellationRequested)
         {
@@ -43,7 +43,7 @@ internal static class ToolCommand
         catch (Exception e) when (FailureText.Of(e) is not null)
         {
             var failure = FailureText.Of(e)!;
-            await host.Errors.WriteLineAsync("rocketmq: " + CellText.OneLine(failure.Message)).ConfigureAwait(false);
+            await host.Errors.WriteLineAsync("rocketmq: " + CellText.OneLine(failure.Message));
             return failure.ExitCode;
         }
     }
@@ -55,8 +55,7 @@ internal static class ToolCommand
         var path = Path(line);
         if (line.UnmatchedTokens.Count == 0 && command.Subcommands.Count > 0 && command.Action is null)
         {
-            await command.Parse(["--help"]).InvokeAsync(new InvocationConfiguration { Output = host.Errors, Error = host.Errors })
-                .ConfigureAwait(false);
+            await command.Parse(["--help"]).InvokeAsync(new InvocationConfiguration { Output = host.Errors, Error = host.Errors });
             return ToolExit.WrongArguments;
         }
 
@@ -76,7 +75,7 @@ internal static class ToolCommand
             if (UnknownKeys.Nearest(word, known) is { } near) advice = $"did you mean {near}?";
         }
 
-        await host.Errors.WriteLineAsync($"rocketmq: {problem}; {advice}").ConfigureAwait(false);
+        await host.Errors.WriteLineAsync($"rocketmq: {problem}; {advice}");
         return ToolExit.WrongArguments;
     }
 

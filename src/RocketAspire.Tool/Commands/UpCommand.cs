@@ -36,8 +36,7 @@ internal sealed class UpCommand
     {
         try
         {
-            return await ToolCluster.UseAsync(_host, _settings.Read(line), line.GetValue(_verbose), ServeAsync, cancellationToken)
-                .ConfigureAwait(false);
+            return await ToolCluster.UseAsync(_host, _settings.Read(line), line.GetValue(_verbose), ServeAsync, cancellationToken);
         }
         catch (OperationCanceledException) when (cancellationToken.IsCancellationRequested)
         {
@@ -48,10 +47,9 @@ internal sealed class UpCommand
         {
             // Users feel the time since the start of the process.
             var answer = Describe(cluster.Topology, cluster.Folder, cluster.HasProxy, Stopwatch.GetElapsedTime(_host.StartedAt));
-            await AnswerAsync(answer, cluster.Console, line.GetValue(_output) == RootCommands.Json, cancellationToken)
-                .ConfigureAwait(false);
-            if (_host.IsTerminal) await _host.Errors.WriteLineAsync(NextStep(cluster.Topology)).ConfigureAwait(false);
-            return await cluster.WatchAsync(_host.Errors, cancellationToken).ConfigureAwait(false) is { } failure
+            await AnswerAsync(answer, cluster.Console, line.GetValue(_output) == RootCommands.Json, cancellationToken);
+            if (_host.IsTerminal) await _host.Errors.WriteLineAsync(NextStep(cluster.Topology));
+            return await cluster.WatchAsync(_host.Errors, cancellationToken) is { } failure
                 ? throw new ToolException(ToolExit.Failed, failure)
                 : ToolExit.Success;
         }
@@ -63,12 +61,12 @@ internal sealed class UpCommand
     private async Task AnswerAsync(AnswerFacts answer, ConsoleProcess? console, bool asJson, CancellationToken cancellationToken)
     {
         var writer = new AnswerWriter(_host, asJson);
-        if (!asJson) await writer.WriteAsync(answer, cancellationToken).ConfigureAwait(false);
-        var url = console is null ? null : await console.WaitAsync(cancellationToken).ConfigureAwait(false);
+        if (!asJson) await writer.WriteAsync(answer, cancellationToken);
+        var url = console is null ? null : await console.WaitAsync(cancellationToken);
         if (console is not null && url is null) _host.Errors.WriteLine("console: it has not started, so the cluster runs without it");
-        if (asJson) await writer.WriteAsync(answer.With("console", url), cancellationToken).ConfigureAwait(false);
+        if (asJson) await writer.WriteAsync(answer.With("console", url), cancellationToken);
         else if (url is not null) _host.Output.WriteLine("console: " + url);
-        await _host.Output.FlushAsync(cancellationToken).ConfigureAwait(false);
+        await _host.Output.FlushAsync(cancellationToken);
     }
 
     private static AnswerFacts Describe(ClusterTopology topology, LocalFolder folder, bool hasProxy, TimeSpan took)

@@ -124,8 +124,8 @@ internal sealed class ClusterSession : IAsyncDisposable
     public async ValueTask DisposeAsync()
     {
         if (Seen is not null && LastView is { } view)
-            await Seen.UpdateAsync(Admin, view.Nodes, AddNote, CancellationToken.None).ConfigureAwait(false);
-        await Connection.DisposeAsync().ConfigureAwait(false);
+            await Seen.UpdateAsync(Admin, view.Nodes, AddNote, CancellationToken.None);
+        await Connection.DisposeAsync();
     }
 
     private void Report(ClusterGap gap)

@@ -50,7 +50,7 @@ internal sealed class AccountDrift(OperationCall call, LiveAccounts live, Drift 
             try
             {
                 await AddAsync(live.Version == 2 || account.Permissions is null ? account
-                    : account with { Permissions = [.. account.Permissions.Select(LiveAccounts.AsVersion1)] }).ConfigureAwait(false);
+                    : account with { Permissions = [.. account.Permissions.Select(LiveAccounts.AsVersion1)] });
             }
             catch (Exception e) when (e is OperationException or ToolException)
             {
@@ -116,8 +116,7 @@ internal sealed class AccountDrift(OperationCall call, LiveAccounts live, Drift 
         }
         else
         {
-            await PlanFileAccountAsync(account, before, extra, copies.Find(static one => one.Account is not null).Address)
-                .ConfigureAwait(false);
+            await PlanFileAccountAsync(account, before, extra, copies.Find(static one => one.Account is not null).Address);
         }
 
         void Differs(DriftAction action, string node, string? setting = null, object? now = null, object? wanted = null)
@@ -137,15 +136,15 @@ internal sealed class AccountDrift(OperationCall call, LiveAccounts live, Drift 
             // A node that has the user refuses its creation.
             await ReadBack.OnEachAsync(call, $"account {name} was not created on all brokers", lacking,
                 node => AccountOps.CreateUserAtAsync(call, node, user!),
-                async node => await call.Admin.Users.GetAsync(node, name, call.Token).ConfigureAwait(false) is null
+                async node => await call.Admin.Users.GetAsync(node, name, call.Token) is null
                     ? new(Refusals.NotThere, node, name)
-                    : null).ConfigureAwait(false);
+                    : null);
             if (type is not null)
-                await AccountOps.SaveUserAsync(call, new(name, UserType: type), isNew: false).ApplyAsync().ConfigureAwait(false);
+                await AccountOps.SaveUserAsync(call, new(name, UserType: type), isNew: false).ApplyAsync();
             if (account.Permissions is [_, ..] rules)
-                await AccountOps.PutPoliciesAsync(call, name, new PolicyInfo(AclInfo.Custom, rules)).ApplyAsync().ConfigureAwait(false);
+                await AccountOps.PutPoliciesAsync(call, name, new PolicyInfo(AclInfo.Custom, rules)).ApplyAsync();
             foreach (var rule in prunes ? extra : [])
-                await AccountOps.RevokeAsync(call, name, rule.Resource).ApplyAsync().ConfigureAwait(false);
+                await AccountOps.RevokeAsync(call, name, rule.Resource).ApplyAsync();
         });
     }
 
@@ -155,7 +154,7 @@ internal sealed class AccountDrift(OperationCall call, LiveAccounts live, Drift 
     {
         var secret = SecretOf(account.Name);
         if (holder is not null && await SignIn.TryAsync(call, holder, account.Name, secret)
-            .ConfigureAwait(false) == SignInAnswer.WrongSecret)
+            == SignInAnswer.WrongSecret)
         {
             throw ToolException.WrongArgument($"account {account.Name} has another secret than its variable, and apply would replace it");
         }

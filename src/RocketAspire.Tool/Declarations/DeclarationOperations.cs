@@ -44,20 +44,20 @@ internal static class DeclarationOperations
     private static async Task<IAnswer> ExportAsync(OperationCall call)
     {
         call.Host!.Output.Write(call.Get(Schema) ? TopicsFile.Schema
-            : TopicsFile.Write(await DescribeAsync(call).ConfigureAwait(false)));
+            : TopicsFile.Write(await DescribeAsync(call)));
         return new WrittenAnswer();
     }
 
     private static async Task<DeclarationSet> DescribeAsync(OperationCall call)
     {
         var owns = ScopeOf(call);
-        var live = await LiveTables.ReadAsync(call, []).ConfigureAwait(false) with { Owns = owns };
-        var accounts = call.Get(WithoutAccounts) ? null : await LiveAccounts.ReadAsync(call).ConfigureAwait(false) with { Owns = owns };
+        var live = await LiveTables.ReadAsync(call, []) with { Owns = owns };
+        var accounts = call.Get(WithoutAccounts) ? null : await LiveAccounts.ReadAsync(call) with { Owns = owns };
         if (accounts is { Version: > 0, Nodes: [] }) call.Note("these brokers list no accounts, so the file has none");
         var file = new DeclarationSet([.. live.TopicNames.Select(name => live.DescribeTopic(name, call.Note))],
             [.. live.Groups.Select(name => live.DescribeGroup(name, call.Note))], accounts is { Nodes: [_, ..] } ? [.. accounts.All]
                 : null);
-        await Omissions.NoteAsync(call, live, accounts, file).ConfigureAwait(false);
+        await Omissions.NoteAsync(call, live, accounts, file);
         return file;
     }
 
@@ -71,7 +71,7 @@ internal static class DeclarationOperations
 
     private static async Task<IAnswer> DiffAsync(OperationCall call)
     {
-        var drift = await CompareFileAsync(call).ConfigureAwait(false);
+        var drift = await CompareFileAsync(call);
         foreach (var obstacle in drift.Obstacles) call.Note("apply would refuse: " + obstacle.Message);
         if (drift.Count > 0 || drift.Obstacles.Count > 0) call.Session.ExitCode = ToolExit.Failed;
         return Answer(drift, "differ from the file").With("cluster", call.Session.Name);
@@ -80,14 +80,13 @@ internal static class DeclarationOperations
     private static async Task<Proposal> ApplyAsync(OperationCall call)
     {
         var (pace, done) = (new Pace(call, "made") { Unit = "changes" }, 0);
-        var drift = await CompareFileAsync(call with { Advance = () => pace.Report(Interlocked.Increment(ref done), null) })
-            .ConfigureAwait(false);
+        var drift = await CompareFileAsync(call with { Advance = () => pace.Report(Interlocked.Increment(ref done), null) });
         if (drift.Obstacles is [var first, ..]) ExceptionDispatchInfo.Throw(first);
         return new(() => Task.FromResult<IAnswer>(Answer(drift, "would change")), async () =>
         {
             try
             {
-                foreach (var step in drift.Steps) await step().ConfigureAwait(false);
+                foreach (var step in drift.Steps) await step();
             }
             catch (Exception e) when (Pace.Explains(e))
             {
@@ -112,8 +111,8 @@ internal static class DeclarationOperations
         var owns = ScopeOf(call);
         var owned = new DeclarationSet(Within(file.Topics, static one => one.Name), Within(file.Groups, static one => one.Name),
             call.Get(WithoutAccounts) ? null : Within(file.Accounts, static one => one.Name));
-        if (path != "-") await RecordBeside.ExpectAsync(call, Path.GetFullPath(path), owned.Accounts is [_, ..]).ConfigureAwait(false);
-        return await CompareAsync(call, owned, AccountDrift.AreOfFirstRelease(file.Accounts)).ConfigureAwait(false);
+        if (path != "-") await RecordBeside.ExpectAsync(call, Path.GetFullPath(path), owned.Accounts is [_, ..]);
+        return await CompareAsync(call, owned, AccountDrift.AreOfFirstRelease(file.Accounts));
 
         List<T>? Within<T>(IReadOnlyList<T>? items, Func<T, string> nameOf)
         {
@@ -125,13 +124,13 @@ internal static class DeclarationOperations
 
     public static async Task<Drift> CompareAsync(OperationCall call, DeclarationSet file, bool keepsUnlisted = false)
     {
-        var tables = await LiveTables.ReadAsync(call, file.Topics ?? []).ConfigureAwait(false) with { Owns = ScopeOf(call) };
+        var tables = await LiveTables.ReadAsync(call, file.Topics ?? []) with { Owns = ScopeOf(call) };
         var drift = new Drift { Brokers = [.. tables.Masters.Select(static one => one.Broker.BrokerName)] };
-        await new TableDrift(call, tables, drift, call.Get(Shrink), call.Get(Prune)).AddAsync(file).ConfigureAwait(false);
+        await new TableDrift(call, tables, drift, call.Get(Shrink), call.Get(Prune)).AddAsync(file);
         if (file.Accounts is not { } accounts) return drift;
-        var live = await LiveAccounts.ReadAsync(call).ConfigureAwait(false) with { Owns = tables.Owns };
+        var live = await LiveAccounts.ReadAsync(call) with { Owns = tables.Owns };
         var ofAccounts = new AccountDrift(call, live, drift, call.Get(Prune), new(call.Need(File))) { KeepsUnlisted = keepsUnlisted };
-        await ofAccounts.AddAsync(accounts).ConfigureAwait(false);
+        await ofAccounts.AddAsync(accounts);
         return drift;
     }
 }

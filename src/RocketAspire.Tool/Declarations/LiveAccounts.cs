@@ -27,14 +27,14 @@ internal sealed record LiveAccounts(int Version, IReadOnlyList<(string Address, 
 
     public static async Task<LiveAccounts> ReadAsync(OperationCall call)
     {
-        var version = await AccountOperations.AclOfAsync(call).ConfigureAwait(false);
+        var version = await AccountOperations.AclOfAsync(call);
         var nodes = new List<(string, IReadOnlyList<ListedAccount>)>();
         var omitted = new List<(string, string)>();
-        foreach (var node in version == 0 ? [] : await call.Admin.Brokers.ListAsync(call.Token).ConfigureAwait(false))
+        foreach (var node in version == 0 ? [] : await call.Admin.Brokers.ListAsync(call.Token))
         {
             if (version == 2)
             {
-                var users = await BrokerUser.ListAsync(call, node.Address).ConfigureAwait(false);
+                var users = await BrokerUser.ListAsync(call, node.Address);
                 nodes.Add((
                     node.Address, [.. users.Select(static one => new ListedAccount(one.Info.Username!, one.IsSuper, Sorted(one.Custom)))]));
                 omitted.AddRange(
@@ -42,7 +42,7 @@ internal sealed record LiveAccounts(int Version, IReadOnlyList<(string Address, 
                 omitted.AddRange(
                     users.Where(static one => one.Default.Count > 0).Select(static one => ("default policies", one.Info.Username!)));
             }
-            else if (await call.Admin.Acl.GetAsync(node.Address, call.Token).ConfigureAwait(false) is { } list)
+            else if (await call.Admin.Acl.GetAsync(node.Address, call.Token) is { } list)
             {
                 nodes.Add(
                     (node.Address, [.. list.Accounts.Select(static one => new ListedAccount(one.AccessKey, one.Admin, RulesOf(one)))]));

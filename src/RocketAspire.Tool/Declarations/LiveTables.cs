@@ -33,9 +33,9 @@ internal sealed record LiveTables(IReadOnlyList<DeclaredMaster> Masters)
     /// <summary>Each master must answer, because a missing one would look like drift or hide it.</summary>
     public static async Task<LiveTables> ReadAsync(OperationContext call, IReadOnlyList<DeclaredTopic> declared)
     {
-        await Lookup.ClusterAsync(call, isNeeded: true).ConfigureAwait(false);
-        var masters = await Lookup.AllMastersAsync(call, []).ConfigureAwait(false);
-        return new(await Task.WhenAll(masters.Select(master => DeclaredMaster.ReadAsync(call, master, declared))).ConfigureAwait(false));
+        await Lookup.ClusterAsync(call, isNeeded: true);
+        var masters = await Lookup.AllMastersAsync(call, []);
+        return new(await Task.WhenAll(masters.Select(master => DeclaredMaster.ReadAsync(call, master, declared))));
     }
 
     /// <summary>Leaves out a setting on which the brokers disagree, so that applying the result changes nothing.</summary>

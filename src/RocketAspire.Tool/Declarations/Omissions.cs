@@ -48,7 +48,7 @@ internal static class Omissions
                 Add("topics", topic.Name, OfTopics, master.Tables.Topics.GetValueOrDefault(topic.Name), topic.On(null, master.Abilities));
             foreach (var group in file.Groups!)
                 Add("groups", group.Name, OfGroups, master.Tables.Groups.GetValueOrDefault(group.Name), group.On(null, master.Abilities));
-            omitted.AddRange((await ModesAsync(call, master.Broker.Address).ConfigureAwait(false))
+            omitted.AddRange((await ModesAsync(call, master.Broker.Address))
                 .Where(one => one.Mode == "POP" && live.Owns(one.ConsumerGroup))
                 .Select(static one => ("groups", "the request mode pop", one.ConsumerGroup)));
         }
@@ -69,7 +69,7 @@ internal static class Omissions
     {
         try
         {
-            return await MasterTables.ModesAsync(call, master).ConfigureAwait(false);
+            return await MasterTables.ModesAsync(call, master);
         }
         catch (RocketMQResponseException)
         {

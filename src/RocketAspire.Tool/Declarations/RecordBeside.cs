@@ -20,11 +20,11 @@ internal static class RecordBeside
         if (!File.Exists(file)) return;
         var published = BrokersOf(call, file);
         if (published.Count == 0) return;
-        var view = await call.ViewAsync().ConfigureAwait(false);
-        if (hasAccounts) await ReportMissingNodesAsync(call, view, published).ConfigureAwait(false);
+        var view = await call.ViewAsync();
+        if (hasAccounts) await ReportMissingNodesAsync(call, view, published);
         var missing = published.Select(static node => node.Group!).Except(view.Groups).ToList();
         if (missing.Count == 0) return;
-        if (await IsRecordedAsync(call, view, published).ConfigureAwait(false))
+        if (await IsRecordedAsync(call, view, published))
             call.Session.Expected = [.. call.Session.Expected, .. missing.Select(static name => new ExpectedGroup(name, Advice))];
         else
             call.Note($"the file was published for a cluster at other addresses, which also has {string.Join(", ", missing)}");
@@ -37,7 +37,7 @@ internal static class RecordBeside
         {
             var registered = view.Only([group]).Nodes.DistinctBy(static node => node.Address).Count();
             if (registered == 0 || registered >= recorded) continue;
-            if (!await IsRecordedAsync(call, view, published).ConfigureAwait(false)) return;
+            if (!await IsRecordedAsync(call, view, published)) return;
             var problem = $"has {recorded} nodes and {registered} registered, so a node may lack accounts";
             var gap = ClusterGap.Of(group, problem, "run the command again when rocketmq broker list shows each node");
             call.Session.AddGap(AnswerGap.Of(gap with { LacksOneNode = true }));
@@ -63,7 +63,7 @@ internal static class RecordBeside
     {
         if (view.Nodes.Any(one => published.Exists(node => node.Address == one.Address))) return true;
         var key = BrokerConf.NamesrvAddr.Name;
-        var settings = await call.Admin.Brokers.GetConfigAsync(view.DemandMasters()[0].Address, call.Token).ConfigureAwait(false);
+        var settings = await call.Admin.Brokers.GetConfigAsync(view.DemandMasters()[0].Address, call.Token);
         return settings.TryGetValue(key, out var nameServers) && published.Exists(node => node.Settings.Get(key) == nameServers);
     }
 }

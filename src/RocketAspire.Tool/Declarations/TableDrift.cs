@@ -21,8 +21,8 @@ internal sealed class TableDrift(OperationCall call, LiveTables live, Drift drif
     public async Task AddAsync(DeclarationSet file)
     {
         drift.Steps.Add(_changes.ApplyAsync);
-        if (file.Topics is { } topics) await AddTopicsAsync(topics).ConfigureAwait(false);
-        if (file.Groups is { } groups) await AddGroupsAsync(groups).ConfigureAwait(false);
+        if (file.Topics is { } topics) await AddTopicsAsync(topics);
+        if (file.Groups is { } groups) await AddGroupsAsync(groups);
     }
 
     private async Task AddTopicsAsync(IReadOnlyList<DeclaredTopic> topics)
@@ -34,7 +34,7 @@ internal sealed class TableDrift(OperationCall call, LiveTables live, Drift drif
                 drift.Obstacles.Add(ToolException.NotFound($"topic {topic.Name} names the broker {unknown}, which this cluster lacks"));
             foreach (var master in live.Masters.Where(one => topic.Brokers is [] || topic.Brokers.Contains(one.Broker.BrokerName)))
             {
-                var (before, after, problem) = _changes.Add(topic, master, await ReadQueuesAsync(topic, master).ConfigureAwait(false));
+                var (before, after, problem) = _changes.Add(topic, master, await ReadQueuesAsync(topic, master));
                 if (problem is not null) drift.Obstacles.Add(problem);
                 Compare(before, after, master.Broker.BrokerName);
             }
@@ -42,7 +42,7 @@ internal sealed class TableDrift(OperationCall call, LiveTables live, Drift drif
 
         _changes.NoteFewerQueues();
         var unlisted = live.TopicNames.Except(topics.Select(static one => one.Name)).ToList();
-        if (prunes) await PruneTopicsAsync(unlisted).ConfigureAwait(false);
+        if (prunes) await PruneTopicsAsync(unlisted);
         else unlisted.ForEach(name => drift.Add(DriftAction.Keep, "topic", name, null));
     }
 
@@ -50,13 +50,13 @@ internal sealed class TableDrift(OperationCall call, LiveTables live, Drift drif
     {
         var topics = await Pace.Reporting(call, "checked", "topics", names.Count).AskEachAsync(names, async name =>
         {
-            var queues = await TopicOps.QueuesAsync(call, name).ConfigureAwait(false);
-            return (name, queues, await call.Admin.Topics.GetConsumerGroupsAsync(name, call.Token).ConfigureAwait(false));
-        }).ConfigureAwait(false);
+            var queues = await TopicOps.QueuesAsync(call, name);
+            return (name, queues, await call.Admin.Topics.GetConsumerGroupsAsync(name, call.Token));
+        });
         foreach (var (name, queues, groups) in topics)
         {
             drift.Add(DriftAction.Delete, "topic", name, null, "messages", queues.Sum(static one => one.Skipped));
-            AddLoss("topic", name, "waitingMessages", (await _losses.WaitingAsync(name).ConfigureAwait(false)).Shown);
+            AddLoss("topic", name, "waitingMessages", (await _losses.WaitingAsync(name)).Shown);
             if (groups.Count > 0) AddLoss("topic", name, "offsetsOf", string.Join(", ", groups));
         }
 
@@ -81,7 +81,7 @@ internal sealed class TableDrift(OperationCall call, LiveTables live, Drift drif
         }
 
         var unlisted = live.Groups.Except(groups.Select(static one => one.Name)).ToList();
-        if (prunes) await PruneGroupsAsync(unlisted).ConfigureAwait(false);
+        if (prunes) await PruneGroupsAsync(unlisted);
         else unlisted.ForEach(name => drift.Add(DriftAction.Keep, "group", name, null));
     }
 
@@ -89,16 +89,16 @@ internal sealed class TableDrift(OperationCall call, LiveTables live, Drift drif
     {
         var groups = await Pace.Reporting(call, "checked", "groups", names.Count).AskEachAsync(names, async name =>
         {
-            await GroupOps.NoteClientsAsync(call, name).ConfigureAwait(false);
-            var backlog = await OffsetOps.BacklogAsync(call, name, null).ConfigureAwait(false);
+            await GroupOps.NoteClientsAsync(call, name);
+            var backlog = await OffsetOps.BacklogAsync(call, name, null);
             var hasLetters = live.Masters.Any(one => one.Tables.Topics.ContainsKey(TopicNames.Dlq(name)));
-            return (name, backlog, hasLetters ? await _losses.DeadLettersAsync(name).ConfigureAwait(false) : 0);
-        }).ConfigureAwait(false);
+            return (name, backlog, hasLetters ? await _losses.DeadLettersAsync(name) : 0);
+        });
         foreach (var (name, backlog, letters) in groups)
         {
             drift.Add(DriftAction.Delete, "group", name, null);
             AddLoss("group", name, "notConsumed", backlog.Sum(static one => one.Skipped));
-            AddLoss("group", name, "waitingRetries", (await _losses.RetriesAsync(name).ConfigureAwait(false)).Shown);
+            AddLoss("group", name, "waitingRetries", (await _losses.RetriesAsync(name)).Shown);
             AddLoss("group", name, "deadLetters", letters);
         }
 
@@ -120,7 +120,7 @@ internal sealed class TableDrift(OperationCall call, LiveTables live, Drift drif
         // Producers use a queue for 30 seconds after it has left the route, so consumers lose it only in a later run, when it is read.
         if (mayShrink && queues == old.WriteQueueNums && queues < reads)
         {
-            var unread = await TopicOps.UnreadAsync(call, topic.Name).ConfigureAwait(false);
+            var unread = await TopicOps.UnreadAsync(call, topic.Name);
             reads = Math.Max(queues, TopicOps.LeastQueues(unread, master.Broker.BrokerName, old));
         }
 

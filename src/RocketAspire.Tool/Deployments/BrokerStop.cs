@@ -37,19 +37,19 @@ internal sealed class BrokerStop(Deployment deployment, RoutePolls polls, Limite
     /// <exception cref="ToolException">A broker would refuse sends as the master, or has started without its offsets.</exception>
     public async Task CheckStartAsync(RunningCluster cluster, CancellationToken token)
     {
-        var fenced = await _fences.WhyNotRemovedAsync(cluster, token).ConfigureAwait(false);
+        var fenced = await _fences.WhyNotRemovedAsync(cluster, token);
         _handingOver = _fences.Kept.Count > 0 ? cluster.Session.Connection.Options : null;
         if (fenced is not null) throw new ToolException(ToolExit.Failed, fenced);
-        if (_former is not null) await _former.CheckStartAsync(cluster, token).ConfigureAwait(false);
-        await WarnOfPartialLogsAsync(cluster, token).ConfigureAwait(false);
+        if (_former is not null) await _former.CheckStartAsync(cluster, token);
+        await WarnOfPartialLogsAsync(cluster, token);
     }
 
     /// <returns>Null when the broker that has restarted last has its offsets; otherwise the reason for another look.</returns>
     public async Task<string?> WhyNotKeptAsync(RunningCluster cluster, CancellationToken token)
     {
         if (_former is null) return null;
-        var why = await _former.WhyNotKeptAsync(cluster, wait.Limit, token).ConfigureAwait(false);
-        if (_returning is not null) why ??= await _returning.WhyNotCopiedAsync().ConfigureAwait(false);
+        var why = await _former.WhyNotKeptAsync(cluster, wait.Limit, token);
+        if (_returning is not null) why ??= await _returning.WhyNotCopiedAsync();
         if (why is not null) return why;
         _returning?.EndAfter(polls.Wait);
         (_former, _returning) = (null, null);
@@ -62,7 +62,7 @@ internal sealed class BrokerStop(Deployment deployment, RoutePolls polls, Limite
         foreach (var offsets in _returns.Where(static one => one.AwaitsConsumers))
         {
             say($"waiting up to {polls.Wait.TotalSeconds:0} s, until all consumers have returned from its slaves to {offsets.Master}");
-            await offsets.WaitAsync(token).ConfigureAwait(false);
+            await offsets.WaitAsync(token);
         }
     }
 
@@ -70,12 +70,12 @@ internal sealed class BrokerStop(Deployment deployment, RoutePolls polls, Limite
     /// <param name="limited">How long a master may take to answer.</param>
     public async Task FinishAsync(LimitedWait limited)
     {
-        await RemoveOwnFenceAsync().ConfigureAwait(false);
+        await RemoveOwnFenceAsync();
         foreach (var offsets in _returns)
         {
-            await using (offsets.ConfigureAwait(false))
+            await using (offsets)
             {
-                if (!offsets.HasEnded) await limited.TryAsync(offsets.WhyNotCopiedAsync, offsets.Master, default).ConfigureAwait(false);
+                if (!offsets.HasEnded) await limited.TryAsync(offsets.WhyNotCopiedAsync, offsets.Master, default);
                 if (offsets.AwaitsConsumers) say($"a group that stops before it has returned to {offsets.Master} may repeat messages");
             }
 
@@ -93,27 +93,27 @@ internal sealed class BrokerStop(Deployment deployment, RoutePolls polls, Limite
         var leads = group?.Leader.Name == next.Name;
         if (leads)
         {
-            var unknownTables = await AwaitTablesAsync(cluster, group!, token).ConfigureAwait(false);
+            var unknownTables = await AwaitTablesAsync(cluster, group!, token);
             if (unknownTables is not null) return unknownTables;
         }
 
-        var successors = leads ? await Successors.OfAsync(group!, cluster.Session.Connection, token).ConfigureAwait(false) : new([]);
+        var successors = leads ? await Successors.OfAsync(group!, cluster.Session.Connection, token) : new([]);
         if (successors.WhyUnknown is not null) return successors.WhyUnknown;
         if (IsDrill && successors.WhyNotAll is not null) return successors.WhyNotAll;
 
-        var behind = IsDrill ? null : await TestMessage.WhyNotCopiedAsync(cluster, next, token).ConfigureAwait(false);
+        var behind = IsDrill ? null : await TestMessage.WhyNotCopiedAsync(cluster, next, token);
         if (behind is not null) return behind;
 
         var queries = new BrokerQueries(cluster.Session.Connection, token);
-        var offsets = await NodeAnswer.OfAsync(queries.OffsetsAsync(next.Address)).ConfigureAwait(false);
+        var offsets = await NodeAnswer.OfAsync(queries.OffsetsAsync(next.Address));
         if (offsets.Value is null) return $"{next.Name} doesn't tell its consumer offsets: {offsets.WhyNot}";
         if (group is not null)
         {
-            var notCopied = await CopyOffsetsAsync(cluster, group, leads, token).ConfigureAwait(false);
-            if (leads) notCopied ??= await WatchSlavesAsync(cluster, group, offsets.Value, token).ConfigureAwait(false);
+            var notCopied = await CopyOffsetsAsync(cluster, group, leads, token);
+            if (leads) notCopied ??= await WatchSlavesAsync(cluster, group, offsets.Value, token);
             if (notCopied is not null) return notCopied;
             var isHandedOver = false;
-            if (leads && !IsDrill) isHandedOver = await HandOverAsync(cluster, group, successors, token).ConfigureAwait(false);
+            if (leads && !IsDrill) isHandedOver = await HandOverAsync(cluster, group, successors, token);
             if (GroupPause.IsCausedBy(next.Name, group))
                 say("expect on open topics: " + GroupPause.Describe(next.Name, group, isHandedOver, polls.Period));
         }
@@ -132,7 +132,7 @@ internal sealed class BrokerStop(Deployment deployment, RoutePolls polls, Limite
             foreach (var copy in group.Copies.Where(copy => copy.LogEnd > 0 && !_compared.Contains(copy.Name)))
             {
                 _compared.UnionWith([copy.Name, group.Leader.Name]);
-                var fault = await check.RunAsync(copy, group.Leader).ConfigureAwait(false);
+                var fault = await check.RunAsync(copy, group.Leader);
                 if (fault is { Suspects.Count: > 0, Finding: var finding }) say($"warning: {finding.Message}; {finding.NextStep}");
             }
         }
@@ -145,10 +145,10 @@ internal sealed class BrokerStop(Deployment deployment, RoutePolls polls, Limite
         _handingOver = null;
         try
         {
-            var cluster = await RunningCluster.LookAsync(deployment, options, default).ConfigureAwait(false);
-            await using (cluster.ConfigureAwait(false))
+            var cluster = await RunningCluster.LookAsync(deployment, options, default);
+            await using (cluster)
             {
-                var fenced = await _fences.WhyNotRemovedAsync(cluster, default).ConfigureAwait(false);
+                var fenced = await _fences.WhyNotRemovedAsync(cluster, default);
                 if (fenced is not null) say(fenced);
                 foreach (var pause in _fences.Kept) say("warning: " + pause.Warning);
             }
@@ -163,9 +163,9 @@ internal sealed class BrokerStop(Deployment deployment, RoutePolls polls, Limite
     /// <returns>Null when the leader may stop; otherwise the reason for another look.</returns>
     private async Task<string?> AwaitTablesAsync(RunningCluster cluster, ReplicaGroup group, CancellationToken token)
     {
-        var lacking = await TableCopies.AwaitAsync(cluster, group, wait, token).ConfigureAwait(false);
+        var lacking = await TableCopies.AwaitAsync(cluster, group, wait, token);
         if (lacking is null) return null;
-        var unknown = await TableCopies.DemandTopicsAsync(cluster, group, token).ConfigureAwait(false);
+        var unknown = await TableCopies.DemandTopicsAsync(cluster, group, token);
         if (unknown is not null) return unknown;
         say($"{lacking}, so the next leader may have other settings; apply your declarations again after this restart");
         return null;
@@ -175,10 +175,10 @@ internal sealed class BrokerStop(Deployment deployment, RoutePolls polls, Limite
     private async Task<string?> CopyOffsetsAsync(RunningCluster cluster, ReplicaGroup group, bool leads, CancellationToken token)
     {
         var handover = new OffsetHandover(cluster, group, say, token);
-        if (leads) return await handover.RunAsync(wait.Limit).ConfigureAwait(false);
+        if (leads) return await handover.RunAsync(wait.Limit);
 
         // A follower's restart can cause an election too. It may also be the cure for a follower that takes no offsets.
-        if (group.Leader.Node.HasElectedMaster) await handover.TryAsync().ConfigureAwait(false);
+        if (group.Leader.Node.HasElectedMaster) await handover.TryAsync();
         return null;
     }
 
@@ -189,11 +189,10 @@ internal sealed class BrokerStop(Deployment deployment, RoutePolls polls, Limite
         if (group.Leader.Node.HasElectedMaster || group.Copies.Count == 0) return null;
         var connection = cluster.Session.Connection;
         var queries = new BrokerQueries(connection, token);
-        var slaves = await NodeAnswer.OfAsync(Task.WhenAll(group.Copies.Select(copy => queries.OffsetsAsync(copy.Address))))
-            .ConfigureAwait(false);
+        var slaves = await NodeAnswer.OfAsync(Task.WhenAll(group.Copies.Select(copy => queries.OffsetsAsync(copy.Address))));
         if (slaves.Value is null) return $"a slave of {group.Name} doesn't tell its consumer offsets: {slaves.WhyNot}";
         var groups = ofMaster.Keys.Where(static key => key.IsOfApplication).Select(static key => key.Group).Distinct();
-        var connected = await NodeAnswer.OfAsync(queries.ConnectedAsync(group.Leader.Address, [.. groups])).ConfigureAwait(false);
+        var connected = await NodeAnswer.OfAsync(queries.ConnectedAsync(group.Leader.Address, [.. groups]));
         if (connected.Value is null) return $"{group.Leader.Name} doesn't tell its consumers: {connected.WhyNot}";
         _returning = new(deployment, connection.Options, group, new(ofMaster, slaves.Value, connected.Value));
         _returns.Add(_returning);
@@ -218,9 +217,9 @@ internal sealed class BrokerStop(Deployment deployment, RoutePolls polls, Limite
         string? why = null;
         await new RetryPauses(cluster.Context(token) with { Note = say }).DuringAsync(refusing, async () =>
         {
-            why = await handover.WhyNotAsync(say).ConfigureAwait(false);
-            why ??= await AwaitNewLeaderAsync(cluster, group, token).ConfigureAwait(false);
-        }).ConfigureAwait(false);
+            why = await handover.WhyNotAsync(say);
+            why ??= await AwaitNewLeaderAsync(cluster, group, token);
+        });
         if (why is not null) successors.DemandAll(name);
         if (successors.WhyNotAll is { } lacking) say($"warning: {lacking}; {AccountCheck.Advice}");
         if (why is not null) say($"{name} stops without handing over the lead: {why}");
@@ -235,7 +234,7 @@ internal sealed class BrokerStop(Deployment deployment, RoutePolls polls, Limite
         var rounds = wait.AtMost(ForNewLeader).Begin(group.Name);
         while (true)
         {
-            var leader = await cluster.AskForLeaderAsync(group.Name, token).ConfigureAwait(false);
+            var leader = await cluster.AskForLeaderAsync(group.Name, token);
             if (leader is not null && leader != former)
             {
                 say($"{former} has handed the lead of {group.Name} to {leader}");
@@ -243,7 +242,7 @@ internal sealed class BrokerStop(Deployment deployment, RoutePolls polls, Limite
             }
 
             if (rounds.HasExpired) return NoOtherLeader;
-            await rounds.PauseAsync(NoOtherLeader, token).ConfigureAwait(false);
+            await rounds.PauseAsync(NoOtherLeader, token);
         }
     }
 }

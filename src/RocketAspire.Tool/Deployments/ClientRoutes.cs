@@ -40,7 +40,7 @@ internal sealed class ClientRoutes(RoutePolls polls, bool closesTopics, LimitedW
         // A timer may end a moment early, which would cost another look.
         var pause = TimeSpan.FromSeconds(Math.Ceiling(remaining.TotalSeconds));
         say($"waiting {pause.TotalSeconds} s before {next} stops, until all clients have polled their routes");
-        await Task.Delay(pause, time, token).ConfigureAwait(false);
+        await Task.Delay(pause, time, token);
         _paused += pause;
     }
 
@@ -52,7 +52,7 @@ internal sealed class ClientRoutes(RoutePolls polls, bool closesTopics, LimitedW
         string? why = null;
         foreach (var group in cluster.ReplicaGroups.Where(one => !_open.Contains(one.Name) && one.Name != except))
         {
-            var failure = await FailureOfAsync(ReopenAsync(cluster, group, token)).ConfigureAwait(false);
+            var failure = await FailureOfAsync(ReopenAsync(cluster, group, token));
             why ??= failure;
         }
 
@@ -65,10 +65,10 @@ internal sealed class ClientRoutes(RoutePolls polls, bool closesTopics, LimitedW
     public async Task<(string? WhyNot, TimeSpan Remaining)> PrepareAsync(RunningCluster cluster, RunningNode? next, CancellationToken token)
     {
         var staysClosed = next?.Node.Group == ClosedGroup ? ClosedGroup : null;
-        var notReopened = await WhyNotReopenedAsync(cluster, staysClosed, token).ConfigureAwait(false);
+        var notReopened = await WhyNotReopenedAsync(cluster, staysClosed, token);
         if (notReopened is not null) return (notReopened, TimeSpan.Zero);
         foreach (var one in cluster.Groups) polls.See(one.Key, cluster.ReplicasOf(one.Key)?.Leader.Registered);
-        if (next is not null && !_hasReadPermissions) await NameUnwritableGroupsAsync(cluster, token).ConfigureAwait(false);
+        if (next is not null && !_hasReadPermissions) await NameUnwritableGroupsAsync(cluster, token);
 
         var group = next?.Node.Group is { } name ? cluster.ReplicasOf(name) : null;
         if (group is null || !GroupPause.IsCausedBy(next!.Name, group)) return (null, TimeSpan.Zero);
@@ -81,7 +81,7 @@ internal sealed class ClientRoutes(RoutePolls polls, bool closesTopics, LimitedW
 
         var isClosed = ClosedGroup == group.Name && _isClosingComplete;
         string? failure = null;
-        if (closesTopics && !isClosed) failure = await FailureOfAsync(CloseAsync(cluster, group, token)).ConfigureAwait(false);
+        if (closesTopics && !isClosed) failure = await FailureOfAsync(CloseAsync(cluster, group, token));
         return (failure, polls.RemainingFor(group.Name));
     }
 
@@ -93,7 +93,7 @@ internal sealed class ClientRoutes(RoutePolls polls, bool closesTopics, LimitedW
     {
         try
         {
-            await change.ConfigureAwait(false);
+            await change;
             return null;
         }
         catch (Exception e) when (FailureText.Of(e) is { } failure)
@@ -106,7 +106,7 @@ internal sealed class ClientRoutes(RoutePolls polls, bool closesTopics, LimitedW
     {
         try
         {
-            return await BrokerOps.IsWritableAsync(call, new("", group.Name, 0, group.Leader.Address)).ConfigureAwait(false) == false;
+            return await BrokerOps.IsWritableAsync(call, new("", group.Name, 0, group.Leader.Address)) == false;
         }
         catch (Exception e) when (FailureText.Of(e) is not null)
         {
@@ -120,7 +120,7 @@ internal sealed class ClientRoutes(RoutePolls polls, bool closesTopics, LimitedW
         _hasReadPermissions = true;
         foreach (var group in cluster.ReplicaGroups.Where(static one => IsWritableByItself(one.Leader)))
         {
-            if (!await IsKnownAsUnwritableAsync(cluster.Context(token), group).ConfigureAwait(false)) continue;
+            if (!await IsKnownAsUnwritableAsync(cluster.Context(token), group)) continue;
             say($"producers return to {group.Name} when its master or a name server restarts, which ends \"broker writable off\"; only "
                 + "rocketmq broker drain lasts");
         }
@@ -128,7 +128,7 @@ internal sealed class ClientRoutes(RoutePolls polls, bool closesTopics, LimitedW
 
     private async Task ReopenAsync(RunningCluster cluster, ReplicaGroup group, CancellationToken token)
     {
-        await new ClosedTopics(cluster, group, wait, say, token).ReopenAsync().ConfigureAwait(false);
+        await new ClosedTopics(cluster, group, wait, say, token).ReopenAsync();
         polls.Forget(group.Name);
         _open.Add(group.Name);
         if (group.Name == ClosedGroup) ClosedGroup = null;
@@ -140,7 +140,7 @@ internal sealed class ClientRoutes(RoutePolls polls, bool closesTopics, LimitedW
         ClosedGroup = group.Name;
         _isClosingComplete = false;
         _open.Remove(group.Name);
-        var hasClosedTopics = await new ClosedTopics(cluster, group, wait, say, token).CloseAsync().ConfigureAwait(false);
+        var hasClosedTopics = await new ClosedTopics(cluster, group, wait, say, token).CloseAsync();
         if (hasClosedTopics) polls.NoteClosing(group.Name);
         _isClosingComplete = true;
     }

@@ -28,8 +28,8 @@ internal sealed class ClosedTopics(
     /// <returns>Whether the group has a closed topic now.</returns>
     public async Task<bool> CloseAsync()
     {
-        var master = await DrainNode.ReadAsync(_call, Master).ConfigureAwait(false);
-        var routes = await DrainCluster.RoutesAsync(_call, master.SentTopics.Where(DrainMark.IsWritable)).ConfigureAwait(false);
+        var master = await DrainNode.ReadAsync(_call, Master);
+        var routes = await DrainCluster.RoutesAsync(_call, master.SentTopics.Where(DrainMark.IsWritable));
         var others = cluster.ReplicaGroups.Select(static one => one.Name).Where(name => name != group.Name).ToList();
         List<string> ordered = [], alone = [];
         List<TopicWrite> writes = [];
@@ -46,7 +46,7 @@ internal sealed class ClosedTopics(
         if (ordered.Count > 0) say($"ordered topics stay open on {group.Name}, so that their keys keep their queues: {Names(ordered)}");
         if (alone.Count > 0) say($"topics that no other group takes stay open on {group.Name}: {Names(alone)}");
         if (writes.Count == 0) return master.Topics.Any(DrainMark.IsClosedForRestart);
-        await WriteAsync(writes, $"not all topics of {group.Name} were closed").ConfigureAwait(false);
+        await WriteAsync(writes, $"not all topics of {group.Name} were closed");
         say($"closed {Describe(writes)} on {group.Name}");
         return true;
     }
@@ -54,7 +54,7 @@ internal sealed class ClosedTopics(
     /// <summary>Restores the permissions. In a group that was drained meanwhile, the drain takes the topics over.</summary>
     public async Task ReopenAsync()
     {
-        var table = await MasterTables.TopicsAsync(_call, Master.Address).ConfigureAwait(false);
+        var table = await MasterTables.TopicsAsync(_call, Master.Address);
         var isDrained = DrainMark.IsOn(table);
         List<TopicWrite> writes =
         [
@@ -62,10 +62,10 @@ internal sealed class ClosedTopics(
                 .Select(topic => new TopicWrite(Master, topic, DrainMark.Open(topic) with { Attributes = null }).ClosedIf(isDrained)),
         ];
         if (writes.Count == 0) return;
-        await WriteAsync(writes, $"not all topics of {group.Name} were reopened").ConfigureAwait(false);
+        await WriteAsync(writes, $"not all topics of {group.Name} were reopened");
         say(isDrained ? $"{group.Name} is drained, so its topics stay closed" : $"reopened {Describe(writes)} on {group.Name}");
         // Otherwise an election would close them again.
-        var notCopied = await TableCopies.AwaitAsync(cluster, group, wait, token).ConfigureAwait(false);
+        var notCopied = await TableCopies.AwaitAsync(cluster, group, wait, token);
         if (notCopied is not null) say($"run rocketmq verify after the next election in {group.Name}: {notCopied}");
     }
 
@@ -86,10 +86,10 @@ internal sealed class ClosedTopics(
     /// <summary>Returns when each name server shows the change, because the clients' time to learn it begins there.</summary>
     private async Task WriteAsync(List<TopicWrite> writes, string failure)
     {
-        await TopicOps.WriteAsync(_call, failure, writes).ConfigureAwait(false);
+        await TopicOps.WriteAsync(_call, failure, writes);
         var wanted = writes.ToDictionary(static one => one.After.TopicName, static one => one.After);
         var nameServers = cluster.NameServers.Where(server => RunningCluster.Listed(server, group.Name).ContainsKey(0)).ToList();
-        await wait.AtMost(ForRegistration).UntilAsync(WhyNotShownAsync, $"the route of {group.Name}", token).ConfigureAwait(false);
+        await wait.AtMost(ForRegistration).UntilAsync(WhyNotShownAsync, $"the route of {group.Name}", token);
 
         async Task<string?> WhyNotShownAsync()
         {
@@ -97,7 +97,7 @@ internal sealed class ClosedTopics(
             {
                 foreach (var (name, topic) in wanted)
                 {
-                    var route = await _call.Admin.GetRouteAsync(server.Address, name, token).ConfigureAwait(false);
+                    var route = await _call.Admin.GetRouteAsync(server.Address, name, token);
                     var queues = route?.QueueDatas.FirstOrDefault(one => one.BrokerName == group.Name);
                     if (queues?.Perm != topic.Perm) return $"{server.Name} doesn't show the change of topic {name}";
                 }

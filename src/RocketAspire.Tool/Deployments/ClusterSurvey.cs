@@ -22,11 +22,11 @@ internal sealed class ClusterSurvey(ClusterSession session, string? cluster, Can
     /// <exception cref="ToolException">A node doesn't answer, or the name servers don't have exactly one such cluster.</exception>
     public async Task<FoundNodes> RunAsync()
     {
-        var view = await session.Admin.GetClusterInfoAsync(token).ConfigureAwait(false);
+        var view = await session.Admin.GetClusterInfoAsync(token);
         session.LastView!.Only([.. session.Named, .. session.Seen?.Of(_cluster) ?? []]).DemandGroups();
-        await AddBrokersAsync(view).ConfigureAwait(false);
+        await AddBrokersAsync(view);
         // Another name server can list further brokers, and those can know further name servers.
-        for (var next = 0; next < _found.Brokers.Count; next++) await AddNameServersAsync(_found.Brokers[next]).ConfigureAwait(false);
+        for (var next = 0; next < _found.Brokers.Count; next++) await AddNameServersAsync(_found.Brokers[next]);
         if (_releases.GroupBy(static pair => pair.Value, static pair => pair.Key).ToList() is [_, _, ..] mixed)
         {
             _found.Refuse("releases", string.Join(" and ", mixed.Select(static same => $"{same.Key} at {string.Join(", ", same)}"))
@@ -49,7 +49,7 @@ internal sealed class ClusterSurvey(ClusterSession session, string? cluster, Can
         foreach (var address in addresses.Except(_asked).ToList())
         {
             _asked.Add(address);
-            await AddBrokerAsync(address).ConfigureAwait(false);
+            await AddBrokerAsync(address);
         }
     }
 
@@ -64,9 +64,8 @@ internal sealed class ClusterSurvey(ClusterSession session, string? cluster, Can
 
     private async Task AddBrokerAsync(string address)
     {
-        var reported = await AskAsync("broker", address, session.Admin.Brokers.GetConfigAsync(address, token)).ConfigureAwait(false);
-        var runtime = await AskAsync("broker", address, new BrokerQueries(session.Connection, token).RuntimeAsync(address))
-            .ConfigureAwait(false);
+        var reported = await AskAsync("broker", address, session.Admin.Brokers.GetConfigAsync(address, token));
+        var runtime = await AskAsync("broker", address, new BrokerQueries(session.Connection, token).RuntimeAsync(address));
         if (runtime.Release is not { IsSupported: true } release)
         {
             _found.Refuse(address, $"runs RocketMQ {runtime.Release?.ToString() ?? "of an unknown release"}, and adopt takes "
@@ -116,28 +115,28 @@ internal sealed class ClusterSurvey(ClusterSession session, string? cluster, Can
             }
 
             List<string> machines = [.. _found.Brokers.Concat(_found.NameServers).Select(static node => node.Host)];
-            var host = await HostNames.MachineAsync(name, broker.Host, machines, token).ConfigureAwait(false);
-            if (_asked.Add($"{host}:{port}")) await AddNameServerAsync(host, $"{host}:{port}").ConfigureAwait(false);
+            var host = await HostNames.MachineAsync(name, broker.Host, machines, token);
+            if (_asked.Add($"{host}:{port}")) await AddNameServerAsync(host, $"{host}:{port}");
         }
     }
 
     private async Task AddNameServerAsync(string host, string address)
     {
         var admin = session.Admin;
-        var reported = await AskAsync("name server", address, admin.NameServers.GetConfigAsync(address, token)).ConfigureAwait(false);
+        var reported = await AskAsync("name server", address, admin.NameServers.GetConfigAsync(address, token));
         var settings = ReportedSettings.OfNameServer(reported, _found.Release!.Value);
         var store = NameServerConf.ControllerStorePath.Name;
         if (ControllerRules.AddressOf(settings) is var (_, port) && settings.Get(store) is null)
         {
             // A name server reports only those settings of its controller that its file has.
-            var controller = await NodeAnswer.OfAsync(admin.Controllers.GetConfigAsync($"{host}:{port}", token)).ConfigureAwait(false);
+            var controller = await NodeAnswer.OfAsync(admin.Controllers.GetConfigAsync($"{host}:{port}", token));
             if (controller.Value?.GetValueOrDefault(store) is { Length: > 0 } folder) settings = settings.With(store, folder);
         }
 
         CheckBlanks(address, settings);
         _found.NameServers.Add(new(address, host, settings));
-        var view = await AskAsync("name server", address, admin.GetClusterInfoAsync(address, token)).ConfigureAwait(false);
-        await AddBrokersAsync(view).ConfigureAwait(false);
+        var view = await AskAsync("name server", address, admin.GetClusterInfoAsync(address, token));
+        await AddBrokersAsync(view);
     }
 
     /// <summary>A record without a node that the cluster lists would be wrong, so a missing answer ends the command.</summary>
@@ -145,7 +144,7 @@ internal sealed class ClusterSurvey(ClusterSession session, string? cluster, Can
     {
         try
         {
-            return await question.ConfigureAwait(false);
+            return await question;
         }
         catch (Exception e) when (FailureText.Of(e) is { ExitCode: ToolExit.Unreachable })
         {

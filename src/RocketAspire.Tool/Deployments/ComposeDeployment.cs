@@ -19,8 +19,8 @@ internal sealed class ComposeDeployment(FormerFolder folder, OuterProgram progra
 
     public override async Task<string> ReachAsync(RecordedNode node, CancellationToken token)
     {
-        if (await IsLocalAsync(token).ConfigureAwait(false)) return $"127.0.0.1:{node.Port}";
-        if (await IsRunningAsync(node.Name, token).ConfigureAwait(false)) return TunnelTo(node.Name, node.Port);
+        if (await IsLocalAsync(token)) return $"127.0.0.1:{node.Port}";
+        if (await IsRunningAsync(node.Name, token)) return TunnelTo(node.Name, node.Port);
         throw new ToolException(ToolExit.Unreachable, NotRunning);
     }
 
@@ -31,7 +31,7 @@ internal sealed class ComposeDeployment(FormerFolder folder, OuterProgram progra
     public override async Task PrepareAsync(CancellationToken token)
     {
         // Otherwise each node would start as a new one, with an empty volume, beside a cluster that runs under another project.
-        var known = await Compose.With("ps", "--all", "--services").RunAsync(token).ConfigureAwait(false);
+        var known = await Compose.With("ps", "--all", "--services").RunAsync(token);
         if (!ProgramAnswer.Lines(known).Intersect(Record.Active.Select(static node => node.Name)).Any())
         {
             throw new ToolException(ToolExit.Failed,
@@ -40,8 +40,8 @@ internal sealed class ComposeDeployment(FormerFolder folder, OuterProgram progra
 
         // A start of all containers would run the former preparation, with the certificates that it carries or with missing mounts.
         if (Record.CarriesFiles)
-            await Compose.With("up", "--no-start", "--no-deps", ComposePublisher.Prepare).RunAsync(token).ConfigureAwait(false);
-        await Compose.With("run", "--rm", "--no-deps", "-T", ComposePublisher.Prepare).RunAsync(token).ConfigureAwait(false);
+            await Compose.With("up", "--no-start", "--no-deps", ComposePublisher.Prepare).RunAsync(token);
+        await Compose.With("run", "--rm", "--no-deps", "-T", ComposePublisher.Prepare).RunAsync(token);
     }
 
     /// <summary>The engine logs all output of a container's first process, so a store is read with <c>exec</c> where possible.</summary>
@@ -55,7 +55,7 @@ internal sealed class ComposeDeployment(FormerFolder folder, OuterProgram progra
 
     public override async Task StartAsync(RecordedNode node, CancellationToken token)
     {
-        if (!await IsRunningAsync(node.Name, token).ConfigureAwait(false)) await RestartAsync(node, token).ConfigureAwait(false);
+        if (!await IsRunningAsync(node.Name, token)) await RestartAsync(node, token);
     }
 
     public override Task DemandNotRefusedAsync(RecordedNode node, CancellationToken token) =>
@@ -69,10 +69,10 @@ internal sealed class ComposeDeployment(FormerFolder folder, OuterProgram progra
 
     public override async Task<string?> WhyNoProxyAsync(string proxy, CancellationToken token)
     {
-        if (!await IsRunningAsync(Proxy, token).ConfigureAwait(false)) return NotRunning;
+        if (!await IsRunningAsync(Proxy, token)) return NotRunning;
         var port = int.Parse(proxy.Split(':')[^1], CultureInfo.InvariantCulture);
-        var address = await IsLocalAsync(token).ConfigureAwait(false) ? $"127.0.0.1:{port}" : TunnelTo(Proxy, port);
-        return await ProxyProbe.WhyNotAsync(address, token).ConfigureAwait(false);
+        var address = await IsLocalAsync(token) ? $"127.0.0.1:{port}" : TunnelTo(Proxy, port);
+        return await ProxyProbe.WhyNotAsync(address, token);
     }
 
     public override void Dispose()
@@ -101,7 +101,7 @@ internal sealed class ComposeDeployment(FormerFolder folder, OuterProgram progra
     }
 
     private async Task<bool> IsRunningAsync(string service, CancellationToken token) =>
-        ProgramAnswer.Lines(await Compose.With("ps", "--status", "running", "--services").RunAsync(token).ConfigureAwait(false))
+        ProgramAnswer.Lines(await Compose.With("ps", "--status", "running", "--services").RunAsync(token))
             .Contains(service);
 
     private Task<string> UpAsync(string service, bool always, CancellationToken token) =>

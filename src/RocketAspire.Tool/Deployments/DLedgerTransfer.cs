@@ -26,10 +26,10 @@ internal sealed class DLedgerTransfer(RocketMQConnection connection, string addr
     public async Task<string?> WhyNotToAsync(BrokerNode follower)
     {
         // The transfer must name the term, which a node tells only when it refuses a stale request. The refusal changes nothing.
-        var refusal = await AskAsync(HeartbeatRequest, new() { ["leaderId"] = follower.PeerName, ["term"] = NoTerm }).ConfigureAwait(false);
+        var refusal = await AskAsync(HeartbeatRequest, new() { ["leaderId"] = follower.PeerName, ["term"] = NoTerm });
         if (refusal.Code != ExpiredTerm) return $"DLedger doesn't tell its term (code {refusal.Code})";
         var transfer = new JsonObject { ["transferId"] = leader.PeerName, ["transfereeId"] = follower.PeerName, ["term"] = refusal.Term };
-        var answer = await AskAsync(TransferRequest, transfer).ConfigureAwait(false);
+        var answer = await AskAsync(TransferRequest, transfer);
         return answer.Code == Success ? null : $"DLedger has refused the transfer (code {answer.Code})";
     }
 
@@ -38,7 +38,7 @@ internal sealed class DLedgerTransfer(RocketMQConnection connection, string addr
         fields["group"] = leader.Settings.Get(BrokerConf.DLegerGroup);
         fields["remoteId"] = leader.PeerName;
         var request = RemotingCommand.CreateRequest(code, null, JsonSerializer.SerializeToUtf8Bytes(fields));
-        var answer = await connection.AskExactlyAsync(address, request, connection.Options.RequestTimeout, token).ConfigureAwait(false);
+        var answer = await connection.AskExactlyAsync(address, request, connection.Options.RequestTimeout, token);
         if (answer.Code != Success) return (answer.Code, NoTerm);
         var body = Protocol.Bodies.FastJson.Parse(answer.Body.Span);
         return (body["code"].AsInt64(), body["term"].AsInt64());

@@ -42,30 +42,30 @@ internal sealed class DeployedDrillNodes : IDrillNodes
     {
         while (true)
         {
-            var replicas = await LookAgainAsync(node, token).ConfigureAwait(false);
-            if (await WhyNoElectionAsync(replicas, token).ConfigureAwait(false) is { } gap) throw DrillException.Keeps(node, gap);
-            var (why, remaining) = await _routes.PrepareAsync(_cluster, Running(node), token).ConfigureAwait(false);
+            var replicas = await LookAgainAsync(node, token);
+            if (await WhyNoElectionAsync(replicas, token) is { } gap) throw DrillException.Keeps(node, gap);
+            var (why, remaining) = await _routes.PrepareAsync(_cluster, Running(node), token);
             if (why is not null) throw DrillException.Keeps(node, why);
             if (remaining == TimeSpan.Zero) return;
-            await _routes.AwaitPollsAsync(node, remaining, token).ConfigureAwait(false);
+            await _routes.AwaitPollsAsync(node, remaining, token);
         }
     }
 
     public async Task StopAsync(string node, CancellationToken token)
     {
-        await LookAgainAsync(node, token).ConfigureAwait(false);
-        var why = await _stop.PrepareAsync(_cluster, Running(node), token).ConfigureAwait(false);
+        await LookAgainAsync(node, token);
+        var why = await _stop.PrepareAsync(_cluster, Running(node), token);
         if (why is not null) throw DrillException.Keeps(node, why);
 
         _mayHaveStopped = true;
         try
         {
-            await _deployment.StopAsync(Find(node), token).ConfigureAwait(false);
+            await _deployment.StopAsync(Find(node), token);
         }
         catch (Exception) when (token.IsCancellationRequested)
         {
             // Ctrl+C has ended the program too. A node that is still ending would count as running, and nothing would start it.
-            await _deployment.StopAsync(Find(node), CancellationToken.None).ConfigureAwait(false);
+            await _deployment.StopAsync(Find(node), CancellationToken.None);
         }
     }
 
@@ -73,7 +73,7 @@ internal sealed class DeployedDrillNodes : IDrillNodes
     public async Task StartAsync(string node, CancellationToken token)
     {
         if (!_mayHaveStopped) return;
-        if (await _wait.TryAsync(() => WhyNotRunningAsync(node, token), node, token).ConfigureAwait(false) is { } why)
+        if (await _wait.TryAsync(() => WhyNotRunningAsync(node, token), node, token) is { } why)
             throw new DrillException($"{node} may be stopped, so run rocketmq restart: {why}");
     }
 
@@ -83,9 +83,9 @@ internal sealed class DeployedDrillNodes : IDrillNodes
     {
         try
         {
-            await _wait.UntilAsync(WhyNotAsync, Group, token).ConfigureAwait(false);
-            await _stop.AwaitConsumersAsync(token).ConfigureAwait(false);
-            var unrepaired = await new RetryRepair(_cluster, before: [], _say, token).RunAsync().ConfigureAwait(false);
+            await _wait.UntilAsync(WhyNotAsync, Group, token);
+            await _stop.AwaitConsumersAsync(token);
+            var unrepaired = await new RetryRepair(_cluster, before: [], _say, token).RunAsync();
             foreach (var problem in unrepaired) _say($"warning: {problem}; run rocketmq restart");
             return null;
         }
@@ -96,11 +96,11 @@ internal sealed class DeployedDrillNodes : IDrillNodes
 
         async Task<string?> WhyNotAsync()
         {
-            await _cluster.LookAgainAsync(_deployment, token).ConfigureAwait(false);
+            await _cluster.LookAgainAsync(_deployment, token);
             if (_cluster.ReplicasOf(Group) is null) return "the name servers don't agree on its master";
-            await _stop.CheckStartAsync(_cluster, token).ConfigureAwait(false);
-            return await _stop.WhyNotKeptAsync(_cluster, token).ConfigureAwait(false)
-                ?? await _routes.WhyNotReopenedAsync(_cluster, except: null, token).ConfigureAwait(false);
+            await _stop.CheckStartAsync(_cluster, token);
+            return await _stop.WhyNotKeptAsync(_cluster, token)
+                ?? await _routes.WhyNotReopenedAsync(_cluster, except: null, token);
         }
     }
 
@@ -117,7 +117,7 @@ internal sealed class DeployedDrillNodes : IDrillNodes
     /// <exception cref="DrillException">The node no longer leads, or the rest of the cluster can't do without it.</exception>
     private async Task<ReplicaGroup> LookAgainAsync(string node, CancellationToken token)
     {
-        await _cluster.LookAgainAsync(_deployment, token).ConfigureAwait(false);
+        await _cluster.LookAgainAsync(_deployment, token);
         if (_cluster.ReplicasOf(Group) is not { } replicas || replicas.Leader.Name != node)
             throw DrillException.Keeps(node, $"the name servers no longer agree that it leads {Group}");
 
@@ -126,7 +126,7 @@ internal sealed class DeployedDrillNodes : IDrillNodes
             throw DrillException.Keeps(node, $"no other group has a master. Repair {string.Join(" or ", others)} first");
 
         if (!replicas.Leader.Node.IsControlled || !LeadHandover.IsNeeded(replicas)) return replicas;
-        var controller = await new RunningControllers(_deployment, _cluster, token).LeaderAsync().ConfigureAwait(false);
+        var controller = await new RunningControllers(_deployment, _cluster, token).LeaderAsync();
         return controller is null ? throw DrillException.Keeps(node, "no controller leads") : replicas;
     }
 
@@ -134,14 +134,14 @@ internal sealed class DeployedDrillNodes : IDrillNodes
     private async Task<string?> WhyNoElectionAsync(ReplicaGroup replicas, CancellationToken token)
     {
         if (!replicas.Leader.Node.HasElectedMaster) return null;
-        var faults = await new LogCheck(_cluster.Session.Connection, token).RunAsync(replicas).ConfigureAwait(false);
+        var faults = await new LogCheck(_cluster.Session.Connection, token).RunAsync(replicas);
         if (faults.FirstOrDefault() is { } fault) return fault.Finding.Message;
-        return await TableCopies.AwaitAsync(_cluster, replicas, _wait, token).ConfigureAwait(false);
+        return await TableCopies.AwaitAsync(_cluster, replicas, _wait, token);
     }
 
     private async Task<string?> WhyNotRunningAsync(string node, CancellationToken token)
     {
-        await _cluster.LookAgainAsync(_deployment, token).ConfigureAwait(false);
+        await _cluster.LookAgainAsync(_deployment, token);
         var seen = Running(node);
         if (seen.Failure is null)
         {
@@ -151,7 +151,7 @@ internal sealed class DeployedDrillNodes : IDrillNodes
 
         try
         {
-            await _deployment.StartAsync(seen.Node, token).ConfigureAwait(false);
+            await _deployment.StartAsync(seen.Node, token);
             return seen.Failure.Message;
         }
         catch (ToolException e)

@@ -66,7 +66,7 @@ internal abstract class Deployment(FormerFolder folder) : IDisposable
     {
         try
         {
-            await FinishRestartAsync(node, token).ConfigureAwait(false);
+            await FinishRestartAsync(node, token);
             return null;
         }
         catch (ToolException e)
@@ -92,7 +92,7 @@ internal abstract class Deployment(FormerFolder folder) : IDisposable
     /// <exception cref="ToolException">The verdict is a refusal.</exception>
     protected async Task DemandNoRefusalFromAsync(OuterProgram reader, CancellationToken token)
     {
-        var verdict = await (reader with { Token = token }).AskAsync().ConfigureAwait(false);
+        var verdict = await (reader with { Token = token }).AskAsync();
         if (StartGuard.RefusalIn(verdict.Output, folder.Path) is { } refusal) throw new ToolException(ToolExit.Failed, refusal);
     }
 

@@ -27,7 +27,7 @@ internal static class DeploymentConnection
 
         // With ACL 1.0, only restarted brokers know a changed secret, so the command needs the account that has not changed.
         var ofAdministrator = With(ClusterAccess.Administrator, administrator);
-        return await IsRefusedAsync(deployment, ofAdministrator, token).ConfigureAwait(false) ? ofNodes : ofAdministrator;
+        return await IsRefusedAsync(deployment, ofAdministrator, token) ? ofNodes : ofAdministrator;
 
         RocketMQClientOptions With(string? name, string? value) =>
             OptionsOf(deployment, choice with { AccessKey = name, SecretKey = value }, host);
@@ -35,8 +35,8 @@ internal static class DeploymentConnection
 
     private static async Task<bool> IsRefusedAsync(Deployment deployment, RocketMQClientOptions options, CancellationToken token)
     {
-        var cluster = await RunningCluster.LookAsync(deployment, options, token).ConfigureAwait(false);
-        await using (cluster.ConfigureAwait(false))
+        var cluster = await RunningCluster.LookAsync(deployment, options, token);
+        await using (cluster)
             return cluster.Nodes.Any(static one => one.Failure is { ExitCode: not ToolExit.Unreachable });
     }
 

@@ -15,7 +15,7 @@ internal static class EmptyMasters
             var master = group.FirstOrDefault(static one => one is { Failure: not null, Node.Broker.IsMaster: true });
             var slave = group.FirstOrDefault(static one => one.Runtime.LogEnd > 0 && !one.Runtime.DeclaresCapabilities);
             if (master is null || slave is null) continue;
-            if (!await IsEmptyAsync(deployment, master.Node, say, token).ConfigureAwait(false)) continue;
+            if (!await IsEmptyAsync(deployment, master.Node, say, token)) continue;
             throw new ToolException(ToolExit.Failed, $"{master.Name} has an empty store, and its slave {slave.Name} has messages that a "
                 + $"start would lose; run rocketmq recover {deployment.Folder.Path} {master.Name}");
         }
@@ -26,7 +26,7 @@ internal static class EmptyMasters
     {
         try
         {
-            var state = await NodeStore.Of(deployment, master, isRunning: false, token).InspectAsync().ConfigureAwait(false);
+            var state = await NodeStore.Of(deployment, master, isRunning: false, token).InspectAsync();
             return state.Log.Count == 0 && state.Queues.Count == 0;
         }
         catch (ToolException e)

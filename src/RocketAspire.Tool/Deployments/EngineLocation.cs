@@ -18,8 +18,8 @@ internal sealed class EngineLocation(OuterProgram compose, IReadOnlyList<int> po
         if (_isLocal) return true;
         // Another cluster may have the same ports on this machine.
         _mayBeRemote ??= MayBeRemoteAsync();
-        if (await _mayBeRemote.WaitAsync(token).ConfigureAwait(false)) return false;
-        var open = await Task.WhenAll(ports.Select(port => IsOpenAsync(port, token))).ConfigureAwait(false);
+        if (await _mayBeRemote.WaitAsync(token)) return false;
+        var open = await Task.WhenAll(ports.Select(port => IsOpenAsync(port, token)));
         _isLocal |= open.Contains(true);
         return _isLocal;
     }
@@ -29,7 +29,7 @@ internal sealed class EngineLocation(OuterProgram compose, IReadOnlyList<int> po
         using var client = new TcpClient(AddressFamily.InterNetwork);
         try
         {
-            await client.ConnectAsync(IPAddress.Loopback, port, token).ConfigureAwait(false);
+            await client.ConnectAsync(IPAddress.Loopback, port, token);
             return true;
         }
         catch (SocketException)
@@ -51,7 +51,7 @@ internal sealed class EngineLocation(OuterProgram compose, IReadOnlyList<int> po
         var engine = compose with { Words = [.. words] };
         var answer = await engine.AskAsync(engine.Words.Contains("podman")
             ? ["info", "--format", "remote={{.Host.ServiceIsRemote}}"]
-            : ["context", "inspect", "--format", "{{.Endpoints.docker.Host}}"]).ConfigureAwait(false);
+            : ["context", "inspect", "--format", "{{.Endpoints.docker.Host}}"]);
         return !Names(answer.Output, "unix://", "npipe://", "remote=false");
 
         static bool Names(string text, params string[] signs) => signs.Any(sign => text.Contains(sign, StringComparison.Ordinal));

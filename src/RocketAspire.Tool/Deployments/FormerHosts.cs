@@ -18,7 +18,7 @@ internal static class FormerHosts
             from host in record.ReplacedHosts.Keys
             where record.ReplacedHosts[host] == one.Node.Host
             select one.Node.At(host, one.Node.Settings)).ToList();
-        var answers = await Task.WhenAll(moved.Select(node => AnswersAsync(cluster, node, token))).ConfigureAwait(false);
+        var answers = await Task.WhenAll(moved.Select(node => AnswersAsync(cluster, node, token)));
         var running = moved.Where((_, index) => answers[index]).ToList();
         if (running.Count == 0) return;
         throw new ToolException(ToolExit.Failed, $"the replaced host {running[0].Host} still answers for {RecordedNode.Names(running)}; "
@@ -33,12 +33,12 @@ internal static class FormerHosts
         {
             if (former.IsNameServer)
             {
-                var view = await admin.GetClusterInfoAsync(former.Address, token).ConfigureAwait(false);
+                var view = await admin.GetClusterInfoAsync(former.Address, token);
                 var listed = view.BrokerAddrTable.Values.SelectMany(static group => group.BrokerAddrs.Values).ToList();
                 return cluster.Nodes.Any(one => one.Knows(former) || listed.Contains(one.Node.Address));
             }
 
-            var settings = await admin.Brokers.GetConfigAsync(former.Address, token).ConfigureAwait(false);
+            var settings = await admin.Brokers.GetConfigAsync(former.Address, token);
             string[] identity = [BrokerConf.BrokerName.Name, BrokerConf.BrokerClusterName.Name];
             return identity.All(key => settings.GetValueOrDefault(key) == BoundSettings.ValueOf(former.Settings, key));
         }

@@ -25,7 +25,7 @@ internal sealed class FormerOffsets(RecordedNode node, bool hasLed, IReadOnlyDic
         var running = Find(cluster);
         if (running.Failure is not null) return;
         var queries = new BrokerQueries(cluster.Session.Connection, token);
-        var answer = await NodeAnswer.OfAsync(queries.OffsetsAsync(running.Address)).ConfigureAwait(false);
+        var answer = await NodeAnswer.OfAsync(queries.OffsetsAsync(running.Address));
         if (answer.Value is not { } now) return;
         _hasStarted = true;
         if (!_before.Keys.Any(now.ContainsKey)) throw Lost(node.Name, _before.Keys);
@@ -40,8 +40,8 @@ internal sealed class FormerOffsets(RecordedNode node, bool hasLed, IReadOnlyDic
         if (_before.Count == 0) return null;
         if (cluster.ReplicasOf(node.Group!) is not { Leader: var leader }) return $"{node.Group} has no master";
         var queries = new BrokerQueries(cluster.Session.Connection, token);
-        var own = await NodeAnswer.OfAsync(queries.OffsetsAsync(Find(cluster).Address)).ConfigureAwait(false);
-        var leading = await NodeAnswer.OfAsync(queries.TablesAsync(leader.Address)).ConfigureAwait(false);
+        var own = await NodeAnswer.OfAsync(queries.OffsetsAsync(Find(cluster).Address));
+        var leading = await NodeAnswer.OfAsync(queries.TablesAsync(leader.Address));
         if (own.Value is not { } now || leading.Value is not { } tables)
             return $"it is unknown whether {node.Name} has kept its offsets: {own.WhyNot ?? leading.WhyNot}";
 

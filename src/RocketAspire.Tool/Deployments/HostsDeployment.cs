@@ -21,14 +21,14 @@ internal sealed partial class HostsDeployment(FormerFolder folder, OuterProgram 
 
     public override async Task PrepareAsync(CancellationToken token)
     {
-        await PrepareAsync(Record.Active, token).ConfigureAwait(false);
+        await PrepareAsync(Record.Active, token);
         foreach (var proxy in Record.Proxies)
-            await RunAsync(HostOf(proxy), "check", RollingRestart.Proxy, Record.ProxyRevision!, token).ConfigureAwait(false);
+            await RunAsync(HostOf(proxy), "check", RollingRestart.Proxy, Record.ProxyRevision!, token);
     }
 
     public override async Task PrepareAsync(IEnumerable<RecordedNode> nodes, CancellationToken token)
     {
-        foreach (var node in nodes) await RunAsync(node.Host, "check", node.Name, node.Revision!, token).ConfigureAwait(false);
+        foreach (var node in nodes) await RunAsync(node.Host, "check", node.Name, node.Revision!, token);
     }
 
     public override StoreShell ShellOf(RecordedNode node, bool isRunning) =>
@@ -73,7 +73,7 @@ internal sealed partial class HostsDeployment(FormerFolder folder, OuterProgram 
             .With(arguments);
         try
         {
-            await On(host, call).RunAsync(token).ConfigureAwait(false);
+            await On(host, call).RunAsync(token);
         }
         catch (ToolException e) when (MissingScript().IsMatch(e.Message))
         {

@@ -28,10 +28,10 @@ internal sealed partial class KubernetesDeployment(FormerFolder folder, OuterPro
     public override async Task<string> ReachPeerPortAsync(RecordedNode node, int port, CancellationToken token)
     {
         var pod = "pod/" + PodOf(node);
-        var gate = await EnterAsync(pod, token).ConfigureAwait(false);
+        var gate = await EnterAsync(pod, token);
         try
         {
-            return await ForwardAsync(pod, port, token).ConfigureAwait(false);
+            return await ForwardAsync(pod, port, token);
         }
         finally
         {
@@ -45,7 +45,7 @@ internal sealed partial class KubernetesDeployment(FormerFolder folder, OuterPro
         foreach (var node in Record.Active.DistinctBy(static node => node.Group))
         {
             var set = node.Group ?? KubernetesPlacement.NameServers;
-            if (await GetAsync("statefulset/" + set, "spec.template.spec." + RevisionPath, token).ConfigureAwait(false) != node.Revision)
+            if (await GetAsync("statefulset/" + set, "spec.template.spec." + RevisionPath, token) != node.Revision)
             {
                 throw new ToolException(ToolExit.Failed,
                     $"the set {set} is of another publish; run kubectl apply -k with this folder first");
@@ -56,10 +56,10 @@ internal sealed partial class KubernetesDeployment(FormerFolder folder, OuterPro
     /// <summary>A pod with a new claim runs only when it has got its volume.</summary>
     public override async Task PrepareAsync(IEnumerable<RecordedNode> nodes, CancellationToken token)
     {
-        await PrepareAsync(token).ConfigureAwait(false);
+        await PrepareAsync(token);
         foreach (var pod in nodes.Where(static node => !node.IsNameServer).Select(PodOf))
         {
-            var phase = await GetAsync("pod/" + pod, "status.phase", token).ConfigureAwait(false);
+            var phase = await GetAsync("pod/" + pod, "status.phase", token);
             if (phase == "Running") continue;
             throw new ToolException(ToolExit.Unreachable, $"the pod {pod} doesn't run; run this command again when kubectl get pod shows "
                 + "it as Running; if its machine or volume is gone, docs/recovery.md shows how to replace its claim");
@@ -73,10 +73,10 @@ internal sealed partial class KubernetesDeployment(FormerFolder folder, OuterPro
     public override async Task StartAsync(RecordedNode node, CancellationToken token)
     {
         var pod = "pod/" + PodOf(node);
-        if (await GetAsync(pod, "status.conditions[?(@.type=='Ready')].status", token).ConfigureAwait(false) != "True"
-            && await GetAsync(pod, "spec." + RevisionPath, token).ConfigureAwait(false) != node.Revision)
+        if (await GetAsync(pod, "status.conditions[?(@.type=='Ready')].status", token) != "True"
+            && await GetAsync(pod, "spec." + RevisionPath, token) != node.Revision)
         {
-            await RestartAsync(node, token).ConfigureAwait(false);
+            await RestartAsync(node, token);
         }
     }
 
@@ -88,8 +88,8 @@ internal sealed partial class KubernetesDeployment(FormerFolder folder, OuterPro
     public override async Task RestartAsync(RecordedNode node, CancellationToken token)
     {
         var pod = "pod/" + PodOf(node);
-        await Kubectl.With("delete", pod, "--ignore-not-found").RunAsync(token).ConfigureAwait(false);
-        var gate = await EnterAsync(pod, token).ConfigureAwait(false);
+        await Kubectl.With("delete", pod, "--ignore-not-found").RunAsync(token);
+        var gate = await EnterAsync(pod, token);
         try
         {
             foreach (var key in _tunnels.Keys.Where(key => key.Target == pod)) Close(key);
@@ -103,20 +103,20 @@ internal sealed partial class KubernetesDeployment(FormerFolder folder, OuterPro
     /// <summary>A Deployment replaces changed pods by itself, one at a time.</summary>
     public override async Task RenewProxyAsync(string proxy, bool always, CancellationToken token)
     {
-        if (always) await Kubectl.With("rollout", "restart", Proxy).RunAsync(token).ConfigureAwait(false);
-        await Kubectl.With("rollout", "status", Proxy, $"--timeout={program.LimitSeconds}s").RunAsync(token).ConfigureAwait(false);
+        if (always) await Kubectl.With("rollout", "restart", Proxy).RunAsync(token);
+        await Kubectl.With("rollout", "status", Proxy, $"--timeout={program.LimitSeconds}s").RunAsync(token);
     }
 
     /// <summary>Kubernetes calls a frozen pod ready for another minute, so one of the pods is asked too.</summary>
     public override async Task<string?> WhyNoProxyAsync(string proxy, CancellationToken token)
     {
-        if (await GetAsync(Proxy, "status.availableReplicas", token).ConfigureAwait(false) is "" or "0") return "none of its pods is ready";
-        var missing = await GetAsync(Proxy, "status.unavailableReplicas", token).ConfigureAwait(false);
+        if (await GetAsync(Proxy, "status.availableReplicas", token) is "" or "0") return "none of its pods is ready";
+        var missing = await GetAsync(Proxy, "status.unavailableReplicas", token);
         if (missing is not ("" or "0")) return $"not all of its pods are ready: {missing} missing";
         try
         {
-            var address = await ForwardAsync(Proxy, ProxyFile.GrpcPort, token).ConfigureAwait(false);
-            return await ProxyProbe.WhyNotAsync(address, token).ConfigureAwait(false);
+            var address = await ForwardAsync(Proxy, ProxyFile.GrpcPort, token);
+            return await ProxyProbe.WhyNotAsync(address, token);
         }
         catch (ToolException e) when (e.ExitCode == ToolExit.Unreachable)
         {
@@ -145,12 +145,12 @@ internal sealed partial class KubernetesDeployment(FormerFolder folder, OuterPro
     private async Task<SemaphoreSlim> EnterAsync(string target, CancellationToken token)
     {
         var gate = _gates.GetOrAdd(target, static _ => new(1));
-        await gate.WaitAsync(token).ConfigureAwait(false);
+        await gate.WaitAsync(token);
         return gate;
     }
 
     private async Task<string> GetAsync(string name, string path, CancellationToken token) =>
-        (await Kubectl.With("get", name, "--ignore-not-found", "-o", $"jsonpath={{.{path}}}").RunAsync(token).ConfigureAwait(false)).Trim();
+        (await Kubectl.With("get", name, "--ignore-not-found", "-o", $"jsonpath={{.{path}}}").RunAsync(token)).Trim();
 
     private async Task<string> ForwardAsync(string target, int port, CancellationToken token)
     {
@@ -160,10 +160,10 @@ internal sealed partial class KubernetesDeployment(FormerFolder folder, OuterPro
         var process = Kubectl.With("port-forward", "--address", "127.0.0.1", target, $":{port}").Start();
         _tunnels[key] = (process, "");
         var errors = process.StandardError.ReadToEndAsync(CancellationToken.None);
-        if (Forwarded().Match(await FirstLineAsync(process, token).ConfigureAwait(false) ?? "") is not { Success: true } found)
+        if (Forwarded().Match(await FirstLineAsync(process, token) ?? "") is not { Success: true } found)
         {
             Stop(process);
-            var said = (await errors.ConfigureAwait(false)).ReplaceLineEndings(" ").Trim();
+            var said = (await errors).ReplaceLineEndings(" ").Trim();
             Close(key);
             throw new ToolException(ToolExit.Unreachable, "kubectl port-forward: " + (said.Length > 0 ? said : "it has opened no port"));
         }
@@ -179,7 +179,7 @@ internal sealed partial class KubernetesDeployment(FormerFolder folder, OuterPro
     {
         try
         {
-            return await process.StandardOutput.ReadLineAsync(token).AsTask().WaitAsync(program.Limit, token).ConfigureAwait(false);
+            return await process.StandardOutput.ReadLineAsync(token).AsTask().WaitAsync(program.Limit, token);
         }
         catch (TimeoutException)
         {

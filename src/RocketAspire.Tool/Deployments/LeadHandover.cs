@@ -24,7 +24,7 @@ internal sealed class LeadHandover(Deployment deployment, RunningCluster cluster
         if (group.Copies.Count == 0) return "it has no follower";
         try
         {
-            return _leader.Node.IsDLedger ? await TransferAsync().ConfigureAwait(false) : await ElectAsync(say).ConfigureAwait(false);
+            return _leader.Node.IsDLedger ? await TransferAsync() : await ElectAsync(say);
         }
         catch (Exception e) when (NodeAnswer.IsMissing(e) || e is ToolException)
         {
@@ -37,10 +37,9 @@ internal sealed class LeadHandover(Deployment deployment, RunningCluster cluster
         if (_leader.Release < DLedgerTransfer.FirstRelease) return $"RocketMQ {_leader.Release} has no request for it";
         var peers = PeerList.Read(_leader.Node.Settings.Get(BrokerConf.DLegerPeers) ?? "");
         var port = peers.FirstOrDefault(peer => peer.Id == _leader.Node.PeerName).Port;
-        var address = await deployment.ReachPeerPortAsync(deployment.Record.Find(_leader.Name)!, port, token).ConfigureAwait(false);
+        var address = await deployment.ReachPeerPortAsync(deployment.Record.Find(_leader.Name)!, port, token);
         var follower = group.Copies.MaxBy(static copy => copy.LogEnd)!;
-        return await new DLedgerTransfer(cluster.Session.Connection, address, _leader.Node, token).WhyNotToAsync(follower.Node)
-            .ConfigureAwait(false);
+        return await new DLedgerTransfer(cluster.Session.Connection, address, _leader.Node, token).WhyNotToAsync(follower.Node);
     }
 
     private async Task<string?> ElectAsync(Action<string> say)
@@ -49,11 +48,11 @@ internal sealed class LeadHandover(Deployment deployment, RunningCluster cluster
         var running = cluster.Nodes.First(one => one.Name == _leader.Name).Settings;
         if (running.GetValueOrDefault(BrokerConf.AllAckInSyncStateSet.Name) != "true")
             return $"without {BrokerConf.AllAckInSyncStateSet.Name}, the new master could lack acknowledged messages";
-        var leading = await new RunningControllers(deployment, cluster, token).LeaderAsync().ConfigureAwait(false);
+        var leading = await new RunningControllers(deployment, cluster, token).LeaderAsync();
         if (leading is not var (_, controller)) return "no controller in a name server leads";
 
         var controllers = cluster.Session.Admin.Controllers;
-        var groups = await controllers.GetReplicasAsync(controller, [group.Name], token).ConfigureAwait(false);
+        var groups = await controllers.GetReplicasAsync(controller, [group.Name], token);
         var replicas = groups.GetValueOrDefault(group.Name);
         var next = replicas?.InSync.Where(one => one.IsAlive && one.BrokerId != replicas.MasterBrokerId)
             .FirstOrDefault(one => group.Copies.Any(copy => copy.Registered == one.Address));
@@ -64,7 +63,7 @@ internal sealed class LeadHandover(Deployment deployment, RunningCluster cluster
             Reach = registered => cluster.Nodes.FirstOrDefault(one => one.Registered == registered)?.Address ?? registered,
             StopsOldMaster = true,
         };
-        await election.RunAsync().ConfigureAwait(false);
+        await election.RunAsync();
         return null;
     }
 }

@@ -19,8 +19,8 @@ internal sealed class LeftFences(Deployment deployment, Action<string> say)
         var call = cluster.Context(token);
         foreach (var node in cluster.Nodes.Where(static one => one.Node.Broker?.HasElectedMaster == true))
         {
-            var why = await WhyStillFencedAsync(cluster, node, call).ConfigureAwait(false);
-            why ??= await WhyStillPausedAsync(node, call).ConfigureAwait(false);
+            var why = await WhyStillFencedAsync(cluster, node, call);
+            why ??= await WhyStillPausedAsync(node, call);
             problem ??= why;
         }
 
@@ -30,16 +30,16 @@ internal sealed class LeftFences(Deployment deployment, Action<string> say)
     private async Task<string?> WhyStillFencedAsync(RunningCluster cluster, RunningNode node, OperationContext call)
     {
         if (SendFence.Find(node.Address, node.Settings.GetValueOrDefault) is not { } fence) return null;
-        var isReplaced = await IsReplacedMasterAsync(cluster, node, call.Token).ConfigureAwait(false);
-        var why = isReplaced ? await fence.WhyNotDemotedAsync(call).ConfigureAwait(false) : null;
-        return why ?? await WhyNotRestoredAsync(node, fence, call).ConfigureAwait(false);
+        var isReplaced = await IsReplacedMasterAsync(cluster, node, call.Token);
+        var why = isReplaced ? await fence.WhyNotDemotedAsync(call) : null;
+        return why ?? await WhyNotRestoredAsync(node, fence, call);
     }
 
     private async Task<string?> WhyStillPausedAsync(RunningNode node, OperationContext call)
     {
         if (RetryPause.Find(node.Address, node.Settings.GetValueOrDefault) is not { } pause) return null;
-        var mayEnd = await pause.MayEndAsync(call).ConfigureAwait(false);
-        if (mayEnd) return await WhyNotRestoredAsync(node, pause, call).ConfigureAwait(false);
+        var mayEnd = await pause.MayEndAsync(call);
+        if (mayEnd) return await WhyNotRestoredAsync(node, pause, call);
 
         // The command goes on, because it may bring the master's replicas back, and a later look then ends the pause.
         Kept.Add(pause);
@@ -48,7 +48,7 @@ internal sealed class LeftFences(Deployment deployment, Action<string> say)
 
     private async Task<string?> WhyNotRestoredAsync(RunningNode node, TemporarySetting setting, OperationContext call)
     {
-        var why = await setting.WhyNotRestoredAsync(call).ConfigureAwait(false);
+        var why = await setting.WhyNotRestoredAsync(call);
         if (why is null) say($"{node.Name} has {setting.Original} again, which a handover had changed");
         return why;
     }
@@ -57,11 +57,10 @@ internal sealed class LeftFences(Deployment deployment, Action<string> say)
     private async Task<bool> IsReplacedMasterAsync(RunningCluster cluster, RunningNode node, CancellationToken token)
     {
         if (!SendFence.IsMaster(node.Settings)) return false;
-        var leading = await new RunningControllers(deployment, cluster, token).LeaderAsync().ConfigureAwait(false);
+        var leading = await new RunningControllers(deployment, cluster, token).LeaderAsync();
         if (leading is not var (_, controller)) return false;
         var group = node.Node.Group!;
-        var known = await NodeAnswer.OfAsync(cluster.Session.Admin.Controllers.GetReplicasAsync(controller, [group], token))
-            .ConfigureAwait(false);
+        var known = await NodeAnswer.OfAsync(cluster.Session.Admin.Controllers.GetReplicasAsync(controller, [group], token));
         return known.Value?.GetValueOrDefault(group)?.MasterAddress is { Length: > 0 } master && master != node.Registered;
     }
 }

@@ -35,7 +35,7 @@ internal sealed class OffsetHandover(RunningCluster cluster, ReplicaGroup group,
     {
         if (node.Release?.HasPop != true) return;
         var request = RemotingCommand.CreateRequest(RequestCode.GetSubscriptiongroupConfig, new GroupRequestHeader(name).ToExtFields());
-        await connection.AskAsync(node.Address, request, cancellationToken).ConfigureAwait(false);
+        await connection.AskAsync(node.Address, request, cancellationToken);
     }
 
     /// <param name="limit">The longest wait that the user allows.</param>
@@ -46,10 +46,10 @@ internal sealed class OffsetHandover(RunningCluster cluster, ReplicaGroup group,
         if (group.Copies.Count == 0) return null;
         try
         {
-            var tables = await LeadersTablesAsync().ConfigureAwait(false);
+            var tables = await LeadersTablesAsync();
             List<Receiver> receivers = [.. group.Copies.Select(copy => new Receiver(copy, new(tables)))];
             var interval = group.Copies.Max(copy => CopyInterval.Of(copy, _leader));
-            var outcome = await CopyAsync(receivers, interval < limit ? interval : limit).ConfigureAwait(false);
+            var outcome = await CopyAsync(receivers, interval < limit ? interval : limit);
             if (outcome == CopyOutcome.LeaderChanged) return $"{_leader.Name} no longer leads {group.Name}";
             foreach (var receiver in receivers) Report(receiver);
             return null;
@@ -65,10 +65,10 @@ internal sealed class OffsetHandover(RunningCluster cluster, ReplicaGroup group,
     {
         try
         {
-            var tables = await LeadersTablesAsync().ConfigureAwait(false);
+            var tables = await LeadersTablesAsync();
             foreach (var receiver in group.Copies.Select(copy => new Receiver(copy, new(tables))))
             {
-                var outcome = await RoundAsync(receiver).ConfigureAwait(false);
+                var outcome = await RoundAsync(receiver);
                 if (outcome == CopyOutcome.Finished) Report(receiver);
             }
         }
@@ -80,7 +80,7 @@ internal sealed class OffsetHandover(RunningCluster cluster, ReplicaGroup group,
 
     private async Task<NodeTables> LeadersTablesAsync()
     {
-        var tables = await _queries.TablesAsync(_leader.Address).ConfigureAwait(false);
+        var tables = await _queries.TablesAsync(_leader.Address);
         return tables with { Offsets = tables.Offsets.Where(static one => !one.Key.IsOfDrill).ToDictionary() };
     }
 
@@ -94,7 +94,7 @@ internal sealed class OffsetHandover(RunningCluster cluster, ReplicaGroup group,
             var isLast = _time.GetElapsedTime(start) >= limit;
             foreach (var receiver in receivers)
             {
-                var outcome = await RoundAsync(receiver).ConfigureAwait(false);
+                var outcome = await RoundAsync(receiver);
                 if (outcome == CopyOutcome.LeaderChanged) return outcome;
             }
 
@@ -114,34 +114,34 @@ internal sealed class OffsetHandover(RunningCluster cluster, ReplicaGroup group,
                 hasSaid = true;
             }
 
-            await Task.Delay(BetweenRounds, _time, token).ConfigureAwait(false);
+            await Task.Delay(BetweenRounds, _time, token);
         }
     }
 
     /// <summary>Writes each offset that differs, and reads the replica's table back.</summary>
     private async Task<CopyOutcome> RoundAsync(Receiver receiver)
     {
-        var before = await _queries.OffsetsAsync(receiver.Node.Address).ConfigureAwait(false);
-        var leader = await LeadersTablesAsync().ConfigureAwait(false);
+        var before = await _queries.OffsetsAsync(receiver.Node.Address);
+        var leader = await LeadersTablesAsync();
         receiver.Missing.Follow(leader);
         receiver.Missing.RemoveReached(before);
         // The broker's own offsets tell which transactions and pops are finished.
         var different = leader.Offsets
             .Where(one => (leader.Needs(one.Key) || one.Key.IsSystem) && before.GetValueOrDefault(one.Key, -1) != one.Value).ToList();
         if (different.Count == 0) return CopyOutcome.Finished;
-        var leaderNow = await cluster.AskForLeaderAsync(group.Name, token).ConfigureAwait(false);
+        var leaderNow = await cluster.AskForLeaderAsync(group.Name, token);
         if (leaderNow != _leader.Name) return CopyOutcome.LeaderChanged;
         // The group that revives popped messages is in no table.
         foreach (var name in different.Select(static one => one.Key.Group).Except(leader.Groups.Keys).Where(GroupNames.IsSystem))
-            await CreateGroupAsync(cluster.Session.Connection, receiver.Node, name, token).ConfigureAwait(false);
+            await CreateGroupAsync(cluster.Session.Connection, receiver.Node, name, token);
         foreach (var batch in different.Chunk(ParallelWrites))
         {
-            var refusals = await Task.WhenAll(batch.Select(one => WriteAsync(receiver.Node, one.Key, one.Value))).ConfigureAwait(false);
+            var refusals = await Task.WhenAll(batch.Select(one => WriteAsync(receiver.Node, one.Key, one.Value)));
             foreach (var ((key, offset), refusal) in batch.Zip(refusals))
                 receiver.Note(key, before.GetValueOrDefault(key), offset, refusal);
         }
 
-        var after = await _queries.OffsetsAsync(receiver.Node.Address).ConfigureAwait(false);
+        var after = await _queries.OffsetsAsync(receiver.Node.Address);
         receiver.Missing.RemoveReached(after);
         return CopyOutcome.Finished;
     }
@@ -151,8 +151,7 @@ internal sealed class OffsetHandover(RunningCluster cluster, ReplicaGroup group,
     {
         try
         {
-            await cluster.Session.Admin.Groups.SetOffsetAsync(copy.Address, key.Topic, key.Queue, key.Group, offset, token)
-                .ConfigureAwait(false);
+            await cluster.Session.Admin.Groups.SetOffsetAsync(copy.Address, key.Topic, key.Queue, key.Group, offset, token);
             return null;
         }
         catch (RocketMQResponseException e)

@@ -62,8 +62,8 @@ internal sealed class OffsetReturn : IAsyncDisposable
     /// <returns>Null unless the master lacks an offset that it may still take; otherwise the reason.</returns>
     public async Task<string?> WhyNotCopiedAsync()
     {
-        await Task.WhenAll(_group.Copies.Select(ReadAsync)).ConfigureAwait(false);
-        await WriteAsync().ConfigureAwait(false);
+        await Task.WhenAll(_group.Copies.Select(ReadAsync));
+        await WriteAsync();
         return _progress.Due.Count == 0 ? null : _failures[Master];
     }
 
@@ -79,9 +79,9 @@ internal sealed class OffsetReturn : IAsyncDisposable
 
     public async ValueTask DisposeAsync()
     {
-        await _end.CancelAsync().ConfigureAwait(false);
-        await _watching.ConfigureAwait(false);
-        await _connection.DisposeAsync().ConfigureAwait(false);
+        await _end.CancelAsync();
+        await _watching;
+        await _connection.DisposeAsync();
         _writing.Dispose();
         _end.Dispose();
     }
@@ -89,8 +89,8 @@ internal sealed class OffsetReturn : IAsyncDisposable
     private async Task WatchAsync()
     {
         var slaves = _group.Copies.Select((slave, index) => RepeatAsync(() => ReadAsync(slave, index)));
-        await Task.WhenAll(slaves.Append(RepeatAsync(WriteAsync))).ConfigureAwait(false);
-        await WhyNotCopiedAsync().ConfigureAwait(false);
+        await Task.WhenAll(slaves.Append(RepeatAsync(WriteAsync)));
+        await WhyNotCopiedAsync();
     }
 
     private async Task RepeatAsync(Func<Task> step)
@@ -99,7 +99,7 @@ internal sealed class OffsetReturn : IAsyncDisposable
         while (!_end.IsCancellationRequested)
         {
             var start = time.GetTimestamp();
-            await step().ConfigureAwait(false);
+            await step();
             var rest = RestFactor * time.GetElapsedTime(start);
             var pause = TimeSpan.FromTicks(Math.Clamp(rest.Ticks, ShortestPause.Ticks, LongestPause.Ticks));
             await Task.Delay(pause, time, _end.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
@@ -107,18 +107,18 @@ internal sealed class OffsetReturn : IAsyncDisposable
     }
 
     private Task<bool> ReadAsync(ReplicaNode slave, int index) =>
-        TryAsync(slave.Name, async address => _progress.NoteSlave(await OffsetsAsync(address).ConfigureAwait(false), index));
+        TryAsync(slave.Name, async address => _progress.NoteSlave(await OffsetsAsync(address), index));
 
     private async Task WriteAsync()
     {
-        await _writing.WaitAsync().ConfigureAwait(false);
+        await _writing.WaitAsync();
         try
         {
             var hasAnswered = await TryAsync(Master, async address =>
             {
-                _progress.NoteMaster(await OffsetsAsync(address).ConfigureAwait(false));
-                await FewAtATime.SelectAsync(_progress.Due, offset => CopyAsync(address, offset), default).ConfigureAwait(false);
-            }).ConfigureAwait(false);
+                _progress.NoteMaster(await OffsetsAsync(address));
+                await FewAtATime.SelectAsync(_progress.Due, offset => CopyAsync(address, offset), default);
+            });
             if (!hasAnswered) _progress.NoteMaster(null);
         }
         finally
@@ -131,7 +131,7 @@ internal sealed class OffsetReturn : IAsyncDisposable
     private async Task<bool> CopyAsync(string address, SlaveOffset offset)
     {
         var (group, topic, queue) = offset.Key;
-        var end = await _admin.GetMaxOffsetAsync(address, topic, queue).ConfigureAwait(false);
+        var end = await _admin.GetMaxOffsetAsync(address, topic, queue);
         if (offset.AtSlave > end)
         {
             // The group would skip the new messages that get these offsets.
@@ -142,11 +142,11 @@ internal sealed class OffsetReturn : IAsyncDisposable
 
         // The group may have begun on the slave.
         if (offset.AtMaster == 0)
-            await OffsetHandover.CreateGroupAsync(_connection, _group.Leader with { Address = address }, group).ConfigureAwait(false);
-        if (await StoredAsync().ConfigureAwait(false) != offset.AtMaster) return false;
+            await OffsetHandover.CreateGroupAsync(_connection, _group.Leader with { Address = address }, group);
+        if (await StoredAsync() != offset.AtMaster) return false;
         try
         {
-            await _admin.Groups.SetOffsetAsync(address, topic, queue, group, offset.AtSlave).ConfigureAwait(false);
+            await _admin.Groups.SetOffsetAsync(address, topic, queue, group, offset.AtSlave);
         }
         catch (RocketMQResponseException e)
         {
@@ -155,12 +155,12 @@ internal sealed class OffsetReturn : IAsyncDisposable
             return false;
         }
 
-        if (await StoredAsync().ConfigureAwait(false) != offset.AtSlave) return false;
+        if (await StoredAsync() != offset.AtSlave) return false;
         _progress.NoteCopied(offset);
         _copied[offset.Key] = true;
         return true;
 
-        async Task<long> StoredAsync() => await _admin.Groups.GetOffsetAsync(address, topic, queue, group).ConfigureAwait(false) ?? 0;
+        async Task<long> StoredAsync() => await _admin.Groups.GetOffsetAsync(address, topic, queue, group) ?? 0;
     }
 
     private Task<IReadOnlyDictionary<OffsetKey, long>> OffsetsAsync(string address) =>
@@ -172,8 +172,8 @@ internal sealed class OffsetReturn : IAsyncDisposable
     {
         try
         {
-            var address = await _deployment.ReachAsync(_deployment.Record.Find(node)!, default).ConfigureAwait(false);
-            await ask(address).ConfigureAwait(false);
+            var address = await _deployment.ReachAsync(_deployment.Record.Find(node)!, default);
+            await ask(address);
             _failures[node] = null;
             return true;
         }

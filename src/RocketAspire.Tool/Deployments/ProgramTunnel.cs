@@ -32,10 +32,10 @@ internal sealed class ProgramTunnel : IDisposable
         var buffer = new byte[4096];
         try
         {
-            while (await from.ReadAsync(buffer, token).ConfigureAwait(false) is > 0 and var count)
+            while (await from.ReadAsync(buffer, token) is > 0 and var count)
             {
-                await to.WriteAsync(buffer.AsMemory(0, count), token).ConfigureAwait(false);
-                await to.FlushAsync(token).ConfigureAwait(false);
+                await to.WriteAsync(buffer.AsMemory(0, count), token);
+                await to.FlushAsync(token);
             }
         }
         catch (Exception e) when (e is IOException or OperationCanceledException or ObjectDisposedException)
@@ -48,7 +48,7 @@ internal sealed class ProgramTunnel : IDisposable
     {
         try
         {
-            while (true) _ = JoinAsync(await _listener.AcceptTcpClientAsync(token).ConfigureAwait(false), token);
+            while (true) _ = JoinAsync(await _listener.AcceptTcpClientAsync(token), token);
         }
         catch (Exception e) when (e is SocketException or OperationCanceledException or ObjectDisposedException)
         {
@@ -65,7 +65,7 @@ internal sealed class ProgramTunnel : IDisposable
             var stream = client.GetStream();
             var sending = CopyAsync(stream, process.StandardInput.BaseStream, token);
             var receiving = CopyAsync(process.StandardOutput.BaseStream, stream, token);
-            await Task.WhenAny(sending, receiving).ConfigureAwait(false);
+            await Task.WhenAny(sending, receiving);
             process.Kill(entireProcessTree: true);
         }
     }

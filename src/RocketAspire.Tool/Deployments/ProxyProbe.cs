@@ -28,8 +28,8 @@ internal static class ProxyProbe
         limit.CancelAfter(timeout);
         try
         {
-            var answers = await SpeaksHttp2Async(address, limit.Token).ConfigureAwait(false)
-                || await SpeaksTlsAsync(address, limit.Token).ConfigureAwait(false);
+            var answers = await SpeaksHttp2Async(address, limit.Token)
+                || await SpeaksTlsAsync(address, limit.Token);
             return answers ? null : "its port accepts a connection, but no gRPC server answers there";
         }
         catch (SocketException e)
@@ -45,12 +45,12 @@ internal static class ProxyProbe
     private static async Task<bool> SpeaksHttp2Async(string address, CancellationToken token)
     {
         using var client = new TcpClient();
-        await ConnectAsync(client, address, token).ConfigureAwait(false);
+        await ConnectAsync(client, address, token);
         try
         {
             var header = new byte[FrameTypeAt + 1];
-            await client.GetStream().WriteAsync(Preface, token).ConfigureAwait(false);
-            await client.GetStream().ReadExactlyAsync(header, token).ConfigureAwait(false);
+            await client.GetStream().WriteAsync(Preface, token);
+            await client.GetStream().ReadExactlyAsync(header, token);
             return header[FrameTypeAt] == SettingsFrame;
         }
         catch (IOException)
@@ -63,7 +63,7 @@ internal static class ProxyProbe
     private static async Task<bool> SpeaksTlsAsync(string address, CancellationToken token)
     {
         using var client = new TcpClient();
-        await ConnectAsync(client, address, token).ConfigureAwait(false);
+        await ConnectAsync(client, address, token);
         var hasCertificate = false;
         var options = new SslClientAuthenticationOptions
         {
@@ -78,7 +78,7 @@ internal static class ProxyProbe
         try
         {
             using var stream = new SslStream(client.GetStream());
-            await stream.AuthenticateAsClientAsync(options, token).ConfigureAwait(false);
+            await stream.AuthenticateAsClientAsync(options, token);
         }
         catch (Exception e) when (e is AuthenticationException or IOException)
         {

@@ -18,10 +18,9 @@ internal sealed class RecordChecks(RunningCluster cluster, ClusterRecord record,
     public async Task<IEnumerable<DoctorFinding>> RunAsync()
     {
         if (_running.Count == 0) return [];
-        var settings = await Task.WhenAll(_running.Select(SettingsAsync)).ConfigureAwait(false);
+        var settings = await Task.WhenAll(_running.Select(SettingsAsync));
         var agreed = DoctorFinding.Ok("settings", $"{_running.Count} nodes run with their recorded settings");
-        var unexpected = await Task.WhenAll(UnexpectedBrokers().Select(one => JudgeUnexpectedBrokerAsync(one.Group, one.Address)))
-            .ConfigureAwait(false);
+        var unexpected = await Task.WhenAll(UnexpectedBrokers().Select(one => JudgeUnexpectedBrokerAsync(one.Group, one.Address)));
         return [.. Releases(), .. settings.OfType<DoctorFinding>().DefaultIfEmpty(agreed), .. unexpected];
     }
 
@@ -86,7 +85,7 @@ internal sealed class RecordChecks(RunningCluster cluster, ClusterRecord record,
             .Where(one => !IsSame(node.Node, one.Key, one.Recorded, one.Running)).ToList();
         // A drain turns the creation of topics off.
         var creation = different.FindIndex(static one => one.Key == BrokerConf.AutoCreateTopicEnable.Name);
-        if (creation >= 0 && await IsDrainedAsync(node.Address).ConfigureAwait(false) == true) different.RemoveAt(creation);
+        if (creation >= 0 && await IsDrainedAsync(node.Address) == true) different.RemoveAt(creation);
         var texts = different.Take(MostDifferences)
             .Select(one =>
                 $"{one.Key} of {node.Name} is {(one.Running is null or "" ? "not set" : one.Running)}, and the record has {one.Recorded}")
@@ -126,7 +125,7 @@ internal sealed class RecordChecks(RunningCluster cluster, ClusterRecord record,
         if (!record.Nodes.Any(node => node.IsRetired && node.Group == group))
             return DoctorFinding.Fail("node", $"{address} is registered as a node of {group}, and the record lacks it", "publish it");
         var text = $"a removed node of {group} is still registered at {address}";
-        return record.Active.Any(node => node.Group == group) || await IsDrainedAsync(address).ConfigureAwait(false) == true
+        return record.Active.Any(node => node.Group == group) || await IsDrainedAsync(address) == true
             ? DoctorFinding.Warn("node", text, "stop it")
             : DoctorFinding.Fail("node", text + ", and shows no drain", $"stop it only when rocketmq broker drain {group} says so");
     }
@@ -136,7 +135,7 @@ internal sealed class RecordChecks(RunningCluster cluster, ClusterRecord record,
     {
         try
         {
-            return DrainMark.IsOn(await MasterTables.TopicsAsync(cluster.Context(token), address).ConfigureAwait(false));
+            return DrainMark.IsOn(await MasterTables.TopicsAsync(cluster.Context(token), address));
         }
         catch (Exception e) when (FailureText.Of(e) is not null)
         {

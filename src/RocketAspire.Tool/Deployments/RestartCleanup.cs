@@ -20,8 +20,7 @@ internal sealed class RestartCleanup(
         if (isInterrupted && restarting is not null)
         {
             // The same signal has ended the program that was restarting the node.
-            var notStarted = await wait.TryAsync(() => deployment.WhyNotStartedAsync(restarting, default), restarting.Name, default)
-                .ConfigureAwait(false);
+            var notStarted = await wait.TryAsync(() => deployment.WhyNotStartedAsync(restarting, default), restarting.Name, default);
             if (notStarted is not null) say($"{restarting.Name} may be stopped, and the next restart starts it: {notStarted}");
         }
         else if (restarting is not null)
@@ -30,12 +29,12 @@ internal sealed class RestartCleanup(
         }
 
         var limited = isInterrupted ? wait : wait.AtMost(AfterFailure);
-        await stop.FinishAsync(limited).ConfigureAwait(false);
+        await stop.FinishAsync(limited);
         if (routes.ClosedGroup is not { } group) return;
         var rounds = limited.Begin(group);
         while (true)
         {
-            var why = await ReopenAsync(group).ConfigureAwait(false);
+            var why = await ReopenAsync(group);
             if (why is null) return;
             if (rounds.HasExpired)
             {
@@ -43,17 +42,17 @@ internal sealed class RestartCleanup(
                 return;
             }
 
-            await rounds.PauseAsync(why, default).ConfigureAwait(false);
+            await rounds.PauseAsync(why, default);
         }
     }
 
     /// <returns>Null when the group is open again; otherwise the reason.</returns>
     private async Task<string?> ReopenAsync(string group)
     {
-        var cluster = await RunningCluster.LookAsync(deployment, options, default).ConfigureAwait(false);
-        await using (cluster.ConfigureAwait(false))
+        var cluster = await RunningCluster.LookAsync(deployment, options, default);
+        await using (cluster)
         {
-            var why = await routes.WhyNotReopenedAsync(cluster, except: null, default).ConfigureAwait(false);
+            var why = await routes.WhyNotReopenedAsync(cluster, except: null, default);
             if (routes.ClosedGroup is null) return null;
             return why ?? $"{group} has no master";
         }

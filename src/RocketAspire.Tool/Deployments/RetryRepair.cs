@@ -34,7 +34,7 @@ internal sealed class RetryRepair(RunningCluster cluster, IReadOnlyList<RunningN
         {
             try
             {
-                await RepairAsync(group).ConfigureAwait(false);
+                await RepairAsync(group);
             }
             catch (Exception e) when (FailureText.Of(e) is { } failure)
             {
@@ -56,11 +56,11 @@ internal sealed class RetryRepair(RunningCluster cluster, IReadOnlyList<RunningN
     private async Task RepairAsync(IGrouping<string, RunningNode> group)
     {
         var leader = cluster.LeaderOf(group) ?? throw new ToolException(ToolExit.Unreachable, "it has no master");
-        var offsets = await new BrokerQueries(cluster.Session.Connection, token).OffsetsAsync(leader.Address).ConfigureAwait(false);
+        var offsets = await new BrokerQueries(cluster.Session.Connection, token).OffsetsAsync(leader.Address);
         var log = PopTopics.ReviveLog(leader.Node.Broker!.Settings.Get(BrokerConf.BrokerClusterName));
         var queues = offsets.Where(one => one.Key.Group == PopTopics.ReviveGroup && one.Key.Topic == log && one.Value >= 0).ToList();
         if (queues.Count == 0) return;
-        var obstacle = await WhyNotSearchableAsync(leader).ConfigureAwait(false);
+        var obstacle = await WhyNotSearchableAsync(leader);
         if (obstacle is not null)
         {
             Warn(group.Key, "can't look for them, because " + obstacle);
@@ -73,12 +73,12 @@ internal sealed class RetryRepair(RunningCluster cluster, IReadOnlyList<RunningN
             Warn(group.Key, $"finds only some of them without {TimerRetries}=true");
 
         say($"looking for retries of popped messages that {group.Key} has dropped");
-        var outages = await OutagesAsync(nodes, leader).ConfigureAwait(false);
+        var outages = await OutagesAsync(nodes, leader);
         var call = cluster.Context(token) with { Advance = Advance };
         var readers = queues.Select(one => new ReviveQueue(call, leader.Address, (log, one.Key.Queue), settled: one.Value));
-        var ofQueues = await Task.WhenAll(readers.Select(reader => reader.UnacknowledgedAsync(outages))).ConfigureAwait(false);
+        var ofQueues = await Task.WhenAll(readers.Select(reader => reader.UnacknowledgedAsync(outages)));
         var due = ofQueues.SelectMany(static deliveries => deliveries);
-        var counts = await new DroppedRetries(call, new("", group.Key, 0, leader.Address)).RepeatAsync(due).ConfigureAwait(false);
+        var counts = await new DroppedRetries(call, new("", group.Key, 0, leader.Address)).RepeatAsync(due);
         foreach (var (consumers, count) in counts)
             say($"{consumers} gets {DoctorChecks.Count(count, "popped message")} again, whose retry {group.Key} had dropped");
     }
@@ -90,7 +90,7 @@ internal sealed class RetryRepair(RunningCluster cluster, IReadOnlyList<RunningN
     private async Task<string?> WhyNotSearchableAsync(RunningNode leader)
     {
         if (leader.Settings.GetValueOrDefault("messageIndexEnable") == "false") return "messageIndexEnable is off";
-        var release = await BrokerRelease.ExactAsync(cluster.Session.Connection, leader.Address, token).ConfigureAwait(false);
+        var release = await BrokerRelease.ExactAsync(cluster.Session.Connection, leader.Address, token);
         var lacksRepair = release is { } known && ReleaseDefects.OffsetsNotCopied.Affects(known) && !leader.Replica.IsRepaired;
         return lacksRepair ? "a pull would stop the copying of offsets without --offsets-repair" : null;
     }
@@ -103,12 +103,12 @@ internal sealed class RetryRepair(RunningCluster cluster, IReadOnlyList<RunningN
 
         var admin = cluster.Session.Admin;
         long fileSize = leader.Node.Broker.Settings.Get(BrokerConf.MappedFileSizeCommitLog);
-        var elections = await admin.Brokers.GetEpochsAsync(leader.Address, token).ConfigureAwait(false);
+        var elections = await admin.Brokers.GetEpochsAsync(leader.Address, token);
         foreach (var start in elections.Epochs.Select(static epoch => epoch.StartOffset).Where(static start => start > 0).Distinct())
         {
-            var first = await FirstRecordAsync(leader, start).ConfigureAwait(false);
+            var first = await FirstRecordAsync(leader, start);
             // A record that doesn't fit into its file begins the next one.
-            first ??= await FirstRecordAsync(leader, ((start / fileSize) + 1) * fileSize).ConfigureAwait(false);
+            first ??= await FirstRecordAsync(leader, ((start / fileSize) + 1) * fileSize);
             if (first is not null) moments.Add(DateTimeOffset.FromUnixTimeMilliseconds(first.StoreTimestamp));
         }
 
@@ -119,7 +119,7 @@ internal sealed class RetryRepair(RunningCluster cluster, IReadOnlyList<RunningN
     {
         try
         {
-            return await cluster.Session.Admin.Messages.GetAtAsync(leader.Address, offset, token).ConfigureAwait(false);
+            return await cluster.Session.Admin.Messages.GetAtAsync(leader.Address, offset, token);
         }
         catch (RocketMQResponseException e) when (e.Code == ResponseCode.Success)
         {

@@ -66,31 +66,30 @@ internal sealed class RollingRestart
         _takesOnlyNamed = Named.Count > 0;
         try
         {
-            await BeginAsync(token).ConfigureAwait(false);
-            await RestartNodesAsync(token).ConfigureAwait(false);
-            await _stop.AwaitConsumersAsync(token).ConfigureAwait(false);
+            await BeginAsync(token);
+            await RestartNodesAsync(token);
+            await _stop.AwaitConsumersAsync(token);
         }
         catch (Exception e) when (e is OperationCanceledException || FailureText.Of(e) is not null)
         {
             await new RestartCleanup(_deployment, _options, _routes, _stop, _wait, _say)
-                .RunAsync(_restarting, token.IsCancellationRequested).ConfigureAwait(false);
+                .RunAsync(_restarting, token.IsCancellationRequested);
             // A program that the same Ctrl+C has ended is no failure.
             token.ThrowIfCancellationRequested();
             throw;
         }
 
-        await _stop.FinishAsync(_wait).ConfigureAwait(false);
-        if (!_takesOnlyNamed || Named.Contains(Proxy)) await RenewProxiesAsync(token).ConfigureAwait(false);
+        await _stop.FinishAsync(_wait);
+        if (!_takesOnlyNamed || Named.Contains(Proxy)) await RenewProxiesAsync(token);
         Named.Clear();
-        if (_mayDropRetries) await RepairRetriesAsync(token).ConfigureAwait(false);
+        if (_mayDropRetries) await RepairRetriesAsync(token);
         return _restarted.Count;
     }
 
     /// <summary>What keeps the cluster from sparing a node. Missing offsets don't, because the restart copies them.</summary>
     private static async Task<List<ReplicationFault>> FaultsAsync(RunningCluster cluster, CancellationToken token)
     {
-        var logs = await Task.WhenAll(cluster.ReplicaGroups.Select(new LogCheck(cluster.Session.Connection, token).RunAsync))
-            .ConfigureAwait(false);
+        var logs = await Task.WhenAll(cluster.ReplicaGroups.Select(new LogCheck(cluster.Session.Connection, token).RunAsync));
         return [.. new NodeChecks(cluster).Faults, .. logs.SelectMany(static faults => faults)];
     }
 
@@ -109,22 +108,22 @@ internal sealed class RollingRestart
     /// <summary>Reopens what a killed run has left, checks the deployment, and starts the silent nodes.</summary>
     private async Task BeginAsync(CancellationToken token)
     {
-        var cluster = await RunningCluster.LookAsync(_deployment, _options, token).ConfigureAwait(false);
-        await using (cluster.ConfigureAwait(false))
+        var cluster = await RunningCluster.LookAsync(_deployment, _options, token);
+        await using (cluster)
         {
-            await _routes.WhyNotReopenedAsync(cluster, except: null, token).ConfigureAwait(false);
-            await _deployment.PrepareAsync(token).ConfigureAwait(false);
+            await _routes.WhyNotReopenedAsync(cluster, except: null, token);
+            await _deployment.PrepareAsync(token);
             CheckNodes(cluster);
-            await FormerHosts.DemandGoneAsync(cluster, _deployment.Record, token).ConfigureAwait(false);
-            await EmptyMasters.DemandNoneAsync(_deployment, cluster, _say, token).ConfigureAwait(false);
-            await _outages.ReadSlavesAsync(cluster, token).ConfigureAwait(false);
+            await FormerHosts.DemandGoneAsync(cluster, _deployment.Record, token);
+            await EmptyMasters.DemandNoneAsync(_deployment, cluster, _say, token);
+            await _outages.ReadSlavesAsync(cluster, token);
             Before.AddRange(cluster.Nodes);
 
             // The nodes of a new group need each other, so all start before any is awaited.
             foreach (var node in cluster.Nodes.Where(static one => one.Failure is not null))
             {
                 _say($"{node.Name} doesn't answer, so it is started unless it runs");
-                await _deployment.StartAsync(node.Node, token).ConfigureAwait(false);
+                await _deployment.StartAsync(node.Node, token);
                 Started++;
             }
         }
@@ -136,9 +135,9 @@ internal sealed class RollingRestart
     {
         while (true)
         {
-            var node = await NextAsync(token).ConfigureAwait(false);
+            var node = await NextAsync(token);
             if (node is null) return;
-            await RestartAsync(node, token).ConfigureAwait(false);
+            await RestartAsync(node, token);
         }
     }
 
@@ -149,7 +148,7 @@ internal sealed class RollingRestart
         _restarting = node;
         try
         {
-            await _deployment.RestartAsync(node, token).ConfigureAwait(false);
+            await _deployment.RestartAsync(node, token);
         }
         catch (ToolException e) when (_routes.ClosedGroup is { } closed && closed == node.Group && HostsDeployment.IsStartedByHand(e))
         {
@@ -157,7 +156,7 @@ internal sealed class RollingRestart
             _restarting = null;
             _say(e.Message);
             _say($"{closed} stays closed; stop {node.Name} now, and this command starts it");
-            await _wait.UntilAsync(() => _deployment.WhyNotStartedAsync(node, token), node.Name, token).ConfigureAwait(false);
+            await _wait.UntilAsync(() => _deployment.WhyNotStartedAsync(node, token), node.Name, token);
         }
         catch (ToolException e) when (HostsDeployment.IsStartedByHand(e))
         {
@@ -174,16 +173,16 @@ internal sealed class RollingRestart
 
     private async Task RepairRetriesAsync(CancellationToken token)
     {
-        await using var cluster = await RunningCluster.LookAsync(_deployment, _options, token).ConfigureAwait(false);
-        Unrepaired.AddRange(await new RetryRepair(cluster, Before, _say, token).RunAsync().ConfigureAwait(false));
+        await using var cluster = await RunningCluster.LookAsync(_deployment, _options, token);
+        Unrepaired.AddRange(await new RetryRepair(cluster, Before, _say, token).RunAsync());
     }
 
     private async Task RenewProxiesAsync(CancellationToken token)
     {
         foreach (var proxy in _deployment.Record.Proxies)
         {
-            await _deployment.RenewProxyAsync(proxy, _takesOnlyNamed, token).ConfigureAwait(false);
-            await _wait.UntilAsync(() => _deployment.WhyNoProxyAsync(proxy, token), $"the proxy at {proxy}", token).ConfigureAwait(false);
+            await _deployment.RenewProxyAsync(proxy, _takesOnlyNamed, token);
+            await _wait.UntilAsync(() => _deployment.WhyNoProxyAsync(proxy, token), $"the proxy at {proxy}", token);
             _say($"the proxy at {proxy} answers, with the files of this publish");
         }
     }
@@ -194,9 +193,9 @@ internal sealed class RollingRestart
     {
         while (true)
         {
-            var look = await AwaitSyncAsync(token).ConfigureAwait(false);
+            var look = await AwaitSyncAsync(token);
             if (look.State == LookState.Ready) return look.Next;
-            await _routes.AwaitPollsAsync(look.Next!.Name, look.ForClients, token).ConfigureAwait(false);
+            await _routes.AwaitPollsAsync(look.Next!.Name, look.ForClients, token);
         }
     }
 
@@ -207,39 +206,39 @@ internal sealed class RollingRestart
         var rounds = _wait.Begin(Subject);
         while (true)
         {
-            var look = await LookAndPrepareAsync(token).ConfigureAwait(false);
+            var look = await LookAndPrepareAsync(token);
             if (look.State != LookState.Blocked) return look;
             if (rounds.HasExpired) throw _wait.Expired(Subject, look.WhyNot);
-            await rounds.PauseAsync(look.WhyNot, token).ConfigureAwait(false);
+            await rounds.PauseAsync(look.WhyNot, token);
         }
     }
 
     /// <summary>Confirms the last restart, chooses the next node, and prepares its stop. A blocked look is repeated as a whole.</summary>
     private async Task<Look> LookAndPrepareAsync(CancellationToken token)
     {
-        var cluster = await RunningCluster.LookAsync(_deployment, _options, token).ConfigureAwait(false);
-        await using (cluster.ConfigureAwait(false))
+        var cluster = await RunningCluster.LookAsync(_deployment, _options, token);
+        await using (cluster)
         {
             CheckRevisionOfRestarted(cluster);
             _mayDropRetries |= cluster.Groups.Any(RetryRepair.Concerns);
             foreach (var silent in cluster.Nodes.Where(static one => one is { Failure: not null, Node.IsNameServer: false }))
-                await _deployment.DemandNotRefusedAsync(silent.Node, token).ConfigureAwait(false);
-            await _outages.ReportAsync(cluster, token).ConfigureAwait(false);
-            await _stop.CheckStartAsync(cluster, token).ConfigureAwait(false);
+                await _deployment.DemandNotRefusedAsync(silent.Node, token);
+            await _outages.ReportAsync(cluster, token);
+            await _stop.CheckStartAsync(cluster, token);
 
-            var faults = await FaultsAsync(cluster, token).ConfigureAwait(false);
+            var faults = await FaultsAsync(cluster, token);
             var choice = NextNode.Choose(StateOf(cluster, faults));
             if (choice.Fault is { } index) return Look.Blocked(Describe(faults[index], cluster));
 
-            var notConnected = await TestMessage.WhyNotConnectedAsync(cluster, token).ConfigureAwait(false);
+            var notConnected = await TestMessage.WhyNotConnectedAsync(cluster, token);
             if (notConnected is not null) return Look.Blocked(notConnected);
 
-            var notCaughtUp = await WhyNotCaughtUpAsync(cluster, token).ConfigureAwait(false);
+            var notCaughtUp = await WhyNotCaughtUpAsync(cluster, token);
             if (notCaughtUp is not null) return Look.Blocked(notCaughtUp);
             NoteCaughtUp();
 
             var next = cluster.Nodes.FirstOrDefault(one => one.Name == choice.Node);
-            return await PrepareStopAsync(cluster, next, token).ConfigureAwait(false);
+            return await PrepareStopAsync(cluster, next, token);
         }
     }
 
@@ -261,10 +260,10 @@ internal sealed class RollingRestart
     /// <returns>Null when the broker that has restarted last has its offsets, and its group acknowledges messages.</returns>
     private async Task<string?> WhyNotCaughtUpAsync(RunningCluster cluster, CancellationToken token)
     {
-        var notKept = await _stop.WhyNotKeptAsync(cluster, token).ConfigureAwait(false);
+        var notKept = await _stop.WhyNotKeptAsync(cluster, token);
         if (notKept is not null) return notKept;
         var group = _catchingUp?.Group is { } name ? cluster.ReplicasOf(name) : null;
-        return await TestMessage.WhyNotReplicatedAsync(cluster.Context(token), group).ConfigureAwait(false);
+        return await TestMessage.WhyNotReplicatedAsync(cluster.Context(token), group);
     }
 
     private void NoteCaughtUp()
@@ -278,14 +277,14 @@ internal sealed class RollingRestart
     /// <param name="next">Null when all nodes have restarted, so that only closed topics remain to be reopened.</param>
     private async Task<Look> PrepareStopAsync(RunningCluster cluster, RunningNode? next, CancellationToken token)
     {
-        var routes = await _routes.PrepareAsync(cluster, next, token).ConfigureAwait(false);
+        var routes = await _routes.PrepareAsync(cluster, next, token);
         if (routes.WhyNot is not null) return Look.Blocked(routes.WhyNot);
         if (next is null) return Look.Ready(null);
         if (routes.Remaining > TimeSpan.Zero) return Look.AwaitingClients(next.Node, routes.Remaining);
 
         var isRunningBroker = !next.Node.IsNameServer && next.Failure is null;
         if (!isRunningBroker) return Look.Ready(next.Node);
-        var notPrepared = await _stop.PrepareAsync(cluster, next, token).ConfigureAwait(false);
+        var notPrepared = await _stop.PrepareAsync(cluster, next, token);
         return notPrepared is null ? Look.Ready(next.Node) : Look.Blocked(notPrepared);
     }
 

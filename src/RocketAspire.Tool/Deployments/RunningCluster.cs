@@ -45,21 +45,20 @@ internal sealed class RunningCluster : IAsyncDisposable
     /// <param name="options">Account, TLS and timeouts.</param>
     public static async Task<RunningCluster> LookAsync(Deployment deployment, RocketMQClientOptions options, CancellationToken token)
     {
-        var reached = await Task.WhenAll(deployment.Record.Active.Select(node => ReachAsync(deployment, node, token)))
-            .ConfigureAwait(false);
+        var reached = await Task.WhenAll(deployment.Record.Active.Select(node => ReachAsync(deployment, node, token)));
         var nameServers = reached.Where(static one => one is { Node.IsNameServer: true, Failure: null }).Select(static one => one.Address)
             .ToList();
         var cluster = new RunningCluster(
             nameServers.Count == 0 ? options : options with { NameServers = nameServers }, deployment.Record.Hosts);
         try
         {
-            cluster.Nodes = await Task.WhenAll(reached.Select(node => cluster.AskAsync(node, token))).ConfigureAwait(false);
+            cluster.Nodes = await Task.WhenAll(reached.Select(node => cluster.AskAsync(node, token)));
             cluster._firstLook = cluster.Nodes;
             return cluster;
         }
         catch
         {
-            await cluster.DisposeAsync().ConfigureAwait(false);
+            await cluster.DisposeAsync();
             throw;
         }
     }
@@ -67,11 +66,11 @@ internal sealed class RunningCluster : IAsyncDisposable
     /// <summary>Asks all nodes again, so that the connection also reaches one that has restarted with another address.</summary>
     public async Task LookAgainAsync(Deployment deployment, CancellationToken token)
     {
-        var reached = await Task.WhenAll(Nodes.Select(one => ReachAsync(deployment, one.Node, token))).ConfigureAwait(false);
+        var reached = await Task.WhenAll(Nodes.Select(one => ReachAsync(deployment, one.Node, token)));
         // The connection keeps the first addresses of the name servers, and a new tunnel has another port.
         foreach (var (first, now) in _firstLook.Zip(reached))
             if (now is { Node.IsNameServer: true, Failure: null }) _network.Redirect(first.Address, now.Address);
-        Nodes = await Task.WhenAll(reached.Select(node => AskAsync(node, token))).ConfigureAwait(false);
+        Nodes = await Task.WhenAll(reached.Select(node => AskAsync(node, token)));
     }
 
     /// <summary>The nodes that a name server lists for a group, by their ids.</summary>
@@ -91,7 +90,7 @@ internal sealed class RunningCluster : IAsyncDisposable
     /// <returns>Its name; null unless they agree on one.</returns>
     public async Task<string?> AskForLeaderAsync(string group, CancellationToken token)
     {
-        var nameServers = await Task.WhenAll(NameServers.Select(node => AskAsync(node, token))).ConfigureAwait(false);
+        var nameServers = await Task.WhenAll(NameServers.Select(node => AskAsync(node, token)));
         return ReplicasOf(group, nameServers.Where(static one => one.Failure is null))?.Leader.Name;
     }
 
@@ -119,17 +118,17 @@ internal sealed class RunningCluster : IAsyncDisposable
             {
                 return node with
                 {
-                    RegisteredBrokers = await admin.GetClusterInfoAsync(address, token).ConfigureAwait(false),
-                    Settings = await admin.NameServers.GetConfigAsync(address, token).ConfigureAwait(false),
+                    RegisteredBrokers = await admin.GetClusterInfoAsync(address, token),
+                    Settings = await admin.NameServers.GetConfigAsync(address, token),
                 };
             }
 
-            node = node with { Settings = await admin.Brokers.GetConfigAsync(address, token).ConfigureAwait(false) };
-            node = node with { NameServers = await NameServersOfAsync(node, token).ConfigureAwait(false) };
+            node = node with { Settings = await admin.Brokers.GetConfigAsync(address, token) };
+            node = node with { NameServers = await NameServersOfAsync(node, token) };
             _network.Redirect(node.Registered, address);
             // A broker that has told its settings runs, also when this slow request gets no answer.
             var queries = new BrokerQueries(Session.Connection, token);
-            var runtime = await NodeAnswer.OfAsync(queries.RuntimeAsync(address)).ConfigureAwait(false);
+            var runtime = await NodeAnswer.OfAsync(queries.RuntimeAsync(address));
             return node with { Runtime = runtime.Value ?? node.Runtime };
         }
         catch (Exception e) when (FailureText.Of(e) is { } failure)
@@ -146,7 +145,7 @@ internal sealed class RunningCluster : IAsyncDisposable
         {
             addresses.Add(address);
             if (_hosts.Count > 0 && HostNames.Split(address) is var (host, port))
-                addresses.Add($"{await HostNames.MachineAsync(host, broker.Node.Host, _hosts, token).ConfigureAwait(false)}:{port}");
+                addresses.Add($"{await HostNames.MachineAsync(host, broker.Node.Host, _hosts, token)}:{port}");
         }
 
         return addresses;
@@ -156,7 +155,7 @@ internal sealed class RunningCluster : IAsyncDisposable
     {
         try
         {
-            return new(node, await deployment.ReachAsync(node, token).ConfigureAwait(false));
+            return new(node, await deployment.ReachAsync(node, token));
         }
         catch (ToolException e) when (e.ExitCode == ToolExit.Unreachable)
         {

@@ -11,8 +11,8 @@ internal sealed class RunningControllers(Deployment deployment, RunningCluster c
     public async Task<NodeAnswer<ControllerStatus>> StatusAsync(RecordedNode nameServer)
     {
         var port = ControllerRules.AddressOf(nameServer.Settings)!.Value.Port;
-        var address = await deployment.ReachPeerPortAsync(nameServer, port, token).ConfigureAwait(false);
-        return await NodeAnswer.OfAsync(cluster.Session.Admin.Controllers.GetStatusAsync(address, token)).ConfigureAwait(false);
+        var address = await deployment.ReachPeerPortAsync(nameServer, port, token);
+        return await NodeAnswer.OfAsync(cluster.Session.Admin.Controllers.GetStatusAsync(address, token));
     }
 
     /// <returns>Its name server, and where this machine reaches it; null when none leads.</returns>
@@ -20,7 +20,7 @@ internal sealed class RunningControllers(Deployment deployment, RunningCluster c
     {
         foreach (var node in cluster.NameServers.Select(static one => one.Node).Where(static one => one.HasController))
         {
-            var status = await StatusAsync(node).ConfigureAwait(false);
+            var status = await StatusAsync(node);
             if (status.Value is { IsLeader: true }) return (node, status.Value.Address);
         }
 

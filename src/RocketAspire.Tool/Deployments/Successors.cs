@@ -15,7 +15,7 @@ internal sealed record Successors(IReadOnlyList<ReplicaNode> Eligible)
     public static async Task<Successors> OfAsync(ReplicaGroup group, RocketMQConnection connection, CancellationToken token)
     {
         if (!group.Leader.Node.HasElectedMaster) return new(group.Copies);
-        var nodes = await NodeAccounts.OfAsync(group, connection, token).ConfigureAwait(false);
+        var nodes = await NodeAccounts.OfAsync(group, connection, token);
         // A leader that still runs without accounts answers with an error.
         if (nodes is not [{ Failure: not RocketMQResponseException } leader, .. var followers]) return new(group.Copies);
         if (Array.Find(nodes, static node => node is { Failure: not null, RefusesAccount: false }) is { } silent)

@@ -16,7 +16,7 @@ internal static class TableCopies
         if (!HasFollowers(group)) return null;
         var queries = new BrokerQueries(cluster.Session.Connection, token);
         var interval = group.Copies.Max(copy => CopyInterval.Of(copy, group.Leader));
-        return await wait.AtMost(interval).TryAsync(() => WhyNotAsync(queries, group), group.Name, token).ConfigureAwait(false);
+        return await wait.AtMost(interval).TryAsync(() => WhyNotAsync(queries, group), group.Name, token);
     }
 
     /// <summary>Refuses an election that would hide a topic with its messages. Brokers create a retry topic again by themselves.</summary>
@@ -25,11 +25,11 @@ internal static class TableCopies
     public static async Task<string?> DemandTopicsAsync(RunningCluster cluster, ReplicaGroup group, CancellationToken token)
     {
         var queries = new BrokerQueries(cluster.Session.Connection, token);
-        var leading = await NodeAnswer.OfAsync(queries.TablesAsync(group.Leader.Address)).ConfigureAwait(false);
+        var leading = await NodeAnswer.OfAsync(queries.TablesAsync(group.Leader.Address));
         if (leading.Value is not { } tables) return leading.WhyNot;
         foreach (var copy in group.Copies)
         {
-            var own = await NodeAnswer.OfAsync(queries.TablesAsync(copy.Address)).ConfigureAwait(false);
+            var own = await NodeAnswer.OfAsync(queries.TablesAsync(copy.Address));
             if (own.Value is not { } copied) return own.WhyNot;
             var gap = GapOf(copy, group, tables, own);
             var lacking = gap.Topics.Names.Where(name => !copied.Topics.ContainsKey(name) && !PopTopics.IsRetry(name)).ToList();
@@ -53,11 +53,11 @@ internal static class TableCopies
 
     private static async Task<string?> WhyNotAsync(BrokerQueries queries, ReplicaGroup group)
     {
-        var leading = await NodeAnswer.OfAsync(queries.TablesAsync(group.Leader.Address)).ConfigureAwait(false);
+        var leading = await NodeAnswer.OfAsync(queries.TablesAsync(group.Leader.Address));
         if (leading.Value is not { } tables) return leading.WhyNot;
         foreach (var copy in group.Copies)
         {
-            var gap = GapOf(copy, group, tables, await NodeAnswer.OfAsync(queries.TablesAsync(copy.Address)).ConfigureAwait(false));
+            var gap = GapOf(copy, group, tables, await NodeAnswer.OfAsync(queries.TablesAsync(copy.Address)));
             if (!gap.IsClosed) return gap.WhyUnknown ?? $"{copy.Name} hasn't copied {gap} from {group.Leader.Name}";
         }
 

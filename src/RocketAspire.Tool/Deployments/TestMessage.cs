@@ -18,12 +18,12 @@ internal static class TestMessage
         if (!topics.ContainsKey(UseChecks.Topic))
         {
             var topic = new TopicConfig { TopicName = UseChecks.Topic, ReadQueueNums = 1, WriteQueueNums = 1 };
-            await call.Admin.Topics.CreateOrUpdateAsync(master, topic, call.Token).ConfigureAwait(false);
+            await call.Admin.Topics.CreateOrUpdateAsync(master, topic, call.Token);
         }
 
         var body = Encoding.UTF8.GetBytes(Guid.NewGuid().ToString());
         var sent = await new MessageSender(call.Connection, call.ProducerGroup)
-            .SendAsync(master, new(UseChecks.Topic, group, 0), new(UseChecks.Topic, body), call.Token).ConfigureAwait(false);
+            .SendAsync(master, new(UseChecks.Topic, group, 0), new(UseChecks.Topic, body), call.Token);
         return (sent, body);
     }
 
@@ -37,11 +37,11 @@ internal static class TestMessage
         if (others.Count == 0) return null;
         var call = cluster.Context(token);
         // The logs decide, and not the answer: a master may refuse sends on purpose.
-        await NodeAnswer.OfAsync(SendToAsync(call, group)).ConfigureAwait(false);
-        var after = await NodeAnswer.OfAsync(BrokerRuntime.ReadAsync(call.Connection, leader.Address, token)).ConfigureAwait(false);
+        await NodeAnswer.OfAsync(SendToAsync(call, group));
+        var after = await NodeAnswer.OfAsync(BrokerRuntime.ReadAsync(call.Connection, leader.Address, token));
         if (after.Value is not { } runtime) return $"{leader.Name} doesn't tell where its log ends: {after.WhyNot}";
         group = group with { Leader = leader with { Runtime = runtime }, Copies = others };
-        var faults = await new LogCheck(call.Connection, token).RunAsync(group).ConfigureAwait(false);
+        var faults = await new LogCheck(call.Connection, token).RunAsync(group);
         return faults.FirstOrDefault()?.Finding.Message;
     }
 
@@ -55,7 +55,7 @@ internal static class TestMessage
         if (master.Node.Settings.Get(BrokerConf.BrokerRole) != BrokerRole.SyncMaster) return null;
         try
         {
-            var sent = await SendToAsync(call, group).ConfigureAwait(false);
+            var sent = await SendToAsync(call, group);
             return sent.IsAcknowledged ? null : $"{master.Name} doesn't acknowledge messages yet: {sent.Status}";
         }
         catch (Exception e) when (FailureText.Of(e) is { } failure)
@@ -75,7 +75,7 @@ internal static class TestMessage
         foreach (var group in cluster.ReplicaGroups.Where(static one => one.Copies.Any(IsEmptySlaveOfRocketMQ4)))
         {
             var master = cluster.Nodes.First(one => one.Name == group.Leader.Name);
-            var why = await WhyNotCopiedAsync(cluster, master, token).ConfigureAwait(false);
+            var why = await WhyNotCopiedAsync(cluster, master, token);
             if (why is not null) return why;
         }
 
@@ -87,7 +87,7 @@ internal static class TestMessage
 
     private static async Task<SendResult> SendToAsync(OperationContext call, ReplicaGroup group)
     {
-        var topics = await MasterTables.TopicsAsync(call, group.Leader.Address).ConfigureAwait(false);
-        return (await SendAsync(call, group.Name, group.Leader.Address, topics).ConfigureAwait(false)).Sent;
+        var topics = await MasterTables.TopicsAsync(call, group.Leader.Address);
+        return (await SendAsync(call, group.Name, group.Leader.Address, topics)).Sent;
     }
 }

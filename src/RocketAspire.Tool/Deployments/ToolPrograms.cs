@@ -21,7 +21,7 @@ internal static partial class ToolPrograms
     /// <exception cref="ToolException">It failed; the message has its last lines.</exception>
     public static async Task<string> RunAsync(this OuterProgram program, CancellationToken token)
     {
-        var answer = await (program with { Token = token }).AskAsync().ConfigureAwait(false);
+        var answer = await (program with { Token = token }).AskAsync();
         if (answer.IsGood) return answer.Output;
         if (answer.IsMissing) throw Missing(program);
         if (answer.IsLate) throw new ToolException(ToolExit.Failed, answer.Reason);

@@ -19,7 +19,7 @@ internal sealed class UnwatchedOutages(Action<string> say)
             var progress = new SlaveProgress(new Dictionary<OffsetKey, long>(), []);
             foreach (var (index, slave) in cluster.Nodes.Where(one => one.Node.Group == master.Node.Group && one.Failure is null).Index())
             {
-                var answer = await NodeAnswer.OfAsync(queries.OffsetsAsync(slave.Address)).ConfigureAwait(false);
+                var answer = await NodeAnswer.OfAsync(queries.OffsetsAsync(slave.Address));
                 if (answer.Value is { } offsets) progress.NoteSlave(offsets, index);
             }
 
@@ -34,7 +34,7 @@ internal sealed class UnwatchedOutages(Action<string> say)
         foreach (var (group, progress) in _groups.ToList())
         {
             if (cluster.ReplicasOf(group) is not { Leader: var master }) continue;
-            var answer = await NodeAnswer.OfAsync(queries.TablesAsync(master.Address)).ConfigureAwait(false);
+            var answer = await NodeAnswer.OfAsync(queries.TablesAsync(master.Address));
             if (answer.Value is not { } tables) continue;
             progress.NoteMaster(tables.Offsets);
             var lacking = progress.Lacking.FindAll(offset => tables.Needs(offset.Key));

@@ -34,17 +34,17 @@ internal sealed class UseChecks(RunningCluster cluster, Deployment deployment, C
         TryAsync("declarations", "the declarations", DeclarationsAsync),
         .. cluster.Groups.Select(group => TryAsync("message", group.Key, () => MessageAsync(group))),
         .. deployment.Record.Proxies.Select(proxy => TryAsync("proxy", proxy, async () =>
-            await deployment.WhyNoProxyAsync(proxy, token).ConfigureAwait(false) is { } why
+            await deployment.WhyNoProxyAsync(proxy, token) is { } why
                 ? DoctorFinding.Fail("proxy", $"{proxy} doesn't answer: {why}", "start it, or look at its log")
                 : DoctorFinding.Ok("proxy", $"{proxy} runs and answers"))),
-    ]).ConfigureAwait(false)).OfType<DoctorFinding>();
+    ])).OfType<DoctorFinding>();
 
     /// <summary>What can't be checked has failed.</summary>
     private static async Task<DoctorFinding?> TryAsync(string check, string subject, Func<Task<DoctorFinding?>> run)
     {
         try
         {
-            return await run().ConfigureAwait(false);
+            return await run();
         }
         catch (Exception e) when (FailureText.Of(e) is { } failure)
         {
@@ -66,7 +66,7 @@ internal sealed class UseChecks(RunningCluster cluster, Deployment deployment, C
         var file = TopicsFile.Read(path, Publication.TopicsName);
         // ACL 1.0 has its accounts in a file, which is a part of a node's revision.
         var hasUsers = deployment.Record.Active.Any(static node => node.Broker?.HasUsers == true);
-        var drift = await DeclarationOperations.CompareAsync(call, hasUsers ? file : file with { Accounts = null }).ConfigureAwait(false);
+        var drift = await DeclarationOperations.CompareAsync(call, hasUsers ? file : file with { Accounts = null });
         return drift.Names.Concat(drift.Obstacles.Select(static one => one.Message)).ToList() is [_, ..] missing
             ? DoctorFinding.Fail("declarations", $"missing or different: {string.Join(", ", missing)}",
                 $"run the set-up; rocketmq diff {path} has the details")
@@ -77,16 +77,16 @@ internal sealed class UseChecks(RunningCluster cluster, Deployment deployment, C
     {
         if (cluster.LeaderOf(group) is not { } leader)
             return DoctorFinding.Fail("message", $"{group.Key} has no master that takes one", "");
-        var topics = await MasterTables.TopicsAsync(_call, leader.Address).ConfigureAwait(false);
-        var (sent, body) = await TestMessage.SendAsync(_call, group.Key, leader.Address, topics).ConfigureAwait(false);
+        var topics = await MasterTables.TopicsAsync(_call, leader.Address);
+        var (sent, body) = await TestMessage.SendAsync(_call, group.Key, leader.Address, topics);
         if (!sent.IsAcknowledged)
             return DoctorFinding.Fail("message", $"{leader.Name} didn't acknowledge it: {sent.Status}", "start its copies");
         // On a release with this defect, one pull stops the copying of offsets until the leader restarts.
-        var release = await BrokerRelease.ExactAsync(_call.Connection, leader.Address, token).ConfigureAwait(false);
+        var release = await BrokerRelease.ExactAsync(_call.Connection, leader.Address, token);
         var reading = release is { } known && ReleaseDefects.OffsetsNotCopied.Affects(known)
             ? WhyNotFoundAsync(leader, sent, body)
             : WhyNotPulledAsync(leader, sent, body);
-        if (await reading.ConfigureAwait(false) is { } why)
+        if (await reading is { } why)
             return DoctorFinding.Fail("message", $"{leader.Name} acknowledged it, but doesn't deliver it ({why})", "look at its log");
 
         if (topics.Values.Where(DrainMark.IsClosedForRestart).Select(static one => one.TopicName).ToList() is [_, ..] closed)
@@ -111,7 +111,7 @@ internal sealed class UseChecks(RunningCluster cluster, Deployment deployment, C
         foreach (var nameServer in cluster.NameServers)
         {
             if (await BrokerOps.IsWritableAsync(_call, new("", group.Key, 0, leader.Address), nameServer.Address)
-                .ConfigureAwait(false) == false)
+                == false)
             {
                 return DoctorFinding.Fail("message", $"{nameServer.Name} keeps producers from {group.Key}",
                     $"run rocketmq broker writable {group.Key} on");
@@ -124,7 +124,7 @@ internal sealed class UseChecks(RunningCluster cluster, Deployment deployment, C
     private async Task<string?> WhyNotPulledAsync(RunningNode leader, SendResult sent, byte[] body)
     {
         var pulled = await new MessagePuller(_call.Connection, Group)
-            .PullAsync(leader.Address, sent.Queue, sent.QueueOffset, 1, DeliveryLimit, cancellationToken: token).ConfigureAwait(false);
+            .PullAsync(leader.Address, sent.Queue, sent.QueueOffset, 1, DeliveryLimit, cancellationToken: token);
         return pulled.Messages is [var message, ..] && message.Body.Span.SequenceEqual(body) ? null : $"{pulled.Status}";
     }
 
@@ -136,14 +136,14 @@ internal sealed class UseChecks(RunningCluster cluster, Deployment deployment, C
             return $"{key} forbids reads";
         var time = _call.Connection.Options.Time;
         var start = time.GetTimestamp();
-        while (await _call.Admin.GetMaxOffsetAsync(leader.Address, Topic, 0, token).ConfigureAwait(false) <= sent.QueueOffset)
+        while (await _call.Admin.GetMaxOffsetAsync(leader.Address, Topic, 0, token) <= sent.QueueOffset)
         {
             if (time.GetElapsedTime(start) > DeliveryLimit) return "its queue lacks it";
-            await Task.Delay(BetweenLooks, time, token).ConfigureAwait(false);
+            await Task.Delay(BetweenLooks, time, token);
         }
 
         if (!MessageId.TryParse(sent.OffsetMessageId, out _, out var position)) return "it has no id";
-        var message = await _call.Admin.Messages.GetAtAsync(leader.Address, position, token).ConfigureAwait(false);
+        var message = await _call.Admin.Messages.GetAtAsync(leader.Address, position, token);
         return message is { } found && found.Body.Span.SequenceEqual(body) ? null : "its log lacks it";
     }
 }

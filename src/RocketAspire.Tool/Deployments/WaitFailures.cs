@@ -9,7 +9,7 @@ internal static class WaitFailures
     /// <exception cref="ToolException">The limit has passed.</exception>
     public static async Task UntilAsync(this LimitedWait wait, Func<Task<string?>> whyNot, string subject, CancellationToken token)
     {
-        var why = await wait.TryAsync(whyNot, subject, token).ConfigureAwait(false);
+        var why = await wait.TryAsync(whyNot, subject, token);
         if (why is not null) throw wait.Expired(subject, why);
     }
 

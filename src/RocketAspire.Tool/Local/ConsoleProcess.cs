@@ -76,7 +76,7 @@ internal sealed class ConsoleProcess : IAsyncDisposable
     {
         await ((Task)_url.Task).WaitAsync(StartLimit, cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         cancellationToken.ThrowIfCancellationRequested();
-        return _url.Task.IsCompleted ? await _url.Task.ConfigureAwait(false) : null;
+        return _url.Task.IsCompleted ? await _url.Task : null;
     }
 
     public async ValueTask DisposeAsync()
@@ -84,7 +84,7 @@ internal sealed class ConsoleProcess : IAsyncDisposable
         _process.StandardInput.Close();
         await Exited.WaitAsync(StopLimit).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         _process.Kill();
-        await _process.WaitForExitAsync().ConfigureAwait(false);
+        await _process.WaitForExitAsync();
         _process.Dispose();
     }
 

@@ -30,7 +30,7 @@ internal static class LocalProxy
             };
             try
             {
-                return await EmbeddedProxy.StartAsync(options, logs, cancellationToken).ConfigureAwait(false);
+                return await EmbeddedProxy.StartAsync(options, logs, cancellationToken);
             }
             catch (IOException e)
             {
@@ -39,7 +39,7 @@ internal static class LocalProxy
             }
         }
 
-        await errors.WriteLineAsync(problem).ConfigureAwait(false);
+        await errors.WriteLineAsync(problem);
         return null;
     }
 }

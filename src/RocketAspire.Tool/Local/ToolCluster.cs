@@ -37,17 +37,17 @@ internal sealed record ToolCluster(InProcessCluster Nodes, LocalFolder Folder, b
         {
             await using var nodes =
                 new InProcessCluster(LocalPlan.Place(settings, topics, folder.Path, out var offset), new() { Logs = _ => warnings });
-            foreach (var dropped in nodes.DroppedChanges) await host.Errors.WriteLineAsync(dropped).ConfigureAwait(false);
-            await nodes.StartAsync(Timeout.InfiniteTimeSpan, cancellationToken).ConfigureAwait(false);
-            await using var proxy = await LocalProxy.StartAsync(nodes, warnings, host.Errors, cancellationToken).ConfigureAwait(false);
+            foreach (var dropped in nodes.DroppedChanges) await host.Errors.WriteLineAsync(dropped);
+            await nodes.StartAsync(Timeout.InfiniteTimeSpan, cancellationToken);
+            await using var proxy = await LocalProxy.StartAsync(nodes, warnings, host.Errors, cancellationToken);
             var options = LocalPlan.ClientOf(nodes);
-            if (topics is not null) await LoadAsync(host, options, nodes.Topology, topics, cancellationToken).ConfigureAwait(false);
+            if (topics is not null) await LoadAsync(host, options, nodes.Topology, topics, cancellationToken);
             warnings.Started(isReady: true);
             host.ClusterStarted?.Invoke(nodes);
             await using var console = settings.Console ? StartConsole(host, options, folder, offset) : null;
             try
             {
-                return await use(new(nodes, folder, proxy is not null, console) { Warnings = warnings }).ConfigureAwait(false);
+                return await use(new(nodes, folder, proxy is not null, console) { Warnings = warnings });
             }
             finally
             {
@@ -74,11 +74,11 @@ internal sealed record ToolCluster(InProcessCluster Nodes, LocalFolder Folder, b
             await ((Task)Task.WhenAny(running.Keys).WaitAsync(cancellationToken)).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             if (running.Keys.FirstOrDefault(static task => task.IsCompleted) is not { } failed) break;
             running.Remove(failed, out var node);
-            var reason = await failed.ConfigureAwait(false);
+            var reason = await failed;
             first ??= $"{node!.Name}: {reason}";
-            await node!.StopAsync().ConfigureAwait(false);
+            await node!.StopAsync();
             if (running.Count > 0)
-                await errors.WriteLineAsync($"{node.Name} has stopped, and the other brokers go on: {reason}").ConfigureAwait(false);
+                await errors.WriteLineAsync($"{node.Name} has stopped, and the other brokers go on: {reason}");
         }
 
         return first is null ? null : $"a node has stopped: {first}"
@@ -92,8 +92,7 @@ internal sealed record ToolCluster(InProcessCluster Nodes, LocalFolder Folder, b
         await using var session = new Connections.ClusterSession(options) { Name = LocalPlan.ClusterName };
         session.NoteFound += text => host.Errors.WriteLine("--topics: " + text);
         if (file.Accounts is [_, ..]) session.AddNote("a local cluster leaves out the accounts of the file");
-        await DeclarationChanges.ApplyAsync(session.Connection, topology.Abilities, file, session.AddNote, cancellationToken)
-            .ConfigureAwait(false);
+        await DeclarationChanges.ApplyAsync(session.Connection, topology.Abilities, file, session.AddNote, cancellationToken);
     }
 
     /// <summary>Null when the console can't start. The cluster runs without it then, and a line says why.</summary>

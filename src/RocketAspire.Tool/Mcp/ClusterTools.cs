@@ -62,12 +62,12 @@ internal sealed class ClusterTools(ChosenCluster cluster, bool allowsChanges, Ti
         {
             var values = ToolSchema.Read(operation, request.Arguments);
             var session = (cluster with { Expect = [.. cluster.Expect, .. values.Find(ToolSchema.Expect.Name)] }).Open();
-            await using (session.ConfigureAwait(false))
+            await using (session)
             {
                 var call = new OperationCall(session, values, null, cancellationToken);
                 return operation.IsChange
-                    ? await ChangeAsync(operation, call, request).ConfigureAwait(false)
-                    : Result(Text(await call.RunAsync(operation).ConfigureAwait(false), session));
+                    ? await ChangeAsync(operation, call, request)
+                    : Result(Text(await call.RunAsync(operation), session));
             }
         }
         catch (Exception e) when (FailureText.Of(e) is not null)
@@ -84,7 +84,7 @@ internal sealed class ClusterTools(ChosenCluster cluster, bool allowsChanges, Ti
         // Each preview allows one change, so that a repeated call doesn't send or delete twice unnoticed.
         if (!_previewed.TryRemove(key, out var before) && isConfirmed)
             throw ToolException.WrongArgument("this change's effect wasn't told yet: first call without confirm and with the same values");
-        var effect = await call.RunAsync(operation, isPreview: true).ConfigureAwait(false);
+        var effect = await call.RunAsync(operation, isPreview: true);
         var now = new Preview(time.GetUtcNow(), (effect as AnswerFacts)?.Stake, JsonText.Of(effect));
         var reason = !isConfirmed ? null
             : now.At - before!.At > PreviewLife ? "The preview has expired. "
@@ -92,7 +92,7 @@ internal sealed class ClusterTools(ChosenCluster cluster, bool allowsChanges, Ti
             : null;
         if (isConfirmed && reason is null)
         {
-            var result = await call.RunAsync(operation).ConfigureAwait(false);
+            var result = await call.RunAsync(operation);
             var isDone = call.IsComplete && call.Session.ExitCode == ToolExit.Success;
             return Result(Text(result, call.Session, isChange: true), isError: !isDone);
         }

@@ -11,8 +11,7 @@ internal static class DoctorOperation
         new("cluster", "doctor", "Examines the cluster and tells what to do about each problem.", RunAsync);
 
     private static async Task<IAnswer> RunAsync(OperationCall call) =>
-        ToTable(await DoctorCommand.ExamineAsync(call.Connection, call.Admin.Calls.Scope, static _ => { }, call.Token)
-            .ConfigureAwait(false));
+        ToTable(await DoctorCommand.ExamineAsync(call.Connection, call.Admin.Calls.Scope, static _ => { }, call.Token));
 
     public static AnswerTable ToTable(IEnumerable<DoctorFinding> findings)
     {

@@ -15,10 +15,10 @@ internal static class CsvRows
     public static async IAsyncEnumerable<ImportedRow?> ReadAsync(Stream input, [EnumeratorCancellation] CancellationToken stop)
     {
         using var reader = new StreamReader(input, new UTF8Encoding(false, throwOnInvalidBytes: true));
-        var columns = await Task.Run(() => ReadRow(reader), stop).ConfigureAwait(false) ?? [];
+        var columns = await Task.Run(() => ReadRow(reader), stop) ?? [];
         if (((string[])["properties", "bodyBytes", "bodyEncoding", "body"]).Except(columns).FirstOrDefault() is { } missing)
             throw new FormatException($"the input is neither JSON nor a CSV export of the console, which has the column {missing}");
-        while (await Task.Run(() => ReadRow(reader), stop).ConfigureAwait(false) is { } cells)
+        while (await Task.Run(() => ReadRow(reader), stop) is { } cells)
         {
             if (cells is [""]) continue;
             if (cells.Count != columns.Count) throw new FormatException($"it has {cells.Count} cells instead of {columns.Count}");

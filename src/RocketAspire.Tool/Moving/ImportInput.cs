@@ -25,7 +25,7 @@ internal sealed class ImportInput(long skip, string? fingerprint)
     /// <exception cref="FormatException">A message is wrong; the text says which.</exception>
     public async IAsyncEnumerable<MovedMessage> ReadAsync(Stream input, [EnumeratorCancellation] CancellationToken stop)
     {
-        var (stream, first) = await OpenAsync(input, stop).ConfigureAwait(false);
+        var (stream, first) = await OpenAsync(input, stop);
         var rows = first switch
         {
             null => AsyncEnumerable.Empty<ImportedRow?>(),
@@ -34,7 +34,7 @@ internal sealed class ImportInput(long skip, string? fingerprint)
         };
         var (number, sum) = (0L, 0U);
         await using var reader = rows.GetAsyncEnumerator(stop);
-        while (await NextAsync().ConfigureAwait(false) is { } message)
+        while (await NextAsync() is { } message)
         {
             yield return message;
         }
@@ -45,7 +45,7 @@ internal sealed class ImportInput(long skip, string? fingerprint)
         {
             try
             {
-                while (await reader.MoveNextAsync().ConfigureAwait(false))
+                while (await reader.MoveNextAsync())
                 {
                     var row = reader.Current;
                     sum = unchecked((sum * 31) + (uint)JavaString.HashCode(row?.MessageId ?? row?.Id ?? row?.Body ?? ""));
@@ -85,7 +85,7 @@ internal sealed class ImportInput(long skip, string? fingerprint)
     private static async Task<(Stream Utf8, char? First)> OpenAsync(Stream input, CancellationToken stop)
     {
         var pipe = PipeReader.Create(input, new(bufferSize: 64 * 1024));
-        var read = await pipe.ReadAtLeastAsync(3, stop).ConfigureAwait(false);
+        var read = await pipe.ReadAtLeastAsync(3, stop);
         var head = read.Buffer.Slice(0, Math.Min(3, read.Buffer.Length)).ToArray();
         if (head is [0xFF, 0xFE, ..] or [0xFE, 0xFF, ..])
         {
@@ -93,7 +93,7 @@ internal sealed class ImportInput(long skip, string? fingerprint)
             var utf16 = new UnicodeEncoding(bigEndian: head[0] == 0xFE, byteOrderMark: false, throwOnInvalidBytes: true);
             try
             {
-                return await OpenAsync(Encoding.CreateTranscodingStream(pipe.AsStream(), utf16, Encoding.UTF8), stop).ConfigureAwait(false);
+                return await OpenAsync(Encoding.CreateTranscodingStream(pipe.AsStream(), utf16, Encoding.UTF8), stop);
             }
             catch (DecoderFallbackException e)
             {
@@ -104,7 +104,7 @@ internal sealed class ImportInput(long skip, string? fingerprint)
         pipe.AdvanceTo(read.Buffer.GetPosition(head is [0xEF, 0xBB, 0xBF] ? 3 : 0));
         for (var seen = 0; ; seen = (int)read.Buffer.Length)
         {
-            read = await pipe.ReadAtLeastAsync(seen + 1, stop).ConfigureAwait(false);
+            read = await pipe.ReadAtLeastAsync(seen + 1, stop);
             var first = read.Buffer.ToArray().Select(static one => (char?)one).FirstOrDefault(static one => !char.IsWhiteSpace(one!.Value));
             pipe.AdvanceTo(read.Buffer.Start);
             if (first is not null || read.IsCompleted) return (pipe.AsStream(), first);

@@ -27,7 +27,7 @@ internal sealed class MessageMove(OperationCall call, TopicWriter writer, Pace p
     {
         try
         {
-            await MoveAsync(messages).ConfigureAwait(false);
+            await MoveAsync(messages);
         }
         catch (Exception e) when (Pace.Explains(e) && e is not ToolException)
         {
@@ -49,7 +49,7 @@ internal sealed class MessageMove(OperationCall call, TopicWriter writer, Pace p
     /// <summary>Makes the checks of a move, and counts the messages that it would store.</summary>
     public async Task<AnswerFacts> CountAsync(IAsyncEnumerable<MovedMessage> messages, Func<long, string> headline)
     {
-        var count = await messages.LongCountAsync(IsSound, call.Token).AsTask().WaitAsync(call.Token).ConfigureAwait(false);
+        var count = await messages.LongCountAsync(IsSound, call.Token).AsTask().WaitAsync(call.Token);
         return new AnswerFacts(headline(count)).With("messages", count).With("leftOut", _leftOut);
     }
 
@@ -73,49 +73,49 @@ internal sealed class MessageMove(OperationCall call, TopicWriter writer, Pace p
         var source = messages.GetAsyncEnumerator(call.Token);
         try
         {
-            while (await NextAsync(source).ConfigureAwait(false))
+            while (await NextAsync(source))
             {
                 _round.Add(source.Current);
                 _roundBytes += source.Current.Body.Length;
-                if (_round.Count >= _roundSize || _roundBytes >= RoundBytes) await SendRoundAsync().ConfigureAwait(false);
+                if (_round.Count >= _roundSize || _roundBytes >= RoundBytes) await SendRoundAsync();
             }
 
-            await SendRoundAsync().ConfigureAwait(false);
+            await SendRoundAsync();
         }
         catch (FormatException) when (!_writing.IsFaulted)
         {
             // The messages before a wrong one are stored, so that the user can mend it and continue exactly there.
-            await SendRoundAsync().ConfigureAwait(false);
+            await SendRoundAsync();
             throw;
         }
         finally
         {
-            await _writing.ConfigureAwait(false);
+            await _writing;
         }
     }
 
     private async ValueTask<bool> NextAsync(IAsyncEnumerator<MovedMessage> source)
     {
         var next = source.MoveNextAsync();
-        if (next.IsCompleted) return await next.ConfigureAwait(false);
+        if (next.IsCompleted) return await next;
         var waiting = next.AsTask();
         await ((Task)waiting).WaitAsync(Linger, call.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        if (waiting.IsCompleted) return await waiting.ConfigureAwait(false);
-        await SendRoundAsync().ConfigureAwait(false);
-        await _writing.ConfigureAwait(false);
-        return await waiting.WaitAsync(call.Token).ConfigureAwait(false);
+        if (waiting.IsCompleted) return await waiting;
+        await SendRoundAsync();
+        await _writing;
+        return await waiting.WaitAsync(call.Token);
     }
 
     private async Task SendRoundAsync()
     {
-        await _writing.ConfigureAwait(false);
+        await _writing;
         if (_round.Count == 0) return;
-        await pace.AdvanceAsync(_round.Count).ConfigureAwait(false);
+        await pace.AdvanceAsync(_round.Count);
         var round = _round;
         (_round, _roundBytes) = ([], 0);
         _writing = Task.Run(async () =>
         {
-            await writer.WriteAsync(round.FindAll(IsSound), LeaveOut, call.Token).ConfigureAwait(false);
+            await writer.WriteAsync(round.FindAll(IsSound), LeaveOut, call.Token);
             _stored = writer.Stored;
             foreach (var message in round) message.Pass();
         });

@@ -56,16 +56,16 @@ internal static class MoveOperations
 
     private static async Task<IAnswer> ExportAsync(OperationCall call)
     {
-        var export = await TopicExport.OpenAsync(call, call.Need(Topic)).ConfigureAwait(false);
+        var export = await TopicExport.OpenAsync(call, call.Need(Topic));
         var (host, pace, output) = (call.Host!, new Pace(call, "exported") { Total = export.Total }, call.Host!.OpenStreams().Output);
         var (written, buffered, lines) = (0L, new List<ExportedRecord>(), new ArrayBufferWriter<byte>());
         using var json = new Utf8JsonWriter(
             lines, new() { Encoder = host.ExportsAscii ? JavaScriptEncoder.Default : JavaScriptEncoder.UnsafeRelaxedJsonEscaping });
         try
         {
-            await foreach (var read in export.ReadAsync(done => pace.Report(done, export.Total, "read"), call.Token).ConfigureAwait(false))
+            await foreach (var read in export.ReadAsync(done => pace.Report(done, export.Total, "read"), call.Token))
             {
-                await pace.AdvanceAsync(1).ConfigureAwait(false);
+                await pace.AdvanceAsync(1);
                 json.Reset();
                 MessageJson.Write(json, read.Record, read.Broker);
                 json.Flush();
@@ -116,13 +116,13 @@ internal static class MoveOperations
         if (!call.Has(FromFile) && !call.Host!.IsInputRedirected)
             throw ToolException.WrongArgument("the messages are missing: give --file, or a pipe");
         using var input = call.Host!.OpenInput(call.Get(FromFile));
-        var writer = await TopicWriter.OpenAsync(call, topic, call.Get(TargetQueues)).ConfigureAwait(false);
+        var writer = await TopicWriter.OpenAsync(call, topic, call.Get(TargetQueues));
         var rows = new ImportInput(skip, call.Get(Fingerprint));
         var messages = rows.ReadAsync(input, call.Token);
         var move = new MessageMove(call, writer, new Pace(call, "imported"), () => rows.Position);
         if (isDry)
-            return await move.CountAsync(messages, count => $"would import {count} messages into topic {topic}").ConfigureAwait(false);
-        var answer = await move.RunAsync(messages, count => $"imported {count} messages into topic {topic}").ConfigureAwait(false);
+            return await move.CountAsync(messages, count => $"would import {count} messages into topic {topic}");
+        var answer = await move.RunAsync(messages, count => $"imported {count} messages into topic {topic}");
         // A pipe also ends when the program before it fails.
         return call.Has(FromFile) ? answer : answer.With("continueWith", rows.Position);
     }
@@ -131,15 +131,14 @@ internal static class MoveOperations
     {
         var (topic, toTopic) = (call.Need(Topic), call.Get(ToTopic) ?? call.Need(Topic));
         var session = OpenTarget(call);
-        await using (session.ConfigureAwait(false))
+        await using (session)
         {
             session.GapFound += (_, reason) => call.Note($"in the target {session.Name}: {ClusterSession.TextOf(reason)}");
             var target = new OperationCall(session, call.Values, call.Host, call.Token);
-            var export = await TopicExport.OpenAsync(call, topic).ConfigureAwait(false);
-            var writer = await OpenAsync(target, toTopic).ConfigureAwait(false);
+            var export = await TopicExport.OpenAsync(call, topic);
+            var writer = await OpenAsync(target, toTopic);
             // Two lists of name servers may lead to the same brokers.
-            var brokers = await Task.WhenAll(call.Admin.Brokers.ListAsync(call.Token), target.Admin.Brokers.ListAsync(call.Token))
-                .ConfigureAwait(false);
+            var brokers = await Task.WhenAll(call.Admin.Brokers.ListAsync(call.Token), target.Admin.Brokers.ListAsync(call.Token));
             if (topic == toTopic && brokers[0].Intersect(brokers[1]).Any())
                 throw ToolException.WrongArgument("source and target are the same; give --to-context, --to-name-servers or --to-topic");
             var (pace, where) = (new Pace(call, "copied") { Total = export.Total }, $"topic {toTopic} of {session.Name}");
@@ -148,7 +147,7 @@ internal static class MoveOperations
             var move = new MessageMove(call, writer, pace, export.Position.ToOption);
             var answer = await (isDry
                 ? move.CountAsync(messages, count => $"would copy {count} messages to {where}")
-                : move.RunAsync(messages, count => $"copied {count} messages to {where}")).ConfigureAwait(false);
+                : move.RunAsync(messages, count => $"copied {count} messages to {where}"));
             return answer.With("sourceBrokers", export.Brokers);
         }
     }
@@ -178,8 +177,8 @@ internal static class MoveOperations
     {
         try
         {
-            await Lookup.ClusterAsync(target, isNeeded: false).ConfigureAwait(false);
-            return await TopicWriter.OpenAsync(target, topic, target.Get(TargetQueues)).ConfigureAwait(false);
+            await Lookup.ClusterAsync(target, isNeeded: false);
+            return await TopicWriter.OpenAsync(target, topic, target.Get(TargetQueues));
         }
         catch (Exception e) when (FailureText.Of(e) is { } failure)
         {

@@ -19,11 +19,11 @@ internal static class Outages
     {
         var limit = TimeSpan.FromTicks(Math.Min(Longest.Ticks, connection.Options.RequestTimeout.Ticks * Timeouts));
         Exception? last = null;
-        for (var begin = Stopwatch.GetTimestamp(); ; await Task.Delay(Pause, stop).ConfigureAwait(false))
+        for (var begin = Stopwatch.GetTimestamp(); ; await Task.Delay(Pause, stop))
         {
             try
             {
-                return await attempt(last).ConfigureAwait(false);
+                return await attempt(last);
             }
             catch (Exception e) when (IsOutage(e) && Stopwatch.GetElapsedTime(begin) < limit)
             {

@@ -72,18 +72,18 @@ internal sealed class TopicExport
             throw ToolException.WrongArgument("--continue: the position belongs to another topic");
         }
 
-        if (call.Session.Named is [_, ..] named) (await call.ViewAsync().ConfigureAwait(false)).Only(named).DemandGroups();
+        if (call.Session.Named is [_, ..] named) (await call.ViewAsync()).Only(named).DemandGroups();
         // A copy is a change, but what its source lacks is a gap as in any read.
         call.Session.Needs = AnswerNeeds.EachMaster;
-        var route = await Lookup.TopicAsync(call, topic).ConfigureAwait(false);
+        var route = await Lookup.TopicAsync(call, topic);
         foreach (var broker in route.BrokerDatas) export._addresses[broker.BrokerName] = broker.BrokerAddrs.Values.First();
-        var queues = await call.Admin.Topics.GetStatusAsync(topic, call.Token).ConfigureAwait(false);
+        var queues = await call.Admin.Topics.GetStatusAsync(topic, call.Token);
         foreach (var (name, count) in queues.CountBy(static one => one.Key.BrokerName)) export._offsets[name] = new long[count];
         export.DemandBrokers(start);
-        foreach (var (queue, bounds) in queues) await export.AddAsync(queue, bounds, start).ConfigureAwait(false);
+        foreach (var (queue, bounds) in queues) await export.AddAsync(queue, bounds, start);
         // Only groups without the topic can be missing from here on.
         call.Session.Needs = AnswerNeeds.Nothing;
-        var waiting = await WaitingCounts.ReadAsync(call).ConfigureAwait(false);
+        var waiting = await WaitingCounts.ReadAsync(call);
         if (waiting.Of(topic) is var left && (left > 0 || !waiting.IsComplete))
         {
             call.Note($"{(waiting.IsComplete ? $"{left}" : left > 0 ? $"at least {left}" : "any")} messages of topic {topic} that wait for "
@@ -98,8 +98,7 @@ internal sealed class TopicExport
         Action<long> progress, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
         var count = 0L;
-        await foreach (var read in QueueMerge.ReadAsync(_queues.Select(queue => (queue.Broker, ReadAsync(queue, cancellationToken))))
-            .ConfigureAwait(false))
+        await foreach (var read in QueueMerge.ReadAsync(_queues.Select(queue => (queue.Broker, ReadAsync(queue, cancellationToken)))))
         {
             progress(++count);
             if (IsWanted(read.Record)) yield return read;
@@ -119,8 +118,8 @@ internal sealed class TopicExport
     {
         var (broker, id) = (queue.BrokerName, queue.QueueId);
         // Brokers before 5.0 return the nearest message, or any of those with that time. So both ends get a margin.
-        var begin = _from == 0 ? bounds.MinOffset : await SearchAsync(queue, _from - 1).ConfigureAwait(false) - 1;
-        var end = _to == 0 ? bounds.MaxOffset : await SearchAsync(queue, _to + 2).ConfigureAwait(false) + 1;
+        var begin = _from == 0 ? bounds.MinOffset : await SearchAsync(queue, _from - 1) - 1;
+        var end = _to == 0 ? bounds.MaxOffset : await SearchAsync(queue, _to + 2) + 1;
         (begin, end) = (Math.Max(begin, bounds.MinOffset), Math.Min(end, bounds.MaxOffset));
         if (start?.Stop is var (last, lastId, offset))
         {
@@ -131,7 +130,7 @@ internal sealed class TopicExport
         {
             begin = offsets[id];
             if (begin > bounds.MaxOffset || (begin > bounds.MinOffset
-                && (await PullAsync(broker, id, begin - 1, 1, _call.Token).ConfigureAwait(false)).Messages is [var passed, ..]
+                && (await PullAsync(broker, id, begin - 1, 1, _call.Token)).Messages is [var passed, ..]
                 && passed.QueueOffset < begin && passed.StoreTimestamp > start.Newest))
             {
                 throw ToolException.WrongArgument($"--continue: queue {id} of {broker} has other messages than before, "
@@ -150,7 +149,7 @@ internal sealed class TopicExport
         var batch = Math.Clamp(MessagesInMemory / _queues.Count, 4, LargestBatch);
         for (var pulling = PullAsync(broker, id, at, batch, cancellationToken); at < end;)
         {
-            var pulled = await pulling.ConfigureAwait(false);
+            var pulled = await pulling;
             if (pulled.Messages.Count == 0)
                 _call.Note($"{broker} has deleted messages of queue {id} from offset {at} on before the command read them");
             at = pulled.NextBeginOffset;
@@ -175,13 +174,13 @@ internal sealed class TopicExport
         {
             if (failure is not null)
             {
-                var route = await _call.Admin.GetRouteAsync(_topic, cancellationToken).ConfigureAwait(false);
+                var route = await _call.Admin.GetRouteAsync(_topic, cancellationToken);
                 _addresses[broker] = route?.BrokerDatas.FirstOrDefault(one => one.BrokerName == broker)?.BrokerAddrs.Values.FirstOrDefault()
                     ?? throw new RocketMQBrokerNotFoundException(broker);
             }
 
             var pulled = await new MessagePuller(_call.Connection, GroupNames.Tools)
-                .PullAsync(_addresses[broker], _topic, id, offset, batch, cancellationToken: cancellationToken).ConfigureAwait(false);
+                .PullAsync(_addresses[broker], _topic, id, offset, batch, cancellationToken: cancellationToken);
             // A slave that is behind ends before the range does. Going on would skip the rest of the queue.
             return pulled.NextBeginOffset > offset ? pulled : throw new RocketMQBrokerNotFoundException(broker);
         }, cancellationToken);

@@ -63,7 +63,7 @@ internal sealed class TopicWriter
         // Brokers treat a message for these topics as a retry or as their own.
         if (TopicNames.IsSendForbidden(topic) || PopTopics.IsRetry(topic))
             throw new OperationException(Refusals.InvalidName, topic, "it belongs to RocketMQ itself");
-        var route = await Lookup.TopicAsync(call, topic).ConfigureAwait(false);
+        var route = await Lookup.TopicAsync(call, topic);
         Lookup.OneCluster(route.BrokerDatas.Select(static one => one.Cluster));
         var writer = new TopicWriter(call, topic, MessageOps.WritableQueues(topic, route));
         foreach (var queue in writer._queues) writer._masters[queue.BrokerName] = Lookup.MasterOf(route, queue.BrokerName);
@@ -74,7 +74,7 @@ internal sealed class TopicWriter
                 + "wait for its broker, or leave --target-queues out and lose the order");
         }
 
-        var limits = await Task.WhenAll(writer._masters.Values.Select(master => MostBytesAsync(call, master))).ConfigureAwait(false);
+        var limits = await Task.WhenAll(writer._masters.Values.Select(master => MostBytesAsync(call, master)));
         writer._mostBytes = limits.Min();
         return writer;
     }
@@ -91,7 +91,7 @@ internal sealed class TopicWriter
     {
         try
         {
-            var settings = await call.Admin.Brokers.GetConfigAsync(master, call.Token).ConfigureAwait(false);
+            var settings = await call.Admin.Brokers.GetConfigAsync(master, call.Token);
             if (long.TryParse(settings.GetValueOrDefault("maxMessageSize"), CultureInfo.InvariantCulture, out var bytes)) return bytes;
         }
         catch (Exception e) when (AdminCalls.IsRefusal(e) && !FailureText.IsUnsigned(e.Message))
@@ -108,7 +108,7 @@ internal sealed class TopicWriter
     public Task WriteAsync(IReadOnlyList<MovedMessage> messages, Action<MovedMessage, string> refused, CancellationToken stop) =>
         Task.WhenAll(messages.GroupBy(QueueOf).Select(async same =>
         {
-            foreach (var batch in Batches(same)) await SendAsync(same.Key, batch, refused, stop).ConfigureAwait(false);
+            foreach (var batch in Batches(same)) await SendAsync(same.Key, batch, refused, stop);
         }));
 
     /// <summary>A message without a key keeps its queue where the target has it. The choice is the same in each run.</summary>
@@ -166,14 +166,14 @@ internal sealed class TopicWriter
     {
         try
         {
-            await SendAsync(queue, batch is [var only] ? only.Alone : Join(batch), batch.Length, stop).ConfigureAwait(false);
+            await SendAsync(queue, batch is [var only] ? only.Alone : Join(batch), batch.Length, stop);
         }
         catch (Exception e) when (e is ArgumentException or RocketMQResponseException { Code: ResponseCode.MessageIllegal })
         {
             if (batch is [var only])
                 refused(only.Message, e.Message);
             else
-                foreach (var one in batch) await SendAsync(queue, [one], refused, stop).ConfigureAwait(false);
+                foreach (var one in batch) await SendAsync(queue, [one], refused, stop);
         }
     }
 
@@ -190,20 +190,20 @@ internal sealed class TopicWriter
         {
             if (failure is not null)
             {
-                var route = await _call.Admin.GetRouteAsync(_topic, stop).ConfigureAwait(false);
+                var route = await _call.Admin.GetRouteAsync(_topic, stop);
                 _masters[queue.BrokerName] = route?.BrokerDatas.FirstOrDefault(one => one.BrokerName == queue.BrokerName)?.MasterAddress
                     ?? throw new RocketMQBrokerNotFoundException(queue.BrokerName);
             }
 
             var master = _masters[queue.BrokerName];
             var request = message.ToRequest(_call.ProducerGroup, queue, _queues.Count, _call.Connection.Options);
-            var answer = await AskAsync(master, request, count).ConfigureAwait(false);
+            var answer = await AskAsync(master, request, count);
             // Apache 5 fails with an internal error on an empty body, which 4.9 stores.
             if (message.Body.IsEmpty && answer.Code == ResponseCode.SystemError)
                 throw new ArgumentException("the broker takes no empty body");
             return SendAnswer.Of(answer, queue).ToResult(master, request.Code, message.Id)
                 ?? throw new RocketMQResponseException(master, request.Code, answer.Code, answer.Remark);
-        }, stop).ConfigureAwait(false);
+        }, stop);
         Interlocked.Add(ref _stored, count);
         if (!sent.IsAcknowledged) Interlocked.Add(ref _unsafe, count);
     }
@@ -212,7 +212,7 @@ internal sealed class TopicWriter
     {
         try
         {
-            return await _call.Connection.AskAsync(master, request, CancellationToken.None).ConfigureAwait(false);
+            return await _call.Connection.AskAsync(master, request, CancellationToken.None);
         }
         catch (Exception e) when (e is RemotingTimeoutException or RemotingSendException)
         {

@@ -54,9 +54,9 @@ internal static class AccountOperations
     /// <summary>Each node stores its own accounts, so all are asked.</summary>
     private static async Task<IAnswer> ListAsync(OperationCall call)
     {
-        var version = await FindAclAsync(call).ConfigureAwait(false);
+        var version = await FindAclAsync(call);
         var lists = await AccountOps.FromNodesAsync(call, async node =>
-            (Address: node, Answer: await RowsAsync(call, node, version).ConfigureAwait(false))).ConfigureAwait(false);
+            (Address: node, Answer: await RowsAsync(call, node, version)));
         var table = new AnswerTable("there is no account", "account", "admin", "enabled", "permissions", "missingOn");
         foreach (var same in lists.SelectMany(static list => list.Answer).GroupBy(static row => row[0]))
         {
@@ -73,11 +73,11 @@ internal static class AccountOperations
     {
         if (version == 2)
         {
-            return [.. (await BrokerUser.ListAsync(call, node).ConfigureAwait(false)).Select(static user =>
+            return [.. (await BrokerUser.ListAsync(call, node)).Select(static user =>
                 new object?[] { user.Info.Username, user.IsSuper, !user.IsDisabled, user.Custom.Concat(user.Default).Select(Text) })];
         }
 
-        var config = await call.Admin.Acl.GetAsync(node, call.Token).ConfigureAwait(false)
+        var config = await call.Admin.Acl.GetAsync(node, call.Token)
             ?? throw new ToolException(ToolExit.Failed, $"{node} lists no accounts in this release; read its file plain_acl.yml");
         return [.. config.Accounts.Select(static account => new object?[]
         {
@@ -90,7 +90,7 @@ internal static class AccountOperations
     {
         var name = call.Need(Account);
         if (!call.Has(Secret)) throw ToolException.WrongArgument("--secret is missing");
-        return (await SaveAsync(call, isNew: true).ConfigureAwait(false))
+        return (await SaveAsync(call, isNew: true))
             .Present($"would create account {name} on all brokers", new AnswerFacts($"created account {name}").With("account", name));
     }
 
@@ -98,20 +98,19 @@ internal static class AccountOperations
     {
         var name = call.Need(Account);
         NoteOwn(call);
-        return (await SaveAsync(call, isNew: false).ConfigureAwait(false))
+        return (await SaveAsync(call, isNew: false))
             .Present($"would change account {name} on all brokers", Reached(call, $"changed account {name}"));
     }
 
     private static async Task<PlannedChange> SaveAsync(OperationCall call, bool isNew)
     {
-        if (await FindAclAsync(call).ConfigureAwait(false) == 1)
+        if (await FindAclAsync(call) == 1)
         {
             if (call.Has(Enabled)) throw ToolException.WrongArgument("--enabled: only ACL 2.0 has it; delete the account instead");
             if (!call.Has(Secret)) throw ToolException.WrongArgument("--secret is missing: brokers with ACL 1.0 want it with each change");
             // Brokers keep the lists that a request omits, but not the flag of an administrator.
             var keepsAll = !isNew && call.Has(Admin) && !call.Has(TopicPermissions) && !call.Has(GroupPermissions);
-            return await AccountOps.SaveAccountAsync(call, call.Need(Account), isNew, old => Edit(call, old), keepsAll || call.Get(Force))
-                .ConfigureAwait(false);
+            return await AccountOps.SaveAccountAsync(call, call.Need(Account), isNew, old => Edit(call, old), keepsAll || call.Get(Force));
         }
 
         if (call.Has(TopicPermissions) || call.Has(GroupPermissions))
@@ -120,7 +119,7 @@ internal static class AccountOperations
         var type = call.Get(Admin) == "on" ? UserInfo.Super : isNew || call.Has(Admin) ? UserInfo.Normal : null;
         var status = call.Get(Enabled) switch { "on" => UserInfo.Enable, "off" => UserInfo.Disable, _ => null };
         var user = new UserInfo(call.Need(Account), call.Get(Secret), type, status);
-        var change = await AccountOps.SaveUserAsync(call, user, isNew).ConfigureAwait(false);
+        var change = await AccountOps.SaveUserAsync(call, user, isNew);
         return (type ?? status ?? user.Password) is not null ? change
             : throw ToolException.WrongArgument("nothing to change: give --secret, --admin or --enabled");
     }
@@ -129,20 +128,19 @@ internal static class AccountOperations
     {
         var name = call.Need(Account);
         NoteOwn(call);
-        var change = await FindAclAsync(call).ConfigureAwait(false) == 1
-            ? await AccountOps.DeleteAccountAsync(call, name).ConfigureAwait(false)
-            : await AccountOps.DeleteUserAsync(call, name).ConfigureAwait(false);
+        var change = await FindAclAsync(call) == 1
+            ? await AccountOps.DeleteAccountAsync(call, name)
+            : await AccountOps.DeleteUserAsync(call, name);
         return change.Present($"would delete account {name} on all brokers; its clients are refused then",
             Reached(call, $"deleted account {name}"));
     }
 
     private static async Task<Proposal> PutAsync(OperationCall call, string decision)
     {
-        var (name, resource) = await RuleAsync(call).ConfigureAwait(false);
+        var (name, resource) = await RuleAsync(call);
         var entry = new PolicyEntryInfo(resource, call.Has(Actions) ? call.All(Actions) : ["All"], call.All(Sources), decision);
-        var change = await AccountOps.PutPoliciesAsync(call, name, new PolicyInfo(AclInfo.Custom, [entry])).ConfigureAwait(false);
-        var lists = await AccountOps.FromNodesAsync(call, node => AccountOps.RulesAsync(call, node, name, AclInfo.Custom))
-            .ConfigureAwait(false);
+        var change = await AccountOps.PutPoliciesAsync(call, name, new PolicyInfo(AclInfo.Custom, [entry]));
+        var lists = await AccountOps.FromNodesAsync(call, node => AccountOps.RulesAsync(call, node, name, AclInfo.Custom));
         var rules = lists[0];
         if (rules.Find(one => AccountRules.IsSameResource(one.Resource, resource) && !AccountRules.AreSame(one, entry)) is { } old)
             call.Note($"a resource has one rule, so '{Text(entry)}' replaces '{Text(old)}'");
@@ -153,8 +151,8 @@ internal static class AccountOperations
 
     private static async Task<Proposal> RevokeAsync(OperationCall call)
     {
-        var (name, resource) = await RuleAsync(call).ConfigureAwait(false);
-        return (await AccountOps.RevokeAsync(call, name, resource).ConfigureAwait(false)).Present(
+        var (name, resource) = await RuleAsync(call);
+        return (await AccountOps.RevokeAsync(call, name, resource)).Present(
             $"would delete the rule of account {name} for {resource}", new AnswerFacts($"account {name} has no rule for {resource}"));
     }
 
@@ -169,14 +167,14 @@ internal static class AccountOperations
     }
 
     private static async Task<(string Account, string Resource)> RuleAsync(OperationCall call) =>
-        await FindAclAsync(call).ConfigureAwait(false) == 2 ? (call.Need(Account), call.Need(Resource))
+        await FindAclAsync(call) == 2 ? (call.Need(Account), call.Need(Resource))
         : throw new ToolException(ToolExit.Failed,
             "this cluster uses ACL 1.0, where permissions belong to the account; use rocketmq account update --topic --group");
 
     /// <summary>Finds out by its settings which access control the cluster uses.</summary>
     /// <exception cref="ToolException">The cluster has no accounts.</exception>
     private static async Task<int> FindAclAsync(OperationCall call) =>
-        await AclOfAsync(call).ConfigureAwait(false) is > 0 and var version ? version
+        await AclOfAsync(call) is > 0 and var version ? version
         : throw new ToolException(ToolExit.Failed, "the brokers have no accounts: all clients may do everything; "
             + "set authenticationEnabled=true (RocketMQ 5.3) or aclEnable=true in their broker.conf");
 
@@ -184,16 +182,16 @@ internal static class AccountOperations
     public static async Task<int> AclOfAsync(OperationCall call)
     {
         var nodes = await AccountOps.FromNodesAsync(call, async node =>
-            (node, await AccountOps.AclVersionAsync(call, node).ConfigureAwait(false))).ConfigureAwait(false);
+            (node, await AccountOps.AclVersionAsync(call, node)));
         var (broker, version) = nodes[0];
         if (version > 0) return version;
         // A broker inside a test has accounts without these settings.
         var users = call.Admin.Users.ListAsync(broker, cancellationToken: call.Token);
-        if (await AnswersAsync(users).ConfigureAwait(false)) return 2;
-        if (await AnswersAsync(call.Admin.Acl.GetAsync(broker, call.Token)).ConfigureAwait(false)) return 1;
+        if (await AnswersAsync(users)) return 2;
+        if (await AnswersAsync(call.Admin.Acl.GetAsync(broker, call.Token))) return 1;
         var refusesStrangers = call.Connection.Options.Credentials is not null
             && await SignIn.TryAsync(call, broker, "rocketmq-no-such-account", "no-secret")
-            .ConfigureAwait(false) == SignInAnswer.NoAccount;
+            == SignInAnswer.NoAccount;
         return refusesStrangers ? 1 : 0;
     }
 
@@ -201,7 +199,7 @@ internal static class AccountOperations
     {
         try
         {
-            return await request.ConfigureAwait(false) is not null;
+            return await request is not null;
         }
         catch (RocketMQResponseException)
         {

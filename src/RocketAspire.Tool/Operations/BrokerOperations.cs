@@ -40,15 +40,15 @@ internal static class BrokerOperations
 
     private static async Task<IAnswer> ListAsync(OperationCall call)
     {
-        var brokers = await call.Admin.Brokers.ListAsync(call.Token).ConfigureAwait(false);
+        var brokers = await call.Admin.Brokers.ListAsync(call.Token);
         var table = new AnswerTable("no broker is registered; check that brokers run and know this name server",
             "broker", "id", "role", "address", "cluster", "version", "inPerSecond", "outPerSecond", "disk", "writable");
-        foreach (var (broker, info) in await call.FromEachAsync(brokers, one => StateAsync(call, one)).ConfigureAwait(false))
+        foreach (var (broker, info) in await call.FromEachAsync(brokers, one => StateAsync(call, one)))
         {
             table.Add(broker.BrokerName, broker.BrokerId, broker.IsMaster ? "master" : "slave", broker.Address, broker.Cluster,
                 info?.GetValueOrDefault("brokerVersionDesc"), Rounded(info?.PutRate), Rounded(info?.GetRate),
                 info?.DiskUsed is { } used ? FormattableString.Invariant($"{used * 100:0}%") : AtLeast.Unknown,
-                info is null ? null : broker.IsMaster ? await BrokerOps.IsWritableAsync(call, broker).ConfigureAwait(false) : false);
+                info is null ? null : broker.IsMaster ? await BrokerOps.IsWritableAsync(call, broker) : false);
         }
 
         return table;
@@ -57,10 +57,10 @@ internal static class BrokerOperations
     /// <summary>Returns the runtime information; it is empty when a broker that runs doesn't answer this expensive request.</summary>
     private static async Task<IReadOnlyDictionary<string, string>> StateAsync(OperationCall call, BrokerEndpoint broker)
     {
-        await call.Admin.Brokers.GetConfigAsync(broker.Address, call.Token).ConfigureAwait(false);
+        await call.Admin.Brokers.GetConfigAsync(broker.Address, call.Token);
         try
         {
-            return await BrokerRuntime.ReadAsync(call.Connection, broker.Address, call.Token).ConfigureAwait(false);
+            return await BrokerRuntime.ReadAsync(call.Connection, broker.Address, call.Token);
         }
         catch (Exception e) when (AdminCalls.IsRefusal(e))
         {
@@ -71,11 +71,11 @@ internal static class BrokerOperations
 
     private static async Task<IAnswer> ShowAsync(OperationCall call)
     {
-        var broker = await Lookup.BrokerAsync(call, call.Need(Broker)).ConfigureAwait(false);
-        var info = await StateAsync(call, broker).ConfigureAwait(false);
+        var broker = await Lookup.BrokerAsync(call, call.Need(Broker));
+        var info = await StateAsync(call, broker);
         var facts = new AnswerFacts().With("broker", broker.BrokerName).With("id", broker.BrokerId).With("address", broker.Address);
         // Brokers before 5.0 don't know the request.
-        if (await call.Admin.Brokers.GetHaStatusAsync(broker.Address, call.Token).ConfigureAwait(false) is { } replication)
+        if (await call.Admin.Brokers.GetHaStatusAsync(broker.Address, call.Token) is { } replication)
         {
             if (replication.Client is { MasterAddress: { } master }) facts.With("replicatesFrom", master);
             var slaves = new AnswerTable("no slave is connected", "slave", "inSync", "bytesBehind");
@@ -88,12 +88,12 @@ internal static class BrokerOperations
 
     private static async Task<IAnswer> EpochsAsync(OperationCall call)
     {
-        var one = await Lookup.BrokerAsync(call, call.Need(Nodes)).ConfigureAwait(false);
-        var all = (await call.ViewAsync().ConfigureAwait(false)).Nodes;
+        var one = await Lookup.BrokerAsync(call, call.Need(Nodes));
+        var all = (await call.ViewAsync()).Nodes;
         var nodes = one.Address == call.Need(Nodes) ? [one] : all.Where(broker => broker.BrokerName == one.BrokerName);
         var table = new AnswerTable("the log is empty", "broker", "id", "address", "epoch", "beginOffset", "endOffset");
         foreach (var (broker, log) in await call
-            .FromEachAsync(nodes, node => call.Admin.Brokers.GetEpochsAsync(node.Address, call.Token)).ConfigureAwait(false))
+            .FromEachAsync(nodes, node => call.Admin.Brokers.GetEpochsAsync(node.Address, call.Token)))
         {
             for (var i = 0; i < log?.Epochs.Count; i++)
             {
@@ -108,8 +108,8 @@ internal static class BrokerOperations
 
     private static async Task<IAnswer> ConfigAsync(OperationCall call)
     {
-        var broker = await Lookup.BrokerAsync(call, call.Need(Broker)).ConfigureAwait(false);
-        return SettingsTable(await call.Admin.Brokers.GetConfigAsync(broker.Address, call.Token).ConfigureAwait(false), call.Get(Filter));
+        var broker = await Lookup.BrokerAsync(call, call.Need(Broker));
+        return SettingsTable(await call.Admin.Brokers.GetConfigAsync(broker.Address, call.Token), call.Get(Filter));
     }
 
     public static AnswerTable SettingsTable(IReadOnlyDictionary<string, string> settings, string? filter)
@@ -126,11 +126,11 @@ internal static class BrokerOperations
 
     private static async Task<Proposal> SetAsync(OperationCall call)
     {
-        var broker = await Lookup.BrokerAsync(call, call.Need(Broker)).ConfigureAwait(false);
+        var broker = await Lookup.BrokerAsync(call, call.Need(Broker));
         // The group's name means its master, not a slave that stands in for it.
-        if (broker.Address != call.Need(Broker)) await Lookup.AllMastersAsync(call, [broker.BrokerName]).ConfigureAwait(false);
-        var change = await SettingOps.OfBrokerAsync(call, broker.BrokerName, broker.Address, call.Table(Settings)).ConfigureAwait(false);
-        var others = (await call.ViewAsync().ConfigureAwait(false)).Nodes
+        if (broker.Address != call.Need(Broker)) await Lookup.AllMastersAsync(call, [broker.BrokerName]);
+        var change = await SettingOps.OfBrokerAsync(call, broker.BrokerName, broker.Address, call.Table(Settings));
+        var others = (await call.ViewAsync()).Nodes
             .Where(one => one.BrokerName == broker.BrokerName && one.Address != broker.Address).Select(static one => one.Address).ToList();
         if (others.Count > 0)
         {
@@ -154,10 +154,10 @@ internal static class BrokerOperations
 
     private static async Task<Proposal> WritableAsync(OperationCall call)
     {
-        var broker = await Lookup.BrokerAsync(call, call.Need(Broker)).ConfigureAwait(false);
+        var broker = await Lookup.BrokerAsync(call, call.Need(Broker));
         var isOn = call.Need(Writable) == "on";
         var until = isOn ? "" : ", and send again when it restarts or its topics change";
-        return (await BrokerOps.SetWritableAsync(call, broker.BrokerName, isOn).ConfigureAwait(false)).Present(
+        return (await BrokerOps.SetWritableAsync(call, broker.BrokerName, isOn)).Present(
             $"would {(isOn ? "let producers send to" : "keep producers from sending to")} {broker.BrokerName}; its messages stay readable",
             new AnswerFacts(
                 $"producers {(isOn ? "may send" : "no longer send")} to {broker.BrokerName}; they learn it within 30 seconds{until}")
@@ -168,9 +168,8 @@ internal static class BrokerOperations
     {
         // The group's name means its master, not a slave that stands in for it.
         if (call.All(Brokers).Where(static name => !name.Contains(':', StringComparison.Ordinal)).ToList() is [_, ..] groups)
-            await Lookup.AllMastersAsync(call, groups).ConfigureAwait(false);
-        var brokers = await (call.Has(Brokers) ? Lookup.MastersAsync(call, call.All(Brokers)) : Lookup.AllMastersAsync(call, []))
-            .ConfigureAwait(false);
+            await Lookup.AllMastersAsync(call, groups);
+        var brokers = await (call.Has(Brokers) ? Lookup.MastersAsync(call, call.All(Brokers)) : Lookup.AllMastersAsync(call, []));
         var isLog = call.Need(What) == "log";
         var files = isLog
             ? "log files whose retention time (fileReservedTime) has passed, with the messages in them"
@@ -187,10 +186,10 @@ internal static class BrokerOperations
 
     private static async Task<IAnswer> ProducersAsync(OperationCall call)
     {
-        var brokers = await Lookup.MastersAsync(call, call.All(Brokers)).ConfigureAwait(false);
+        var brokers = await Lookup.MastersAsync(call, call.All(Brokers));
         var table = new AnswerTable("no producer is connected", "group", "client", "address", "language", "broker");
         foreach (var (broker, answer) in await call
-            .FromEachAsync(brokers, one => call.Admin.Brokers.GetProducersAsync(one.Address, call.Token)).ConfigureAwait(false))
+            .FromEachAsync(brokers, one => call.Admin.Brokers.GetProducersAsync(one.Address, call.Token)))
         {
             foreach (var (group, clients) in answer?.Groups ?? [])
                 foreach (var client in clients) table.Add(group, client.ClientId, client.RemoteIp, client.Language, broker.BrokerName);

@@ -14,7 +14,7 @@ internal static class ControllerLookup
     public static async Task<IReadOnlyList<string>> AllAsync(OperationCall call)
     {
         if (call.Get(Addresses) is { } given) return given;
-        var found = await call.Admin.Controllers.FindAsync(call.Token).ConfigureAwait(false);
+        var found = await call.Admin.Controllers.FindAsync(call.Token);
         return found.Count > 0
             ? found
             : throw ToolException.NotFound("this cluster's settings name no controller; if it has one, give its address with "
@@ -25,13 +25,13 @@ internal static class ControllerLookup
     /// <exception cref="ToolException">The controllers have no leader.</exception>
     public static async Task<string> LeaderAsync(OperationCall call)
     {
-        var addresses = await AllAsync(call).ConfigureAwait(false);
+        var addresses = await AllAsync(call);
         var (failure, isAnyUp) = ((Exception?)null, false);
         await foreach (var answer in Task.WhenEach(addresses.Select(one => call.Admin.Controllers.GetStatusAsync(one, call.Token))))
         {
             try
             {
-                if ((await answer.ConfigureAwait(false)).LeaderAddress is { } leader) return leader;
+                if ((await answer).LeaderAddress is { } leader) return leader;
                 isAnyUp = true;
             }
             catch (Exception e) when (e is RocketMQException

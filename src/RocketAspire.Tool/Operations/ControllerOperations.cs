@@ -27,8 +27,8 @@ internal static class ControllerOperations
 
     private static async Task<IAnswer> ListAsync(OperationCall call)
     {
-        var addresses = await ControllerLookup.AllAsync(call).ConfigureAwait(false);
-        var all = await Task.WhenAll(addresses.Select(address => StatusAsync(call, address))).ConfigureAwait(false);
+        var addresses = await ControllerLookup.AllAsync(call);
+        var all = await Task.WhenAll(addresses.Select(address => StatusAsync(call, address)));
         // Of controllers that are gone altogether, the usual error says more than a table.
         if (Array.TrueForAll(all, static one => one.Status is null)) ExceptionDispatchInfo.Throw(all[0].Failure!);
         var members = all.SelectMany(static one => one.Status?.Members ?? []).ToLookup(static one => one.Address, static one => one.Id);
@@ -47,7 +47,7 @@ internal static class ControllerOperations
     {
         try
         {
-            return (await call.Admin.Controllers.GetStatusAsync(address, call.Token).ConfigureAwait(false), null);
+            return (await call.Admin.Controllers.GetStatusAsync(address, call.Token), null);
         }
         catch (Exception e) when (e is RemotingConnectException or RemotingSendException or RemotingTimeoutException)
         {
@@ -58,9 +58,9 @@ internal static class ControllerOperations
     private static async Task<IAnswer> ConfigAsync(OperationCall call)
     {
         var table = new AnswerTable("none", "controller", "setting", "value");
-        var addresses = await ControllerLookup.AllAsync(call).ConfigureAwait(false);
+        var addresses = await ControllerLookup.AllAsync(call);
         foreach (var (address, settings) in await call
-            .FromEachAsync(addresses, one => call.Admin.Controllers.GetConfigAsync(one, call.Token)).ConfigureAwait(false))
+            .FromEachAsync(addresses, one => call.Admin.Controllers.GetConfigAsync(one, call.Token)))
         {
             foreach (var (name, value) in settings) table.Add(address, name, SecretSettings.Mask(name, value));
         }
@@ -70,8 +70,8 @@ internal static class ControllerOperations
 
     private static async Task<Proposal> SetAsync(OperationCall call)
     {
-        var addresses = await ControllerLookup.AllAsync(call).ConfigureAwait(false);
-        return (await SettingOps.OfControllersAsync(call, addresses, call.Table(Settings)).ConfigureAwait(false)).Present(
+        var addresses = await ControllerLookup.AllAsync(call);
+        return (await SettingOps.OfControllersAsync(call, addresses, call.Table(Settings))).Present(
             rows => new AnswerFacts("would change settings of all controllers").With("settings", BrokerOperations.PreviewTable(rows)),
             rows => new AnswerFacts("changed settings").With("controllers", addresses)
                 .With("settings", BrokerOperations.ResultTable(rows)));

@@ -43,10 +43,10 @@ internal static class DrainOperation
 
     private static async Task<Proposal> PlanAsync(OperationCall call)
     {
-        if (call.Get(Undo)) return await UndoAsync(call).ConfigureAwait(false);
-        var cluster = await DrainCluster.ReadAsync(call, call.Need(Group)).ConfigureAwait(false);
+        if (call.Get(Undo)) return await UndoAsync(call);
+        var cluster = await DrainCluster.ReadAsync(call, call.Need(Group));
         var name = cluster.Source.Name;
-        var plan = await DrainPlan.MakeAsync(Reporting(call), cluster, call.Get(Copy)).ConfigureAwait(false);
+        var plan = await DrainPlan.MakeAsync(Reporting(call), cluster, call.Get(Copy));
         if (plan.Obstacles.FirstOrDefault() is { } obstacle) throw new ToolException(ToolExit.Failed, Refusal(name, obstacle));
         if (plan.Closed.Any())
         {
@@ -61,8 +61,8 @@ internal static class DrainOperation
                 .With("copiedTopics", plan.CopiedTopics.ToList()).With("copiedGroups", plan.CopiedGroups.ToList())),
             async () =>
             {
-                await plan.ApplyAsync().ConfigureAwait(false);
-                return await WatchAsync(call, name).ConfigureAwait(false);
+                await plan.ApplyAsync();
+                return await WatchAsync(call, name);
             });
     }
 
@@ -71,8 +71,8 @@ internal static class DrainOperation
         if (((Input[])[Copy, Wait, Quiet, Abandon]).FirstOrDefault(call.Has) is { } other)
             throw ToolException.WrongArgument($"--{other.Name} has no effect with --undo; leave it out");
         var name = call.Need(Group);
-        var change = await DrainPlan.UndoAsync(Reporting(call), name).ConfigureAwait(false);
-        if ((await change.PreviewAsync().ConfigureAwait(false)).Count > 0)
+        var change = await DrainPlan.UndoAsync(Reporting(call), name);
+        if ((await change.PreviewAsync()).Count > 0)
             call.Note("ordered messages can change their order once more, because most sharding keys move to another queue");
         return change.PresentBoth(
             topics => new AnswerFacts($"would let producers send to {name} again").With("topics", topics),
@@ -105,7 +105,7 @@ internal static class DrainOperation
         for (var round = 1; ; round++)
         {
             var began = Stopwatch.GetElapsedTime(start);
-            var (count, failure) = await CountAsync(call, name).ConfigureAwait(false);
+            var (count, failure) = await CountAsync(call, name);
             var all = count?.Items ?? [new(Remainder.Unknown, failure, null, null)];
             var items = all.Where(one => one.Count is null || !call.All(Abandon).Any(given => given == one.Subject || given == one.Holder))
                 .ToList();
@@ -114,7 +114,7 @@ internal static class DrainOperation
             if (watch.CanGo || isOver) return Answer(call, name, watch, items, [.. all.Except(items)]);
             var state = Progress(watch, quiet, items);
             if (state != shown) call.Host?.Errors.WriteLine($"rocketmq: {name}: {CellText.OneLine(shown = state)}");
-            await Task.Delay(pause, call.Token).ConfigureAwait(false);
+            await Task.Delay(pause, call.Token);
         }
     }
 
@@ -128,7 +128,7 @@ internal static class DrainOperation
     {
         try
         {
-            var cluster = await DrainCluster.ReadAsync(call, name).ConfigureAwait(false);
+            var cluster = await DrainCluster.ReadAsync(call, name);
             // Someone may have undone the drain on purpose.
             if (!cluster.Source.IsDrained) return (null, $"the master of {name} is no longer drained; repeat this command");
             // Two drains that begin together each count on the other's group for a topic.
@@ -136,13 +136,13 @@ internal static class DrainOperation
                 && cluster.Stranded.Any(topic => cluster.Remaining.Any(one => !one.Tables.Topics.ContainsKey(topic.TopicName)));
             if (needsCopy || cluster.Writable.Any() || cluster.Source.Has(Protocol.Config.BrokerConf.AutoCreateTopicEnable.Name))
             {
-                var plan = await DrainPlan.MakeAsync(Reporting(call), cluster, call.Get(Copy)).ConfigureAwait(false);
+                var plan = await DrainPlan.MakeAsync(Reporting(call), cluster, call.Get(Copy));
                 if (plan.Obstacles.FirstOrDefault() is { } obstacle) throw new ToolException(ToolExit.Failed, Refusal(name, obstacle));
-                await plan.ApplyAsync().ConfigureAwait(false);
+                await plan.ApplyAsync();
             }
 
             var counter = new DrainCounter(Pace.Reporting(call, "checked", "topics and routes"), cluster);
-            return (await counter.CountAsync().ConfigureAwait(false), null);
+            return (await counter.CountAsync(), null);
         }
         catch (Exception e) when (AdminCalls.IsRefusal(e))
         {

@@ -56,20 +56,19 @@ internal static class GroupOperations
 
     private static async Task<IAnswer> ListAsync(OperationCall call)
     {
-        var figures = new FigureReader(call, await call.Admin.Brokers.ListAsync(call.Token).ConfigureAwait(false));
+        var figures = new FigureReader(call, await call.Admin.Brokers.ListAsync(call.Token));
         // Both wait for a silent broker at the same time.
         var listing = call.Reader.Groups.ListAsync(call.Token);
-        await Task.WhenAll(listing, figures.LoadTopicsAsync()).ConfigureAwait(false);
-        var names = (await listing.ConfigureAwait(false)).Select(static group => group.Name)
+        await Task.WhenAll(listing, figures.LoadTopicsAsync());
+        var names = (await listing).Select(static group => group.Name)
             .Where(name => (call.Get(All) || !GroupNames.IsSystem(name)) && call.IsInNamespace(name))
             .Where(name => call.Get(Filter) is not { } text || name.Contains(text, StringComparison.OrdinalIgnoreCase))
             .ToList();
         if (names.Count > ProgressTable.FewGroups && figures.Uneven is { } uneven)
-            await figures.LoadProgressAsync(uneven).ConfigureAwait(false);
+            await figures.LoadProgressAsync(uneven);
         var rows = new RowReader(call);
         var states = await Pace.Reporting(call, "read", "groups", names.Count)
-            .AskEachAsync(names, name => rows.TryAsync($"group {name}", () => StateAsync(figures, rows, name)))
-            .ConfigureAwait(false);
+            .AskEachAsync(names, name => rows.TryAsync($"group {name}", () => StateAsync(figures, rows, name)));
         rows.Report();
         var table = new AnswerTable("there is no consumer group", "group", "clients", "type", "backlog", "consumedPerSecond");
         foreach (var (name, state) in names.Zip(states))
@@ -87,14 +86,14 @@ internal static class GroupOperations
     }
 
     private static async Task<GroupState> StateAsync(FigureReader figures, RowReader rows, string group) => new(
-        FigureReader.Merge(await rows.TakeAsync(figures.ClientsAsync(group)).ConfigureAwait(false)),
-        await rows.TakeAsync(figures.ProgressAsync(group)).ConfigureAwait(false));
+        FigureReader.Merge(await rows.TakeAsync(figures.ClientsAsync(group))),
+        await rows.TakeAsync(figures.ProgressAsync(group)));
 
     private static async Task<IAnswer> ShowAsync(OperationCall call)
     {
         var name = call.Need(Group);
-        var (group, figures, _) = await LagOperations.FindAsync(call, name).ConfigureAwait(false);
-        var (clients, progress) = await StateAsync(figures, new(call), name).ConfigureAwait(false);
+        var (group, figures, _) = await LagOperations.FindAsync(call, name);
+        var (clients, progress) = await StateAsync(figures, new(call), name);
         var facts = new AnswerFacts()
             .With("group", name)
             .With("clients", CountOf(call, clients))
@@ -126,8 +125,8 @@ internal static class GroupOperations
     private static async Task<IAnswer> ClientsAsync(OperationCall call)
     {
         var name = call.Need(Group);
-        var clients = await call.Reader.Groups.GetConnectionsAsync(name, call.Token).ConfigureAwait(false);
-        if (clients is null) await Lookup.GroupAsync(call, name).ConfigureAwait(false);
+        var clients = await call.Reader.Groups.GetConnectionsAsync(name, call.Token);
+        if (clients is null) await Lookup.GroupAsync(call, name);
         var table = new AnswerTable($"no client of group {name} is connected", "client", "address", "language", "version");
         foreach (var client in clients?.Connections ?? []) table.Add(client.ClientId, client.ClientAddr, client.Language, client.Version);
         var subscriptions = new AnswerTable("none", "topic", "filter", "filterType");
@@ -138,11 +137,11 @@ internal static class GroupOperations
     private static async Task<IAnswer> ClientAsync(OperationCall call)
     {
         var (group, client) = (call.Need(Group), call.Need(Client));
-        var clients = await call.Reader.Groups.GetConnectionsAsync(group, call.Token).ConfigureAwait(false);
-        if (clients is null) await Lookup.GroupAsync(call, group).ConfigureAwait(false);
+        var clients = await call.Reader.Groups.GetConnectionsAsync(group, call.Token);
+        if (clients is null) await Lookup.GroupAsync(call, group);
         if (clients?.Connections.Any(one => one.ClientId == client) is not true)
             throw ToolException.NotFound($"group {group} has no connected client {client}; see rocketmq group clients {group}");
-        var report = await call.Admin.Groups.GetRunningInfoAsync(group, client, call.Get(Stacks), call.Token).ConfigureAwait(false);
+        var report = await call.Admin.Groups.GetRunningInfoAsync(group, client, call.Get(Stacks), call.Token);
         return ClientReport.Read(report);
     }
 
@@ -150,9 +149,9 @@ internal static class GroupOperations
     {
         var name = call.Need(NewGroup);
         var existing = !call.Has(Brokers) ? null
-            : (await call.Reader.Groups.ListAsync(call.Token).ConfigureAwait(false)).FirstOrDefault(one => one.Name == name);
+            : (await call.Reader.Groups.ListAsync(call.Token)).FirstOrDefault(one => one.Name == name);
         var group = Edit(call, existing?.Configs.Values.First() ?? new() { GroupName = name });
-        return (await GroupOps.CreateAsync(call, group, call.All(Brokers)).ConfigureAwait(false)).PresentBoth(
+        return (await GroupOps.CreateAsync(call, group, call.All(Brokers))).PresentBoth(
             writes => new AnswerFacts($"would create group {name}").With("settings", SettingsTable(writes)),
             writes => new AnswerFacts($"created group {name}").With("group", name).With("settings", SettingsTable(writes)));
     }
@@ -162,7 +161,7 @@ internal static class GroupOperations
         var name = call.Need(Group);
         if (!((Input[])[Retries, Enabled, Order, Attributes, Brokers]).Any(call.Has))
             throw ToolException.WrongArgument("nothing to change: give --max-retries, --consume, --order or --attribute");
-        var (writes, change) = await GroupOps.UpdateAsync(call, name, call.All(Brokers), old => Edit(call, old)).ConfigureAwait(false);
+        var (writes, change) = await GroupOps.UpdateAsync(call, name, call.All(Brokers), old => Edit(call, old));
         var brokers = writes.Select(static one => one.Master.BrokerName).ToList();
         return change.Present(
             new AnswerFacts($"would change group {name} on {string.Join(", ", brokers)}").With("settings", SettingsTable(writes)),
@@ -173,7 +172,7 @@ internal static class GroupOperations
     {
         var (group, topic, mode) = (call.Need(Group), call.Need(Topic), call.Need(Mode));
         var request = new MessageRequestMode(topic, group, mode.ToUpperInvariant(), PopShareQueueNum: 0);
-        return (await GroupOps.SetModeAsync(call, request, call.All(Brokers)).ConfigureAwait(false)).PresentBoth(
+        return (await GroupOps.SetModeAsync(call, request, call.All(Brokers))).PresentBoth(
             _ => new AnswerFacts(
                 $"would set the mode of group {group} for topic {topic} to {mode}; its messages may be delivered twice meanwhile"),
             masters => new AnswerFacts($"group {group} uses {mode} for topic {topic}, with clients that let brokers assign their queues")
@@ -205,18 +204,18 @@ internal static class GroupOperations
             : $"would delete group {name}; a new group of this name starts without these offsets, so that it repeats or skips messages, "
                 + "and its retries and dead letters are lost";
         var table = new AnswerTable("it has consumed nothing yet", "topic", "broker", "queue", "offset", "notConsumed");
-        var change = await GroupOps.DeleteAsync(call, name, withOffsets: !keeps).ConfigureAwait(false);
+        var change = await GroupOps.DeleteAsync(call, name, withOffsets: !keeps);
         return new(PreviewAsync, async () =>
         {
-            await change.ApplyAsync().ConfigureAwait(false);
+            await change.ApplyAsync();
             return new AnswerFacts($"deleted group {name}").With("group", name);
         });
 
         async Task<IAnswer> PreviewAsync()
         {
-            var (backlog, losses) = (await change.PreviewAsync().ConfigureAwait(false), new Losses(call));
-            var retries = await losses.RetriesAsync(name).ConfigureAwait(false);
-            var letters = await losses.DeadLettersAsync(name).ConfigureAwait(false);
+            var (backlog, losses) = (await change.PreviewAsync(), new Losses(call));
+            var retries = await losses.RetriesAsync(name);
+            var letters = await losses.DeadLettersAsync(name);
             return new AnswerFacts(effect) { Stake = backlog.Sum(static one => one.Skipped) + (keeps ? 0 : retries.Count + letters) }
                 .With("waitingRetries", retries.Shown).With("deadLetters", letters).With("queues",
                     table.With(backlog, static one => [one.Queue.Topic, one.Queue.BrokerName, one.Queue.QueueId, one.From, one.Skipped]));

@@ -29,26 +29,26 @@ internal static class LagOperations
     public static async Task<(GroupSummary Group, FigureReader Figures, IReadOnlyList<BrokerEndpoint> Brokers)> FindAsync(
         OperationCall call, string name)
     {
-        var brokers = await call.Admin.Brokers.ListAsync(call.Token).ConfigureAwait(false);
+        var brokers = await call.Admin.Brokers.ListAsync(call.Token);
         var figures = new FigureReader(call, brokers);
         var finding = Lookup.GroupAsync(call, name);
-        await Task.WhenAll(finding, figures.LoadTopicsAsync()).ConfigureAwait(false);
-        return (await finding.ConfigureAwait(false), figures, brokers);
+        await Task.WhenAll(finding, figures.LoadTopicsAsync());
+        return (await finding, figures, brokers);
     }
 
     private static async Task<IAnswer> WhyAsync(OperationCall call)
     {
-        var (group, figures, brokers) = await FindAsync(call, call.Need(Group)).ConfigureAwait(false);
+        var (group, figures, brokers) = await FindAsync(call, call.Need(Group));
         var reader = new LagReader(group.Name, TimeProvider.System) { IsDetailed = true, MembersInterval = TimeSpan.Zero };
-        var source = await ReadAsync().ConfigureAwait(false);
+        var source = await ReadAsync();
         if (reader.Explain(source).Backlog > 0)
         {
-            await Task.Delay(TimeSpan.FromSeconds(call.Get(Watch) ?? WatchSeconds), call.Token).ConfigureAwait(false);
-            source = await ReadAsync().ConfigureAwait(false);
+            await Task.Delay(TimeSpan.FromSeconds(call.Get(Watch) ?? WatchSeconds), call.Token);
+            source = await ReadAsync();
         }
 
         var lag = reader.Explain(source);
-        if (lag.Backlog == 0) lag = await WithRetriesAsync(call, group.Name, lag, source).ConfigureAwait(false);
+        if (lag.Backlog == 0) lag = await WithRetriesAsync(call, group.Name, lag, source);
         // The session also knows broker groups of which no node is registered.
         var others = call.Session.Gaps.Where(gap => !source.Missing.Contains(gap.Group)).Select(static gap => gap.Subject);
         return Present(group.Name, lag with { Missing = [.. source.Missing, .. others] }, call.IsComplete);
@@ -56,18 +56,18 @@ internal static class LagOperations
         async Task<LagSource> ReadAsync()
         {
             var (rows, reading) = (new RowReader(call), figures.ProgressAsync(group.Name));
-            reader.Observe((await rows.TakeAsync(reading).ConfigureAwait(false)).Queues);
-            var gaps = (await reading.ConfigureAwait(false)).Gaps;
+            reader.Observe((await rows.TakeAsync(reading)).Queues);
+            var gaps = (await reading).Gaps;
             var masters = brokers.Where(one => one.IsMaster && !gaps.ContainsKey(one.BrokerName)).DistinctBy(static one => one.BrokerName)
                 .ToDictionary(static one => one.BrokerName, static one => one.Address, StringComparer.Ordinal);
             // An account may be refused the statistics of a topic that doesn't exist.
             var topic = TopicNames.Dlq(group.Name);
-            var holders = (await call.Reader.GetRouteAsync(topic, call.Token).ConfigureAwait(false))?.BrokerDatas ?? [];
+            var holders = (await call.Reader.GetRouteAsync(topic, call.Token))?.BrokerDatas ?? [];
             bool IsAsked(string broker) => masters.ContainsKey(broker) && holders.Any(one => one.BrokerName == broker);
-            var letters = await rows.TakeAsync(figures.QueuesAsync(topic, IsAsked)).ConfigureAwait(false);
+            var letters = await rows.TakeAsync(figures.QueuesAsync(topic, IsAsked));
             List<string> missing = [.. brokers.Select(static one => one.BrokerName).Except(masters.Keys)];
             var read = new LagSource(masters, missing, [.. group.Configs.Values], DeadLetterStock.Of(letters)) { Uneven = figures.Uneven };
-            await reader.AskAsync(call, read).ConfigureAwait(false);
+            await reader.AskAsync(call, read);
             foreach (var (broker, reason) in reader.Gaps) call.Session.AddGap(broker, reason);
             return read;
         }
@@ -77,7 +77,7 @@ internal static class LagOperations
     {
         // The full count would wait for a silent broker again.
         var counting = call.IsComplete ? WaitingCounts.ReadAsync(call) : WaitingCounts.ReadSomeDelayedAsync(call, source.Masters.Values);
-        var waiting = await counting.ConfigureAwait(false);
+        var waiting = await counting;
         if (!waiting.IsComplete) call.Note("not all delayed messages could be counted, so more retries of the group may wait");
         return lag with
         {

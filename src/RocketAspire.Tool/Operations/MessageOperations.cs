@@ -47,8 +47,7 @@ internal static class MessageOperations
 
         async IAsyncEnumerable<IReadOnlyList<object?>> RowsAsync()
         {
-            await foreach (var record in new MessageTail(call, call.Need(Topic)).ReadAsync(call.Get(Since), call.Token)
-                .ConfigureAwait(false))
+            await foreach (var record in new MessageTail(call, call.Need(Topic)).ReadAsync(call.Get(Since), call.Token))
             {
                 if (new MessageText(record) is var message && (tag is null || message.Received.Tag == tag)) yield return message.Row();
             }
@@ -58,13 +57,13 @@ internal static class MessageOperations
     private static async Task<IAnswer> FindAsync(OperationCall call)
     {
         var topic = call.Need(Topic);
-        await Lookup.TopicAsync(call, topic).ConfigureAwait(false);
+        await Lookup.TopicAsync(call, topic);
         var (max, tag, key) = ((int)(call.Get(Max) ?? UsuallyFound), call.Get(OnlyTag), call.Get(Key));
         var (from, to) = (call.Get(From) ?? DateTimeOffset.MinValue, call.Get(Until) ?? DateTimeOffset.MaxValue);
         TimeText.CheckRange(from, to);
         var hasReasons = topic.StartsWith(TopicNames.DlqPrefix, StringComparison.Ordinal);
         var table = new AnswerTable("there is no such message", hasReasons ? MessageText.DeadLetterColumns : MessageText.Columns);
-        await foreach (var record in (await SearchAsync(call, topic, max).ConfigureAwait(false)).ConfigureAwait(false))
+        await foreach (var record in (await SearchAsync(call, topic, max)))
         {
             var message = new MessageText(record);
             // A queue is read in ascending order.
@@ -92,27 +91,26 @@ internal static class MessageOperations
         {
             if ((int?)call.Get(OnlyQueue) is not { } queue || call.Get(OnlyBroker) is not { } name)
                 throw ToolException.WrongArgument("a queue needs both --broker and --queue; rocketmq topic show lists them");
-            var broker = await Lookup.BrokerAsync(call, name).ConfigureAwait(false);
-            var queues = await call.Reader.Topics.GetStatusAsync(topic, call.Token).ConfigureAwait(false);
+            var broker = await Lookup.BrokerAsync(call, name);
+            var queues = await call.Reader.Topics.GetStatusAsync(topic, call.Token);
             var bounds = queues.FirstOrDefault(one => (one.Key.BrokerName, one.Key.QueueId) == (broker.BrokerName, queue)).Value
                 ?? throw new OperationException(Refusals.NoQueue, topic, $"{queue}", broker.BrokerName);
             var at = call.Get(AtOffset) ?? (from is { } time
-                ? await call.Admin.Topics.SearchOffsetAsync(broker.Address, topic, queue, time, call.Token).ConfigureAwait(false)
+                ? await call.Admin.Topics.SearchOffsetAsync(broker.Address, topic, queue, time, call.Token)
                 : bounds.MinOffset);
             return MessageFinder.ReadQueueAsync(call, broker.Address, (topic, queue), at, Math.Min(max + 1, 32));
         }
 
         if (call.Get(Key) is not { } key)
             return call.Reader.Messages.ScanAsync(new TopicScan { Topic = topic, From = from, To = to, NewestFirst = true }, call.Token);
-        var found = await call.Reader.Messages.SearchKeyAsync(topic, key, from, to, Math.Max(max + 1, MessageAdmin.MostByKey), call.Token)
-            .ConfigureAwait(false);
+        var found = await call.Reader.Messages.SearchKeyAsync(topic, key, from, to, Math.Max(max + 1, MessageAdmin.MostByKey), call.Token);
         return found.Read(() => call.Note($"{IndexCut}, so messages may be missing; rocketmq message export --key finds all"))
             .ToAsyncEnumerable();
     }
 
     private static async Task<IAnswer> ShowAsync(OperationCall call)
     {
-        var message = await MessageText.FindAsync(call, call.Need(Id), call.Get(OfTopic)).ConfigureAwait(false);
+        var message = await MessageText.FindAsync(call, call.Need(Id), call.Get(OfTopic));
         var (record, received) = (message.Record, message.Received);
         var facts = new AnswerFacts()
             .With("topic", record.Topic)
@@ -139,7 +137,7 @@ internal static class MessageOperations
         }
 
         var groups = new AnswerTable("no group has consumed its topic", "group", "state");
-        foreach (var (group, state) in await call.Reader.Messages.TrackAsync(record, call.Token).ConfigureAwait(false))
+        foreach (var (group, state) in await call.Reader.Messages.TrackAsync(record, call.Token))
             groups.Add(group, StateText(state));
         return facts.With("groups", groups);
     }
@@ -160,7 +158,7 @@ internal static class MessageOperations
     {
         var id = call.Need(IdOrKey);
         var topic = call.Get(TraceTopic) ?? Protocol.Messages.TopicNames.TraceTopic;
-        var found = await call.Reader.Traces.SearchAsync(id, call.Get(From), call.Get(Until), topic, call.Token).ConfigureAwait(false);
+        var found = await call.Reader.Traces.SearchAsync(id, call.Get(From), call.Get(Until), topic, call.Token);
         var traces = found.Read(() => call.Note($"{IndexCut}, so events may be missing; choose a shorter time with --from and --to"));
         if (traces.Count == 0)
             throw ToolException.NotFound($"no trace of {id} is recorded; producers and consumers must record traces, and some seconds pass until they send them");

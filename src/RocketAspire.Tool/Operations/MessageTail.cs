@@ -30,16 +30,16 @@ internal sealed class MessageTail(OperationCall call, string topic)
         DateTimeOffset? from, [EnumeratorCancellation] CancellationToken cancellationToken)
     {
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
-        var route = await Lookup.TopicAsync(call, topic).ConfigureAwait(false);
-        await FollowAsync(route, from, stop.Token).ConfigureAwait(false);
+        var route = await Lookup.TopicAsync(call, topic);
+        await FollowAsync(route, from, stop.Token);
         var watching = WatchRouteAsync(from ?? _startedAt, stop.Token);
         try
         {
-            await foreach (var message in _messages.Reader.ReadAllAsync(cancellationToken).ConfigureAwait(false)) yield return message;
+            await foreach (var message in _messages.Reader.ReadAllAsync(cancellationToken)) yield return message;
         }
         finally
         {
-            await stop.CancelAsync().ConfigureAwait(false);
+            await stop.CancelAsync();
             await watching.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
     }
@@ -48,11 +48,11 @@ internal sealed class MessageTail(OperationCall call, string topic)
     {
         while (true)
         {
-            await Task.Delay(RouteInterval, cancellationToken).ConfigureAwait(false);
+            await Task.Delay(RouteInterval, cancellationToken);
             try
             {
-                if (await call.Admin.GetRouteAsync(topic, cancellationToken).ConfigureAwait(false) is { } route)
-                    await FollowAsync(route, since, cancellationToken).ConfigureAwait(false);
+                if (await call.Admin.GetRouteAsync(topic, cancellationToken) is { } route)
+                    await FollowAsync(route, since, cancellationToken);
             }
             catch (Exception e) when (IsOutage(e))
             {
@@ -75,8 +75,7 @@ internal sealed class MessageTail(OperationCall call, string topic)
                     // What a new queue holds has arrived since the start. A broker that was away also has older messages.
                     var start = isFollowed ? 0
                         : from is { } time ? await call.Admin.Topics.SearchOffsetAsync(address, topic, id, time, cancellationToken)
-                            .ConfigureAwait(false)
-                        : await call.Admin.GetMaxOffsetAsync(address, topic, id, cancellationToken).ConfigureAwait(false);
+                        : await call.Admin.GetMaxOffsetAsync(address, topic, id, cancellationToken);
                     _ = PullAsync(queues.BrokerName, address, id, start, cancellationToken);
                     if (id == queues.ReadQueueNums - 1) _followed.Add(queues.BrokerName);
                 }
@@ -100,24 +99,22 @@ internal sealed class MessageTail(OperationCall call, string topic)
                 try
                 {
                     var pulled = await _puller
-                        .PullAsync(address, topic, queueId, offset, suspend: Hold, cancellationToken: cancellationToken)
-                        .ConfigureAwait(false);
+                        .PullAsync(address, topic, queueId, offset, suspend: Hold, cancellationToken: cancellationToken);
                     foreach (var message in pulled.Messages)
                     {
-                        await _messages.Writer.WriteAsync(message, cancellationToken)
-                            .ConfigureAwait(false);
+                        await _messages.Writer.WriteAsync(message, cancellationToken);
                     }
                     offset = pulled.NextBeginOffset;
                 }
                 catch (Exception e) when (IsOutage(e))
                 {
                     // Apache's brokers end an idle pull up to 5 s late, so its timeout alone shows no outage.
-                    if (e is RemotingTimeoutException && await AnswersAsync(address, queueId, cancellationToken).ConfigureAwait(false))
+                    if (e is RemotingTimeoutException && await AnswersAsync(address, queueId, cancellationToken))
                         continue;
                     call.Session.AddGap(brokerName, e);
-                    await Task.Delay(RetryDelay, cancellationToken).ConfigureAwait(false);
+                    await Task.Delay(RetryDelay, cancellationToken);
                     // After an election another node of the group has the queue.
-                    address = await AddressAsync(brokerName, cancellationToken).ConfigureAwait(false) ?? address;
+                    address = await AddressAsync(brokerName, cancellationToken) ?? address;
                 }
             }
         }
@@ -142,7 +139,7 @@ internal sealed class MessageTail(OperationCall call, string topic)
     {
         try
         {
-            var route = await call.Admin.GetRouteAsync(topic, cancellationToken).ConfigureAwait(false);
+            var route = await call.Admin.GetRouteAsync(topic, cancellationToken);
             return route is null ? null : AddressOf(route, brokerName);
         }
         catch (Exception e) when (IsOutage(e))

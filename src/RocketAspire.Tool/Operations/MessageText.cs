@@ -32,10 +32,10 @@ internal sealed class MessageText(MessageRecord record) : StoredMessage(record)
     /// <exception cref="ToolException">There is no such message, or the topic is needed.</exception>
     public static async Task<MessageText> FindAsync(OperationCall call, string id, string? topic)
     {
-        if (topic is not null) await Lookup.TopicAsync(call, topic).ConfigureAwait(false);
-        var view = await call.ViewAsync().ConfigureAwait(false);
+        if (topic is not null) await Lookup.TopicAsync(call, topic);
+        var view = await call.ViewAsync();
         // The oldest one is the message; later copies come from the producer's retries.
-        var copies = (await MessageFinder.FindAsync(call, topic, id, ReplicasOf).ConfigureAwait(false))
+        var copies = (await MessageFinder.FindAsync(call, topic, id, ReplicasOf))
             .Read(() => call.Note($"message {id} has as many copies as one search returns, so an older one may exist"));
         if (copies is [.., var oldest]) return new(oldest);
         var isKnown = MessageId.TryParse(id, out var host, out _) && view.Nodes.Any(one => one.Address == host.ToString());

@@ -36,7 +36,7 @@ internal static class NameServerOperations
         {
             try
             {
-                var info = await call.Admin.GetClusterInfoAsync(address, call.Token).ConfigureAwait(false);
+                var info = await call.Admin.GetClusterInfoAsync(address, call.Token);
                 table.Add(address, true, info.ClusterAddrTable.Keys,
                     info.BrokerAddrTable.Values.Sum(static group => group.BrokerAddrs.Count));
                 isAny = true;
@@ -49,7 +49,7 @@ internal static class NameServerOperations
         }
 
         // Of a cluster that is gone altogether, the usual error says more than a table.
-        if (!isAny) await call.Admin.GetClusterInfoAsync(call.Token).ConfigureAwait(false);
+        if (!isAny) await call.Admin.GetClusterInfoAsync(call.Token);
         return table;
     }
 
@@ -57,8 +57,7 @@ internal static class NameServerOperations
     {
         var table = new AnswerTable("none", "nameServer", "setting", "value");
         foreach (var (address, settings) in await call
-            .FromEachAsync(call.Connection.NameServers, one => call.Admin.NameServers.GetConfigAsync(one, call.Token))
-            .ConfigureAwait(false))
+            .FromEachAsync(call.Connection.NameServers, one => call.Admin.NameServers.GetConfigAsync(one, call.Token)))
         {
             foreach (var (name, value) in settings) table.Add(address, name, SecretSettings.Mask(name, value));
         }
@@ -67,7 +66,7 @@ internal static class NameServerOperations
     }
 
     private static async Task<Proposal> SetAsync(OperationCall call) =>
-        (await SettingOps.OfNameServersAsync(call, call.Table(Settings)).ConfigureAwait(false)).Present(
+        (await SettingOps.OfNameServersAsync(call, call.Table(Settings))).Present(
             rows => new AnswerFacts("would change settings of all name servers").With("settings", BrokerOperations.PreviewTable(rows)),
             rows => new AnswerFacts("changed settings").With("nameServers", call.Connection.NameServers)
                 .With("settings", BrokerOperations.ResultTable(rows)));
@@ -75,7 +74,7 @@ internal static class NameServerOperations
     private static async Task<IAnswer> ValuesAsync(OperationCall call)
     {
         var table = new AnswerTable($"the namespace {call.Need(Space)} has no values", "key", "value");
-        var values = await call.Admin.NameServers.GetValuesAsync(call.Need(Space), call.Token).ConfigureAwait(false);
+        var values = await call.Admin.NameServers.GetValuesAsync(call.Need(Space), call.Token);
         foreach (var (key, value) in values) table.Add(key, value);
         return table;
     }
@@ -84,7 +83,7 @@ internal static class NameServerOperations
     {
         var (key, value) = (call.Need(Key), call.Need(Value));
         var table = new AnswerTable("nothing changes", "setting", "now", "then", "node")
-            .With(call.Connection.NameServers.Zip(await ReadAllAsync(call).ConfigureAwait(false)), one =>
+            .With(call.Connection.NameServers.Zip(await ReadAllAsync(call)), one =>
             [key, one.Second, value, one.First]);
         return Change(call, value, () => call.Admin.NameServers.SetValueAsync(call.Need(Space), key, value, call.Token)).Present(
             new AnswerFacts("would set a value on all name servers").With("values", table),
@@ -94,7 +93,7 @@ internal static class NameServerOperations
     private static async Task<Proposal> DeleteAsync(OperationCall call)
     {
         var (space, key) = (call.Need(Space), call.Need(Key));
-        var value = (await ReadAllAsync(call).ConfigureAwait(false)).FirstOrDefault(static one => one is not null)
+        var value = (await ReadAllAsync(call)).FirstOrDefault(static one => one is not null)
             ?? throw ToolException.NotFound($"{space} has no value {key}; see rocketmq name-server values {space}");
         return Change(call, null, () => call.Admin.NameServers.DeleteValueAsync(space, key, call.Token)).Present(
             new AnswerFacts("would delete a value on all name servers").With("key", key).With("value", value),
@@ -103,11 +102,10 @@ internal static class NameServerOperations
 
     private static PlannedChange Change(OperationCall call, string? wanted, Func<Task> make) => new(async () =>
     {
-        await make().ConfigureAwait(false);
+        await make();
         await ReadBack.CheckEachAsync(call, $"{call.Need(Key)} was not changed on all name servers", call.Connection.NameServers,
             async address =>
-                ReadBack.FirstDifference(address, (call.Need(Key), wanted, await ReadAsync(call, address).ConfigureAwait(false))))
-                .ConfigureAwait(false);
+                ReadBack.FirstDifference(address, (call.Need(Key), wanted, await ReadAsync(call, address))));
     });
 
     /// <summary>Name servers don't copy values from each other, so each must answer before the first one changes.</summary>
@@ -118,7 +116,7 @@ internal static class NameServerOperations
     {
         var request =
             RemotingCommand.CreateRequest(RequestCode.GetKvConfig, new() { { "namespace", call.Need(Space) }, { "key", call.Need(Key) } });
-        var answer = await call.Connection.AskAsync(address, request, call.Token).ConfigureAwait(false);
+        var answer = await call.Connection.AskAsync(address, request, call.Token);
         return answer.Code is ResponseCode.Success or ResponseCode.QueryNotFound
             ? answer.ExtFields["value"]
             : throw new RocketMQResponseException(address, request.Code, answer.Code, answer.Remark);

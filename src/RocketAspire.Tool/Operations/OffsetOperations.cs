@@ -42,10 +42,10 @@ internal static class OffsetOperations
     private static async Task<IAnswer> ListAsync(OperationCall call)
     {
         var group = call.Need(Group);
-        if (call.Get(OfTopic) is { } topic) await Lookup.TopicAsync(call, topic).ConfigureAwait(false);
-        var progress = await call.Reader.Groups.GetProgressAsync(group, call.Get(OfTopic), call.Token).ConfigureAwait(false);
+        if (call.Get(OfTopic) is { } topic) await Lookup.TopicAsync(call, topic);
+        var progress = await call.Reader.Groups.GetProgressAsync(group, call.Get(OfTopic), call.Token);
         // A deleted group may have kept its offsets. For a named topic brokers report zeros, whatever the group.
-        if (progress.Queues.All(static one => one.Value.ConsumerOffset == 0)) await Lookup.GroupAsync(call, group).ConfigureAwait(false);
+        if (progress.Queues.All(static one => one.Value.ConsumerOffset == 0)) await Lookup.GroupAsync(call, group);
         var table = new AnswerTable($"group {group} has consumed nothing there", "topic", "broker", "queue", "offset", "nextOffset", "backlog", "lastConsumed");
         foreach (var (queue, place) in progress.Queues)
         {
@@ -59,7 +59,7 @@ internal static class OffsetOperations
     private static async Task<Proposal> ResetAsync(OperationCall call)
     {
         var (group, topic) = (call.Need(Group), call.Need(Topic));
-        return (await OffsetOps.ResetAsync(call, topic, group, TimeOf(call.Need(To))).ConfigureAwait(false)).Present(
+        return (await OffsetOps.ResetAsync(call, topic, group, TimeOf(call.Need(To)))).Present(
             moves => Moves($"would move group {group} in topic {topic}", moves),
             offsets => new AnswerFacts($"group {group} continues in topic {topic} at these offsets").With(
                 "queues", new AnswerTable("it has no offsets there yet", "broker", "queue", "offset").With(
@@ -70,9 +70,9 @@ internal static class OffsetOperations
     private static async Task<Proposal> SetAsync(OperationCall call)
     {
         var (group, topic, queue, offset) = (call.Need(Group), call.Need(Topic), (int)call.Need(Queue)!.Value, call.Need(Offset)!.Value);
-        var broker = (await Lookup.BrokerAsync(call, call.Need(Broker)).ConfigureAwait(false)).BrokerName;
+        var broker = (await Lookup.BrokerAsync(call, call.Need(Broker))).BrokerName;
         var offsets = new Dictionary<WireQueue, long> { [new(topic, broker, queue)] = offset };
-        return (await OffsetOps.SetAsync(call, topic, group, offsets, movesClients: false).ConfigureAwait(false)).Present(
+        return (await OffsetOps.SetAsync(call, topic, group, offsets, movesClients: false)).Present(
             moves => Moves($"would move group {group} in topic {topic}", moves),
             new AnswerFacts($"group {group} continues at offset {offset} of queue {queue} of {broker}"));
     }
@@ -81,7 +81,7 @@ internal static class OffsetOperations
     {
         var (from, to, topic) = (call.Need(Group), call.Need(Target), call.Get(OfTopic));
         if (from == to) throw ToolException.WrongArgument("both groups are the same");
-        return (await OffsetOps.CloneAsync(call, from, to, topic).ConfigureAwait(false)).PresentBoth(
+        return (await OffsetOps.CloneAsync(call, from, to, topic)).PresentBoth(
             moves => Moves($"would give group {to} the offsets of group {from}", moves),
             moves => Moves($"group {to} has the offsets of group {from}", moves));
     }

@@ -14,7 +14,7 @@ internal sealed record Operation(string Noun, string Verb, string Summary, Func<
     /// <summary>Creates an operation that changes something. Its preview and its run share the checks of <paramref name="plan"/>.</summary>
     public Operation(string noun, string verb, string summary, Func<OperationCall, Task<Proposal>> plan)
         : this(noun, verb, summary, call => plan(call).ApplyAsync()) =>
-        PreviewAsync = async call => await (await plan(call).ConfigureAwait(false)).PreviewAsync().ConfigureAwait(false);
+        PreviewAsync = async call => await (await plan(call)).PreviewAsync();
 
     /// <summary>An operation that names a topic or a group also takes a namespace.</summary>
     public IReadOnlyList<Input> Inputs

@@ -56,9 +56,8 @@ internal sealed record OperationCall : OperationContext
         try
         {
             // A named broker belongs to one cluster.
-            await Lookup.ClusterAsync(this, operation.NeedsOneCluster && Values.Find("broker").Count == 0, Values.Find("broker"))
-                .ConfigureAwait(false);
-            var answer = await (isPreview ? operation.PreviewAsync!(this) : operation.RunAsync(this)).ConfigureAwait(false);
+            await Lookup.ClusterAsync(this, operation.NeedsOneCluster && Values.Find("broker").Count == 0, Values.Find("broker"));
+            var answer = await (isPreview ? operation.PreviewAsync!(this) : operation.RunAsync(this));
             foreach (var gap in Session.Missing.ExceptBy(Session.Gaps.Select(static one => one.Subject), static one => one.Subject))
                 Note($"the answer doesn't cover {gap.Subject}: {ClusterSession.TextOf(gap.Reason)}");
             return answer;
@@ -81,8 +80,7 @@ internal sealed record OperationCall : OperationContext
             is RemotingConnectException or RemotingSendException or RemotingTimeoutException);
         if (silent.Count == answers.Count) silent.Clear();
         foreach (var (address, task) in silent) Session.AddGap(new(address, task.Exception!.InnerException!));
-        return await Task.WhenAll(answers.Except(silent).Select(static async one => (one.Address, await one.Task.ConfigureAwait(false))))
-            .ConfigureAwait(false);
+        return await Task.WhenAll(answers.Except(silent).Select(static async one => (one.Address, await one.Task)));
     }
 
     /// <summary>
@@ -96,14 +94,14 @@ internal sealed record OperationCall : OperationContext
         {
             try
             {
-                return (broker, await askAsync(broker).ConfigureAwait(false), null);
+                return (broker, await askAsync(broker), null);
             }
             catch (Exception e) when (
                 e is RemotingConnectException or RemotingSendException or RemotingTimeoutException or RocketMQResponseException)
             {
                 return (broker, default, e);
             }
-        })).ConfigureAwait(false);
+        }));
         var failed = Array.FindAll(answers, static one => one.Failure is not null);
         var refusal = failed.Select(static one => one.Failure).OfType<RocketMQResponseException>().FirstOrDefault();
         if (refusal is not null && failed.Length == answers.Length) ExceptionDispatchInfo.Throw(refusal);

@@ -51,7 +51,7 @@ internal sealed class Pace(OperationCall call, string verb)
         call.Token.ThrowIfCancellationRequested();
         if (PerSecond is { } rate)
         {
-            if (_due - Elapsed is { Ticks: > 0 } wait) await Task.Delay(wait, call.Token).ConfigureAwait(false);
+            if (_due - Elapsed is { Ticks: > 0 } wait) await Task.Delay(wait, call.Token);
             // A pause earns no burst beyond the coarseness of timers.
             _due = TimeSpan.FromTicks(Math.Max(_due.Ticks, Elapsed.Ticks - (TimeSpan.TicksPerSecond / 20)))
                 + TimeSpan.FromSeconds(messages / (double)rate);

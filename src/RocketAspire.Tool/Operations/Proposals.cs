@@ -14,21 +14,21 @@ internal static class Proposals
         new(() => Task.FromResult(preview), () => ApplyAsync(change, result));
 
     public static Proposal Present<T>(this PlannedChange<T> change, Func<T, IAnswer> preview, IAnswer result) =>
-        new(async () => preview(await change.PreviewAsync().ConfigureAwait(false)), () => ApplyAsync(change, result));
+        new(async () => preview(await change.PreviewAsync()), () => ApplyAsync(change, result));
 
     /// <summary>For a change whose result is its preview, confirmed by the nodes.</summary>
     public static Proposal PresentBoth<T>(this PlannedChange<T> change, Func<T, IAnswer> preview, Func<T, IAnswer> result) =>
-        new(async () => preview(await change.PreviewAsync().ConfigureAwait(false)),
-            async () => await ApplyAsync(change, result(await change.PreviewAsync().ConfigureAwait(false))).ConfigureAwait(false));
+        new(async () => preview(await change.PreviewAsync()),
+            async () => await ApplyAsync(change, result(await change.PreviewAsync())));
 
     public static Proposal Present<T, TResult>(
         this PlannedChange<T, TResult> change, Func<T, IAnswer> preview, Func<TResult, IAnswer> result) =>
-        new(async () => preview(await change.PreviewAsync().ConfigureAwait(false)),
-            async () => result(await change.ApplyAsync().ConfigureAwait(false)));
+        new(async () => preview(await change.PreviewAsync()),
+            async () => result(await change.ApplyAsync()));
 
     private static async Task<IAnswer> ApplyAsync(PlannedChange change, IAnswer result)
     {
-        await change.ApplyAsync().ConfigureAwait(false);
+        await change.ApplyAsync();
         return result;
     }
 }

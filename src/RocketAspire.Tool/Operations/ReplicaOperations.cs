@@ -43,10 +43,10 @@ internal static class ReplicaOperations
 
     private static async Task<IAnswer> ListAsync(OperationCall call)
     {
-        var leader = await ControllerLookup.LeaderAsync(call).ConfigureAwait(false);
+        var leader = await ControllerLookup.LeaderAsync(call);
         var names = call.All(Brokers);
-        if (names.Count == 0) names = [.. (await call.ViewAsync().ConfigureAwait(false)).Groups];
-        var groups = await call.Admin.Controllers.GetReplicasAsync(leader, names, call.Token).ConfigureAwait(false);
+        if (names.Count == 0) names = [.. (await call.ViewAsync()).Groups];
+        var groups = await call.Admin.Controllers.GetReplicasAsync(leader, names, call.Token);
         if (call.All(Brokers).FirstOrDefault(name => !groups.ContainsKey(name)) is { } missing) throw Missing(missing);
         var table = new AnswerTable(
             "the controllers know no broker group", "broker", "id", "role", "address", "inSync", "alive", "masterEpoch");
@@ -64,16 +64,15 @@ internal static class ReplicaOperations
 
     private static async Task<IAnswer> ElectAsync(OperationCall call)
     {
-        var (led, next) = await NextMasterAsync(call).ConfigureAwait(false);
-        await new MasterElection(call, led.Controller, led.Cluster, led.Replicas, next).RunAsync().ConfigureAwait(false);
-        await ConfirmAsync(call, led, now => ReadBack.FirstDifference(led.Controller, ("the master", next.BrokerId, now?.MasterBrokerId)))
-            .ConfigureAwait(false);
+        var (led, next) = await NextMasterAsync(call);
+        await new MasterElection(call, led.Controller, led.Cluster, led.Replicas, next).RunAsync();
+        await ConfirmAsync(call, led, now => ReadBack.FirstDifference(led.Controller, ("the master", next.BrokerId, now?.MasterBrokerId)));
         return new AnswerFacts($"made replica {next.BrokerId} the master of {next.BrokerName}").With("address", next.Address);
     }
 
     private static async Task<IAnswer> PreviewElectAsync(OperationCall call)
     {
-        var (led, next) = await NextMasterAsync(call).ConfigureAwait(false);
+        var (led, next) = await NextMasterAsync(call);
         var table = new AnswerTable("none", "master", "now", "then");
         table.Add("id", led.Replicas.MasterBrokerId, next.BrokerId);
         table.Add("address", led.Replicas.MasterAddress, next.Address);
@@ -84,18 +83,18 @@ internal static class ReplicaOperations
     /// <exception cref="ToolException">There is no such replica, or it can't become the master.</exception>
     private static async Task<(LedGroup Group, ReplicaIdentity Next)> NextMasterAsync(OperationCall call)
     {
-        var led = await GroupAsync(call).ConfigureAwait(false);
+        var led = await GroupAsync(call);
         var next = Find(call, led.Replicas, call.Need(Replica)!.Value);
         var problem = next.BrokerId == led.Replicas.MasterBrokerId ? $"is the master of {next.BrokerName} already"
             : !next.IsAlive ? $"of {next.BrokerName} doesn't run"
-            : !led.Replicas.InSync.Contains(next) && !await ElectsUncleanAsync(call, led).ConfigureAwait(false)
+            : !led.Replicas.InSync.Contains(next) && !await ElectsUncleanAsync(call, led)
                 ? $"of {next.BrokerName} lacks acknowledged messages"
             : null;
         return problem is null ? (led, next) : throw new ToolException(ToolExit.Failed, $"replica {next.BrokerId} {problem}; {See}");
     }
 
     private static async Task<bool> ElectsUncleanAsync(OperationCall call, LedGroup led) =>
-        (await call.Admin.Controllers.GetConfigAsync(led.Controller, call.Token).ConfigureAwait(false))
+        (await call.Admin.Controllers.GetConfigAsync(led.Controller, call.Token))
             .GetValueOrDefault("enableElectUncleanMaster") == "true";
 
     /// <param name="check">Receives the group as the controllers know it now; null when they have forgotten it.</param>
@@ -103,27 +102,26 @@ internal static class ReplicaOperations
     {
         var name = call.Need(Broker);
         var problem = await ReadBack.UntilAsync(call, async () => check((await call.Admin.Controllers
-            .GetReplicasAsync(led.Controller, [name], call.Token).ConfigureAwait(false)).GetValueOrDefault(name))).ConfigureAwait(false);
+            .GetReplicasAsync(led.Controller, [name], call.Token)).GetValueOrDefault(name)));
         if (problem is not null) throw problem;
     }
 
     private static async Task<IAnswer> ForgetAsync(OperationCall call)
     {
-        var (led, gone) = await GoneAsync(call).ConfigureAwait(false);
+        var (led, gone) = await GoneAsync(call);
         await call.Admin.Controllers
-            .ForgetReplicasAsync(led.Controller, led.Cluster, call.Need(Broker), [.. gone.Select(static one => one.BrokerId)], call.Token)
-            .ConfigureAwait(false);
+            .ForgetReplicasAsync(led.Controller, led.Cluster, call.Need(Broker), [.. gone.Select(static one => one.BrokerId)], call.Token);
         await ConfirmAsync(call, led, now => now is not null
             && All(now).FirstOrDefault(one => gone.Any(old => old.BrokerId == one.BrokerId)) is { } kept
             ? new(Refusals.StillThere, led.Controller, $"replica {kept.BrokerId}")
-            : null).ConfigureAwait(false);
+            : null);
         return new AnswerFacts($"the controllers have forgotten replicas of {call.Need(Broker)}")
             .With("addresses", gone.Select(static one => one.Address));
     }
 
     private static async Task<IAnswer> PreviewForgetAsync(OperationCall call)
     {
-        var (_, gone) = await GoneAsync(call).ConfigureAwait(false);
+        var (_, gone) = await GoneAsync(call);
         var table = new AnswerTable("none", "id", "address");
         foreach (var one in gone) table.Add(one.BrokerId, one.Address);
         return new AnswerFacts(
@@ -134,7 +132,7 @@ internal static class ReplicaOperations
     /// <exception cref="ToolException">A replica still runs, or its group needs it.</exception>
     private static async Task<(LedGroup Group, IReadOnlyList<ReplicaIdentity> Gone)> GoneAsync(OperationCall call)
     {
-        var led = await GroupAsync(call).ConfigureAwait(false);
+        var led = await GroupAsync(call);
         var gone = call.All(Replicas).Distinct().Select(id => Find(call, led.Replicas, id!.Value)).ToList();
         if (gone.Find(static one => one.IsAlive) is { } alive)
         {
@@ -156,10 +154,10 @@ internal static class ReplicaOperations
     private static async Task<LedGroup> GroupAsync(OperationCall call)
     {
         var name = call.Need(Broker);
-        var controller = await ControllerLookup.LeaderAsync(call).ConfigureAwait(false);
-        var groups = await call.Admin.Controllers.GetReplicasAsync(controller, [name], call.Token).ConfigureAwait(false);
+        var controller = await ControllerLookup.LeaderAsync(call);
+        var groups = await call.Admin.Controllers.GetReplicasAsync(controller, [name], call.Token);
         if (!groups.TryGetValue(name, out var replicas)) throw Missing(name);
-        var brokers = (await call.ViewAsync().ConfigureAwait(false)).Nodes;
+        var brokers = (await call.ViewAsync()).Nodes;
         // Name servers forget a group without nodes, and its cluster.
         var cluster = (brokers.FirstOrDefault(one => one.BrokerName == name) ?? brokers.FirstOrDefault())?.Cluster;
         return new LedGroup(controller, cluster ?? "", replicas);

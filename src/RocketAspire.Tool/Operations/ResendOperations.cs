@@ -35,13 +35,13 @@ internal static class ResendOperations
 
     private static async Task<Proposal> ResendAsync(OperationCall call)
     {
-        if (call.Get(All)) return await ResendAllAsync(call).ConfigureAwait(false);
+        if (call.Get(All)) return await ResendAllAsync(call);
         if (!call.Has(AnyId)) throw ToolException.WrongArgument("id is missing; for all dead letters of a group give --all and --group");
         if (call.Get(ToTopic) || call.Has(Pace.Rate)) throw ToolException.WrongArgument("--to-topic and --rate need --all");
-        var message = await MessageText.FindAsync(call, call.Need(Id), call.Get(Topic)).ConfigureAwait(false);
+        var message = await MessageText.FindAsync(call, call.Need(Id), call.Get(Topic));
         var (only, topic) = (call.Get(OnlyGroup), message.OriginalTopic);
         var target = only is null ? $"one queue of topic {topic}" : $"the retry queue of group {only}";
-        return (await MessageOps.ResendAsync(call, message, only).ConfigureAwait(false)).Present(
+        return (await MessageOps.ResendAsync(call, message, only)).Present(
             groups => new AnswerFacts(
                     $"would send a copy of message {message.Id} to {target}; these groups would get it, again if they have consumed it")
                 .With("groups", new AnswerTable("no group has consumed the topic", "group", "stateOfTheMessage")
@@ -53,12 +53,12 @@ internal static class ResendOperations
     {
         if (call.Has(AnyId) || call.Has(Topic)) throw ToolException.WrongArgument("--all takes neither an id nor --topic");
         var group = call.Get(OnlyGroup) ?? throw ToolException.WrongArgument("--all needs --group");
-        await Lookup.GroupAsync(call, group).ConfigureAwait(false);
+        await Lookup.GroupAsync(call, group);
         // A stopped broker group may have further letters.
         call.Session.Needs = AnswerNeeds.EachGroup;
         var toTopic = call.Get(ToTopic);
         var (total, target) =
-            (await DeadLetterOps.PreviewAsync(call, group, toTopic).ConfigureAwait(false), toTopic ? "their topics" : "the group");
+            (await DeadLetterOps.PreviewAsync(call, group, toTopic), toTopic ? "their topics" : "the group");
         var preview =
             new AnswerFacts($"would resend {total} dead letters of group {group} to {target}") { Stake = total }.With("deadLetters", total);
         return new(() => Task.FromResult<IAnswer>(preview), async () =>
@@ -68,11 +68,10 @@ internal static class ResendOperations
             {
                 // Ctrl+C ends the work between two letters, so that each copy is marked.
                 var (resent, leftOut) = await DeadLetterOps
-                    .ResendAsync(call with { Token = CancellationToken.None }, group, toTopic, () => pace.AdvanceAsync(1))
-                    .ConfigureAwait(false);
+                    .ResendAsync(call with { Token = CancellationToken.None }, group, toTopic, () => pace.AdvanceAsync(1));
                 if (leftOut > 0) call.Session.ExitCode = ToolExit.Failed;
                 return new AnswerFacts($"resent {resent} dead letters of group {group} to {target}").With("resent", resent)
-                    .With("leftOut", leftOut).With("brokers", await BrokersAsync().ConfigureAwait(false));
+                    .With("leftOut", leftOut).With("brokers", await BrokersAsync());
             }
             catch (Exception e) when (Pace.Explains(e))
             {
@@ -82,14 +81,14 @@ internal static class ResendOperations
 
         // A group whose nodes have all stopped may have further letters, and only its absence here shows that.
         async Task<IEnumerable<string>> BrokersAsync() =>
-            (await call.Admin.Brokers.ListAsync(call.Token).ConfigureAwait(false)).Select(static one => one.BrokerName).Distinct();
+            (await call.Admin.Brokers.ListAsync(call.Token)).Select(static one => one.BrokerName).Distinct();
     }
 
     private static async Task<Proposal> DeliverAsync(OperationCall call)
     {
-        var message = await MessageText.FindAsync(call, call.Need(Id), call.Get(Topic)).ConfigureAwait(false);
+        var message = await MessageText.FindAsync(call, call.Need(Id), call.Get(Topic));
         var (group, client) = (call.Need(Group), call.Get(Client));
-        return (await MessageOps.DeliverAsync(call, message.Record, group, client).ConfigureAwait(false)).Present(
+        return (await MessageOps.DeliverAsync(call, message.Record, group, client)).Present(
             _ => new AnswerFacts($"would make {client ?? "a client"} of group {group} consume message {message.Id} now, "
                 + "again if it has consumed it; the group's offsets stay"),
             answer => Delivered(JsonElement.Parse(answer)));

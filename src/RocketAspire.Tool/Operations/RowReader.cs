@@ -19,7 +19,7 @@ internal sealed class RowReader(OperationCall call)
     {
         try
         {
-            var answer = await readAsync().ConfigureAwait(false);
+            var answer = await readAsync();
             _hasAnswer = true;
             return answer;
         }
@@ -33,7 +33,7 @@ internal sealed class RowReader(OperationCall call)
     /// <summary>Makes the gaps those of the command. When no broker has answered, it throws the first failure instead.</summary>
     public async Task<T> TakeAsync<T>(Task<Gathered<T>> reading)
     {
-        var read = await reading.ConfigureAwait(false);
+        var read = await reading;
         foreach (var (broker, reason) in read.Gaps.OrderBy(static gap => gap.Key, StringComparer.Ordinal))
         {
             if (!read.HasAnswer) ExceptionDispatchInfo.Throw(reason);

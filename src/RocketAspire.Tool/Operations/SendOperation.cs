@@ -56,7 +56,7 @@ internal static class SendOperation
         var properties = call.Table(Properties);
         if (properties.FirstOrDefault(static one => one.Value.Length == 0).Key is { } empty)
             throw ToolException.WrongArgument($"the property {empty} is empty, and consumers don't get empty properties");
-        var message = new RocketMQMessage(topic, await BodyAsync(call).ConfigureAwait(false))
+        var message = new RocketMQMessage(topic, await BodyAsync(call))
         {
             Tag = call.Get(Tag),
             Keys = call.All(Keys),
@@ -69,8 +69,8 @@ internal static class SendOperation
         // The properties come after the check, because operators may set those that the client reserves.
         MessageRules.CheckForProducer(message, call.Connection.Options.MaxMessageBytes);
         if (call.Get(Inputs.Namespace) is { } space) properties[MessageProperties.InstanceId] = space;
-        if (call.Has(LiteTopic)) await CheckLiteAsync(call).ConfigureAwait(false);
-        var send = await MessageOps.SendAsync(call, message with { Properties = properties }).ConfigureAwait(false);
+        if (call.Has(LiteTopic)) await CheckLiteAsync(call);
+        var send = await MessageOps.SendAsync(call, message with { Properties = properties });
         var proposal = send.Present(
             groups => new AnswerFacts($"would send {call.Get(Count) ?? 1} message(s) of {message.Body.Length} bytes to topic {topic}")
                 .With("groups", groups),
@@ -81,7 +81,7 @@ internal static class SendOperation
     private static async Task CheckLiteAsync(OperationCall call)
     {
         var topic = call.Need(Topic);
-        if (TopicSummary.KindOf(await TopicOps.SettingsAsync(call, topic).ConfigureAwait(false)) != TopicKind.Lite)
+        if (TopicSummary.KindOf(await TopicOps.SettingsAsync(call, topic)) != TopicKind.Lite)
             throw new ToolException(ToolExit.Failed, $"topic {topic} is not of the kind lite, so brokers would ignore --lite-topic");
     }
 
@@ -91,7 +91,7 @@ internal static class SendOperation
         if (call.Host is not { } host || call.Get(Body) is not (null or "-")) return Encoding.UTF8.GetBytes(call.Need(Body));
         if (!call.Has(FromFile) && !call.Has(Body) && !host.IsInputRedirected) throw ToolException.WrongArgument("body is missing");
         var body = call.Has(FromFile) || host.IsInputRedirected
-            ? await ReadAsync(call, host).ConfigureAwait(false)
+            ? await ReadAsync(call, host)
             : Encoding.UTF8.GetBytes(host.ReadKeyboard());
         if (body.Span is [0xFF, 0xFE, ..] or [0xFE, 0xFF, ..]) call.Note("the body begins like UTF-16 text; its bytes are sent unchanged");
         if (!call.Has(FromFile) && IsText(body.Span))
@@ -115,7 +115,7 @@ internal static class SendOperation
         var buffer = GC.AllocateUninitializedArray<byte>(most + 6);
         using var input = host.OpenInput(call.Get(FromFile));
         var length = await input.ReadAtLeastAsync(buffer, buffer.Length, throwOnEndOfStream: false, call.Token).AsTask()
-            .WaitAsync(call.Token).ConfigureAwait(false);
+            .WaitAsync(call.Token);
         return length < buffer.Length
             ? buffer.AsMemory(0, length)
             : throw ToolException.WrongArgument($"the body is larger than {most} bytes");
@@ -129,7 +129,7 @@ internal static class SendOperation
             while (table.Rows.Count < count)
             {
                 var begin = Stopwatch.GetTimestamp();
-                var sent = await send().ConfigureAwait(false);
+                var sent = await send();
                 table.Add(sent.MessageId, sent.Queue.BrokerName, sent.Queue.QueueId, sent.QueueOffset, sent.Status.ToString(),
                     Math.Round(Stopwatch.GetElapsedTime(begin).TotalMilliseconds, 2));
             }

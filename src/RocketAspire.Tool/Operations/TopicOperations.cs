@@ -52,9 +52,9 @@ internal static class TopicOperations
 
     private static async Task<IAnswer> ListAsync(OperationCall call)
     {
-        var topics = await call.Reader.Topics.ListAsync(call.Token).ConfigureAwait(false);
+        var topics = await call.Reader.Topics.ListAsync(call.Token);
         var table = new AnswerTable("there is no topic; create one with rocketmq topic create", "topic", "kind", "queues", "brokers", "permission");
-        var own = await OwnTopicsAsync(call.Admin, call.Token).ConfigureAwait(false);
+        var own = await OwnTopicsAsync(call.Admin, call.Token);
         foreach (var topic in topics)
         {
             var isInternal = topic.Kind is TopicKind.System or TopicKind.Retry or TopicKind.DeadLetter || own.Contains(topic.Name);
@@ -68,14 +68,14 @@ internal static class TopicOperations
     }
 
     public static async Task<IReadOnlySet<string>> OwnTopicsAsync(RocketMQAdmin admin, CancellationToken cancellationToken) =>
-        (await admin.Brokers.ListAsync(cancellationToken).ConfigureAwait(false))
+        (await admin.Brokers.ListAsync(cancellationToken))
             .SelectMany(static broker => Lookup.OwnTopics(broker.Cluster, broker.BrokerName)).ToHashSet();
 
     private static async Task<IAnswer> ShowAsync(OperationCall call)
     {
         var name = call.Need(Topic);
-        await Lookup.TopicAsync(call, name).ConfigureAwait(false);
-        var summary = (await call.Reader.Topics.ListAsync(call.Token).ConfigureAwait(false)).FirstOrDefault(one => one.Name == name);
+        await Lookup.TopicAsync(call, name);
+        var summary = (await call.Reader.Topics.ListAsync(call.Token)).FirstOrDefault(one => one.Name == name);
         var facts = new AnswerFacts().With("topic", name);
         if (summary is not null)
         {
@@ -85,9 +85,9 @@ internal static class TopicOperations
                 if (key != TopicAttributes.MessageType) facts.With(key, value);
         }
 
-        facts.With("groups", await call.Reader.Topics.GetConsumerGroupsAsync(name, call.Token).ConfigureAwait(false));
+        facts.With("groups", await call.Reader.Topics.GetConsumerGroupsAsync(name, call.Token));
         var queues = new AnswerTable("no broker has queues of it", "broker", "queue", "firstOffset", "nextOffset", "messages", "lastMessage");
-        foreach (var (queue, place) in await call.Reader.Topics.GetStatusAsync(name, call.Token).ConfigureAwait(false))
+        foreach (var (queue, place) in await call.Reader.Topics.GetStatusAsync(name, call.Token))
         {
             queues.Add(queue.BrokerName, queue.QueueId, place.MinOffset, place.MaxOffset, place.MaxOffset - place.MinOffset,
                 TimeOf(place.LastUpdateTimestamp));
@@ -97,7 +97,7 @@ internal static class TopicOperations
 
     private static async Task<IAnswer> RouteAsync(OperationCall call)
     {
-        var route = await Lookup.TopicAsync(call, call.Need(Topic)).ConfigureAwait(false);
+        var route = await Lookup.TopicAsync(call, call.Need(Topic));
         var table = new AnswerTable("no broker holds it", "broker", "cluster", "addresses", "readQueues", "writeQueues", "permission");
         foreach (var queue in route.QueueDatas.OrderBy(static one => one.BrokerName, StringComparer.Ordinal))
         {
@@ -112,9 +112,9 @@ internal static class TopicOperations
     private static async Task<Proposal> CreateAsync(OperationCall call)
     {
         var name = call.Need(NewTopic);
-        var exists = call.Has(Brokers) && await call.Admin.GetRouteAsync(name, call.Token).ConfigureAwait(false) is not null;
+        var exists = call.Has(Brokers) && await call.Admin.GetRouteAsync(name, call.Token) is not null;
         var blank = exists
-            ? await TopicOps.SettingsAsync(call, name).ConfigureAwait(false)
+            ? await TopicOps.SettingsAsync(call, name)
             : new()
             {
                 TopicName = name,
@@ -126,7 +126,7 @@ internal static class TopicOperations
             throw ToolException.WrongArgument($"--kind: topic {name} has the kind {has} on the other brokers");
         var config = Edit(call, blank, 0);
         if (call.Get(Kind) is { } kind and not "normal") config.Attributes![TopicAttributes.MessageType] = kind.ToUpperInvariant();
-        return (await TopicOps.CreateAsync(call, config, call.All(Brokers)).ConfigureAwait(false)).PresentBoth(
+        return (await TopicOps.CreateAsync(call, config, call.All(Brokers))).PresentBoth(
             writes => new AnswerFacts($"would create topic {name} with {config.ReadQueueNums} queues on each broker")
                 .With("settings", SettingsTable(writes)),
             writes => new AnswerFacts($"created topic {name}").With("topic", name).With("queuesPerBroker", config.ReadQueueNums)
@@ -141,7 +141,7 @@ internal static class TopicOperations
             ToolException.WrongArgument("nothing to change: give --queues, --permission, --attribute, or a --broker that lacks it");
         if (!changes && !call.Has(Brokers)) throw nothing;
         var (writes, change) = await TopicOps
-            .UpdateAsync(call, name, call.All(Brokers), (old, least) => Edit(call, old, least), call.Get(Force)).ConfigureAwait(false);
+            .UpdateAsync(call, name, call.All(Brokers), (old, least) => Edit(call, old, least), call.Get(Force));
         if (!changes && writes.All(static one => one.Before is not null)) throw nothing;
         if (!call.Has(ReadQueues) && writes.Any(one => one.After.ReadQueueNums > call.Get(Queues)))
             call.Note($"consumers keep reading the queues of topic {name} that may hold unread messages; lower --read-queues later");
@@ -183,20 +183,20 @@ internal static class TopicOperations
     private static async Task<Proposal> DeleteAsync(OperationCall call)
     {
         var name = call.Need(Topic);
-        var change = await TopicOps.DeleteAsync(call, name).ConfigureAwait(false);
-        var masters = await Lookup.AllMastersAsync(call, []).ConfigureAwait(false);
+        var change = await TopicOps.DeleteAsync(call, name);
+        var masters = await Lookup.AllMastersAsync(call, []);
         return new(PreviewAsync, async () =>
         {
-            await change.ApplyAsync().ConfigureAwait(false);
+            await change.ApplyAsync();
             return new AnswerFacts($"deleted topic {name}").With("topic", name)
                 .With("brokers", masters.Select(static one => one.BrokerName));
         });
 
         async Task<IAnswer> PreviewAsync()
         {
-            var (groups, queues) = await change.PreviewAsync().ConfigureAwait(false);
+            var (groups, queues) = await change.PreviewAsync();
             var stored = queues.Sum(static one => one.Skipped);
-            var waiting = await new Losses(call).WaitingAsync(name).ConfigureAwait(false);
+            var waiting = await new Losses(call).WaitingAsync(name);
             var more = waiting.Count == 0 ? "" : $", and {waiting.Count} that wait for their delay or transaction";
             return new AnswerFacts($"would delete topic {name} with {stored} messages{more}") { Stake = stored + waiting.Count }
                 .With("groups", groups).With("waitingMessages", waiting.Shown)
@@ -211,24 +211,24 @@ internal static class TopicOperations
     /// <summary>RocketMQ's request removes no topic, whatever its name says.</summary>
     private static async Task<Proposal> CleanAsync(OperationCall call)
     {
-        var masters = await Lookup.AllMastersAsync(call, call.All(Brokers)).ConfigureAwait(false);
-        var own = await OwnTopicsAsync(call.Admin, call.Token).ConfigureAwait(false);
-        var topics = await call.Admin.Topics.ListAsync(call.Token).ConfigureAwait(false);
+        var masters = await Lookup.AllMastersAsync(call, call.All(Brokers));
+        var own = await OwnTopicsAsync(call.Admin, call.Token);
+        var topics = await call.Admin.Topics.ListAsync(call.Token);
         var names = topics.Where(static one => one.Kind is not (TopicKind.System or TopicKind.Retry or TopicKind.DeadLetter))
             .Select(static one => one.Name).Except(own).ToList();
-        var areUsed = await FewAtATime.SelectAsync(names, IsUsedAsync, call.Token).ConfigureAwait(false);
+        var areUsed = await FewAtATime.SelectAsync(names, IsUsedAsync, call.Token);
         var unused = names.Where((_, i) => !areUsed[i]).ToList();
         const string Rest = "queue files of deleted topics; topics without messages and groups stay until rocketmq topic delete";
         return new(() => Task.FromResult(Facts("would remove the " + Rest)), async () =>
         {
             await AdminCalls.OnEachAsync("not all brokers have cleaned", [.. masters.Select(static one => one.Address)],
-                address => call.Admin.Topics.CleanUnusedAsync(address, call.Token)).ConfigureAwait(false);
+                address => call.Admin.Topics.CleanUnusedAsync(address, call.Token));
             return Facts("removed the " + Rest);
         });
 
         async Task<bool> IsUsedAsync(string topic) =>
-            (await TopicOps.QueuesAsync(call, topic).ConfigureAwait(false)).Any(static queue => queue.Skipped > 0)
-            || (await call.Admin.Topics.GetConsumerGroupsAsync(topic, call.Token).ConfigureAwait(false)).Count > 0;
+            (await TopicOps.QueuesAsync(call, topic)).Any(static queue => queue.Skipped > 0)
+            || (await call.Admin.Topics.GetConsumerGroupsAsync(topic, call.Token)).Count > 0;
 
         IAnswer Facts(string headline) =>
             new AnswerFacts(headline).With("brokers", masters.Select(static one => one.BrokerName)).With("unusedTopics", unused);

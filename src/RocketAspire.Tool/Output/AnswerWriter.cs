@@ -8,7 +8,7 @@ internal sealed class AnswerWriter(ToolHost host, bool asJson)
     public async Task WriteAsync(IAnswer answer, CancellationToken cancellationToken)
     {
         if (answer is WrittenAnswer) return;
-        if (answer is AnswerStream stream) await WriteAsync(stream, cancellationToken).ConfigureAwait(false);
+        if (answer is AnswerStream stream) await WriteAsync(stream, cancellationToken);
         else if (asJson) host.Output.WriteLine(JsonText.Of(answer));
         else if (answer is AnswerTable table) Write(table);
         else Write((AnswerFacts)answer);
@@ -16,11 +16,11 @@ internal sealed class AnswerWriter(ToolHost host, bool asJson)
 
     private async Task WriteAsync(AnswerStream stream, CancellationToken cancellationToken)
     {
-        await foreach (var row in stream.Rows.WithCancellation(cancellationToken).ConfigureAwait(false))
+        await foreach (var row in stream.Rows.WithCancellation(cancellationToken))
         {
             host.Output.WriteLine(asJson ? JsonText.Of(stream.Columns, row) : PlainText.Line(row));
             // A reader at the other end of a pipe waits for each row.
-            await host.Output.FlushAsync(cancellationToken).ConfigureAwait(false);
+            await host.Output.FlushAsync(cancellationToken);
         }
     }
 

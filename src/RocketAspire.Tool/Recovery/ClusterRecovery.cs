@@ -43,42 +43,42 @@ internal sealed class ClusterRecovery
     {
         try
         {
-            await BringBackAsync(plan).ConfigureAwait(false);
+            await BringBackAsync(plan);
         }
         finally
         {
             await new RestartCleanup(_watch.Deployment, _watch.Options, _routes, _stop, _watch.Wait, _watch.Say)
-                .RunAsync(restarting: null, _watch.Token.IsCancellationRequested).ConfigureAwait(false);
+                .RunAsync(restarting: null, _watch.Token.IsCancellationRequested);
         }
 
-        await RenewOthersAsync(plan).ConfigureAwait(false);
+        await RenewOthersAsync(plan);
     }
 
     private async Task BringBackAsync(RecoveryPlan plan)
     {
         Outcome.NoteNewAddresses(plan.Targets);
-        await new NameServerRecovery(_watch).RunAsync([.. plan.Targets.Where(static node => node.IsNameServer)]).ConfigureAwait(false);
-        await _survivors.ReconnectAsync(plan.Rebuilds.Select(static one => one.Target)).ConfigureAwait(false);
+        await new NameServerRecovery(_watch).RunAsync([.. plan.Targets.Where(static node => node.IsNameServer)]);
+        await _survivors.ReconnectAsync(plan.Rebuilds.Select(static one => one.Target));
 
         foreach (var node in plan.Starts)
         {
-            await NodeStore.Of(_watch.Deployment, node, isRunning: false, _watch.Token).RunAsync("release").ConfigureAwait(false);
-            await _watch.StartAsync(node).ConfigureAwait(false);
+            await NodeStore.Of(_watch.Deployment, node, isRunning: false, _watch.Token).RunAsync("release");
+            await _watch.StartAsync(node);
         }
 
         // Masters come first: they end the outage, and are then the sources of their slaves.
         var ofMasters = plan.Rebuilds.ToLookup(static one => one.Target.Broker!.IsMaster);
         foreach (var rebuild in ofMasters[true])
-            await new NodeRebuild(rebuild, _watch, _survivors, Outcome).RunAsync().ConfigureAwait(false);
-        await MoveConsumersBackAsync().ConfigureAwait(false);
+            await new NodeRebuild(rebuild, _watch, _survivors, Outcome).RunAsync();
+        await MoveConsumersBackAsync();
         foreach (var rebuild in ofMasters[false])
         {
-            await PrepareClientsAsync(rebuild.Target).ConfigureAwait(false);
-            await new NodeRebuild(rebuild, _watch, _survivors, Outcome).RunAsync().ConfigureAwait(false);
+            await PrepareClientsAsync(rebuild.Target);
+            await new NodeRebuild(rebuild, _watch, _survivors, Outcome).RunAsync();
         }
 
         // An interrupted run may have started a node without these steps.
-        foreach (var broker in plan.Targets.Where(static node => !node.IsNameServer)) await CompleteAsync(broker).ConfigureAwait(false);
+        foreach (var broker in plan.Targets.Where(static node => !node.IsNameServer)) await CompleteAsync(broker);
     }
 
     private async Task MoveConsumersBackAsync()
@@ -86,14 +86,14 @@ internal sealed class ClusterRecovery
         if (Outcome.Unmoved.Count == 0) return;
         var pause = _polls.Wait + Heartbeat;
         _watch.Say($"waiting {pause.TotalSeconds:0} s, until the consumers that are beyond a queue's end have found their master");
-        await Task.Delay(pause, _watch.Options.Time, _watch.Token).ConfigureAwait(false);
+        await Task.Delay(pause, _watch.Options.Time, _watch.Token);
         foreach (var (master, ahead) in Outcome.Unmoved.ToList())
         {
             await _watch.UntilAsync(master.Name, async cluster =>
             {
-                await ahead.MoveBackAsync(cluster.Session.Admin, cluster[master].Address, _watch.Say, _watch.Token).ConfigureAwait(false);
+                await ahead.MoveBackAsync(cluster.Session.Admin, cluster[master].Address, _watch.Say, _watch.Token);
                 return null;
-            }).ConfigureAwait(false);
+            });
             Outcome.Unmoved.Remove(master);
         }
     }
@@ -105,24 +105,24 @@ internal sealed class ClusterRecovery
         await _watch.UntilAsync(node.Name, async cluster =>
         {
             if (cluster[node].Failure is not null) return null;
-            var routes = await _routes.PrepareAsync(cluster, cluster[node], _watch.Token).ConfigureAwait(false);
+            var routes = await _routes.PrepareAsync(cluster, cluster[node], _watch.Token);
             remaining = routes.Remaining;
             return routes.WhyNot;
-        }).ConfigureAwait(false);
-        if (remaining > TimeSpan.Zero) await _routes.AwaitPollsAsync(node.Name, remaining, _watch.Token).ConfigureAwait(false);
+        });
+        if (remaining > TimeSpan.Zero) await _routes.AwaitPollsAsync(node.Name, remaining, _watch.Token);
         _routes.NoteRestart(node);
     }
 
     private async Task CompleteAsync(RecordedNode node)
     {
-        await _watch.Wait.UntilAsync(() => _watch.WhyNotReleasedAsync(node), node.Name, _watch.Token).ConfigureAwait(false);
-        if (node.Broker!.IsDLedger) await _survivors.PrepareElectedAsync(node).ConfigureAwait(false);
-        await _watch.AwaitSyncAsync(node).ConfigureAwait(false);
-        var hasRestarted = await new QueueRepair(_watch, node).RunAsync().ConfigureAwait(false);
-        if (hasRestarted) await _watch.AwaitSyncAsync(node).ConfigureAwait(false);
-        if (node.Broker.IsControlled) await new FormerIds(_watch, node).ForgetAsync().ConfigureAwait(false);
-        await using var cluster = await _watch.LookAsync().ConfigureAwait(false);
-        await new AccountCopy(cluster, cluster[node], _watch.Token).RunAsync(_watch.Say).ConfigureAwait(false);
+        await _watch.Wait.UntilAsync(() => _watch.WhyNotReleasedAsync(node), node.Name, _watch.Token);
+        if (node.Broker!.IsDLedger) await _survivors.PrepareElectedAsync(node);
+        await _watch.AwaitSyncAsync(node);
+        var hasRestarted = await new QueueRepair(_watch, node).RunAsync();
+        if (hasRestarted) await _watch.AwaitSyncAsync(node);
+        if (node.Broker.IsControlled) await new FormerIds(_watch, node).ForgetAsync();
+        await using var cluster = await _watch.LookAsync();
+        await new AccountCopy(cluster, cluster[node], _watch.Token).RunAsync(_watch.Say);
         _watch.Say($"{node.Name} runs, and has caught up");
     }
 
@@ -130,19 +130,19 @@ internal sealed class ClusterRecovery
     private async Task RenewOthersAsync(RecoveryPlan plan)
     {
         var deployment = _watch.Deployment;
-        await using var cluster = await _watch.LookAsync().ConfigureAwait(false);
+        await using var cluster = await _watch.LookAsync();
         var silent = cluster.Nodes.Where(static one => one.Failure is not null).Select(static one => one.Node).ToList();
         if (silent.Count == 0)
         {
             var restart = new RollingRestart(deployment, _watch.Options, _settings, _watch.Say) { Before = [.. plan.Before] };
-            await restart.RunAsync(_watch.Token).ConfigureAwait(false);
-            await _watch.UntilAsync("the cluster", WhyNotReplicatingAsync).ConfigureAwait(false);
+            await restart.RunAsync(_watch.Token);
+            await _watch.UntilAsync("the cluster", WhyNotReplicatingAsync);
             if (restart.Unrepaired.Count > 0) throw new ToolException(ToolExit.Failed, string.Join("; ", restart.Unrepaired));
             return;
         }
 
         foreach (var proxy in deployment.Record.Proxies.Where(proxy => plan.Targets.Any(node => node.Host == proxy.Split(':')[0])))
-            await deployment.RenewProxyAsync(proxy, always: false, _watch.Token).ConfigureAwait(false);
+            await deployment.RenewProxyAsync(proxy, always: false, _watch.Token);
         Outcome.Note($"verify fails until these other nodes are back too: {RecordedNode.Names(silent)}");
         if (cluster.Groups.Any(RetryRepair.Concerns))
             Outcome.Note("run rocketmq restart if they have their stores, and otherwise recover; both repeat the dropped retries of pops");
@@ -154,7 +154,7 @@ internal sealed class ClusterRecovery
         foreach (var group in cluster.Groups)
         {
             if (cluster.LeaderOf(group) is not { } leader) return $"{group.Key} has no master";
-            var why = await TestMessage.WhyNotCopiedAsync(cluster, leader, _watch.Token).ConfigureAwait(false);
+            var why = await TestMessage.WhyNotCopiedAsync(cluster, leader, _watch.Token);
             if (why is not null) return why;
         }
 

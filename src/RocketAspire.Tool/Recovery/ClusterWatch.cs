@@ -24,8 +24,8 @@ internal sealed record ClusterWatch(
     public async Task StartAsync(RecordedNode node)
     {
         Say($"starting {node.Name}");
-        await Deployment.StartAsync(node, Token).ConfigureAwait(false);
-        await AwaitAnswerAsync(node).ConfigureAwait(false);
+        await Deployment.StartAsync(node, Token);
+        await AwaitAnswerAsync(node);
     }
 
     /// <summary>Kubernetes starts a deleted pod again at once, so there a marker keeps its broker from starting.</summary>
@@ -33,19 +33,19 @@ internal sealed record ClusterWatch(
     {
         if (!HasPods)
         {
-            await Deployment.StopAsync(store.Node, Token).ConfigureAwait(false);
+            await Deployment.StopAsync(store.Node, Token);
             return;
         }
 
         try
         {
-            await store.RunAsync("hold").ConfigureAwait(false);
-            await Deployment.StopAsync(store.Node, Token).ConfigureAwait(false);
-            await Wait.UntilAsync(() => store.WhyNotRunAsync("demand_closed"), store.Name, Token).ConfigureAwait(false);
+            await store.RunAsync("hold");
+            await Deployment.StopAsync(store.Node, Token);
+            await Wait.UntilAsync(() => store.WhyNotRunAsync("demand_closed"), store.Name, Token);
         }
         catch
         {
-            var why = await WhyNotReleasedAsync(store.Node).ConfigureAwait(false);
+            var why = await WhyNotReleasedAsync(store.Node);
             if (why is not null) Say($"warning: {store.Name} may not start again until a recovery has finished: {why}");
             throw;
         }
@@ -62,15 +62,15 @@ internal sealed record ClusterWatch(
         Say($"restarting {node.Name}, {reason}");
         try
         {
-            await Deployment.RestartAsync(node, Token).ConfigureAwait(false);
+            await Deployment.RestartAsync(node, Token);
         }
         catch (Exception e) when (Token.IsCancellationRequested && e is OperationCanceledException or ToolException)
         {
-            await Wait.TryAsync(() => Deployment.WhyNotStartedAsync(node, default), node.Name, default).ConfigureAwait(false);
+            await Wait.TryAsync(() => Deployment.WhyNotStartedAsync(node, default), node.Name, default);
             throw;
         }
 
-        await AwaitAnswerAsync(node).ConfigureAwait(false);
+        await AwaitAnswerAsync(node);
     }
 
     /// <summary>Waits until a broker leads its group or has its leader's log. The time limit counts from its last progress.</summary>
@@ -80,7 +80,7 @@ internal sealed record ClusterWatch(
         while (true)
         {
             var before = shortestLag;
-            var why = await Wait.TryAsync(() => AskAsync(WhyNotInSyncAsync), node.Name, Token).ConfigureAwait(false);
+            var why = await Wait.TryAsync(() => AskAsync(WhyNotInSyncAsync), node.Name, Token);
             if (why is null) return;
             if (shortestLag < before) continue;
             var isStalledFollower = node.Broker!.IsDLedger && shortestLag < long.MaxValue;
@@ -94,8 +94,7 @@ internal sealed record ClusterWatch(
             var copy = group.Copies.FirstOrDefault(one => one.Name == node.Name);
             if (copy is null) return "it doesn't answer";
             shortestLag = Math.Min(shortestLag, group.Leader.LogEnd - copy.LogEnd ?? long.MaxValue);
-            var faults = await new LogCheck(cluster.Session.Connection, Token).RunAsync(group with { Copies = [copy] })
-                .ConfigureAwait(false);
+            var faults = await new LogCheck(cluster.Session.Connection, Token).RunAsync(group with { Copies = [copy] });
             return faults.FirstOrDefault()?.Finding.Message;
         }
     }
@@ -110,10 +109,10 @@ internal sealed record ClusterWatch(
     /// <summary>A node that misses a request only causes another look.</summary>
     private async Task<string?> AskAsync(Func<RunningCluster, Task<string?>> whyNot)
     {
-        await using var cluster = await LookAsync().ConfigureAwait(false);
+        await using var cluster = await LookAsync();
         try
         {
-            return await whyNot(cluster).ConfigureAwait(false);
+            return await whyNot(cluster);
         }
         catch (Exception e) when (NodeAnswer.IsMissing(e))
         {

@@ -13,10 +13,10 @@ internal sealed class FormerIds(ClusterWatch watch, RecordedNode broker)
 
     private async Task<string?> WhyNotForgottenAsync(RunningCluster cluster)
     {
-        var leader = await new RunningControllers(watch.Deployment, cluster, watch.Token).LeaderAsync().ConfigureAwait(false);
+        var leader = await new RunningControllers(watch.Deployment, cluster, watch.Token).LeaderAsync();
         if (leader is not var (_, controller)) return "no controller leads";
         var controllers = cluster.Session.Admin.Controllers;
-        var groups = await controllers.GetReplicasAsync(controller, [_group], watch.Token).ConfigureAwait(false);
+        var groups = await controllers.GetReplicasAsync(controller, [_group], watch.Token);
         if (!groups.TryGetValue(_group, out var replicas)) return $"the controllers don't know {_group}";
         var isInSync = replicas.InSync.Any(one => one.IsAlive && one.Address == cluster[broker].Registered);
         if (!isInSync) return "the controllers don't count it as in sync yet";
@@ -31,7 +31,7 @@ internal sealed class FormerIds(ClusterWatch watch, RecordedNode broker)
         if (gone.Count == 0) return null;
 
         var name = broker.Broker!.Settings.Get(BrokerConf.BrokerClusterName);
-        await controllers.ForgetReplicasAsync(controller, name, _group, gone, watch.Token).ConfigureAwait(false);
+        await controllers.ForgetReplicasAsync(controller, name, _group, gone, watch.Token);
         watch.Say($"the controllers forget the former id {string.Join(", ", gone)} of {_group}");
         return "the controllers still list a former id";
     }

@@ -16,12 +16,12 @@ internal sealed class NameServerRecovery(ClusterWatch watch)
         // One at a time, because two empty controllers could elect each other and forget which brokers are in sync.
         foreach (var node in targets)
         {
-            await using var before = await watch.LookAsync().ConfigureAwait(false);
-            if (before[node].Failure is not null) await watch.StartAsync(node).ConfigureAwait(false);
-            await CopyValuesAsync(node).ConfigureAwait(false);
+            await using var before = await watch.LookAsync();
+            if (before[node].Failure is not null) await watch.StartAsync(node);
+            await CopyValuesAsync(node);
             if (!node.HasController) continue;
-            await IntroduceAsync(before).ConfigureAwait(false);
-            await watch.UntilAsync(node.Name, cluster => WhyNotJoinedAsync(cluster, node)).ConfigureAwait(false);
+            await IntroduceAsync(before);
+            await watch.UntilAsync(node.Name, cluster => WhyNotJoinedAsync(cluster, node));
         }
     }
 
@@ -44,13 +44,13 @@ internal sealed class NameServerRecovery(ClusterWatch watch)
     /// <summary>A controller learns a new address of a peer only at its start. The leader restarts last.</summary>
     private async Task IntroduceAsync(RunningCluster cluster)
     {
-        var leader = (await new RunningControllers(watch.Deployment, cluster, watch.Token).LeaderAsync().ConfigureAwait(false))?.Node;
+        var leader = (await new RunningControllers(watch.Deployment, cluster, watch.Token).LeaderAsync())?.Node;
         foreach (var node in cluster.NameServers.Where(HasFormerPeers).Select(static one => one.Node).OrderBy(one => one == leader))
         {
-            await watch.RestartAsync(node, "whose controller doesn't know the new address").ConfigureAwait(false);
+            await watch.RestartAsync(node, "whose controller doesn't know the new address");
             // Otherwise the next restart could leave the clients no name server with routes.
-            await watch.UntilAsync(node.Name, now => Task.FromResult(WhyNoRoutes(now, node))).ConfigureAwait(false);
-            if (leader is not null) await watch.UntilAsync(node.Name, now => WhyNotJoinedAsync(now, node)).ConfigureAwait(false);
+            await watch.UntilAsync(node.Name, now => Task.FromResult(WhyNoRoutes(now, node)));
+            if (leader is not null) await watch.UntilAsync(node.Name, now => WhyNotJoinedAsync(now, node));
         }
     }
 
@@ -65,20 +65,19 @@ internal sealed class NameServerRecovery(ClusterWatch watch)
 
     private async Task<string?> WhyNotJoinedAsync(RunningCluster cluster, RecordedNode node)
     {
-        var status = await new RunningControllers(watch.Deployment, cluster, watch.Token).StatusAsync(node).ConfigureAwait(false);
+        var status = await new RunningControllers(watch.Deployment, cluster, watch.Token).StatusAsync(node);
         if (status.Value is null) return "its controller doesn't answer: " + status.WhyNot;
         return CanElect(cluster) && string.IsNullOrEmpty(status.Value.LeaderAddress) ? "its controller knows no leader" : null;
     }
 
     private async Task CopyValuesAsync(RecordedNode node)
     {
-        await using var cluster = await watch.LookAsync().ConfigureAwait(false);
-        var values = await cluster.Session.Admin.NameServers.GetValuesAsync(OrderedTopics, watch.Token).ConfigureAwait(false);
+        await using var cluster = await watch.LookAsync();
+        var values = await cluster.Session.Admin.NameServers.GetValuesAsync(OrderedTopics, watch.Token);
         foreach (var (key, value) in values)
         {
             ExtFields fields = new() { { "namespace", OrderedTopics }, { "key", key }, { "value", value } };
-            await cluster.Session.Admin.Calls.DemandAsync(cluster[node].Address, RequestCode.PutKvConfig, fields, watch.Token)
-                .ConfigureAwait(false);
+            await cluster.Session.Admin.Calls.DemandAsync(cluster[node].Address, RequestCode.PutKvConfig, fields, watch.Token);
         }
     }
 }

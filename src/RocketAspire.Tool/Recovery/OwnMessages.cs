@@ -13,7 +13,7 @@ internal static class OwnMessages
     /// <exception cref="ToolException">The source lacks a part of the target's log.</exception>
     public static async Task DemandNoneAsync(NodeStore target, StoreState state, long? end, NodeStore source, Action<string> say)
     {
-        var own = await new ByteComparison(target, source, say).FirstOwnByteAsync(state, end).ConfigureAwait(false);
+        var own = await new ByteComparison(target, source, say).FirstOwnByteAsync(state, end);
         if (own is null) return;
         List<string> ways = [];
         if (source.Node.Broker!.IsMaster) ways.Add($"if {source.Name} has lost messages, recover that node instead");

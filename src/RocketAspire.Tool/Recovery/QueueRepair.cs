@@ -18,30 +18,29 @@ internal sealed class QueueRepair(ClusterWatch watch, RecordedNode node)
     /// <exception cref="ToolException">A queue couldn't be replaced.</exception>
     public async Task<bool> RunAsync()
     {
-        await using var cluster = await watch.LookAsync().ConfigureAwait(false);
+        await using var cluster = await watch.LookAsync();
         var leader = cluster.LeaderOf(cluster.Groups.First(group => group.Key == node.Group))
             ?? throw new ToolException(ToolExit.Unreachable, $"{node.Group} has lost its master");
         // Our engine writes both facts into its log.
         if (leader.Name == node.Name || leader.Runtime.DeclaresCapabilities) return false;
         var source = NodeStore.Of(watch.Deployment, leader.Node, isRunning: true, watch.Token);
-        var ofLeader = await QueuesOfAsync(source).ConfigureAwait(false);
-        var own = await QueuesOfAsync(NodeStore.Of(watch.Deployment, node, isRunning: true, watch.Token)).ConfigureAwait(false);
+        var ofLeader = await QueuesOfAsync(source);
+        var own = await QueuesOfAsync(NodeStore.Of(watch.Deployment, node, isRunning: true, watch.Token));
         var all = ofLeader.Union(own).ToList();
         var admin = cluster.Session.Admin;
-        var verdicts = await FewAtATime.SelectAsync(all, one => DiffersAsync(admin, cluster[node], leader, one), watch.Token)
-            .ConfigureAwait(false);
+        var verdicts = await FewAtATime.SelectAsync(all, one => DiffersAsync(admin, cluster[node], leader, one), watch.Token);
         var wrong = all.Where((_, index) => verdicts[index]).ToList();
         if (wrong.Count == 0) return false;
 
         var described = DoctorChecks.Count(wrong.Count, "queue") + DoctorChecks.Examples(wrong.Select(static one => one.Topic));
         watch.Say($"stopping {node.Name}, which gets {described} of expired messages or deleted topics from {leader.Name}");
-        await ReplaceAsync(wrong, source, () => EndsAsync(admin, leader, wrong)).ConfigureAwait(false);
+        await ReplaceAsync(wrong, source, () => EndsAsync(admin, leader, wrong));
         return true;
     }
 
     private static async Task<List<QueueFolder>> QueuesOfAsync(NodeStore store)
     {
-        var topics = (await store.InspectAsync().ConfigureAwait(false)).Queues;
+        var topics = (await store.InspectAsync()).Queues;
         return [.. topics.SelectMany(static topic => topic.Select(id => new QueueFolder(topic.Key, id)))];
     }
 
@@ -49,19 +48,19 @@ internal sealed class QueueRepair(ClusterWatch watch, RecordedNode node)
     {
         var target = NodeStore.Of(watch.Deployment, node, isRunning: false, watch.Token);
         var paths = queues.ConvertAll(static queue => $"{queue.Topic}/{queue.Id}");
-        var before = await endsAsync().ConfigureAwait(false);
-        await watch.AwaitSyncAsync(node).ConfigureAwait(false);
-        await watch.StopAsync(target).ConfigureAwait(false);
+        var before = await endsAsync();
+        await watch.AwaitSyncAsync(node);
+        await watch.StopAsync(target);
         using var receiver = target.Start("receive_queues");
         using var sender = source.Start(["send_queues", .. paths]);
-        await sender.PipeToAsync(receiver, static _ => { }).ConfigureAwait(false);
+        await sender.PipeToAsync(receiver, static _ => { });
 
         // A follower's log can be ahead of its queues, and a newer entry in one queue would make it skip that part for all others.
-        var after = await endsAsync().ConfigureAwait(false);
+        var after = await endsAsync();
         var busy = paths.Where((_, index) => node.Broker!.HasElectedMaster && before[index] != after[index]).ToList();
-        await target.RunAsync(["replace_queues", .. paths.Except(busy)]).ConfigureAwait(false);
-        await target.RunAsync("release").ConfigureAwait(false);
-        await watch.StartAsync(node).ConfigureAwait(false);
+        await target.RunAsync(["replace_queues", .. paths.Except(busy)]);
+        await target.RunAsync("release");
+        await watch.StartAsync(node);
         if (busy.Count == 0) return;
         throw new ToolException(ToolExit.Failed,
             $"{node.Name} can't take the queues {string.Join(", ", busy)} while they get messages; pause their producers");
@@ -73,19 +72,19 @@ internal sealed class QueueRepair(ClusterWatch watch, RecordedNode node)
     private async Task<bool> DiffersAsync(RocketMQAdmin admin, RunningNode replica, RunningNode leader, QueueFolder queue)
     {
         var (topic, id) = queue;
-        var ownEnd = await admin.GetMaxOffsetAsync(replica.Address, topic, id, watch.Token).ConfigureAwait(false);
-        var start = await admin.GetMinOffsetAsync(leader.Address, topic, id, watch.Token).ConfigureAwait(false);
-        var end = await admin.GetMaxOffsetAsync(leader.Address, topic, id, watch.Token).ConfigureAwait(false);
+        var ownEnd = await admin.GetMaxOffsetAsync(replica.Address, topic, id, watch.Token);
+        var start = await admin.GetMinOffsetAsync(leader.Address, topic, id, watch.Token);
+        var end = await admin.GetMaxOffsetAsync(leader.Address, topic, id, watch.Token);
         if (start >= end) return ownEnd != end;
 
         // A topic that was created again within the log begins at 0.
         if (start > 0 || ownEnd == 0) return false;
-        if (await admin.GetMinOffsetAsync(replica.Address, topic, id, watch.Token).ConfigureAwait(false) > 0) return true;
-        return await FirstRecordAsync(replica).ConfigureAwait(false) != await FirstRecordAsync(leader).ConfigureAwait(false);
+        if (await admin.GetMinOffsetAsync(replica.Address, topic, id, watch.Token) > 0) return true;
+        return await FirstRecordAsync(replica) != await FirstRecordAsync(leader);
 
         async Task<long> FirstRecordAsync(RunningNode broker)
         {
-            var found = await admin.Messages.GetQueueEntriesAsync(broker.Address, topic, id, 0, 1, null, watch.Token).ConfigureAwait(false);
+            var found = await admin.Messages.GetQueueEntriesAsync(broker.Address, topic, id, 0, 1, null, watch.Token);
             return found.Entries.Select(static entry => entry.PhysicOffset).FirstOrDefault(-1);
         }
     }

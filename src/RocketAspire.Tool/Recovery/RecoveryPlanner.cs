@@ -31,16 +31,16 @@ internal sealed class RecoveryPlanner(Deployment deployment, RunningCluster clus
     public async Task<RecoveryPlan> PlanAsync(RecoveryTargets targets)
     {
         RollingRestart.CheckNodes(cluster);
-        await FormerHosts.DemandGoneAsync(cluster, deployment.Record, token).ConfigureAwait(false);
+        await FormerHosts.DemandGoneAsync(cluster, deployment.Record, token);
         NameServerRecovery.CheckControllers(cluster, targets);
         var outdated = cluster.Nodes.Where(static one => one is { Failure: null, IsOutdated: true }).Select(static one => one.Node)
             .ToList();
-        await deployment.PrepareAsync(targets.Nodes.Union(outdated), token).ConfigureAwait(false);
+        await deployment.PrepareAsync(targets.Nodes.Union(outdated), token);
 
         foreach (var node in cluster.Nodes.Where(one => one.Node.IsNameServer && targets.Has(one.Name)))
             _lines.Add(node.Failure is null ? $"{node.Name} runs already" : $"start {node.Name}");
         foreach (var group in cluster.Groups.Where(group => group.Any(one => targets.Has(one.Name))))
-            await PlanGroupAsync(group, targets).ConfigureAwait(false);
+            await PlanGroupAsync(group, targets);
         if (outdated.Count > 0) _lines.Add($"restart {RecordedNode.Names(outdated)} with the files of this publish, one at a time");
         var silent = cluster.Nodes.Where(one => one.Failure is not null && !targets.Has(one.Name)).Select(static one => one.Node).ToList();
         if (silent.Count > 0) _lines.Add($"leave {RecordedNode.Names(silent)} down, which you haven't named");
@@ -63,20 +63,20 @@ internal sealed class RecoveryPlanner(Deployment deployment, RunningCluster clus
     private async Task PlanGroupAsync(IGrouping<string, RunningNode> group, RecoveryTargets targets)
     {
         var choice = new SourceChoice(cluster, group, token);
-        var damaged = await choice.DamagedAsync(targets).ConfigureAwait(false);
+        var damaged = await choice.DamagedAsync(targets);
         var nodes = damaged.ConvertAll(static one => one.Node);
         foreach (var sound in group.Where(one => targets.Has(one.Name)).Except(nodes))
         {
-            var accounts = await new AccountCopy(cluster, sound, token).MissingAsync().ConfigureAwait(false);
+            var accounts = await new AccountCopy(cluster, sound, token).MissingAsync();
             var gets = accounts.Count == 0 ? "" : $"; it gets the accounts {string.Join(", ", accounts.Keys)}";
             _lines.Add($"{sound.Name} runs, and keeps its store{gets}");
         }
 
         if (damaged.Count == 0) return;
-        var source = await choice.SourceForAsync(nodes).ConfigureAwait(false);
+        var source = await choice.SourceForAsync(nodes);
         // A node that still runs stops only after the others are back.
         foreach (var (node, why) in damaged.OrderBy(static one => one.Node.Failure is null))
-            await PlanRebuildAsync(node, why, source, targets.MayDiffer.Contains(node.Name)).ConfigureAwait(false);
+            await PlanRebuildAsync(node, why, source, targets.MayDiffer.Contains(node.Name));
     }
 
     private async Task PlanRebuildAsync(RunningNode node, string why, RunningNode survivor, bool mayDiffer)
@@ -86,14 +86,14 @@ internal sealed class RecoveryPlanner(Deployment deployment, RunningCluster clus
             ?? throw new ToolException(ToolExit.Unreachable, $"{survivor.Name} didn't tell where its log ends");
         var source = NodeStore.Of(deployment, survivor.Node, isRunning: true, token);
         var target = NodeStore.Of(deployment, node.Node, isRunning: node.Failure is null, token);
-        var ofSource = await source.InspectAsync().ConfigureAwait(false);
-        var ofTarget = await target.InspectAsync().ConfigureAwait(false);
+        var ofSource = await source.InspectAsync();
+        var ofTarget = await target.InspectAsync();
         StoreCopy.FilesUpTo(logEnd, ofSource, source);
-        if (!mayDiffer) await OwnMessages.DemandNoneAsync(target, ofTarget, node.Runtime.LogEnd, source, say).ConfigureAwait(false);
+        if (!mayDiffer) await OwnMessages.DemandNoneAsync(target, ofTarget, node.Runtime.LogEnd, source, say);
         // A replica that its platform has started may have opened its store during the comparison.
-        if (!node.Node.Broker!.IsMaster) ofTarget = await target.InspectAsync().ConfigureAwait(false);
+        if (!node.Node.Broker!.IsMaster) ofTarget = await target.InspectAsync();
         var mayStart = !mayDiffer && node.Failure is not null && ofTarget.IsWhole;
-        if (mayStart && await KeepsStoreAsync(target, ofTarget, source, ofSource).ConfigureAwait(false))
+        if (mayStart && await KeepsStoreAsync(target, ofTarget, source, ofSource))
         {
             _starts.Add(node.Node);
             _lines.Add($"start {node.Name}, which has its store; if that is damaged, --set-aside {node.Name} replaces it");
@@ -101,13 +101,13 @@ internal sealed class RecoveryPlanner(Deployment deployment, RunningCluster clus
         }
 
         _space.Reserve(target, ofTarget, ofSource, logEnd);
-        await WarnOfGapsAsync(node.Node, survivor).ConfigureAwait(false);
+        await WarnOfGapsAsync(node.Node, survivor);
         _rebuilds.Add(new(node.Node, survivor.Node, mayDiffer));
         var hasStore = !ofTarget.IsPartialCopy && (ofTarget.Log.Count > 0 || ofTarget.OtherBytes > 0);
         var first = hasStore ? $"stop {node.Name}, set its store aside, and rebuild it" : $"rebuild {node.Name}";
         if (!hasStore) why += ofTarget.IsPartialCopy ? ", and its store is a partial copy" : ", and its store is empty";
         _lines.Add($"{first} from {survivor.Name} ({StoreCopy.Size(StoreCopy.LogBytes(ofSource, logEnd))} of messages): {why}");
-        if (node.Node.Broker.IsMaster) await PlanOffsetsAsync(survivor).ConfigureAwait(false);
+        if (node.Node.Broker.IsMaster) await PlanOffsetsAsync(survivor);
     }
 
     /// <summary>A master with all messages has newer tables than its slave, and a replica with an open store is still starting.</summary>
@@ -115,7 +115,7 @@ internal sealed class RecoveryPlanner(Deployment deployment, RunningCluster clus
     {
         if (!target.Node.Broker!.IsMaster) return ofTarget.IsOpen;
         if (ofTarget.Queues.Count == 0 && ofSource.Queues.Count > 0) return false;
-        return await new ByteComparison(source, target, say).FirstOwnByteAsync(ofSource, end: null).ConfigureAwait(false) is null;
+        return await new ByteComparison(source, target, say).FirstOwnByteAsync(ofSource, end: null) is null;
     }
 
     private async Task WarnOfGapsAsync(RecordedNode node, RunningNode survivor)
@@ -125,7 +125,7 @@ internal sealed class RecoveryPlanner(Deployment deployment, RunningCluster clus
             _warnings.Add($"most nodes of {node.Group} are lost, so its last messages are missing if {survivor.Name} hadn't copied them");
         if (!node.Broker.IsMaster || survivor.Runtime.LogStart is not (> 0 and var start)) return;
 
-        var first = await cluster.Session.Admin.Messages.GetAtAsync(survivor.Address, start, token).ConfigureAwait(false);
+        var first = await cluster.Session.Admin.Messages.GetAtAsync(survivor.Address, start, token);
         if (first is null || survivor.Replica.MayHaveDeleted(first.StoreTimestamp, cluster.Session.Connection.Options.Time)) return;
         _warnings.Add($"the log of {survivor.Name} begins at {DateTimeOffset.FromUnixTimeMilliseconds(first.StoreTimestamp):u}, within "
             + $"its retention, so older messages of {node.Group} don't come back");
@@ -133,8 +133,8 @@ internal sealed class RecoveryPlanner(Deployment deployment, RunningCluster clus
 
     private async Task PlanOffsetsAsync(RunningNode slave)
     {
-        var log = await SurvivingLog.ReadAsync(cluster.Session.Connection, slave.Address, token).ConfigureAwait(false);
-        var ahead = await ConsumersAhead.FindAsync(cluster.Session.Connection, slave, log, [], token).ConfigureAwait(false);
+        var log = await SurvivingLog.ReadAsync(cluster.Session.Connection, slave.Address, token);
+        var ahead = await ConsumersAhead.FindAsync(cluster.Session.Connection, slave, log, [], token);
         if (ahead.Ends.Count == 0) return;
         if (HasTablesInRocksDb(slave))
         {

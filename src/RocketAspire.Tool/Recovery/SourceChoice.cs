@@ -19,7 +19,7 @@ internal sealed class SourceChoice(RunningCluster cluster, IGrouping<string, Run
         foreach (var node in group.Where(one => targets.Has(one.Name)))
         {
             var mayDiffer = targets.MayDiffer.Contains(node.Name);
-            var why = node.Failure is null ? await WhyDamagedAsync(node, mayDiffer).ConfigureAwait(false) : "it doesn't answer";
+            var why = node.Failure is null ? await WhyDamagedAsync(node, mayDiffer) : "it doesn't answer";
             if (why is null && node != _leader && mayDiffer) why = "--set-aside names it";
             if (why is not null) damaged.Add((node, why));
         }
@@ -54,8 +54,7 @@ internal sealed class SourceChoice(RunningCluster cluster, IGrouping<string, Run
         var longest = survivors.MaxBy(static one => (one.Runtime.LogEnd, -one.Runtime.LogStart))!;
         foreach (var other in survivors.Where(one => one != longest))
         {
-            var fault = await new LogStartCheck(cluster.Session.Connection, token).RunAsync(longest.Replica, other.Replica)
-                .ConfigureAwait(false);
+            var fault = await new LogStartCheck(cluster.Session.Connection, token).RunAsync(longest.Replica, other.Replica);
             if (fault is null || !IsFailure(fault) || !fault.Suspects.Contains(longest.Name)) continue;
             throw new ToolException(ToolExit.Failed, $"no survivor of {group.Key} has all messages: {fault.Finding.Message}; to recover "
                 + $"from {other.Name}, add {longest.Name} --set-aside {longest.Name}, and save the messages of that store afterwards");
@@ -73,12 +72,12 @@ internal sealed class SourceChoice(RunningCluster cluster, IGrouping<string, Run
         List<ReplicaNode> copies = [.. others.Where(one => node == _leader || one == node).Select(static one => one.Replica)];
         var replicas = new ReplicaGroup(_leader.Replica, copies, IsComplete: false);
         var connection = cluster.Session.Connection;
-        var faults = await new FullCopyCheck(connection, token).RunAsync(replicas).ConfigureAwait(false);
+        var faults = await new FullCopyCheck(connection, token).RunAsync(replicas);
         var ofNode = faults.Find(fault => IsFailure(fault) && fault.Suspects.Contains(node.Name));
         if (ofNode is not null) return ofNode.Finding.Message;
         if (node.Node.Broker!.HasElectedMaster) return null;
 
-        var latest = await new BrokerQueries(connection, token).RuntimeAsync(_leader.Address).ConfigureAwait(false);
+        var latest = await new BrokerQueries(connection, token).RuntimeAsync(_leader.Address);
         if (copies.Find(copy => copy.LogEnd > latest.LogEnd) is { } longer) return $"{longer.Name} has a longer log than {_leader.Name}";
         if (faults.Find(static fault => fault.Finding.NextStep == RecoveryAdvice.OfDifferentLogs) is { } difference)
         {

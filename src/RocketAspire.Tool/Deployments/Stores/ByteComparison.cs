@@ -19,17 +19,17 @@ internal sealed class ByteComparison(NodeStore target, NodeStore source, Action<
     public async Task<long?> FirstOwnByteAsync(StoreState ofTarget, long? end)
     {
         if (ofTarget.IsPartialCopy || ofTarget.Log.Count == 0) return null;
-        var ofSource = await source.InspectAsync().ConfigureAwait(false);
+        var ofSource = await source.InspectAsync();
         var originals = ofSource.Log.DistinctBy(static file => file.Start).ToDictionary(static file => file.Start);
         var limit = end ?? long.MaxValue;
         var files = ofTarget.Log.Where(file => file.Start < limit && !HasExpired(file, ofSource)).ToList();
         foreach (var batch in files.GroupBy(static file => file.Start / BytesOfOneStep))
         {
             say($"comparing the log of {target.Name} with that of {source.Name}: file {files.IndexOf(batch.First()) + 1} of {files.Count}");
-            var equal = await EqualFilesAsync([.. batch.Where(file => originals.ContainsKey(file.Start))], originals).ConfigureAwait(false);
+            var equal = await EqualFilesAsync([.. batch.Where(file => originals.ContainsKey(file.Start))], originals);
             foreach (var file in batch.Except(equal))
             {
-                var own = await FirstOwnByteAsync(file, originals.GetValueOrDefault(file.Start), limit).ConfigureAwait(false);
+                var own = await FirstOwnByteAsync(file, originals.GetValueOrDefault(file.Start), limit);
                 if (own is not null) return own;
             }
         }
@@ -39,7 +39,7 @@ internal sealed class ByteComparison(NodeStore target, NodeStore source, Action<
 
     private static async Task<List<string>> SumsAsync(NodeStore store, IEnumerable<ListedFile> files)
     {
-        var lines = await store.RunAsync(["cksum", .. files.Select(static file => file.Path)]).ConfigureAwait(false);
+        var lines = await store.RunAsync(["cksum", .. files.Select(static file => file.Path)]);
         return [.. lines.Select(static line => line.Split(' ')[0])];
     }
 
@@ -65,8 +65,7 @@ internal sealed class ByteComparison(NodeStore target, NodeStore source, Action<
     private async Task<List<ListedFile>> EqualFilesAsync(List<ListedFile> files, Dictionary<long, ListedFile> originals)
     {
         if (files.Count == 0) return [];
-        var sums = await Task.WhenAll(SumsAsync(target, files), SumsAsync(source, files.Select(file => originals[file.Start])))
-            .ConfigureAwait(false);
+        var sums = await Task.WhenAll(SumsAsync(target, files), SumsAsync(source, files.Select(file => originals[file.Start])));
         return [.. files.Where((_, index) => sums[0][^(files.Count - index)] == sums[1][^(files.Count - index)])];
     }
 
@@ -78,11 +77,11 @@ internal sealed class ByteComparison(NodeStore target, NodeStore source, Action<
         {
             using var own = target.Start("cat", file.Path);
             using var other = source.Start("cat", original.Path);
-            common = await Task.Run(() => CommonBytes(own, other)).ConfigureAwait(false);
+            common = await Task.Run(() => CommonBytes(own, other));
         }
 
         if (file.Start + common >= limit) return null;
-        var rest = await target.RunAsync("count_written", file.Path, $"{common}").ConfigureAwait(false);
+        var rest = await target.RunAsync("count_written", file.Path, $"{common}");
         return rest[^1] == "0" ? null : file.Start + common;
     }
 }

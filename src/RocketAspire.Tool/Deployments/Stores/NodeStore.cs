@@ -61,7 +61,7 @@ internal sealed class NodeStore
     public async Task<string[]> RunAsync(params IEnumerable<string> words)
     {
         using var step = Start(words);
-        return ProgramAnswer.Lines(await step.EndAsync().ConfigureAwait(false));
+        return ProgramAnswer.Lines(await step.EndAsync());
     }
 
     /// <returns>Null when the step has succeeded; otherwise its error.</returns>
@@ -69,7 +69,7 @@ internal sealed class NodeStore
     {
         try
         {
-            await RunAsync(step).ConfigureAwait(false);
+            await RunAsync(step);
             return null;
         }
         catch (ToolException e)
@@ -83,7 +83,7 @@ internal sealed class NodeStore
         using var step = Start("inspect");
         try
         {
-            return StoreState.Parse(await step.EndAsync().ConfigureAwait(false));
+            return StoreState.Parse(await step.EndAsync());
         }
         catch (FormatException e)
         {
@@ -94,7 +94,7 @@ internal sealed class NodeStore
     /// <returns>Those of the files in the folder <c>config</c> that have content, by their names.</returns>
     public async Task<Dictionary<string, byte[]>> ReadTablesAsync(IReadOnlyList<string> names)
     {
-        var lines = await RunAsync(["show", .. names.Select(PathOfTable)]).ConfigureAwait(false);
+        var lines = await RunAsync(["show", .. names.Select(PathOfTable)]);
         var contents = lines.TakeLast(names.Count).Select(static line => Convert.FromBase64String(line[1..]));
         return names.Zip(contents).Where(static file => file.Second.Length > 0).ToDictionary();
     }
@@ -103,7 +103,7 @@ internal sealed class NodeStore
     {
         using var step = Start("rewrite", PathOfTable(name));
         step.TryWrite(content);
-        await step.EndAsync().ConfigureAwait(false);
+        await step.EndAsync();
     }
 
     private static string Quote(params IEnumerable<string> words) =>

@@ -43,11 +43,11 @@ internal sealed class StoreCopy(NodeStore source, NodeStore target, TimeProvider
         var broker = target.Node.Broker!;
         if (CopiesLog) _expectedBytes += LogBytes(state, logEnd);
         if (broker.IsMaster) _expectedBytes += state.OtherBytes;
-        if (CopiesLog) await CopyLogAsync(FilesUpTo(logEnd, state, source), logEnd).ConfigureAwait(false);
+        if (CopiesLog) await CopyLogAsync(FilesUpTo(logEnd, state, source), logEnd);
         // Only the queues of a slave without a master stand still. Each other copy builds its own from the log.
-        if (broker.IsMaster) await PipeAsync(["send_derived"], target.Root).ConfigureAwait(false);
+        if (broker.IsMaster) await PipeAsync(["send_derived"], target.Root);
         // Last, so that the offsets include what groups have read from the survivor meanwhile.
-        await PipeAsync(["send_tables", .. broker.IsMaster ? [] : OfOneNode], target.Root).ConfigureAwait(false);
+        await PipeAsync(["send_tables", .. broker.IsMaster ? [] : OfOneNode], target.Root);
     }
 
     /// <summary>Makes the copy durable, and lets the broker start on it.</summary>
@@ -56,7 +56,7 @@ internal sealed class StoreCopy(NodeStore source, NodeStore target, TimeProvider
     {
         // DLedger builds its queues as the leader commits the log.
         var isClean = hasAllQueues || (CopiesLog && target.Node.Broker!.IsDLedger);
-        await target.RunAsync("finish", isClean ? "clean" : "unclean").ConfigureAwait(false);
+        await target.RunAsync("finish", isClean ? "clean" : "unclean");
         var seconds = time.GetElapsedTime(_start).TotalSeconds;
         say(FormattableString.Invariant($"copied {Size(_copiedBytes)} from {source.Name} to {target.Name} in {seconds:0.0} s"));
     }
@@ -65,12 +65,12 @@ internal sealed class StoreCopy(NodeStore source, NodeStore target, TimeProvider
     {
         if (files.Count == 0) return;
         foreach (var part in files.GroupBy(file => (From: source.LogFolders[file.Folder], To: FolderOf(file))))
-            await PipeAsync(["pack", part.Key.From, .. part.Select(static file => file.Name)], part.Key.To).ConfigureAwait(false);
+            await PipeAsync(["pack", part.Key.From, .. part.Select(static file => file.Name)], part.Key.To);
 
-        var copied = await target.InspectAsync().ConfigureAwait(false);
+        var copied = await target.InspectAsync();
         var missing = files.ExceptBy(copied.Log.Select(RangeOf), RangeOf).FirstOrDefault();
         if (missing is not null) throw new ToolException(ToolExit.Failed, $"{source.Name} has deleted {missing.Name} during the copy");
-        await target.RunAsync("cut_log", copied.Log[^1].Path, $"{logEnd - files[^1].Start}").ConfigureAwait(false);
+        await target.RunAsync("cut_log", copied.Log[^1].Path, $"{logEnd - files[^1].Start}");
 
         static (long, long) RangeOf(ListedFile file) => (file.Start, file.End);
     }
@@ -87,7 +87,7 @@ internal sealed class StoreCopy(NodeStore source, NodeStore target, TimeProvider
     {
         using var receiver = target.Start("receive", folder);
         using var sender = source.Start(sending);
-        await sender.PipeToAsync(receiver, Count).ConfigureAwait(false);
+        await sender.PipeToAsync(receiver, Count);
     }
 
     private void Count(int bytes)

@@ -57,9 +57,9 @@ internal sealed class StoreStep : IDisposable
     /// <exception cref="ToolException">One of them has failed.</exception>
     public async Task PipeToAsync(StoreStep receiver, Action<int> count)
     {
-        var isDelivered = await Task.Run(() => Pump(receiver, count), _token).WaitAsync(_token).ConfigureAwait(false);
-        if (isDelivered) await EndAsync().ConfigureAwait(false);
-        await receiver.EndAsync().ConfigureAwait(false);
+        var isDelivered = await Task.Run(() => Pump(receiver, count), _token).WaitAsync(_token);
+        if (isDelivered) await EndAsync();
+        await receiver.EndAsync();
         if (!isDelivered) throw new ToolException(ToolExit.Failed, $"{receiver._node} has taken only a part of the files of {_node}");
     }
 
@@ -70,11 +70,11 @@ internal sealed class StoreStep : IDisposable
         CloseInput();
         try
         {
-            var output = await _process.StandardOutput.ReadToEndAsync(_silence.Token).ConfigureAwait(false);
-            await _process.WaitForExitAsync(_silence.Token).ConfigureAwait(false);
+            var output = await _process.StandardOutput.ReadToEndAsync(_silence.Token);
+            await _process.WaitForExitAsync(_silence.Token);
             _silence.Token.ThrowIfCancellationRequested();
             if (_process.ExitCode == 0) return output;
-            var errors = ProgramAnswer.Lines(await _errors.WaitAsync(_silence.Token).ConfigureAwait(false));
+            var errors = ProgramAnswer.Lines(await _errors.WaitAsync(_silence.Token));
             var reason = errors.TakeLast(3).DefaultIfEmpty($"{_bash} ended with {_process.ExitCode}");
             throw new ToolException(ToolExit.Failed, $"{_node}: {string.Join("; ", reason)}");
         }

@@ -25,11 +25,11 @@ internal sealed record ConsumersAhead(
     public static async Task<ConsumersAhead> FindAsync(
         RocketMQConnection connection, RunningNode slave, SurvivingLog log, Dictionary<OffsetKey, long> lowered, CancellationToken token)
     {
-        var offsets = await new BrokerQueries(connection, token).OffsetsAsync(slave.Address).ConfigureAwait(false);
-        var beyond = await log.EndsBeforeAsync(offsets).ConfigureAwait(false);
+        var offsets = await new BrokerQueries(connection, token).OffsetsAsync(slave.Address);
+        var beyond = await log.EndsBeforeAsync(offsets);
         var ends = beyond.Where(static one => one.Key.IsOfApplication).Union(lowered).ToDictionary();
         var groups = ends.Keys.Select(static key => key.Group).Distinct();
-        var clients = await FewAtATime.SelectAsync(groups, ClientsOfAsync, token).ConfigureAwait(false);
+        var clients = await FewAtATime.SelectAsync(groups, ClientsOfAsync, token);
         var byGroup = clients.SelectMany(static all => all).ToLookup(static one => one.Group, static one => one.Id);
         return new(slave.Node.Group!, ends, byGroup, log.LastStoredAt ?? DateTimeOffset.UnixEpoch);
 
@@ -37,7 +37,7 @@ internal sealed record ConsumersAhead(
         {
             var fields = new ConsumerGroupRequestHeader(group).ToExtFields();
             var request = RemotingCommand.CreateRequest(RequestCode.GetConsumerConnectionList, fields);
-            var answer = await connection.AskAsync(slave.Address, request, token).ConfigureAwait(false);
+            var answer = await connection.AskAsync(slave.Address, request, token);
             if (answer.Code != ResponseCode.Success) return [];
             return [.. ConsumerConnections.Decode(answer.Body.Span).Connections.Select(client => (group, client.ClientId))];
         }
@@ -60,7 +60,7 @@ internal sealed record ConsumersAhead(
     {
         foreach (var (group, topic) in Running)
         {
-            await new OffsetReset(admin.Calls, topic, group, Since, maySkip: false).RunAsync(master, token).ConfigureAwait(false);
+            await new OffsetReset(admin.Calls, topic, group, Since, maySkip: false).RunAsync(master, token);
             say($"moved {group} back to {Since:u} in the queues of {topic} on {BrokerGroup}");
         }
     }

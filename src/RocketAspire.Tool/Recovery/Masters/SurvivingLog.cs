@@ -25,8 +25,8 @@ internal sealed class SurvivingLog
     {
         var log = new SurvivingLog(connection, address, token);
         var queries = new BrokerQueries(connection, token);
-        var topics = (await queries.TopicsAsync(address).ConfigureAwait(false)).Keys.ToList();
-        var all = await FewAtATime.SelectAsync(topics, topic => queries.QueuesAsync(address, topic), token).ConfigureAwait(false);
+        var topics = (await queries.TopicsAsync(address)).Keys.ToList();
+        var all = await FewAtATime.SelectAsync(topics, topic => queries.QueuesAsync(address, topic), token);
         foreach (var (topic, queues) in topics.Zip(all))
         {
             foreach (var (id, queue) in queues)
@@ -44,7 +44,7 @@ internal sealed class SurvivingLog
     public async Task<Dictionary<OffsetKey, long>> EndsBeforeAsync(IReadOnlyDictionary<OffsetKey, long> offsets)
     {
         var keys = offsets.Keys.Where(key => offsets[key] > 0).ToList();
-        var ends = await FewAtATime.SelectAsync(keys, key => EndAsync(key.Topic, key.Queue), _token).ConfigureAwait(false);
+        var ends = await FewAtATime.SelectAsync(keys, key => EndAsync(key.Topic, key.Queue), _token);
         return keys.Zip(ends).Where(one => offsets[one.First] > one.Second).ToDictionary();
     }
 
@@ -52,11 +52,11 @@ internal sealed class SurvivingLog
     public async Task<long> OffsetAsync(string topic, int queue, TimeSpan beforeLast)
     {
         if (LastStoredAt is not { } last) return 0;
-        var end = await EndAsync(topic, queue).ConfigureAwait(false);
+        var end = await EndAsync(topic, queue);
         // For a time after a queue's last message, RocketMQ 4 would answer with that message.
         var hasEndedBefore = _lastStoredAt.TryGetValue((topic, queue), out var ofQueue) && ofQueue < last - beforeLast;
         if (end == 0 || hasEndedBefore) return end;
-        var found = await _admin.Topics.SearchOffsetAsync(_address, topic, queue, last - beforeLast, _token).ConfigureAwait(false);
+        var found = await _admin.Topics.SearchOffsetAsync(_address, topic, queue, last - beforeLast, _token);
         return Math.Clamp(found, 0, end);
     }
 
@@ -65,7 +65,7 @@ internal sealed class SurvivingLog
         if (_ends.TryGetValue((topic, queue), out var known)) return known;
         try
         {
-            return _ends[(topic, queue)] = await _admin.GetMaxOffsetAsync(_address, topic, queue, _token).ConfigureAwait(false);
+            return _ends[(topic, queue)] = await _admin.GetMaxOffsetAsync(_address, topic, queue, _token);
         }
         catch (RocketMQResponseException e) when (e.Code == ResponseCode.TopicNotExist)
         {

@@ -40,13 +40,13 @@ internal sealed class TableRepair(NodeStore target, SurvivingLog log, Action<str
             (Topics, file => Task.FromResult(AddTopics(file, queues))),
         ];
         var names = tables.SelectMany(static table => (string[])[table.Name, table.Name + Backup]);
-        var files = await target.ReadTablesAsync([.. names]).ConfigureAwait(false);
+        var files = await target.ReadTablesAsync([.. names]);
         foreach (var (table, repair) in tables)
         {
             var name = files.ContainsKey(table) ? table : table + Backup;
             if (!files.TryGetValue(name, out var file)) continue;
-            var repaired = await repair(file).ConfigureAwait(false);
-            if (!repaired.SequenceEqual(file)) await target.RewriteTableAsync(name, repaired).ConfigureAwait(false);
+            var repaired = await repair(file);
+            if (!repaired.SequenceEqual(file)) await target.RewriteTableAsync(name, repaired);
         }
     }
 
@@ -57,14 +57,14 @@ internal sealed class TableRepair(NodeStore target, SurvivingLog log, Action<str
     {
         var text = new OffsetsText(file);
         var offsets = text.Offsets;
-        var limits = await log.EndsBeforeAsync(offsets).ConfigureAwait(false);
+        var limits = await log.EndsBeforeAsync(offsets);
         foreach (var (key, end) in limits.Where(static one => one.Key.IsOfApplication)) Lowered[key] = end;
 
         // Tables that are ahead of the log count transactions and pops as finished whose results only the master had.
         var check = TimeSpan.FromMilliseconds(target.Node.Broker!.Settings.Get(BrokerConf.TransactionCheckInterval));
         foreach (var key in offsets.Keys.Where(TracksOpenWork))
         {
-            var next = await log.OffsetAsync(key.Topic, key.Queue, check + OpenWork).ConfigureAwait(false);
+            var next = await log.OffsetAsync(key.Topic, key.Queue, check + OpenWork);
             var countsLastRead = key.Group == PopTopics.ReviveGroup;
             limits[key] = countsLastRead ? next - 1 : next;
         }
@@ -81,7 +81,7 @@ internal sealed class TableRepair(NodeStore target, SurvivingLog log, Action<str
         foreach (var (level, offset) in offsets.Where(one => one.Value > 0 && one.Key <= delaysMs.Length).ToList())
         {
             var delay = TimeSpan.FromMilliseconds(delaysMs[level - 1]);
-            var firstOpen = await log.OffsetAsync(TopicNames.Schedule, level - 1, delay + Lateness).ConfigureAwait(false);
+            var firstOpen = await log.OffsetAsync(TopicNames.Schedule, level - 1, delay + Lateness);
             hasChanged |= firstOpen < offset;
             offsets[level] = Math.Min(firstOpen, offset);
         }
