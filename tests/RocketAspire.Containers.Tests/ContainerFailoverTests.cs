@@ -31,8 +31,9 @@ public sealed class ContainerFailoverTests : IDisposable
     public void Dispose() => _limit.Dispose();
 
     [Theory]
+    [Trait("Run", "Full")]
     [InlineData("dledger", OutageKind.Kill)]
-    [InlineData("2m-2s-sync", OutageKind.Silence, Traits = ["Run", "Full"])]
+    [InlineData("2m-2s-sync", OutageKind.Silence)]
     public async Task Sends_fail_while_a_test_holds_an_outage_and_earlier_messages_survive_it(string topology, OutageKind kind)
     {
         OurImage.Need();

@@ -14,7 +14,7 @@ public sealed class SharedNetworkTests
     private static CancellationToken Ct => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task A_leader_fails_over_on_loopback_a_container_gets_the_proxy_and_a_missing_dashboard_fails_alone()
+    public async Task A_leader_fails_over_and_an_outage_holds_on_loopback_a_container_gets_the_proxy_and_a_missing_dashboard_fails_alone()
     {
         OurImage.Need();
         var image = (PublishedShop.ApacheImage ?? OurImage.Name).Split('/', 2)[1];
@@ -43,6 +43,7 @@ public sealed class SharedNetworkTests
         await rocketmq.WaitUntilHealthyAsync(Ct);
         var refusal = await Assert.ThrowsAsync<InvalidOperationException>(() => next.IsolateAsync(Ct));
         Assert.Contains("has no address of its own", refusal.Message, StringComparison.Ordinal);
+        await AssertOutageHoldsAsync(app, rocketmq, producer);
 
         var ports = (await OurImage.RunAsync("ps", "--filter", "label=rocketaspire.slot", "--format", "{{.Ports}}")).Output;
         Assert.All(ports.Split([',', '\n'], StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries), static port =>
@@ -62,6 +63,23 @@ public sealed class SharedNetworkTests
             app.ResourceNotifications.TryGetCurrentState("rocketmq-dashboard", out var e)
             && e.Snapshot.State?.Text == KnownResourceStates.FailedToStart);
         await AssertStopEndsTheProxyAsync(app);
+    }
+
+    /// <summary>The outage pauses the container of one follower, and kills that of the leader.</summary>
+    private static async Task AssertOutageHoldsAsync(DistributedApplication app, RocketMQClusterHandle rocketmq, RocketMQProducer producer)
+    {
+        await using var outage = await rocketmq.StartOutageAsync(Ct);
+        Assert.Single(rocketmq.Nodes, IsShownPaused);
+        await Assert.ThrowsAnyAsync<RocketMQException>(() => producer.SendAsync(new RocketMQMessage("Orders", new byte[2]), Ct).AsTask());
+
+        await outage.EndAsync(Ct);
+
+        Assert.DoesNotContain(rocketmq.Nodes, IsShownPaused);
+        Assert.True((await producer.SendAsync(new RocketMQMessage("Orders", new byte[3]), Ct)).IsAcknowledged);
+        await rocketmq.WaitForMessagesAsync("Orders", [1, 3], static message => message.Body.Length, cancellationToken: Ct);
+
+        bool IsShownPaused(RocketMQNodeHandle node) =>
+            app.ResourceNotifications.TryGetCurrentState(node.Name, out var e) && e.Snapshot.State?.Text == "Paused";
     }
 
     /// <summary>A paused container outlives the program that ran it, as each container does on Windows.</summary>
