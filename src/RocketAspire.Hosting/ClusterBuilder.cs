@@ -280,25 +280,32 @@ internal sealed class ClusterBuilder : IResourceAnnotation
     /// <exception cref="RocketMQSettingException">What was asked for doesn't make a cluster that could work.</exception>
     public PublishedCluster Publish(PublishRequest request)
     {
-        var clusters = _app.Resources.OfType<RocketMQClusterResource>();
-        var (option, key) = request.Target == PublishTarget.Compose
-            ? (ClusterOptions.ComposeProject, nameof(ClusterOptions.ComposeProject))
-            : (ClusterOptions.KubernetesNamespace, nameof(ClusterOptions.KubernetesNamespace));
-        string? ProjectOf(RocketMQClusterResource one) =>
-            Of(one)._settings.Get(option) ?? (request.Target == PublishTarget.Kubernetes ? one.Name.ToLowerInvariant() : null);
-        if (request.Target != PublishTarget.Hosts && _settings.Get(option) is { } project
-            && clusters.Count(one => ProjectOf(one) == project) > 1)
-        {
-            throw new RocketMQSettingException(
-                $"--{option.Name} {project}: two clusters would share their volumes; set RocketMQ:{Name}:{key} for each");
-        }
-
+        ThrowIfVolumesAreShared(request.Target);
         request = Publishing.Describe(request, _settings) with
         {
             GeneratedSecrets = KeepSecrets(request.Former),
             SecretParameters = KeptSecrets.ParametersOf(_cluster.Resource),
         };
         return PublishedCluster.Make(request, Completed());
+    }
+
+    private void ThrowIfVolumesAreShared(PublishTarget target)
+    {
+        if (target == PublishTarget.Hosts) return;
+        var (option, key) = target == PublishTarget.Compose
+            ? (ClusterOptions.ComposeProject, nameof(ClusterOptions.ComposeProject))
+            : (ClusterOptions.KubernetesNamespace, nameof(ClusterOptions.KubernetesNamespace));
+        if (_settings.Get(option) is not { } project) return;
+        var users = _app.Resources.OfType<RocketMQClusterResource>().Count(one => ProjectOf(one) == project);
+        if (users <= 1) return;
+        throw new RocketMQSettingException(
+            $"--{option.Name} {project}: two clusters would share their volumes; set RocketMQ:{Name}:{key} for each");
+
+        string? ProjectOf(RocketMQClusterResource one)
+        {
+            var usual = target == PublishTarget.Kubernetes ? one.Name.ToLowerInvariant() : null;
+            return Of(one)._settings.Get(option) ?? usual;
+        }
     }
 
     /// <summary>Adds what only the finished model and the parameters' values tell.</summary>

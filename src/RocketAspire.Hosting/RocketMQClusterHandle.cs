@@ -302,13 +302,10 @@ public sealed class RocketMQClusterHandle
     {
         ThrowIfBroken();
         if (!_readiness.WasAnnounced)
-        {
-            await WaitAsync($"{Resource.Name} to start", Resource.Nodes,
-                () => _readiness.WasAnnounced || (_readiness.HasAllMasters && AreDeclarationsInPlace), cancellationToken)
-                .ConfigureAwait(false);
-        }
-
+            await WaitAsync($"{Resource.Name} to start", Resource.Nodes, HasStarted, cancellationToken).ConfigureAwait(false);
         return new(Resource, _services, WaitTimeout, IsDebugged);
+
+        bool HasStarted() => _readiness.WasAnnounced || (_readiness.HasAllMasters && AreDeclarationsInPlace);
     }
 
     internal bool AreDeclarationsInPlace =>

@@ -99,8 +99,6 @@ internal sealed class DeclarationDisplay(RocketMQClusterResource cluster, Declar
     {
         var (name, page, figures) = Describe(child, known);
         var missing = absent.Union(figures.SelectMany(static f => f.Read.Missing)).Order(StringComparer.Ordinal).ToList();
-        string? Exact(Figure f) => absent.Count > 0 || f.Read.Missing.Any() ? null : f.Read.Value?.ToString(CultureInfo.InvariantCulture);
-        string Text(Figure f) => Exact(f) ?? (f.Read.Value > 0 ? $"at least {f.Read.Value}" : Unknown);
         var isInPlace = cluster.HealthChecks.StatusOf(child) == HealthStatus.Healthy;
         var works = isInPlace ? ClusterReadiness.Of(cluster).StillWorks() : null;
         var summary = string.Join(", ", figures.Select(f => $"{f.Label} {Text(f)}"));
@@ -121,12 +119,25 @@ internal sealed class DeclarationDisplay(RocketMQClusterResource cluster, Declar
         var notifications = services.GetRequiredService<ResourceNotificationService>();
         // Each update wakes the dashboard and all that wait for a resource.
         var shown = notifications.TryGetCurrentState(child.Name, out var state) ? state.Snapshot : null;
-        if (shown is not null && !properties.Except(shown.Properties).Any() && !links.Except(shown.Urls).Any()) return;
+        var isShown = shown is not null && !properties.Except(shown.Properties).Any() && !links.Except(shown.Urls).Any();
+        if (isShown) return;
         await notifications.PublishUpdateAsync(child, s => s with
         {
             Properties = [.. s.Properties.Where(old => !properties.Exists(one => one.Name == old.Name)), .. properties],
             Urls = [.. s.Urls.Where(old => !links.Any(link => link.Url == old.Url)), .. links],
         }).ConfigureAwait(false);
+
+        string? Exact(Figure figure)
+        {
+            var isPartial = absent.Count > 0 || figure.Read.Missing.Any();
+            return isPartial ? null : figure.Read.Value?.ToString(CultureInfo.InvariantCulture);
+        }
+
+        string Text(Figure figure)
+        {
+            if (Exact(figure) is { } exact) return exact;
+            return figure.Read.Value > 0 ? $"at least {figure.Read.Value}" : Unknown;
+        }
     }
 
     private sealed record Figure(string Key, string Label, DeclaredFigure Read);

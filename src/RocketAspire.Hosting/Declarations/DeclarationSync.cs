@@ -61,11 +61,13 @@ internal sealed class DeclarationSync(RocketMQClusterResource cluster, ClusterRe
     public HealthCheckResult HealthOf(IResource child)
     {
         var masters = readiness.Masters.ToList();
+        if (masters.Count == 0) return HealthCheckResult.Unhealthy("no master takes messages");
+
         // A consumer can't work without its topics.
-        var problems = masters.Count == 0
-            ? ["no master takes messages"]
-            : TopicsOf(child).Prepend(child).SelectMany(needed => ProblemsOf(needed, masters)).Select(static one => one.Problem).ToList();
-        return problems.Count == 0 ? HealthCheckResult.Healthy() : HealthCheckResult.Unhealthy(string.Join("; ", problems.Distinct()));
+        var needed = TopicsOf(child).Prepend(child);
+        var problems = needed.SelectMany(one => ProblemsOf(one, masters)).Select(static result => result.Problem).ToList();
+        if (problems.Count == 0) return HealthCheckResult.Healthy();
+        return HealthCheckResult.Unhealthy(string.Join("; ", problems.Distinct()));
     }
 
     /// <param name="showAsync">Publishes the health after each pass.</param>
@@ -145,26 +147,42 @@ internal sealed class DeclarationSync(RocketMQClusterResource cluster, ClusterRe
     private async Task SyncAsync(OperationContext call, LiveMaster master, MasterRun run, Pace pace)
     {
         var routes = IsExisting ? await RoutesAsync(call, master).ConfigureAwait(false) : [];
-        var masters = readiness.Masters.ToList();
-        var hasProblem = cluster.Declared.Any(child => ProblemsOf(child, masters).Any());
-        var age = run.Failures.Values.Any(static one => !one.IsLasting) ? pace.AfterProblem
-            : hasProblem ? TableAgeWithProblem
-            : pace.TableAge;
-        if (run.ReadAt is not { } readAt || Stopwatch.GetElapsedTime(readAt) >= age || !routes.SequenceEqual(run.Routes)
-            || await HasChangedAsync(call, run).ConfigureAwait(false))
+        var mustRead = AreTablesOld(run, pace) || !routes.SequenceEqual(run.Routes);
+        if (!mustRead) mustRead = await HasChangedAsync(call, run).ConfigureAwait(false);
+        if (mustRead)
         {
             // A read that fails counts too, so that an existing master is not asked again in each pass.
-            (run.ReadAt, run.Routes) = (Stopwatch.GetTimestamp(), routes);
-            var isFirst = run.Read is null;
-            await ReadAsync(call, master, run).ConfigureAwait(false);
-            if (isFirst && !IsExisting && cluster.Declared.Count(child => !Has(run.Read!, child)) is >= ManyChildren and var count)
-                cluster.Notices.Say($"{cluster.Name}: creating {count} topics and groups on {master.Node}");
-            if (!IsExisting && await ApplyAsync(call, run).ConfigureAwait(false)) await ReadAsync(call, master, run).ConfigureAwait(false);
+            run.ReadAt = Stopwatch.GetTimestamp();
+            run.Routes = routes;
+            await ReadAndApplyAsync(call, master, run).ConfigureAwait(false);
         }
 
         if (run.Read is not { } read) return;
         if (!IsExisting) await ReadLateRoutesAsync(call, master, read).ConfigureAwait(false);
         foreach (var child in cluster.Declared) _results[(child, master)] = Check(child, master, run, read);
+    }
+
+    private bool AreTablesOld(MasterRun run, Pace pace)
+    {
+        if (run.ReadAt is not { } readAt) return true;
+        var age = Stopwatch.GetElapsedTime(readAt);
+        if (run.WasRefused) return age >= pace.AfterProblem;
+        var masters = readiness.Masters.ToList();
+        var hasProblem = cluster.Declared.Any(child => ProblemsOf(child, masters).Any());
+        return age >= (hasProblem ? TableAgeWithProblem : pace.TableAge);
+    }
+
+    private async Task ReadAndApplyAsync(OperationContext call, LiveMaster master, MasterRun run)
+    {
+        var isFirst = run.Read is null;
+        await ReadAsync(call, master, run).ConfigureAwait(false);
+        if (IsExisting) return;
+
+        var missing = cluster.Declared.Count(child => !Has(run.Read!, child));
+        if (isFirst && missing >= ManyChildren)
+            cluster.Notices.Say($"{cluster.Name}: creating {missing} topics and groups on {master.Node}");
+        var hasSent = await ApplyAsync(call, run).ConfigureAwait(false);
+        if (hasSent) await ReadAsync(call, master, run).ConfigureAwait(false);
     }
 
     /// <summary>A client would soon create a deleted topic or group again, without the declared settings.</summary>
@@ -192,7 +210,9 @@ internal sealed class DeclarationSync(RocketMQClusterResource cluster, ClusterRe
         var reading = run.Read is { Abilities.WhyNoLiteTopics: null } known
             ? DeclaredMaster.ReadAsync(call, broker, known.Abilities)
             : DeclaredMaster.ReadAsync(call, broker, Topics.Select(static topic => topic.Declaration));
-        var (isFirst, read) = (run.Read is null, run.Read = await reading.ConfigureAwait(false));
+        var isFirst = run.Read is null;
+        var read = await reading.ConfigureAwait(false);
+        run.Read = read;
         if (!isFirst || _hasNamedRelease || cluster.Topology?.Abilities.StoresKinds != true) return;
         // The plan takes an image of an unknown release for a recent one, so its proxy checks kinds.
         if (Topics.Select(topic => read.Abilities.WhyWithoutKind(topic.Declaration)).OfType<string>().FirstOrDefault() is not { } why)
@@ -208,8 +228,7 @@ internal sealed class DeclarationSync(RocketMQClusterResource cluster, ClusterRe
         var (master, hasSent) = (run.Read!, false);
         var due = cluster.Declared.Where(child => !run.Applied.Contains(child) || !Has(master, child)).ToArray();
         // The batches shrink down to single children, so that one that the broker refuses doesn't hold back the others.
-        var wasRefused = run.Failures.Values.Any(static one => !one.IsLasting);
-        run.BatchSize = Math.Max(1, wasRefused ? run.BatchSize / BatchDivisor : due.Length);
+        run.BatchSize = Math.Max(1, run.WasRefused ? run.BatchSize / BatchDivisor : due.Length);
         // A master that returns empty starts from the settings of the others, as with `rocketmq apply`.
         List<DeclaredMaster> models = run.Applied.Count > 0 ? [master] : [.. _runs.Values.Select(one => one.Read).OfType<DeclaredMaster>()];
         run.Failures.Clear();
@@ -249,14 +268,23 @@ internal sealed class DeclarationSync(RocketMQClusterResource cluster, ClusterRe
         if (whyNot is not null) return new(whyNot) { IsHeld = isHeld, IsLasting = true };
         if (run.Failures.TryGetValue(child, out var failure))
             return failure with { Problem = $"{Title(child)} on {master.Node}: {failure.Problem}" };
-        var config = topic is null ? null : read.Tables.Topics.GetValueOrDefault(topic.TopicName);
-        var hasProxy = cluster.Existing?.Proxy is not null && read.Abilities.StoresKinds;
-        var problem = !isHeld ? $"is missing on {master.Node}" + (IsExisting ? ", and the AppHost creates nothing there" : "")
-            : topic is null || config is null ? null
-            : IsExisting ? topic.Declaration.DifferenceOf(config, hasProxy) is { } other ? $"{other} on {master.Node}" : null
-            : _routes.Show(config, master.Group) ? null
-            : $"has no route to {master.Node} yet";
+        var problem = isHeld ? ProblemOfHeld(topic, master, read) : ProblemOfMissing(master);
         return new(problem is null ? null : $"{Title(child)} {problem}") { IsHeld = isHeld, IsLasting = IsExisting };
+    }
+
+    private string ProblemOfMissing(LiveMaster master) =>
+        IsExisting ? $"is missing on {master.Node}, and the AppHost creates nothing there" : $"is missing on {master.Node}";
+
+    /// <param name="topic">Null for a group, which only has to exist.</param>
+    private string? ProblemOfHeld(RocketMQTopicResource? topic, LiveMaster master, DeclaredMaster read)
+    {
+        if (topic is null) return null;
+        var config = read.Tables.Topics[topic.TopicName];
+        if (!IsExisting) return _routes.Show(config, master.Group) ? null : $"has no route to {master.Node} yet";
+
+        var hasProxy = cluster.Existing?.Proxy is not null && read.Abilities.StoresKinds;
+        var difference = topic.Declaration.DifferenceOf(config, hasProxy);
+        return difference is null ? null : $"{difference} on {master.Node}";
     }
 
     private async Task<List<int?>> RoutesAsync(OperationContext call, LiveMaster master)
@@ -315,5 +343,8 @@ internal sealed class DeclarationSync(RocketMQClusterResource cluster, ClusterRe
 
         /// <summary>The children that the last changes didn't bring into place.</summary>
         public Dictionary<IResource, Result> Failures { get; } = [];
+
+        /// <summary>Whether the master has refused a change that a later pass may still make.</summary>
+        public bool WasRefused => Failures.Values.Any(static one => !one.IsLasting);
     }
 }

@@ -185,7 +185,11 @@ internal abstract class NodeEngine(IDistributedApplicationBuilder app)
         });
         if (node.Builder.Resource is RocketMQContainerResource container) container.Identity = plan.Identity;
         if (node.Builder.Resource is RocketMQProcessResource process)
-            app.CreateResourceBuilder(process).WithWorkingDirectory(plan.DataPath).Resource.Identity = plan.Identity;
+        {
+            process.Identity = plan.Identity;
+            app.CreateResourceBuilder(process).WithWorkingDirectory(plan.DataPath);
+        }
+
         Update(plan);
         return node;
     }

@@ -50,24 +50,37 @@ internal sealed class WebConsole(IResourceBuilder<RocketMQClusterResource> clust
     /// <param name="besideDashboard">Whether Apache's dashboard has the usual port.</param>
     public void Follow(bool isWanted, bool besideDashboard)
     {
-        _otherPort = !besideDashboard ? null
-            : _otherPort ?? (Port + 1 + portOffset() is var next && PortCheck.IsFree(next) ? next : ProxyRemotingPort.Free(Loopback));
+        if (besideDashboard) _otherPort ??= PortBesideDashboard();
+        else _otherPort = null;
+
         var app = cluster.ApplicationBuilder;
-        if (!isWanted && _console is not null)
+        if (isWanted)
+        {
+            _console ??= TryAdd(app);
+        }
+        else if (_console is not null)
         {
             app.Resources.Remove(_console);
             _console = null;
-        }
-        else if (isWanted && _console is null && CarriedProgram.Find(app, CarriedProgram.Console) is { } assembly
-            && (File.Exists(assembly) || OnDemandBuilds.Covers(app, assembly)))
-        {
-            _console = Add(app, assembly);
         }
 
         cluster.Resource.ConsoleUrl = _console is null ? null : Link;
         if (_console is null) return;
         app.CreateResourceBuilder(_console).WithEndpoint(Endpoint, e =>
             (e.Port, e.TargetPort, e.TargetHost, e.UriScheme, e.IsProxied) = (OwnPort, OwnPort, Loopback, "http", false));
+    }
+
+    private int PortBesideDashboard()
+    {
+        var next = Port + 1 + portOffset();
+        return PortCheck.IsFree(next) ? next : ProxyRemotingPort.Free(Loopback);
+    }
+
+    private ExecutableResource? TryAdd(IDistributedApplicationBuilder app)
+    {
+        if (CarriedProgram.Find(app, CarriedProgram.Console) is not { } assembly) return null;
+        var isAvailable = File.Exists(assembly) || OnDemandBuilds.Covers(app, assembly);
+        return isAvailable ? Add(app, assembly) : null;
     }
 
     private ExecutableResource Add(IDistributedApplicationBuilder app, string assembly)
@@ -88,12 +101,9 @@ internal sealed class WebConsole(IResourceBuilder<RocketMQClusterResource> clust
             if (ForwardedUrl is { } forwarded) context.Args.Add("--public-url=" + forwarded);
             if (topology is null) return;
             // The console uses the probes' account. It gets the file's path, so that the secret appears in no process list.
-            if (ProbeAccount.Of(topology, cluster.Resource.DataPath) is { Credentials: not null, IsFile: true } account
-                && cluster.Resource.ToolAccount is null)
-            {
+            var account = ProbeAccount.Of(topology, cluster.Resource.DataPath);
+            if (account is { Credentials: not null, IsFile: true } && cluster.Resource.ToolAccount is null)
                 context.Args.Add("--account=" + account.Path);
-            }
-
             if (ProbeTls.Of(topology) is not null) context.Args.Add("--tls=true");
         });
         console.WithEnvironment(context => cluster.Resource.ToolAccount?.Tell(context.EnvironmentVariables));
@@ -141,11 +151,9 @@ internal sealed class WebConsole(IResourceBuilder<RocketMQClusterResource> clust
     {
         if (Interlocked.Exchange(ref _isAwaited, 1) != 0) return;
         var answered = WaitForAnswerAsync(url, stopping);
-        if (await Task.WhenAny(answered, Task.Delay(StartLimit, stopping)).ConfigureAwait(false) is { IsCanceled: false } first
-            && first != answered)
-        {
-            cluster.Resource.Notices.SayOfPart($"console: no answer at {url} yet; its log may say why");
-        }
+        var first = await Task.WhenAny(answered, Task.Delay(StartLimit, stopping)).ConfigureAwait(false);
+        var isLate = first != answered && !first.IsCanceled;
+        if (isLate) cluster.Resource.Notices.SayOfPart($"console: no answer at {url} yet; its log may say why");
 
         await answered.ConfigureAwait(false);
         cluster.Resource.Notices.SayOfPart($"console: {Link}");

@@ -131,7 +131,9 @@ internal sealed class Caretaker : IHostedLifecycleService, IDisposable
         {
             // Without "done" the shell waits for nodes that still write, and removes the rest. Cleanups remain when the application
             // never ran.
-            if (areGone && _cleanups.Count == 0 && !_endsEarly && _starting.IsEmpty) _shell.StandardInput.WriteLine("done");
+            var mayHaveNodes = _endsEarly || !_starting.IsEmpty;
+            var isDone = areGone && _cleanups.Count == 0 && !mayHaveNodes;
+            if (isDone) _shell.StandardInput.WriteLine("done");
             _shell.StandardInput.Dispose();
         }
         catch (IOException)

@@ -33,7 +33,8 @@ internal sealed class ClusterTimeline(RocketMQClusterResource cluster, IServiceP
         if (services.GetRequiredService<IHostApplicationLifetime>().ApplicationStopping.IsCancellationRequested) return Task.CompletedTask;
         _record.Brokers = [.. cluster.Nodes.Select(Sample).OfType<BrokerSample>()];
         // The nodes of a cluster that the user stops aren't lost. The time line begins anew when the cluster is ready again.
-        _isStopped = !IsRunning() || (_isStopped && !_readiness.IsReady);
+        if (!IsRunning()) _isStopped = true;
+        else if (_readiness.IsReady) _isStopped = false;
         if (_isStopped)
         {
             _groups.Clear();

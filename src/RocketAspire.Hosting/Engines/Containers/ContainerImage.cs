@@ -16,7 +16,8 @@ internal sealed record ContainerImage(string Name, bool IsHere, bool IsOurs)
     public static ContainerImage Look(ContainerProgram program, string name)
     {
         var answer = program.Run("image", "inspect", "--format", $"{{{{index .Config.Labels \"{Label}\"}}}}", name);
-        return new(name, answer.IsGood, answer.IsGood && answer.Output.Trim() is { Length: > 0 } version && version != "<no value>");
+        var hasLabel = answer.Output.Trim() is not ("" or "<no value>");
+        return new(name, IsHere: answer.IsGood, IsOurs: answer.IsGood && hasLabel);
     }
 
     /// <param name="program">Docker or Podman.</param>

@@ -79,8 +79,12 @@ internal sealed class ContainerNodes : NodeEngine
     public override bool StoresAreHere => false;
 
     /// <summary>Our own engine has no heap of a fixed size.</summary>
-    public override long? HeapBytes(bool isDLedger) =>
-        !_image.IsOurs && HeapOptions.MaxBytes(_settings.Containers.HeapOf(isDLedger)) is > 0 and var bytes ? bytes : null;
+    public override long? HeapBytes(bool isDLedger)
+    {
+        if (_image.IsOurs) return null;
+        var bytes = HeapOptions.MaxBytes(_settings.Containers.HeapOf(isDLedger));
+        return bytes > 0 ? bytes : null;
+    }
 
     /// <summary>Docker keeps its networks apart, so a container on Aspire's network alone reaches no node at its own address.</summary>
     public override string? ClientNetwork =>
