@@ -7,6 +7,7 @@ using RocketAspire.Clusters.Waits;
 using RocketAspire.Hosting.Messages;
 using RocketAspire.Hosting.Nodes;
 using RocketAspire.Hosting.Readiness;
+using RocketAspire.Hosting.Workarounds;
 using RocketAspire.Protocol.Messages;
 
 namespace RocketAspire.Hosting;
@@ -53,9 +54,14 @@ public sealed class RocketMQClusterHandle
     /// The node's name, such as <c>broker-a-s</c>. You can omit a prefix that is the name of the cluster's resource.
     /// </param>
     /// <exception cref="ArgumentException">The cluster has no such node.</exception>
-    public RocketMQNodeHandle GetNode(string name) =>
-        Nodes.FirstOrDefault(node => node.Name == name || node.Name == $"{Resource.Name}-{name}")
-        ?? throw new ArgumentException($"{Resource.Name} has no node '{name}'; it has {string.Join(", ", Nodes)}", nameof(name));
+    public RocketMQNodeHandle GetNode(string name)
+    {
+        var found = Nodes.FirstOrDefault(node => node.Name == name || node.Name == $"{Resource.Name}-{name}");
+        if (found is not null) return found;
+        var hint = Nodes.Count == 0 ? "it has none" : $"it has {string.Join(", ", Nodes)}";
+        if (ClusterBuilder.Of(Resource).Problem is { } problem) hint = $"it can't start: {problem.Message}";
+        throw new ArgumentException($"{Resource.Name} has no node '{name}'; {hint}", nameof(name));
+    }
 
     /// <summary>Waits until all nodes, declared topics and declared consumer groups of the cluster are healthy.</summary>
     /// <exception cref="InvalidOperationException">The cluster can't start, or the application hasn't been started.</exception>
@@ -305,11 +311,24 @@ public sealed class RocketMQClusterHandle
             await WaitAsync($"{Resource.Name} to start", Resource.Nodes, HasStarted, cancellationToken).ConfigureAwait(false);
         return new(Resource, _services, WaitTimeout, IsDebugged);
 
-        bool HasStarted() => _readiness.WasAnnounced || (_readiness.HasAllMasters && AreDeclarationsInPlace);
+        bool HasStarted()
+        {
+            if (_readiness.WasAnnounced) return true;
+            ThrowIfRefused(Resource.Nodes.Where(static node => node.Broker?.IsMaster == true));
+            return _readiness.HasAllMasters && AreDeclarationsInPlace;
+        }
     }
 
     internal bool AreDeclarationsInPlace =>
         Resource.Declared.TrueForAll(child => SnapshotOf(child)?.HealthStatus is HealthStatus.Healthy or HealthStatus.Degraded);
+
+    private static void ThrowIfRefused(IEnumerable<IRocketMQNode> nodes)
+    {
+        foreach (var node in nodes)
+        {
+            if (node.State.Refusal is { } refusal) throw new InvalidOperationException($"{node.Name} can't start: {refusal}");
+        }
+    }
 
     private static string Named(string name, [CallerArgumentExpression(nameof(name))] string? parameter = null)
     {
@@ -331,15 +350,19 @@ public sealed class RocketMQClusterHandle
     /// <summary>Includes what Aspire shows, because that has the checks that the AppHost has added.</summary>
     private bool IsHealthy()
     {
-        foreach (var node in Resource.Nodes)
-        {
-            if (node.State.Refusal is { } refusal) throw new InvalidOperationException($"{node.Name} can't start: {refusal}");
-        }
-
+        ThrowIfRefused(Resource.Nodes);
         if (!_readiness.IsReady || !_readiness.WasAnnounced) return false;
-        return IsShownHealthy(Resource) && Resource.Declared.TrueForAll(IsShownHealthy);
+        return IsShownHealthy(Resource) && Resource.Declared.TrueForAll(IsShownHealthy) && Resource.Nodes.All(HasShownItsHealth);
 
         bool IsShownHealthy(IResource resource) => SnapshotOf(resource)?.HealthStatus == HealthStatus.Healthy;
+    }
+
+    /// <summary>A restarted node keeps the result of Aspire's first check until its next one, up to a second after it is well.</summary>
+    private bool HasShownItsHealth(IRocketMQNode node)
+    {
+        var own = SnapshotOf(node)?.HealthReports.FirstOrDefault(report => report.Name == OwnHealthChecks.KeyOf(node));
+        // The AppHost may have removed the check.
+        return own is null || own.Status == HealthStatus.Healthy;
     }
 
     private string? ProblemOfDeclarations()

@@ -1,5 +1,6 @@
 using Aspire.Hosting.ApplicationModel;
 using RocketAspire.Hosting.Faults;
+using RocketAspire.Hosting.Lifetime;
 using RocketAspire.Hosting.Nodes;
 
 namespace RocketAspire.Hosting;
@@ -50,6 +51,8 @@ public sealed class RocketMQNodeHandle
     /// <exception cref="TimeoutException">The node didn't run within <see cref="RocketMQClusterHandle.WaitTimeout"/>.</exception>
     public async Task StartAsync(CancellationToken cancellationToken = default)
     {
+        // Aspire reports the end of a killed launcher only when its JVM has shut down, which takes seconds.
+        if (HasEndedUnreported()) await WaitForEndAsync(State.Run, cancellationToken).ConfigureAwait(false);
         // Aspire would replace a node that is starting.
         if (IsStopped) await RunAsync(KnownResourceCommands.StartCommand, cancellationToken).ConfigureAwait(false);
         await _cluster.WaitAsync($"{Name} to run", [Resource], RunsOrIsRefused, cancellationToken).ConfigureAwait(false);
@@ -83,14 +86,27 @@ public sealed class RocketMQNodeHandle
 
     private bool IsStopped => State is { HasEnded: true } or { Phase: NodePhase.NotStarted };
 
+    private bool HasEndedUnreported()
+    {
+        var state = State;
+        if (!state.IsRunning || state.Run.ProcessId is not { } processId) return false;
+        return !StartedProcess.Of(processId).IsRunning;
+    }
+
+    private Task WaitForEndAsync(NodeRun run, CancellationToken cancellationToken) =>
+        _cluster.WaitAsync($"{Name} to end", [Resource], () => State.HasEnded || State.Run != run, cancellationToken);
+
     /// <summary>
     /// Runs the command that the dashboard's button runs. The fault commands are in <see cref="ProcessCommands"/>,
     /// <see cref="BrokerFaultCommands"/> and <see cref="Engines.Containers.ContainerCommands"/>.
     /// </summary>
     private async Task RunAsync(string command, CancellationToken cancellationToken)
     {
+        if (State.Phase == NodePhase.Unreported)
+            throw new InvalidOperationException($"{Name} has not started: await the application's StartAsync first");
         var hasCommand = Resource.Annotations.OfType<ResourceCommandAnnotation>().Any(one => one.Name == command);
-        if (!hasCommand) throw new InvalidOperationException($"{Name} has no command '{command}' with this engine");
+        var why = Resource.IsNameServer ? "as a name server of this engine" : "with this engine";
+        if (!hasCommand) throw new InvalidOperationException($"{Name} has no command '{command}' {why}");
         var result = await _cluster.Commands.ExecuteCommandAsync(Name, command, cancellationToken).ConfigureAwait(false);
         cancellationToken.ThrowIfCancellationRequested();
         if (!result.Success) throw new InvalidOperationException($"'{command}' of {Name} failed: {result.Message}");

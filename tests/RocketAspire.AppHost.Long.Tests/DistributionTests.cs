@@ -1,3 +1,4 @@
+using RocketAspire.Hosting;
 using RocketAspire.TestSupport;
 using RocketAspire.TestSupport.AppHosts;
 
@@ -130,6 +131,26 @@ public sealed class DistributionTests : IClassFixture<DistributionCluster>
         distribution.EndSeconds = 0;
         Assert.Equal(ends + 1, distribution.EndedInOrder.Count);
         await cluster.HealthyAsync(Broker);
+    }
+
+    [Fact]
+    public async Task A_handle_starts_a_broker_whose_launcher_is_killed_before_Aspire_has_reported_it()
+    {
+        var (cluster, distribution) = await _shared.HealthyAsync();
+        var rocketmq = cluster.App.GetRocketMQ();
+        distribution.EndSeconds = 2;
+        var launcher = ProcessId();
+        Signals.Send(launcher, Signals.Kill);
+        await Eventually.TrueAsync("the launcher to be gone", () => Signals.ParentOf(launcher) == 0);
+
+        await rocketmq.GetNode(Broker).StartAsync(cluster.Ct);
+
+        distribution.EndSeconds = 0;
+        Assert.NotEqual(launcher, ProcessId());
+        await rocketmq.WaitUntilHealthyAsync(cluster.Ct);
+        Assert.Equal("Healthy", cluster.Snapshot(Broker).HealthStatus.ToString());
+
+        int ProcessId() => Convert.ToInt32(cluster.Snapshot(Broker).Properties.Single(static p => p.Name == "executable.pid").Value);
     }
 
     [Fact]

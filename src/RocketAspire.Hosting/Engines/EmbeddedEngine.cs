@@ -101,7 +101,8 @@ internal sealed class EmbeddedEngine : NodeEngine
         if (plan.Broker is not { } broker) return null;
         // The process runs in the data folder, so a relative path of the store counts from there.
         var store = Path.GetFullPath(broker.StoreDirectory, plan.DataPath);
-        return _sockets.PathFor(name, store) is { } socket ? new NodeFaults(name, socket) : null;
+        if (_sockets.PathFor(name, store) is not { } socket) return null;
+        return new(name, socket, isPaused: () => plan.Identity.Cluster.NodeStates.Of(name).IsPaused);
     }
 
     /// <summary>Its ports stay when the plan changes; what else it is told is read from the plan when it starts.</summary>

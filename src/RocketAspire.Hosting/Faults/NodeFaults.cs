@@ -35,10 +35,12 @@ public sealed class NodeFaults
     private static readonly TimeSpan Limit = TimeSpan.FromSeconds(5);
 
     private readonly string _node;
+    private readonly Func<bool> _isPaused;
 
-    internal NodeFaults(string node, string socketPath)
+    internal NodeFaults(string node, string socketPath, Func<bool> isPaused)
     {
         _node = node;
+        _isPaused = isPaused;
         SocketPath = socketPath;
     }
 
@@ -157,10 +159,13 @@ public sealed class NodeFaults
     /// <param name="command">A JSON object, such as <c>{"status":true}</c>.</param>
     /// <returns>The broker's JSON response, which lists the active faults.</returns>
     /// <exception cref="InvalidOperationException">
-    /// The broker rejects the command, isn't running, or doesn't answer within 5 seconds.
+    /// The broker rejects the command, isn't running, is paused, or doesn't answer within 5 seconds.
     /// </exception>
     public async Task<string> SendAsync(string command, CancellationToken cancellationToken = default)
     {
+        // The socket would keep the command, and the broker would carry it out after this call has failed.
+        if (_isPaused())
+            throw new InvalidOperationException($"{_node}: fault control can't answer, so nothing was sent; is the process paused?");
         using var limit = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken);
         limit.CancelAfter(Limit);
         try

@@ -16,7 +16,10 @@ internal sealed class NodeStates(RocketMQClusterResource cluster)
     /// <summary>Raised after each change, except that of a lag, which changes with each probe.</summary>
     public event Action? Changed;
 
-    public NodeState Of(IRocketMQNode node) => _states.GetValueOrDefault(node.Name, NodeState.Initial);
+    public NodeState Of(IRocketMQNode node) => Of(node.Name);
+
+    /// <param name="name">The name of the node's resource.</param>
+    public NodeState Of(string name) => _states.GetValueOrDefault(name, NodeState.Initial);
 
     /// <summary>Completes when the node's <see cref="NodeState.ProbeRound"/> is no longer this one.</summary>
     public Task WhenRoundEnds(IRocketMQNode node, int round)

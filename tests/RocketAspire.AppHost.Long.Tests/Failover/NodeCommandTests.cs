@@ -135,7 +135,9 @@ public sealed class NodeCommandTests : IDisposable
         AssertStates(cluster, enabled: ["kill", "resume", "stop", "restart"]);
         var silent = await Assert.ThrowsAsync<InvalidOperationException>(() => node.Faults.HealAsync(cluster.Ct));
         Assert.EndsWith("is the process paused?", silent.Message, StringComparison.Ordinal);
+        await Assert.ThrowsAsync<InvalidOperationException>(() => node.Faults.FullDiskAsync(cancellationToken: cluster.Ct));
         await cluster.CommandAsync("broker-a", "resume");
+        Assert.Contains("\"full\":false", await node.Faults.SendAsync("""{"status":true}""", cluster.Ct), StringComparison.Ordinal);
         Assert.Equal(ResourceCommandState.Disabled, cluster.CommandState("broker-a", "resume"));
         Assert.Equal(ResourceCommandState.Enabled, cluster.CommandState("broker-a", "isolate"));
 
