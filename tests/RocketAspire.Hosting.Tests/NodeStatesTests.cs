@@ -116,6 +116,20 @@ public sealed class NodeStatesTests
     }
 
     [Fact]
+    public void A_refusal_lasts_until_Aspire_reports_the_next_attempt()
+    {
+        _states.NoteReport(_master, new(NodePhase.Starting));
+        _states.NoteRefusal(_master, "not yet");
+        _states.NoteReport(_master, new(NodePhase.Starting));
+        _states.NoteReport(_master, new(NodePhase.FailedToStart));
+        Assert.Equal("not yet", _master.State.Refusal);
+
+        _states.NoteReport(_master, new(NodePhase.Starting));
+
+        Assert.Null(_master.State.Refusal);
+    }
+
+    [Fact]
     public void A_kill_is_the_cause_of_an_end_until_the_next_start()
     {
         var killed = ControlPlaneFeed.Read(Snapshot(KnownResourceStates.Finished) with { ExitCode = -1 });

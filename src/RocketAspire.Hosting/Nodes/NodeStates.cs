@@ -37,6 +37,9 @@ internal sealed class NodeStates(RocketMQClusterResource cluster)
     {
         var isRunOver = report.Phase.HasEnded || report.Run != state.Run;
         if (isRunOver) state = WithoutFaults(state);
+        // Aspire reports a new attempt before the start's handler runs. The last attempt's refusal must not count for it.
+        var triesAgain = state.HasEnded && report.Phase == NodePhase.Starting;
+        if (triesAgain) state = state with { Refusal = null };
         return state with { Phase = report.Phase, Run = report.Run, ExitCode = report.ExitCode, Pause = PauseAfter(report, state.Pause) };
     });
 
