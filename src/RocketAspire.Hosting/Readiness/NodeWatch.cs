@@ -3,7 +3,7 @@ using RocketAspire.Hosting.Nodes;
 
 namespace RocketAspire.Hosting.Readiness;
 
-/// <summary>Probes one node again and again, and writes each result into its <see cref="NodeState"/>. It skips a node that is down.</summary>
+/// <summary>Probes one node repeatedly, and writes each result into its <see cref="NodeState"/>. It skips a node that is down.</summary>
 /// <param name="steady">The pause between the probes of a node that is ready.</param>
 internal sealed class NodeWatch(IRocketMQNode node, TimeSpan steady, TimeProvider time)
 {
