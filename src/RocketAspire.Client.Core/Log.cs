@@ -163,8 +163,28 @@ internal static partial class Log
     public static partial void ChecksAtRisk(ILogger logger, string group, string reason);
 
     [LoggerMessage(45, LogLevel.Warning,
-        "Queue {Queue} began again, because its topic was deleted and created. The consumer reads it from 0 instead of {Asked}")]
+        "Queue {Queue} began again, because its topic was deleted and created or its broker has lost it. "
+        + "The consumer reads it from 0 instead of {Asked}")]
     public static partial void QueueRestarted(ILogger logger, MessageQueue queue, long asked);
+
+    [LoggerMessage(250, LogLevel.Warning,
+        "The broker has lost the messages of queue {Queue} from offset {Next} on, and gives their offsets to new ones. "
+        + "The consumer continues there instead of at {Asked}")]
+    public static partial void TailLost(ILogger logger, MessageQueue queue, long next, long asked);
+
+    [LoggerMessage(251, LogLevel.Warning,
+        "Offset {Asked} of group {Group} lies beyond the end of queue {Queue}, so the broker has lost messages. The consumer continues at "
+        + "{Next}. To get messages that took the lost offsets before that, reset the group to the time of the broker's failure")]
+    public static partial void OffsetBeyondQueue(ILogger logger, string group, long asked, MessageQueue queue, long next);
+
+    [LoggerMessage(252, LogLevel.Warning,
+        "Group {Group} may skip offsets {From} to {End} of queue {Queue}: the broker has lost them, and another member has locked the "
+        + "queue since. To get the new messages at these offsets, reset the group to the time of the broker's failure")]
+    public static partial void TailNotReread(ILogger logger, string group, long from, long end, MessageQueue queue);
+
+    [LoggerMessage(EventId = 253, Message =
+        "Group {Group} has no offset in queue {Queue}. It starts at offset {Start}, and passes over {Count} earlier messages")]
+    public static partial void StartPassesOver(ILogger logger, LogLevel level, string group, MessageQueue queue, long start, long count);
 
     [LoggerMessage(47, LogLevel.Warning, "Consumer {Group}: {Option} has no effect. {Alternative}")]
     public static partial void OptionIgnored(ILogger logger, string group, string option, string alternative);

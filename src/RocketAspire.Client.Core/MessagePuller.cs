@@ -108,6 +108,7 @@ public sealed class MessagePuller(RocketMQConnection connection, string consumer
         )
         {
             SuggestedBrokerId = bounds.SuggestWhichBrokerId,
+            IsReset = status == PullStatus.OffsetIllegal && answer.Remark == OffsetRemarks.Reset,
         };
     }
 

@@ -37,4 +37,7 @@ public sealed record PullResult(
 {
     /// <summary>The id of the broker to read from next: 0 is the master, other ids are slaves.</summary>
     public long SuggestedBrokerId { get; init; }
+
+    /// <summary>An operator has reset the group to <see cref="NextBeginOffset"/>.</summary>
+    internal bool IsReset { get; init; }
 }

@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.ComponentModel;
 using System.Globalization;
 using System.Runtime.CompilerServices;
@@ -19,6 +20,7 @@ public sealed class RocketMQConnection : IAsyncDisposable
     private readonly RemotingClient _remoting;
     private readonly RotatingCredentials? _credentials;
     private readonly GrpcPortDetector _grpcPorts = new();
+    private readonly ConcurrentDictionary<string, int> _closings = new(StringComparer.Ordinal);
 
     // The index of the name server to query first; advances when that server fails.
     private int _current;
@@ -66,6 +68,7 @@ public sealed class RocketMQConnection : IAsyncDisposable
         Watch = new ConnectionWatch(_remoting, options, InNamespace, logger);
         _remoting.ConnectionClosed += (address, _) =>
         {
+            _closings.AddOrUpdate(address, 1, static (_, count) => count + 1);
             Features.Forget(address);
             Releases.Forget(address);
             ConnectionClosed?.Invoke(address);
@@ -95,6 +98,9 @@ public sealed class RocketMQConnection : IAsyncDisposable
 
     /// <summary>The name server addresses, each as <c>ip:port</c>.</summary>
     public IReadOnlyList<string> NameServers => Options.NameServers;
+
+    /// <summary>Returns how many connections to this address have ended.</summary>
+    internal int ClosingsOf(string address) => _closings.TryGetValue(address, out var count) ? count : 0;
 
     /// <summary>
     /// Creates a connection from a connection string such as <c>127.0.0.1:9876;127.0.0.1:9877</c>. If the string has keys for credentials

@@ -231,7 +231,7 @@ public sealed class RocketMQLitePullConsumer : IAsyncDisposable
     public void Seek(MessageQueue queue, long offset)
     {
         ArgumentOutOfRangeException.ThrowIfNegative(offset);
-        _session.Queues.Restart(Find(queue), offset);
+        _session.Seek(Find(queue), offset);
     }
 
     /// <summary>Moves the read position of a queue to its oldest message.</summary>

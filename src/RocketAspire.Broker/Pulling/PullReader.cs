@@ -90,7 +90,7 @@ internal sealed class PullReader(
     {
         var (min, max) = store.QueueBounds(header.Topic, header.QueueId);
         var next = new PullMessageResponseHeader { NextBeginOffset = offset, MinOffset = min, MaxOffset = max };
-        return new(ResponseCode.PullOffsetMoved, "OFFSET_RESET", next, default, 0);
+        return new(ResponseCode.PullOffsetMoved, OffsetRemarks.Reset, next, default, 0);
     }
 
     private static int CodeOf(QueueReadStatus status, long asked) =>

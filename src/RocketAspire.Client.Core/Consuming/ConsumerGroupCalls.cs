@@ -18,6 +18,20 @@ internal sealed class ConsumerGroupCalls(RocketMQClient client, string group)
 
     public string Group => group;
 
+    /// <summary>Returns the present or next connection to a node.</summary>
+    public NodeConnection ConnectionTo((string Address, long BrokerId) node) =>
+        new(node.Address, node.BrokerId == BrokerData.MasterId, client.Connection.ClosingsOf(node.Address));
+
+    public bool Lasts(NodeConnection node) => client.Connection.ClosingsOf(node.Address) == node.Closings;
+
+    /// <summary>Null: no route contains a master of this group.</summary>
+    public NodeConnection? MasterOf(string brokerName) =>
+        client.Routes.MasterOf(brokerName) is { } address ? ConnectionTo((address, BrokerData.MasterId)) : null;
+
+    /// <summary>Returns the master, or a slave in its place.</summary>
+    /// <exception cref="RocketMQResponseException">No route contains a broker of this group.</exception>
+    public NodeConnection ReaderOf(string brokerName) => ConnectionTo(NodeOf(brokerName) ?? throw NoNode(brokerName));
+
     /// <summary>Returns the group's members, sorted, or null when no broker of the topic returns them.</summary>
     public async ValueTask<List<string>?> MembersAsync(RoutedQueues topic, CancellationToken cancellationToken)
     {
@@ -117,12 +131,10 @@ internal sealed class ConsumerGroupCalls(RocketMQClient client, string group)
     }
 
     /// <summary>Returns the store time of the queue's oldest message in Unix milliseconds; null: the node doesn't tell it.</summary>
-    /// <param name="address">The node to ask; null: the master, or a slave in its place.</param>
-    public async ValueTask<long?> FirstStoreTimeAsync(MessageQueue queue, string? address, CancellationToken cancellationToken)
+    public async ValueTask<long?> FirstStoreTimeAsync(MessageQueue queue, string address, CancellationToken cancellationToken)
     {
         var fields = new TopicQueueRequestHeader(queue.Topic, queue.QueueId).ToExtFields().For(queue.BrokerName);
-        var answer = await AskAsync(address ?? AnyOf(queue.BrokerName), RequestCode.GetEarliestMsgStoretime, fields, cancellationToken)
-            .ConfigureAwait(false);
+        var answer = await AskAsync(address, RequestCode.GetEarliestMsgStoretime, fields, cancellationToken).ConfigureAwait(false);
         return answer.Code == ResponseCode.Success && answer.ExtFields.GetInt64("timestamp", 0) is > 0 and var time ? time : null;
     }
 
@@ -140,23 +152,35 @@ internal sealed class ConsumerGroupCalls(RocketMQClient client, string group)
     /// </summary>
     /// <exception cref="RocketMQResponseException">The broker refused the request.</exception>
     /// <param name="needsMaster">True for a group that pops, whose offset has no effect at a slave.</param>
-    public async ValueTask UpdateOffsetAsync(MessageQueue queue, long offset, CancellationToken cancellationToken, bool needsMaster = false)
+    /// <param name="tail">Lowers an offset that lies behind messages which the master has lost; null: the consumer has read none.</param>
+    public async ValueTask UpdateOffsetAsync(
+        MessageQueue queue, long offset, CancellationToken cancellationToken, bool needsMaster = false, QueueTail? tail = null)
     {
-        var fields = new UpdateConsumerOffsetRequestHeader(group, queue.Topic, queue.QueueId, offset).ToExtFields().For(queue.BrokerName);
         // A master may be back since its last heartbeat, and Apache's then overwrites the slave's offsets.
         var address = client.Routes.MasterOf(queue.BrokerName) is { } master && !client.Heartbeats.HasJustTimedOut(master)
             ? master
             : Target();
         try
         {
-            await DemandAsync(address, RequestCode.UpdateConsumerOffset, fields, default, cancellationToken).ConfigureAwait(false);
+            await StoreAtAsync(address).ConfigureAwait(false);
         }
         catch (Exception e) when (Failures.IsCluster(e))
         {
             client.Heartbeats.NoteFailure(e);
+            tail?.Interrupted();
             await client.Routes.RefreshAsync(queue.Topic, cancellationToken).ConfigureAwait(false);
             if (Target() is var next && next == address) throw;
-            await DemandAsync(next, RequestCode.UpdateConsumerOffset, fields, default, cancellationToken).ConfigureAwait(false);
+            await StoreAtAsync(next).ConfigureAwait(false);
+        }
+
+        async ValueTask StoreAtAsync(string node)
+        {
+            var valid = tail is not null && MasterOf(queue.BrokerName) is { } present && present.Address == node
+                ? await tail.LimitAsync(present, offset, cancellationToken).ConfigureAwait(false)
+                : offset;
+            var header = new UpdateConsumerOffsetRequestHeader(group, queue.Topic, queue.QueueId, valid);
+            var fields = header.ToExtFields().For(queue.BrokerName);
+            await DemandAsync(node, RequestCode.UpdateConsumerOffset, fields, default, cancellationToken).ConfigureAwait(false);
         }
 
         string Target() =>
@@ -204,6 +228,11 @@ internal sealed class ConsumerGroupCalls(RocketMQClient client, string group)
         var nearest = await PullOneAsync(address, queue, offset, cancellationToken).ConfigureAwait(false);
         return nearest.Messages is [var message, ..] && message.StoreTimestamp < timeMs ? message.QueueOffset + 1 : offset;
     }
+
+    /// <summary>Reads the message at an offset, whatever the group's filter is. The pull doesn't change the group's progress.</summary>
+    /// <exception cref="RocketMQResponseException">The broker refused the request.</exception>
+    public ValueTask<PullResult> PullOneAsync(string address, MessageQueue queue, long offset, CancellationToken cancellationToken) =>
+        new MessagePuller(client.Connection, group).PullAsync(address, queue, offset, maxMessages: 1, cancellationToken: cancellationToken);
 
     /// <summary>Acquires or renews locks at one broker and returns the queues that are locked for this client.</summary>
     /// <exception cref="RocketMQResponseException">The broker refused the request.</exception>
@@ -300,9 +329,6 @@ internal sealed class ConsumerGroupCalls(RocketMQClient client, string group)
         var pulled = await PullOneAsync(address, queue, 0, cancellationToken).ConfigureAwait(false);
         return code == RequestCode.GetMaxOffset ? pulled.MaxOffset : pulled.MinOffset;
     }
-
-    private ValueTask<PullResult> PullOneAsync(string address, MessageQueue queue, long offset, CancellationToken cancellationToken) =>
-        new MessagePuller(client.Connection, group).PullAsync(address, queue, offset, maxMessages: 1, cancellationToken: cancellationToken);
 
     private string AnyOf(string brokerName) => NodeOf(brokerName)?.Address ?? throw NoNode(brokerName);
 

@@ -1,4 +1,3 @@
-using System.Collections.Concurrent;
 using Microsoft.Extensions.Logging;
 using RocketAspire.Client.Callbacks;
 using RocketAspire.Client.Common;
@@ -12,8 +11,6 @@ namespace RocketAspire.Client.Consuming;
 /// </summary>
 internal sealed class ConsumerSession : GroupSession
 {
-    // A watch outlives the assignment of its queue, because a deleted topic takes the queue away.
-    private readonly ConcurrentDictionary<MessageQueue, QueueRestartWatch> _restarts = new();
     private readonly ILogger _logger;
     private readonly Rebalancer? _rebalancer;
     private readonly WakeableLoop _persist;
@@ -46,7 +43,13 @@ internal sealed class ConsumerSession : GroupSession
             Group = settings.Group,
         };
         if (settings.Rebalance is { } rebalance)
-            _rebalancer = new Rebalancer(client, rebalance, () => [.. Subscriptions], Queues, Calls, _duplicateIds, logger);
+        {
+            _rebalancer = new Rebalancer(client, rebalance, () => [.. Subscriptions], Queues, Calls, _duplicateIds, logger)
+            {
+                Tails = Tails,
+            };
+        }
+
         _persist = new WakeableLoop("storing progress", PersistRegularlyAsync, client.Time, logger);
         if (Locks is not null) _renew = new WakeableLoop("renewing locks", RenewAsync, client.Time, logger);
         if (settings is { ConsumeType: "CONSUME_PASSIVELY", Model: MessageModel.Clustering, ReadsPopRetries: false })
@@ -135,10 +138,19 @@ internal sealed class ConsumerSession : GroupSession
     public async ValueTask MoveAsync(ConsumerQueue queue, long offset, CancellationToken cancellationToken)
     {
         queue.Drop();
+        Tails.Find(queue.Queue)?.Forget();
         Offsets.Forget(queue.Queue);
         Offsets.Note(queue.Queue, offset);
         await Offsets.PersistAsync([queue.Queue], cancellationToken).ConfigureAwait(false);
         Queues.Abandon(queue);
+    }
+
+    /// <inheritdoc cref="AssignedQueues.Restart"/>
+    public void Seek(ConsumerQueue queue, long offset)
+    {
+        queue.Drop();
+        Tails.Find(queue.Queue)?.Forget();
+        Queues.Restart(queue, offset);
     }
 
     protected override ValueTask BeginAsync(CancellationToken cancellationToken)
@@ -177,8 +189,7 @@ internal sealed class ConsumerSession : GroupSession
     {
         var subscription = SubscriptionOf(queue.Queue.Topic) ?? new SubscriptionData { Topic = queue.Queue.Topic };
         Func<ConsumerQueue, bool> mayFetch = Locks is { } locks ? locks.IsHeld : static _ => true;
-        var restarts = _restarts.GetOrAdd(queue.Queue, name => new QueueRestartWatch(name, Calls, Client.Time));
-        var cursor = new QueueCursor(queue, Settings.Fetch, Offsets, Starts, restarts);
+        var cursor = new QueueCursor(queue, Settings.Fetch, Offsets, Starts, Tails.Of(queue.Queue), Calls);
         var intake = new QueueIntake(queue, Settings.Fetch, subscription, Offsets, Counters, _arrived);
         return new QueueFetcher(Client, Settings.Fetch, subscription, cursor, intake, mayFetch, _logger).RunAsync();
     }

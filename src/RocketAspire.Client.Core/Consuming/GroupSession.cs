@@ -33,9 +33,10 @@ internal abstract class GroupSession
         foreach (var subscription in settings.Subscriptions) _subscriptions[subscription.Topic] = subscription;
         Calls = new ConsumerGroupCalls(client, settings.Group);
         Counters = new ConsumerCounters(client.Time);
+        Tails = new QueueTails(client, Calls, logger);
         Offsets = settings.Model == MessageModel.Broadcasting ? new LocalOffsetStore(settings.OffsetFile, logger)
-            : new RemoteOffsetStore(Calls, client.FailureLog, yields: settings.Fetch.CommitsByPull);
-        Starts = new QueueStarts(client, settings.Fetch, Offsets, Calls, readsWholeTopics);
+            : new RemoteOffsetStore(Calls, Tails, client.FailureLog, yields: settings.Fetch.CommitsByPull);
+        Starts = new QueueStarts(client, settings.Fetch, Offsets, Calls, readsWholeTopics, logger);
         _order = new DeclaredOrderCheck(this, logger);
     }
 
@@ -50,6 +51,8 @@ internal abstract class GroupSession
     public IOffsetStore Offsets { get; }
 
     public QueueStarts Starts { get; }
+
+    protected QueueTails Tails { get; }
 
     public Pauses Pauses { get; } = new();
 

@@ -67,6 +67,7 @@ internal sealed class QueueFetcher(
     // because the next leader of a DLedger group may soon answer at the same address.
     private long _brokerId = BrokerData.MasterId;
     private string _reading = "";
+    private long _readingId;
     private string? _avoided;
     private long _avoidedSince;
     private TimeSpan _avoidance = FirstAvoidance;
@@ -123,62 +124,57 @@ internal sealed class QueueFetcher(
 
     private async ValueTask PullAsync(CancellationToken cancellationToken)
     {
+        var node = ChooseNode();
+        var asked = _queue.NextOffset;
+        var start = await cursor.Tail.BeginAsync(node, asked, cancellationToken).ConfigureAwait(false);
+        if (start != asked)
+        {
+            await cursor.MoveAsync(asked, start, cancellationToken).ConfigureAwait(false);
+            return;
+        }
+
+        _queue.LastPullMs = client.Time.GetUtcNow().ToUnixTimeMilliseconds();
+        var started = client.Time.GetTimestamp();
+        var timeout = settings.PollTimeout + client.Connection.Options.RequestTimeout;
+        var request = Request(asked, cursor.TakeProgress(node));
+        var answer = await client.Connection.AskAsync(node.Address, request, timeout, client.SilentBrokers.ForPull(), cancellationToken)
+            .ConfigureAwait(false);
+        var result = MessagePuller.Read(node.Address, answer);
+        var standsIn = !node.IsMaster && _brokerId == BrokerData.MasterId;
+        _brokerId = result.SuggestedBrokerId;
+        _queue.BrokerEnd = result.MaxOffset;
+        var isPassedOn = result.Status == PullStatus.NoMatchedMessage && result.NextBeginOffset == asked;
+        var back = isPassedOn || result.IsReset
+            ? null
+            : await cursor.Tail.CheckAsync(node, asked, result, cancellationToken).ConfigureAwait(false);
+        _queue.Refusal = null;
+        EndFailure();
+        if (_avoided is null) _avoidance = FirstAvoidance;
+        if (back is { } next)
+            await cursor.MoveAsync(asked, next, cancellationToken).ConfigureAwait(false);
+        else if (isPassedOn && result.SuggestedBrokerId != _readingId)
+            await FollowAsync(cancellationToken).ConfigureAwait(false);
+        else if (result.Status == PullStatus.OffsetIllegal)
+            await CorrectAsync(asked, result, cancellationToken).ConfigureAwait(false);
+        else if (intake.Take(asked, result, client.Time.GetElapsedTime(started)))
+            cursor.Tail.Pass(node, asked, result, started, standsIn);
+    }
+
+    private NodeConnection ChooseNode()
+    {
         if (_avoided is not null && client.Time.GetElapsedTime(_avoidedSince) > _avoidance) _avoided = null;
         // Only a failure of the slave is a reason to try a master that keeps heartbeats waiting.
         if (!_hasFailed && client.Routes.MasterOf(_name.BrokerName) is { } master && client.Heartbeats.HasJustTimedOut(master))
             _avoided = master;
-        if (client.Routes.ReaderOf(_name.BrokerName, _brokerId, _avoided) is not { } node)
-        {
-            throw new RocketMQResponseException(
-                _name.BrokerName,
-                RequestCode.PullMessage,
-                ResponseCode.BrokerNotExist,
-                "no route contains a broker of this group"
-            );
-        }
-        _reading = node.Address;
-        _queue.LastPullMs = client.Time.GetUtcNow().ToUnixTimeMilliseconds();
-        var asked = _queue.NextOffset;
-        var started = client.Time.GetTimestamp();
-        var answer = await client
-            .Connection.AskAsync(
-                node.Address,
-                Request(asked, node.BrokerId),
-                settings.PollTimeout + client.Connection.Options.RequestTimeout,
-                client.SilentBrokers.ForPull(),
-                cancellationToken
-            )
-            .ConfigureAwait(false);
-        var result = MessagePuller.Read(node.Address, answer);
-        _queue.Refusal = null;
-        EndFailure();
-        _brokerId = result.SuggestedBrokerId;
-        if (_avoided is null) _avoidance = FirstAvoidance;
-        _queue.BrokerEnd = result.MaxOffset;
-        if (await cursor.Restarts.HasRestartedAsync(node.Address, asked, result, cancellationToken).ConfigureAwait(false))
-        {
-            Log.QueueRestarted(logger, _name, asked);
-            await cursor.MoveAsync(asked, 0, cancellationToken).ConfigureAwait(false);
-        }
-        else if (result.Status == PullStatus.NoMatchedMessage && result.NextBeginOffset == asked
-            && result.SuggestedBrokerId != node.BrokerId)
-        {
-            await FollowAsync(cancellationToken).ConfigureAwait(false);
-        }
-        else if (result.Status == PullStatus.OffsetIllegal)
-        {
-            await CorrectAsync(asked, result, cancellationToken).ConfigureAwait(false);
-        }
-        else
-        {
-            intake.Take(asked, result, client.Time.GetElapsedTime(started));
-        }
+        var node = client.Routes.ReaderOf(_name.BrokerName, _brokerId, _avoided) ?? throw new RocketMQResponseException(
+            _name.BrokerName, RequestCode.PullMessage, ResponseCode.BrokerNotExist, "no route contains a broker of this group");
+        (_reading, _readingId) = node;
+        return cursor.ConnectionTo(node);
     }
 
-    private RemotingCommand Request(long offset, long brokerId)
+    /// <param name="progress">The offset that the broker stores for the group; -1: none.</param>
+    private RemotingCommand Request(long offset, long progress)
     {
-        // The pull carries the progress, but only to the master: a slave would not forward it.
-        var progress = settings.CommitsByPull && brokerId == BrokerData.MasterId ? cursor.TakeProgress() : -1;
         var hasFilter = subscription.IsTagType || settings.SendsSql;
         var header = new PullMessageRequestHeader
         {
@@ -257,7 +253,7 @@ internal sealed class QueueFetcher(
     {
         try
         {
-            cursor.Restarts.Interrupted();
+            cursor.Tail.Interrupted();
             NoteFailure(failure);
             var first = _avoided is null;
             if (Failures.IsTransport(failure)) Avoid(_reading);

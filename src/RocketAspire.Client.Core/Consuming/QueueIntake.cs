@@ -7,7 +7,8 @@ internal sealed class QueueIntake(
     ConsumerQueue queue, FetchSettings settings, SubscriptionData subscription, IOffsetStore offsets, ConsumerCounters counters,
     Action<ConsumerQueue> arrived)
 {
-    public void Take(long asked, PullResult result, TimeSpan took)
+    /// <summary>False: the queue was dropped or moved meanwhile.</summary>
+    public bool Take(long asked, PullResult result, TimeSpan took)
     {
         var messages = new List<RocketMQReceivedMessage>(result.Messages.Count);
         foreach (var record in result.Messages)
@@ -16,10 +17,11 @@ internal sealed class QueueIntake(
             if (settings.Selects(subscription, message)) messages.Add(message);
         }
 
-        if (!queue.Put(asked, messages, result.NextBeginOffset)) return;
+        if (!queue.Put(asked, messages, result.NextBeginOffset)) return false;
         // The duration of an empty pull shows how long the broker held it, not how long a pull takes.
         if (result.Messages.Count > 0) counters.Pulled(queue.Queue.Topic, messages.Count, took);
         if (messages.Count > 0) arrived(queue);
         else if (settings.NotesProgress) queue.Finish([], offsets);
+        return true;
     }
 }

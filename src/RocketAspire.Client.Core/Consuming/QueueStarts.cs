@@ -1,20 +1,22 @@
 using System.Collections.Concurrent;
+using Microsoft.Extensions.Logging;
 using RocketAspire.Client.Common;
 using RocketAspire.Protocol.Messages;
 
 namespace RocketAspire.Client.Consuming;
 
 /// <summary>
-/// Decides where a consumer starts in a queue. <see cref="ConsumeFromWhere"/> applies to a group that is new to the topic. A queue that was
-/// added later is read from its first message, because all of its messages are newer than the group.
+/// Decides where a consumer starts in a queue. <see cref="ConsumeFromWhere"/> applies to a group that is new to the topic. A group that has
+/// progress in other queues reads a young queue from its first message, and an old one from the time of that progress.
 /// </summary>
 /// <param name="client">The client with the routes.</param>
 /// <param name="settings">The configured start.</param>
 /// <param name="offsets">The group's progress.</param>
 /// <param name="calls">The group's requests.</param>
 /// <param name="readsWholeTopics">False: the application selects single queues, so the other queues say nothing about one.</param>
+/// <param name="logger">Gets each start that passes over messages.</param>
 internal sealed class QueueStarts(
-    RocketMQClient client, FetchSettings settings, IOffsetStore offsets, ConsumerGroupCalls calls, bool readsWholeTopics)
+    RocketMQClient client, FetchSettings settings, IOffsetStore offsets, ConsumerGroupCalls calls, bool readsWholeTopics, ILogger logger)
 {
     // Another member that has just found the group new stores the starts of all queues within this time.
     private static readonly TimeSpan OtherMemberDelay = TimeSpan.FromSeconds(2);
@@ -22,6 +24,9 @@ internal sealed class QueueStarts(
     // A broker that restarts answers again within this time. After it, the group counts as new.
     private static readonly TimeSpan LongestWait = TimeSpan.FromSeconds(30);
     private static readonly TimeSpan RetryDelay = TimeSpan.FromSeconds(1);
+
+    // A returning broker takes messages before members find it in a route, and they advance in the other queues meanwhile.
+    private static readonly TimeSpan UnnoticedReturn = TimeSpan.FromMinutes(2);
 
     private readonly ConcurrentDictionary<string, Subscribed> _topics = new(StringComparer.Ordinal);
 
@@ -34,14 +39,17 @@ internal sealed class QueueStarts(
     public void Subscribe(string topic, IReadOnlyList<MessageQueue> queues)
     {
         ConcurrentDictionary<MessageQueue, long> starts = [];
-        var joined = new Lazy<Task<bool?>>(() => Failures.Observed(JoinAsync(queues, starts)));
+        var joined = new Lazy<Task<bool?>>(() => Failures.Observed(JoinAsync(topic, queues, starts)));
         var isGroupNew = new Lazy<Task<bool>>(() => Failures.Observed(IsGroupNewAsync()));
         var isFixed = new Lazy<Task>(() => Failures.Observed(FixAsync(queues, joined)));
-        _topics.TryAdd(topic, new(client.Time.GetUtcNow(), starts, isGroupNew, isFixed));
+        var progressTime = new Lazy<Task<DateTimeOffset?>>(() => Failures.Observed(FindProgressTimeAsync()));
+        _topics.TryAdd(topic, new(client.Time.GetUtcNow(), starts, isGroupNew, isFixed, progressTime));
+
+        Task<DateTimeOffset?> FindProgressTimeAsync() => new GroupProgressTime(offsets, calls).OldestAsync(AllQueues(topic, queues));
 
         // A master has answered by the time that a queue needs to know.
         async Task<bool> IsGroupNewAsync() =>
-            await joined.Value.ConfigureAwait(false) ?? await JoinAsync(queues, starts).ConfigureAwait(false) ?? false;
+            await joined.Value.ConfigureAwait(false) ?? await JoinAsync(topic, queues, starts).ConfigureAwait(false) ?? false;
     }
 
     /// <summary>
@@ -61,7 +69,10 @@ internal sealed class QueueStarts(
         var start = await ChooseAsync(queue, cancellationToken).ConfigureAwait(false);
         // A master takes new messages before this consumer notices its return.
         var hasWaited = _startsAtSlave.TryRemove(queue, out var noted);
-        return hasWaited && !start.IsStored ? (Math.Min(start.Offset, noted), false) : start;
+        if (start.IsStored) return start;
+        var offset = hasWaited ? Math.Min(start.Offset, noted) : start.Offset;
+        await ReportAsync(queue, offset).ConfigureAwait(false);
+        return (offset, false);
     }
 
     private async ValueTask<(long Offset, bool IsStored)> ChooseAsync(MessageQueue queue, CancellationToken cancellationToken)
@@ -87,27 +98,63 @@ internal sealed class QueueStarts(
         if (!isNew && IsRemote) await Task.Delay(OtherMemberDelay, client.Time, cancellationToken).ConfigureAwait(false);
         // Also, Apache 5 returns the 0 of a young queue only once the queue has a message.
         if (await StoredAsync(queue, cancellationToken).ConfigureAwait(false) is >= 0 and var start) return (start, true);
-        if (!isNew)
-        {
-            var first = await calls.MinOffsetAsync(queue, cancellationToken).ConfigureAwait(false);
-            // Members that use other clients store no starts in advance, so their old queues must not count as added ones.
-            if (first == 0 || settings.From == ConsumeFromWhere.NewOnly) return (first, false);
-        }
+        if (topic is null) return (configured, false);
+        var choice = isNew
+            ? StartOfNewGroupAsync(queue, topic, configured, cancellationToken)
+            : StartOfOldGroupAsync(queue, topic, cancellationToken);
+        return (Math.Min(await choice.ConfigureAwait(false), configured), false);
+    }
 
-        if (topic is null || !isNew) return (configured, false);
-        if (topic.Starts.TryRemove(queue, out var chosen)) return (chosen, false);
-        // The queue has appeared or begun again since the subscription, so its end may lie behind new messages.
-        if (settings.From == ConsumeFromWhere.Timestamp) return (configured, false);
+    private async ValueTask<long> StartOfNewGroupAsync(MessageQueue queue, Subscribed topic, long configured, CancellationToken token)
+    {
+        var hasChosen = topic.Starts.TryGetValue(queue, out var chosen);
+        var start = hasChosen ? chosen : configured;
+        // The queue has appeared, begun again or had no master since the subscription, so that offset may lie behind new messages.
+        var isOutdated = settings.From != ConsumeFromWhere.Timestamp && (!hasChosen || IsRemote);
+        if (isOutdated) start = Math.Min(start, await SearchAsync(queue, topic.At, token).ConfigureAwait(false));
+        topic.Starts.TryRemove(queue, out _);
+        return start;
+    }
+
+    /// <summary>The queue was added later, was away at the group's first start, or its broker has lost the group's offsets.</summary>
+    private async ValueTask<long> StartOfOldGroupAsync(MessageQueue queue, Subscribed topic, CancellationToken token)
+    {
+        var first = await calls.MinOffsetAsync(queue, token).ConfigureAwait(false);
+        if (first == 0 || settings.From == ConsumeFromWhere.NewOnly) return first;
+        // An old queue can hold days of messages from before the group. Members that use other clients store no starts in advance.
+        if (await topic.ProgressTime.Value.WaitAsync(token).ConfigureAwait(false) is not { } progress) return first;
+        var since = progress - UnnoticedReturn;
+        return await SearchAsync(queue, since < topic.At ? since : topic.At, token).ConfigureAwait(false);
+    }
+
+    private async ValueTask<long> SearchAsync(MessageQueue queue, DateTimeOffset time, CancellationToken token)
+    {
         try
         {
-            return (await calls.SearchOffsetAsync(queue, topic.At, cancellationToken).ConfigureAwait(false), false);
+            return await calls.SearchOffsetAsync(queue, time, token).ConfigureAwait(false);
         }
         catch (RocketMQResponseException e) when (RefusedCodes.AreAboutAccount(e.Code, e.Remark))
         {
             // The account may consume, but not search.
-            return (await calls.MinOffsetAsync(queue, cancellationToken).ConfigureAwait(false), false);
+            var probe = new QueueProbe(calls, calls.ReaderOf(queue.BrokerName).Address, queue);
+            var bounds = await probe.ReadAsync(0, token).ConfigureAwait(false);
+            var beforeMs = time.ToUnixTimeMilliseconds() - 1;
+            return await probe.FirstAfterAsync(beforeMs, bounds.MinOffset, bounds.MaxOffset, token).ConfigureAwait(false);
         }
     }
+
+    /// <summary>A group whose offsets no broker has any more looks like a new one, so each start at the brokers is a warning.</summary>
+    private async ValueTask ReportAsync(MessageQueue queue, long start)
+    {
+        if (start == 0 || settings.From == ConsumeFromWhere.FirstOffset) return;
+        var first = await TryAsync(() => calls.MinOffsetAsync(queue, CancellationToken.None)).ConfigureAwait(false) ?? 0;
+        var level = IsRemote ? LogLevel.Warning : LogLevel.Information;
+        if (start > first) Log.StartPassesOver(logger, level, calls.Group, queue, start, start - first);
+    }
+
+    /// <summary>Adds the queues of the present route, whose brokers may have been away at the subscription.</summary>
+    private IEnumerable<MessageQueue> AllQueues(string topic, IReadOnlyList<MessageQueue> subscribed) =>
+        subscribed.Union(client.Routes.Find(topic)?.Readable ?? []);
 
     private ValueTask<long> ConfiguredAsync(MessageQueue queue, CancellationToken cancellationToken) =>
         settings.From == ConsumeFromWhere.Timestamp
@@ -130,14 +177,15 @@ internal sealed class QueueStarts(
     /// taken for added ones. The starts are chosen first, so that waiting for a broker skips no message.
     /// </summary>
     /// <returns>Null: only slaves have answered, and they know no progress.</returns>
-    private async Task<bool?> JoinAsync(IReadOnlyList<MessageQueue> queues, ConcurrentDictionary<MessageQueue, long> starts)
+    private async Task<bool?> JoinAsync(string topic, IReadOnlyList<MessageQueue> queues, ConcurrentDictionary<MessageQueue, long> starts)
     {
         var began = client.Time.GetTimestamp();
         await Task.WhenAll(queues.Except(starts.Keys).Select(queue => TryAsync(async () =>
             starts[queue] = await ConfiguredAsync(queue, CancellationToken.None).ConfigureAwait(false)))).ConfigureAwait(false);
         while (true)
         {
-            var progress = await Task.WhenAll(queues.Select(queue => TryAsync(() => ProgressAsync(queue)))).ConfigureAwait(false);
+            var questions = AllQueues(topic, queues).Select(queue => TryAsync(() => ProgressAsync(queue)));
+            var progress = await Task.WhenAll(questions).ConfigureAwait(false);
             if (progress.Any(static offset => offset >= 0)) return false;
             if (progress.Contains(ConsumerGroupCalls.NotAtSlave) && !progress.Contains(-1)) return null;
             // A broker that doesn't answer may have the group's progress.
@@ -158,8 +206,10 @@ internal sealed class QueueStarts(
         var stored = await StoredAsync(queue, CancellationToken.None).ConfigureAwait(false);
         // Members would take a start at the slave for the group's progress, and carry it to the master.
         if (stored == ConsumerGroupCalls.NotAtSlave) return stored;
-        if (stored < 0) await calls.UpdateOffsetAsync(queue, starts[queue], CancellationToken.None).ConfigureAwait(false);
-        starts.TryRemove(queue, out var start);
+        var start = starts[queue];
+        if (stored < 0) await calls.UpdateOffsetAsync(queue, start, CancellationToken.None).ConfigureAwait(false);
+        starts.TryRemove(queue, out _);
+        if (stored < 0) await ReportAsync(queue, start).ConfigureAwait(false);
         return start;
     }
 
@@ -180,6 +230,8 @@ internal sealed class QueueStarts(
     /// <param name="Starts">The starts of a new group that no broker stores.</param>
     /// <param name="IsGroupNew">Decided once, before this consumer stores a start, which would make the group look older.</param>
     /// <param name="IsFixed">Completes when a new group has stored its starts.</param>
+    /// <param name="ProgressTime">Found once for all queues. An outdated time only repeats messages.</param>
     private sealed record Subscribed(
-        DateTimeOffset At, ConcurrentDictionary<MessageQueue, long> Starts, Lazy<Task<bool>> IsGroupNew, Lazy<Task> IsFixed);
+        DateTimeOffset At, ConcurrentDictionary<MessageQueue, long> Starts, Lazy<Task<bool>> IsGroupNew, Lazy<Task> IsFixed,
+        Lazy<Task<DateTimeOffset?>> ProgressTime);
 }

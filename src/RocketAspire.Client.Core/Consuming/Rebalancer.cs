@@ -50,6 +50,8 @@ internal sealed class Rebalancer : IAsyncDisposable
         _loop = new WakeableLoop("rebalancing queues", RoundAsync, client.Time, logger);
     }
 
+    public required QueueTails Tails { get; init; }
+
     public SettledTopics Settled { get; } = new();
 
     /// <inheritdoc cref="ConsumerGroupCalls.WhyMissingAsync"/>
@@ -159,10 +161,15 @@ internal sealed class Rebalancer : IAsyncDisposable
         _client.FailureLog.Ended(work);
         // A broker may list a member once per connection. Duplicates would assign some queues to no member.
         _members = members = [.. members.Distinct(StringComparer.Ordinal)];
-        var mine = members.Contains(_client.ClientId) ? _settings.Strategy.Allocate(_client.ClientId, queues.Readable, members) : [];
-        if (!await TakeAsync(topic, mine, cancellationToken).ConfigureAwait(false) || !members.Contains(_client.ClientId)) return false;
+        var isMember = members.Contains(_client.ClientId);
+        var mine = isMember ? _settings.Strategy.Allocate(_client.ClientId, queues.Readable, members) : [];
+        var others = isMember ? queues.Readable.Except(mine) : [];
+        var reread = await Tails.ToRereadAsync(others, _queues.Find, cancellationToken).ConfigureAwait(false);
+        var hasAll = await TakeAsync(topic, [.. mine, .. reread], cancellationToken).ConfigureAwait(false);
+        if (!hasAll || !isMember) return false;
         Settled.Add(topic);
-        return true;
+        // The member gives these queues back as soon as it can.
+        return reread.Count == 0;
     }
 
     private async ValueTask<bool> TakeAsync(string topic, IReadOnlyCollection<MessageQueue> queues, CancellationToken cancellationToken)

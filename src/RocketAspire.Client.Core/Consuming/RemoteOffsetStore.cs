@@ -8,7 +8,7 @@ namespace RocketAspire.Client.Consuming;
 /// The store leaves a progress alone that others have moved beyond its own. Members that pop do so while a group changes its way of
 /// consuming, and each step back would bring them all later messages again.
 /// </param>
-internal sealed class RemoteOffsetStore(ConsumerGroupCalls calls, FailureLog failures, bool yields = false) : IOffsetStore
+internal sealed class RemoteOffsetStore(ConsumerGroupCalls calls, QueueTails tails, FailureLog failures, bool yields) : IOffsetStore
 {
     private readonly ConcurrentDictionary<MessageQueue, Progress> _noted = new();
 
@@ -44,17 +44,23 @@ internal sealed class RemoteOffsetStore(ConsumerGroupCalls calls, FailureLog fai
             if (!_noted.TryGetValue(queue, out var known)) continue;
             try
             {
-                var stored = yields && known.IsStored ? await LoadAsync(queue, cancellationToken).ConfigureAwait(false) : -1;
+                var tail = tails.Find(queue);
+                // A stored offset beyond this one may also lie behind a lost tail.
+                var isDoubtful = calls.MasterOf(broker.Key) is { } master && tail?.IsValidAt(master) == false;
+                var stored = yields && known.IsStored && !isDoubtful ? await LoadAsync(queue, cancellationToken).ConfigureAwait(false) : -1;
                 var offset = known.Offset;
                 known.IsOvertaken = stored > offset;
                 // Brokers also answer 0 when they have stored nothing.
                 if ((stored > 0 && stored >= offset) || _noted.GetValueOrDefault(queue) != known) continue;
-                await calls.UpdateOffsetAsync(queue, offset, cancellationToken).ConfigureAwait(false);
+                await calls.UpdateOffsetAsync(queue, offset, cancellationToken, tail: tail).ConfigureAwait(false);
                 (known.IsStored, known.Sent) = (true, offset);
+                // The consumer has gone back meanwhile, and this request may have overtaken the one with its new progress.
+                if (_noted.GetValueOrDefault(queue) is { } later && later != known) (later.IsStored, later.Sent) = (false, -1);
             }
             catch (Exception e) when (Failures.IsCluster(e))
             {
                 failure = e;
+                foreach (var each in broker) tails.Find(each)?.Interrupted();
                 // The broker's other queues would each wait for the same timeout.
                 if (Failures.IsTransport(e)) break;
             }

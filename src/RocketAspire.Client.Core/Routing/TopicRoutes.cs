@@ -96,6 +96,9 @@ internal sealed class TopicRoutes : IAsyncDisposable
 
     public bool IsKnown(string topic) => _topics.ContainsKey(topic);
 
+    /// <summary>Returns the topic's queues without a query; null: its route is unknown.</summary>
+    public RoutedQueues? Find(string topic) => _topics.GetValueOrDefault(topic)?.Queues;
+
     /// <summary>Whether the name servers have lost the topic, whose last route stays in use.</summary>
     public bool IsGone(string topic) => _topics.GetValueOrDefault(topic)?.GoneSince is not null;
 

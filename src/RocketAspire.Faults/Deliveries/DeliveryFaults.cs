@@ -45,6 +45,7 @@ public sealed class DeliveryFaults(IDeliveryPlan plan)
     private async ValueTask<RemotingCommand?> ProcessAsync(
         DeliveringBroker broker, IRequestProcessor inner, RemotingConnection connection, RemotingCommand request, CancellationToken token)
     {
+        if (IsProbe(request)) return await inner.ProcessAsync(connection, request, token).ConfigureAwait(false);
         switch (request.Code)
         {
             case RequestCode.GetConsumerListByGroup:
@@ -69,6 +70,12 @@ public sealed class DeliveryFaults(IDeliveryPlan plan)
             ? await FilterAsync(broker, connection, request, response).ConfigureAwait(false)
             : null;
     }
+
+    /// <summary>A consumer also reads single messages to check its position. They reach no handler, so they meet no fault.</summary>
+    private static bool IsProbe(RemotingCommand request) =>
+        request.Code == RequestCode.PullMessage
+        && RequestHeader.TryRead<PullMessageRequestHeader>(request.ExtFields, out var pull, out _)
+        && pull is { MaxMsgNums: 1, SubVersion: 0, SuspendTimeoutMillis: 0 };
 
     private async Task<RemotingCommand> FilterAsync(
         DeliveringBroker broker, RemotingConnection connection, RemotingCommand request, RemotingCommand response)

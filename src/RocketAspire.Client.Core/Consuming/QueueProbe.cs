@@ -1,0 +1,43 @@
+using RocketAspire.Protocol.Messages;
+
+namespace RocketAspire.Client.Consuming;
+
+/// <summary>
+/// Looks at single messages of one queue at one node. It only pulls, because each account that consumes may pull, each proxy forwards
+/// pulls, and all releases answer them alike.
+/// </summary>
+/// <param name="wasReset">Gets the offset of an operator's reset. Brokers tell it to the group's next pull, and only once.</param>
+internal sealed class QueueProbe(ConsumerGroupCalls calls, string address, MessageQueue queue, Action<long>? wasReset = null)
+{
+    public async ValueTask<PullResult> ReadAsync(long offset, CancellationToken cancellationToken)
+    {
+        var answer = await calls.PullOneAsync(address, queue, offset, cancellationToken).ConfigureAwait(false);
+        if (!answer.IsReset) return answer;
+        wasReset?.Invoke(answer.NextBeginOffset);
+        return await calls.PullOneAsync(address, queue, offset, cancellationToken).ConfigureAwait(false);
+    }
+
+    /// <summary>Returns the message of an answer, unless the node has passed over that offset.</summary>
+    public static MessageRecord? MessageAt(long offset, PullResult answer) =>
+        answer.Messages is [var message, ..] && message.QueueOffset == offset ? message : null;
+
+    /// <summary>
+    /// Returns the first offset from <paramref name="from"/> on whose message was stored after that time, or <paramref name="end"/>. The
+    /// search begins at the end with steps that double, so a queue without such a message costs one request.
+    /// </summary>
+    public async ValueTask<long> FirstAfterAsync(long timeMs, long from, long end, CancellationToken cancellationToken)
+    {
+        var (low, high) = (from, end);
+        for (var step = 1L; low < high; step = Math.Min(step * 2, end))
+        {
+            var offset = Math.Max(high - step, low + ((high - low) / 2));
+            var answer = await ReadAsync(offset, cancellationToken).ConfigureAwait(false);
+            // An unreadable message counts as later, so that the consumer repeats messages instead of skipping them.
+            var isEarlier = answer.Messages is [var message, ..] && message.StoreTimestamp <= timeMs;
+            if (isEarlier) low = offset + 1;
+            else high = offset;
+        }
+
+        return high;
+    }
+}

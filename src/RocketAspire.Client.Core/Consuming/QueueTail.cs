@@ -1,0 +1,209 @@
+using Microsoft.Extensions.Logging;
+using RocketAspire.Protocol.Remoting;
+
+namespace RocketAspire.Client.Consuming;
+
+/// <summary>
+/// Notices that a queue has lost messages that this consumer has passed, after a power cut or when a lagging slave became the master. New
+/// messages take those offsets, and the consumer would skip them. So a position is valid on a connection only after the consumer has
+/// compared it with that node's queue. A healthy connection needs no further comparison.
+/// </summary>
+internal sealed class QueueTail(MessageQueue queue, ConsumerGroupCalls calls, TimeProvider time, ILogger logger)
+{
+    // The broker's clock may run a little slower than this machine's.
+    private const double SlowestClock = 0.99;
+
+    private readonly QueueRestartWatch _restarts = new(queue, calls, time);
+    private readonly Lock _gate = new();
+
+    // All under _gate. The fetcher moves the position; commits and the rebalancer only compare it.
+    private ReadPosition? _position;
+    private NodeConnection? _validAtMaster;
+    private NodeConnection? _validAtSlave;
+    private TailLoss? _loss;
+    private long? _reset;
+
+    /// <summary>The last loss that the consumer has found.</summary>
+    public TailLoss? Loss
+    {
+        get
+        {
+            lock (_gate) return _loss;
+        }
+    }
+
+    /// <summary>Whether the consumer has found a loss, and hasn't gone back since.</summary>
+    public bool IsBeyondLoss
+    {
+        get
+        {
+            lock (_gate) return _loss is not null && _loss.Position == _position;
+        }
+    }
+
+    /// <summary>When a rebalance last took the queue from this consumer, as a timestamp of the monotonic clock.</summary>
+    public long ReleasedAt { get; set; }
+
+    /// <summary>Whether the consumer may use and commit its position on this connection without a comparison.</summary>
+    public bool IsValidAt(NodeConnection node)
+    {
+        lock (_gate) return _position is null || (IsNotedAt(node) && calls.Lasts(node));
+    }
+
+    /// <summary>A request has failed. Behind a proxy, that is the only sign of a broker's restart.</summary>
+    public void Interrupted()
+    {
+        lock (_gate) (_validAtMaster, _validAtSlave) = (null, null);
+    }
+
+    /// <summary>The position has moved on purpose, so the old one says nothing about it.</summary>
+    public void Forget()
+    {
+        lock (_gate) (_position, _reset) = (null, null);
+    }
+
+    /// <summary>
+    /// Learns the message before an offset that the consumer hasn't reached by reading. Returns the offset at which it continues, which
+    /// is an earlier one when the queue has lost what this consumer read at an earlier assignment.
+    /// </summary>
+    public async ValueTask<long> BeginAsync(NodeConnection node, long offset, CancellationToken cancellationToken)
+    {
+        var earlier = Position();
+        if (earlier?.Offset == offset) return TakeReset() ?? offset;
+        // An offset before the position may also be one of a deleted topic, which Apache 4.9 keeps.
+        if (earlier is { } old && (offset < old.Offset || !IsValidAt(node)))
+        {
+            var found = await CompareAsync(node, cancellationToken).ConfigureAwait(false);
+            if (found is { } next && (next.IsLoss || offset < old.Offset)) offset = Math.Min(offset, next.Offset);
+        }
+
+        if (await LearnAsync(node, offset, cancellationToken).ConfigureAwait(false) is { } position)
+        {
+            lock (_gate)
+            {
+                (_position, _validAtMaster, _validAtSlave) = (position, null, null);
+                if (position.UnseenFrom == offset) NoteValid(node);
+            }
+        }
+
+        return TakeReset() ?? offset;
+    }
+
+    /// <summary>Examines a node's answer to a pull. Returns the offset that the consumer must pull instead, or null.</summary>
+    public async ValueTask<long?> CheckAsync(NodeConnection node, long asked, PullResult answer, CancellationToken cancellationToken)
+    {
+        if (Position() is not { } position || position.Offset != asked) return null;
+        var needsComparison = !IsValidAt(node) || answer.MaxOffset < position.Offset
+            || await _restarts.HasRestartedAsync(node.Address, position, answer, cancellationToken).ConfigureAwait(false);
+        var next = needsComparison ? await CompareAsync(node, cancellationToken).ConfigureAwait(false) : null;
+        return TakeReset() ?? (next?.Offset < position.Offset ? next.Value.Offset : null);
+    }
+
+    /// <summary>The consumer has taken a node's answer to a pull.</summary>
+    /// <param name="askedAt">When it sent the pull, as a timestamp of the monotonic clock.</param>
+    /// <param name="standsIn">The node is a slave that the master hasn't suggested, so it may have messages that the master lacks.</param>
+    public void Pass(NodeConnection node, long asked, PullResult answer, long askedAt, bool standsIn)
+    {
+        lock (_gate)
+        {
+            var hasAdvanced = answer.Messages.Count > 0 || answer.NextBeginOffset != asked;
+            if (!hasAdvanced || _position is not { } position || position.Offset != asked) return;
+            if (answer.Messages is [.., var message])
+            {
+                position = ReadPosition.After(SeenMessage.Of(message, time.GetTimestamp()));
+            }
+            else if (node.IsMaster && position.Last is { } last)
+            {
+                var sinceLastMs = time.GetElapsedTime(last.SeenAt, askedAt).TotalMilliseconds * SlowestClock;
+                position = position with { UnseenUntilMs = last.StoredMs + (long)sinceLastMs };
+            }
+
+            _position = position with { Offset = answer.NextBeginOffset };
+            if (standsIn) _validAtMaster = null;
+        }
+    }
+
+    /// <summary>Returns what the master may store as the group's progress. The next owner of the queue can't tell a wrong one.</summary>
+    public async ValueTask<long> LimitAsync(NodeConnection master, long progress, CancellationToken cancellationToken)
+    {
+        var next = IsValidAt(master) ? null : await CompareAsync(master, cancellationToken).ConfigureAwait(false);
+        lock (_gate) return _reset ?? Math.Min(progress, next?.Offset ?? progress);
+    }
+
+    /// <summary>Compares the position with a node's queue, and notes the result. Null: there is none.</summary>
+    public async ValueTask<Continuation?> CompareAsync(NodeConnection node, CancellationToken cancellationToken)
+    {
+        if (Position() is not { } position) return null;
+        var next = await position.CompareAsync(Probe(node), node, cancellationToken).ConfigureAwait(false);
+        lock (_gate)
+        {
+            if (next is not { } found || _position != position) return next;
+            if (found.Offset >= position.Offset) NoteValid(node);
+            if (!found.IsLoss || _loss?.Position == position) return next;
+            (_loss, _validAtMaster, _validAtSlave) = (new TailLoss(position, found.Offset, time.GetTimestamp()), null, null);
+        }
+
+        Report(position, next.Value.Offset);
+        return next;
+    }
+
+    /// <summary>Null: the node is a slave that shows no messages.</summary>
+    private async ValueTask<ReadPosition?> LearnAsync(NodeConnection node, long offset, CancellationToken cancellationToken)
+    {
+        if (offset == 0) return ReadPosition.AtBeginning(offset);
+        PullResult answer;
+        try
+        {
+            answer = await Probe(node).ReadAsync(offset - 1, cancellationToken).ConfigureAwait(false);
+        }
+        catch (RocketMQResponseException e) when (e.Code == ResponseCode.SystemError)
+        {
+            // The message may be damaged, which must not stop a consumer that has passed it.
+            return ReadPosition.AtBeginning(offset);
+        }
+
+        if (QueueProbe.MessageAt(offset - 1, answer) is { } last) return ReadPosition.After(SeenMessage.Of(last, time.GetTimestamp()));
+        if (offset <= answer.MaxOffset) return node.IsMaster || offset <= answer.MinOffset ? ReadPosition.AtBeginning(offset) : null;
+        // The offset lies beyond the queue. Whether the node lags or has lost the tail, what it stores from now on is new to the group.
+        return new ReadPosition(offset, null, 0, time.GetUtcNow().ToUnixTimeMilliseconds());
+    }
+
+    private void Report(ReadPosition position, long next)
+    {
+        if (position.Last is null) Log.OffsetBeyondQueue(logger, calls.Group, position.Offset, queue, next);
+        else if (next == 0) Log.QueueRestarted(logger, queue, position.Offset);
+        else Log.TailLost(logger, queue, next, position.Offset);
+    }
+
+    private QueueProbe Probe(NodeConnection node) => new(calls, node.Address, queue, offset =>
+    {
+        lock (_gate) _reset = offset;
+    });
+
+    private ReadPosition? Position()
+    {
+        lock (_gate) return _position;
+    }
+
+    private long? TakeReset()
+    {
+        lock (_gate)
+        {
+            var reset = _reset;
+            if (reset is not null) (_position, _reset) = (null, null);
+            return reset;
+        }
+    }
+
+    private bool IsNotedAt(NodeConnection node) => node == (node.IsMaster ? _validAtMaster : _validAtSlave);
+
+    private void NoteValid(NodeConnection node)
+    {
+        if (node.IsMaster) _validAtMaster = node;
+        else _validAtSlave = node;
+    }
+}
+
+/// <summary>A queue has lost the messages from <paramref name="From"/> up to the consumer's position.</summary>
+/// <param name="FoundAt">A timestamp of the monotonic clock.</param>
+internal sealed record TailLoss(ReadPosition Position, long From, long FoundAt);

@@ -1,0 +1,67 @@
+using RocketAspire.Protocol.Messages;
+using RocketAspire.Protocol.Remoting;
+
+namespace RocketAspire.Client.Consuming;
+
+/// <summary>A message that a consumer has read. Its store time and its place in the log tell it from another one at its offset.</summary>
+/// <param name="SeenAt">A timestamp of the consumer's monotonic clock.</param>
+internal readonly record struct SeenMessage(long Offset, long PhysicalOffset, long StoredMs, long SeenAt)
+{
+    public static SeenMessage Of(MessageRecord record, long seenAt) =>
+        new(record.QueueOffset, record.PhysicalOffset, record.StoreTimestamp, seenAt);
+
+    public bool Is(MessageRecord record) => record.PhysicalOffset == PhysicalOffset && record.StoreTimestamp == StoredMs;
+}
+
+/// <summary>The offset at which a consumer continues.</summary>
+/// <param name="IsLoss">The queue has lost messages. False: at most, the consumer looks again at messages that it has never seen.</param>
+internal readonly record struct Continuation(long Offset, bool IsLoss);
+
+/// <summary>How far a consumer has read a queue, and what it knows about the messages before that offset.</summary>
+/// <param name="Offset">The offset of the next pull.</param>
+/// <param name="Last">The last message that the consumer has seen before it.</param>
+/// <param name="UnseenFrom">From here to the offset, the consumer has seen no message, for example because its filter rejects them.</param>
+/// <param name="UnseenUntilMs">A message that replaces one of the unseen ones has a later store time than this.</param>
+internal readonly record struct ReadPosition(long Offset, SeenMessage? Last, long UnseenFrom, long UnseenUntilMs)
+{
+    /// <summary>How far the consumer goes back beyond a store time that it can't trust.</summary>
+    private const long ClockMarginMs = 60_000;
+
+    /// <summary>No message that a broker could lose lies before the offset.</summary>
+    public static ReadPosition AtBeginning(long offset) => new(offset, null, offset, 0);
+
+    public static ReadPosition After(SeenMessage last) => new(last.Offset + 1, last, last.Offset + 1, last.StoredMs);
+
+    /// <summary>Compares this position with a node's queue, and returns the first offset whose message the consumer may not know.</summary>
+    /// <returns>Null: the node is a slave that doesn't show these messages.</returns>
+    /// <exception cref="RocketMQResponseException">The node refused a request, or is a slave with an outdated log.</exception>
+    public async ValueTask<Continuation?> CompareAsync(QueueProbe probe, NodeConnection node, CancellationToken cancellationToken)
+    {
+        if (Last is null && UnseenFrom >= Offset) return new(Offset, IsLoss: false);
+        var answer = await probe.ReadAsync(Last?.Offset ?? Offset - 1, cancellationToken).ConfigureAwait(false);
+        var isShorter = answer.MaxOffset < Offset;
+        if (!node.IsMaster && (isShorter || answer.Status == PullStatus.NoMatchedMessage)) return null;
+        if (Last is { } last && LostSinceMs(last, answer, node) is { } sinceMs)
+        {
+            var end = Math.Min(answer.MaxOffset, last.Offset);
+            return new(await probe.FirstAfterAsync(sinceMs, answer.MinOffset, end, cancellationToken).ConfigureAwait(false), IsLoss: true);
+        }
+
+        var (unseenFrom, unseenEnd) = (Math.Max(UnseenFrom, answer.MinOffset), Math.Min(answer.MaxOffset, Offset));
+        return new(await probe.FirstAfterAsync(UnseenUntilMs, unseenFrom, unseenEnd, cancellationToken).ConfigureAwait(false), isShorter);
+    }
+
+    /// <summary>Returns the store time after which the node's messages are new to the consumer; null: the node has lost none.</summary>
+    private static long? LostSinceMs(SeenMessage last, PullResult answer, NodeConnection node)
+    {
+        if (last.Offset >= answer.MaxOffset) return last.StoredMs;
+        // A message that has expired was too old to be lost.
+        if (QueueProbe.MessageAt(last.Offset, answer) is not { } found || last.Is(found)) return null;
+        if (found.StoreTimestamp > last.StoredMs) return last.StoredMs;
+        // The master's clock went back, or it has the log of another node.
+        if (node.IsMaster) return found.StoreTimestamp - ClockMarginMs;
+        throw new RocketMQResponseException(
+            node.Address, RequestCode.PullMessage, ResponseCode.SystemError,
+            $"the slave's message at offset {last.Offset} is older than its master's, so the consumer waits for the master");
+    }
+}
