@@ -19,6 +19,9 @@ internal sealed record BrokerTables(ReplicatedTables Live, ReplicatedTables Comm
     /// <summary>Null in DLedger mode, where the progress is part of the log.</summary>
     public DelayProgress? DelayProgress { get; private init; }
 
+    /// <inheritdoc cref="DelayProgress"/>
+    public GroupProgress? GroupProgress { get; private init; }
+
     /// <param name="liveOptions">Decides between files and the group's log.</param>
     /// <param name="store">Opened and recovered.</param>
     /// <param name="started">Takes what has to be stopped with the broker, before the store.</param>
@@ -47,12 +50,14 @@ internal sealed record BrokerTables(ReplicatedTables Live, ReplicatedTables Comm
             return new(live, group.Committed, group.Commits, group);
         }
 
-        var files = new TableFiles(live, options, device, time, loggerFactory.CreateLogger<TableFiles>(), store);
+        var logger = loggerFactory.CreateLogger<TableFiles>();
+        var files = new TableFiles(live, options, device, time, logger, store);
         started.Push(files);
         await files.LoadAsync(cancellationToken).ConfigureAwait(false);
         return new(live, live, files.Commits, null)
         {
             DelayProgress = new(live.DelayOffsets, files.DelayOffsets, store, options.Store.DelayLevelsMs.Count),
+            GroupProgress = new(live.ConsumerOffsets, files.ConsumerOffsets, store, logger),
         };
     }
 

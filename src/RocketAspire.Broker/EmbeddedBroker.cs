@@ -78,8 +78,9 @@ public sealed class EmbeddedBroker : IAsyncDisposable
 
         Failed = FailureEvidence.KeepAsync(
             _raft is null ? store.Invariants.Broken : Task.WhenAny(store.Invariants.Broken, _raft.Failed).Unwrap(), context);
+        var deleted = new DeletedTopics(store, time);
         MasterSlave = _raft is not null ? null : Started(ReplicationFactory.Create(
-            ReplicationSettings.From(options, client, new DeletedTopics(store, time).WasDeletedAfter, tables.DelayProgress!),
+            ReplicationSettings.From(options, client, deleted.WasDeletedAfter, ends => LimitProgressAsync(tables, ends)),
             store, Tables, client, device, time, loggerFactory));
         Replication = _raft ?? (IReplication)MasterSlave!;
         var stats = Started(new BrokerStats(options.ClusterName, time));
@@ -218,6 +219,25 @@ public sealed class EmbeddedBroker : IAsyncDisposable
     {
         _started.Push(part);
         return part;
+    }
+
+    /// <inheritdoc cref="ReplicationOptions.PrepareWrites"/>
+    private async Task<string?> LimitProgressAsync(BrokerTables tables, byte[]? copiedEnds)
+    {
+        var obstacle = await tables.DelayProgress!.LimitToLogAsync().ConfigureAwait(false);
+        if (obstacle is not null || !_context.LiveOptions.Current.Rules.LimitsOffsetsToLog) return obstacle;
+        var ends = Store.NextQueueOffsets(copiedEnds);
+        try
+        {
+            await tables.GroupProgress!.LimitToLogAsync(ends).ConfigureAwait(false);
+            await _pop.LimitToLogAsync(ends).ConfigureAwait(false);
+            return null;
+        }
+        catch (IOException e)
+        {
+            // The broker runs meanwhile, and deletes old files.
+            return $"the progress of consumer groups can't be saved: {e.Message}";
+        }
     }
 
     private StoreServices CreateServices(Measurements measurements, ProducerTable producers)

@@ -295,6 +295,23 @@ public sealed class MessageStore : IAsyncDisposable, IStoreListener
     public (long Min, long Max) QueueBounds(string topic, int queueId) =>
         _queues.Find(topic, queueId) is { } queue ? (queue.Min, queue.Max) : (0, 0);
 
+    /// <summary>
+    /// The offset that the next message of each queue gets in a new term; 0 for a queue that isn't listed. It follows from the log, so it
+    /// also holds while the queues are still being filled.
+    /// </summary>
+    /// <param name="copiedEnds">What <see cref="StoreRetention.ContinueQueuesAt"/> will get in that term, if anything.</param>
+    public Dictionary<(string Topic, int QueueId), long> NextQueueOffsets(byte[]? copiedEnds)
+    {
+        var next = new QueueOffsets();
+        lock (_log.Gate)
+        {
+            foreach (var (queue, end) in _log.NextOffsets.All) next.Set(queue, end);
+        }
+
+        foreach (var (queue, end) in _lostPlaces.Ends.Concat(QueueEnds.Decode(copiedEnds))) next.AtLeast(queue, end);
+        return next.All.ToDictionary(static one => (one.Queue.Topic, one.Queue.QueueId), static one => one.Next);
+    }
+
     /// <summary>Store time of the queue's first message in Unix milliseconds; -1 when it has none.</summary>
     public long EarliestStoreTime(string topic, int queueId) => _reader.StoreTimeAt(topic, queueId, QueueBounds(topic, queueId).Min);
 

@@ -10,7 +10,7 @@ namespace RocketAspire.Broker.Tests;
 
 /// <summary>Apache's broker keeps offsets in one of two files, depending on <c>enableLmq</c>.</summary>
 [Trait("Run", "Medium")]
-public sealed class OffsetFilesTests : IDisposable
+public sealed class OffsetFilesTests : IAsyncLifetime
 {
     private const string Plain = "consumerOffset.json";
     private const string Lmq = "lmqConsumerOffset.json";
@@ -18,10 +18,18 @@ public sealed class OffsetFilesTests : IDisposable
     private readonly TemporaryFolder _folder = new();
     private readonly CollectedLogs _logs = new();
 
-    public void Dispose()
+    /// <summary>The queue has the messages that the tests' offsets count, because the engine lowers an offset beyond its end.</summary>
+    public async ValueTask InitializeAsync()
+    {
+        await using (var broker = await TestBroker.StartAsync(folder: _folder)) await Popping.PopTests.FillAsync(broker, 20);
+        foreach (var file in Directory.GetFiles(PathOf(""), Plain + "*")) File.Delete(file);
+    }
+
+    public ValueTask DisposeAsync()
     {
         _logs.Dispose();
         _folder.Dispose();
+        return ValueTask.CompletedTask;
     }
 
     [Theory]

@@ -69,7 +69,11 @@ public sealed class PersistenceTests
     {
         using var folder = new TemporaryFolder();
         await using (var first = await TestBroker.StartAsync(folder: folder))
+        {
             await first.SentAsync("orders", "later", properties: TestBroker.Properties(("DELAY", "3")));
+            for (var i = 0; i < 24; i++) await first.SentAsync("orders", "order", queueId: i % 2);
+        }
+
         File.WriteAllText(
             Config(folder, "consumerOffset.json"),
             "{\n\t\"offsetTable\":{\n\t\t\"orders@consumers\":{0:12,1:7\n\t\t}\n\t}\n}"

@@ -111,7 +111,14 @@ internal sealed class LiteReader(
             if (place < committed) return null;
             // Offsets are log positions, so most values between two messages belong to no message.
             if (parent.Queues.TryGetValue(liteTopic, out var queue) && queue.IndexOf(committed) is var index && index < queue.Count)
+            {
                 committed = queue.PlaceAt(index);
+
+                // The receipt is that of a message which the log has lost, and a later one may have its place.
+                var isOfLostMessage = !orders.Has(name, group, 0) && queue.StoredAt(index) > receipt.PopTime;
+                if (isOfLostMessage && liveOptions.Current.Rules.LimitsOffsetsToLog) return null;
+            }
+
             switch (orders.Acknowledge(name, group, 0, place, receipt.PopTime, committed, out var next))
             {
                 case OrderAck.Unknown:

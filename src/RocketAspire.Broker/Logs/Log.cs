@@ -156,6 +156,11 @@ internal static partial class Log
     public static partial void PopsRepeated(ILogger logger, string group, string topic, int queueId, long offset);
 
     [LoggerMessage(
+        99, LogLevel.Warning,
+        "{Count} consumer offsets lay beyond the ends of their queues, and were lowered so that no new message is skipped: {Offsets}")]
+    public static partial void OffsetsLowered(ILogger logger, int count, string offsets);
+
+    [LoggerMessage(
         97, LogLevel.Warning,
         "A message for {Topic} names a Lite topic, but no consumer of Lite topics receives it, because the topic's kind isn't lite")]
     public static partial void NoLiteParent(ILogger logger, string topic);

@@ -101,6 +101,23 @@ internal sealed class OrderInfoTable : IReplicatedTable
         Changed?.Invoke();
     }
 
+    /// <summary>Releases the queues in which a group was given a message at or beyond the end that the queue has now.</summary>
+    public void ReleaseBeyond(IReadOnlyDictionary<(string Topic, int QueueId), long> ends)
+    {
+        List<(string Topic, string Group, int QueueId, long Last)> given;
+        lock (_gate)
+        {
+            given = [.. _table.SelectMany(static pair => pair.Value.Select(queue =>
+                (pair.Key.Topic, pair.Key.Group, queue.Key, queue.Value.Offsets[^1])))];
+        }
+
+        foreach (var (topic, group, queueId, last) in given)
+        {
+            var end = ends.GetValueOrDefault((topic, queueId));
+            if (last >= end) Release(topic, group, queueId, end);
+        }
+    }
+
     /// <summary>Whether the group has popped the queue in order.</summary>
     public bool Has(string topic, string group, int queueId)
     {

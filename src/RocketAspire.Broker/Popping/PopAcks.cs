@@ -20,6 +20,9 @@ internal sealed class PopAcks(
     // A receipt that is further ahead comes from a clock that was set back since.
     private const long MostAheadMs = 1000;
 
+    /// <summary>Whether the receipt of an ordered message that the log has lost doesn't count for the next message in its place.</summary>
+    public bool IgnoresLostMessages { get; init; }
+
     /// <summary>
     /// Returns null when the acknowledgement is applied, or silently ignored because it is late. Otherwise returns the refusal.
     /// </summary>
@@ -104,6 +107,18 @@ internal sealed class PopAcks(
         return message >= min && message <= max;
     }
 
+    /// <summary>
+    /// A receipt that this node doesn't know may belong to a deleted topic or to a lost end of the log, and would skip the new message in
+    /// its place.
+    /// </summary>
+    private bool MayBeOfOtherMessage(CheckPointKey key, long message)
+    {
+        if (deleted.WasDeletedAfter(key.Topic, -1)) return true;
+        if (!IgnoresLostMessages) return false;
+        var storedAt = store.StoreTimeAt(key.Topic, key.QueueId, message);
+        return storedAt < 0 || storedAt > key.PopTime;
+    }
+
     private Refusal? AcknowledgeOrdered(CheckPointKey key, long message)
     {
         var queue = ledger.Queue(key.Topic, key.Group, key.QueueId);
@@ -111,8 +126,7 @@ internal sealed class PopAcks(
         {
             var committed = offsets.Query(key.Group, key.Topic, key.QueueId);
             if (message < committed) return null;
-            // A receipt that this node doesn't know may belong to a deleted topic, and would skip the new topic's message in its place.
-            if (!orders.Has(key.Topic, key.Group, key.QueueId) && deleted.WasDeletedAfter(key.Topic, -1)) return null;
+            if (!orders.Has(key.Topic, key.Group, key.QueueId) && MayBeOfOtherMessage(key, message)) return null;
             switch (orders.Acknowledge(key.Topic, key.Group, key.QueueId, message, key.PopTime, committed, out var next))
             {
                 case OrderAck.Unknown:

@@ -65,7 +65,10 @@ internal sealed class PopService : IAsyncDisposable
         var queues = new PopQueueReader(_ledger, Orders, Positions, store, liveOptions, address, time);
         Reader = new PopReader(queues, RetryTopics, tables.Topics, tables.Groups, liveOptions, imitation, time);
         Offsets = new ReportedOffsets(tables.ConsumerOffsets, _ledger, _readiness, rules);
-        Acks = new PopAcks(_ledger, Orders, HeldPops, tables.ConsumerOffsets, store, writer.Deleted, time);
+        Acks = new PopAcks(_ledger, Orders, HeldPops, tables.ConsumerOffsets, store, writer.Deleted, time)
+        {
+            IgnoresLostMessages = rules.LimitsOffsetsToLog,
+        };
         tables.ConsumerOffsets.WasReset += Acks.OnReset;
         tables.ConsumerOffsets.Resetting += _readiness.Load;
         tables.ConsumerOffsets.GroupRemoved += ForgetGroup;
@@ -119,6 +122,18 @@ internal sealed class PopService : IAsyncDisposable
     {
         await _orderFile.LoadAsync(cancellationToken).ConfigureAwait(false);
         await ModeFile.LoadAsync(cancellationToken).ConfigureAwait(false);
+    }
+
+    /// <summary>
+    /// Forgets ordered messages in hand that the log has lost, whose acknowledgements would count for the next messages. Check points
+    /// need no such step: each stands behind its messages in the log, and is lost with them.
+    /// </summary>
+    /// <param name="ends">See <see cref="MessageStore.NextQueueOffsets"/>.</param>
+    /// <exception cref="IOException">The change can't be saved, so the master must wait.</exception>
+    public ValueTask LimitToLogAsync(IReadOnlyDictionary<(string Topic, int QueueId), long> ends)
+    {
+        Orders.ReleaseBeyond(ends);
+        return _orderFile.SaveAsync();
     }
 
     public void Start()

@@ -272,7 +272,7 @@ internal sealed class MasterCatchUp(
         // An attempt that found no room has written no record of its term, so the next one uses the same.
         if (_term == 0) _term = state.Current.LastTerm + 1;
         var term = _term = Math.Max(_term, Math.Max(store.Terms.Last, heardTerm) + 1);
-        var obstacle = await options.PrepareWrites().ConfigureAwait(false);
+        var obstacle = await options.PrepareWrites(_queueEndsBack).ConfigureAwait(false);
         if (obstacle is not null)
         {
             StayClosed(obstacle);

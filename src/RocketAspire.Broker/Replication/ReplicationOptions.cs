@@ -99,7 +99,8 @@ public sealed record ReplicationOptions
     public Func<CancellationToken, ValueTask<bool>>? SlaveIsRegistered { get; init; }
 
     /// <summary>Runs when a master's log is complete, before its first write. Returns null, or why the master must try again.</summary>
-    internal Func<Task<string?>> PrepareWrites { get; init; } = static () => Task.FromResult<string?>(null);
+    /// <remarks>The argument has the ends of expired queues that a slave has sent back, if it has.</remarks>
+    internal Func<byte[]?, Task<string?>> PrepareWrites { get; init; } = static _ => Task.FromResult<string?>(null);
 
     /// <summary>What HA connections pass through.</summary>
     public IPeerNetwork Network { get; init; } = PeerNetwork.Direct;

@@ -1,5 +1,4 @@
 using RocketAspire.Broker.Settings;
-using RocketAspire.Broker.Tables;
 using RocketAspire.Protocol.Bodies;
 using RocketAspire.Protocol.Config;
 using RocketAspire.Protocol.Remoting;
@@ -15,7 +14,8 @@ internal static class ReplicationSettings
     private static readonly TimeSpan AskTimeout = TimeSpan.FromMilliseconds(500);
 
     public static ReplicationOptions From(
-        BrokerOptions options, RemotingClient client, Func<string, long, bool> wasDeletedAfter, DelayProgress delayProgress) =>
+        BrokerOptions options, RemotingClient client, Func<string, long, bool> wasDeletedAfter,
+        Func<byte[]?, Task<string?>> prepareWrites) =>
         new()
         {
             Role = options.IsSlave ? ReplicationRole.Slave : ReplicationRole.Master,
@@ -39,7 +39,7 @@ internal static class ReplicationSettings
             ConfigDirectory = options.ConfigDirectory,
             CommitLogFileSizeBytes = options.Store.CommitLogFileSizeBytes,
             Network = options.PeerNetwork,
-            PrepareWrites = delayProgress.LimitToLogAsync,
+            PrepareWrites = prepareWrites,
             SlaveIsRegistered = options.NameServers.Count == 0 ? null : ct => SlaveIsRegisteredAsync(options, client, ct),
         };
 

@@ -19,8 +19,22 @@ internal sealed class ReturnedOffsets(
         foreach (var ((topic, group), queues) in ConsumerOffsets.Decode(request.Body.Span))
         {
             if (groups.Peek(group) is null || wasDeletedAfter(topic, logEnd - 1)) continue;
-            foreach (var (queueId, offset) in queues.Where(queue => queue.Value <= store.QueueBounds(topic, queue.Key).Max))
+            foreach (var (queueId, offset) in queues.Where(queue => queue.Value <= EndInTermOf(logEnd, topic, queue.Key)))
                 offsets.Advance(group, topic, queueId, offset);
         }
+    }
+
+    /// <summary>
+    /// The queue's end in the last term that the slave had seen. An offset beyond it counts messages that the log has lost, and those of
+    /// later terms have their places.
+    /// </summary>
+    private long EndInTermOf(long logEnd, string topic, int queueId)
+    {
+        foreach (var term in store.Terms.Entries)
+        {
+            if (term.StartOffset >= logEnd) return store.Retention.FirstKept(topic, queueId, term.StartOffset);
+        }
+
+        return store.QueueBounds(topic, queueId).Max;
     }
 }

@@ -33,6 +33,7 @@ internal sealed record ReleaseRules
         DeliversDelayedTransactions = false,
         AsksForSubscriptions = false,
         KnowsOutdatedOffsets = false,
+        LimitsOffsetsToLog = false,
         UsesOneOffsetFile = true,
         TakesOffsetsOfSlaves = false,
         NewLeaderRespectsLocks = false,
@@ -345,6 +346,9 @@ internal sealed record ReleaseRules
 
     /// <summary>False: an offset that a consumer has kept from a deleted topic makes its group skip the new topic's messages.</summary>
     public bool KnowsOutdatedOffsets { get; private init; } = true;
+
+    /// <summary>False: a master that has lost the end of its log keeps the offsets beyond it, so groups skip the next messages.</summary>
+    public bool LimitsOffsetsToLog { get; private init; } = true;
 
     /// <summary>The broker uses only the file of offsets that <c>enableLmq</c> selects, so a change of that setting loses them.</summary>
     public bool UsesOneOffsetFile { get; private init; }

@@ -91,6 +91,9 @@ public sealed class ConsumerOffsetTable : ILoggedTable
     /// <summary>Takes an offset that was committed at a slave, unless it moves the group back or may undo a reset.</summary>
     internal void Advance(string group, string topic, int queueId, long offset) => Write(group, topic, queueId, offset, Writer.Slave);
 
+    /// <summary>Moves an offset back to its queue's end. That is no reset, so a slave's progress in other queues still counts.</summary>
+    internal void Lower(string group, string topic, int queueId, long end) => Write(group, topic, queueId, end, Writer.Opening);
+
     /// <summary>The change that sets one offset.</summary>
     internal TableDelta DeltaOf(string group, string topic, int queueId, long offset) =>
         new(FileName, null, [new(Key(topic, group, queueId), OffsetJson.Of(offset))]);
@@ -303,12 +306,13 @@ public sealed class ConsumerOffsetTable : ILoggedTable
         {
             if (_changes.IsClosed || (writer == Writer.Pop && _watches.IsReset(key))) return false;
             if (writer == Writer.Slave && (_rewound.Contains(group) || offset <= Query(group, topic, queueId))) return false;
+            if (writer == Writer.Opening && offset >= Query(group, topic, queueId)) return false;
             var queues = QueuesLocked(topic, group);
 
             // Clients tell the same offset every few seconds while nothing comes.
             var isSame = queues.TryGetValue(queueId, out var before) && before == offset;
             if (writer == Writer.Operator || (writer != Writer.Pop && !isSame)) _watches.Reset(key);
-            if (writer == Writer.Operator || offset < before) _rewound.Add(group);
+            if (writer == Writer.Operator || (writer != Writer.Opening && offset < before)) _rewound.Add(group);
             if (isSame) return true;
             queues[queueId] = offset;
             _changes.Note(key);
@@ -377,5 +381,6 @@ public sealed class ConsumerOffsetTable : ILoggedTable
         Operator,
         Pop,
         Slave,
+        Opening,
     }
 }

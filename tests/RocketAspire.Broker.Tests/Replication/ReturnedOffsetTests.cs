@@ -44,6 +44,50 @@ public sealed class ReturnedOffsetTests
         await Eventually.TrueAsync("the master to take a later commit", () => OffsetsAt(master)[1] == 4);
     }
 
+    [Fact]
+    public async Task A_slave_does_not_move_a_group_past_messages_that_replace_lost_ones()
+    {
+        using var folder = new TemporaryFolder();
+        await using var slave = await TestBroker.StartAsync(static options => options with { Role = BrokerRole.Slave, BrokerId = 1 });
+        await using (var first = await TestBroker.StartAsync(folder: folder))
+        {
+            Follow(slave, first);
+            await FillAsync(first, "Orders");
+            await first.CommittedAsync("ahead", "Orders", 0, 8);
+            await Eventually.TrueAsync("the slave to have all", () =>
+                OffsetsAt(slave)[0] == 8 && slave.Store.MaxPhysicalOffset == first.Store.MaxPhysicalOffset);
+        }
+
+        await slave.CommittedAsync("ahead", "Orders", 0, 9);
+        await using (var second = await TestBroker.StartAsync(folder: folder)) await FillAsync(second, "Orders");
+        await using var master = await TestBroker.StartAsync(folder: folder);
+        Follow(slave, master);
+
+        await Eventually.TrueAsync("the slave to have the master's offset", () => OffsetsAt(slave)[0] == 5);
+        Assert.Equal(5, OffsetsAt(master)[0]);
+    }
+
+    [Fact]
+    public async Task A_master_with_an_empty_disk_lowers_the_offsets_that_it_copies_from_its_slave()
+    {
+        await using var slave = await TestBroker.StartAsync(static options => options with { Role = BrokerRole.Slave, BrokerId = 1 });
+        await using (var first = await TestBroker.StartAsync())
+        {
+            Follow(slave, first);
+            await FillAsync(first, "Orders");
+            await first.CommittedAsync("ahead", "Orders", 0, 8);
+            await first.CommittedAsync("behind", "Orders", 0, 4);
+            await Eventually.TrueAsync("the slave to have all", () =>
+                OffsetsAt(slave) is [8, 4, ..] && slave.Store.MaxPhysicalOffset == first.Store.MaxPhysicalOffset);
+        }
+
+        await using var master = await TestBroker.StartAsync(static options => options with { TotalReplicas = 2 });
+        Follow(slave, master);
+
+        await Eventually.TrueAsync("the master to open", () => master.Node.Replication.Writes.AcceptsWrites(out _));
+        Assert.Equal([5, 4], OffsetsAt(master)[..2]);
+    }
+
     private static string TopicOf(string group) => group == "recreated" ? "Again" : "Orders";
 
     private static long[] OffsetsAt(TestBroker broker) =>

@@ -58,7 +58,7 @@ public sealed class TableChangesToSlaveTests
     public async Task Tables_that_no_frame_holds_reach_a_new_slave_and_return_to_a_master_that_lost_its_store()
     {
         var master = await StartMasterAsync();
-        for (var i = 0; i < ManyOffsets; i++) master.Node.Tables.ConsumerOffsets.Commit(LongName(i), "Orders", 0, i);
+        for (var i = 0; i < ManyOffsets; i++) master.Node.Tables.ConsumerOffsets.Commit(LongName(i), "Orders", i, 0);
         await using var slave = await StartSlaveAsync(master);
         await using (master)
         {
@@ -73,7 +73,7 @@ public sealed class TableChangesToSlaveTests
         await Eventually.TrueAsync("the master to have all offsets again", () => HasAll(emptied));
 
         static bool HasAll(TestBroker broker) =>
-            Enumerable.Range(0, ManyOffsets).All(i => broker.Node.Tables.ConsumerOffsets.Query(LongName(i), "Orders", 0) == i);
+            Enumerable.Range(0, ManyOffsets).All(i => broker.Node.Tables.ConsumerOffsets.Query(LongName(i), "Orders", i) == 0);
     }
 
     [Fact]
