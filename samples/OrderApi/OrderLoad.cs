@@ -39,8 +39,10 @@ internal sealed partial class OrderLoad(
                 LogFailure(logger, e.Message);
             }
 
-            var pause = (rate > 0 ? TimeSpan.FromSeconds(1 / rate) : Idle) - Stopwatch.GetElapsedTime(began);
-            if (pause > TimeSpan.Zero) await Task.Delay(pause, stoppingToken);
+            var took = Stopwatch.GetElapsedTime(began);
+            var pause = (rate > 0 ? TimeSpan.FromSeconds(1 / rate) : Idle) - took;
+            // SQLite has one writer and no queue of writers. On a slow disk, orders without a pause would lock the outbox's relay out.
+            await Task.Delay(pause > took ? pause : took, stoppingToken);
         }
     }
 

@@ -23,6 +23,9 @@ public sealed class SampleTests
     // Three services compile their queries one after the other, and the notice has a delay of 5 s. A busy machine needs over 20 s.
     private static readonly TimeSpan FirstOrder = TimeSpan.FromSeconds(60);
 
+    // Each summary makes all three services open their databases and count.
+    private static readonly TimeSpan SummaryPause = TimeSpan.FromMilliseconds(500);
+
     [Fact]
     [Trait("Run", "Full")]
     public async Task No_order_is_lost_while_a_master_dies_and_comes_back()
@@ -68,7 +71,7 @@ public sealed class SampleTests
     {
         var stamp = Path.Combine(Path.GetDirectoryName(Checkout.Program("samples/OrderApi"))!, "built.stamp");
         var built = File.GetLastWriteTimeUtc(stamp);
-        await using var host = AppHostProcess.Start("--sample", "--topology", "single", "--port-offset", "auto");
+        await using var host = AppHostProcess.Start("--sample", "--topology", "single", "--port-offset", "auto", "--Orders:PerSecond=1");
         await host.ReadyAsync();
         await Task.WhenAll(Services.Select(service => host.SaidAsync($"{service} is ready: http://", ServicesStart)));
         // Aspire must not build the services: three builds at once are slow, and they write the same references.
@@ -84,9 +87,7 @@ public sealed class SampleTests
                 TestContext.Current.CancellationToken
             );
             Assert.Equal(System.Net.HttpStatusCode.Created, answer.StatusCode);
-            await Eventually.TrueAsync("an order to pass all three services", async () =>
-                (await api.GetFromJsonAsync<JsonElement>("/summary")).GetProperty("notified") is { ValueKind: JsonValueKind.Number } count
-                && count.GetInt64() > 0, FirstOrder);
+            await FirstNoticeAsync(api, TestContext.Current.CancellationToken);
             Assert.Equal(
                 System.Net.HttpStatusCode.BadRequest,
                 (
@@ -110,6 +111,25 @@ public sealed class SampleTests
         await Assert.ThrowsAsync<SocketException>(() =>
             socket.ConnectAsync(address.Host, address.Port, TestContext.Current.CancellationToken).AsTask()
         );
+    }
+
+    /// <summary>The counters in the failure show which service holds the orders up.</summary>
+    private static async Task FirstNoticeAsync(HttpClient api, CancellationToken ct)
+    {
+        var summary = default(JsonElement);
+        try
+        {
+            await Eventually.TrueAsync("an order to pass all three services", async () =>
+            {
+                await Task.Delay(SummaryPause, ct);
+                summary = await api.GetFromJsonAsync<JsonElement>("/summary", ct);
+                return summary.GetProperty("notified") is { ValueKind: JsonValueKind.Number } count && count.GetInt64() > 0;
+            }, FirstOrder);
+        }
+        catch (TimeoutException e)
+        {
+            throw new TimeoutException($"{e.Message}; the last summary was {summary}", e);
+        }
     }
 
     private static async Task AcceptedAsync(HttpClient api, int more, CancellationToken ct)
