@@ -51,6 +51,11 @@ public sealed class RocketMQTestBroker
     /// <summary>Its present or last run.</summary>
     internal BrokerRun Run => _run;
 
+    /// <summary>
+    /// Null: the machine's own. A broker learns from a new boot id that its log may lack what its slave has, and then copies that first.
+    /// </summary>
+    internal string? BootId { get; private set; }
+
     /// <summary>Whether a slave has received a new topic from its master.</summary>
     internal bool Knows(string topic) => Node?.Tables.Topics.Find(topic) is not null;
 
@@ -110,6 +115,7 @@ public sealed class RocketMQTestBroker
     {
         if (!IsRunning) return;
         _run.Kill(losesPower);
+        if (_run.Device.HasLostBytes) BootId = Guid.NewGuid().ToString();
         try
         {
             await _node.StopAsync().ConfigureAwait(false);

@@ -193,6 +193,7 @@ internal sealed class TestCluster : IAsyncDisposable
             {
                 WrapProcessor = processor => run.Wrap(broker.Requests.Wrap(Types.Wrap(faults(processor)))),
                 PeerNetwork = run.Network,
+                Store = broker.BootId is { } bootId ? read.Store with { BootId = () => bootId } : read.Store,
                 // Tests run however full the machine's disk is.
                 DiskUsed = static _ => -1,
             };

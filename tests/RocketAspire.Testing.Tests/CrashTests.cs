@@ -32,6 +32,21 @@ public sealed class CrashTests
         Assert.Equal(kept + 1, (await server.GetMessagesAsync("orders", Ct)).Count);
     }
 
+    [Fact]
+    [Trait("Run", "Long")]
+    public async Task A_master_that_has_lost_power_gets_its_unflushed_messages_back_from_its_slave()
+    {
+        var settings = new Dictionary<string, string> { ["flushDiskType"] = "ASYNC_FLUSH", ["flushIntervalCommitLog"] = "600000" };
+        await using var server = await ServerAsync(new() { SlavesPerMaster = 1, BrokerSettings = settings });
+        await SendAsync(server, "acknowledged");
+
+        await server.Broker.CutPowerAsync();
+        await server.Broker.StartAsync(Ct);
+
+        await Eventually.TrueAsync("the master to take messages", () => server.Broker.IsMaster);
+        Assert.Single(await server.GetMessagesAsync("orders", Ct));
+    }
+
     [Theory]
     [InlineData(false)]
     [InlineData(true)]

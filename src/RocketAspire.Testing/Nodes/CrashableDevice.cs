@@ -17,6 +17,9 @@ internal sealed class CrashableDevice : IStorageDevice
     private readonly Dictionary<string, List<(long Start, long End)>> _unflushed = new(StringComparer.Ordinal);
     private bool _hasCrashed;
 
+    /// <summary>Whether the crash has taken bytes of the log.</summary>
+    public bool HasLostBytes { get; private set; }
+
     /// <param name="losesPower">Whether the log loses what wasn't flushed.</param>
     public void Crash(bool losesPower)
     {
@@ -28,6 +31,7 @@ internal sealed class CrashableDevice : IStorageDevice
                 if (!_inner.FileExists(path)) continue;
                 using var file = _inner.Open(path, create: false);
                 foreach (var (start, end) in parts) file.Write(start, new byte[end - start]);
+                HasLostBytes = true;
             }
         }
     }
