@@ -32,6 +32,9 @@ internal sealed class ConsumerGroupCalls(RocketMQClient client, string group)
     /// <exception cref="RocketMQResponseException">No route contains a broker of this group.</exception>
     public NodeConnection ReaderOf(string brokerName) => ConnectionTo(NodeOf(brokerName) ?? throw NoNode(brokerName));
 
+    /// <summary>False: a request to this broker group would probably wait for its whole timeout.</summary>
+    public bool IsAnswering(string brokerName) => NodeOf(brokerName) is { } node && !client.Heartbeats.HasJustTimedOut(node.Address);
+
     /// <summary>Returns the group's members, sorted, or null when no broker of the topic returns them.</summary>
     public async ValueTask<List<string>?> MembersAsync(RoutedQueues topic, CancellationToken cancellationToken)
     {

@@ -60,6 +60,9 @@ internal sealed class QueueFetcher(
     private static readonly TimeSpan FirstAvoidance = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan LongestAvoidance = TimeSpan.FromSeconds(30);
 
+    // A broker needs longer for a restart.
+    private static readonly TimeSpan LongestSafeBreak = TimeSpan.FromSeconds(5);
+
     private readonly ConsumerQueue _queue = cursor.Queue;
     private readonly MessageQueue _name = cursor.Queue.Queue;
 
@@ -72,6 +75,7 @@ internal sealed class QueueFetcher(
     private long _avoidedSince;
     private TimeSpan _avoidance = FirstAvoidance;
     private bool _hasFailed;
+    private long _answeredAt = client.Time.GetTimestamp();
 
     private string Work => FailureLog.Reading(settings.Group, _name.Topic, _name.BrokerName);
 
@@ -125,6 +129,8 @@ internal sealed class QueueFetcher(
     private async ValueTask PullAsync(CancellationToken cancellationToken)
     {
         var node = ChooseNode();
+        // A proxy hides a broker's restart from a consumer that sends it neither pulls nor commits meanwhile.
+        if (!settings.CommitsByPull && client.Time.GetElapsedTime(_answeredAt) > LongestSafeBreak) cursor.Tail.Interrupted();
         var asked = _queue.NextOffset;
         var start = await cursor.Tail.BeginAsync(node, asked, cancellationToken).ConfigureAwait(false);
         if (start != asked)
@@ -140,6 +146,7 @@ internal sealed class QueueFetcher(
         var answer = await client.Connection.AskAsync(node.Address, request, timeout, client.SilentBrokers.ForPull(), cancellationToken)
             .ConfigureAwait(false);
         var result = MessagePuller.Read(node.Address, answer);
+        _answeredAt = client.Time.GetTimestamp();
         var standsIn = !node.IsMaster && _brokerId == BrokerData.MasterId;
         _brokerId = result.SuggestedBrokerId;
         _queue.BrokerEnd = result.MaxOffset;

@@ -33,6 +33,8 @@ internal sealed class QueueStarts(
     // The configured starts of the queues that wait for their master.
     private readonly ConcurrentDictionary<MessageQueue, long> _startsAtSlave = new();
 
+    private readonly GroupProgressTime _progressTime = new(offsets, calls);
+
     private bool IsRemote => offsets is RemoteOffsetStore;
 
     /// <summary>Notes the queues that a topic has at its first subscription.</summary>
@@ -41,11 +43,9 @@ internal sealed class QueueStarts(
         ConcurrentDictionary<MessageQueue, long> starts = [];
         var joined = new Lazy<Task<bool?>>(() => Failures.Observed(JoinAsync(topic, queues, starts)));
         var isGroupNew = new Lazy<Task<bool>>(() => Failures.Observed(IsGroupNewAsync()));
-        var isFixed = new Lazy<Task>(() => Failures.Observed(FixAsync(queues, joined)));
-        var progressTime = new Lazy<Task<DateTimeOffset?>>(() => Failures.Observed(FindProgressTimeAsync()));
+        var isFixed = new Lazy<Task>(() => Failures.Observed(FixAsync(topic, queues, joined)));
+        var progressTime = new Lazy<Task<DateTimeOffset?>>(() => Failures.Observed(_progressTime.OldestAsync(AllQueues(topic, queues))));
         _topics.TryAdd(topic, new(client.Time.GetUtcNow(), starts, isGroupNew, isFixed, progressTime));
-
-        Task<DateTimeOffset?> FindProgressTimeAsync() => new GroupProgressTime(offsets, calls).OldestAsync(AllQueues(topic, queues));
 
         // A master has answered by the time that a queue needs to know.
         async Task<bool> IsGroupNewAsync() =>
@@ -53,8 +53,8 @@ internal sealed class QueueStarts(
     }
 
     /// <summary>
-    /// Stores the starts of a group that is new to the topic, once, and whichever queues this member gets. Otherwise a later member would
-    /// begin behind the messages that were sent meanwhile. Brokers must know the group.
+    /// Stores the starts at brokers that have no progress of the group, once, and whichever queues this member gets. Otherwise a later
+    /// member would begin behind the messages that were sent meanwhile. Brokers must know the group.
     /// </summary>
     public Task FixAsync(string topic) =>
         readsWholeTopics && IsRemote && settings.From != ConsumeFromWhere.FirstOffset && !PopTopics.IsRetry(topic)
@@ -78,7 +78,14 @@ internal sealed class QueueStarts(
     private async ValueTask<(long Offset, bool IsStored)> ChooseAsync(MessageQueue queue, CancellationToken cancellationToken)
     {
         var stored = await StoredAsync(queue, cancellationToken).ConfigureAwait(false);
-        if (stored >= 0) return (stored, true);
+        if (stored >= 0)
+        {
+            _progressTime.Note(queue, stored);
+            // Other queues may start at the time of this progress, so it must not advance before they have their starts.
+            if (stored > 0) await FixAsync(queue.Topic).WaitAsync(cancellationToken).ConfigureAwait(false);
+            return (stored, true);
+        }
+
         // Retries are never skipped.
         if (queue.Topic.StartsWith(TopicNames.RetryPrefix, StringComparison.Ordinal)) return (0, false);
         if (settings.From == ConsumeFromWhere.FirstOffset)
@@ -95,14 +102,19 @@ internal sealed class QueueStarts(
         var isNew = topic is null || await topic.IsGroupNew.Value.WaitAsync(cancellationToken).ConfigureAwait(false);
         var configured = await ConfiguredAsync(queue, cancellationToken).ConfigureAwait(false);
         if (!isNew && configured == 0) return (0, false);
-        if (!isNew && IsRemote) await Task.Delay(OtherMemberDelay, client.Time, cancellationToken).ConfigureAwait(false);
+        if (!isNew && IsRemote)
+        {
+            await Task.Delay(OtherMemberDelay, client.Time, cancellationToken).ConfigureAwait(false);
+            await FixAsync(queue.Topic).WaitAsync(cancellationToken).ConfigureAwait(false);
+        }
+
         // Also, Apache 5 returns the 0 of a young queue only once the queue has a message.
         if (await StoredAsync(queue, cancellationToken).ConfigureAwait(false) is >= 0 and var start) return (start, true);
         if (topic is null) return (configured, false);
         var choice = isNew
             ? StartOfNewGroupAsync(queue, topic, configured, cancellationToken)
             : StartOfOldGroupAsync(queue, topic, cancellationToken);
-        return (Math.Min(await choice.ConfigureAwait(false), configured), false);
+        return (await choice.ConfigureAwait(false), false);
     }
 
     private async ValueTask<long> StartOfNewGroupAsync(MessageQueue queue, Subscribed topic, long configured, CancellationToken token)
@@ -123,8 +135,9 @@ internal sealed class QueueStarts(
         if (first == 0 || settings.From == ConsumeFromWhere.NewOnly) return first;
         // An old queue can hold days of messages from before the group. Members that use other clients store no starts in advance.
         if (await topic.ProgressTime.Value.WaitAsync(token).ConfigureAwait(false) is not { } progress) return first;
-        var since = progress - UnnoticedReturn;
-        return await SearchAsync(queue, since < topic.At ? since : topic.At, token).ConfigureAwait(false);
+        List<DateTimeOffset> times = [progress - UnnoticedReturn, topic.At];
+        if (settings.From == ConsumeFromWhere.Timestamp) times.Add(settings.FromTime);
+        return await SearchAsync(queue, times.Min(), token).ConfigureAwait(false);
     }
 
     private async ValueTask<long> SearchAsync(MessageQueue queue, DateTimeOffset time, CancellationToken token)
@@ -133,9 +146,9 @@ internal sealed class QueueStarts(
         {
             return await calls.SearchOffsetAsync(queue, time, token).ConfigureAwait(false);
         }
-        catch (RocketMQResponseException e) when (RefusedCodes.AreAboutAccount(e.Code, e.Remark))
+        catch (RocketMQResponseException e) when (!e.IsTransient)
         {
-            // The account may consume, but not search.
+            // An account may have the right to consume, but not to search.
             var probe = new QueueProbe(calls, calls.ReaderOf(queue.BrokerName).Address, queue);
             var bounds = await probe.ReadAsync(0, token).ConfigureAwait(false);
             var beforeMs = time.ToUnixTimeMilliseconds() - 1;
@@ -167,10 +180,27 @@ internal sealed class QueueStarts(
             ? calls.StoredOffsetAsync(queue, cancellationToken)
             : offsets.LoadAsync(queue, cancellationToken);
 
-    /// <summary>Most groups aren't new, which one request shows.</summary>
-    private async Task<bool> FixAsync(IReadOnlyList<MessageQueue> queues, Lazy<Task<bool?>> joined) =>
-        queues is [var first, ..] && await TryAsync(() => ProgressAsync(first)).ConfigureAwait(false) is not >= 0
-        && await joined.Value.ConfigureAwait(false) is true;
+    /// <summary>Most groups have progress at each broker, which one request to each shows.</summary>
+    private async Task<bool> FixAsync(string topic, IReadOnlyList<MessageQueue> queues, Lazy<Task<bool?>> joined)
+    {
+        if (queues.Count == 0) return true;
+        var brokers = queues.GroupBy(static queue => queue.BrokerName).Where(broker => calls.IsAnswering(broker.Key)).ToList();
+        var progress = await Task.WhenAll(brokers.Select(broker => TryAsync(() => ProgressAsync(broker.First())))).ConfigureAwait(false);
+        var isOld = progress.Any(static offset => offset >= 0) || await joined.Value.ConfigureAwait(false) is false;
+        if (!isOld || settings.From == ConsumeFromWhere.NewOnly) return true;
+        var lacking = brokers.Where((_, i) => progress[i] == -1).SelectMany(static broker => broker);
+        await Task.WhenAll(lacking.Select(queue => TryAsync(() => StoreOldStartAsync(queue, _topics[topic])))).ConfigureAwait(false);
+        return true;
+    }
+
+    private async ValueTask<long> StoreOldStartAsync(MessageQueue queue, Subscribed topic)
+    {
+        // Each member would start a young queue at its first message.
+        if (await calls.MinOffsetAsync(queue, CancellationToken.None).ConfigureAwait(false) == 0) return 0;
+        await Task.Delay(OtherMemberDelay, client.Time).ConfigureAwait(false);
+        var start = await StartOfOldGroupAsync(queue, topic, CancellationToken.None).ConfigureAwait(false);
+        return await StoreStartAsync(queue, start).ConfigureAwait(false);
+    }
 
     /// <summary>
     /// Returns whether the group is new. A new group stores its start in all queues, also in those of other members, so that these aren't
@@ -194,22 +224,26 @@ internal sealed class QueueStarts(
         }
 
         // The owner of a queue stores a start that can't be stored here.
-        if (IsRemote) await Task.WhenAll(starts.Keys.Select(queue => TryAsync(() => StoreStartAsync(queue, starts)))).ConfigureAwait(false);
+        if (IsRemote) await Task.WhenAll(starts.ToArray().Select(start => StoreAsync(start.Key, start.Value))).ConfigureAwait(false);
         return true;
+
+        async Task StoreAsync(MessageQueue queue, long start)
+        {
+            if (await TryAsync(() => StoreStartAsync(queue, start)).ConfigureAwait(false) >= 0) starts.TryRemove(queue, out _);
+        }
     }
 
     private ValueTask<long> ProgressAsync(MessageQueue queue) =>
         IsRemote ? calls.StoredOffsetAsync(queue, CancellationToken.None) : offsets.LoadAsync(queue, CancellationToken.None);
 
-    private async ValueTask<long> StoreStartAsync(MessageQueue queue, ConcurrentDictionary<MessageQueue, long> starts)
+    /// <summary>Returns the group's offset afterwards, or <see cref="ConsumerGroupCalls.NotAtSlave"/>.</summary>
+    private async ValueTask<long> StoreStartAsync(MessageQueue queue, long start)
     {
         var stored = await StoredAsync(queue, CancellationToken.None).ConfigureAwait(false);
         // Members would take a start at the slave for the group's progress, and carry it to the master.
-        if (stored == ConsumerGroupCalls.NotAtSlave) return stored;
-        var start = starts[queue];
-        if (stored < 0) await calls.UpdateOffsetAsync(queue, start, CancellationToken.None).ConfigureAwait(false);
-        starts.TryRemove(queue, out _);
-        if (stored < 0) await ReportAsync(queue, start).ConfigureAwait(false);
+        if (stored is >= 0 or ConsumerGroupCalls.NotAtSlave) return stored;
+        await calls.UpdateOffsetAsync(queue, start, CancellationToken.None).ConfigureAwait(false);
+        await ReportAsync(queue, start).ConfigureAwait(false);
         return start;
     }
 

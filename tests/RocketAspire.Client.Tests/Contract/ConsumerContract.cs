@@ -82,6 +82,28 @@ public abstract class ConsumerContract(bool isOrdered)
     }
 
     [Fact]
+    [Trait("Run", "Long")]
+    public async Task Messages_that_take_the_offsets_of_lost_ones_arrive()
+    {
+        await using var shop = await Shop.OpenAsync();
+        var relay = shop.Cluster.StartRelay();
+        await shop.StartAsync(Add, address: relay.NameServers);
+        await shop.DeliverAsync(Shop.Events(1, 6));
+        var kept = shop.Cluster.Broker().Store.MaxPhysicalOffset;
+        await shop.DeliverAsync(Shop.Events(7, 6));
+
+        relay.Refuse(shop.Cluster.Address());
+        await shop.Cluster.Broker().Store.TruncateAsync(kept);
+        await shop.Cluster.StopBrokerAsync("broker-a");
+        await shop.Cluster.StartBrokerAsync("broker-a");
+        await shop.SendAsync(Shop.Events(13, 12));
+        relay.Restore();
+
+        await shop.DoneAsync(Shop.Events(13, 12));
+        Assert.Equal(24, shop.Done.Distinct().Count());
+    }
+
+    [Fact]
     public async Task The_work_continues_the_trace_and_the_baggage_of_its_sender()
     {
         var spans = new ConcurrentQueue<Activity>();

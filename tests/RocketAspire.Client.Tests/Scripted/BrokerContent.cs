@@ -25,6 +25,9 @@ internal sealed class BrokerContent(int queues)
 
     public IPEndPoint Host { get; set; } = new(IPAddress.Loopback, 0);
 
+    /// <summary>The store time of the next messages, in Unix milliseconds.</summary>
+    public long NowMs { get; set; }
+
     private ScriptedPops Pops => _pops ??= new(All);
 
     public int QueuesOf(string topic) => topic == ScriptedCluster.Topic ? queues
@@ -234,6 +237,7 @@ internal sealed class BrokerContent(int queues)
             ReconsumeTimes = reconsumeTimes,
             BornHost = Host,
             StoreHost = Host,
+            StoreTimestamp = NowMs,
         };
         _log.Add(record);
         queue.Records.Add(record);
