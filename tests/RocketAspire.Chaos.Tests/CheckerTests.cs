@@ -188,6 +188,15 @@ public sealed class CheckerTests
         Assert.Empty(run.Judge());
     }
 
+    [Fact]
+    public void A_wiped_log_excuses_no_skipped_message()
+    {
+        var run = new SoundRun(1) { ReadsArePermanent = false };
+        var send = run.Any(SendOutcome.Acknowledged, new Random(1));
+        run.Seen[send.Queue][send.QueueOffset] = run.Any(SendOutcome.Uncertain, new Random(1)).Tag;
+        AssertFound(run, ViolationKind.NotConsumed);
+    }
+
     private static (SoundRun Run, Random Random) Sound(int seed) => (new SoundRun(seed), new Random(seed * 7919));
 
     private static void AssertFound(SoundRun run, ViolationKind kind) => Assert.Contains(run.Judge(), v => v.Kind == kind);

@@ -61,7 +61,7 @@ internal sealed class SoundRun
         Seed = _seed,
         Topic = Topic,
         Sends = Sends,
-        Consumers = [.. Seen.Select(static s => new ConsumerView("readers", s.Key, s.Value, [], [], []))],
+        Consumers = [.. Seen.Select(static s => new ConsumerView("readers", s.Key, s.Value, [], []))],
         Views = [.. Views.SelectMany((node, i) => node.Select(q => new QueueView(Logs[i].Node, q.Key, q.Value)))],
         Logs = [new GroupLogs(Group, _log.End, [.. Logs], ReadsArePermanent)],
     });

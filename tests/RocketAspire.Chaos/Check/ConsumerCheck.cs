@@ -28,8 +28,6 @@ internal static class ConsumerCheck
         foreach (var send in acknowledged)
         {
             if (view.Seen.TryGetValue(send.QueueOffset, out var tag) && tag == send.Tag) continue;
-            if (view.MayMiss.Any(range => send.QueueOffset >= range.From && send.QueueOffset < range.End && send.AnsweredAt >= range.After))
-                continue;
             yield return new(ViolationKind.NotConsumed, $"{view.Group} never got {send.Tag} of {view.Queue}@{send.QueueOffset}");
         }
     }

@@ -15,15 +15,9 @@ internal sealed record QueueView(string Node, QueueName Queue, IReadOnlyList<Sto
 /// <param name="Seen">By offset in the queue.</param>
 /// <param name="Conflicts">Another message at a place that it had read before.</param>
 /// <param name="Damaged">Bodies that aren't of this run, or not as they were sent.</param>
-/// <param name="MayMiss">
-/// Offsets that it need not have read: it had read other messages there that were never acknowledged, and whose log was wiped.
-/// </param>
 internal sealed record ConsumerView(
     string Group, QueueName Queue, IReadOnlyDictionary<long, MessageTag> Seen, IReadOnlyList<string> Conflicts,
-    IReadOnlyList<string> Damaged, IReadOnlyList<OffsetRange> MayMiss);
-
-/// <summary>Offsets of a queue, the end not included, written after a moment of the run.</summary>
-internal readonly record struct OffsetRange(long From, long End, TimeSpan After);
+    IReadOnlyList<string> Damaged);
 
 /// <summary>The logs of one broker group's nodes after a clean stop.</summary>
 /// <param name="Group">The <c>brokerName</c>.</param>

@@ -24,9 +24,13 @@ internal sealed class Consumer(LoadContext context, string consumerGroup, QueueN
     private readonly Dictionary<long, MessageTag> _seen = [];
     private readonly List<string> _conflicts = [];
     private readonly List<string> _damaged = [];
-    private readonly List<OffsetRange> _mayMiss = [];
     private long _position;
     private long _furthest;
+    private long _furthestInLog;
+
+    // How often the master's log was wiped, and after how many of these wipes the position was taken.
+    private int _wipes;
+    private int _positionWipes;
 
     public QueueName Queue => queue;
 
@@ -34,30 +38,37 @@ internal sealed class Consumer(LoadContext context, string consumerGroup, QueueN
     {
         get
         {
-            lock (_lock)
-                return new(consumerGroup, queue, new Dictionary<long, MessageTag>(_seen), [.. _conflicts], [.. _damaged], [.. _mayMiss]);
+            lock (_lock) return new(consumerGroup, queue, new Dictionary<long, MessageTag>(_seen), [.. _conflicts], [.. _damaged]);
         }
     }
 
     /// <summary>How far it read, in messages.</summary>
     public long Position => Volatile.Read(ref _position);
 
-    /// <summary>How far it ever read, in messages.</summary>
+    /// <summary>How far it ever read the present log, in messages.</summary>
     public long Furthest
     {
         get
         {
-            lock (_lock) return _furthest;
+            lock (_lock) return _furthestInLog;
+        }
+    }
+
+    private bool HasOutdatedPosition
+    {
+        get
+        {
+            lock (_lock) return _positionWipes != _wipes;
         }
     }
 
     /// <summary>
     /// The log that it read from is gone, possibly with messages that the broker hadn't acknowledged. New messages get their
-    /// offsets, and the consumer may already have passed these.
+    /// offsets, so the consumer drops its position, and continues at the group's offset when the master takes messages again.
     /// </summary>
     public void OnLogWiped()
     {
-        lock (_lock) _mayMiss.Add(new(0, _furthest, context.Now()));
+        lock (_lock) (_wipes, _furthestInLog) = (_wipes + 1, 0);
     }
 
     public async Task RunAsync(CancellationToken stop)
@@ -81,10 +92,12 @@ internal sealed class Consumer(LoadContext context, string consumerGroup, QueueN
     {
         try
         {
+            if (HasOutdatedPosition) return await TryRejoinAsync(address, stop).ConfigureAwait(false);
             var pulled = await _puller
                 .PullAsync(address, ChaosTopology.TopicName, queue.Id, _position, MostMessages, Suspend, cancellationToken: stop)
                 .ConfigureAwait(false);
             Take(address, pulled);
+            if (HasOutdatedPosition) return true;
             if (pulled.Messages.Count > 0) await CommitAsync(address, stop).ConfigureAwait(false);
             else if (_random.Next(20) == 0) await RestartAsync(address, stop).ConfigureAwait(false);
             return true;
@@ -118,7 +131,28 @@ internal sealed class Consumer(LoadContext context, string consumerGroup, QueueN
 
             Volatile.Write(ref _position, pulled.NextBeginOffset);
             _furthest = Math.Max(_furthest, pulled.NextBeginOffset);
+            if (_positionWipes == _wipes) _furthestInLog = Math.Max(_furthestInLog, pulled.NextBeginOffset);
         }
+    }
+
+    /// <summary>Only a master that has opened again has lowered the group's offset. Its slave may still have the old one.</summary>
+    private async Task<bool> TryRejoinAsync(string address, CancellationToken stop)
+    {
+        var wipes = Volatile.Read(ref _wipes);
+        if (address != context.Routes.MasterOf(queue.Group)) return false;
+
+        // A master refuses this request until it has its log back.
+        var ofQueue = new ExtFields { { "topic", ChaosTopology.TopicName }, { "queueId", queue.Id } };
+        var end = await context
+            .Connection.AskAsync(address, RemotingCommand.CreateRequest(RequestCode.GetMaxOffset, ofQueue), stop)
+            .ConfigureAwait(false);
+        if (end.Code != ResponseCode.Success) return false;
+        if (!await RestartAsync(address, stop).ConfigureAwait(false)) return false;
+
+        // The master answers a moment before it lowers the offsets.
+        if (Position > end.ExtFields.GetInt64("offset", 0)) return false;
+        lock (_lock) _positionWipes = wipes;
+        return true;
     }
 
     private async Task CommitAsync(string address, CancellationToken stop)
@@ -130,13 +164,13 @@ internal sealed class Consumer(LoadContext context, string consumerGroup, QueueN
     }
 
     /// <summary>What it knew is gone; only the broker's word counts.</summary>
-    private async Task RestartAsync(string address, CancellationToken stop)
+    private async Task<bool> RestartAsync(string address, CancellationToken stop)
     {
         var header = new QueryConsumerOffsetRequestHeader(consumerGroup, ChaosTopology.TopicName, queue.Id);
         var answer = await context
             .Connection.AskAsync(address, RemotingCommand.CreateRequest(RequestCode.QueryConsumerOffset, header.ToExtFields()), stop)
             .ConfigureAwait(false);
-        if (answer.Code != ResponseCode.Success) return;
+        if (answer.Code is not (ResponseCode.Success or ResponseCode.QueryNotFound)) return false;
         var offset = long.Parse(answer.ExtFields["offset"] ?? "0", CultureInfo.InvariantCulture);
         lock (_lock)
         {
@@ -144,5 +178,7 @@ internal sealed class Consumer(LoadContext context, string consumerGroup, QueueN
                 _conflicts.Add($"{address} says that it had committed {offset}, it never came further than {_furthest}");
             Volatile.Write(ref _position, offset);
         }
+
+        return true;
     }
 }
