@@ -33,7 +33,7 @@ internal sealed class Episode
         _producer = new Producer(world);
         _consumers = [.. world.Model.Subscriptions.Select(reader => Consumer.For(world, reader))];
         _operator = new Operator(world, _producer, _consumers);
-        _faults = new Faults(world, Lite);
+        _faults = new Faults(world, Lite) { WorkAsync = SendAndFinishAsync };
         _rebuild = new RebuildCheck(world, _faults);
         _end = new FinalCheck(world, _producer, _consumers, _operator, _faults);
     }
@@ -137,6 +137,14 @@ internal sealed class Episode
         await _producer.HeartbeatAsync();
         _world.Cluster.Jump(jump);
         await _world.Cluster.PassAsync(ticks);
+    }
+
+    private async Task SendAndFinishAsync(Random random)
+    {
+        await _producer.SendBatchAsync(random);
+        await _producer.SendAsync(random);
+        await _producer.SendLiteAsync(random);
+        foreach (var consumer in _consumers) await consumer.ReceiveAllAsync();
     }
 
     /// <summary>Without faults, each new message that nothing blocks must come although the clock stands still.</summary>

@@ -16,6 +16,10 @@ internal sealed class Faults(World world, PopConsumer lite)
 
     private int _damages;
     private SimNode? _damaged;
+    private bool _hasSlaveLostPower;
+
+    /// <summary>Sends messages and lets all groups finish them.</summary>
+    public Func<Random, Task> WorkAsync { get; init; } = static _ => Task.CompletedTask;
 
     /// <summary>Whether a node has lost bytes of its files, or all of them.</summary>
     public bool HasDamaged => _damages > 0;
@@ -65,7 +69,7 @@ internal sealed class Faults(World world, PopConsumer lite)
                 await DamageAsync(node, random);
                 break;
             default:
-                await LoseDiskAsync(node);
+                await LoseDiskAsync(node, random);
                 break;
         }
     }
@@ -103,9 +107,13 @@ internal sealed class Faults(World world, PopConsumer lite)
         // Without room or power, an orderly stop can't save progress either.
         var isClean = ending == Ending.Stop && node.Device is { IsFullFor: null, PowerOffAt: 0 };
         var isWriter = world.Plan.Topology != Topology.Slave || node == Cluster.Nodes[0];
-        await node.EndAsync(node.Device.IsOff ? Ending.PowerLoss : ending);
+        var wasOff = node.Device.IsOff;
+        await node.EndAsync(wasOff ? Ending.PowerLoss : ending);
         if (!node.Device.KeepPower()) await node.EndAsync(ending = Ending.PowerLoss);
+        var losesUnsynced = (wasOff || ending == Ending.PowerLoss) && !world.Plan.HasSyncFlush;
+        _hasSlaveLostPower |= losesUnsynced && !isWriter;
         if (!isWriter) return;
+        if (losesUnsynced) NoteCut();
         lite.LoseReceipts();
         world.Lite.Expire(world.Clock.Elapsed);
         world.Lite.IndexLost();
@@ -116,6 +124,14 @@ internal sealed class Faults(World world, PopConsumer lite)
     {
         if (await node.StartAsync() is { } reason && node.Device is { IsFullFor: null, IsOff: false })
             throw new ViolationException(Rule.Recovers, $"{node} doesn't start: {reason}");
+    }
+
+    private void NoteCut()
+    {
+        var hasWholeSlave = world.Plan.Topology == Topology.Slave && !_hasSlaveLostPower && !HasDamaged;
+        world.Model.LogCut(keepsAcknowledged: hasWholeSlave);
+        // A broker tells the receipt of a lost message by its time, and no machine starts within a millisecond.
+        world.Clock.Advance(TimeSpan.FromMilliseconds(1));
     }
 
     private void Fill(SimNode node, Random random)
@@ -176,15 +192,49 @@ internal sealed class Faults(World world, PopConsumer lite)
         return false;
     }
 
-    /// <summary>Only while the others have everything, and once.</summary>
-    private async Task LoseDiskAsync(SimNode node)
+    /// <summary>Once. A DLedger group needs all nodes level for it, and a master's slave may lag.</summary>
+    private async Task LoseDiskAsync(SimNode node, Random random)
     {
         if (Cluster.IsTroubled || _damages > 0) return;
         if (!await IsLevelAsync()) return;
-        _damages = MostDamages;
+        var isMaster = world.Plan.Topology == Topology.Slave && node == Cluster.Nodes[0];
+        var slave = isMaster && !MayCopyMessages() ? Cluster.Nodes[1] : null;
+        if (slave is not null) await LagAsync(slave, random);
         world.History.Add($"{node} gets an empty disk");
         await EndAsync(node, Ending.PowerLoss);
+        if (slave is not null)
+        {
+            NoteCut();
+            slave.Device.IsFullFor = null;
+        }
+
+        _damages = MostDamages;
         node.ReplaceDisk();
         await StartAsync(node);
+    }
+
+    /// <summary>
+    /// Whether the master may copy a delayed, half or popped message. A slave can get that progress without the copy, and the message is
+    /// then lost with the master's disk: a limit that docs/architecture/replication.md names.
+    /// </summary>
+    private bool MayCopyMessages()
+    {
+        var model = world.Model;
+        var hasOpenTransaction = model.Messages.Any(message => message.Kind == SendKind.Transactional && !world.Decisions.Has(message));
+        return hasOpenTransaction || model.Subscriptions.Any(reader => model.Owed(reader).Any(message => Waits(reader, message)));
+
+        static bool Waits(Subscription reader, SentMessage message) =>
+            message.HasLevel
+            || message.Kind == SendKind.Transactional
+            || (reader.Reading == Reading.Pop && (reader.HasLostAnswer || reader[message].WasDelivered));
+    }
+
+    /// <summary>The slave's log stands still, while its offsets follow the groups.</summary>
+    private async Task LagAsync(SimNode slave, Random random)
+    {
+        world.History.Add($"the log of {slave} finds no room");
+        slave.Device.IsFullFor = static path => FileDamage.FolderOf(path) == "commitlog";
+        await WorkAsync(random);
+        for (var tick = 0; tick < 20 && !Cluster.HasEqualTables; tick++) await Cluster.PassAsync(TimeSpan.FromMilliseconds(200));
     }
 }

@@ -20,6 +20,7 @@ internal sealed class World
             Model.ProgressForgotten(keepsLog: true);
             Disturbances++;
         };
+        Cluster.Answered += FindLostMessages;
     }
 
     public Plan Plan { get; }
@@ -56,6 +57,19 @@ internal sealed class World
         Cluster.Jump(by);
         Lite.Expire(Clock.Elapsed);
         if (by < TimeSpan.Zero) Lite.ClockWentBack(Clock.Now);
+    }
+
+    private void FindLostMessages(EmbeddedBroker broker)
+    {
+        if (!broker.Replication.Writes.AcceptsWrites(out _)) return;
+        lock (Model)
+        {
+            var lost = Model.LogReopened(IsInLog);
+            if (lost.Count > 0) History.Add($"the log has lost {string.Join(' ', lost)}");
+        }
+
+        bool IsInLog(SentMessage message) =>
+            broker.Store.ReadRecord(message.Position) is { } record && SentMessage.IdOf(record.Body.Span) == message.Id;
     }
 
     private bool IsDeleted(SentMessage message) =>

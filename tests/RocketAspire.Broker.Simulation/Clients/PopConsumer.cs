@@ -169,7 +169,7 @@ internal sealed class PopConsumer(World world, Subscription reader) : Consumer(w
         _hand.RemoveAll(old => old.Message == message && (IsOrdered
             ? old.Receipt.QueueOffset == receipt.QueueOffset
             : message is not null && !Reader[message].MayRepeat));
-        _hand.Add(held with { Message = message });
+        _hand.Add(held with { Message = message, Cuts = World.Model.Cuts });
     }
 
     private InHand? TakeFromHand(Index index)
@@ -200,6 +200,7 @@ internal sealed class PopConsumer(World world, Subscription reader) : Consumer(w
 
     private Task<RemotingCommand?> ChangeAsync(InHand held, long invisibleMs)
     {
+        Reader.HasRenewedLost |= !IsOrdered && held.Cuts != World.Model.Cuts;
         var header = new ChangeInvisibleTimeRequestHeader
         {
             ConsumerGroup = Reader.Group,
@@ -250,6 +251,9 @@ internal sealed class PopConsumer(World world, Subscription reader) : Consumer(w
 
     private sealed record InHand(SentMessage? Message, PopReceipt Receipt, string? LiteTopic, long TakenAt)
     {
+        /// <summary><see cref="BrokerModel.Cuts"/> at the pop.</summary>
+        public int Cuts { get; init; }
+
         public long Until => Receipt.PopTime + Receipt.InvisibleTime;
     }
 }

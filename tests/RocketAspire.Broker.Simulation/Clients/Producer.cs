@@ -85,7 +85,7 @@ internal sealed class Producer(World world)
         message.IsOptional = true;
         // A recall succeeds also when disk or slave are late, and may cross with the delivery in the last second.
         if (answer?.Code == ResponseCode.Success && !world.Cluster.IsTroubled && world.Clock.Now < message.DueAt - 2000)
-            message.Ban = "it was recalled";
+            (message.Ban, message.IsOverruled) = ("it was recalled", true);
     }
 
     /// <summary>Decides the oldest open transaction; false when there is none. Sometimes the broker has to ask for the decision.</summary>
@@ -114,7 +114,8 @@ internal sealed class Producer(World world)
         message.IsOptional |= !commits && (!isCommitted || world.Disturbances > 0);
         var answer = await EndAsync(message, commits ? MessageSysFlag.TransactionCommit : MessageSysFlag.TransactionRollback);
         world.History.Add($"{(commits ? "commit" : "roll back")} {message} again: {Answers.Text(answer)}");
-        if (becomesOwed && answer?.Code == ResponseCode.Success && world.Disturbances == 0) message.IsOptional = false;
+        if (becomesOwed && answer?.Code == ResponseCode.Success && world.Disturbances == 0)
+            (message.IsOptional, message.IsOverruled) = (false, true);
         // A broker knows only the commits of its own term.
         foreach (var reader in world.Model.Subscriptions) reader[message].MayRepeat |= commits && world.Disturbances > 0;
     }

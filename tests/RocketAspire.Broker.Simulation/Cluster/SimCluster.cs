@@ -31,6 +31,9 @@ internal sealed class SimCluster
     /// <summary>A DLedger group has held an election. A busy machine can cause one too.</summary>
     public event Action? Elected;
 
+    /// <summary>A node has answered a request, and the caller doesn't have the answer yet.</summary>
+    public event Action<EmbeddedBroker>? Answered;
+
     public IReadOnlyList<SimNode> Nodes { get; }
 
     public IEnumerable<EmbeddedBroker> Running => Nodes.Select(static node => node.Broker).OfType<EmbeddedBroker>();
@@ -75,6 +78,7 @@ internal sealed class SimCluster
         try
         {
             await _clock.WaitAsync(call, $"request {code} to {node}");
+            if (node is { Broker: { } broker, Device.IsOff: false }) Answered?.Invoke(broker);
             return await call;
         }
         catch (Exception e) when (e is RemotingConnectException or RemotingSendException)

@@ -14,6 +14,9 @@ internal sealed class BrokerModel(Func<long> now, Func<SentMessage, bool> isDele
 
     private readonly List<SentMessage> _messages = [];
     private readonly Dictionary<(string Topic, int QueueId), SentMessage> _lastOfQueue = [];
+
+    // Acknowledged messages that the log may have lost with its end.
+    private readonly HashSet<SentMessage> _doubted = [];
     private string? _deleting;
 
     public Subscription[] Subscriptions { get; } = Names.Subscriptions();
@@ -23,6 +26,9 @@ internal sealed class BrokerModel(Func<long> now, Func<SentMessage, bool> isDele
     public int NextId => _messages.Count;
 
     public long Deliveries { get; private set; }
+
+    /// <summary>How often the log may have lost its end, so that other messages have those places.</summary>
+    public int Cuts { get; private set; }
 
     public void Sending(SentMessage message)
     {
@@ -50,7 +56,7 @@ internal sealed class BrokerModel(Func<long> now, Func<SentMessage, bool> isDele
         var message = Identify(reader, record);
         if (message is null) return null;
         var progress = reader[message];
-        if (progress is { WasDelivered: true, MayRepeat: false } && !reader.MayRepeatAll
+        if (progress is { WasDelivered: true, MayRepeat: false } && reader is { MayRepeatAll: false, HasRenewedLost: false }
             && (progress.IsDone || now() < progress.InvisibleUntil))
         {
             var when = progress.IsDone ? "after it was done" : $"{progress.InvisibleUntil - now()} ms before its invisible time ends";
@@ -121,6 +127,30 @@ internal sealed class BrokerModel(Func<long> now, Func<SentMessage, bool> isDele
     {
         foreach (var message in _messages.Where(static message => message.Ban is not null))
             (message.Ban, message.IsOptional) = (null, true);
+    }
+
+    /// <summary>The log may have lost its end. That excuses no message before <see cref="LogReopened"/> misses it.</summary>
+    /// <param name="keepsAcknowledged">Whether a slave has each acknowledged message.</param>
+    public void LogCut(bool keepsAcknowledged)
+    {
+        Cuts++;
+        foreach (var message in _messages.Where(static message => message.IsOverruled)) (message.Ban, message.IsOptional) = (null, true);
+        if (!keepsAcknowledged) _doubted.UnionWith(_messages.Where(static message => message.IsAcknowledged));
+    }
+
+    /// <summary>The master takes writes, so its log has all that it will get back. Returns the messages that it has lost.</summary>
+    public List<SentMessage> LogReopened(Func<SentMessage, bool> isInLog)
+    {
+        List<SentMessage> lost = [.. _doubted.Where(message => !isInLog(message))];
+        _doubted.Clear();
+        foreach (var message in lost)
+        {
+            MakeOptional(message);
+            var queue = (message.Topic, message.QueueId);
+            if (_lastOfQueue.GetValueOrDefault(queue) == message) _lastOfQueue.Remove(queue);
+        }
+
+        return lost;
     }
 
     private void MakeOptional(SentMessage message)

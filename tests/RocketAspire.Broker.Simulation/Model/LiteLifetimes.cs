@@ -22,6 +22,7 @@ internal sealed class LiteLifetimes(BrokerModel model, bool expire)
             var isOver = expire && (elapsedMs - newest.SentAt >= Minutes * 60_000 || newest.Damage is not null);
             if (!isOver && !newest.IsOptional) continue;
             _newest.Remove(name);
+            if (!expire) continue;
             foreach (var message in model.Messages.Where(message => message.LiteTopic == name && message.Id <= newest.Id))
                 message.IsOptional = true;
             if (isOver) _expiries.Add(new(newest));

@@ -51,6 +51,9 @@ internal sealed class SentMessage(int id, string topic, int queueId, int bodyByt
     /// <summary>Whether it may stay away although it was acknowledged.</summary>
     public bool IsOptional { get; set; }
 
+    /// <summary>Whether a later record has decided if it arrives, and no producer would write that record again.</summary>
+    public bool IsOverruled { get; set; }
+
     /// <summary>Its record that damage has hit, and whether the CRC shows that; null when it is intact.</summary>
     public (long From, long To, bool IsEvident)? Damage { get; set; }
 

@@ -48,6 +48,9 @@ internal sealed class Subscription(string group, string topic, Reading reading)
     /// <summary>An operator acts while the group consumes, so any message may come again.</summary>
     public bool MayRepeatAll { get; set; }
 
+    /// <summary>It has renewed a receipt from before a cut of the log, which brings back the message that has that place now.</summary>
+    public bool HasRenewedLost { get; set; }
+
     public Progress this[SentMessage message] =>
         _progress.TryGetValue(message.Id, out var known) ? known : _progress[message.Id] = new Progress();
 

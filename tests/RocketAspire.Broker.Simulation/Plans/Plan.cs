@@ -11,7 +11,7 @@ internal sealed record Plan(Topology Topology, int Seed, IReadOnlyList<Step> Ste
     /// <summary>Whether lite topics expire one minute after their last message.</summary>
     public bool HasLiteExpiry { get; init; }
 
-    /// <summary>Whether answers wait for the disk. Otherwise no power fails, because a power loss may then destroy messages.</summary>
+    /// <summary>Whether answers wait for the disk. Otherwise a power loss may destroy acknowledged messages.</summary>
     public bool HasSyncFlush { get; init; }
 
     /// <summary>Whether nearly all sends go to the first topic, so that its queues fill several files and the others grow old.</summary>
@@ -25,7 +25,7 @@ internal sealed record Plan(Topology Topology, int Seed, IReadOnlyList<Step> Ste
         var random = new Random(seed);
         var hasSyncFlush = topology == Topology.DLedger || random.Next(4) > 0;
         var kinds = new List<StepKind>();
-        foreach (var kind in Enum.GetValues<StepKind>().Where(kind => Suits(kind, topology, hasSyncFlush)))
+        foreach (var kind in Enum.GetValues<StepKind>().Where(kind => Suits(kind, topology)))
         {
             var (percent, weight) = OddsOf(kind);
             if (random.Next(100) < percent) kinds.AddRange(Enumerable.Repeat(kind, weight * random.Next(1, 4)));
@@ -45,12 +45,8 @@ internal sealed record Plan(Topology Topology, int Seed, IReadOnlyList<Step> Ste
         $"{Topology}, seed {Seed}, {(HasSyncFlush ? "SYNC_FLUSH" : "ASYNC_FLUSH")}"
         + (HasRetention ? ", retention" : "") + (HasLiteExpiry ? ", lite topics expire" : "");
 
-    private static bool Suits(StepKind kind, Topology topology, bool hasSyncFlush) => kind switch
-    {
-        StepKind.LosePower or StepKind.LosePowerSoon or StepKind.LosePowerAtStart => hasSyncFlush,
-        StepKind.StopNode or StepKind.Isolate or StepKind.LoseDisk => topology != Topology.Alone,
-        _ => true,
-    };
+    private static bool Suits(StepKind kind, Topology topology) =>
+        topology != Topology.Alone || kind is not (StepKind.StopNode or StepKind.Isolate or StepKind.LoseDisk);
 
     /// <summary>The share of plans that use the kind, and its weight among their steps.</summary>
     private static (int Percent, int Weight) OddsOf(StepKind kind) => kind switch
