@@ -161,6 +161,8 @@ internal sealed class Faults(World world, PopConsumer lite)
     {
         // A group promises to survive the damage of one disk.
         node = _damaged ??= node;
+        // After a power loss with ASYNC_FLUSH, a flipped bit in the offset of a queue's first record keeps the store from opening.
+        if (world.Model.Cuts > 0 || _hasSlaveLostPower) return;
         if (Cluster.IsTroubled || _damages >= MostDamages || !await IsLevelAsync()) return;
         _damages++;
         var ending = random.Next(2) == 0 ? Ending.Stop : Ending.Kill;
