@@ -178,9 +178,9 @@ internal static partial class Log
     public static partial void OffsetBeyondQueue(ILogger logger, string group, long asked, MessageQueue queue, long next);
 
     [LoggerMessage(252, LogLevel.Warning,
-        "Group {Group} may skip offsets {From} to {End} of queue {Queue}: the broker has lost them, and another member has locked the "
-        + "queue since. To get the new messages at these offsets, reset the group to the time of the broker's failure")]
-    public static partial void TailNotReread(ILogger logger, string group, long from, long end, MessageQueue queue);
+        "Another member of ordered group {Group} has locked queue {Queue}, and doesn't know that the broker has lost messages. This "
+        + "member reads the new ones at their offsets beside it, so messages repeat and arrive out of order for a few seconds")]
+    public static partial void RereadWithoutLock(ILogger logger, string group, MessageQueue queue);
 
     [LoggerMessage(EventId = 253, Message =
         "Group {Group} has no offset in queue {Queue}. It starts at offset {Start}, and passes over {Count} earlier messages")]

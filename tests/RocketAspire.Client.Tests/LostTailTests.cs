@@ -107,17 +107,19 @@ public sealed class LostTailTests : IAsyncLifetime
         Assert.Equal(later, _received.Texts.Skip(Read).Order());
     }
 
-    [Fact]
-    public async Task A_member_whose_queue_has_gone_to_another_one_reads_what_that_one_skips()
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task A_member_whose_queue_has_gone_to_another_one_reads_what_that_one_skips(bool orderly)
     {
         var owner = new NamedOwner { Name = "first" };
-        await using var first = await StartAsync(Options with { InstanceName = "first", AllocateStrategy = owner });
+        var options = Options with { AllocateStrategy = owner, Orderly = orderly };
+        await using var first = await StartAsync(options with { InstanceName = "first" });
         await HasProgressAsync(Read);
 
         var later = await ReplaceTailAsync(9, restores: false);
         owner.Name = "second";
-        var direct = Options with { InstanceName = "second", AllocateStrategy = owner, NameServers = _cluster.NameServers };
-        await using var second = await StartAsync(direct);
+        await using var second = await StartAsync(options with { InstanceName = "second", NameServers = _cluster.NameServers });
         await _received.HasAsync(Read + 3);
         _relay.Restore();
 

@@ -35,10 +35,16 @@ internal sealed class AssignedQueues(
     public ConsumerQueue? Find(MessageQueue queue) => _queues.GetValueOrDefault(queue);
 
     /// <summary>Sets the topic's assigned queues. False: some queues aren't available yet, and the caller must try again soon.</summary>
-    public async ValueTask<bool> SetAsync(string topic, IReadOnlyCollection<MessageQueue> wanted, CancellationToken cancellationToken)
+    public ValueTask<bool> SetAsync(string topic, IReadOnlyCollection<MessageQueue> wanted, CancellationToken cancellationToken) =>
+        SetAsync(topic, wanted, [], cancellationToken);
+
+    /// <inheritdoc cref="SetAsync(string, IReadOnlyCollection{MessageQueue}, CancellationToken)"/>
+    /// <param name="reread">Queues of other members, which this one reads even when their owner has the lock.</param>
+    public async ValueTask<bool> SetAsync(
+        string topic, IReadOnlyCollection<MessageQueue> own, IReadOnlyCollection<MessageQueue> reread, CancellationToken cancellationToken)
     {
-        var keep = wanted.ToHashSet();
-        var surplus = _queues.Keys.Where(queue => queue.Topic == topic && !keep.Contains(queue)).ToList();
+        var wanted = own.Concat(reread).ToHashSet();
+        var surplus = _queues.Keys.Where(queue => queue.Topic == topic && !Stays(queue)).ToList();
         Release(surplus);
         var missing = wanted.Where(queue => !_queues.ContainsKey(queue) && !_releasing.ContainsKey(queue)).ToList();
         var complete = wanted.All(queue => !_releasing.ContainsKey(queue));
@@ -46,8 +52,14 @@ internal sealed class AssignedQueues(
         var taken = missing.Select(create).ToList();
         if (locks is not null)
         {
-            await locks.TryLockAsync(taken, cancellationToken).ConfigureAwait(false);
-            complete &= taken.RemoveAll(static queue => queue.LockedAt == 0) == 0;
+            var refused = await locks.TryLockAsync(taken, cancellationToken).ConfigureAwait(false);
+            foreach (var queue in refused.Where(queue => reread.Contains(queue.Queue)))
+            {
+                queue.IsReadWithoutLock = true;
+                Log.RereadWithoutLock(logger, Group, queue.Queue);
+            }
+
+            complete &= taken.RemoveAll(static queue => queue is { LockedAt: 0, IsReadWithoutLock: false }) == 0;
         }
 
         var added = taken.Where(Add).ToList();
@@ -57,6 +69,9 @@ internal sealed class AssignedQueues(
         var told = events.AssignedAsync(added.Select(static queue => queue.Queue));
         foreach (var queue in added) Fetch(queue, told);
         return complete;
+
+        // A queue that has become this member's own is added again, with its lock.
+        bool Stays(MessageQueue queue) => Find(queue) is { IsReadWithoutLock: true } ? reread.Contains(queue) : wanted.Contains(queue);
     }
 
     /// <summary>The topics of the assigned queues.</summary>

@@ -188,7 +188,7 @@ internal sealed class ConsumerSession : GroupSession
     private Task FetchAsync(ConsumerQueue queue)
     {
         var subscription = SubscriptionOf(queue.Queue.Topic) ?? new SubscriptionData { Topic = queue.Queue.Topic };
-        Func<ConsumerQueue, bool> mayFetch = Locks is { } locks ? locks.IsHeld : static _ => true;
+        Func<ConsumerQueue, bool> mayFetch = Locks is { } locks ? locks.MayRead : static _ => true;
         var cursor = new QueueCursor(queue, Settings.Fetch, Offsets, Starts, Tails.Of(queue.Queue), Calls);
         var intake = new QueueIntake(queue, Settings.Fetch, subscription, Offsets, Counters, _arrived);
         return new QueueFetcher(Client, Settings.Fetch, subscription, cursor, intake, mayFetch, _logger).RunAsync();

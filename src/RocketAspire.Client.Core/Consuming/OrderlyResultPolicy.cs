@@ -17,7 +17,7 @@ internal sealed class OrderlyResultPolicy(
     ILogger logger
 ) : IResultPolicy<ConsumerQueue>
 {
-    public bool MayDeliver(ConsumerQueue queue) => locks is null || locks.IsHeld(queue);
+    public bool MayDeliver(ConsumerQueue queue) => locks is null || locks.MayRead(queue);
 
     public async ValueTask ApplyAsync(ConsumerQueue queue, List<RocketMQReceivedMessage> messages, ConsumeResult result, Exception? error,
         TimeSpan took, DeliveryPool<ConsumerQueue> pool)

@@ -22,7 +22,7 @@ internal sealed class QueueCursor(
     public async ValueTask BeginAsync(CancellationToken cancellationToken)
     {
         var (found, isStored) = await starts.FindAsync(queue.Queue, cancellationToken).ConfigureAwait(false);
-        var offset = await CheckStartAsync(found, cancellationToken).ConfigureAwait(false);
+        var offset = await CheckStartAsync(found, isStored, cancellationToken).ConfigureAwait(false);
         queue.Begin(offset);
         // Stores the start, so that the queue's next owner continues here and not at the later end of the queue.
         var hasMoved = offset != found;
@@ -45,15 +45,21 @@ internal sealed class QueueCursor(
     }
 
     /// <summary>A paused queue needs to know the message before its start too, long before its first pull.</summary>
-    private async ValueTask<long> CheckStartAsync(long offset, CancellationToken cancellationToken)
+    private async ValueTask<long> CheckStartAsync(long offset, bool isStored, CancellationToken cancellationToken)
     {
         try
         {
             return await tail.BeginAsync(calls.ReaderOf(queue.Queue.BrokerName), offset, cancellationToken).ConfigureAwait(false);
         }
+        catch (RocketMQResponseException) when (isStored)
+        {
+            // The next attempt reads the offset again, because a master that refuses pulls may lower it before it opens.
+            queue.SetStarted();
+            throw;
+        }
         catch (RocketMQResponseException)
         {
-            // The first pull checks the start again, and reports the refusal.
+            // The caller must still store this start. The first pull checks it again, and reports the refusal.
             return offset;
         }
     }

@@ -17,6 +17,8 @@ internal sealed class QueueLocks(ConsumerGroupCalls calls, TimeProvider time, Fa
 
     public bool IsHeld(ConsumerQueue queue) => queue.LockedAt != 0 && time.GetElapsedTime(queue.LockedAt) < TrustedFor;
 
+    public bool MayRead(ConsumerQueue queue) => queue.IsReadWithoutLock || IsHeld(queue);
+
     /// <summary>Sets <see cref="ConsumerQueue.LockedAt"/> of the locked queues. Returns the queues whose lock a broker refused.</summary>
     public async ValueTask<List<ConsumerQueue>> TryLockAsync(IReadOnlyCollection<ConsumerQueue> queues, CancellationToken cancellationToken)
     {

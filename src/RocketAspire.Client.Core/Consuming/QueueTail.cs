@@ -140,7 +140,7 @@ internal sealed class QueueTail(MessageQueue queue, ConsumerGroupCalls calls, Ti
             if (next is not { } found || _position != position) return next;
             if (found.Offset >= position.Offset) NoteValid(node);
             if (!found.IsLoss || _loss?.Position == position) return next;
-            (_loss, _validAtMaster, _validAtSlave) = (new TailLoss(position, found.Offset, time.GetTimestamp()), null, null);
+            (_loss, _validAtMaster, _validAtSlave) = (new TailLoss(position, time.GetTimestamp()), null, null);
         }
 
         Report(position, next.Value.Offset);
@@ -204,6 +204,6 @@ internal sealed class QueueTail(MessageQueue queue, ConsumerGroupCalls calls, Ti
     }
 }
 
-/// <summary>A queue has lost the messages from <paramref name="From"/> up to the consumer's position.</summary>
+/// <summary>A queue has lost messages before this position.</summary>
 /// <param name="FoundAt">A timestamp of the monotonic clock.</param>
-internal sealed record TailLoss(ReadPosition Position, long From, long FoundAt);
+internal sealed record TailLoss(ReadPosition Position, long FoundAt);

@@ -34,22 +34,19 @@ internal sealed class QueueTails(RocketMQClient client, ConsumerGroupCalls calls
             var isCompared = tail.IsBeyondLoss || await TryCompareAsync(queue, tail, cancellationToken).ConfigureAwait(false);
             var held = findHeld(queue);
             if (held is not null) tail.ReleasedAt = client.Time.GetTimestamp();
-            if (tail.Loss is { } loss && IsOpen(loss, held)) owed.Add(queue);
-            else if (held is null && isCompared) Expire(queue, tail);
+            var isHandedOver = held is null && isCompared && client.Time.GetElapsedTime(tail.ReleasedAt) > Handover;
+            if (tail.IsBeyondLoss || IsRereading(tail.Loss, held)) owed.Add(queue);
+            else if (isHandedOver) _tails.TryRemove(queue, out _);
         }
 
         return owed;
     }
 
-    private bool IsOpen(TailLoss loss, ConsumerQueue? held) =>
-        client.Time.GetElapsedTime(loss.FoundAt) < ShortestRereading
-        || (held is { Progress: >= 0 } && held.Progress < Math.Min(loss.Position.Offset, held.BrokerEnd));
-
-    private void Expire(MessageQueue queue, QueueTail tail)
+    private bool IsRereading(TailLoss? loss, ConsumerQueue? held)
     {
-        var missed = tail.IsBeyondLoss ? tail.Loss : null;
-        if (missed is not null) Log.TailNotReread(logger, calls.Group, missed.From, missed.Position.Offset, queue);
-        if (missed is not null || client.Time.GetElapsedTime(tail.ReleasedAt) > Handover) _tails.TryRemove(queue, out _);
+        if (loss is null) return false;
+        if (client.Time.GetElapsedTime(loss.FoundAt) < ShortestRereading) return true;
+        return held is { Progress: >= 0 } && held.Progress < Math.Min(loss.Position.Offset, held.BrokerEnd);
     }
 
     /// <summary>False: the master is away, and a later rebalance asks it.</summary>

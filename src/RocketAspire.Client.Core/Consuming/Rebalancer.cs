@@ -165,17 +165,18 @@ internal sealed class Rebalancer : IAsyncDisposable
         var mine = isMember ? _settings.Strategy.Allocate(_client.ClientId, queues.Readable, members) : [];
         var others = isMember ? queues.Readable.Except(mine) : [];
         var reread = await Tails.ToRereadAsync(others, _queues.Find, cancellationToken).ConfigureAwait(false);
-        var hasAll = await TakeAsync(topic, [.. mine, .. reread], cancellationToken).ConfigureAwait(false);
+        var hasAll = await TakeAsync(topic, mine, reread, cancellationToken).ConfigureAwait(false);
         if (!hasAll || !isMember) return false;
         Settled.Add(topic);
         // The member gives these queues back as soon as it can.
         return reread.Count == 0;
     }
 
-    private async ValueTask<bool> TakeAsync(string topic, IReadOnlyCollection<MessageQueue> queues, CancellationToken cancellationToken)
+    private async ValueTask<bool> TakeAsync(
+        string topic, IReadOnlyCollection<MessageQueue> own, IReadOnlyCollection<MessageQueue> reread, CancellationToken cancellationToken)
     {
         var work = $"taking over queues of {topic} in group {_calls.Group}";
-        var hasAll = await _queues.SetAsync(topic, queues, cancellationToken).ConfigureAwait(false);
+        var hasAll = await _queues.SetAsync(topic, own, reread, cancellationToken).ConfigureAwait(false);
         if (hasAll) _client.FailureLog.Ended(work);
         else _client.FailureLog.Failed(work, "their last owner hasn't released them. The lock of a killed member ends within a minute");
         return hasAll;
