@@ -173,8 +173,8 @@ internal static partial class Log
     public static partial void TailLost(ILogger logger, MessageQueue queue, long next, long asked);
 
     [LoggerMessage(251, LogLevel.Warning,
-        "Offset {Asked} of group {Group} lies beyond the end of queue {Queue}, so the broker has lost messages. The consumer continues at "
-        + "{Next}. To get messages that took the lost offsets before that, reset the group to the time of the broker's failure")]
+        "Offset {Asked} of group {Group} lies beyond the end of queue {Queue}. The consumer continues at {Next}. If the broker has lost "
+        + "messages, new ones may have taken their offsets: to get these, reset the group to a time before the broker's failure")]
     public static partial void OffsetBeyondQueue(ILogger logger, string group, long asked, MessageQueue queue, long next);
 
     [LoggerMessage(252, LogLevel.Warning,

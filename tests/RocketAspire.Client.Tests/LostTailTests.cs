@@ -73,8 +73,7 @@ public sealed class LostTailTests : IAsyncLifetime
         await _received.HasAsync(before + count);
         if (kind != "broadcast") await HasProgressAsync(Kept + count);
         Assert.Equal(later, _received.Texts.Skip(before).Order());
-        // A filter's consumer can't tell new messages from those that it has passed over.
-        Assert.Equal(kind != "filter", _logs.Contains($"has lost the messages of queue {Queue} from offset {Kept} on"));
+        Assert.True(_logs.Contains($"has lost the messages of queue {Queue} from offset {Kept} on"), _logs.ToString());
     }
 
     [Fact]
@@ -108,23 +107,44 @@ public sealed class LostTailTests : IAsyncLifetime
     }
 
     [Theory]
-    [InlineData(false)]
-    [InlineData(true)]
-    public async Task A_member_whose_queue_has_gone_to_another_one_reads_what_that_one_skips(bool orderly)
+    [InlineData(false, "*")]
+    [InlineData(true, "*")]
+    [InlineData(false, "order")]
+    public async Task A_member_whose_queue_has_gone_to_another_one_reads_what_that_one_skips(bool orderly, string tag)
     {
         var owner = new NamedOwner { Name = "first" };
-        var options = Options with { AllocateStrategy = owner, Orderly = orderly };
+        var options = Options with { AllocateStrategy = owner, Orderly = orderly, Subscriptions = [TopicSubscription.Tags(Topic, tag)] };
         await using var first = await StartAsync(options with { InstanceName = "first" });
         await HasProgressAsync(Read);
 
         var later = await ReplaceTailAsync(9, restores: false);
         owner.Name = "second";
         await using var second = await StartAsync(options with { InstanceName = "second", NameServers = _cluster.NameServers });
-        await _received.HasAsync(Read + 3);
+        await HasProgressAsync(Kept + 9);
         _relay.Restore();
 
         await Eventually.TrueAsync("all new messages", () => !later.Except(_received.Texts).Any());
         await Eventually.TrueAsync("the queue to have one owner", () => !first.Assignment.Contains(Queue), TimeSpan.FromSeconds(40));
+    }
+
+    [Fact]
+    public async Task An_application_that_commits_by_itself_and_has_not_yet_done_so_gets_a_lower_offset_too()
+    {
+        await using (await StartAsync(Options)) await HasProgressAsync(Read);
+        var options = new RocketMQLitePullOptions
+        {
+            NameServers = _relay.NameServers,
+            Group = Group,
+            Subscriptions = [Topic],
+            AutoCommit = false,
+            RouteInterval = TimeSpan.FromSeconds(1),
+        };
+        await using var reader = await RocketMQLitePullConsumer.StartAsync(options, Ct);
+        await reader.WaitUntilAssignedAsync(Ct);
+
+        await ReplaceTailAsync(9);
+
+        await HasProgressAsync(Kept);
     }
 
     [Fact]

@@ -170,7 +170,7 @@ internal sealed class ConsumerGroupCalls(RocketMQClient client, string group)
         catch (Exception e) when (Failures.IsCluster(e))
         {
             client.Heartbeats.NoteFailure(e);
-            tail?.Interrupted();
+            if (Failures.IsTransient(e)) tail?.Interrupted();
             await client.Routes.RefreshAsync(queue.Topic, cancellationToken).ConfigureAwait(false);
             if (Target() is var next && next == address) throw;
             await StoreAtAsync(next).ConfigureAwait(false);
@@ -232,10 +232,27 @@ internal sealed class ConsumerGroupCalls(RocketMQClient client, string group)
         return nearest.Messages is [var message, ..] && message.StoreTimestamp < timeMs ? message.QueueOffset + 1 : offset;
     }
 
-    /// <summary>Reads the message at an offset, whatever the group's filter is. The pull doesn't change the group's progress.</summary>
+    /// <summary>Reads one message from an offset on. The pull doesn't change the group's progress.</summary>
+    /// <param name="filter">Null: any message, whatever the group subscribes to.</param>
     /// <exception cref="RocketMQResponseException">The broker refused the request.</exception>
-    public ValueTask<PullResult> PullOneAsync(string address, MessageQueue queue, long offset, CancellationToken cancellationToken) =>
-        new MessagePuller(client.Connection, group).PullAsync(address, queue, offset, maxMessages: 1, cancellationToken: cancellationToken);
+    public async ValueTask<PullResult> PullOneAsync(
+        string address, MessageQueue queue, long offset, CancellationToken cancellationToken, SubscriptionData? filter = null)
+    {
+        var header = new PullMessageRequestHeader
+        {
+            ConsumerGroup = group,
+            Topic = queue.Topic,
+            QueueId = queue.QueueId,
+            QueueOffset = offset,
+            MaxMsgNums = 1,
+            SysFlag = PullSysFlag.Subscription,
+            Subscription = filter?.SubString ?? "*",
+            ExpressionType = filter?.ExpressionType ?? "TAG",
+        };
+        var fields = header.ToExtFields().For(queue.BrokerName);
+        var answer = await AskAsync(address, RequestCode.PullMessage, fields, cancellationToken).ConfigureAwait(false);
+        return MessagePuller.Read(address, answer);
+    }
 
     /// <summary>Acquires or renews locks at one broker and returns the queues that are locked for this client.</summary>
     /// <exception cref="RocketMQResponseException">The broker refused the request.</exception>

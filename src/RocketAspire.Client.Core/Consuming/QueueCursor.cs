@@ -4,6 +4,9 @@ namespace RocketAspire.Client.Consuming;
 internal sealed class QueueCursor(
     ConsumerQueue queue, FetchSettings settings, IOffsetStore offsets, QueueStarts starts, QueueTail tail, ConsumerGroupCalls calls)
 {
+    // The group's stored progress at the start; -1: none.
+    private long _storedStart = -1;
+
     public ConsumerQueue Queue => queue;
 
     public QueueTail Tail => tail;
@@ -24,25 +27,40 @@ internal sealed class QueueCursor(
         var (found, isStored) = await starts.FindAsync(queue.Queue, cancellationToken).ConfigureAwait(false);
         var offset = await CheckStartAsync(found, isStored, cancellationToken).ConfigureAwait(false);
         queue.Begin(offset);
-        // Stores the start, so that the queue's next owner continues here and not at the later end of the queue.
-        var hasMoved = offset != found;
-        if ((isStored && !hasMoved) || !settings.NotesProgress) return;
-        queue.Finish([], offsets);
-        if (hasMoved || settings.From != ConsumeFromWhere.FirstOffset)
-            await offsets.PersistAsync([queue.Queue], cancellationToken).ConfigureAwait(false);
+        if (isStored) _storedStart = found;
+        if (offset != found)
+        {
+            NoteMove(offset);
+            await PersistAsync(cancellationToken).ConfigureAwait(false);
+        }
+        else if (!isStored && settings.NotesProgress)
+        {
+            // Stores the start, so that the queue's next owner continues here and not at the later end of the queue.
+            queue.Finish([], offsets);
+            if (settings.From != ConsumeFromWhere.FirstOffset) await PersistAsync(cancellationToken).ConfigureAwait(false);
+        }
     }
 
     public async ValueTask MoveAsync(long asked, long next, CancellationToken cancellationToken)
     {
         queue.Correct(asked, next);
-        // The progress stays with a queue that was dropped meanwhile, and its last commit needs the position.
+        NoteMove(next);
+        // A queue that was dropped meanwhile keeps its progress, and its last commit needs the position.
         if (queue.IsDropped) return;
-        var isCommitAhead = offsets.Noted(queue.Queue) > next;
-        if (settings.NotesProgress) queue.Finish([], offsets);
-        else if (isCommitAhead) offsets.Note(queue.Queue, next);
-        if (!queue.IsDropped) tail.Forget();
-        if (settings.NotesProgress || isCommitAhead) await offsets.PersistAsync([queue.Queue], cancellationToken).ConfigureAwait(false);
+        tail.Forget();
+        await PersistAsync(cancellationToken).ConfigureAwait(false);
     }
+
+    /// <summary>An application that commits by itself keeps its progress, unless that lies beyond the new offset.</summary>
+    private void NoteMove(long next)
+    {
+        var committed = offsets.Noted(queue.Queue) is >= 0 and var noted ? noted : _storedStart;
+        if (settings.NotesProgress) queue.Finish([], offsets);
+        else if (committed > next && !queue.IsDropped) offsets.Note(queue.Queue, next);
+    }
+
+    private ValueTask<FailedCommit[]> PersistAsync(CancellationToken cancellationToken) =>
+        offsets.PersistAsync([queue.Queue], cancellationToken);
 
     /// <summary>A paused queue needs to know the message before its start too, long before its first pull.</summary>
     private async ValueTask<long> CheckStartAsync(long offset, bool isStored, CancellationToken cancellationToken)

@@ -60,6 +60,9 @@ internal sealed class QueueFetcher(
     private static readonly TimeSpan FirstAvoidance = TimeSpan.FromSeconds(1);
     private static readonly TimeSpan LongestAvoidance = TimeSpan.FromSeconds(30);
 
+    // Apache's brokers look for expired pulls only this often. A pull that the client has given up would take an operator's reset.
+    private static readonly TimeSpan LatestExpiry = TimeSpan.FromSeconds(5);
+
     // A broker needs longer for a restart.
     private static readonly TimeSpan LongestSafeBreak = TimeSpan.FromSeconds(5);
 
@@ -130,7 +133,9 @@ internal sealed class QueueFetcher(
     {
         var node = ChooseNode();
         // A proxy hides a broker's restart from a consumer that sends it neither pulls nor commits meanwhile.
-        if (!settings.CommitsByPull && client.Time.GetElapsedTime(_answeredAt) > LongestSafeBreak) cursor.Tail.Interrupted();
+        var wasAbsent = !settings.CommitsByPull && !_hasFailed && client.Time.GetElapsedTime(_answeredAt) > LongestSafeBreak;
+        if (wasAbsent && await client.Connection.Proxies.IsProxyAsync(node.Address, cancellationToken).ConfigureAwait(false))
+            cursor.Tail.Interrupted();
         var asked = _queue.NextOffset;
         var start = await cursor.Tail.BeginAsync(node, asked, cancellationToken).ConfigureAwait(false);
         if (start != asked)
@@ -141,7 +146,7 @@ internal sealed class QueueFetcher(
 
         _queue.LastPullMs = client.Time.GetUtcNow().ToUnixTimeMilliseconds();
         var started = client.Time.GetTimestamp();
-        var timeout = settings.PollTimeout + client.Connection.Options.RequestTimeout;
+        var timeout = settings.PollTimeout + LatestExpiry + client.Connection.Options.RequestTimeout;
         var request = Request(asked, cursor.TakeProgress(node));
         var answer = await client.Connection.AskAsync(node.Address, request, timeout, client.SilentBrokers.ForPull(), cancellationToken)
             .ConfigureAwait(false);
@@ -164,7 +169,7 @@ internal sealed class QueueFetcher(
         else if (result.Status == PullStatus.OffsetIllegal)
             await CorrectAsync(asked, result, cancellationToken).ConfigureAwait(false);
         else if (intake.Take(asked, result, client.Time.GetElapsedTime(started)))
-            cursor.Tail.Pass(node, asked, result, started, standsIn);
+            cursor.Tail.Pass(node, asked, result, subscription, started, standsIn);
     }
 
     private NodeConnection ChooseNode()
@@ -224,7 +229,8 @@ internal sealed class QueueFetcher(
     /// <summary>Handles an offset outside the queue: the broker has deleted the messages, or the queue was created again.</summary>
     private async ValueTask CorrectAsync(long asked, PullResult result, CancellationToken cancellationToken)
     {
-        Log.OffsetCorrected(logger, _name, asked, result.NextBeginOffset, result.MinOffset, result.MaxOffset);
+        if (result.IsReset) Log.OffsetsReset(logger, settings.Group, 1, _name.Topic);
+        else Log.OffsetCorrected(logger, _name, asked, result.NextBeginOffset, result.MinOffset, result.MaxOffset);
         if (result.NextBeginOffset == asked)
         {
             await Task.Delay(Jitter.Of(FailureDelay), client.Time, cancellationToken).ConfigureAwait(false);
@@ -260,7 +266,7 @@ internal sealed class QueueFetcher(
     {
         try
         {
-            cursor.Tail.Interrupted();
+            if (Failures.IsTransient(failure)) cursor.Tail.Interrupted();
             NoteFailure(failure);
             var first = _avoided is null;
             if (Failures.IsTransport(failure)) Avoid(_reading);

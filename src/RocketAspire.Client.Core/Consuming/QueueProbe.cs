@@ -1,3 +1,4 @@
+using RocketAspire.Protocol.Bodies;
 using RocketAspire.Protocol.Messages;
 
 namespace RocketAspire.Client.Consuming;
@@ -9,12 +10,13 @@ namespace RocketAspire.Client.Consuming;
 /// <param name="wasReset">Gets the offset of an operator's reset. Brokers tell it to the group's next pull, and only once.</param>
 internal sealed class QueueProbe(ConsumerGroupCalls calls, string address, MessageQueue queue, Action<long>? wasReset = null)
 {
-    public async ValueTask<PullResult> ReadAsync(long offset, CancellationToken cancellationToken)
+    /// <param name="filter">Makes the node return the next message that it selects; null: the one at this offset.</param>
+    public async ValueTask<PullResult> ReadAsync(long offset, CancellationToken cancellationToken, SubscriptionData? filter = null)
     {
-        var answer = await calls.PullOneAsync(address, queue, offset, cancellationToken).ConfigureAwait(false);
+        var answer = await calls.PullOneAsync(address, queue, offset, cancellationToken, filter).ConfigureAwait(false);
         if (!answer.IsReset) return answer;
         wasReset?.Invoke(answer.NextBeginOffset);
-        return await calls.PullOneAsync(address, queue, offset, cancellationToken).ConfigureAwait(false);
+        return await calls.PullOneAsync(address, queue, offset, cancellationToken, filter).ConfigureAwait(false);
     }
 
     /// <summary>Returns the message of an answer, unless the node has passed over that offset.</summary>
@@ -39,5 +41,19 @@ internal sealed class QueueProbe(ConsumerGroupCalls calls, string address, Messa
         }
 
         return high;
+    }
+
+    /// <summary>Returns the first offset from <paramref name="from"/> on that the filter selects, or <paramref name="end"/>.</summary>
+    public async ValueTask<long> FirstSelectedAsync(SubscriptionData? filter, long from, long end, CancellationToken cancellationToken)
+    {
+        for (var offset = from; offset < end;)
+        {
+            var answer = await ReadAsync(offset, cancellationToken, filter).ConfigureAwait(false);
+            if (answer.Messages is [var message, ..]) return Math.Min(message.QueueOffset, end);
+            if (answer.NextBeginOffset <= offset) return offset;
+            offset = answer.NextBeginOffset;
+        }
+
+        return end;
     }
 }

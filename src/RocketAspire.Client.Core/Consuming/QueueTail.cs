@@ -1,4 +1,5 @@
 using Microsoft.Extensions.Logging;
+using RocketAspire.Protocol.Bodies;
 using RocketAspire.Protocol.Remoting;
 
 namespace RocketAspire.Client.Consuming;
@@ -13,6 +14,9 @@ internal sealed class QueueTail(MessageQueue queue, ConsumerGroupCalls calls, Ti
     // The broker's clock may run a little slower than this machine's.
     private const double SlowestClock = 0.99;
 
+    // This machine's clock is taken to be less than this ahead of the broker's.
+    private static readonly TimeSpan LargestClockLead = TimeSpan.FromMinutes(10);
+
     private readonly QueueRestartWatch _restarts = new(queue, calls, time);
     private readonly Lock _gate = new();
 
@@ -23,7 +27,7 @@ internal sealed class QueueTail(MessageQueue queue, ConsumerGroupCalls calls, Ti
     private TailLoss? _loss;
     private long? _reset;
 
-    /// <summary>The last loss that the consumer has found.</summary>
+    /// <summary>The loss whose new messages the consumer has yet to finish; null: none.</summary>
     public TailLoss? Loss
     {
         get
@@ -56,6 +60,12 @@ internal sealed class QueueTail(MessageQueue queue, ConsumerGroupCalls calls, Ti
         lock (_gate) (_validAtMaster, _validAtSlave) = (null, null);
     }
 
+    /// <summary>Replaces a loss, unless the consumer has found another one meanwhile.</summary>
+    public void ReplaceLoss(TailLoss known, TailLoss? rest)
+    {
+        lock (_gate) _loss = _loss == known ? rest : _loss;
+    }
+
     /// <summary>The position has moved on purpose, so the old one says nothing about it.</summary>
     public void Forget()
     {
@@ -74,7 +84,7 @@ internal sealed class QueueTail(MessageQueue queue, ConsumerGroupCalls calls, Ti
         if (earlier is { } old && (offset < old.Offset || !IsValidAt(node)))
         {
             var found = await CompareAsync(node, cancellationToken).ConfigureAwait(false);
-            if (found is { } next && (next.IsLoss || offset < old.Offset)) offset = Math.Min(offset, next.Offset);
+            if (found < old.Offset) offset = Math.Min(offset, found.Value);
         }
 
         if (await LearnAsync(node, offset, cancellationToken).ConfigureAwait(false) is { } position)
@@ -96,13 +106,13 @@ internal sealed class QueueTail(MessageQueue queue, ConsumerGroupCalls calls, Ti
         var needsComparison = !IsValidAt(node) || answer.MaxOffset < position.Offset
             || await _restarts.HasRestartedAsync(node.Address, position, answer, cancellationToken).ConfigureAwait(false);
         var next = needsComparison ? await CompareAsync(node, cancellationToken).ConfigureAwait(false) : null;
-        return TakeReset() ?? (next?.Offset < position.Offset ? next.Value.Offset : null);
+        return TakeReset() ?? (next < position.Offset ? next : null);
     }
 
     /// <summary>The consumer has taken a node's answer to a pull.</summary>
     /// <param name="askedAt">When it sent the pull, as a timestamp of the monotonic clock.</param>
     /// <param name="standsIn">The node is a slave that the master hasn't suggested, so it may have messages that the master lacks.</param>
-    public void Pass(NodeConnection node, long asked, PullResult answer, long askedAt, bool standsIn)
+    public void Pass(NodeConnection node, long asked, PullResult answer, SubscriptionData filter, long askedAt, bool standsIn)
     {
         lock (_gate)
         {
@@ -112,13 +122,12 @@ internal sealed class QueueTail(MessageQueue queue, ConsumerGroupCalls calls, Ti
             {
                 position = ReadPosition.After(SeenMessage.Of(message, time.GetTimestamp()));
             }
-            else if (node.IsMaster && position.Last is { } last)
+            else if (node.IsMaster)
             {
-                var sinceLastMs = time.GetElapsedTime(last.SeenAt, askedAt).TotalMilliseconds * SlowestClock;
-                position = position with { UnseenUntilMs = last.StoredMs + (long)sinceLastMs };
+                position = position with { UnseenUntilMs = Math.Max(position.UnseenUntilMs, BrokerTimeMs(position.Last, askedAt)) };
             }
 
-            _position = position with { Offset = answer.NextBeginOffset };
+            _position = position with { Offset = answer.NextBeginOffset, Filter = filter };
             if (standsIn) _validAtMaster = null;
         }
     }
@@ -126,25 +135,44 @@ internal sealed class QueueTail(MessageQueue queue, ConsumerGroupCalls calls, Ti
     /// <summary>Returns what the master may store as the group's progress. The next owner of the queue can't tell a wrong one.</summary>
     public async ValueTask<long> LimitAsync(NodeConnection master, long progress, CancellationToken cancellationToken)
     {
-        var next = IsValidAt(master) ? null : await CompareAsync(master, cancellationToken).ConfigureAwait(false);
-        lock (_gate) return _reset ?? Math.Min(progress, next?.Offset ?? progress);
-    }
-
-    /// <summary>Compares the position with a node's queue, and notes the result. Null: there is none.</summary>
-    public async ValueTask<Continuation?> CompareAsync(NodeConnection node, CancellationToken cancellationToken)
-    {
-        if (Position() is not { } position) return null;
-        var next = await position.CompareAsync(Probe(node), node, cancellationToken).ConfigureAwait(false);
-        lock (_gate)
+        long? next = null;
+        try
         {
-            if (next is not { } found || _position != position) return next;
-            if (found.Offset >= position.Offset) NoteValid(node);
-            if (!found.IsLoss || _loss?.Position == position) return next;
-            (_loss, _validAtMaster, _validAtSlave) = (new TailLoss(position, time.GetTimestamp()), null, null);
+            if (!IsValidAt(master)) next = await CompareAsync(master, cancellationToken).ConfigureAwait(false);
+        }
+        catch (RocketMQResponseException e) when (!e.IsTransient)
+        {
+            // A broker that refuses the group's pulls still stores its progress.
         }
 
-        Report(position, next.Value.Offset);
+        lock (_gate) return _reset ?? Math.Min(progress, next ?? progress);
+    }
+
+    /// <summary>Compares the position with a node's queue, and notes the result. Returns where the consumer continues, or null.</summary>
+    public async ValueTask<long?> CompareAsync(NodeConnection node, CancellationToken cancellationToken)
+    {
+        if (Position() is not { } position) return null;
+        if (await position.CompareAsync(Probe(node), node, cancellationToken).ConfigureAwait(false) is not { } next) return null;
+        lock (_gate)
+        {
+            if (_position != position) return next;
+            var isIntact = next >= position.Offset;
+            if (isIntact) NoteValid(node);
+            if (isIntact || _loss?.Position == position) return next;
+            (_loss, _validAtMaster, _validAtSlave) = (new TailLoss(position, position.Offset, time.GetTimestamp()), null, null);
+        }
+
+        Report(position, next);
         return next;
+    }
+
+    /// <summary>Returns a time that the broker's clock had passed when the consumer sent a pull.</summary>
+    private long BrokerTimeMs(SeenMessage? last, long askedAt)
+    {
+        var byOwnClock = (time.GetUtcNow() - time.GetElapsedTime(askedAt) - LargestClockLead).ToUnixTimeMilliseconds();
+        if (last is not { } seen) return byOwnClock;
+        var sinceSeenMs = time.GetElapsedTime(seen.SeenAt, askedAt).TotalMilliseconds * SlowestClock;
+        return Math.Max(byOwnClock, seen.StoredMs + (long)sinceSeenMs);
     }
 
     /// <summary>Null: the node is a slave that shows no messages.</summary>
@@ -170,7 +198,7 @@ internal sealed class QueueTail(MessageQueue queue, ConsumerGroupCalls calls, Ti
 
     private void Report(ReadPosition position, long next)
     {
-        if (position.Last is null) Log.OffsetBeyondQueue(logger, calls.Group, position.Offset, queue, next);
+        if (position is { Last: null, Filter: null }) Log.OffsetBeyondQueue(logger, calls.Group, position.Offset, queue, next);
         else if (next == 0) Log.QueueRestarted(logger, queue, position.Offset);
         else Log.TailLost(logger, queue, next, position.Offset);
     }
@@ -205,5 +233,6 @@ internal sealed class QueueTail(MessageQueue queue, ConsumerGroupCalls calls, Ti
 }
 
 /// <summary>A queue has lost messages before this position.</summary>
+/// <param name="End">No member skips a message from this offset on.</param>
 /// <param name="FoundAt">A timestamp of the monotonic clock.</param>
-internal sealed record TailLoss(ReadPosition Position, long FoundAt);
+internal sealed record TailLoss(ReadPosition Position, long End, long FoundAt);

@@ -22,46 +22,59 @@ internal sealed class QueueTails(RocketMQClient client, ConsumerGroupCalls calls
 
     public QueueTail? Find(MessageQueue queue) => _tails.GetValueOrDefault(queue);
 
+    /// <inheritdoc cref="QueueTail.Interrupted"/>
+    public void Interrupted(IEnumerable<MessageQueue> queues)
+    {
+        foreach (var queue in queues) Find(queue)?.Interrupted();
+    }
+
     /// <summary>Returns those queues of other members in which this member must first read the messages that replace lost ones.</summary>
+    /// <param name="queues">All queues of a topic.</param>
+    /// <param name="own">Those that are allocated to this member.</param>
     /// <param name="findHeld">Returns a queue that this member still reads, or null.</param>
     public async ValueTask<List<MessageQueue>> ToRereadAsync(
-        IEnumerable<MessageQueue> others, Func<MessageQueue, ConsumerQueue?> findHeld, CancellationToken cancellationToken)
+        IEnumerable<MessageQueue> queues, IEnumerable<MessageQueue> own, Func<MessageQueue, ConsumerQueue?> findHeld,
+        CancellationToken cancellationToken)
     {
-        var owed = new List<MessageQueue>();
-        foreach (var queue in others)
+        var (owed, failed) = (new List<MessageQueue>(), new HashSet<string>(StringComparer.Ordinal));
+        foreach (var queue in queues) FollowLoss(Find(queue), findHeld(queue));
+        foreach (var queue in queues.Except(own))
         {
             if (Find(queue) is not { } tail) continue;
-            var isCompared = tail.IsBeyondLoss || await TryCompareAsync(queue, tail, cancellationToken).ConfigureAwait(false);
-            var held = findHeld(queue);
-            if (held is not null) tail.ReleasedAt = client.Time.GetTimestamp();
-            var isHandedOver = held is null && isCompared && client.Time.GetElapsedTime(tail.ReleasedAt) > Handover;
-            if (tail.IsBeyondLoss || IsRereading(tail.Loss, held)) owed.Add(queue);
-            else if (isHandedOver) _tails.TryRemove(queue, out _);
+            var isCompared = !failed.Contains(queue.BrokerName) && await TryCompareAsync(queue, cancellationToken).ConfigureAwait(false);
+            if (!isCompared) failed.Add(queue.BrokerName);
+            if (findHeld(queue) is not null) tail.ReleasedAt = client.Time.GetTimestamp();
+            if (tail.Loss is not null) owed.Add(queue);
+            else if (isCompared && client.Time.GetElapsedTime(tail.ReleasedAt) > Handover) _tails.TryRemove(queue, out _);
         }
 
         return owed;
     }
 
-    private bool IsRereading(TailLoss? loss, ConsumerQueue? held)
+    /// <summary>Compares this member's position with the master's queue, if that is due. False: the master is away.</summary>
+    public async ValueTask<bool> TryCompareAsync(MessageQueue queue, CancellationToken cancellationToken)
     {
-        if (loss is null) return false;
-        if (client.Time.GetElapsedTime(loss.FoundAt) < ShortestRereading) return true;
-        return held is { Progress: >= 0 } && held.Progress < Math.Min(loss.Position.Offset, held.BrokerEnd);
-    }
-
-    /// <summary>False: the master is away, and a later rebalance asks it.</summary>
-    private async ValueTask<bool> TryCompareAsync(MessageQueue queue, QueueTail tail, CancellationToken cancellationToken)
-    {
-        if (calls.MasterOf(queue.BrokerName) is not { } master || client.Heartbeats.IsSilent(master.Address)) return false;
+        if (calls.MasterOf(queue.BrokerName) is not { } master) return false;
+        if (Find(queue) is not { IsBeyondLoss: false } tail || tail.IsValidAt(master)) return true;
+        if (client.Heartbeats.IsSilent(master.Address) || client.Heartbeats.HasJustTimedOut(master.Address)) return false;
         try
         {
-            if (!tail.IsValidAt(master)) await tail.CompareAsync(master, cancellationToken).ConfigureAwait(false);
-            return true;
+            return await tail.CompareAsync(master, cancellationToken).ConfigureAwait(false) is not null;
         }
         catch (Exception e) when (Failures.IsCluster(e))
         {
             client.Heartbeats.NoteFailure(e);
             return false;
         }
+    }
+
+    /// <summary>Ends a loss when the member has finished the messages that another one could have skipped.</summary>
+    private void FollowLoss(QueueTail? tail, ConsumerQueue? held)
+    {
+        if (tail is not { Loss: { } loss, IsBeyondLoss: false }) return;
+        var hasNotPulled = held is { LastPullMs: 0 };
+        if (hasNotPulled || client.Time.GetElapsedTime(loss.FoundAt) < ShortestRereading) return;
+        var end = Math.Min(loss.End, held?.BrokerEnd ?? 0);
+        tail.ReplaceLoss(loss, held?.Progress < end ? loss with { End = end } : null);
     }
 }

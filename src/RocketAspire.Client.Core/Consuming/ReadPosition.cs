@@ -1,3 +1,4 @@
+using RocketAspire.Protocol.Bodies;
 using RocketAspire.Protocol.Messages;
 using RocketAspire.Protocol.Remoting;
 
@@ -13,10 +14,6 @@ internal readonly record struct SeenMessage(long Offset, long PhysicalOffset, lo
     public bool Is(MessageRecord record) => record.PhysicalOffset == PhysicalOffset && record.StoreTimestamp == StoredMs;
 }
 
-/// <summary>The offset at which a consumer continues.</summary>
-/// <param name="IsLoss">The queue has lost messages. False: at most, the consumer looks again at messages that it has never seen.</param>
-internal readonly record struct Continuation(long Offset, bool IsLoss);
-
 /// <summary>How far a consumer has read a queue, and what it knows about the messages before that offset.</summary>
 /// <param name="Offset">The offset of the next pull.</param>
 /// <param name="Last">The last message that the consumer has seen before it.</param>
@@ -27,28 +24,36 @@ internal readonly record struct ReadPosition(long Offset, SeenMessage? Last, lon
     /// <summary>How far the consumer goes back beyond a store time that it can't trust.</summary>
     private const long ClockMarginMs = 60_000;
 
+    /// <summary>The filter that has rejected the unseen messages; null: none.</summary>
+    public SubscriptionData? Filter { get; init; }
+
     /// <summary>No message that a broker could lose lies before the offset.</summary>
     public static ReadPosition AtBeginning(long offset) => new(offset, null, offset, 0);
 
     public static ReadPosition After(SeenMessage last) => new(last.Offset + 1, last, last.Offset + 1, last.StoredMs);
 
-    /// <summary>Compares this position with a node's queue, and returns the first offset whose message the consumer may not know.</summary>
-    /// <returns>Null: the node is a slave that doesn't show these messages.</returns>
+    /// <summary>Compares this position with a node's queue.</summary>
+    /// <returns>
+    /// The offset at which the consumer continues, which is an earlier one after a loss. Null: the node is a replica that doesn't show
+    /// these messages.
+    /// </returns>
     /// <exception cref="RocketMQResponseException">The node refused a request, or is a slave with an outdated log.</exception>
-    public async ValueTask<Continuation?> CompareAsync(QueueProbe probe, NodeConnection node, CancellationToken cancellationToken)
+    public async ValueTask<long?> CompareAsync(QueueProbe probe, NodeConnection node, CancellationToken cancellationToken)
     {
-        if (Last is null && UnseenFrom >= Offset) return new(Offset, IsLoss: false);
-        var answer = await probe.ReadAsync(Last?.Offset ?? Offset - 1, cancellationToken).ConfigureAwait(false);
-        var isShorter = answer.MaxOffset < Offset;
-        if (!node.IsMaster && (isShorter || answer.Status == PullStatus.NoMatchedMessage)) return null;
+        if (Last is null && UnseenFrom >= Offset) return Offset;
+        var asked = Last?.Offset ?? Offset - 1;
+        var answer = await probe.ReadAsync(asked, cancellationToken).ConfigureAwait(false);
+        // An outdated route may still call such a node the master.
+        var isPassedOn = answer.Status == PullStatus.NoMatchedMessage && (answer.NextBeginOffset == asked || !node.IsMaster);
+        if (isPassedOn || (!node.IsMaster && answer.MaxOffset < Offset)) return null;
+        var end = Math.Min(answer.MaxOffset, Offset);
         if (Last is { } last && LostSinceMs(last, answer, node) is { } sinceMs)
-        {
-            var end = Math.Min(answer.MaxOffset, last.Offset);
-            return new(await probe.FirstAfterAsync(sinceMs, answer.MinOffset, end, cancellationToken).ConfigureAwait(false), IsLoss: true);
-        }
+            return await probe.FirstAfterAsync(sinceMs, answer.MinOffset, Math.Min(end, asked), cancellationToken).ConfigureAwait(false);
 
-        var (unseenFrom, unseenEnd) = (Math.Max(UnseenFrom, answer.MinOffset), Math.Min(answer.MaxOffset, Offset));
-        return new(await probe.FirstAfterAsync(UnseenUntilMs, unseenFrom, unseenEnd, cancellationToken).ConfigureAwait(false), isShorter);
+        // A message that the filter selects there can only be a new one.
+        var unseenFrom = Math.Max(UnseenFrom, answer.MinOffset);
+        var recent = await probe.FirstAfterAsync(UnseenUntilMs, unseenFrom, end, cancellationToken).ConfigureAwait(false);
+        return await probe.FirstSelectedAsync(Filter, recent, end, cancellationToken).ConfigureAwait(false);
     }
 
     /// <summary>Returns the store time after which the node's messages are new to the consumer; null: the node has lost none.</summary>

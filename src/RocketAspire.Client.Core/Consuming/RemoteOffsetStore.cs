@@ -44,15 +44,13 @@ internal sealed class RemoteOffsetStore(ConsumerGroupCalls calls, QueueTails tai
             if (!_noted.TryGetValue(queue, out var known)) continue;
             try
             {
-                var tail = tails.Find(queue);
-                // A stored offset beyond this one may also lie behind a lost tail.
-                var isDoubtful = calls.MasterOf(broker.Key) is { } master && tail?.IsValidAt(master) == false;
-                var stored = yields && known.IsStored && !isDoubtful ? await LoadAsync(queue, cancellationToken).ConfigureAwait(false) : -1;
+                var stored = yields && known.IsStored ? await LoadAsync(queue, cancellationToken).ConfigureAwait(false) : -1;
                 var offset = known.Offset;
                 known.IsOvertaken = stored > offset;
                 // Brokers also answer 0 when they have stored nothing.
-                if ((stored > 0 && stored >= offset) || _noted.GetValueOrDefault(queue) != known) continue;
-                await calls.UpdateOffsetAsync(queue, offset, cancellationToken, tail: tail).ConfigureAwait(false);
+                var isAhead = stored > 0 && stored >= offset && !await HasLostTailAsync(queue, cancellationToken).ConfigureAwait(false);
+                if (isAhead || _noted.GetValueOrDefault(queue) != known) continue;
+                await calls.UpdateOffsetAsync(queue, offset, cancellationToken, tail: tails.Find(queue)).ConfigureAwait(false);
                 (known.IsStored, known.Sent) = (true, offset);
                 // The consumer has gone back meanwhile, and this request may have overtaken the one with its new progress.
                 if (_noted.GetValueOrDefault(queue) is { } later && later != known) (later.IsStored, later.Sent) = (false, -1);
@@ -60,7 +58,7 @@ internal sealed class RemoteOffsetStore(ConsumerGroupCalls calls, QueueTails tai
             catch (Exception e) when (Failures.IsCluster(e))
             {
                 failure = e;
-                foreach (var each in broker) tails.Find(each)?.Interrupted();
+                if (Failures.IsTransient(e)) tails.Interrupted(broker);
                 // The broker's other queues would each wait for the same timeout.
                 if (Failures.IsTransport(e)) break;
             }
@@ -71,6 +69,9 @@ internal sealed class RemoteOffsetStore(ConsumerGroupCalls calls, QueueTails tai
         else failures.RequestFailed(work, failure);
         return failure is null ? null : new(broker.Key, failure);
     }
+
+    private async ValueTask<bool> HasLostTailAsync(MessageQueue queue, CancellationToken cancellationToken) =>
+        await tails.TryCompareAsync(queue, cancellationToken).ConfigureAwait(false) && tails.Find(queue) is { IsBeyondLoss: true };
 
     private sealed class Progress
     {

@@ -98,7 +98,10 @@ internal sealed class GroupEpisode : IAsyncDisposable
     private async Task StartMemberAsync()
     {
         var hasOffsets = await _cluster.HasOffsetsAsync();
-        var member = new Member($"member {_members.Count + 1}", _journal, _ledger);
+        var member = new Member($"member {_members.Count + 1}", _journal, _ledger)
+        {
+            HasStartedWithoutBrokers = !_cluster.Server.Brokers.Any(static broker => broker.IsRunning),
+        };
         _members.Add(member);
         if (!hasOffsets) NoteNoOffsets(_plan.Brokers.Where(broker => _cluster.Find(broker)!.IsRunning));
         await member.StartAsync(_cluster.Server, _plan);

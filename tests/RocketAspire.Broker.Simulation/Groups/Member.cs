@@ -13,6 +13,9 @@ internal sealed class Member(string name, Journal journal, Ledger ledger) : IAsy
 
     public string Name => name;
 
+    /// <summary>No broker ran at its start, so it could store no start, and no other member can learn of it.</summary>
+    public bool HasStartedWithoutBrokers { get; init; }
+
     public IReadOnlyCollection<Placed> Received => _received;
 
     /// <summary>Completes when the member has joined or was stopped.</summary>
