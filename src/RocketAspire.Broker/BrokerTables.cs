@@ -20,7 +20,7 @@ internal sealed record BrokerTables(ReplicatedTables Live, ReplicatedTables Comm
     public DelayProgress? DelayProgress { get; private init; }
 
     /// <inheritdoc cref="DelayProgress"/>
-    public GroupProgress? GroupProgress { get; private init; }
+    public OffsetLowering? OffsetLowering { get; private init; }
 
     /// <param name="liveOptions">Decides between files and the group's log.</param>
     /// <param name="store">Opened and recovered.</param>
@@ -57,7 +57,7 @@ internal sealed record BrokerTables(ReplicatedTables Live, ReplicatedTables Comm
         return new(live, live, files.Commits, null)
         {
             DelayProgress = new(live.DelayOffsets, files.DelayOffsets, store, options.Store.DelayLevelsMs.Count),
-            GroupProgress = new(live.ConsumerOffsets, files.ConsumerOffsets, store, logger),
+            OffsetLowering = new(live.ConsumerOffsets, files.ConsumerOffsets, store, logger),
         };
     }
 

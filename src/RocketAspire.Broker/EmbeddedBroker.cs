@@ -229,7 +229,7 @@ public sealed class EmbeddedBroker : IAsyncDisposable
         var ends = Store.NextQueueOffsets(copiedEnds);
         try
         {
-            await tables.GroupProgress!.LimitToLogAsync(ends).ConfigureAwait(false);
+            await tables.OffsetLowering!.LimitToLogAsync(ends).ConfigureAwait(false);
             await _pop.LimitToLogAsync(ends).ConfigureAwait(false);
             return null;
         }

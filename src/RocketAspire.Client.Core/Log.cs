@@ -178,12 +178,17 @@ internal static partial class Log
     public static partial void OffsetBeyondQueue(ILogger logger, string group, long asked, MessageQueue queue, long next);
 
     [LoggerMessage(252, LogLevel.Warning,
-        "Another member of ordered group {Group} has locked queue {Queue}, and doesn't know that the broker has lost messages. This "
-        + "member reads the new ones at their offsets beside it, so messages repeat and arrive out of order for a few seconds")]
+        "Another member of ordered group {Group} has locked queue {Queue}, and would skip some of its messages. This "
+        + "member reads them beside it, so messages repeat and arrive out of order for a few seconds")]
     public static partial void RereadWithoutLock(ILogger logger, string group, MessageQueue queue);
 
+    [LoggerMessage(254, LogLevel.Warning,
+        "Group {Group} skips {Count} messages of queue {Queue}, because the broker has deleted them. The consumer continues at {Next}")]
+    public static partial void MessagesExpired(ILogger logger, string group, long count, MessageQueue queue, long next);
+
     [LoggerMessage(EventId = 253, Message =
-        "Group {Group} has no offset in queue {Queue}. It starts at offset {Start}, and passes over {Count} earlier messages")]
+        "Group {Group} has no offset in queue {Queue}. It starts at offset {Start}, and passes over {Count} earlier messages. "
+        + "That is normal for a new group; to get these messages, reset the group")]
     public static partial void StartPassesOver(ILogger logger, LogLevel level, string group, MessageQueue queue, long start, long count);
 
     [LoggerMessage(47, LogLevel.Warning, "Consumer {Group}: {Option} has no effect. {Alternative}")]

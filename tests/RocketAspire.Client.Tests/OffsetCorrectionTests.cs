@@ -1,4 +1,5 @@
 using RocketAspire.Client.Tests.Scripted;
+using RocketAspire.Protocol.Remoting;
 using RocketAspire.TestSupport;
 
 namespace RocketAspire.Client.Tests;
@@ -59,6 +60,33 @@ public sealed class OffsetCorrectionTests
     }
 
     [Fact]
+    public async Task A_consumer_that_stops_during_a_reset_stores_the_new_offset_of_each_queue()
+    {
+        await using var cluster = await ScriptedCluster.StartAsync(nameServers: 1, queues: 2, "broker-a");
+        var (broker, received, resetting) = (cluster["broker-a"], new Received(), new TaskCompletionSource());
+        MessageQueue[] queues = [new(ScriptedCluster.Topic, "broker-a", 0), new(ScriptedCluster.Topic, "broker-a", 1)];
+        foreach (var queue in queues) broker.Content.Store(queue.QueueId, Bodies("old", 5));
+        await using var consumer = await RocketMQConsumer.StartAsync(cluster.Consumer(), received.HandleAsync, Ct);
+        await Eventually.TrueAsync("the progress", () => queues.All(queue => broker.Content.Progress("consumers", queue.QueueId) == 5));
+        broker.Script = async (_, request, work) =>
+        {
+            var isFirstOfReset = request.ExtFields["commitOffset"] == "2" && resetting.TrySetResult();
+            return isFirstOfReset ? null : await work();
+        };
+        consumer.Pause();
+
+        var body = new Protocol.Bodies.QueueOffsetsBody([.. queues.Select(static queue => KeyValuePair.Create(queue.ToWire(), 2L))]);
+        var fields = new ExtFields { ["topic"] = ScriptedCluster.Topic, ["group"] = "consumers", ["timestamp"] = "0" };
+        fields["isForce"] = "true";
+        var reset = RemotingCommand.CreateRequest(RequestCode.ResetConsumerClientOffset, fields, body.Encode(quoteKeys: false));
+        _ = broker.ConnectionsOf(consumer.Client.ClientId).First().InvokeAsync(reset, Eventually.Limit, Ct).AsTask();
+        await resetting.Task.WaitAsync(Eventually.Limit, Ct);
+        await consumer.DisposeAsync();
+
+        Assert.Equal([2, 2], queues.Select(queue => broker.Content.Progress("consumers", queue.QueueId)));
+    }
+
+    [Fact]
     public async Task An_application_that_commits_by_itself_finds_its_progress_as_it_was()
     {
         await using var cluster = await ScriptedCluster.StartAsync(nameServers: 1, queues: 1, "broker-a");
@@ -100,7 +128,7 @@ public sealed class OffsetCorrectionTests
     }
 
     private static long LastPull(ScriptedCluster cluster) => cluster["broker-a"].Requests
-        .Where(static request => request.Code == Protocol.Remoting.RequestCode.PullMessage
+        .Where(static request => request.Code == RequestCode.PullMessage
             && request.ExtFields["topic"] == ScriptedCluster.Topic)
         .Select(static request => request.ExtFields.GetInt64("queueOffset", -1)).LastOrDefault(-1);
 }

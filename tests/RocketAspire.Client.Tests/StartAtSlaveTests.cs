@@ -47,6 +47,25 @@ public sealed class StartAtSlaveTests
     public Task A_new_group_gets_exactly_the_messages_since_its_start() =>
         Task.WhenAll(Kinds.Select(static kind => OutlastMasterAsync(kind, offsetAtMaster: null, "d")));
 
+    [Theory]
+    [InlineData("~later")]
+    [InlineData("!owner")]
+    public async Task A_member_reads_the_messages_between_its_own_start_and_that_of_a_later_member(string otherMember)
+    {
+        var hasMaster = false;
+        await using var cluster = await StartPairAsync(() => Volatile.Read(ref hasMaster));
+        var (master, received) = (cluster["master"], new Received());
+        foreach (var node in new[] { master, cluster["slave"] }) node.Content.Join(Group, otherMember);
+        await using var member = await JoinAsync(cluster, "plain", received).WaitAsync(Eventually.Limit, Ct);
+
+        master.Content.Store(0, "d", "e");
+        await StoreOffsetAsync(master, 5);
+        Volatile.Write(ref hasMaster, true);
+
+        await received.HasAsync(2);
+        Assert.Equal(["d", "e"], received.Texts.Order());
+    }
+
     private static async Task OutlastMasterAsync(string kind, long? offsetAtMaster, params string[] expected)
     {
         var hasMaster = false;

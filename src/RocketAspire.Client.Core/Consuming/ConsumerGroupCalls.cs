@@ -157,7 +157,7 @@ internal sealed class ConsumerGroupCalls(RocketMQClient client, string group)
     /// <param name="needsMaster">True for a group that pops, whose offset has no effect at a slave.</param>
     /// <param name="tail">Lowers an offset that lies behind messages which the master has lost; null: the consumer has read none.</param>
     public async ValueTask UpdateOffsetAsync(
-        MessageQueue queue, long offset, CancellationToken cancellationToken, bool needsMaster = false, QueueTail? tail = null)
+        MessageQueue queue, long offset, CancellationToken cancellationToken, bool needsMaster = false, TailWatch? tail = null)
     {
         // A master may be back since its last heartbeat, and Apache's then overwrites the slave's offsets.
         var address = client.Routes.MasterOf(queue.BrokerName) is { } master && !client.Heartbeats.HasJustTimedOut(master)

@@ -13,11 +13,15 @@ internal sealed class ConsumerMember(ConsumerSession session, DirectHandler? dir
     )
     {
         Log.OffsetsReset(logger, Group, offsets.Count, topic);
+        // All queues move before the first commit, so that a stop meanwhile stores no old offset.
+        var moves = new List<Task>();
         foreach (var (name, offset) in offsets)
         {
             if (name.Topic == topic && session.Queues.Find(name) is { } queue)
-                await session.MoveAsync(queue, offset, cancellationToken).ConfigureAwait(false);
+                moves.Add(session.MoveAsync(queue, offset, cancellationToken).AsTask());
         }
+
+        await Task.WhenAll(moves).ConfigureAwait(false);
     }
 
     public override IReadOnlyDictionary<MessageQueue, long> Offsets(string topic) => session.Queues.All

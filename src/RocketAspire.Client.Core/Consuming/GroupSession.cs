@@ -33,7 +33,7 @@ internal abstract class GroupSession
         foreach (var subscription in settings.Subscriptions) _subscriptions[subscription.Topic] = subscription;
         Calls = new ConsumerGroupCalls(client, settings.Group);
         Counters = new ConsumerCounters(client.Time);
-        Tails = new QueueTails(client, Calls, logger);
+        Tails = new TailWatches(client, Calls, logger);
         Offsets = settings.Model == MessageModel.Broadcasting ? new LocalOffsetStore(settings.OffsetFile, logger)
             : new RemoteOffsetStore(Calls, Tails, client.FailureLog, yields: settings.Fetch.CommitsByPull);
         Starts = new QueueStarts(client, settings.Fetch, Offsets, Calls, readsWholeTopics, logger);
@@ -52,7 +52,7 @@ internal abstract class GroupSession
 
     public QueueStarts Starts { get; }
 
-    protected QueueTails Tails { get; }
+    protected TailWatches Tails { get; }
 
     public Pauses Pauses { get; } = new();
 

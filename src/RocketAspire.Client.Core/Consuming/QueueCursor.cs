@@ -2,14 +2,14 @@ namespace RocketAspire.Client.Consuming;
 
 /// <summary>Sets the offset at which a queue is fetched, and keeps the group's stored progress in step with it.</summary>
 internal sealed class QueueCursor(
-    ConsumerQueue queue, FetchSettings settings, IOffsetStore offsets, QueueStarts starts, QueueTail tail, ConsumerGroupCalls calls)
+    ConsumerQueue queue, FetchSettings settings, IOffsetStore offsets, QueueStarts starts, TailWatch tail, ConsumerGroupCalls calls)
 {
     // The group's stored progress at the start; -1: none.
     private long _storedStart = -1;
 
     public ConsumerQueue Queue => queue;
 
-    public QueueTail Tail => tail;
+    public TailWatch Tail => tail;
 
     /// <inheritdoc cref="ConsumerGroupCalls.ConnectionTo"/>
     public NodeConnection ConnectionTo((string Address, long BrokerId) node) => calls.ConnectionTo(node);

@@ -230,6 +230,7 @@ internal sealed class QueueFetcher(
     private async ValueTask CorrectAsync(long asked, PullResult result, CancellationToken cancellationToken)
     {
         if (result.IsReset) Log.OffsetsReset(logger, settings.Group, 1, _name.Topic);
+        else if (asked < result.MinOffset) Log.MessagesExpired(logger, settings.Group, result.MinOffset - asked, _name, result.MinOffset);
         else Log.OffsetCorrected(logger, _name, asked, result.NextBeginOffset, result.MinOffset, result.MaxOffset);
         if (result.NextBeginOffset == asked)
         {

@@ -41,11 +41,18 @@ internal sealed class QueueStarts(
     public void Subscribe(string topic, IReadOnlyList<MessageQueue> queues)
     {
         ConcurrentDictionary<MessageQueue, long> starts = [];
-        var joined = new Lazy<Task<bool?>>(() => Failures.Observed(JoinAsync(topic, queues, starts)));
+        var joined = new Lazy<Task<bool?>>(() => Failures.Observed(FirstJoinAsync()));
         var isGroupNew = new Lazy<Task<bool>>(() => Failures.Observed(IsGroupNewAsync()));
         var isFixed = new Lazy<Task>(() => Failures.Observed(FixAsync(topic, queues, joined)));
         var progressTime = new Lazy<Task<DateTimeOffset?>>(() => Failures.Observed(_progressTime.OldestAsync(AllQueues(topic, queues))));
         _topics.TryAdd(topic, new(client.Time.GetUtcNow(), starts, isGroupNew, isFixed, progressTime));
+
+        async Task<bool?> FirstJoinAsync()
+        {
+            var isNew = await JoinAsync(topic, queues, starts).ConfigureAwait(false);
+            if (isNew is false) starts.Clear();
+            return isNew;
+        }
 
         // A master has answered by the time that a queue needs to know.
         async Task<bool> IsGroupNewAsync() =>
@@ -69,11 +76,36 @@ internal sealed class QueueStarts(
         var start = await ChooseAsync(queue, cancellationToken).ConfigureAwait(false);
         // A master takes new messages before this consumer notices its return.
         var hasWaited = _startsAtSlave.TryRemove(queue, out var noted);
-        if (start.IsStored) return start;
-        var offset = hasWaited ? Math.Min(start.Offset, noted) : start.Offset;
+        // A later member may have reached the master first, and stored its own start.
+        var chosen = TakeUnstored(queue) ?? long.MaxValue;
+        if (start.IsStored && start.Offset <= chosen) return start;
+        var offset = Math.Min(Math.Min(start.Offset, chosen), hasWaited ? noted : long.MaxValue);
         await ReportAsync(queue, offset).ConfigureAwait(false);
         return (offset, false);
     }
+
+    /// <summary>
+    /// Returns the stored offset of another member's queue if it lies behind a start that this member chose and couldn't store. Only this
+    /// member knows that the group is owed the messages between them.
+    /// </summary>
+    public async ValueTask<long?> FindLaterStartAsync(MessageQueue queue)
+    {
+        if (UnstoredOf(queue) is not { } starts || !starts.TryGetValue(queue, out var chosen)) return null;
+        if (!calls.IsAnswering(queue.BrokerName) || calls.ReaderOf(queue.BrokerName) is { IsMaster: false }) return null;
+        if (await TryAsync(() => ProgressAsync(queue)).ConfigureAwait(false) is not (>= 0 and var stored)) return null;
+        if (stored > chosen) return stored;
+        TakeUnstored(queue);
+        return null;
+    }
+
+    /// <summary>Null until the member has looked for the group's progress, because an old group has no use for these starts.</summary>
+    private ConcurrentDictionary<MessageQueue, long>? UnstoredOf(MessageQueue queue) =>
+        IsRemote && _topics.GetValueOrDefault(queue.Topic) is { IsFixed: { IsValueCreated: true, Value.IsCompleted: true } } topic
+            ? topic.Starts
+            : null;
+
+    private long? TakeUnstored(MessageQueue queue) =>
+        UnstoredOf(queue) is { } starts && starts.TryRemove(queue, out var start) ? start : null;
 
     private async ValueTask<(long Offset, bool IsStored)> ChooseAsync(MessageQueue queue, CancellationToken cancellationToken)
     {

@@ -50,7 +50,9 @@ internal sealed class Rebalancer : IAsyncDisposable
         _loop = new WakeableLoop("rebalancing queues", RoundAsync, client.Time, logger);
     }
 
-    public required QueueTails Tails { get; init; }
+    public required TailWatches Tails { get; init; }
+
+    public required QueueStarts Starts { get; init; }
 
     public SettledTopics Settled { get; } = new();
 
@@ -163,13 +165,23 @@ internal sealed class Rebalancer : IAsyncDisposable
         _members = members = [.. members.Distinct(StringComparer.Ordinal)];
         var isMember = members.Contains(_client.ClientId);
         var mine = isMember ? _settings.Strategy.Allocate(_client.ClientId, queues.Readable, members) : [];
-        var reread = await Tails.ToRereadAsync(isMember ? queues.Readable : [], mine, _queues.Find, cancellationToken)
-            .ConfigureAwait(false);
+        var reread = isMember ? await ToRereadAsync(queues.Readable, mine, cancellationToken).ConfigureAwait(false) : [];
         var hasAll = await TakeAsync(topic, mine, reread, cancellationToken).ConfigureAwait(false);
         if (!hasAll || !isMember) return false;
         Settled.Add(topic);
         // The member gives these queues back as soon as it can.
         return reread.Count == 0;
+    }
+
+    private async ValueTask<List<MessageQueue>> ToRereadAsync(
+        IReadOnlyList<MessageQueue> queues, IReadOnlyList<MessageQueue> own, CancellationToken cancellationToken)
+    {
+        foreach (var queue in queues.Except(own))
+        {
+            if (await Starts.FindLaterStartAsync(queue).ConfigureAwait(false) is { } start) Tails.Of(queue).Owe(start);
+        }
+
+        return await Tails.ToRereadAsync(queues, own, _queues.Find, cancellationToken).ConfigureAwait(false);
     }
 
     private async ValueTask<bool> TakeAsync(

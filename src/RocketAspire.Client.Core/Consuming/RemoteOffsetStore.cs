@@ -8,7 +8,7 @@ namespace RocketAspire.Client.Consuming;
 /// The store leaves a progress alone that others have moved beyond its own. Members that pop do so while a group changes its way of
 /// consuming, and each step back would bring them all later messages again.
 /// </param>
-internal sealed class RemoteOffsetStore(ConsumerGroupCalls calls, QueueTails tails, FailureLog failures, bool yields) : IOffsetStore
+internal sealed class RemoteOffsetStore(ConsumerGroupCalls calls, TailWatches tails, FailureLog failures, bool yields) : IOffsetStore
 {
     private readonly ConcurrentDictionary<MessageQueue, Progress> _noted = new();
 

@@ -100,7 +100,7 @@ internal sealed class GroupEpisode : IAsyncDisposable
         var hasOffsets = await _cluster.HasOffsetsAsync();
         var member = new Member($"member {_members.Count + 1}", _journal, _ledger)
         {
-            HasStartedWithoutBrokers = !_cluster.Server.Brokers.Any(static broker => broker.IsRunning),
+            UnseenBrokers = [.. _plan.Brokers.Where(broker => !_plan.HasSlaves && !_cluster.Find(broker)!.IsRunning)],
         };
         _members.Add(member);
         if (!hasOffsets) NoteNoOffsets(_plan.Brokers.Where(broker => _cluster.Find(broker)!.IsRunning));
@@ -141,7 +141,9 @@ internal sealed class GroupEpisode : IAsyncDisposable
             _hasShorterQueue |= end < _outage.EndsBefore[queue.QueueId];
             var keepsOffsetBeyondEnd = _plan.BehaveLike is not null && offset > end;
             if (!keepsOffsetBeyondEnd) continue;
-            _unknown.Add(new UnknownPositions.OffsetBeyondEnd(queue, openedAt, end, offset, [.. _readersBeforeOutage![queue]]));
+            // A member with a filter passes offsets without receiving their messages.
+            var readers = _readersBeforeOutage![queue].Where(member => _plan.HasFilter || member.HasReached(queue, end));
+            _unknown.Add(new UnknownPositions.OffsetBeyondEnd(queue, openedAt, end, offset, [.. readers]));
         }
 
         _journal.Add($"  {step.Broker} is open; its queues end at {string.Join(' ', ends)}; stored offsets {string.Join(' ', offsets)}");

@@ -13,8 +13,8 @@ internal sealed class Member(string name, Journal journal, Ledger ledger) : IAsy
 
     public string Name => name;
 
-    /// <summary>No broker ran at its start, so it could store no start, and no other member can learn of it.</summary>
-    public bool HasStartedWithoutBrokers { get; init; }
+    /// <summary>The broker groups of which no node ran at its start. It can't tell their offsets from the progress of others.</summary>
+    public IReadOnlyList<string> UnseenBrokers { get; init; } = [];
 
     public IReadOnlyCollection<Placed> Received => _received;
 
@@ -47,6 +47,9 @@ internal sealed class Member(string name, Journal journal, Ledger ledger) : IAsy
         _consumer = await Patiently.GetAsync($"{name} starts", () => RocketMQConsumer.StartAsync(options, HandleAsync).AsTask());
         Joining = JoinAsync(_consumer);
     }
+
+    /// <summary>Whether it has received a message of the queue from this offset on.</summary>
+    public bool HasReached(MessageQueue queue, long offset) => _received.Any(one => one.Entry.Queue == queue && one.Offset >= offset);
 
     /// <summary>Whether it has received a message of the queue that was sent after the time.</summary>
     public bool HasReceived(MessageQueue queue, TimeSpan sentAfter) =>

@@ -37,14 +37,14 @@ internal sealed class UnknownPositions
 
     /// <summary>
     /// Members could start the queues of a master while no reachable node had an offset of the group in the topic. This excuses the
-    /// messages of that master from before such a member joined, unless one that had joined earlier at a broker could still ask.
+    /// messages of that master from before such a member joined, unless one that had joined earlier and seen it could still ask.
     /// </summary>
     internal sealed record NoOffsets(string Broker, TimeSpan At, IReadOnlyList<Member> Members)
     {
         public bool Excuses(Entry message)
         {
             var isBeforeStart = Members.Any(member => message.SentAt < member.JoinedAt && message.SentAt < member.StoppedAt);
-            var earlier = Members.Where(member => member.JoinedAt < message.SentAt && !member.HasStartedWithoutBrokers);
+            var earlier = Members.Where(member => member.JoinedAt < message.SentAt && !member.UnseenBrokers.Contains(Broker));
             var isKnown = earlier.Any(member => CouldAsk(member, message.Queue, At));
             return message.Queue.BrokerName == Broker && isBeforeStart && !isKnown;
         }

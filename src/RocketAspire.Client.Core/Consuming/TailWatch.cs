@@ -9,7 +9,7 @@ namespace RocketAspire.Client.Consuming;
 /// messages take those offsets, and the consumer would skip them. So a position is valid on a connection only after the consumer has
 /// compared it with that node's queue. A healthy connection needs no further comparison.
 /// </summary>
-internal sealed class QueueTail(MessageQueue queue, ConsumerGroupCalls calls, TimeProvider time, ILogger logger)
+internal sealed class TailWatch(MessageQueue queue, ConsumerGroupCalls calls, TimeProvider time, ILogger logger)
 {
     // The broker's clock may run a little slower than this machine's.
     private const double SlowestClock = 0.99;
@@ -41,7 +41,7 @@ internal sealed class QueueTail(MessageQueue queue, ConsumerGroupCalls calls, Ti
     {
         get
         {
-            lock (_gate) return _loss is not null && _loss.Position == _position;
+            lock (_gate) return _loss is { Position: not null } && _loss.Position == _position;
         }
     }
 
@@ -58,6 +58,12 @@ internal sealed class QueueTail(MessageQueue queue, ConsumerGroupCalls calls, Ti
     public void Interrupted()
     {
         lock (_gate) (_validAtMaster, _validAtSlave) = (null, null);
+    }
+
+    /// <summary>The queue's owner begins at this offset, and skips earlier messages that this member knows of.</summary>
+    public void Owe(long end)
+    {
+        lock (_gate) _loss ??= new TailLoss(Position: null, end, time.GetTimestamp());
     }
 
     /// <summary>Replaces a loss, unless the consumer has found another one meanwhile.</summary>
@@ -232,7 +238,8 @@ internal sealed class QueueTail(MessageQueue queue, ConsumerGroupCalls calls, Ti
     }
 }
 
-/// <summary>A queue has lost messages before this position.</summary>
+/// <summary>Messages that another member of the group would skip.</summary>
+/// <param name="Position">The queue has lost messages before it; null: that member has only started too late.</param>
 /// <param name="End">No member skips a message from this offset on.</param>
 /// <param name="FoundAt">A timestamp of the monotonic clock.</param>
-internal sealed record TailLoss(ReadPosition Position, long End, long FoundAt);
+internal sealed record TailLoss(ReadPosition? Position, long End, long FoundAt);

@@ -8,7 +8,7 @@ namespace RocketAspire.Client.Consuming;
 /// What one member knows about the ends of the queues that it reads or has read. The knowledge outlasts an assignment, because an outage
 /// or a deleted topic takes the queue away, and its next owner can't tell that the stored offset lies behind new messages.
 /// </summary>
-internal sealed class QueueTails(RocketMQClient client, ConsumerGroupCalls calls, ILogger logger)
+internal sealed class TailWatches(RocketMQClient client, ConsumerGroupCalls calls, ILogger logger)
 {
     // Within this time, the next owner has learnt the message before its start.
     private static readonly TimeSpan Handover = TimeSpan.FromMinutes(1);
@@ -16,13 +16,13 @@ internal sealed class QueueTails(RocketMQClient client, ConsumerGroupCalls calls
     // Within this time, the next owner has asked the master, and skips nothing that arrives later.
     private static readonly TimeSpan ShortestRereading = TimeSpan.FromSeconds(10);
 
-    private readonly ConcurrentDictionary<MessageQueue, QueueTail> _tails = new();
+    private readonly ConcurrentDictionary<MessageQueue, TailWatch> _tails = new();
 
-    public QueueTail Of(MessageQueue queue) => _tails.GetOrAdd(queue, name => new QueueTail(name, calls, client.Time, logger));
+    public TailWatch Of(MessageQueue queue) => _tails.GetOrAdd(queue, name => new TailWatch(name, calls, client.Time, logger));
 
-    public QueueTail? Find(MessageQueue queue) => _tails.GetValueOrDefault(queue);
+    public TailWatch? Find(MessageQueue queue) => _tails.GetValueOrDefault(queue);
 
-    /// <inheritdoc cref="QueueTail.Interrupted"/>
+    /// <inheritdoc cref="TailWatch.Interrupted"/>
     public void Interrupted(IEnumerable<MessageQueue> queues)
     {
         foreach (var queue in queues) Find(queue)?.Interrupted();
@@ -69,7 +69,7 @@ internal sealed class QueueTails(RocketMQClient client, ConsumerGroupCalls calls
     }
 
     /// <summary>Ends a loss when the member has finished the messages that another one could have skipped.</summary>
-    private void FollowLoss(QueueTail? tail, ConsumerQueue? held)
+    private void FollowLoss(TailWatch? tail, ConsumerQueue? held)
     {
         if (tail is not { Loss: { } loss, IsBeyondLoss: false }) return;
         var hasNotPulled = held is { LastPullMs: 0 };

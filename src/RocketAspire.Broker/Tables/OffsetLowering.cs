@@ -10,7 +10,7 @@ namespace RocketAspire.Broker.Tables;
 /// Lowers consumer offsets to the ends of their queues. An offset beyond an end would skip the next messages, which take those places.
 /// Offsets are saved and copied apart from the log, so they can outlive its end.
 /// </summary>
-internal sealed class GroupProgress(ConsumerOffsetTable offsets, TableFile file, MessageStore store, ILogger logger)
+internal sealed class OffsetLowering(ConsumerOffsetTable offsets, TableFile file, MessageStore store, ILogger logger)
 {
     private const int MostNames = 50;
 
