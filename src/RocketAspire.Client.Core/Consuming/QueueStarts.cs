@@ -33,6 +33,9 @@ internal sealed class QueueStarts(
     // The configured starts of the queues that wait for their master.
     private readonly ConcurrentDictionary<MessageQueue, long> _startsAtSlave = new();
 
+    // The queues whose start this member has seen settled. From then on, a later offset is the group's progress.
+    private readonly ConcurrentDictionary<MessageQueue, bool> _settled = new();
+
     private readonly GroupProgressTime _progressTime = new(offsets, calls);
 
     private bool IsRemote => offsets is RemoteOffsetStore;
@@ -45,7 +48,7 @@ internal sealed class QueueStarts(
         var isGroupNew = new Lazy<Task<bool>>(() => Failures.Observed(IsGroupNewAsync()));
         var isFixed = new Lazy<Task>(() => Failures.Observed(FixAsync(topic, queues, joined)));
         var progressTime = new Lazy<Task<DateTimeOffset?>>(() => Failures.Observed(_progressTime.OldestAsync(AllQueues(topic, queues))));
-        _topics.TryAdd(topic, new(client.Time.GetUtcNow(), starts, isGroupNew, isFixed, progressTime));
+        _topics.TryAdd(topic, new(client.Time.GetUtcNow(), starts, joined, isGroupNew, isFixed, progressTime));
 
         async Task<bool?> FirstJoinAsync()
         {
@@ -77,7 +80,8 @@ internal sealed class QueueStarts(
         // A master takes new messages before this consumer notices its return.
         var hasWaited = _startsAtSlave.TryRemove(queue, out var noted);
         // A later member may have reached the master first, and stored its own start.
-        var chosen = TakeUnstored(queue) ?? long.MaxValue;
+        var chosen = UnstoredStart(queue) ?? long.MaxValue;
+        _settled[queue] = true;
         if (start.IsStored && start.Offset <= chosen) return start;
         var offset = Math.Min(Math.Min(start.Offset, chosen), hasWaited ? noted : long.MaxValue);
         await ReportAsync(queue, offset).ConfigureAwait(false);
@@ -90,22 +94,22 @@ internal sealed class QueueStarts(
     /// </summary>
     public async ValueTask<long?> FindLaterStartAsync(MessageQueue queue)
     {
-        if (UnstoredOf(queue) is not { } starts || !starts.TryGetValue(queue, out var chosen)) return null;
+        if (UnstoredStart(queue) is not { } chosen) return null;
         if (!calls.IsAnswering(queue.BrokerName) || calls.ReaderOf(queue.BrokerName) is { IsMaster: false }) return null;
         if (await TryAsync(() => ProgressAsync(queue)).ConfigureAwait(false) is not (>= 0 and var stored)) return null;
         if (stored > chosen) return stored;
-        TakeUnstored(queue);
+        _settled[queue] = true;
         return null;
     }
 
-    /// <summary>Null until the member has looked for the group's progress, because an old group has no use for these starts.</summary>
-    private ConcurrentDictionary<MessageQueue, long>? UnstoredOf(MessageQueue queue) =>
-        IsRemote && _topics.GetValueOrDefault(queue.Topic) is { IsFixed: { IsValueCreated: true, Value.IsCompleted: true } } topic
-            ? topic.Starts
-            : null;
-
-    private long? TakeUnstored(MessageQueue queue) =>
-        UnstoredOf(queue) is { } starts && starts.TryRemove(queue, out var start) ? start : null;
+    /// <summary>Returns the queue's end as of this member's start, if it found no progress of the group and couldn't store it.</summary>
+    private long? UnstoredStart(MessageQueue queue)
+    {
+        // A start at a time may lie far behind the progress of an old group whose offsets only the master has.
+        if (!IsRemote || settings.From == ConsumeFromWhere.Timestamp || _settled.ContainsKey(queue)) return null;
+        if (_topics.GetValueOrDefault(queue.Topic) is not { Joined: { IsValueCreated: true, Value.IsCompleted: true } } topic) return null;
+        return topic.Starts.TryGetValue(queue, out var start) ? start : null;
+    }
 
     private async ValueTask<(long Offset, bool IsStored)> ChooseAsync(MessageQueue queue, CancellationToken cancellationToken)
     {
@@ -294,10 +298,11 @@ internal sealed class QueueStarts(
 
     /// <param name="At">The time of the subscription.</param>
     /// <param name="Starts">The starts of a new group that no broker stores.</param>
+    /// <param name="Joined">The first search for the group's progress.</param>
     /// <param name="IsGroupNew">Decided once, before this consumer stores a start, which would make the group look older.</param>
-    /// <param name="IsFixed">Completes when a new group has stored its starts.</param>
+    /// <param name="IsFixed">Completes when the member has stored the starts that brokers lack.</param>
     /// <param name="ProgressTime">Found once for all queues. An outdated time only repeats messages.</param>
     private sealed record Subscribed(
-        DateTimeOffset At, ConcurrentDictionary<MessageQueue, long> Starts, Lazy<Task<bool>> IsGroupNew, Lazy<Task> IsFixed,
-        Lazy<Task<DateTimeOffset?>> ProgressTime);
+        DateTimeOffset At, ConcurrentDictionary<MessageQueue, long> Starts, Lazy<Task<bool?>> Joined, Lazy<Task<bool>> IsGroupNew,
+        Lazy<Task> IsFixed, Lazy<Task<DateTimeOffset?>> ProgressTime);
 }

@@ -91,10 +91,11 @@ internal sealed class GroupCluster(RocketMQTestServer server) : IAsyncDisposable
         return OffsetsIn(answer.Body.Span);
     });
 
-    /// <summary>Whether a running node has an offset of the group in the topic.</summary>
+    /// <summary>Whether a running master, or the slave of an absent one, has an offset of the group in the topic.</summary>
     public async Task<bool> HasOffsetsAsync()
     {
-        var tables = await Task.WhenAll(server.Brokers.Where(static node => node.IsRunning).Select(OffsetsAsync));
+        var serving = server.Brokers.Where(node => node.IsRunning && !IsSlaveOfRunningMaster(node));
+        var tables = await Task.WhenAll(serving.Select(OffsetsAsync));
         return tables.Any(static offsets => offsets.Count > 0);
     }
 
@@ -108,6 +109,9 @@ internal sealed class GroupCluster(RocketMQTestServer server) : IAsyncDisposable
     }
 
     public ValueTask DisposeAsync() => _client.DisposeAsync();
+
+    private bool IsSlaveOfRunningMaster(RocketMQTestBroker node) =>
+        server.Brokers.Any(master => master.IsRunning && node.Name == $"{master.Name}-s");
 
     private static Task<T> AskAsync<T>(RocketMQTestBroker node, Func<Task<T>> ask) => Patiently.GetAsync($"{node.Name} answers", ask);
 }

@@ -153,7 +153,7 @@ internal sealed class GroupEpisode : IAsyncDisposable
 
     private void NoteNoOffsets(IEnumerable<string> brokers)
     {
-        _journal.Add("  no reachable node has an offset of the group");
+        _journal.Add("  no serving node has an offset of the group");
         foreach (var broker in brokers) _unknown.Add(new UnknownPositions.NoOffsets(broker, _journal.Now, Running));
     }
 

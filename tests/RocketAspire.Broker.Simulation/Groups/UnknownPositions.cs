@@ -36,8 +36,9 @@ internal sealed class UnknownPositions
     }
 
     /// <summary>
-    /// Members could start the queues of a master while no reachable node had an offset of the group in the topic. This excuses the
-    /// messages of that master from before such a member joined, unless one that had joined earlier and seen it could still ask.
+    /// Members could start the queues of a master while no serving node had an offset of the group in the topic. A slave's offsets
+    /// don't count beside its master, because Apache's slaves also keep those of deleted groups. This excuses the messages of that master
+    /// from before such a member joined, unless one that had joined earlier and seen it could still ask.
     /// </summary>
     internal sealed record NoOffsets(string Broker, TimeSpan At, IReadOnlyList<Member> Members)
     {
