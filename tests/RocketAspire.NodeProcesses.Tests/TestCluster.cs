@@ -1,4 +1,6 @@
 using System.Collections.Immutable;
+using System.Net;
+using System.Net.Sockets;
 using RocketAspire.Client;
 using RocketAspire.Hosting.Topology;
 using RocketAspire.Local;
@@ -109,6 +111,15 @@ internal sealed class TestCluster : IAsyncDisposable
 
     /// <summary>Waits until a started node says something: its store is open then, and its group doesn't know it yet.</summary>
     public Task SpeaksAsync(string node) => Eventually.TrueAsync($"{node} to say something", () => _processes[node].HasOutput);
+
+    /// <summary>Waits until a started broker takes connections.</summary>
+    public Task ListensAsync(string broker, CancellationToken ct) => Eventually.TrueAsync($"{broker} to listen", async () =>
+    {
+        using var client = new TcpClient();
+        var connecting = client.ConnectAsync(IPEndPoint.Parse(Broker(broker).Address), ct).AsTask();
+        await connecting.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        return connecting.IsCompletedSuccessfully;
+    });
 
     public void Pause(string node) => _processes[node].Pause();
 

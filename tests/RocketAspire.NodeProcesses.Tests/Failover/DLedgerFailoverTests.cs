@@ -31,9 +31,11 @@ public sealed class DLedgerFailoverTests(ClusterPool pool) : FailoverTests(pool,
             var second = await LeaderAsync(cluster);
             Assert.NotEqual(first, second);
 
-            producers.ResetGaps();
             cluster.Start(first.Name);
             await cluster.KillAsync(second.Name);
+            // The group has no majority until that process has started, which alone can take 7 s on a busy machine.
+            await cluster.ListensAsync(first.Name, Ct);
+            producers.ResetGaps();
             await producers.MoreAsync(Some);
             AssertGap(producers, "second leader killed while the first recovered");
             cluster.Start(second.Name);
