@@ -42,7 +42,8 @@ internal sealed class ConsumerMember(ConsumerSession session, DirectHandler? dir
             CachedMsgMinOffset = first,
             CachedMsgMaxOffset = last,
             CachedMsgSizeInMiB = (int)(bytes / (1024 * 1024)),
-            Locked = session.Locks?.IsHeld(queue) ?? false,
+            // A new leader judges the lock by its time. The lock lasts there twice as long as this consumer trusts it.
+            Locked = queue.LockedAt != 0,
             LastLockTimestamp =
                 queue.LockedAt == 0
                     ? 0
