@@ -33,7 +33,10 @@ public enum ConsumeFromWhere
     /// </summary>
     Timestamp,
 
-    /// <summary>Starts at the end of each queue in every case, so the group receives only new messages.</summary>
+    /// <summary>
+    /// Starts at the end of each queue, so the group receives only new messages. A broker that is down at the group's first start can
+    /// deliver its older messages too.
+    /// </summary>
     NewOnly,
 }
 
