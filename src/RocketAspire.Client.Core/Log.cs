@@ -230,7 +230,7 @@ internal static partial class Log
     public static partial void OffsetFileLost(ILogger logger, string path, string damage);
 
     [LoggerMessage(80, LogLevel.Warning, "Broker {Broker} has stored a message of {Topic}, but answered {Status}, so a crash can lose it. "
-        + "Check IsAcknowledged of each send. This warning appears once for each broker and status")]
+        + "Check IsAcknowledged of each send, or set ThrowIfUnacknowledged. This warning appears once for each broker and status")]
     public static partial void SendNotAcknowledged(ILogger logger, string broker, string topic, SendStatus status);
 
     [LoggerMessage(81, LogLevel.Warning, "Group {Group} has no retry queues at broker {Broker}, which therefore discards failed messages. "

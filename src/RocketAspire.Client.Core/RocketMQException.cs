@@ -152,14 +152,19 @@ public sealed class RocketMQSendException(
     /// <summary>True if the send timed out, or false if it used up its attempts.</summary>
     public bool RanOutOfTime { get; } = ranOutOfTime;
 
+    /// <summary>The result that the send would have returned without <see cref="RocketMQProducerOptions.ThrowIfUnacknowledged"/>.</summary>
+    internal SendResult? Unacknowledged { get; init; }
+
     public override string? Advice => AdviceOf(Attempts);
 
     public override bool MayBeStored => Attempts.Any(static attempt => attempt.MayBeStored);
 
-    /// <remarks>The value depends only on the last attempt.</remarks>
+    /// <remarks>True if a broker stored the message less safely than configured. Otherwise, the last attempt decides.</remarks>
     /// <inheritdoc/>
     public override bool IsTransient =>
-        Attempts.Count == 0 || Attempts[^1] is var last && (last.Code is not { } code || RefusedCodes.AreTransient(code, last.Reason));
+        Unacknowledged is not null
+        || Attempts.Count == 0
+        || Attempts[^1] is var last && (last.Code is not { } code || RefusedCodes.AreTransient(code, last.Reason));
 
     private static string Describe(string topic, IReadOnlyList<SendAttempt> attempts, bool ranOutOfTime, TimeSpan after)
     {
@@ -172,8 +177,14 @@ public sealed class RocketMQSendException(
         return AdviceOf(attempts) is { } advice ? $"{head}{tried}. Advice: {advice}" : head + tried;
     }
 
-    private static string? AdviceOf(IReadOnlyList<SendAttempt> attempts) =>
-        attempts.Count == 0 ? "increase SendTimeout, or send fewer messages concurrently" : ResponseAdvice.For(attempts[^1].Code, attempts[^1].Reason);
+    private static string? AdviceOf(IReadOnlyList<SendAttempt> attempts) => attempts switch
+    {
+        [] => "increase SendTimeout, or send fewer messages concurrently",
+        [.., { Code: ResponseCode.FlushDiskTimeout or ResponseCode.SlaveNotAvailable or ResponseCode.FlushSlaveTimeout }] =>
+            "the message may be delivered or lost, so report a failure or send it again, and let consumers ignore duplicates; "
+                + "check the broker's slave and disk",
+        [.., var last] => ResponseAdvice.For(last.Code, last.Reason),
+    };
 }
 
 /// <summary>

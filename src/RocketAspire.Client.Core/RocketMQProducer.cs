@@ -12,7 +12,8 @@ namespace RocketAspire.Client;
 
 /// <summary>
 /// Sends messages. Create it with <see cref="StartAsync"/>. It is thread-safe, so one producer per process is enough. A failed send throws.
-/// If a message is stored but not yet flushed or replicated, the send returns normally, and <see cref="SendResult.Status"/> reports it.
+/// If a message is stored but not yet flushed or replicated, the send returns normally, and <see cref="SendResult.Status"/> reports it,
+/// unless you set <see cref="RocketMQProducerOptions.ThrowIfUnacknowledged"/>.
 /// </summary>
 public sealed class RocketMQProducer : IRocketMQProducer, IAsyncDisposable
 {
@@ -111,12 +112,14 @@ public sealed class RocketMQProducer : IRocketMQProducer, IAsyncDisposable
     /// </summary>
     /// <returns>
     /// The result. Check <see cref="SendResult.IsAcknowledged"/> to see whether the broker also flushed and replicated the message as
-    /// configured.
+    /// configured, or set <see cref="RocketMQProducerOptions.ThrowIfUnacknowledged"/>.
     /// </returns>
     /// <exception cref="ArgumentException">The message is invalid, for example because its body is empty or too large.</exception>
     /// <exception cref="RocketMQTopicNotFoundException">The topic doesn't exist, and no broker creates it.</exception>
     /// <exception cref="RocketMQNameServersUnavailableException">No name server answers, and the topic's route is unknown.</exception>
-    /// <exception cref="RocketMQSendException">All attempts failed, or the send timed out.</exception>
+    /// <exception cref="RocketMQSendException">
+    /// All attempts failed, the send timed out, or the options demand an acknowledgement that the broker didn't give.
+    /// </exception>
     /// <exception cref="RocketMQNotSupportedException">The broker would ignore the message's delay, priority or lite topic.</exception>
     /// <exception cref="RocketMQResponseException">A broker refused the message for a reason that applies to all brokers.</exception>
     /// <exception cref="OperationCanceledException">The caller cancelled the send; a broker may have stored the message.</exception>
@@ -228,6 +231,13 @@ public sealed class RocketMQProducer : IRocketMQProducer, IAsyncDisposable
             // The local part has run, so the broker must get its result even when the caller has cancelled.
             var isConfirmed = await _transactions.EndAsync(message, half, state, CancellationToken.None).ConfigureAwait(false);
             return new(half, state, isConfirmed, error);
+        }
+        // The local part can't cause this exception, because ExecuteAsync returns its errors.
+        catch (RocketMQSendException e) when (e.Unacknowledged is { } half)
+        {
+            _registration.Add(packed.Topic);
+            await _transactions.EndAsync(message, half, TransactionState.Rollback, CancellationToken.None).ConfigureAwait(false);
+            throw;
         }
         finally
         {

@@ -28,6 +28,17 @@ public sealed record RocketMQProducerOptions : RocketMQEndpointOptions
     public bool RetryWhenNotSafe { get; init; }
 
     /// <summary>
+    /// Whether a send throws a transient <see cref="RocketMQSendException"/> instead of returning a result whose
+    /// <see cref="SendResult.IsAcknowledged"/> is false. The default is false. Set it unless you check each result.
+    /// </summary>
+    /// <remarks>
+    /// The option sends no further copy: the send throws after the attempts of <see cref="RetryWhenNotSafe"/>, and the
+    /// <see cref="SendPipeline"/> doesn't repeat it. A transactional send first rolls its message back. One-way sends have no result, and
+    /// <see cref="RocketMQProducer.RequestAsync"/> still waits for the reply, which proves the delivery.
+    /// </remarks>
+    public bool ThrowIfUnacknowledged { get; init; }
+
+    /// <summary>
     /// Whether the producer temporarily avoids brokers that answered slowly or not at all. The default is true. Apache's client calls this
     /// <c>sendLatencyFaultEnable</c>.
     /// </summary>

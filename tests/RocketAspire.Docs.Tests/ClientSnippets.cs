@@ -13,7 +13,7 @@ internal static class ClientSnippets
     public static void Compose(WebApplicationBuilder builder)
     {
         builder.AddServiceDefaults();
-        builder.AddRocketMQProducer("rocketmq");
+        builder.AddRocketMQProducer("rocketmq", configureOptions: (_, options) => options with { ThrowIfUnacknowledged = true });
         builder.AddRocketMQConsumer<ParcelHandler>("rocketmq", consumer =>
         {
             consumer.Group = "parcels";
@@ -73,7 +73,7 @@ internal static class ClientSnippets
     public static async Task StartAsync()
     {
         await using var sender = await RocketMQProducer.StartAsync(
-            new RocketMQProducerOptions { NameServers = "127.0.0.1:9876;127.0.0.1:9877", Group = "shop" }
+            new RocketMQProducerOptions { NameServers = "127.0.0.1:9876;127.0.0.1:9877", Group = "shop", ThrowIfUnacknowledged = true }
         );
         await using var consumer = await RocketMQConsumer.StartAsync(
             new RocketMQConsumerOptions { NameServers = "127.0.0.1:9876", Group = "parcels", Subscriptions = ["Orders"], Orderly = true },
@@ -123,8 +123,8 @@ public sealed class ParcelHandler(RocketMQProducer producer) : IRocketMQMessageH
 {
     public async ValueTask<ConsumeResult> HandleAsync(RocketMQReceivedMessage message, CancellationToken cancellationToken)
     {
-        var sent = await producer.SendAsync(new RocketMQMessage("Parcels", message.Body) { Keys = message.Keys }, cancellationToken);
-        return sent.IsAcknowledged ? ConsumeResult.Success : ConsumeResult.RetryLater;
+        await producer.SendAsync(new RocketMQMessage("Parcels", message.Body) { Keys = message.Keys }, cancellationToken);
+        return ConsumeResult.Success;
     }
 }
 

@@ -12,14 +12,14 @@ internal static class MessagingSnippets
     public static void SendAndConsume(string[] args)
     {
         var builder = WebApplication.CreateBuilder(args);
-        builder.AddRocketMQProducer("rocketmq");
+        builder.AddRocketMQProducer("rocketmq", configureOptions: (_, options) => options with { ThrowIfUnacknowledged = true });
         builder.AddRocketMQConsumer<PackingHandler, Order>("rocketmq", group: "parcels", topic: "Orders");
 
         var app = builder.Build();
         app.MapPost("/orders/{item}", async (string item, IRocketMQProducer producer) =>
         {
-            var sent = await producer.SendAsync("Orders", new Order(4711, item));
-            return sent.IsAcknowledged ? "sent" : "stored, but not safely";
+            await producer.SendAsync("Orders", new Order(4711, item));
+            return "sent";
         });
         app.Run();
     }

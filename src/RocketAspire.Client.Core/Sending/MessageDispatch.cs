@@ -1,4 +1,3 @@
-using System.Collections.Concurrent;
 using System.Runtime.CompilerServices;
 using System.Runtime.ExceptionServices;
 using Microsoft.Extensions.Logging;
@@ -33,7 +32,7 @@ internal sealed class MessageDispatch(RocketMQClient client, RocketMQProducerOpt
     private readonly ObserverSet _observers = new(options, logger);
     private readonly SendCombiner _combiner = new(client, options, group);
     private readonly SendFailures _failures = new(client, group);
-    private readonly ConcurrentDictionary<(string Broker, SendStatus Status), bool> _unacknowledged = new();
+    private readonly SendResults _results = new(client, options, logger);
     private volatile bool _ending;
 
     public LatencyFaults Faults { get; } = new(client.Time, options.LatencyFaultTolerance);
@@ -105,7 +104,10 @@ internal sealed class MessageDispatch(RocketMQClient client, RocketMQProducerOpt
             // Applications may await a result twice or block on it, which only a task allows.
             : new(SendInWindowAsync(message, choice, kind, doubt: null, cancellationToken).AsTask());
 
-    /// <summary>Passes failures that every attempt would repeat around the pipeline.</summary>
+    /// <summary>
+    /// Passes failures that every attempt would repeat around the pipeline. An unacknowledged send goes around it too, because each retry
+    /// would store another copy.
+    /// </summary>
     private async ValueTask<SendResult> SendThroughPipelineAsync(
         ResiliencePipeline pipeline,
         OutgoingMessage message,
@@ -124,8 +126,8 @@ internal sealed class MessageDispatch(RocketMQClient client, RocketMQProducerOpt
                     {
                         return await SendInWindowAsync(message, choice, kind, doubt, token).ConfigureAwait(false);
                     }
-                    catch (Exception e)
-                        when (e is not (RocketMQSendException or RocketMQNameServersUnavailableException or OperationCanceledException))
+                    catch (Exception e) when (e is not (RocketMQSendException { Unacknowledged: null }
+                        or RocketMQNameServersUnavailableException or OperationCanceledException))
                     {
                         final = ExceptionDispatchInfo.Capture(e);
                         return null;
@@ -168,12 +170,7 @@ internal sealed class MessageDispatch(RocketMQClient client, RocketMQProducerOpt
             {
                 var result = await SendWithRetriesAsync(message, choice, state, cancellationToken).ConfigureAwait(false);
                 if (state.Observation is { } seen) seen.Result = result;
-                return result is null || options.Namespace is null
-                    ? result!
-                    : result with
-                    {
-                        Queue = result.Queue with { Topic = Namespaces.Unwrap(options.Namespace, result.Queue.Topic) },
-                    };
+                return result is null ? null! : _results.ForCaller(result, message, state);
             }
             finally
             {
@@ -243,24 +240,16 @@ internal sealed class MessageDispatch(RocketMQClient client, RocketMQProducerOpt
             if (state.Kind == SendKind.Oneway && state.Sent) return null;
             inTime = state.Left > TimeSpan.Zero;
             if (result is null) continue;
-            if (result.IsAcknowledged || !options.RetryWhenNotSafe) return Noted(result);
+            if (result.IsAcknowledged) return result;
+            _results.NoteUnacknowledged(result, state);
+            if (!options.RetryWhenNotSafe) return result;
             unsafeResult = result;
             state.Counted++;
-            var master = client.Routes.MasterOf(queue.BrokerName);
-            state.Note(new(queue.BrokerName, master, null, $"stored, but {result.Status}") { MayBeStored = true });
         }
 
         // A broker has stored the message, which the result says more precisely than an exception.
-        if (unsafeResult is not null) return Noted(unsafeResult);
+        if (unsafeResult is not null) return unsafeResult;
         throw new RocketMQSendException(message.Topic, state.History, state.Counted <= options.MaxRetries, state.Took, state.LastError);
-    }
-
-    /// <summary>Many callers never read the result of a send.</summary>
-    private SendResult Noted(SendResult result)
-    {
-        if (!result.IsAcknowledged && _unacknowledged.TryAdd((result.Queue.BrokerName, result.Status), true))
-            Log.SendNotAcknowledged(logger, result.Queue.BrokerName, result.Queue.Topic, result.Status);
-        return result;
     }
 
     /// <summary>Null: the message is probably not stored, and another attempt may succeed.</summary>

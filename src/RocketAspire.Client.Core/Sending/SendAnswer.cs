@@ -65,6 +65,15 @@ internal readonly struct SendAnswer
         return step * _count == ids.Length + 1 ? ids.Substring(_place * step, step - 1) : ids;
     }
 
+    /// <summary>The response code with which a broker reports the status.</summary>
+    public static int CodeOf(SendStatus status) => status switch
+    {
+        SendStatus.FlushDiskTimeout => ResponseCode.FlushDiskTimeout,
+        SendStatus.SlaveNotAvailable => ResponseCode.SlaveNotAvailable,
+        SendStatus.FlushSlaveTimeout => ResponseCode.FlushSlaveTimeout,
+        _ => ResponseCode.Success,
+    };
+
     private static SendStatus? StatusOf(int code) => code switch
     {
         ResponseCode.Success => SendStatus.Ok,

@@ -115,6 +115,17 @@ public sealed class ConfigurationTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task The_configuration_can_make_unacknowledged_sends_throw()
+    {
+        Set("ThrowIfUnacknowledged=true");
+        Builder.AddRocketMQProducer("rocketmq");
+        await _app.StartAsync();
+
+        Assert.True(OptionsOf(_app.Producer).ThrowIfUnacknowledged);
+        Assert.Empty(Warnings);
+    }
+
+    [Fact]
     public async Task Code_wins_also_with_the_default_and_no_key_makes_two_calls_contradict_each_other()
     {
         Set("CombineSends=false", "MaxInFlight=10", "RetryWhenNotSafe=true");
