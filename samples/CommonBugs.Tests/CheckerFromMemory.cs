@@ -22,6 +22,7 @@ public sealed class CheckerFromMemory : CommonBug
             {
                 TransactionChecker = isCured ? orders.AskDatabaseAsync : orders.AskMemoryAsync,
                 TransactionTopics = ["Orders"],
+                ThrowIfUnacknowledged = true,
             });
             return builder.Build();
         });

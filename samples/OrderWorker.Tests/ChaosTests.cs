@@ -25,6 +25,7 @@ public sealed class ChaosTests
         Assert.Contains(report.Reached, one => one is { Service: "api", Fault: RocketMQFaults.CrashAtCommit });
         Assert.Contains(report.Reached, one => one is { Service: "worker", Fault: RocketMQFaults.CrashAtCommit });
         Assert.Contains(report.Reached, one => one is { Service: "worker", Fault: RocketMQFaults.FailedCommit });
+        Assert.Contains(report.Reached, one => one is { Service: "api", Fault: RocketMQFaults.UnacknowledgedSend });
         Assert.Contains(report.Reached, one => one is { MessageType: "OrderPayments:paid", Fault: RocketMQFaults.LostTransactionEnd });
     }
 

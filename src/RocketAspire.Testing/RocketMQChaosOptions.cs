@@ -4,7 +4,7 @@ namespace RocketAspire.Testing;
 public sealed record RocketMQChaosOptions
 {
     /// <summary>
-    /// How many seeds to try after the run without faults, at least 1. Each takes one run, and a few take two. The default is 20.
+    /// How many seeds to try after the run without faults, at least 1. Each takes one run, and a few take more. The default is 20.
     /// </summary>
     public int Seeds { get; init; } = 20;
 

@@ -36,8 +36,9 @@ public enum RocketMQFaults
     InstanceStop = 128,
 
     /// <summary>
-    /// Despite its name, this omits <see cref="CrashAtSend"/>, <see cref="CrashAtCommit"/>, <see cref="LateDuplicate"/> and
-    /// <see cref="FailedCommit"/>, and a chaos test warns about that. Use <see cref="Default"/> for every fault.
+    /// Despite its name, this omits <see cref="CrashAtSend"/>, <see cref="CrashAtCommit"/>, <see cref="LateDuplicate"/>,
+    /// <see cref="FailedCommit"/> and <see cref="UnacknowledgedSend"/>, and a chaos test warns about that. Use <see cref="Default"/> for
+    /// every fault.
     /// </summary>
     All = LostAnswer | RefusedSend | Redelivery | TwoInstances | Reordering | LostTransactionEnd | Failover | InstanceStop,
 
@@ -57,7 +58,8 @@ public enum RocketMQFaults
     LateDuplicate = 1024,
 
     /// <summary>
-    /// Every fault, including <see cref="FailedCommit"/>, which <see cref="CrashAtCommit"/> implies. Chaos tests use this by default.
+    /// Every fault, including <see cref="FailedCommit"/> and <see cref="UnacknowledgedSend"/>, which its crashes imply. Chaos tests use
+    /// this by default.
     /// </summary>
     Default = All | CrashAtSend | CrashAtCommit | LateDuplicate,
 
@@ -71,4 +73,15 @@ public enum RocketMQFaults
     /// <see cref="Default"/>.
     /// </remarks>
     FailedCommit = 2048,
+
+    /// <summary>
+    /// The broker answers that no slave has the message, and then loses it, like a master whose slave is down and whose disk then fails.
+    /// The send returns a result whose <see cref="Client.SendResult.IsAcknowledged"/> is false, or throws with
+    /// <see cref="Client.RocketMQProducerOptions.ThrowIfUnacknowledged"/>.
+    /// </summary>
+    /// <remarks>
+    /// <see cref="CrashAtSend"/> and <see cref="Default"/> imply this fault. To exclude it, use <c>~UnacknowledgedSend</c> on its own,
+    /// without <see cref="Default"/>.
+    /// </remarks>
+    UnacknowledgedSend = 4096,
 }

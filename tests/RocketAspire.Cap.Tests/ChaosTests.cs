@@ -1,3 +1,4 @@
+using DotNetCore.CAP;
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.Hosting;
 using RocketAspire.Client;
@@ -41,4 +42,27 @@ public sealed class ChaosTests
         Assert.Equal([RocketMQFaults.Redelivery, RocketMQFaults.Reordering], report.Fired.Keys);
         Assert.True(most > 5, "no event came twice");
     }
+
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    [Trait("Run", "Long")]
+    public Task An_event_that_is_lost_without_an_acknowledgement_is_sent_again(bool throws) => RocketMQChaos.RunAsync(
+        new() { Seeds = 1, Faults = RocketMQFaults.UnacknowledgedSend }, async run =>
+        {
+            var orders = new CreatedOrders();
+            var shop = await run.StartServiceAsync(instances: 1, connectionString =>
+            {
+                var builder = Host.CreateEmptyApplicationBuilder(new() { ApplicationName = "shop" });
+                builder.Configuration["ConnectionStrings:rocketmq"] = connectionString;
+                builder.Configuration["Aspire:RocketMQ:Client:ThrowIfUnacknowledged"] = $"{throws}";
+                builder.Services.AddSingleton(_ => orders);
+                builder.Services.AddCap(static cap => cap.UseRocketMQ("rocketmq").RegisterExtension(new MemoryStorage()));
+                return builder.Build();
+            });
+            await shop.CallAsync(static (services, token) =>
+                services.GetRequiredService<ICapPublisher>().PublishAsync("order_created", new Order(1, "lamp"), cancellationToken: token));
+            await run.SettleAsync(isIdle: () => orders.Seen.Count > 0);
+            Assert.Equal(1, Assert.Single(orders.Seen).Order!.Number);
+        });
 }

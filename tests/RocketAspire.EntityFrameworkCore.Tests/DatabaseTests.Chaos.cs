@@ -60,7 +60,7 @@ public abstract partial class DatabaseTests
         string[] faults =
         [
             "CrashAfterCommit of Orders:placed #1 in group parcels at commit 1", "CrashBeforeSend of Parcels #2",
-            "CrashAfterSend of Orders:placed #2", "RefusedSend of Parcels #1",
+            "CrashAfterSend of Orders:placed #2", "RefusedSend of Parcels #1", "UnacknowledgedSend of Orders:placed #1",
         ];
 
         await RocketMQChaos.RunAsync(new() { Replay = faults }, async run =>

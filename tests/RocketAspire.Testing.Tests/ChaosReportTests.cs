@@ -65,7 +65,7 @@ public sealed class ChaosReportTests
     [Fact]
     public async Task The_run_and_its_report_name_the_faults_that_All_leaves_out()
     {
-        const string Missing = "CrashAtSend, CrashAtCommit, LateDuplicate, FailedCommit";
+        const string Missing = "CrashAtSend, CrashAtCommit, LateDuplicate, FailedCommit, UnacknowledgedSend";
         var progress = new List<string>();
 
         var report = await RocketMQChaos.RunAsync(One with { Faults = RocketMQFaults.All, Progress = progress.Add }, ShopAsync);

@@ -10,6 +10,7 @@ public sealed class SeedPlanTests
     [Theory]
     [InlineData(RocketMQFaults.Default, "DDB388673F6C7C8F")]
     [InlineData(~RocketMQFaults.FailedCommit, "DDB388673F6C7C8F")]
+    [InlineData(~RocketMQFaults.UnacknowledgedSend, "DDB388673F6C7C8F")]
     [InlineData(RocketMQFaults.All, "BF8A57C18292C1C8")]
     [InlineData(~RocketMQFaults.None, "BF8A57C18292C1C8")]
     [InlineData(~RocketMQFaults.Failover, "69C94307042F0CF7")]
@@ -23,10 +24,35 @@ public sealed class SeedPlanTests
         Assert.Equal(recorded, SampleReference.Fingerprint(seed => plans.Of(seed)[0]));
     }
 
+    /// <summary>The fingerprints were recorded with the planning code of 87fd3633.</summary>
+    [Theory]
+    [InlineData(RocketMQFaults.Default, "B8FCE9B4BCF62FD4")]
+    [InlineData(~RocketMQFaults.Failover, "6EBD3A546A4AA6F3")]
+    [InlineData(RocketMQFaults.FailedCommit, "582CBC62C160101C")]
+    [InlineData(RocketMQFaults.CrashAtSend, "AC4D72E54759CD3F")]
+    public void Each_seed_keeps_the_runs_of_version_0_4_0(RocketMQFaults faults, string recorded)
+    {
+        var plans = PlansOf(faults);
+
+        Assert.Equal(recorded, SampleReference.Fingerprint(seed => [.. plans.Of(seed).Where(IsReleased).SelectMany(static run => run)]));
+
+        static bool IsReleased(List<PlannedFault> run) => !run.TrueForAll(static fault => fault.Kind == FaultKind.UnacknowledgedSend);
+    }
+
+    [Fact]
+    public void One_default_seed_in_eighteen_runs_again_and_leaves_each_type_of_message_unacknowledged()
+    {
+        var plans = PlansOf(RocketMQFaults.Default);
+
+        Assert.Equal([8, 9, 26, 27, 44, 45], Enumerable.Range(0, 51).Where(seed => plans.Of(seed).Count == 2));
+        Assert.All(plans.Of(9)[1], static fault => Assert.Equal(FaultKind.UnacknowledgedSend, fault.Kind));
+        Assert.Equal(["Books", "Orders:paid", "Orders:placed"], plans.Of(9)[1].Select(static fault => fault.Known.Type).Distinct().Order());
+    }
+
     [Fact]
     public void One_default_seed_in_eighteen_runs_again_and_fails_each_kind_of_commit()
     {
-        var plans = PlansOf(RocketMQFaults.Default);
+        var plans = PlansOf(~RocketMQFaults.UnacknowledgedSend);
 
         Assert.Equal([8, 26, 44], Enumerable.Range(0, 51).Where(seed => plans.Of(seed).Count == 2));
         Assert.All(plans.Of(8)[1], static fault => Assert.Equal(FaultKind.FailedCommit, fault.Kind));
@@ -39,6 +65,7 @@ public sealed class SeedPlanTests
     [Theory]
     [InlineData(~RocketMQFaults.Failover, RocketMQFaults.Failover)]
     [InlineData(~RocketMQFaults.FailedCommit, RocketMQFaults.FailedCommit)]
+    [InlineData(~RocketMQFaults.UnacknowledgedSend, RocketMQFaults.UnacknowledgedSend)]
     [InlineData(~RocketMQFaults.CrashAtCommit, RocketMQFaults.CrashAtCommit)]
     [InlineData(RocketMQFaults.Default & ~RocketMQFaults.Failover, RocketMQFaults.Failover)]
     [InlineData(RocketMQFaults.Default, RocketMQFaults.None)]

@@ -43,7 +43,7 @@ internal sealed class ChaosTrial(RocketMQChaosOptions options, Func<RocketMQChao
         {
             foreach (var (index, faults) in (IsReplay ? [Find(plans)] : plans.Of(seed)).Index())
             {
-                var label = IsReplay ? "replay" : index == 0 ? $"seed {seed}" : $"seed {seed}, second run";
+                var label = IsReplay ? "replay" : index == 0 ? $"seed {seed}" : $"seed {seed}, {(index == 1 ? "second" : "third")} run";
                 coverage.AddRun(faults.Count, await TryAsync(seed, faults, label).ConfigureAwait(false));
             }
 

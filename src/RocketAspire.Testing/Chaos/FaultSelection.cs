@@ -2,15 +2,17 @@ namespace RocketAspire.Testing.Chaos;
 
 /// <summary>What a value of <see cref="RocketMQChaosOptions.Faults"/> allows.</summary>
 /// <param name="First">The faults of a seed's first run. They are those of version 0.2.0, so that each seed keeps its plan.</param>
-/// <param name="Second">The other faults, for which some seeds run a second time.</param>
-internal sealed record FaultSelection(RocketMQFaults First, RocketMQFaults Second)
+/// <param name="Second">The other faults of version 0.4.0, for which some seeds run a second time.</param>
+/// <param name="Third">The later faults, which get a further run, so that the second runs keep their plans too.</param>
+internal sealed record FaultSelection(RocketMQFaults First, RocketMQFaults Second, RocketMQFaults Third)
 {
-    private const RocketMQFaults Known = RocketMQFaults.Default | RocketMQFaults.FailedCommit;
+    private const RocketMQFaults Implied = RocketMQFaults.FailedCommit | RocketMQFaults.UnacknowledgedSend;
+    private const RocketMQFaults Known = RocketMQFaults.Default | Implied;
 
     /// <summary>A replay may name any fault.</summary>
     public static FaultSelection Everything { get; } = Of(Known);
 
-    public RocketMQFaults Allowed => First | Second;
+    public RocketMQFaults Allowed => First | Second | Third;
 
     public RocketMQFaults LeftOut => Known & ~Allowed;
 
@@ -18,12 +20,14 @@ internal sealed record FaultSelection(RocketMQFaults First, RocketMQFaults Secon
     {
         var isComplement = (faults & ~Known) != 0;
         var allowed = faults & Known;
-        // The value of Default can't change, so it includes FailedCommit through CrashAtCommit.
+        // The value of Default can't change, so it includes the later faults through its crashes.
         if (!isComplement && faults.HasFlag(RocketMQFaults.CrashAtCommit)) allowed |= RocketMQFaults.FailedCommit;
-        // Version 0.2.0 limited a complement to All. One that leaves out FailedCommit was written later.
-        var isReleasedComplement = isComplement && faults.HasFlag(RocketMQFaults.FailedCommit);
+        if (!isComplement && faults.HasFlag(RocketMQFaults.CrashAtSend)) allowed |= RocketMQFaults.UnacknowledgedSend;
+        // Version 0.2.0 limited a complement to All. One that leaves out a later fault was written later.
+        var isReleasedComplement = isComplement && faults.HasFlag(Implied);
         var first = allowed & (isReleasedComplement ? RocketMQFaults.All : RocketMQFaults.Default);
-        return new(first, allowed & ~first);
+        var third = allowed & RocketMQFaults.UnacknowledgedSend;
+        return new(first, allowed & ~first & ~third, third);
     }
 
     /// <summary>Lists single faults, because the text of an enum would use the names All and Default.</summary>

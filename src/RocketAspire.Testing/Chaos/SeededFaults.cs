@@ -61,11 +61,11 @@ internal sealed class SeededFaults
         var (kind, flows) = _kinds[(int)((seed + _kinds.Count - 1L) % _kinds.Count)];
         if (kind == FaultKind.FailedCommit) return OneOfEachFlow(Some([.. flows.SelectMany(static flow => flow)], int.MaxValue));
         // Clients pause after a crash or a refusal, and one such fault shows as much as three.
-        var each = kind is FaultKind.Failover or FaultKind.UncertainSend or FaultKind.RefusedSend ? 1
+        var each = kind is FaultKind.Failover or FaultKind.UncertainSend or FaultKind.RefusedSend or FaultKind.UnacknowledgedSend ? 1
             : kind.IsCrashPoint() ? (flows.Count == 1 ? 2 : 1)
             : kind.Family().HasFlag(RocketMQFaults.InstanceStop) ? 2
             : 3;
-        var most = kind == FaultKind.Failover ? 1 : kind == FaultKind.RefusedSend ? 4 * MaxFlows
+        var most = kind == FaultKind.Failover ? 1 : kind is FaultKind.RefusedSend or FaultKind.UnacknowledgedSend ? 4 * MaxFlows
             : kind.IsCrashPoint() ? 2 * MaxFlows : MaxFlows;
         var faults = Some(flows, most).SelectMany(flow => Some(flow, each)).ToList();
         var others = _kinds.FindAll(static other => other.Kind != FaultKind.Failover);
@@ -137,7 +137,8 @@ internal sealed class SeededFaults
         if (family is RocketMQFaults.InstanceStop)
             return message.Receivers.Where(static pair => pair.Value).Select(static pair => pair.Key);
         // The run repeats its own sends, so the service would meet nothing.
-        if (family is RocketMQFaults.RefusedSend && message.IsFromTest) return [];
+        if (family is RocketMQFaults.RefusedSend or RocketMQFaults.UnacknowledgedSend && message.IsFromTest) return [];
+        if (family is RocketMQFaults.UnacknowledgedSend && message.NeedsNoAcknowledgement) return [];
         if (family is RocketMQFaults.LateDuplicate && (message.IsInTransaction || message.Receivers.IsEmpty)) return [];
         return family.HasFlag(RocketMQFaults.LostTransactionEnd) && !message.IsInTransaction ? [] : [null];
     }

@@ -34,6 +34,7 @@ internal enum FaultKind
     CrashAtMark,
     LateDuplicate,
     FailedCommit,
+    UnacknowledgedSend,
 }
 
 internal static class FaultKinds
@@ -53,6 +54,7 @@ internal static class FaultKinds
         FaultKind.CrashBeforeCommit or FaultKind.CrashAfterCommit or FaultKind.CrashAtMark => RocketMQFaults.CrashAtCommit,
         FaultKind.LateDuplicate => RocketMQFaults.LateDuplicate,
         FaultKind.FailedCommit => RocketMQFaults.FailedCommit,
+        FaultKind.UnacknowledgedSend => RocketMQFaults.UnacknowledgedSend,
         _ => RocketMQFaults.InstanceStop,
     };
 
@@ -75,6 +77,8 @@ internal static class FaultKinds
             "a message for a handler or a receiver of RocketAspire.Client, or for CAP, in a service that the run started",
         var family when family.HasFlag(RocketMQFaults.LostTransactionEnd) => "a matching message that is sent in a transaction",
         RocketMQFaults.RefusedSend => "a matching message that a producer sends; in a chaos test, a producer of the service",
+        RocketMQFaults.UnacknowledgedSend =>
+            "a matching message whose producer waits until it is stored; in a chaos test, a producer of the service",
         RocketMQFaults.CrashAtSend => "a send with RocketAspire.Client in a service that the run started",
         RocketMQFaults.CrashAtCommit => "a commit of EF Core or a call of RocketMQCrashPoint.Mark in a service that the run started",
         RocketMQFaults.FailedCommit =>

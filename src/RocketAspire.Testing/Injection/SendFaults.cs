@@ -17,6 +17,8 @@ internal sealed class SendFaults(FaultPlan plan, Action<RocketMQTestBroker> fail
     // By message id, how many attempts are still refused.
     private readonly ConcurrentDictionary<string, int> _refusals = new(StringComparer.Ordinal);
 
+    private readonly UnacknowledgedSends _unacknowledged = new(plan);
+
     /// <summary>The local ports of producers that must restart before the broker asks about their transactions.</summary>
     public ConcurrentQueue<int> Restarts { get; } = new();
 
@@ -44,9 +46,11 @@ internal sealed class SendFaults(FaultPlan plan, Action<RocketMQTestBroker> fail
         foreach (var (record, message) in sent)
         {
             message.IsFromTest |= header.ProducerGroup.EndsWith(TestClients.Group, StringComparison.Ordinal);
+            message.NeedsNoAcknowledgement |= !UnacknowledgedSends.IsExpectedFor(request, record);
             plan.Ledger.Note(message, $"sent with the id {IdOf(record)}");
         }
 
+        if (_unacknowledged.Answer(request, header, sent) is { } unacknowledged) return unacknowledged;
         var response = await inner.ProcessAsync(connection, request, token).ConfigureAwait(false);
         var isStored = response?.Code == ResponseCode.Success;
         foreach (var (_, message) in isStored ? [] : sent)
@@ -123,6 +127,8 @@ internal sealed class SendFaults(FaultPlan plan, Action<RocketMQTestBroker> fail
         };
         plan.Ledger.Note(
             message, end.FromTransactionCheck ? $"the checker answers: {decision}" : $"the producer ends its transaction: {decision}");
+        // The broker doesn't have the half message, and would refuse its end.
+        if (end.CommitLogOffset == UnacknowledgedSends.LostOffset) return true;
         if (end.FromTransactionCheck || decision == "unknown") return false;
         if (plan.Take(FaultKind.LostEnd, message, record) is { } lost)
         {

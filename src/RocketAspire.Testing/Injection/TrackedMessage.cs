@@ -43,6 +43,9 @@ internal sealed class TrackedMessage(string name, string topic, string type, str
 
     public bool IsInTransaction { get; set; }
 
+    /// <summary>Whether its sender expects no acknowledgement; see <see cref="UnacknowledgedSends.IsExpectedFor"/>.</summary>
+    public bool NeedsNoAcknowledgement { get; set; }
+
     public ConcurrentQueue<string> History { get; } = new();
 
     /// <summary>The groups that got it. True: it reached a handler or a receiver in an instance of the run.</summary>
