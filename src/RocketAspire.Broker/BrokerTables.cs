@@ -2,6 +2,7 @@ using Microsoft.Extensions.Logging;
 using RocketAspire.Broker.Raft.Metadata;
 using RocketAspire.Broker.Settings;
 using RocketAspire.Broker.Tables;
+using RocketAspire.Protocol.Config;
 using RocketAspire.Store;
 using RocketAspire.Store.Devices;
 
@@ -31,7 +32,8 @@ internal sealed record BrokerTables(ReplicatedTables Live, ReplicatedTables Comm
     {
         var options = liveOptions.Current;
         var live = Create(liveOptions, time);
-        live.ConsumerOffsets.Copies.StopAfterPull = options.Rules.PullsStopOffsetCopies;
+        var isRepaired = OffsetsRepairState.IsApplied(options.File.Get(OffsetsRepairState.Key));
+        live.ConsumerOffsets.Copies.StopAfterPull = options.Rules.PullsStopOffsetCopies && !isRepaired;
         if (options.Raft is not null)
         {
             var group = await GroupMetadata

@@ -1,6 +1,7 @@
 using System.Globalization;
 using Aspire.Hosting;
 using Aspire.Hosting.ApplicationModel;
+using RocketAspire.Clusters.Publishing;
 using RocketAspire.Clusters.Readiness;
 using RocketAspire.Clusters.Settings;
 using RocketAspire.Clusters.Topology;
@@ -42,7 +43,13 @@ internal sealed class EmbeddedEngine : NodeEngine
 
     public override Placement Placement(int portOffset, string dataPath) =>
         new EmbeddedPlacement(
-            _settings.Host ?? RocketMQSettings.Loopback, portOffset, dataPath, hasProxy: !_settings.WithoutProxy, _settings.BehaveLike);
+            _settings.Host ?? RocketMQSettings.Loopback, portOffset, dataPath, hasProxy: !_settings.WithoutProxy, _settings.BehaveLike)
+        {
+            RepairsOffsets = _settings.Containers.OffsetsRepair == true,
+        };
+
+    public override bool TriesOffsetsRepair(ClusterTopology topology) =>
+        _settings is { Containers.OffsetsRepair: true, BehaveLike: { } imitated } && OffsetsRepair.Fits(topology, imitated.Release);
 
     public override Task PrepareAsync(ClusterTopology topology, string dataPath, CancellationToken cancellationToken)
     {

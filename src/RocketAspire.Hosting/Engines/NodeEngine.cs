@@ -73,7 +73,7 @@ internal abstract class NodeEngine(IDistributedApplicationBuilder app)
     /// <summary>Whether a master with access control serves the requests by which its copies learn the consumers' offsets.</summary>
     public virtual bool CopiesCanSign(ClusterTopology topology) => true;
 
-    /// <summary>Whether the brokers' start scripts try the offsets repair. Only a running broker tells whether that worked.</summary>
+    /// <summary>Whether the brokers start with the offsets repair. Only a running broker tells whether that worked.</summary>
     public virtual bool TriesOffsetsRepair(ClusterTopology topology) => false;
 
     /// <summary>Whether Apache's dashboard runs beside the nodes, at the console's usual port.</summary>

@@ -17,13 +17,15 @@ public sealed class UncopiedOffsetTests
     private const string Reason = "copies no consumer offsets";
 
     [Theory]
-    [InlineData("5.3", 2)]
-    [InlineData("5.5", 1)]
-    public async Task A_slave_of_5_5_copies_offsets_only_until_a_consumer_pulls(string release, long copied)
+    [InlineData("5.3", "", 2)]
+    [InlineData("5.5", "", 1)]
+    [InlineData("5.5", "offsetsRepairState=applied", 2)]
+    public async Task A_slave_of_5_5_without_the_repair_copies_offsets_only_until_a_consumer_pulls(
+        string release, string repair, long copied)
     {
         var logs = new CollectedLogs();
-        await using var master = await ReleaseBroker.StartAsync(release);
-        await using var slave = await ReleaseBroker.StartAsync(release, logs, "brokerRole=SLAVE", "brokerId=1");
+        await using var master = await ReleaseBroker.StartAsync(release, repair);
+        await using var slave = await ReleaseBroker.StartAsync(release, logs, "brokerRole=SLAVE", "brokerId=1", repair);
         slave.Node.MasterSlave!.OnRegistered(master.Address, master.Node.MasterSlave!.HaServerAddress);
         await master.SentAsync(Topic, "a");
         await master.SentAsync(Topic, "b");
@@ -60,6 +62,21 @@ public sealed class UncopiedOffsetTests
 
         Assert.Equal((-1, 0), (OffsetAt(next), OffsetAt(next, queueId: 1)));
         Assert.Equal(3, OffsetAt(leader.Broker!));
+    }
+
+    [Fact]
+    [Trait("Run", "Long")]
+    public async Task Followers_with_the_repair_copy_offsets_after_a_pull()
+    {
+        var repair = PropertiesFile.Parse("offsetsRepairState=applied");
+        await using var group = await TestGroup.StartAsync(change: options => Like55(options) with { File = repair });
+        var leader = await group.LedAsync();
+        await group.SentAsync("m", 3);
+        await PullAsync(group, leader);
+
+        await CommitAsync(group, leader, queueId: 0, offset: 3);
+
+        await Eventually.TrueAsync("the offset at each node", () => group.Nodes.All(static node => OffsetAt(node.Broker!) == 3));
     }
 
     [Fact]

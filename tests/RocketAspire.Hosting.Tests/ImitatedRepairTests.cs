@@ -1,0 +1,24 @@
+using RocketAspire.Protocol.Config;
+
+namespace RocketAspire.Hosting.Tests;
+
+/// <summary>When the embedded brokers that imitate 5.5.0 get the offsets repair.</summary>
+public sealed class ImitatedRepairTests
+{
+    [Theory]
+    [InlineData("5.5", "true", true)]
+    [InlineData("5.5", "false", false)]
+    [InlineData("5.5", null, false)]
+    [InlineData("5.3", "true", false)]
+    public void Only_an_explicit_setting_repairs_the_imitation(string release, string? repair, bool isRepaired) => TestModel.Model(
+        [],
+        cluster =>
+        {
+            var topology = cluster.BehaveLike(release).Resource.Topology!;
+
+            var states = topology.Brokers.Select(static broker => broker.Conf.Get(OffsetsRepairState.Key));
+            Assert.All(states, state => Assert.Equal(isRepaired, OffsetsRepairState.IsApplied(state)));
+            Assert.Equal(isRepaired, ClusterBuilder.Of(cluster).Engine.TriesOffsetsRepair(topology));
+        },
+        repair is null ? [] : [("RocketMQ:rocketmq:OffsetsRepair", repair)]);
+}
