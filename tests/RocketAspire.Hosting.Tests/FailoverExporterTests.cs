@@ -1,3 +1,4 @@
+using System.Diagnostics.Metrics;
 using System.Net;
 using RocketAspire.Hosting.Telemetry;
 using RocketAspire.Operations.Timelines;
@@ -33,7 +34,7 @@ public sealed class FailoverExporterTests : IDisposable
     public void Two_clusters_of_one_process_send_only_their_own_metrics()
     {
         using var shop = ExporterOf("shop", _record);
-        using var bank = ExporterOf("bank", new() { Brokers = [new("a", "bank-node", Leads: true, LagBytes: null)] });
+        using var bank = ExporterOf("bank", new() { Brokers = [new("a", "bank-node", Leads: true, LagBytes: 0)] });
 
         shop.Export();
         bank.Export();
@@ -55,6 +56,29 @@ public sealed class FailoverExporterTests : IDisposable
 
         Assert.True(_dashboard.Has("shop", "metrics", "rocketmq.cluster.leader"));
         Assert.False(_dashboard.Has("shop", "metrics", "rocketmq.cluster.replica.lag"));
+    }
+
+    [Fact]
+    public void Each_group_has_one_series_of_leaders_so_that_an_election_never_adds_up_to_two()
+    {
+        using var meter = FailoverMeter.Create("shop", _record);
+        using var listener = new MeterListener();
+        List<string> seen = [];
+        listener.InstrumentPublished = (instrument, _) =>
+        {
+            if (instrument.Meter == meter && instrument.Name == "rocketmq.cluster.leader") listener.EnableMeasurementEvents(instrument);
+        };
+        listener.SetMeasurementEventCallback<long>((_, value, tags, _) => seen.Add($"{string.Concat(tags.ToArray())} {value}"));
+        listener.Start();
+
+        foreach (var leader in (string[])["n0", "none", "n1"])
+        {
+            _record.Brokers = [new("a", "n0", leader == "n0", 0), new("a", "n1", leader == "n1", 0), new("b", "m0", true, 0)];
+            listener.RecordObservableInstruments();
+        }
+
+        const string A = "[cluster, shop][group, a]", B = "[cluster, shop][group, b]";
+        Assert.Equal([$"{A} 1", $"{B} 1", $"{A} 0", $"{B} 1", $"{A} 1", $"{B} 1"], seen);
     }
 
     [Fact]

@@ -10,11 +10,13 @@ internal static class FailoverMeter
     public static Meter Create(string cluster, FailoverRecord record)
     {
         var meter = new Meter(Name);
+        // The dashboard adds up each series' maximum in an interval, so a series for each node would count the old and new leader.
         meter.CreateObservableGauge(
             "rocketmq.cluster.leader",
-            () => OfBrokers(static broker => broker.Leads ? 1 : 0),
+            () => record.Brokers.GroupBy(static broker => broker.Group).Select(group =>
+                new Measurement<long>(group.Count(static broker => broker.Leads), new("cluster", cluster), new("group", group.Key))),
             "{leader}",
-            "1 for a broker that takes its group's messages as leader or master, and 0 for the others.");
+            "The brokers that take a group's messages as leader or master: 1, or 0 during an outage.");
         meter.CreateObservableCounter(
             "rocketmq.cluster.elections",
             () => record.Elections.Select(group => new Measurement<long>(group.Value, new("cluster", cluster), new("group", group.Key))),
@@ -22,14 +24,14 @@ internal static class FailoverMeter
             "The leaders that a broker group has elected since the cluster was ready.");
         meter.CreateObservableGauge(
             "rocketmq.cluster.replica.lag",
-            () => OfBrokers(static broker => broker.LagBytes),
+            Lags,
             "By",
             "The bytes of its leader's log that a follower or slave lacks.");
         return meter;
 
-        IEnumerable<Measurement<long>> OfBrokers(Func<BrokerSample, long?> read) =>
+        IEnumerable<Measurement<long>> Lags() =>
             from broker in record.Brokers
-            let value = read(broker)
+            let value = broker.LagBytes
             where value is not null
             select new Measurement<long>(value.Value, new("cluster", cluster), new("group", broker.Group), new("node", broker.Node));
     }
