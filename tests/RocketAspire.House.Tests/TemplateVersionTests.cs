@@ -31,6 +31,17 @@ public sealed class TemplateVersionTests
     public void The_template_has_the_tools_of_the_repository(string file) =>
         Assert.Equal(Repository.Lines(file), Repository.Lines(Template + file));
 
+    [Fact]
+    public void The_template_has_the_resilience_pipelines_of_the_repository()
+    {
+        const string Pipelines = "ServiceDefaults/RocketMQResilience.cs";
+
+        Assert.Equal(Code($"RocketAspire.{Pipelines}"), Code($"{Template}My-Shop.App.{Pipelines}"));
+
+        static IEnumerable<string> Code(string file) =>
+            Repository.Lines(file).SkipWhile(static line => !line.StartsWith("namespace ", StringComparison.Ordinal)).Skip(1);
+    }
+
     private static Dictionary<string, string> Versions(string file)
     {
         var project = Load(file);

@@ -51,7 +51,11 @@ public sealed partial class TutorialTests : IDisposable
         }
 
         Assert.Equal(0, await _appHost!.ExitAsync(Limit));
-        Assert.Contains("Orders", File.ReadAllText(Path.Combine(_current, "out", "rocketmq", "topics.yml")), StringComparison.Ordinal);
+        var published = Path.Combine(_current, "out", "rocketmq");
+        Assert.Contains("Orders", File.ReadAllText(Path.Combine(published, "topics.yml")), StringComparison.Ordinal);
+        var compose = File.ReadAllText(Path.Combine(published, "docker-compose.yml"));
+        Assert.Contains("rocketmq:5.5.0", compose, StringComparison.Ordinal);
+        Assert.Contains("broker-b-s", compose, StringComparison.Ordinal);
     }
 
     private async Task StepAsync(string shell, string command, string[] expected)

@@ -1,9 +1,10 @@
 var builder = DistributedApplication.CreateBuilder(args);
 
-// Three brokers elect a leader. As in production, they refuse topics and groups that aren't declared here.
-// Production runs Apache RocketMQ 5.3.3, so the local engine uses the defaults and limits of that release.
-var rocketmq = builder.AddRocketMQ("rocketmq").WithDLedger("broker-a", nodes: 3).WithoutAutoCreation()
-    .WithRelease("5.3.3").BehaveLike("5.3")
+// Two masters copy each message to their slaves. As in production, they refuse topics and groups that aren't declared here.
+// Production runs Apache RocketMQ 5.5.0, so the local engine uses the defaults and limits of that release.
+// Its slaves copy consumer offsets only with the repair that OffsetsRepair in appsettings.json turns on, here and in production.
+var rocketmq = builder.AddRocketMQ("rocketmq").WithTopology("2m-2s-sync").WithoutAutoCreation()
+    .WithRelease("5.5.0").BehaveLike("5.5")
     .WithBrokerSetting("traceTopicEnable", "true");
 var orders = rocketmq.AddTopic("orders", "Orders");
 var shipments = rocketmq.AddTopic("shipments", "Shipments");
