@@ -18,6 +18,8 @@ builder.Services.AddSingleton<DuplicateCounter<NoticesDb>>();
 var app = builder.Build();
 await app.CreateDatabaseAsync<NoticesDb>();
 app.MapDefaultEndpoints();
+app.MapGet("/notices/{customer}/count", (string customer, NoticesDb db, CancellationToken token) =>
+    db.Notices.CountAsync(notice => notice.Customer == customer, token));
 app.MapGet("/stats", async (NoticesDb db, DuplicateCounter<NoticesDb> duplicates, CancellationToken token) => new
 {
     notified = await db.Notices.LongCountAsync(token),

@@ -7,6 +7,7 @@ using RocketAspire.Clusters.Waits;
 using RocketAspire.Hosting.Messages;
 using RocketAspire.Hosting.Nodes;
 using RocketAspire.Hosting.Readiness;
+using RocketAspire.Hosting.Survival;
 using RocketAspire.Hosting.Workarounds;
 using RocketAspire.Protocol.Messages;
 
@@ -114,6 +115,36 @@ public sealed class RocketMQClusterHandle
             return leaders is [var leader] && leader.Node != otherThan?.Name;
         }, cancellationToken).ConfigureAwait(false);
         return Nodes.First(node => node.Name == leaders[0].Node);
+    }
+
+    /// <summary>
+    /// Places orders during rounds of faults, and asserts that each accepted order has exactly one effect and each other order at most
+    /// one. The call waits for the cluster and its services, and leaves them running, also when it throws.
+    /// </summary>
+    /// <remarks>It kills brokers and services, replays messages, and replaces the stores of masters. It takes one to a few minutes.</remarks>
+    /// <param name="place">
+    /// Places the order with this id, and returns whether the service has accepted it. An exception or a timeout counts as not accepted.
+    /// Ids are positive and never repeat on one AppHost. Several calls run at the same time.
+    /// </param>
+    /// <param name="countEffects">
+    /// Returns how many effects the order has, such as its rows in the last service's database, and 0 for an unknown id. It is called
+    /// for one id at a time, and only while the cluster and the services run.
+    /// </param>
+    /// <param name="options">Chooses rounds, spares services, and changes limits.</param>
+    /// <returns>The rounds that ran, and what didn't apply to this topology or these consumers.</returns>
+    /// <exception cref="RocketMQFailoverException">An order was lost or doubled, or the services accepted none.</exception>
+    /// <exception cref="InvalidOperationException">
+    /// The cluster keeps its data, is an existing cluster, is in an outage or has no service; or a round that applies couldn't run.
+    /// </exception>
+    /// <exception cref="ArgumentException">An option is out of range, or names a service that doesn't use the cluster.</exception>
+    public Task<RocketMQFailoverReport> AssertSurvivesFailoverAsync(
+        Func<int, CancellationToken, Task<bool>> place, Func<int, CancellationToken, Task<int>> countEffects,
+        RocketMQFailoverOptions? options = null, CancellationToken cancellationToken = default)
+    {
+        ArgumentNullException.ThrowIfNull(place);
+        ArgumentNullException.ThrowIfNull(countEffects);
+        ThrowIfBroken();
+        return SurvivalCheck.RunAsync(new(this, _services, options ?? new()), place, countEffects, cancellationToken);
     }
 
     /// <summary>Kills the master or leader of each broker group, so that sends fail until you end the outage.</summary>

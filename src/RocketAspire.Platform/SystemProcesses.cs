@@ -56,6 +56,20 @@ internal abstract class SystemProcesses
     /// <exception cref="System.ComponentModel.Win32Exception">The system can't run the program.</exception>
     public abstract ProcessFamily StartFamily(ProcessStartInfo start);
 
+    /// <summary>Returns the process and its descendants, each after its parent. <c>dotnet run</c> and npm run a program as a child.</summary>
+    public List<int> TreeOf(int processId)
+    {
+        var children = Parents().ToLookup(static one => one.Parent, static one => one.Id);
+        List<int> tree = [processId];
+        for (var next = 0; next < tree.Count; next++)
+        {
+            var parent = tree[next];
+            tree.AddRange([.. children[parent].Except(tree).Where(child => IsChild(child, parent))]);
+        }
+
+        return tree;
+    }
+
     /// <exception cref="InvalidOperationException">There is no such process.</exception>
     public abstract void Kill(int processId);
 
@@ -89,4 +103,10 @@ internal abstract class SystemProcesses
         (Environment.GetEnvironmentVariable("PATH") ?? "").Split(Path.PathSeparator, StringSplitOptions.RemoveEmptyEntries);
 
     protected virtual IEnumerable<string> ProgramNames(string command) => [command];
+
+    /// <summary>Lists the processes of this machine with the ids of their parents.</summary>
+    protected abstract IEnumerable<(int Id, int Parent)> Parents();
+
+    /// <summary>Whether the parent's id that <see cref="Parents"/> reports still means that process.</summary>
+    protected virtual bool IsChild(int processId, int parentId) => true;
 }

@@ -20,8 +20,9 @@ public sealed class FailoverSnippets
         var rocketmq = app.GetRocketMQ();
         await rocketmq.WaitUntilHealthyAsync(ct);
 
+        var nameServers = await app.GetConnectionStringAsync("rocketmq", ct);
         await using var producer = await RocketMQProducer.StartAsync(
-            new() { NameServers = (await app.GetConnectionStringAsync("rocketmq", ct))!, Group = "shop" }, ct);
+            new() { NameServers = nameServers!, Group = "shop", ThrowIfUnacknowledged = true }, ct);
         var sent = await producer.SendAsync(new RocketMQMessage("Orders", "a lamp"u8.ToArray()), ct);
 
         var leader = await rocketmq.GetLeaderAsync("broker-a", ct);
@@ -31,36 +32,23 @@ public sealed class FailoverSnippets
         Assert.Contains(await rocketmq.GetMessagesAsync("Orders", ct), m => m.MessageId == sent.MessageId);
     }
 
-    [Theory(Timeout = 600_000)]
+    [Theory(Timeout = 900_000)]
     [InlineData("2m-2s-sync")]
     [InlineData("dledger")]
-    public async Task Each_accepted_order_is_packed_despite_an_outage(string topology)
+    public async Task Each_accepted_order_gets_one_notice(string topology)
     {
         var ct = TestContext.Current.CancellationToken;
         await using var builder = await DistributedApplicationTestingBuilder.CreateAsync<Projects.RocketAspire_AppHost>(
             ["--topology", topology, "--temporary-data=true", "--sample=true", "--Orders:PerSecond=0"], ct);
         await using var app = await builder.BuildAsync(ct);
         await app.StartAsync(ct);
-        await app.ResourceNotifications.WaitForResourceHealthyAsync("order-api", ct).WaitAsync(TimeSpan.FromMinutes(4), ct);
-
         using var api = app.CreateHttpClient("order-api");
-        var rocketmq = app.GetRocketMQ();
-        string[] before = ["1", "2", "3", "4"], during = ["5", "6", "7", "8"];
-        await Task.WhenAll(before.Select(PlaceAsync));
-        await PackedAsync(before);
-        await rocketmq.WaitUntilOffsetsReplicatedAsync("Orders", "order-worker", cancellationToken: ct);
+        using var notifier = app.CreateHttpClient("order-notifier");
 
-        await using var outage = await rocketmq.StartOutageAsync(ct);
-        await Task.WhenAll(during.Select(PlaceAsync));
-        await Task.Delay(TimeSpan.FromSeconds(12), ct);
-        await outage.EndAsync(ct);
-
-        await PackedAsync([.. before, .. during]);
-        await rocketmq.WaitUntilConsumedAsync("Orders", "order-worker", cancellationToken: ct);
-        Assert.Empty(await rocketmq.GetDeadLettersAsync("order-worker", ct));
-
-        Task PackedAsync(string[] ids) => rocketmq.WaitForMessagesAsync("OrderNotices", ids, m => m.Keys[0], cancellationToken: ct);
-        async Task PlaceAsync(string id) =>
-            (await api.PostAsJsonAsync("/orders", new { id, customer = id, item = "lamp" }, ct)).EnsureSuccessStatusCode();
+        await app.GetRocketMQ().AssertSurvivesFailoverAsync(
+            async (id, token) =>
+                (await api.PostAsJsonAsync("/orders", new { id = $"{id}", customer = $"{id}", item = "lamp" }, token)).IsSuccessStatusCode,
+            (id, token) => notifier.GetFromJsonAsync<int>($"/notices/{id}/count", token),
+            cancellationToken: ct);
     }
 }

@@ -42,7 +42,7 @@ public sealed class TemplateTests : IDisposable
             Api, "db.Publish(order);",
             "await db.SaveChangesAsync(token); try { await producer.SendAsync(order); } catch (RocketMQException) { }");
 
-        Assert.Contains("there is no message for 6, 7, 8, 9, 10.", await FailoverFailureAsync(), StringComparison.Ordinal);
+        Assert.Matches(@"Lost: the orders \d+.* were accepted (during the outage|while the slaves were down)", await FailoverFailureAsync());
     }
 
     [Fact]
@@ -50,11 +50,12 @@ public sealed class TemplateTests : IDisposable
     public async Task The_failover_test_names_the_order_and_the_error_of_a_handler_that_throws()
     {
         await CreateAndBuildAsync("Shop");
-        Replace("Shop.Worker/OrderHandler.cs", "var parcel = ", """if (order.Id == 7) throw new IOException("no lamp"); var parcel = """);
+        Replace(
+            "Shop.Worker/OrderHandler.cs", "var parcel = ", """if (order.Id % 10_000 == 3) throw new IOException("no lamp"); var parcel = """);
 
         var output = await FailoverFailureAsync();
 
-        Assert.Matches("(?s)there is no message for 7\\..*The last errors of worker:.*IOException: no lamp.*The time line", output);
+        Assert.Matches(@"(?s)the orders \d+0003 .*1 dead letters.*The last errors of worker:.*IOException: no lamp.*The time line", output);
     }
 
     private void Replace(string file, string text, string replacement)

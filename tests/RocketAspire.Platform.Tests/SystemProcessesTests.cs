@@ -37,6 +37,19 @@ public sealed class SystemProcessesTests
     }
 
     [Fact]
+    public async Task A_tree_has_the_children_of_a_process_and_not_its_parent()
+    {
+        using var shell = StartShell();
+        await AskAsync(shell, "first");
+
+        var own = Processes.TreeOf(Environment.ProcessId);
+
+        Assert.Equal(Environment.ProcessId, own[0]);
+        Assert.Contains(shell.Id, own);
+        Assert.DoesNotContain(Environment.ProcessId, Processes.TreeOf(shell.Id));
+    }
+
+    [Fact]
     public void A_process_that_is_gone_is_reported()
     {
         const int NoProcess = 2_000_000_000;

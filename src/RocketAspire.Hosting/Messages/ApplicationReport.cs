@@ -10,21 +10,32 @@ internal static class ApplicationReport
 {
     private static readonly TimeSpan LongestRead = TimeSpan.FromSeconds(10);
 
-    public static async Task<string> ReadAsync(RocketMQClusterResource cluster, IServiceProvider services)
+    /// <param name="ignored">The report leaves out errors that contain one of these texts.</param>
+    public static async Task<string> ReadAsync(RocketMQClusterResource cluster, IServiceProvider services, params string[] ignored)
     {
-        var programs = services.GetRequiredService<DistributedApplicationModel>().Resources
-            .Where(static resource => resource is (ProjectResource or ExecutableResource or ContainerResource) and not IRocketMQNode)
-            .Where(static resource => !resource.Annotations.OfType<ResourceRelationshipAnnotation>()
-                .Any(static relation => relation is { Type: "Parent", Resource: RocketMQClusterResource }));
-        var reports = await Task.WhenAll(programs.Select(program => DescribeAsync(program, services))).ConfigureAwait(false);
+        var errors = await ErrorsAsync(services, "", ignored).ConfigureAwait(false);
         var problems = ClusterReadiness.Of(cluster).ProblemsOf(cluster.Nodes);
-        return string.Concat(reports)
+        return errors
             + Section(
                 $"The time line of {cluster.Name} ends with:",
                 [.. cluster.Notices.Timeline, $"now: {problems ?? "all nodes are well"}"]);
     }
 
-    private static async Task<string> DescribeAsync(IResource program, IServiceProvider services)
+    /// <param name="when">Follows the name of each service.</param>
+    public static async Task<string> ErrorsAsync(IServiceProvider services, string when, string[] ignored)
+    {
+        var programs = services.GetRequiredService<DistributedApplicationModel>().Resources.Where(IsProgram);
+        var reports = await Task.WhenAll(programs.Select(program => DescribeAsync(program, services, when, ignored))).ConfigureAwait(false);
+        return string.Concat(reports);
+    }
+
+    /// <summary>Whether the resource is a process or container that is no part of a cluster.</summary>
+    public static bool IsProgram(IResource resource) =>
+        resource is (ProjectResource or ExecutableResource or ContainerResource) and not IRocketMQNode
+        && !resource.Annotations.OfType<ResourceRelationshipAnnotation>()
+            .Any(static relation => relation is { Type: "Parent", Resource: RocketMQClusterResource });
+
+    private static async Task<string> DescribeAsync(IResource program, IServiceProvider services, string when, string[] ignored)
     {
         services.GetRequiredService<ResourceNotificationService>().TryGetCurrentState(program.Name, out var current);
         if (current?.Snapshot.IsHidden == true) return "";
@@ -36,7 +47,7 @@ internal static class ApplicationReport
             // Aspire doesn't pass a token on to its control plane, so only the wait ends.
             var log = await services.GetRequiredService<ResourceLoggerService>().GetAllAsync(program).ToListAsync().AsTask()
                 .WaitAsync(LongestRead).ConfigureAwait(false);
-            lines.AddRange(LogErrors.Last(log.SelectMany(static batch => batch, static (_, line) => line.Content)));
+            lines.AddRange(LogErrors.Last(log.SelectMany(static batch => batch, static (_, line) => line.Content), ignored));
         }
         catch (Exception e)
         {
@@ -44,7 +55,7 @@ internal static class ApplicationReport
             lines.Add($"Its log can't be read: {e.Message}");
         }
 
-        return Section($"The last errors of {program.Name}:", lines);
+        return Section($"The last errors of {program.Name}{when}:", lines);
     }
 
     private static string Section(string title, List<string> lines) =>

@@ -54,6 +54,9 @@ internal sealed class GroupPosition(BrokerReading broker, string topic, string g
         return this;
     }
 
+    /// <summary>The offset before which the group had finished all messages of one of the topic's queues.</summary>
+    public long OffsetOf(int queueId) => _offsets.GetValueOrDefault((topic, queueId));
+
     /// <summary>Counts what lies beyond the position now, and what comes again later.</summary>
     /// <param name="stopsAtFirst">Whether it is enough to know that a retry waits.</param>
     /// <remarks>The order of the requests is the one that <see cref="PendingRetries"/> needs, so that no message slips through.</remarks>

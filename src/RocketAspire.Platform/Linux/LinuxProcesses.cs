@@ -30,21 +30,30 @@ internal sealed partial class LinuxProcesses() : UnixProcesses(stopSignal: 19, c
         }
     }
 
-    protected override IEnumerable<int> WithVariable(string variable, int? known) => Directory.EnumerateDirectories("/proc")
-        .Select(static path => int.TryParse(Path.GetFileName(path), NumberStyles.None, CultureInfo.InvariantCulture, out var id) ? id : 0)
-        .Where(id =>
+    protected override IEnumerable<int> WithVariable(string variable, int? known) => AllIds().Where(id =>
+    {
+        try
         {
-            try
-            {
-                return id > 0
-                    && File.ReadAllText(string.Create(CultureInfo.InvariantCulture, $"/proc/{id}/environ")).Split('\0').Contains(variable);
-            }
-            catch (Exception e) when (e is IOException or UnauthorizedAccessException)
-            {
-                // It has ended, or belongs to another user.
-                return false;
-            }
-        });
+            return File.ReadAllText(string.Create(CultureInfo.InvariantCulture, $"/proc/{id}/environ")).Split('\0').Contains(variable);
+        }
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
+        {
+            // It has ended, or belongs to another user.
+            return false;
+        }
+    });
+
+    protected override IEnumerable<(int Id, int Parent)> Parents()
+    {
+        foreach (var id in AllIds())
+        {
+            if (StatusOf(id) is [_, var parent, ..]) yield return (id, int.Parse(parent, CultureInfo.InvariantCulture));
+        }
+    }
+
+    private static IEnumerable<int> AllIds() => Directory.EnumerateDirectories("/proc")
+        .Select(static path => int.TryParse(Path.GetFileName(path), NumberStyles.None, CultureInfo.InvariantCulture, out var id) ? id : 0)
+        .Where(static id => id > 0);
 
     /// <summary>The state, the parent and further fields; none when the process is gone.</summary>
     private static string[] StatusOf(int processId)
@@ -55,7 +64,7 @@ internal sealed partial class LinuxProcesses() : UnixProcesses(stopSignal: 19, c
             var line = File.ReadAllText(string.Create(CultureInfo.InvariantCulture, $"/proc/{processId}/stat"));
             return line[(line.LastIndexOf(')') + 1)..].Split(' ', StringSplitOptions.RemoveEmptyEntries);
         }
-        catch (IOException)
+        catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
             return [];
         }

@@ -106,6 +106,21 @@ internal sealed partial class WindowsProcesses : SystemProcesses
     protected override IEnumerable<string> ProgramNames(string command) => ((string[])[".com", ".exe", ".bat", ".cmd"])
         .Select(extension => command.EndsWith(extension, StringComparison.OrdinalIgnoreCase) ? command : command + extension);
 
+    protected override IEnumerable<(int Id, int Parent)> Parents() => WindowsProcessList.Read();
+
+    /// <summary>An orphan keeps the id of its parent, which a younger process may have by now.</summary>
+    protected override bool IsChild(int processId, int parentId)
+    {
+        try
+        {
+            return Identify(processId).Start >= Identify(parentId).Start;
+        }
+        catch (InvalidOperationException)
+        {
+            return false;
+        }
+    }
+
     /// <summary>Null when standard output is no pipe.</summary>
     private static uint? OutputPipeState()
     {

@@ -1,9 +1,10 @@
 using System.Net;
 using System.Net.Http.Json;
 using Aspire.Hosting;
-using Aspire.Hosting.ApplicationModel;
 using Aspire.Hosting.Testing;
+using Microsoft.EntityFrameworkCore;
 using My_Shop.App.Contracts;
+using My_Shop.App.Worker;
 using RocketAspire.Hosting;
 
 namespace My_Shop.App.Tests;
@@ -11,49 +12,43 @@ namespace My_Shop.App.Tests;
 /// <summary>Runs the whole AppHost on free ports and with temporary data, so the test never touches data that you keep.</summary>
 public sealed class FailoverTests
 {
-    // Each wait of the cluster expires long before this timeout, and says what is missing.
+    // The call gives up long before this timeout, and says what is missing.
     [Fact(Timeout = 600_000)]
-    public async Task Each_accepted_order_ships_although_the_leader_dies()
+    public async Task Each_accepted_order_gets_one_parcel_although_brokers_and_services_fail()
     {
         var token = TestContext.Current.CancellationToken;
         await using var builder = await DistributedApplicationTestingBuilder.CreateAsync<Projects.My_Shop_App_AppHost>(
             ["--temporary-data=true"], token);
-        // Tests run without the dashboard. A service that exports telemetry to it would need 10 s to stop.
-        foreach (var service in builder.Resources.OfType<ProjectResource>())
-            builder.CreateResourceBuilder(service).WithEnvironment("OTEL_EXPORTER_OTLP_ENDPOINT", "");
-
         await using var app = await builder.BuildAsync(token);
         await app.StartAsync(token);
-        await app.ResourceNotifications.WaitForResourceHealthyAsync("api", token).WaitAsync(TimeSpan.FromMinutes(4), token);
         using var api = app.CreateHttpClient("api");
         var rocketmq = app.GetRocketMQ();
-        int[] before = [1, 2, 3, 4, 5], during = [6, 7, 8, 9, 10], all = [.. before, .. during];
 
-        await Task.WhenAll(before.Select(PlaceAsync));
-        await ShippedAsync(before);
-        // The group keeps its place only if the next leader has its offsets.
-        await rocketmq.WaitUntilOffsetsReplicatedAsync("Orders", "shipping", cancellationToken: token);
+        var report = await rocketmq.AssertSurvivesFailoverAsync(PlaceAsync, CountParcelsAsync, cancellationToken: token);
 
-        await using var outage = await rocketmq.StartOutageAsync(token);
-        await Task.WhenAll(during.Select(PlaceAsync));
-        await Task.Delay(TimeSpan.FromSeconds(12), token); // Longer than SendTimeout, so that sends in the background fail too.
-        await outage.EndAsync(token);
+        TestContext.Current.TestOutputHelper?.WriteLine(report.ToString());
 
-        await ShippedAsync(all);
-
-        async Task PlaceAsync(int id)
+        async Task<bool> PlaceAsync(int id, CancellationToken token)
         {
             using var response = await api.PostAsJsonAsync("/orders", new OrderPlaced(id, "lamp"), token);
-            Assert.True(response.StatusCode == HttpStatusCode.Accepted, $"The API answered order {id} with {response.StatusCode}.");
+            return response.IsSuccessStatusCode;
         }
 
-        async Task ShippedAsync(int[] ids)
+        // A parcel counts when the API shows it, so that a lost message of the worker fails the test too.
+        async Task<int> CountParcelsAsync(int id, CancellationToken token)
         {
-            var shipments = await rocketmq.WaitForMessagesAsync("Shipments", ids, m => m.Read<OrderShipped>().Id, cancellationToken: token);
-            // A message may be stored twice, but no order may get a second parcel.
-            Assert.Equal(ids, shipments.Select(m => m.Read<OrderShipped>()).Distinct().Select(shipped => shipped.Id).Order());
-            await rocketmq.WaitUntilConsumedAsync("Shipments", "tracking", cancellationToken: token);
-            await Assert.AllAsync(ids, async id => Assert.Contains("\"shipped\"", await api.GetStringAsync($"/orders/{id}", token)));
+            using var response = await api.GetAsync($"/orders/{id}", token);
+            if (response.StatusCode == HttpStatusCode.NotFound) return 0;
+            var order = await response.EnsureSuccessStatusCode().Content.ReadFromJsonAsync<OrderState>(token);
+            if (order?.State != "shipped") return 0;
+
+            var options = new DbContextOptionsBuilder<ShippingDb>();
+            if (builder.Configuration["ConnectionStrings:worker"] is { } server) options.UseNpgsql(server);
+            else options.UseSqlite($"Data Source=\"{Path.Combine(rocketmq.Resource.DataPath, "worker.db")}\";Pooling=false");
+            await using var db = new ShippingDb(options.Options);
+            return await db.Parcels.CountAsync(parcel => parcel.OrderId == id, token);
         }
     }
+
+    private sealed record OrderState(string State);
 }

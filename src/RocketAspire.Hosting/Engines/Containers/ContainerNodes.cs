@@ -1,6 +1,7 @@
 using System.Net;
 using Aspire.Hosting;
 using Aspire.Hosting.ApplicationModel;
+using Microsoft.Extensions.Configuration;
 using RocketAspire.Clusters.Publishing;
 using RocketAspire.Clusters.Publishing.Containers;
 using RocketAspire.Clusters.Settings;
@@ -47,8 +48,7 @@ internal sealed class ContainerNodes : NodeEngine
         : base(app)
     {
         _settings = settings;
-        _program = previous?._program ?? ContainerProgram.Find(
-            settings.Containers.Program ?? app.Configuration[RuntimeKey] ?? app.Configuration["ASPIRE_CONTAINER_RUNTIME"]);
+        _program = previous?._program ?? ContainerProgram.Find(settings.Containers.Program ?? RuntimeOf(app.Configuration));
         // The user asked for containers. The control plane would take the first engine in PATH, even one that doesn't answer.
         app.Configuration[RuntimeKey] = _program.Name;
         _slot = previous?._slot ?? ContainerSlot.Take(_program, Caretaker.Of(app));
@@ -89,6 +89,9 @@ internal sealed class ContainerNodes : NodeEngine
     /// <summary>Docker keeps its networks apart, so a container on Aspire's network alone reaches no node at its own address.</summary>
     public override string? ClientNetwork =>
         _network.Reach is ContainerReach.OwnAddress or ContainerReach.Shared ? _slot.Network : null;
+
+    /// <summary>The container engine that Aspire is told to use; null when it chooses one itself.</summary>
+    public static string? RuntimeOf(IConfiguration configuration) => configuration[RuntimeKey] ?? configuration["ASPIRE_CONTAINER_RUNTIME"];
 
     public override Task<IReadOnlyList<DoctorFinding>> ExamineAsync(ClusterTopology topology, CancellationToken cancellationToken) =>
         new ContainerDoctor(_program, _image, _slot.ContainerName).ExamineAsync(topology, cancellationToken);
@@ -138,6 +141,15 @@ internal sealed class ContainerNodes : NodeEngine
         _cluster.Notices.Say(_files.Describe(dataPath));
         if (!_network.IsOpen || topology.Access is not null) return;
         _cluster.Notices.Warn($"each machine that reaches {_network.Host} may use {topology.ClusterName} without an account");
+    }
+
+    public override Task ReplaceStoreAsync(BrokerNode broker, BrokerNode source)
+    {
+        return ContainerStores.ReplaceAsync(_program, _image.Name, MountOf(broker), MountOf(source));
+
+        string MountOf(BrokerNode node) => _volumeOf is null
+            ? $"type=bind,source={ContainerStores.FolderOf(_cluster.DataPath, node.Name, isNameServer: false)}"
+            : $"type=volume,source={_volumeOf(node.Name)}";
     }
 
     /// <summary>Containers reach the shared network at its address on the cluster's, where only the proxy can serve them.</summary>

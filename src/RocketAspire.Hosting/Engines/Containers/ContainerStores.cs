@@ -8,6 +8,8 @@ internal static class ContainerStores
 {
     private const UnixFileMode OpenToAll = (UnixFileMode)0b111_111_111;
 
+    private static readonly TimeSpan LongestCopy = TimeSpan.FromMinutes(5);
+
     /// <summary>
     /// The folder of a node on this machine: the same as without containers, so that a store can go from one to the other.
     /// </summary>
@@ -49,6 +51,21 @@ internal static class ContainerStores
                     + $"give a folder with --data-path DIR"
             );
         }
+    }
+
+    /// <summary>Replaces one store with a copy of another. A container does it, because only that can read each folder and volume.</summary>
+    /// <param name="store">The type and the source of its mount.</param>
+    /// <exception cref="IOException">The image's tools can't do that.</exception>
+    public static async Task ReplaceAsync(ContainerProgram program, string image, string store, string source)
+    {
+        const string Script = "cp -a /source /store/.copy && rm -rf /store/* && mv /store/.copy/* /store && rm -rf /store/.copy";
+        string[] line =
+        [
+            "run", "--rm", "--network", "none", "--user", "0:0", "--security-opt", "label=disable", "--entrypoint", "sh",
+            "--mount", store + ",target=/store", "--mount", source + ",target=/source,readonly", image, "-c", Script,
+        ];
+        var answer = await program.RunAsync(line, LongestCopy).ConfigureAwait(false);
+        if (!answer.IsGood) throw new IOException($"{program.Name} can't copy a store: {answer.Reason}");
     }
 
     private static void ChangeFolders(ClusterTopology topology, string dataPath, string writer, Action<string> change)

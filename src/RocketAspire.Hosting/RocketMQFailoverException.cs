@@ -1,0 +1,40 @@
+namespace RocketAspire.Hosting;
+
+/// <summary>Where to look for the cause of a <see cref="RocketMQFailoverException"/>.</summary>
+public enum FailoverCause
+{
+    /// <summary>A service loses, doubles or refuses orders, or doesn't finish its messages.</summary>
+    Service,
+
+    /// <summary>The test's callbacks don't work, or the application fails even without a fault.</summary>
+    Callbacks,
+
+    /// <summary>The missing orders are dead letters: their handler has used up its retries.</summary>
+    DeadLetters,
+
+    /// <summary>A master acknowledged messages that no slave had, so no service could have kept them.</summary>
+    Topology,
+}
+
+/// <summary>
+/// An application failed a round of <see cref="RocketMQClusterHandle.AssertSurvivesFailoverAsync"/>. The message describes the round, the
+/// orders, the topics, the usual remedy and the services' last errors. The inner exception is the last one of a callback that kept failing.
+/// </summary>
+public sealed class RocketMQFailoverException : Exception
+{
+    internal RocketMQFailoverException(string message, Exception? innerException) : base(message, innerException)
+    {
+    }
+
+    /// <summary>The round that failed. Later rounds didn't run.</summary>
+    public FailoverRounds Round { get; internal init; }
+
+    /// <summary>Where to look for the cause.</summary>
+    public FailoverCause Cause { get; internal init; }
+
+    /// <summary>The accepted orders without an effect.</summary>
+    public IReadOnlyList<int> LostIds { get; internal init; } = [];
+
+    /// <summary>The orders with more than one effect.</summary>
+    public IReadOnlyList<int> DoubledIds { get; internal init; } = [];
+}

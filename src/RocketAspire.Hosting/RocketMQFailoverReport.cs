@@ -1,0 +1,25 @@
+namespace RocketAspire.Hosting;
+
+/// <summary>What a successful <see cref="RocketMQClusterHandle.AssertSurvivesFailoverAsync"/> has tested.</summary>
+public sealed class RocketMQFailoverReport
+{
+    internal RocketMQFailoverReport()
+    {
+    }
+
+    /// <summary>The rounds that ran.</summary>
+    public FailoverRounds Rounds { get; internal init; }
+
+    /// <summary>The number of orders that the services accepted. Each has exactly one effect.</summary>
+    public int Accepted { get; internal init; }
+
+    /// <summary>The number of orders that the services didn't accept. Each has at most one effect.</summary>
+    public int NotAccepted { get; internal init; }
+
+    /// <summary>One sentence for each round or check that didn't apply, and for each observation that didn't fail the test.</summary>
+    public IReadOnlyList<string> Notes { get; internal init; } = [];
+
+    /// <summary>Returns the rounds and the numbers of orders, followed by one line for each note.</summary>
+    public override string ToString() => string.Join(
+        Environment.NewLine, Notes.Prepend($"The services passed {Rounds}: {Accepted} orders accepted, {NotAccepted} not accepted."));
+}

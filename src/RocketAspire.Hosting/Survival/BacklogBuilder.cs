@@ -1,0 +1,64 @@
+namespace RocketAspire.Hosting.Survival;
+
+/// <summary>
+/// Gives each group a backlog of new orders. It begins with the last group that an order passes, because a held group starves those
+/// behind it.
+/// </summary>
+internal sealed class BacklogBuilder(SurvivalStage stage, TimeSpan patience)
+{
+    /// <summary>Leaves the groups held.</summary>
+    /// <returns>The ends of each group's queues at its hold.</returns>
+    /// <exception cref="InvalidOperationException">No group got a message.</exception>
+    public async Task<Dictionary<ActiveGroup, QueueEnds>> BuildAsync(CancellationToken token)
+    {
+        var order = stage.Traffic.Groups;
+        order.Reverse();
+        Dictionary<ActiveGroup, QueueEnds> marks = [];
+        HashSet<ActiveGroup> wereFirst = [];
+        List<TrackedOrder> lastOrders = [];
+        while (marks.Count < order.Count)
+        {
+            var group = order[marks.Count];
+            if (marks.Count == 0) wereFirst.Add(group);
+            await stage.Hold.HoldAsync([group], token).ConfigureAwait(false);
+            var mark = await stage.Traffic.ReadEndsAsync(group.Topics, token).ConfigureAwait(false);
+            lastOrders = await stage.Ledger.PlaceBatchAsync(OrderMoment.BeforeOutage, token).ConfigureAwait(false);
+            if (await GetsMessagesAsync(group, mark, token).ConfigureAwait(false))
+            {
+                marks[group] = mark;
+                continue;
+            }
+
+            if (lastOrders.Count == 0) throw new InvalidOperationException("the services accepted no order while deliveries were held back");
+            // Either a held group feeds this one, or its messages don't come from orders. Only a try as the first one tells.
+            order.Remove(group);
+            if (wereFirst.Contains(group)) stage.Scope.Note($"Group {group.Name} met no backlog, because new orders sent it no message.");
+            else order.Insert(0, group);
+            marks.Clear();
+            await stage.Hold.ReleaseAsync(token).ConfigureAwait(false);
+        }
+
+        if (marks.Count == 0 && wereFirst.Count > 0) throw new InvalidOperationException("new orders sent no group a message");
+        await NoteEarlyEffectsAsync(lastOrders, token).ConfigureAwait(false);
+        return marks;
+    }
+
+    private async Task<bool> GetsMessagesAsync(ActiveGroup group, QueueEnds mark, CancellationToken token)
+    {
+        var reason = await stage.Scope.TryUntilAsync(patience, WhyEmptyAsync, token).ConfigureAwait(false);
+        return reason is null;
+
+        async Task<string?> WhyEmptyAsync()
+        {
+            var ends = await stage.Traffic.ReadEndsAsync(group.Topics, token).ConfigureAwait(false);
+            return ends.NewSince(mark).Count > 0 ? null : "no message";
+        }
+    }
+
+    private async Task NoteEarlyEffectsAsync(List<TrackedOrder> held, CancellationToken token)
+    {
+        await stage.Ledger.CountAsync(held, token).ConfigureAwait(false);
+        if (held.Count == 0 || !held.TrueForAll(static order => order.HadEffect)) return;
+        stage.Scope.Note("Orders had their effect before a handler got them, so countEffects doesn't see the work of the handlers.");
+    }
+}

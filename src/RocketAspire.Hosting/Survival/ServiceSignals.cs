@@ -1,0 +1,78 @@
+using Aspire.Hosting.ApplicationModel;
+using Microsoft.Extensions.Configuration;
+using RocketAspire.Hosting.Engines.Containers;
+using RocketAspire.Hosting.Workarounds;
+using RocketAspire.Platform;
+
+namespace RocketAspire.Hosting.Survival;
+
+/// <summary>Freezes or kills one run of a service. Aspire's own <c>stop</c> is graceful, and would let a service empty its memory.</summary>
+internal sealed class ServiceSignals(ResourceEvent service, IConfiguration configuration)
+{
+    private const string ContainerIdProperty = "container.id";
+    private const int PauseTries = 5;
+
+    private List<int> _paused = [];
+
+    private string? ContainerId => service.Snapshot.Properties.FirstOrDefault(static one => one.Name == ContainerIdProperty)?.Value as string;
+
+    private ContainerProgram Program => field ??= ContainerProgram.Find(ContainerNodes.RuntimeOf(configuration));
+
+    /// <exception cref="InvalidOperationException">The service can't be frozen.</exception>
+    public async Task PauseAsync()
+    {
+        if (ContainerId is null)
+        {
+            _paused = Processes();
+            Signal(_paused, SystemProcesses.Current.Pause);
+            return;
+        }
+
+        // On a busy machine, the cgroup freezer doesn't always succeed at once.
+        await TellContainerAsync("pause", PauseTries).ConfigureAwait(false);
+    }
+
+    /// <summary>Does nothing to a service that isn't frozen.</summary>
+    public async Task ResumeAsync()
+    {
+        if (ContainerId is { } id) await Program.RunAsync(["unpause", id]).ConfigureAwait(false);
+        else Signal(_paused, SystemProcesses.Current.Resume);
+    }
+
+    /// <remarks>Only Aspire's report of the end confirms it.</remarks>
+    public async Task KillAsync()
+    {
+        if (ContainerId is { } id) await Program.RunAsync(["kill", id]).ConfigureAwait(false);
+        else Signal(Processes(), SystemProcesses.Current.Kill);
+    }
+
+    private static void Signal(List<int> processes, Action<int> send)
+    {
+        foreach (var id in processes)
+        {
+            try
+            {
+                send(id);
+            }
+            catch (InvalidOperationException) when (!Lifetime.StartedProcess.Of(id).IsRunning)
+            {
+                // It has ended, for example with its parent.
+            }
+        }
+    }
+
+    private List<int> Processes()
+    {
+        var first = NodeProcessId.Of(service.Snapshot)
+            ?? throw new InvalidOperationException($"Aspire reports no process id of {service.Resource.Name}");
+        return SystemProcesses.Current.TreeOf(first);
+    }
+
+    private async Task TellContainerAsync(string command, int tries)
+    {
+        var answer = await Program.RunAsync([command, ContainerId!]).ConfigureAwait(false);
+        if (answer.IsGood) return;
+        if (tries == 1) throw new InvalidOperationException($"'{command}' of {service.Resource.Name} failed: {answer.Reason}");
+        await TellContainerAsync(command, tries - 1).ConfigureAwait(false);
+    }
+}

@@ -1,0 +1,176 @@
+using System.Diagnostics;
+using RocketAspire.Hosting.Connections;
+using RocketAspire.Hosting.Messages;
+
+namespace RocketAspire.Hosting.Survival;
+
+/// <summary>Runs the rounds of <see cref="RocketMQClusterHandle.AssertSurvivesFailoverAsync"/>, and judges each before the next.</summary>
+internal sealed class SurvivalCheck(SurvivalStage stage, QueueEnds start)
+{
+    /// <summary>How long an order may take to reach a topic, beside the time that the healthy round has needed.</summary>
+    private static readonly TimeSpan ShortestPatience = TimeSpan.FromSeconds(15);
+
+    /// <summary>A service may refer to a group that it doesn't use, so this wait fails nothing.</summary>
+    private static readonly TimeSpan TimeToJoin = TimeSpan.FromSeconds(30);
+
+    private readonly SurvivalScope _scope = stage.Scope;
+    private FailoverRounds _passed;
+
+    public static async Task<RocketMQFailoverReport> RunAsync(
+        SurvivalScope scope, Func<int, CancellationToken, Task<bool>> place, Func<int, CancellationToken, Task<int>> countEffects,
+        CancellationToken cancellationToken)
+    {
+        ThrowIfInvalid(scope.Options);
+        ThrowIfPrecious(scope.Cluster.Resource);
+        using var either = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, scope.Stopping);
+        var services = new TestedServices(scope);
+        await using (services.ConfigureAwait(false))
+        {
+            var held = Claim(scope.Cluster);
+            try
+            {
+                return await RunAsync(scope, services, new(scope, place, countEffects), either.Token).ConfigureAwait(false);
+            }
+            finally
+            {
+                lock (held) held.Clear();
+            }
+        }
+    }
+
+    private static async Task<RocketMQFailoverReport> RunAsync(
+        SurvivalScope scope, TestedServices services, OrderLedger ledger, CancellationToken token)
+    {
+        await scope.Cluster.WaitUntilHealthyAsync(token).ConfigureAwait(false);
+        var brokers = new TestedBrokers(scope);
+        await using (brokers.ConfigureAwait(false))
+        {
+            await brokers.UntilWritableAsync(token).ConfigureAwait(false);
+            var start = await brokers.ReadAsync("the ends of the queues", static masters => QueueEnds.ReadAsync(masters), token)
+                .ConfigureAwait(false);
+            var stage = new SurvivalStage(scope, services, brokers, new(brokers, start), ledger, new(brokers));
+            return await new SurvivalCheck(stage, start).RunRoundsAsync(token).ConfigureAwait(false);
+        }
+    }
+
+    private static void ThrowIfInvalid(RocketMQFailoverOptions options)
+    {
+        ArgumentNullException.ThrowIfNull(options.SparedServices);
+        ArgumentOutOfRangeException.ThrowIfLessThanOrEqual(options.CallTimeout, TimeSpan.Zero);
+        if (options.EffectTimeout <= TimeSpan.Zero) throw new ArgumentOutOfRangeException(nameof(options), "EffectTimeout must be positive");
+        if (!FailoverRounds.All.HasFlag(options.Rounds)) throw new ArgumentOutOfRangeException(nameof(options), "Rounds has an unknown round");
+    }
+
+    private static void ThrowIfPrecious(RocketMQClusterResource cluster)
+    {
+        if (cluster.Existing is not null)
+            throw new InvalidOperationException($"{cluster.Name} is an existing cluster, and the test kills brokers; run it on your own nodes");
+        if (cluster.IsDataTemporary) return;
+        throw new InvalidOperationException(
+            $"{cluster.Name} keeps its data in {cluster.DataPath}, and the test destroys stores; pass --temporary-data=true to the AppHost");
+    }
+
+    /// <summary>Takes all broker groups, so that neither an outage nor a second check begins meanwhile.</summary>
+    private static HashSet<string> Claim(RocketMQClusterHandle cluster)
+    {
+        var held = cluster.Resource.GroupsInOutage;
+        lock (held)
+        {
+            if (held.Count > 0)
+                throw new InvalidOperationException($"{cluster.Resource.Name} is in an outage or another failover test; end that one first");
+            held.UnionWith(cluster.Groups);
+        }
+
+        return held;
+    }
+
+    private async Task<RocketMQFailoverReport> RunRoundsAsync(CancellationToken token)
+    {
+        var began = Stopwatch.GetTimestamp();
+        await RunRoundAsync(FailoverRounds.Healthy, PrepareAsync, token).ConfigureAwait(false);
+        var patience = ShortestPatience + Stopwatch.GetElapsedTime(began);
+        stage.Services.AreRestarted = true;
+
+        await RunRoundAsync(FailoverRounds.Outage, OutageAsync, token).ConfigureAwait(false);
+        await RunRoundAsync(FailoverRounds.Redelivery, new RedeliveryRound(stage, start).RunAsync, token).ConfigureAwait(false);
+        await RunRoundAsync(FailoverRounds.LostDisk, new LostDiskRound(stage, patience).RunAsync, token).ConfigureAwait(false);
+
+        var placed = stage.Ledger.Orders.FindAll(static order => order.Moment != OrderMoment.Never);
+        var accepted = placed.Count(static order => order.IsAccepted);
+        return new() { Rounds = _passed, Accepted = accepted, NotAccepted = placed.Count - accepted, Notes = _scope.Notes };
+
+        async Task<RoundFacts?> OutageAsync(CancellationToken ask) => await new OutageRound(stage, patience).RunAsync(ask).ConfigureAwait(false);
+    }
+
+    /// <param name="runFault">Returns null when the round doesn't apply.</param>
+    private async Task RunRoundAsync(FailoverRounds round, Func<CancellationToken, Task<RoundFacts?>> runFault, CancellationToken token)
+    {
+        if (!(_scope.Options.Rounds | FailoverRounds.Healthy).HasFlag(round))
+        {
+            _scope.Note($"The options leave out the round {round}.");
+            return;
+        }
+
+        _scope.Say($"the round {round} begins");
+        var began = Stopwatch.GetTimestamp();
+        try
+        {
+            var before = await stage.Traffic.ReadEndsAsync(null, token).ConfigureAwait(false);
+            if (await runFault(token).ConfigureAwait(false) is not { } facts) return;
+            await stage.RestoreAsync().ConfigureAwait(false);
+            await new RoundJudge(stage, facts, before).RunAsync(token).ConfigureAwait(false);
+        }
+        catch (Exception e) when (e is not RocketMQFailoverException && !_scope.Stopping.IsCancellationRequested)
+        {
+            await ThrowAfterRestoreAsync(round, e, token).ConfigureAwait(false);
+        }
+
+        _passed |= round;
+        _scope.Say($"the round {round} passed in {SurvivalScope.Seconds(Stopwatch.GetElapsedTime(began))}");
+    }
+
+    private async Task ThrowAfterRestoreAsync(FailoverRounds round, Exception failure, CancellationToken token)
+    {
+        var report = token.IsCancellationRequested
+            ? ""
+            : await ApplicationReport.ReadAsync(_scope.Cluster.Resource, _scope.Host, DeliveryHold.Refusal).ConfigureAwait(false);
+        try
+        {
+            if (round != FailoverRounds.Healthy) await stage.RestoreAsync().ConfigureAwait(false);
+        }
+        catch (Exception e) when (!_scope.Stopping.IsCancellationRequested)
+        {
+            var line = $"The application couldn't be restored: {e.Message}";
+            _scope.Say(line);
+            report += Environment.NewLine + line;
+        }
+
+        if (token.IsCancellationRequested) throw new TaskCanceledException($"cancelled in the round {round}{report}", failure, token);
+        throw new InvalidOperationException($"The round {round} couldn't run: {failure.Message}{report}", failure);
+    }
+
+    /// <summary>Waits for the services and their consumers. A new group may begin behind the messages that it finds.</summary>
+    private async Task<RoundFacts?> PrepareAsync(CancellationToken token)
+    {
+        await stage.Services.UntilRunningAsync(token).ConfigureAwait(false);
+        var groups = stage.Services.Running.SelectMany(service => ServiceConnections.ReferencesOf(service, _scope.Cluster.Resource))
+            .OfType<RocketMQConsumerGroupResource>().Select(static group => group.GroupName).ToHashSet();
+        var absent = await _scope.TryUntilAsync(TimeToJoin, () => stage.Brokers.AskAsync(WhyAbsentAsync, token), token).ConfigureAwait(false);
+        if (absent is not null) _scope.Note($"The first orders were placed although {absent}.");
+        stage.Ledger.AddUnplaced();
+        return new(FailoverRounds.Healthy, "The services took orders without a fault.");
+
+        async Task<string?> WhyAbsentAsync(ClusterReading reading)
+        {
+            var masters = TestedBrokers.MastersOf(reading);
+            foreach (var group in groups.ToList())
+            {
+                var members = await Task.WhenAll(masters.Select(master =>
+                    master.Call.Admin.Groups.GetConnectionsAtAsync(master.Address, group, token))).ConfigureAwait(false);
+                if (members.Any(static ofMaster => ofMaster is not null)) groups.Remove(group);
+            }
+
+            return groups.Count == 0 ? null : $"no broker lists a consumer of group {string.Join(", ", groups)}";
+        }
+    }
+}

@@ -1,0 +1,106 @@
+using RocketAspire.Client;
+using RocketAspire.Hosting.Messages;
+using RocketAspire.Hosting.Nodes;
+using RocketAspire.Hosting.Readiness;
+using RocketAspire.Protocol.Messages;
+
+namespace RocketAspire.Hosting.Survival;
+
+/// <summary>Asks, kills and starts the brokers of a check. It repeats a question that fails, because nodes come and go.</summary>
+internal sealed class TestedBrokers : IAsyncDisposable
+{
+    /// <summary>Longer than a synchronous master waits for its slave.</summary>
+    private static readonly TimeSpan RequestTimeout = TimeSpan.FromSeconds(8);
+
+    /// <summary>The slaves of RocketMQ 5 copy topics and groups once a minute.</summary>
+    private static readonly TimeSpan ShortestLimit = TimeSpan.FromSeconds(90);
+
+    private readonly SurvivalScope _scope;
+    private readonly RocketMQConnection _connection;
+
+    public TestedBrokers(SurvivalScope scope)
+    {
+        _scope = scope;
+        _connection = ClusterReadiness.Of(scope.Cluster.Resource).Connect(RequestTimeout);
+        Messages = new(scope.Cluster.Resource, _connection);
+    }
+
+    public RemoteMessages Messages { get; }
+
+    public IEnumerable<RocketMQNodeHandle> Nodes => _scope.Cluster.Nodes.Where(static node => !node.Resource.IsNameServer);
+
+    /// <summary>Returns the master or leader of each broker group.</summary>
+    /// <exception cref="InvalidDataException">A group has none.</exception>
+    public static List<BrokerReading> MastersOf(ClusterReading reading) =>
+    [
+        .. reading.Brokers.GroupBy(static broker => broker.Group).Select(static group =>
+            group.FirstOrDefault(static broker => broker is { Leads: true, Answers: true })
+                ?? throw new InvalidDataException($"{group.Key} has no master")),
+    ];
+
+    /// <summary>Waits until <paramref name="whyNot"/> returns null. A request that fails counts as a reason.</summary>
+    /// <exception cref="TimeoutException">The limit has passed.</exception>
+    public Task UntilAsync(string what, Func<ClusterReading, Task<string?>> whyNot, CancellationToken token) =>
+        _scope.UntilAsync(what, _scope.AtLeast(ShortestLimit), () => AskAsync(whyNot, token), token);
+
+    /// <returns>The answer of <paramref name="whyNot"/>, or why a request has failed.</returns>
+    public async Task<string?> AskAsync(Func<ClusterReading, Task<string?>> whyNot, CancellationToken token)
+    {
+        try
+        {
+            var reading = await ClusterReading.BeginAsync(_scope.Cluster.Resource, _connection, token).ConfigureAwait(false);
+            return await whyNot(reading).ConfigureAwait(false);
+        }
+        catch (Exception e) when (ClusterReading.IsFault(e))
+        {
+            return e.Message;
+        }
+    }
+
+    /// <inheritdoc cref="UntilAsync" path="/exception"/>
+    public async Task<T> ReadAsync<T>(string what, Func<List<BrokerReading>, Task<T>> readMasters, CancellationToken token)
+    {
+        T result = default!;
+        await UntilAsync(what, async reading =>
+        {
+            result = await readMasters(MastersOf(reading)).ConfigureAwait(false);
+            return null;
+        }, token).ConfigureAwait(false);
+        return result;
+    }
+
+    /// <summary>Sends the broker a probe message.</summary>
+    public async Task<bool> AcknowledgesAsync(RocketMQNodeHandle node, CancellationToken token)
+    {
+        var queue = new MessageQueue(TopicNames.Probe, node.Resource.Broker!.BrokerName, 0);
+        var message = new RocketMQMessage(TopicNames.Probe, "failover test"u8.ToArray());
+        try
+        {
+            var sent = await new MessageSender(_connection).SendAsync(node.Address, queue, message, token).ConfigureAwait(false);
+            return sent.IsAcknowledged;
+        }
+        catch (Exception e) when (ClusterReading.IsFault(e))
+        {
+            return false;
+        }
+    }
+
+    public Task KillAsync(IEnumerable<RocketMQNodeHandle> nodes) => Task.WhenAll(nodes.Select(node => node.KillAsync(_scope.Stopping)));
+
+    /// <summary>Starts the brokers that have ended, and waits until each group acknowledges messages.</summary>
+    public async Task StartAllAsync()
+    {
+        await Task.WhenAll(Nodes.Select(node => node.StartAsync(_scope.Stopping))).ConfigureAwait(false);
+        await UntilWritableAsync(_scope.Stopping).ConfigureAwait(false);
+    }
+
+    public async Task UntilWritableAsync(CancellationToken token)
+    {
+        await _scope.Cluster.WaitUntilHealthyAsync(token).ConfigureAwait(false);
+        var waits = await _scope.Cluster.OpenAsync(token).ConfigureAwait(false);
+        await using (waits.ConfigureAwait(false))
+            await Task.WhenAll(_scope.Cluster.Groups.Select(group => waits.UntilWritableAsync(group, token))).ConfigureAwait(false);
+    }
+
+    public ValueTask DisposeAsync() => _connection.DisposeAsync();
+}

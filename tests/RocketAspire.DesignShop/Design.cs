@@ -1,0 +1,26 @@
+namespace RocketAspire.DesignShop;
+
+/// <summary>Each design differs from <see cref="Answers503"/> in one place.</summary>
+public enum Design
+{
+    Answers503,
+    RetriesThenAnswers503,
+    Outbox,
+    Ordered,
+    Pop,
+    SingleProcess,
+
+    SwallowsFailedSend,
+    SendsWithoutAwaiting,
+    BackgroundSenderDies,
+    SendsOneWay,
+    IgnoresIsAcknowledged,
+    QueuesInMemory,
+    SwallowsFailedFollowUp,
+    AcknowledgesBeforeWork,
+    NotIdempotent,
+    AsynchronousMasters,
+
+    /// <summary>Its handler throws for each order of an outage, until that is a dead letter.</summary>
+    GivesUp,
+}
