@@ -121,7 +121,7 @@ public sealed class RocketMQClusterHandle
     /// Places orders during rounds of faults, and asserts that each accepted order has exactly one effect and each other order at most
     /// one. The call waits for the cluster and its services, and leaves them running, also when it throws.
     /// </summary>
-    /// <remarks>It kills brokers and services, replays messages, and replaces the stores of masters. It takes one to a few minutes.</remarks>
+    /// <remarks>It kills brokers and services, replays messages, and replaces the stores of masters. It takes a minute or more.</remarks>
     /// <param name="place">
     /// Places the order with this id, and returns whether the service has accepted it. An exception or a timeout counts as not accepted.
     /// Ids are positive and never repeat on one AppHost. Several calls run at the same time.

@@ -56,7 +56,7 @@ internal abstract class SystemProcesses
     /// <exception cref="System.ComponentModel.Win32Exception">The system can't run the program.</exception>
     public abstract ProcessFamily StartFamily(ProcessStartInfo start);
 
-    /// <summary>Returns the process and its descendants, each after its parent. <c>dotnet run</c> and npm run a program as a child.</summary>
+    /// <summary>Returns the process and its descendants, each after its parent. <c>dotnet run</c> starts a child.</summary>
     public List<int> TreeOf(int processId)
     {
         var children = Parents().ToLookup(static one => one.Parent, static one => one.Id);

@@ -87,7 +87,8 @@ public sealed class CheckTests
     {
         await using var shop = await ShopApplication.StartAsync(Design.NotIdempotent);
 
-        var failure = await Assert.ThrowsAsync<RocketMQFailoverException>(() => shop.CheckAsync(new() { Rounds = FailoverRounds.Redelivery }));
+        var failure = await Assert.ThrowsAsync<RocketMQFailoverException>(
+            () => shop.CheckAsync(new() { Rounds = FailoverRounds.Redelivery }));
 
         Assert.Equal(FailoverRounds.Redelivery, failure.Round);
         Assert.True(failure.DoubledIds.Count >= 5, failure.Message);

@@ -1,6 +1,4 @@
 using System.Net.Http.Json;
-using Microsoft.Extensions.DependencyInjection;
-using Microsoft.Extensions.Logging;
 using RocketAspire.DesignShop;
 using RocketAspire.Hosting;
 using RocketAspire.TestSupport;
@@ -12,7 +10,8 @@ internal sealed class ShopApplication(IDistributedApplicationTestingBuilder buil
 {
     public const string MasterSlave = "2m-2s-sync";
 
-    private readonly HttpClient _api = app.CreateHttpClient("api");
+    // The builder's own client gives up after 10 s, which is just as long as a send takes to fail.
+    private readonly HttpClient _api = new() { BaseAddress = app.GetEndpoint("api", "http") };
 
     public RocketMQClusterHandle RocketMQ { get; } = app.GetRocketMQ();
 
@@ -21,8 +20,6 @@ internal sealed class ShopApplication(IDistributedApplicationTestingBuilder buil
     public static async Task<ShopApplication> StartAsync(Design design, string topology = MasterSlave, params string[] switches)
     {
         var builder = DistributedApplicationTestingBuilder.Create(["--port-offset", "auto", .. switches]);
-        builder.Services.AddLogging(
-            static logging => logging.AddFilter("System.Net.Http", LogLevel.Warning).AddFilter("Polly", LogLevel.Error));
         var rocketmq = builder.AddRocketMQ("rocketmq").WithProxy(false).WithConsole(false)
             .WithTopology(design == Design.AsynchronousMasters ? "2m-2s-async" : topology);
         var (orders, parcels) = (rocketmq.AddTopic("orders", "Orders"), rocketmq.AddTopic("parcels", "Parcels"));

@@ -42,7 +42,7 @@ public sealed class TemplateTests : IDisposable
             Api, "db.Publish(order);",
             "await db.SaveChangesAsync(token); try { await producer.SendAsync(order); } catch (RocketMQException) { }");
 
-        Assert.Matches(@"Lost: the orders \d+.* were accepted (during the outage|while the slaves were down)", await FailoverFailureAsync());
+        Assert.Matches(@"Lost: the orders \d+.* were accepted during the outage", await FailoverFailureAsync());
     }
 
     [Fact]
@@ -51,7 +51,8 @@ public sealed class TemplateTests : IDisposable
     {
         await CreateAndBuildAsync("Shop");
         Replace(
-            "Shop.Worker/OrderHandler.cs", "var parcel = ", """if (order.Id % 10_000 == 3) throw new IOException("no lamp"); var parcel = """);
+            "Shop.Worker/OrderHandler.cs", "var parcel = ",
+            """if (order.Id % 10_000 == 3) throw new IOException("no lamp"); var parcel = """);
 
         var output = await FailoverFailureAsync();
 

@@ -29,7 +29,7 @@ internal sealed class BacklogBuilder(SurvivalStage stage, TimeSpan patience)
                 continue;
             }
 
-            if (lastOrders.Count == 0) throw new InvalidOperationException("the services accepted no order while deliveries were held back");
+            if (lastOrders.Count == 0) throw new InvalidOperationException("no order was accepted while deliveries were held back");
             // Either a held group feeds this one, or its messages don't come from orders. Only a try as the first one tells.
             order.Remove(group);
             if (wereFirst.Contains(group)) stage.Scope.Note($"Group {group.Name} met no backlog, because new orders sent it no message.");

@@ -1,6 +1,7 @@
 using RocketAspire.Clusters.Waits;
 using RocketAspire.Hosting.Messages;
 using RocketAspire.Operations.Reading;
+using RocketAspire.Protocol.Bodies;
 
 namespace RocketAspire.Hosting.Survival;
 
@@ -9,6 +10,10 @@ namespace RocketAspire.Hosting.Survival;
 internal sealed class BacklogWatch(SurvivalScope scope, ActiveGroup group, List<(string Broker, QueueRange Part)> backlog)
 {
     private readonly Dictionary<(string Broker, QueueRange Part), long> _progress = [];
+
+    /// <summary>How often the members have failed a message of each topic: at the first reading, and at the last.</summary>
+    private readonly Dictionary<string, (long First, long Last)> _failures = [];
+
     private WaitLimit? _sinceMet;
 
     public ActiveGroup Group => group;
@@ -19,10 +24,12 @@ internal sealed class BacklogWatch(SurvivalScope scope, ActiveGroup group, List<
     /// <summary>Whether a member has fetched a message of the backlog.</summary>
     public bool IsMet => _sinceMet is not null;
 
-    /// <summary>Whether the handlers have finished the backlog, or have had the time for a failing send.</summary>
-    public bool IsOver => _sinceMet is not null && (IsHandled || _sinceMet.HasPassed());
+    /// <summary>Whether the handlers have finished or failed each message, or have had the time for a failing send.</summary>
+    public bool IsOver => _sinceMet is not null && (Failures >= Unfinished || _sinceMet.HasPassed());
 
-    private bool IsHandled => backlog.TrueForAll(queue => _progress.GetValueOrDefault(queue) >= queue.Part.End);
+    private long Unfinished => backlog.Sum(queue => queue.Part.From(_progress.GetValueOrDefault(queue)).Count);
+
+    private long Failures => _failures.Values.Sum(static topic => Math.Max(0, topic.Last - topic.First));
 
     public async Task ReadAsync(BrokerReading replica)
     {
@@ -30,6 +37,7 @@ internal sealed class BacklogWatch(SurvivalScope scope, ActiveGroup group, List<
         {
             var position = await new GroupPosition(replica, ofTopic.Key, group.Name).ReadAsync().ConfigureAwait(false);
             var members = await group.AskMembersAsync(replica, position.Members).ConfigureAwait(false);
+            if (members.Count > 0) CountFailures(ofTopic.Key, members);
             var buffers = members.SelectMany(static member => member.Queues)
                 .Where(buffer => buffer.Key.BrokerName == replica.Group && buffer.Key.Topic == ofTopic.Key).ToList();
             foreach (var queue in ofTopic)
@@ -58,5 +66,11 @@ internal sealed class BacklogWatch(SurvivalScope scope, ActiveGroup group, List<
             await master.Call.Admin.Groups.SetOffsetAsync(master.Address, part.Topic, part.Id, group.Name, offset, master.Call.Token)
                 .ConfigureAwait(false);
         }
+    }
+
+    private void CountFailures(string topic, List<ConsumerRunningInfo> members)
+    {
+        var now = members.Sum(member => member.Status.GetValueOrDefault(topic)?.ConsumeFailedMsgs ?? 0);
+        _failures[topic] = (_failures.TryGetValue(topic, out var known) ? known.First : now, now);
     }
 }

@@ -5,8 +5,8 @@ using RocketAspire.Operations;
 namespace RocketAspire.Hosting.Survival;
 
 /// <summary>
-/// Keeps messages from running consumers with the groups' <c>consumeEnable</c>, which each release has. A stop of the consumers wouldn't do,
-/// because one process may also take the orders.
+/// Keeps messages from running consumers with the groups' <c>consumeEnable</c>, which each release has. A stop of the consumers
+/// wouldn't do, because one process may also take the orders.
 /// </summary>
 internal sealed class DeliveryHold(TestedBrokers brokers)
 {

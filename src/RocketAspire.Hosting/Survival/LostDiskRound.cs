@@ -11,7 +11,7 @@ namespace RocketAspire.Hosting.Survival;
 /// </summary>
 internal sealed class LostDiskRound(SurvivalStage stage, TimeSpan patience)
 {
-    private const string Story = "Orders arrived while the slaves were down. Then the masters lost their disks, and got the slaves' stores.";
+    private const string Story = "Orders arrived while the slaves were down. Then the masters lost their disks and got the slaves' stores.";
 
     /// <summary>How long the rest of the orders get to reach a master after the first one.</summary>
     private static readonly TimeSpan Stragglers = TimeSpan.FromSeconds(2);
@@ -40,7 +40,8 @@ internal sealed class LostDiskRound(SurvivalStage stage, TimeSpan patience)
         var engine = ClusterBuilder.Of(_scope.Cluster.Resource).Engine;
         foreach (var (master, ofMaster) in pairs)
             await engine.ReplaceStoreAsync(master.Resource.Broker!, ofMaster[0].Resource.Broker!).ConfigureAwait(false);
-        return new(FailoverRounds.LostDisk, Story) { LoneMasters = [.. masters.Where((_, i) => acknowledged[i]).Select(static m => m.Name)] };
+        var lone = masters.Where((_, index) => acknowledged[index]).Select(static master => master.Name);
+        return new(FailoverRounds.LostDisk, Story) { LoneMasters = [.. lone] };
     }
 
     private static bool HasLogApart(BrokerNode broker) =>

@@ -21,6 +21,9 @@ internal sealed class TrackedOrder(int id, OrderMoment moment)
 
     public bool IsAccepted { get; set; }
 
+    /// <summary>Whether <c>place</c> has returned, instead of throwing.</summary>
+    public bool IsAnswered { get; set; }
+
     /// <summary>The last count; null before the first one, and after one that failed.</summary>
     public int? Effects { get; set; }
 
@@ -123,6 +126,7 @@ internal sealed class OrderLedger(
         try
         {
             order.IsAccepted = await CallAsync(place, order.Id, token).ConfigureAwait(false);
+            order.IsAnswered = true;
             PlaceFailure = null;
         }
         catch (Exception e) when (!token.IsCancellationRequested)

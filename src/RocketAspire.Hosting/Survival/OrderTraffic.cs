@@ -99,8 +99,8 @@ internal sealed class OrderTraffic(TestedBrokers brokers, QueueEnds start)
         var (call, table) = (master.Call, await master.Groups.ConfigureAwait(false));
         var offsets = await master.Offsets.ConfigureAwait(false);
         var configs = table.Values.Where(static config => config.ConsumeEnable && !GroupNames.IsSystem(config.GroupName)).ToList();
-        var connected = await FewAtATime
-            .SelectAsync(configs, config => call.Admin.Groups.GetConnectionsAtAsync(master.Address, config.GroupName, call.Token), call.Token)
+        var connected = await FewAtATime.SelectAsync(
+                configs, config => call.Admin.Groups.GetConnectionsAtAsync(master.Address, config.GroupName, call.Token), call.Token)
             .ConfigureAwait(false);
         foreach (var (config, members) in configs.Zip(connected))
         {

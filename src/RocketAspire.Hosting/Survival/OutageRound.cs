@@ -40,12 +40,12 @@ internal sealed class OutageRound(SurvivalStage stage, TimeSpan patience)
         List<BacklogWatch> watches = [.. marks.Select(mark => Watch(mark.Key, mark.Value, ends))];
         var orders = stage.Ledger.PlaceBatchAsync(OrderMoment.DuringOutage, token);
         await Task.WhenAll(orders, FollowHandlersAsync(watches, orders, token)).ConfigureAwait(false);
+        NoteMissingAnswers();
 
         var errors = await ApplicationReport.ErrorsAsync(_scope.Host, " before its crash", [DeliveryHold.Refusal]).ConfigureAwait(false);
-        await stage.Services.CrashAsync().ConfigureAwait(false);
+        var crashed = await stage.Services.CrashAsync().ConfigureAwait(false);
         await stage.Brokers.StartAllAsync().ConfigureAwait(false);
         await CommitAsync(watches, token).ConfigureAwait(false);
-        var crashed = stage.Services.All.Where(service => !stage.Services.IsSpared(service)).Select(static service => service.Name).ToList();
         var story = crashed.Count == 0 ? Story : $"{Story} Then {Names.List(crashed)} crashed, and all started again.";
         return new(FailoverRounds.Outage, story) { EarlierErrors = errors };
     }
@@ -54,7 +54,16 @@ internal sealed class OutageRound(SurvivalStage stage, TimeSpan patience)
     private static bool CanKeepReplica(GroupNodes group)
     {
         var broker = group.All[0].Broker!;
-        return group.All.Count > 1 && (!broker.IsControlled || broker.Settings.Get(BrokerConf.MinInSyncReplicas) > 1);
+        var mayAcknowledgeAlone = group.NeededToAcknowledge == 1 || broker.Conf.Get(BrokerConf.MinInSyncReplicas.Name) == "1";
+        return group.All.Count > 1 && !(broker.IsControlled && mayAcknowledgeAlone);
+    }
+
+    /// <summary>A client that gives up before the service's send does can't see a service that then answers with success.</summary>
+    private void NoteMissingAnswers()
+    {
+        if (stage.Ledger.Orders.Exists(static order => order is { Moment: OrderMoment.DuringOutage, IsAnswered: true })) return;
+        var thrown = stage.Ledger.PlaceFailure?.GetType().Name;
+        _scope.Note($"During the outage, each place threw ({thrown}). If it gave up before the service answered, that answer is untested.");
     }
 
     private BacklogWatch Watch(ActiveGroup group, QueueEnds mark, QueueEnds ends)

@@ -157,7 +157,8 @@ internal sealed class RoundVerdict(RoundFacts facts, OrderLedger ledger, List<(s
         OrderMoment.BeforeOutage =>
             "The brokers had their messages. A handler must finish its work before it returns Success, and must not swallow a failed send.",
         OrderMoment.DuringOutage => "No broker had their messages: a send failed unnoticed, or waited in memory. " + SafeSend,
-        OrderMoment.WithoutSlaves => "No broker acknowledged their messages: a send was one-way, or IsAcknowledged was ignored. " + SafeSend,
+        OrderMoment.WithoutSlaves =>
+            "No broker acknowledged their messages: a send was one-way, or IsAcknowledged was ignored. " + SafeSend,
         _ when IsHealthyRound => "No fault has run yet. Check that place passes the id on, and that countEffects looks for the same id.",
         _ => "The cluster was healthy again. Look for a sender or consumer in the background that has ended at the fault.",
     };

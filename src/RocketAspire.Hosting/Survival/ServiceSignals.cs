@@ -6,7 +6,7 @@ using RocketAspire.Platform;
 
 namespace RocketAspire.Hosting.Survival;
 
-/// <summary>Freezes or kills one run of a service. Aspire's own <c>stop</c> is graceful, and would let a service empty its memory.</summary>
+/// <summary>Freezes or kills one run of a service. Aspire's <c>stop</c> would let it send what waits in its memory.</summary>
 internal sealed class ServiceSignals(ResourceEvent service, IConfiguration configuration)
 {
     private const string ContainerIdProperty = "container.id";
@@ -14,7 +14,8 @@ internal sealed class ServiceSignals(ResourceEvent service, IConfiguration confi
 
     private List<int> _paused = [];
 
-    private string? ContainerId => service.Snapshot.Properties.FirstOrDefault(static one => one.Name == ContainerIdProperty)?.Value as string;
+    private string? ContainerId =>
+        service.Snapshot.Properties.FirstOrDefault(static one => one.Name == ContainerIdProperty)?.Value as string;
 
     private ContainerProgram Program => field ??= ContainerProgram.Find(ContainerNodes.RuntimeOf(configuration));
 

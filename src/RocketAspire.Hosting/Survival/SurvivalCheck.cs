@@ -57,17 +57,19 @@ internal sealed class SurvivalCheck(SurvivalStage stage, QueueEnds start)
     {
         ArgumentNullException.ThrowIfNull(options.SparedServices);
         ArgumentOutOfRangeException.ThrowIfLessThanOrEqual(options.CallTimeout, TimeSpan.Zero);
-        if (options.EffectTimeout <= TimeSpan.Zero) throw new ArgumentOutOfRangeException(nameof(options), "EffectTimeout must be positive");
-        if (!FailoverRounds.All.HasFlag(options.Rounds)) throw new ArgumentOutOfRangeException(nameof(options), "Rounds has an unknown round");
+        if (options.EffectTimeout <= TimeSpan.Zero)
+            throw new ArgumentOutOfRangeException(nameof(options), "EffectTimeout must be positive");
+        if (!FailoverRounds.All.HasFlag(options.Rounds))
+            throw new ArgumentOutOfRangeException(nameof(options), "Rounds has an unknown round");
     }
 
     private static void ThrowIfPrecious(RocketMQClusterResource cluster)
     {
         if (cluster.Existing is not null)
-            throw new InvalidOperationException($"{cluster.Name} is an existing cluster, and the test kills brokers; run it on your own nodes");
+            throw new InvalidOperationException($"{cluster.Name} is an existing cluster; the test kills brokers, so use local ones");
         if (cluster.IsDataTemporary) return;
         throw new InvalidOperationException(
-            $"{cluster.Name} keeps its data in {cluster.DataPath}, and the test destroys stores; pass --temporary-data=true to the AppHost");
+            $"{cluster.Name} keeps its data, and the test destroys stores; pass --temporary-data=true to the AppHost");
     }
 
     /// <summary>Takes all broker groups, so that neither an outage nor a second check begins meanwhile.</summary>
@@ -77,7 +79,7 @@ internal sealed class SurvivalCheck(SurvivalStage stage, QueueEnds start)
         lock (held)
         {
             if (held.Count > 0)
-                throw new InvalidOperationException($"{cluster.Resource.Name} is in an outage or another failover test; end that one first");
+                throw new InvalidOperationException($"{cluster.Resource.Name} is in an outage or another failover test; end that first");
             held.UnionWith(cluster.Groups);
         }
 
@@ -99,7 +101,8 @@ internal sealed class SurvivalCheck(SurvivalStage stage, QueueEnds start)
         var accepted = placed.Count(static order => order.IsAccepted);
         return new() { Rounds = _passed, Accepted = accepted, NotAccepted = placed.Count - accepted, Notes = _scope.Notes };
 
-        async Task<RoundFacts?> OutageAsync(CancellationToken ask) => await new OutageRound(stage, patience).RunAsync(ask).ConfigureAwait(false);
+        async Task<RoundFacts?> OutageAsync(CancellationToken ask) =>
+            await new OutageRound(stage, patience).RunAsync(ask).ConfigureAwait(false);
     }
 
     /// <param name="runFault">Returns null when the round doesn't apply.</param>
@@ -155,7 +158,8 @@ internal sealed class SurvivalCheck(SurvivalStage stage, QueueEnds start)
         await stage.Services.UntilRunningAsync(token).ConfigureAwait(false);
         var groups = stage.Services.Running.SelectMany(service => ServiceConnections.ReferencesOf(service, _scope.Cluster.Resource))
             .OfType<RocketMQConsumerGroupResource>().Select(static group => group.GroupName).ToHashSet();
-        var absent = await _scope.TryUntilAsync(TimeToJoin, () => stage.Brokers.AskAsync(WhyAbsentAsync, token), token).ConfigureAwait(false);
+        var absent = await _scope.TryUntilAsync(TimeToJoin, () => stage.Brokers.AskAsync(WhyAbsentAsync, token), token)
+            .ConfigureAwait(false);
         if (absent is not null) _scope.Note($"The first orders were placed although {absent}.");
         stage.Ledger.AddUnplaced();
         return new(FailoverRounds.Healthy, "The services took orders without a fault.");

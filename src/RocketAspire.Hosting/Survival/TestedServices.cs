@@ -53,7 +53,7 @@ internal sealed class TestedServices : IAsyncDisposable
     /// <summary>Whether the process of a service has ended.</summary>
     public bool HasEnded => Replicas.Exists(static replica => replica.Snapshot.HasEnded);
 
-    /// <summary>From now on, each service that ends is started again, as an orchestrator does. Before, one that succeeds is a job.</summary>
+    /// <summary>Whether a service that ends is started again, as by an orchestrator. Otherwise one that succeeds is a job.</summary>
     public bool AreRestarted { get; set; }
 
     private List<ResourceEvent> Replicas => [.. _replicas.Keys.Except(_idle).Select(StateOf).OfType<ResourceEvent>()];
@@ -79,12 +79,14 @@ internal sealed class TestedServices : IAsyncDisposable
     }
 
     /// <summary>Kills all but the spared ones, and returns when Aspire has seen their end.</summary>
-    public async Task CrashAsync()
+    /// <returns>Their names.</returns>
+    public async Task<List<string>> CrashAsync()
     {
         var victims = Replicas.FindAll(replica => IsRunning(replica) && !IsSpared(replica.Resource));
         _crashed.UnionWith(victims.Select(static victim => victim.ResourceId));
         await Task.WhenAll(victims.Select(victim => SignalsOf(victim).KillAsync())).ConfigureAwait(false);
         await _scope.UntilAsync("the services to crash", _scope.Cluster.WaitTimeout, WhyAliveAsync, _scope.Stopping).ConfigureAwait(false);
+        return [.. victims.Select(static victim => victim.Resource.Name).Distinct().Order(StringComparer.Ordinal)];
 
         Task<string?> WhyAliveAsync()
         {

@@ -53,7 +53,7 @@ internal static class ContainerStores
         }
     }
 
-    /// <summary>Replaces one store with a copy of another. A container does it, because only that can read each folder and volume.</summary>
+    /// <summary>Replaces one store with a copy of another. Only a container can read each kind of folder and volume.</summary>
     /// <param name="store">The type and the source of its mount.</param>
     /// <exception cref="IOException">The image's tools can't do that.</exception>
     public static async Task ReplaceAsync(ContainerProgram program, string image, string store, string source)
