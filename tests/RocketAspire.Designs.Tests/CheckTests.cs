@@ -12,7 +12,7 @@ public sealed class CheckTests
     private static CancellationToken Ct => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task Wrong_callbacks_fail_the_healthy_round_and_no_id_repeats()
+    public async Task Wrong_callbacks_fail_before_any_kill_and_no_id_repeats()
     {
         await using var shop = await ShopApplication.StartAsync(Design.SingleProcess, "single");
         var impatient = new RocketMQFailoverOptions { EffectTimeout = TimeSpan.FromSeconds(3), CallTimeout = TimeSpan.FromSeconds(10) };
@@ -27,6 +27,10 @@ public sealed class CheckTests
         await FailsAsync(static (_, _) => Task.FromResult(true), shop.CountAsync, "New messages in this round: none");
         await FailsAsync(static (_, _) => Task.FromResult(false), shop.CountAsync, "The last place returned false");
         await FailsAsync(static (_, _) => new TaskCompletionSource<bool>().Task, shop.CountAsync, "threw TimeoutException");
+        var early = await Assert.ThrowsAsync<RocketMQFailoverException>(
+            () => shop.RocketMQ.AssertSurvivesFailoverAsync(PlaceAsync, CountPlacedAsync, cancellationToken: Ct));
+        Assert.Equal(FailoverCause.Callbacks, early.Cause);
+        Assert.Contains("although no handler got a message", early.Message, StringComparison.Ordinal);
         Assert.Distinct(ids);
         Assert.All(ids, static id => Assert.True(id > 0));
 
@@ -34,6 +38,11 @@ public sealed class CheckTests
         {
             lock (ids) ids.Add(id);
             return shop.PlaceAsync(id, token);
+        }
+
+        Task<int> CountPlacedAsync(int id, CancellationToken token)
+        {
+            lock (ids) return Task.FromResult(ids.Count(placed => placed == id));
         }
 
         async Task FailsAsync(Func<int, CancellationToken, Task<bool>> place, Func<int, CancellationToken, Task<int>> count, string text)

@@ -6,6 +6,9 @@ namespace RocketAspire.Hosting.Survival;
 /// </summary>
 internal sealed class BacklogBuilder(SurvivalStage stage, TimeSpan patience)
 {
+    /// <summary>Whether orders had their effect while each group was held. The count then can't see a lost message.</summary>
+    public bool HasEarlyEffects { get; private set; }
+
     /// <summary>Leaves the groups held.</summary>
     /// <returns>The ends of each group's queues at its hold.</returns>
     /// <exception cref="InvalidOperationException">No group got a message.</exception>
@@ -39,7 +42,8 @@ internal sealed class BacklogBuilder(SurvivalStage stage, TimeSpan patience)
         }
 
         if (marks.Count == 0 && wereFirst.Count > 0) throw new InvalidOperationException("new orders sent no group a message");
-        await NoteEarlyEffectsAsync(lastOrders, token).ConfigureAwait(false);
+        await stage.Ledger.CountAsync(lastOrders, token).ConfigureAwait(false);
+        HasEarlyEffects = lastOrders.Count > 0 && lastOrders.TrueForAll(static order => order.HadEffect);
         return marks;
     }
 
@@ -53,12 +57,5 @@ internal sealed class BacklogBuilder(SurvivalStage stage, TimeSpan patience)
             var ends = await stage.Traffic.ReadEndsAsync(group.Topics, token).ConfigureAwait(false);
             return ends.NewSince(mark).Count > 0 ? null : "no message";
         }
-    }
-
-    private async Task NoteEarlyEffectsAsync(List<TrackedOrder> held, CancellationToken token)
-    {
-        await stage.Ledger.CountAsync(held, token).ConfigureAwait(false);
-        if (held.Count == 0 || !held.TrueForAll(static order => order.HadEffect)) return;
-        stage.Scope.Note("Orders had their effect before a handler got them, so countEffects doesn't see the work of the handlers.");
     }
 }

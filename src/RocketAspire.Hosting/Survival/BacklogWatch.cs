@@ -21,6 +21,9 @@ internal sealed class BacklogWatch(SurvivalScope scope, ActiveGroup group, List<
     /// <summary>Whether no replica serves a message of the backlog.</summary>
     public bool IsEmpty => backlog.Count == 0;
 
+    /// <summary>Whether the replica of the last reading listed a member.</summary>
+    public bool HasMembers { get; private set; }
+
     /// <summary>Whether a member has fetched a message of the backlog.</summary>
     public bool IsMet => _sinceMet is not null;
 
@@ -36,6 +39,7 @@ internal sealed class BacklogWatch(SurvivalScope scope, ActiveGroup group, List<
         foreach (var ofTopic in backlog.Where(queue => queue.Broker == replica.Group).GroupBy(static queue => queue.Part.Topic))
         {
             var position = await new GroupPosition(replica, ofTopic.Key, group.Name).ReadAsync().ConfigureAwait(false);
+            HasMembers = position.Members is not null;
             var members = await group.AskMembersAsync(replica, position.Members).ConfigureAwait(false);
             if (members.Count > 0) CountFailures(ofTopic.Key, members);
             var buffers = members.SelectMany(static member => member.Queues)

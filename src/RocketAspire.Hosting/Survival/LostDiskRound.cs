@@ -69,11 +69,13 @@ internal sealed class LostDiskRound(SurvivalStage stage, TimeSpan patience)
         return pairs;
     }
 
-    /// <summary>Returns when these masters have messages that their slaves lack.</summary>
+    /// <summary>Returns when these masters have messages of the accepted orders, which their slaves lack.</summary>
     private async Task PlaceAsync(List<RocketMQNodeHandle> masters, CancellationToken token)
     {
         var copied = await ReadEndsAsync().ConfigureAwait(false);
         var accepted = await stage.Ledger.PlaceBatchAsync(OrderMoment.WithoutSlaves, token).ConfigureAwait(false);
+        // A service may refuse an order before a master has its message, as a transactional one does.
+        if (accepted.Count == 0) return;
         var limit = patience + _scope.Options.CallTimeout;
         await _scope.UntilAsync("an order to reach a master", limit, () => WhyFewerAsync(1), token).ConfigureAwait(false);
         await _scope.TryUntilAsync(Stragglers, () => WhyFewerAsync(accepted.Count), token).ConfigureAwait(false);

@@ -10,6 +10,7 @@ internal enum OrderMoment
     Healthy,
     BeforeOutage,
     DuringOutage,
+    DuringElection,
     WithoutSlaves,
 }
 

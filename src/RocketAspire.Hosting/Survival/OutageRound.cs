@@ -13,8 +13,8 @@ internal sealed class OutageRound(SurvivalStage stage, TimeSpan patience)
 {
     private const string Story = "Handlers met a backlog and new orders arrived while no broker accepted messages.";
 
-    /// <summary>How long a consumer that can't be expected to read from a replica gets to do so.</summary>
-    private static readonly TimeSpan ShortestOutage = TimeSpan.FromSeconds(3);
+    /// <summary>Longer than the client's default <c>SendTimeout</c>, so that a send in the background fails too.</summary>
+    private static readonly TimeSpan ShortestOutage = TimeSpan.FromSeconds(12);
 
     /// <summary>Apache's clients may need a heartbeat and a new route for that, with 30 s between two of each.</summary>
     private static readonly TimeSpan TimeToReachReplica = TimeSpan.FromSeconds(90);
@@ -24,10 +24,14 @@ internal sealed class OutageRound(SurvivalStage stage, TimeSpan patience)
     /// <summary>The replica that serves each broker group's reads during the outage.</summary>
     private List<RocketMQNodeHandle> _readers = [];
 
-    public async Task<RoundFacts> RunAsync(CancellationToken token)
+    public async Task<RoundFacts?> RunAsync(CancellationToken token)
     {
+        await stage.Traffic.DiscoverAsync(token).ConfigureAwait(false);
         await stage.Traffic.UntilReplicatedAsync(token).ConfigureAwait(false);
-        var marks = await new BacklogBuilder(stage, patience).BuildAsync(token).ConfigureAwait(false);
+        var backlog = new BacklogBuilder(stage, patience);
+        var marks = await backlog.BuildAsync(token).ConfigureAwait(false);
+        if (backlog.HasEarlyEffects) return new(FailoverRounds.Outage, "The brokers held all deliveries back.") { HasEarlyEffects = true };
+        if (marks.Count == 0) _scope.Note("No handler ran during the outage, because no group consumes the orders.");
 
         // A replica delivers only after its master has ended the hold. The freeze keeps the consumers from using that moment.
         await stage.Services.PauseAsync().ConfigureAwait(false);
@@ -126,7 +130,8 @@ internal sealed class OutageRound(SurvivalStage stage, TimeSpan patience)
     private string? WhyUnmet(BacklogWatch watch)
     {
         if (watch.IsEmpty) return "no replica serves its messages while the masters are down";
-        return watch.Group.WhyNeedsMaster ?? (stage.Services.HasEnded ? "a service has ended" : null);
+        var hasEnded = !watch.HasMembers && stage.Services.HasEnded;
+        return watch.Group.WhyNeedsMaster ?? (hasEnded ? "its service has ended" : null);
     }
 
     private async Task<string?> ReadAsync(ClusterReading reading, List<BacklogWatch> watches)

@@ -86,6 +86,13 @@ internal sealed class RoundVerdict(RoundFacts facts, OrderLedger ledger, List<(s
                 "Count only the effects of the given id.");
         }
 
+        if (facts.HasEarlyEffects)
+        {
+            yield return new(
+                FailoverCause.Callbacks, "Orders had their effect although no handler got a message, so a lost message would go unseen.",
+                "Let countEffects count what the last handler does, and not what the API saves or sends.");
+        }
+
         if (!AcceptsOrders)
         {
             var last = ledger.PlaceFailure is { } failure ? $"threw {failure.GetType().Name}: {failure.Message}" : "returned false.";
@@ -131,6 +138,7 @@ internal sealed class RoundVerdict(RoundFacts facts, OrderLedger ledger, List<(s
         {
             OrderMoment.BeforeOutage => " before the outage",
             OrderMoment.DuringOutage => " during the outage",
+            OrderMoment.DuringElection => " during the election",
             OrderMoment.WithoutSlaves => " while the slaves were down",
             _ => "",
         };
@@ -160,7 +168,7 @@ internal sealed class RoundVerdict(RoundFacts facts, OrderLedger ledger, List<(s
         OrderMoment.WithoutSlaves =>
             "No broker acknowledged their messages: a send was one-way, or IsAcknowledged was ignored. " + SafeSend,
         _ when IsHealthyRound => "No fault has run yet. Check that place passes the id on, and that countEffects looks for the same id.",
-        _ => "The cluster was healthy again. Look for a sender or consumer in the background that has ended at the fault.",
+        _ => "The cluster is healthy again. Look for a sender or consumer in the background that has ended at the fault.",
     };
 
     private sealed record Finding(FailoverCause Cause, string What, string Remedy);

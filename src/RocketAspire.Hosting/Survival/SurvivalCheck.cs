@@ -93,16 +93,15 @@ internal sealed class SurvivalCheck(SurvivalStage stage, QueueEnds start)
         var patience = ShortestPatience + Stopwatch.GetElapsedTime(began);
         stage.Services.AreRestarted = true;
 
-        await RunRoundAsync(FailoverRounds.Outage, OutageAsync, token).ConfigureAwait(false);
+        await RunRoundAsync(FailoverRounds.Outage, new OutageRound(stage, patience).RunAsync, token).ConfigureAwait(false);
+        var election = new ElectionRound(stage);
+        if (election.Applies) await RunRoundAsync(FailoverRounds.Outage, election.RunAsync, token).ConfigureAwait(false);
         await RunRoundAsync(FailoverRounds.Redelivery, new RedeliveryRound(stage, start).RunAsync, token).ConfigureAwait(false);
         await RunRoundAsync(FailoverRounds.LostDisk, new LostDiskRound(stage, patience).RunAsync, token).ConfigureAwait(false);
 
         var placed = stage.Ledger.Orders.FindAll(static order => order.Moment != OrderMoment.Never);
         var accepted = placed.Count(static order => order.IsAccepted);
         return new() { Rounds = _passed, Accepted = accepted, NotAccepted = placed.Count - accepted, Notes = _scope.Notes };
-
-        async Task<RoundFacts?> OutageAsync(CancellationToken ask) =>
-            await new OutageRound(stage, patience).RunAsync(ask).ConfigureAwait(false);
     }
 
     /// <param name="runFault">Returns null when the round doesn't apply.</param>

@@ -5,12 +5,22 @@ internal sealed record SurvivalStage(
     SurvivalScope Scope, TestedServices Services, TestedBrokers Brokers, OrderTraffic Traffic, OrderLedger Ledger, DeliveryHold Hold)
 {
     /// <summary>Ends each fault that a round has begun. It changes nothing in an application that runs.</summary>
+    /// <remarks>A step that fails doesn't keep the others from running. The first failure is thrown at the end.</remarks>
     public async Task RestoreAsync()
     {
-        await Services.ResumeAsync().ConfigureAwait(false);
-        await Brokers.StartAllAsync().ConfigureAwait(false);
-        await Hold.ReleaseAsync(Scope.Stopping).ConfigureAwait(false);
-        await Services.UntilRunningAsync(Scope.Stopping).ConfigureAwait(false);
+        Func<Task>[] steps =
+        [
+            Services.ResumeAsync, Brokers.StartAllAsync, () => Hold.ReleaseAsync(Scope.Stopping),
+            () => Services.UntilRunningAsync(Scope.Stopping),
+        ];
+        List<Task> done = [];
+        foreach (var step in steps)
+        {
+            done.Add(step());
+            await done[^1].ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        }
+
+        await Task.WhenAll(done).ConfigureAwait(false);
     }
 }
 
@@ -23,6 +33,9 @@ internal sealed record RoundFacts(FailoverRounds Round, string Story)
 
     /// <summary>Why the round's fault is still at work; null when it is over.</summary>
     public Func<CancellationToken, Task<string?>> WhyUnfinished { get; init; } = static _ => Task.FromResult<string?>(null);
+
+    /// <inheritdoc cref="BacklogBuilder.HasEarlyEffects"/>
+    public bool HasEarlyEffects { get; init; }
 
     /// <summary>The masters that acknowledged a message while their slaves were down.</summary>
     public IReadOnlyList<string> LoneMasters { get; init; } = [];

@@ -104,11 +104,12 @@ internal sealed class TestedServices : IAsyncDisposable
 
     private static bool IsRunning(ResourceEvent replica) => replica.Snapshot.IsRunning;
 
-    /// <summary>A service may refer to the cluster, to a topic or group, or to the proxy.</summary>
+    /// <summary>A service refers to the cluster, a topic, a group or the proxy. A container that only waits may be a database.</summary>
     private static bool Uses(IResource resource, RocketMQClusterResource cluster)
     {
-        var related = resource.Annotations.OfType<ResourceRelationshipAnnotation>().Select(static relation => relation.Resource);
-        return ApplicationReport.IsProgram(resource) && related.Any(IsOfCluster);
+        var relations = resource.Annotations.OfType<ResourceRelationshipAnnotation>()
+            .Where(relation => resource is not ContainerResource || relation.Type == "Reference");
+        return ApplicationReport.IsProgram(resource) && relations.Any(relation => IsOfCluster(relation.Resource));
 
         bool IsOfCluster(IResource target) => target == cluster || cluster.Declared.Contains(target) || target == cluster.Proxy?.Resource;
     }
