@@ -113,7 +113,7 @@ internal sealed class ClusterStart
         // 2. Connect the services, and move their waits to the cluster's gates.
         ServiceConnections.Adapt(_app, _cluster);
         ProxyClients.WarnOfMissingProxy(_app, _cluster);
-        if (_isFirst) AbsentDashboard.StopExports(e.Model, services);
+        if (_isFirst) AbsentDashboard.StopRetries(e.Model, services);
         parts.States.InsertGates(e);
         parts.Life.AdaptModel();
 

@@ -38,22 +38,4 @@ public sealed class TelemetryTests
         await Eventually.TrueAsync("metrics of the broker", () => receiver.Has("broker-a", "metrics", "rocketmq_messages_in_total"));
         await Eventually.TrueAsync("a span of the broker", () => receiver.Has("broker-a", "traces", $"store {RoundTrip.Topic}"));
     }
-
-    [Fact]
-    [Trait("Run", "Long")]
-    public async Task In_a_test_no_process_gets_the_address_of_the_dashboard()
-    {
-        var token = TestContext.Current.CancellationToken;
-        await using var builder = await DistributedApplicationTestingBuilder.CreateAsync<Projects.RocketAspire_AppHost>(
-            ["--topology", "single", "--telemetry", "true", "--console", "false", "--port-offset", "auto"], token);
-        builder.Configuration["ASPIRE_DASHBOARD_OTLP_ENDPOINT_URL"] = $"http://localhost:{FreePorts.Next()}";
-        await using var app = await builder.BuildAsync(token);
-        await app.StartAsync(token);
-
-        var broker = await app.ResourceNotifications.WaitForResourceHealthyAsync("broker-a", token).WaitAsync(Limit, token);
-
-        var variables = broker.Snapshot.EnvironmentVariables.ToDictionary(static one => one.Name, static one => one.Value);
-        Assert.Contains("OTEL_SERVICE_NAME", variables);
-        Assert.Empty(variables.GetValueOrDefault("OTEL_EXPORTER_OTLP_ENDPOINT") ?? "");
-    }
 }

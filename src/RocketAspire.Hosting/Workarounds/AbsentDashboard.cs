@@ -8,14 +8,15 @@ namespace RocketAspire.Hosting.Workarounds;
 
 /// <summary>
 /// Aspire gives each service the dashboard's address for telemetry, even when the dashboard is disabled, as in tests. A service then needs
-/// about 10 s to stop, because its last export waits for that address.
+/// about 10 s to stop, because Aspire also tells it to retry a failed export. The address stays, since a service may depend on it.
 /// </summary>
 internal static class AbsentDashboard
 {
     private const string EndpointVariable = "OTEL_EXPORTER_OTLP_ENDPOINT";
+    private const string RetryVariable = "OTEL_DOTNET_EXPERIMENTAL_OTLP_RETRY";
 
     /// <summary>Call it when the model is complete, so that these callbacks see what the AppHost's own ones have set.</summary>
-    public static void StopExports(DistributedApplicationModel model, IServiceProvider services)
+    public static void StopRetries(DistributedApplicationModel model, IServiceProvider services)
     {
         if (!services.GetRequiredService<DistributedApplicationOptions>().DisableDashboard) return;
         if (!string.IsNullOrWhiteSpace(services.GetRequiredService<IConfiguration>()[EndpointVariable])) return;
@@ -23,9 +24,9 @@ internal static class AbsentDashboard
         {
             resource.Annotations.Add(new EnvironmentCallbackAnnotation(context =>
             {
-                // Aspire sets a HostUrl, and a collector of the user is a text or an endpoint. An empty value also hides inherited ones.
+                // Aspire sets a HostUrl, and a collector of the user is a text or an endpoint.
                 if (context.EnvironmentVariables.GetValueOrDefault(EndpointVariable) is HostUrl url && IsUnserved(url, model))
-                    context.EnvironmentVariables[EndpointVariable] = "";
+                    context.EnvironmentVariables.Remove(RetryVariable);
             }));
         }
     }
