@@ -61,7 +61,7 @@ internal abstract class NodeEngine(IDistributedApplicationBuilder app)
     /// <summary>Replaces the store of a broker with a copy of another broker's. Neither may run.</summary>
     /// <exception cref="IOException">The store can't be copied.</exception>
     public virtual Task ReplaceStoreAsync(BrokerNode broker, BrokerNode source) =>
-        Task.Run(() => StoreCopy.Replace(broker.StoreDirectory, source.StoreDirectory));
+        Task.Run(() => SparseStoreCopy.Replace(broker.StoreDirectory, source.StoreDirectory));
 
     /// <summary>How long a cluster may take to get ready before the doctor looks at it.</summary>
     public virtual TimeSpan ReadyLimit => TimeSpan.FromSeconds(30);

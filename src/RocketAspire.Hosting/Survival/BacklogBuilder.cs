@@ -12,11 +12,11 @@ internal sealed class BacklogBuilder(SurvivalStage stage, TimeSpan patience)
     /// <summary>Leaves the groups held.</summary>
     /// <returns>The ends of each group's queues at its hold.</returns>
     /// <exception cref="InvalidOperationException">No group got a message.</exception>
-    public async Task<Dictionary<ActiveGroup, QueueEnds>> BuildAsync(CancellationToken token)
+    public async Task<Dictionary<ActiveGroup, TopicEnds>> BuildAsync(CancellationToken token)
     {
         var order = stage.Traffic.Groups;
         order.Reverse();
-        Dictionary<ActiveGroup, QueueEnds> marks = [];
+        Dictionary<ActiveGroup, TopicEnds> marks = [];
         HashSet<ActiveGroup> wereFirst = [];
         List<TrackedOrder> lastOrders = [];
         while (marks.Count < order.Count)
@@ -47,7 +47,7 @@ internal sealed class BacklogBuilder(SurvivalStage stage, TimeSpan patience)
         return marks;
     }
 
-    private async Task<bool> GetsMessagesAsync(ActiveGroup group, QueueEnds mark, CancellationToken token)
+    private async Task<bool> GetsMessagesAsync(ActiveGroup group, TopicEnds mark, CancellationToken token)
     {
         var reason = await stage.Scope.TryUntilAsync(patience, WhyEmptyAsync, token).ConfigureAwait(false);
         return reason is null;

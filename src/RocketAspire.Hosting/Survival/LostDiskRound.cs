@@ -87,8 +87,8 @@ internal sealed class LostDiskRound(SurvivalStage stage, TimeSpan patience)
             return stored >= count ? null : $"{Names.List(masters)} stored {stored} messages";
         }
 
-        Task<QueueEnds> ReadEndsAsync() => stage.Brokers.ReadAsync(
+        Task<TopicEnds> ReadEndsAsync() => stage.Brokers.ReadAsync(
             "the ends of the queues",
-            all => QueueEnds.ReadAsync(all.Where(one => masters.Exists(master => master.Name == one.Name)), stage.Traffic.Topics), token);
+            all => TopicEnds.ReadAsync(all.Where(one => masters.Exists(master => master.Name == one.Name)), stage.Traffic.Topics), token);
     }
 }

@@ -8,7 +8,7 @@ namespace RocketAspire.Hosting.Survival;
 
 /// <summary>Learns from the brokers which topics and groups the orders pass, so that undeclared ones and any client count.</summary>
 /// <param name="start">The queues before the first order.</param>
-internal sealed class OrderTraffic(TestedBrokers brokers, QueueEnds start)
+internal sealed class OrderTraffic(TestedBrokers brokers, TopicEnds start)
 {
     private readonly Dictionary<string, ActiveGroup> _groups = new(StringComparer.Ordinal);
     private readonly Dictionary<string, long> _firstStoredMs = new(StringComparer.Ordinal);
@@ -22,17 +22,17 @@ internal sealed class OrderTraffic(TestedBrokers brokers, QueueEnds start)
     /// <summary>The store time of the check's first message, by the brokers' clocks.</summary>
     public DateTimeOffset StartOf(string topic) => DateTimeOffset.FromUnixTimeMilliseconds(_firstStoredMs[topic]);
 
-    public Task<QueueEnds> ReadEndsAsync(IReadOnlyCollection<string>? topics, CancellationToken token) =>
-        brokers.ReadAsync("the ends of the queues", masters => QueueEnds.ReadAsync(masters, topics), token);
+    public Task<TopicEnds> ReadEndsAsync(IReadOnlyCollection<string>? topics, CancellationToken token) =>
+        brokers.ReadAsync("the ends of the queues", masters => TopicEnds.ReadAsync(masters, topics), token);
 
     /// <summary>Adds the topics and groups that have got messages by now.</summary>
     public Task DiscoverAsync(CancellationToken token) => brokers.UntilAsync("the brokers to list their groups", async reading =>
     {
         var masters = TestedBrokers.MastersOf(reading);
-        var ends = await QueueEnds.ReadAsync(masters).ConfigureAwait(false);
+        var ends = await TopicEnds.ReadAsync(masters).ConfigureAwait(false);
         foreach (var (topic, _) in ends.NewSince(start))
         {
-            var isNew = QueueEnds.IsOfApplication(topic) && !_firstStoredMs.ContainsKey(topic);
+            var isNew = TopicEnds.IsOfApplication(topic) && !_firstStoredMs.ContainsKey(topic);
             if (isNew) _firstStoredMs[topic] = await FirstStoredMsAsync(masters, ends, topic).ConfigureAwait(false);
         }
 
@@ -82,7 +82,7 @@ internal sealed class OrderTraffic(TestedBrokers brokers, QueueEnds start)
         }
     }
 
-    private async Task<long> FirstStoredMsAsync(List<BrokerReading> masters, QueueEnds ends, string topic)
+    private async Task<long> FirstStoredMsAsync(List<BrokerReading> masters, TopicEnds ends, string topic)
     {
         List<long> times = [];
         foreach (var master in masters)
@@ -94,7 +94,7 @@ internal sealed class OrderTraffic(TestedBrokers brokers, QueueEnds start)
         return times.Min();
     }
 
-    private async Task DiscoverGroupsAsync(BrokerReading master, QueueEnds ends)
+    private async Task DiscoverGroupsAsync(BrokerReading master, TopicEnds ends)
     {
         var (call, table) = (master.Call, await master.Groups.ConfigureAwait(false));
         var offsets = await master.Offsets.ConfigureAwait(false);
@@ -120,9 +120,9 @@ internal sealed class OrderTraffic(TestedBrokers brokers, QueueEnds start)
         }
     }
 
-    private async Task<string?> WhyBehindAsync(BrokerReading replica, QueueEnds ends)
+    private async Task<string?> WhyBehindAsync(BrokerReading replica, TopicEnds ends)
     {
-        var copied = await QueueEnds.ReadAsync([replica], Topics).ConfigureAwait(false);
+        var copied = await TopicEnds.ReadAsync([replica], Topics).ConfigureAwait(false);
         if (Topics.FirstOrDefault(topic => ends.Since(copied, replica.Group!, topic).Count > 0) is { } lacking)
             return $"{replica.Name} lacks messages of topic {lacking}";
         var groups = await replica.Groups.ConfigureAwait(false);

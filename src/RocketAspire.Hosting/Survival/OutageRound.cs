@@ -70,7 +70,7 @@ internal sealed class OutageRound(SurvivalStage stage, TimeSpan patience)
         _scope.Note($"During the outage, each place threw ({thrown}). If it gave up before the service answered, that answer is untested.");
     }
 
-    private BacklogWatch Watch(ActiveGroup group, QueueEnds mark, QueueEnds ends)
+    private BacklogWatch Watch(ActiveGroup group, TopicEnds mark, TopicEnds ends)
     {
         var backlog =
             from broker in _scope.Cluster.Groups

@@ -7,7 +7,7 @@ namespace RocketAspire.Hosting.Survival;
 /// Moves each group back to the check's first message. Earlier processes handled most of these messages, so a memory of handled ids doesn't
 /// pass.
 /// </summary>
-internal sealed class RedeliveryRound(SurvivalStage stage, QueueEnds start)
+internal sealed class RedeliveryRound(SurvivalStage stage, TopicEnds start)
 {
     private const string Story = "The brokers delivered all handled messages a second time, as they can after each failover or crash.";
 
@@ -76,7 +76,7 @@ internal sealed class RedeliveryRound(SurvivalStage stage, QueueEnds start)
     }
 
     /// <summary>Counts the handled messages of the check, and those of them that lie beyond the group's stored offsets.</summary>
-    private async Task<(long All, long Left)> CountAsync(List<BrokerReading> masters, string group, string topic, QueueEnds handled)
+    private async Task<(long All, long Left)> CountAsync(List<BrokerReading> masters, string group, string topic, TopicEnds handled)
     {
         long all = 0, left = 0;
         foreach (var master in masters)

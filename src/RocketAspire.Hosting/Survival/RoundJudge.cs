@@ -4,7 +4,7 @@ namespace RocketAspire.Hosting.Survival;
 
 /// <summary>Ends a round with new orders, waits until the application is quiet, and applies the law to the orders of all rounds.</summary>
 /// <param name="before">The queues at the beginning of the round.</param>
-internal sealed class RoundJudge(SurvivalStage stage, RoundFacts facts, QueueEnds before)
+internal sealed class RoundJudge(SurvivalStage stage, RoundFacts facts, TopicEnds before)
 {
     /// <summary>The time between two looks at the groups, in which an outbox sends what a handler has left in it.</summary>
     private static readonly TimeSpan SecondLook = TimeSpan.FromSeconds(1);

@@ -11,7 +11,7 @@ internal sealed class RoundVerdict(RoundFacts facts, OrderLedger ledger, List<(s
 
     private readonly List<TrackedOrder> _lost = ledger.Orders.FindAll(static order => order.IsLost);
     private readonly List<TrackedOrder> _doubled = ledger.Orders.FindAll(static order => order.IsDoubled);
-    private readonly List<(string Topic, long Count)> _letters = topics.FindAll(static one => QueueEnds.IsOfDeadLetters(one.Topic));
+    private readonly List<(string Topic, long Count)> _letters = topics.FindAll(static one => TopicEnds.IsOfDeadLetters(one.Topic));
 
     public bool AcceptsOrders { get; init; } = true;
 

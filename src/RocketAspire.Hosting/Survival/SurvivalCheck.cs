@@ -5,7 +5,7 @@ using RocketAspire.Hosting.Messages;
 namespace RocketAspire.Hosting.Survival;
 
 /// <summary>Runs the rounds of <see cref="RocketMQClusterHandle.AssertSurvivesFailoverAsync"/>, and judges each before the next.</summary>
-internal sealed class SurvivalCheck(SurvivalStage stage, QueueEnds start)
+internal sealed class SurvivalCheck(SurvivalStage stage, TopicEnds start)
 {
     /// <summary>How long an order may take to reach a topic, beside the time that the healthy round has needed.</summary>
     private static readonly TimeSpan ShortestPatience = TimeSpan.FromSeconds(15);
@@ -46,7 +46,7 @@ internal sealed class SurvivalCheck(SurvivalStage stage, QueueEnds start)
         await using (brokers.ConfigureAwait(false))
         {
             await brokers.UntilWritableAsync(token).ConfigureAwait(false);
-            var start = await brokers.ReadAsync("the ends of the queues", static masters => QueueEnds.ReadAsync(masters), token)
+            var start = await brokers.ReadAsync("the ends of the queues", static masters => TopicEnds.ReadAsync(masters), token)
                 .ConfigureAwait(false);
             var stage = new SurvivalStage(scope, services, brokers, new(brokers, start), ledger, new(brokers));
             return await new SurvivalCheck(stage, start).RunRoundsAsync(token).ConfigureAwait(false);

@@ -3,7 +3,7 @@ using RocketAspire.Platform;
 namespace RocketAspire.Hosting.Engines;
 
 /// <summary>Copies a store on this machine. Its files have gigabytes of zeros, which the copy leaves as holes.</summary>
-internal static class StoreCopy
+internal static class SparseStoreCopy
 {
     private const int BlockBytes = 1 << 20;
 
@@ -11,10 +11,10 @@ internal static class StoreCopy
     public static void Replace(string store, string source)
     {
         var copy = Path.TrimEndingDirectorySeparator(store) + ".copy";
-        if (Directory.Exists(copy)) Directory.Delete(copy, recursive: true);
+        SystemFiles.Current.DeleteFolder(copy);
         CopyFolder(new(source), copy, new byte[BlockBytes]);
-        Directory.Delete(store, recursive: true);
-        Directory.Move(copy, store);
+        SystemFiles.Current.DeleteFolder(store);
+        SystemFiles.Current.Move(copy, store);
     }
 
     private static void CopyFolder(DirectoryInfo source, string target, byte[] block)

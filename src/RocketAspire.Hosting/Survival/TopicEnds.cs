@@ -7,7 +7,7 @@ using RocketAspire.Protocol.Messages;
 namespace RocketAspire.Hosting.Survival;
 
 /// <summary>The ends of queues at one time. Two of them tell which messages are new.</summary>
-internal sealed class QueueEnds
+internal sealed class TopicEnds
 {
     private readonly Dictionary<(string Broker, string Topic), List<QueueRange>> _queues = [];
 
@@ -16,9 +16,9 @@ internal sealed class QueueEnds
     public static bool IsOfDeadLetters(string topic) => topic.StartsWith(TopicNames.DlqPrefix, StringComparison.Ordinal);
 
     /// <param name="topics">Null reads the topics of the application and those of dead letters.</param>
-    public static async Task<QueueEnds> ReadAsync(IEnumerable<BrokerReading> brokers, IReadOnlyCollection<string>? topics = null)
+    public static async Task<TopicEnds> ReadAsync(IEnumerable<BrokerReading> brokers, IReadOnlyCollection<string>? topics = null)
     {
-        var ends = new QueueEnds();
+        var ends = new TopicEnds();
         foreach (var broker in brokers)
         {
             var table = await broker.Topics.ConfigureAwait(false);
@@ -31,18 +31,18 @@ internal sealed class QueueEnds
     }
 
     /// <summary>The parts of a topic's queues in one broker group that <paramref name="earlier"/> lacks.</summary>
-    public List<QueueRange> Since(QueueEnds earlier, string broker, string topic)
+    public List<QueueRange> Since(TopicEnds earlier, string broker, string topic)
     {
         var before = earlier._queues.GetValueOrDefault((broker, topic), []);
         var queues = _queues.GetValueOrDefault((broker, topic), []);
         return [.. queues.Select(queue => queue.From(before.Find(one => one.Id == queue.Id)?.End)).Where(static part => part.Count > 0)];
     }
 
-    public long CountSince(QueueEnds earlier, string topic) =>
+    public long CountSince(TopicEnds earlier, string topic) =>
         _queues.Keys.Where(key => key.Topic == topic).Sum(key => Since(earlier, key.Broker, topic).Sum(static part => part.Count));
 
     /// <summary>The topics that have new messages, with their number.</summary>
-    public List<(string Topic, long Count)> NewSince(QueueEnds earlier)
+    public List<(string Topic, long Count)> NewSince(TopicEnds earlier)
     {
         var counts = _queues.Keys.Select(key => (key.Topic, Count: Since(earlier, key.Broker, key.Topic).Sum(static part => part.Count)));
         var topics = counts.Where(static one => one.Count > 0).GroupBy(static one => one.Topic);
