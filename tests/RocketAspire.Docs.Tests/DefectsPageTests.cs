@@ -1,4 +1,3 @@
-using System.Runtime.CompilerServices;
 using System.Text.RegularExpressions;
 using RocketAspire.Protocol.Config;
 
@@ -7,7 +6,7 @@ namespace RocketAspire.Docs.Tests;
 /// <summary>The page of Apache's defects has the rows of <see cref="ReleaseDefects"/>, from which the product warns.</summary>
 public sealed partial class DefectsPageTests
 {
-    private static readonly string Docs = Path.GetFullPath(Path.Combine(Path.GetDirectoryName(Here())!, "..", "..", "docs"));
+    private static readonly string Docs = Manual.PathOf("docs");
 
     [Fact]
     public void The_page_has_each_row_of_the_table_and_no_other() => Assert.Equal(
@@ -48,6 +47,4 @@ public sealed partial class DefectsPageTests
 
     [GeneratedRegex(@"\d(\.[\dx])+|\*\*")]
     private static partial Regex VersionOrBold();
-
-    private static string Here([CallerFilePath] string path = "") => path;
 }

@@ -1,4 +1,3 @@
-using System.Runtime.CompilerServices;
 using System.Text.RegularExpressions;
 
 namespace RocketAspire.Docs.Tests;
@@ -11,13 +10,12 @@ public sealed partial class PagesTests
 {
     private const string Fence = "```";
 
-    private static readonly string Root = Path.GetFullPath(Path.Combine(Path.GetDirectoryName(Here())!, "..", ".."));
+    private static readonly string Root = Manual.Root;
 
     private static readonly string[] TopLevel = ["README", "CONTRIBUTING", "SECURITY"];
 
     private static IEnumerable<(string Page, string Twin)> Pairs() =>
-        Directory.GetFiles(Path.Combine(Root, "docs"), "*.md").Select(static path => Path.GetFileName(path)!).Order(StringComparer.Ordinal)
-            .Select(static name => ($"docs/{name}", $"docs/zh-CN/{name}"))
+        Manual.UserPages.Select(static page => (page, Manual.TwinOf(page)))
             .Concat(TopLevel.Select(static name => ($"{name}.md", $"{name}.zh-CN.md")));
 
     public static TheoryData<string, string> Twins()
@@ -27,12 +25,8 @@ public sealed partial class PagesTests
         return twins;
     }
 
-    /// <summary>The pages below docs/architecture are for developers of this project and exist in English only.</summary>
     public static TheoryData<string> Pages() =>
-    [
-        .. Pairs().SelectMany(static pair => new[] { pair.Page, pair.Twin }).Append("CHANGELOG.md"),
-        .. Directory.GetFiles(Path.Combine(Root, "docs", "architecture"), "*.md").Select(static path => Path.GetRelativePath(Root, path)),
-    ];
+        [.. Manual.Pages, .. TopLevel.SelectMany(static name => new[] { $"{name}.md", $"{name}.zh-CN.md" }), "CHANGELOG.md"];
 
     [Theory]
     [MemberData(nameof(Twins))]
@@ -50,9 +44,7 @@ public sealed partial class PagesTests
     public void No_Chinese_page_outlives_its_English_one()
     {
         var known = Pairs().Select(static pair => pair.Twin).ToHashSet(StringComparer.Ordinal);
-        Assert.All(Directory.GetFiles(Path.Combine(Root, "docs", "zh-CN")), path =>
-            Assert.Contains($"docs/zh-CN/{Path.GetFileName(path)}", known)
-        );
+        Assert.All(Manual.Pages.Where(static page => Manual.IsIn(Manual.Chinese, page)), page => Assert.Contains(page, known));
     }
 
     [Theory]
@@ -71,19 +63,28 @@ public sealed partial class PagesTests
     }
 
     [Theory]
-    [InlineData("docs/README.md", "docs")]
-    [InlineData("docs/zh-CN/README.md", "docs/zh-CN")]
-    [InlineData("docs/ARCHITECTURE.md", "docs/architecture")]
-    public void An_index_links_each_page_of_its_folder(string index, string folder)
+    [InlineData("docs/README.md", null)]
+    [InlineData("docs/zh-CN/README.md", Manual.Chinese)]
+    [InlineData("docs/ARCHITECTURE.md", Manual.Architecture)]
+    public void An_index_links_each_page_of_its_folder(string index, string? folder)
     {
         var path = Path.GetFullPath(Path.Combine(Root, index));
         var linked = Link().Matches(File.ReadAllText(path))
             .Select(match => Path.GetFullPath(match.Groups[1].Value.Split('#')[0], Path.GetDirectoryName(path)!));
 
-        var missing = Directory.GetFiles(Path.GetFullPath(folder, Root), "*.md").Except(linked.Append(path)).ToList();
+        var pages = folder is null ? Manual.UserPages : Manual.Pages.FindAll(page => Manual.IsIn(folder, page));
+        var missing = pages.Select(Manual.PathOf).Except(linked.Append(path)).ToList();
 
         Assert.True(missing.Count == 0, $"{index} doesn't link {string.Join(", ", missing.Select(Path.GetFileName))}");
     }
+
+    /// <summary>Messages of released programs name these files and titles.</summary>
+    [Theory]
+    [InlineData("docs/apache-defects.md", "# Defects in Apache RocketMQ")]
+    [InlineData("docs/deploying.md", "# Deploying with Aspire")]
+    [InlineData("docs/recovery.md", "## Save the messages of a replaced store")]
+    public void A_page_to_which_programs_send_users_keeps_its_name(string page, string heading) =>
+        Assert.Contains(heading, Read(page).Headings);
 
     /// <summary>The pictures are copies of what the browser tests leave in artifacts.</summary>
     [Fact]
@@ -135,6 +136,4 @@ public sealed partial class PagesTests
 
     [GeneratedRegex(@"[^\p{L}\p{N}\- _]")]
     private static partial Regex NotInAnchor();
-
-    private static string Here([CallerFilePath] string path = "") => path;
 }

@@ -1,4 +1,3 @@
-using System.Runtime.CompilerServices;
 using System.Text.RegularExpressions;
 
 namespace RocketAspire.Docs.Tests;
@@ -9,7 +8,7 @@ namespace RocketAspire.Docs.Tests;
 /// </summary>
 public sealed partial class ShellTests
 {
-    private static readonly string Root = Path.GetFullPath(Path.Combine(Path.GetDirectoryName(Here())!, "..", ".."));
+    private static readonly string Root = Manual.Root;
 
     /// <summary>Each pattern sees a line in which a quoted text has shrunk to its quotes and the characters that matter there.</summary>
     private static readonly (string Pattern, string Problem)[] Rules =
@@ -28,12 +27,7 @@ public sealed partial class ShellTests
     ];
 
     public static TheoryData<string> Pages() =>
-    [
-        .. Directory.GetFiles(Root, "README*.md").Append(Path.Combine(Root, "CONTRIBUTING.md"))
-            .Concat(Directory.GetFiles(Path.Combine(Root, "docs"), "*.md"))
-            .Concat(Directory.GetDirectories(Path.Combine(Root, "src")).SelectMany(static one => Directory.GetFiles(one, "PACKAGE.md")))
-            .Select(static path => Path.GetRelativePath(Root, path)),
-    ];
+        ["README.md", "README.zh-CN.md", "CONTRIBUTING.md", .. Manual.Pages, .. Manual.PackagePages];
 
     [Theory]
     [MemberData(nameof(Pages))]
@@ -112,6 +106,4 @@ public sealed partial class ShellTests
 
     [GeneratedRegex("'[^']*'|\"[^\"]*\"")]
     private static partial Regex Quoted();
-
-    private static string Here([CallerFilePath] string path = "") => path;
 }

@@ -1,5 +1,3 @@
-using System.Runtime.CompilerServices;
-
 namespace RocketAspire.Docs.Tests;
 
 /// <summary>
@@ -9,25 +7,23 @@ public sealed class SnippetTests
 {
     private const string Fence = "```";
 
-    private static readonly string Here = Path.GetDirectoryName(File())!;
-    private static readonly string Root = Path.GetFullPath(Path.Combine(Here, "..", ".."));
+    private static readonly string Root = Manual.Root;
 
+    /// <summary>A Chinese page has the blocks of its twin.</summary>
     public static TheoryData<string> Pages() =>
-        [.. Directory.GetFiles(Path.Combine(Root, "src"), "PACKAGE.md", SearchOption.AllDirectories)
-            .Concat(Directory.GetFiles(Path.Combine(Root, "docs"), "*.md")).Append(Path.Combine(Root, "README.md"))
-            .Select(path => Path.GetRelativePath(Root, path))];
+        ["README.md", .. Manual.PackagePages, .. Manual.Pages.Where(static page => !Manual.IsIn(Manual.Chinese, page))];
 
     [Theory]
     [MemberData(nameof(Pages))]
     public void Each_snippet_compiles(string page)
     {
-        var compiled = Directory.GetDirectories(Path.GetDirectoryName(Here)!)
+        var compiled = Directory.GetDirectories(Path.Combine(Root, "tests"))
             .SelectMany(static project => Directory.GetFiles(project, "*Snippets.cs"))
             .Concat(Directory.GetDirectories(Path.Combine(Root, "samples"), "*.Tests").SelectMany(
                 static one => Directory.GetFiles(one, "*.cs")))
             .Concat(Directory.GetFiles(Path.Combine(Root, "templates", "rocketaspire"), "*.cs", SearchOption.AllDirectories))
-            .Select(path => Trimmed(System.IO.File.ReadAllLines(path))).ToList();
-        foreach (var (line, snippet) in Snippets(System.IO.File.ReadAllLines(Path.Combine(Root, page))))
+            .Select(path => Trimmed(File.ReadAllLines(path))).ToList();
+        foreach (var (line, snippet) in Snippets(File.ReadAllLines(Path.Combine(Root, page))))
         {
             var best = compiled.Max(lines => LongestStart(lines, snippet));
             Assert.True(
@@ -42,7 +38,7 @@ public sealed class SnippetTests
     [Fact]
     public void Readme_has_snippets_and_a_changed_one_is_found()
     {
-        Assert.NotEmpty(Snippets(System.IO.File.ReadAllLines(Path.Combine(Root, "README.md"))));
+        Assert.NotEmpty(Snippets(File.ReadAllLines(Path.Combine(Root, "README.md"))));
         Assert.Equal(1, LongestStart(["a", "b", "c"], ["b", "x"]));
         Assert.Equal(2, LongestStart(["b", "x", "b", "c"], ["b", "c"]));
     }
@@ -78,6 +74,4 @@ public sealed class SnippetTests
 
     /// <summary>Without indentation, which a class around them changes.</summary>
     private static List<string> Trimmed(string[] lines) => [.. lines.Select(static line => line.Trim())];
-
-    private static string File([CallerFilePath] string path = "") => path;
 }
