@@ -27,15 +27,6 @@ internal static class ClientSnippets
         builder.AddRocketMQBatchConsumer<OrderArchive, Order>("rocketmq", group: "archive", topic: "Orders");
     }
 
-    public static async Task<object> SendPayloadAsync(IRocketMQProducer producer)
-    {
-        await producer.SendAsync(RocketMQMessage.Of("Orders", new Order(4711, "lamp")));
-        await producer.SendAsync("Orders", new Order(4711, "lamp"));
-        await producer.SendAsync(producer.CreateMessage("Orders", new Order(4712, "desk")) with { Tag = "paid", Keys = ["4712"] });
-        var message = RocketMQReceivedMessage.Create(RocketMQMessage.Of("Orders", new Order(4711, "lamp")), reconsumeTimes: 2);
-        return message;
-    }
-
     public static void ComposeWithTransactions(WebApplicationBuilder builder)
     {
         builder.AddRocketMQProducer("orders");
@@ -47,19 +38,6 @@ internal static class ClientSnippets
                     ? TransactionState.Commit
                     : TransactionState.Rollback,
         });
-    }
-
-    public static async Task<object> SendAsync(RocketMQProducer producer, byte[] body)
-    {
-        await producer.SendAsync(new RocketMQMessage("Orders", body) { Tag = "paid", Keys = ["4711"] });
-        await producer.SendAsync(new RocketMQMessage("Orders", body) { ShardingKey = "customer-7" }); // in order for that key
-        await producer.SendAsync(new RocketMQMessage("Orders", body) { DelayLevel = 3 }); // 10 s by RocketMQ's table
-        await producer.SendAsync(new RocketMQMessage("Orders", body) { DeliverAfter = TimeSpan.FromMinutes(7) }); // from 5.0 on
-        await producer.SendAsync(new RocketMQMessage("Orders", body) { MessageId = "order-4711-paid" });
-        await producer.SendAsync(new RocketMQMessage("Chats", body) { LiteTopic = "session-7" }); // from 5.5 on
-        await producer.SendBatchAsync([new RocketMQMessage("Orders", body), new RocketMQMessage("Orders", body)]);
-        var answer = await producer.RequestAsync(new RocketMQMessage("Prices", body), TimeSpan.FromSeconds(3));
-        return answer;
     }
 
     public static async Task<object> SendInTransactionAsync(RocketMQProducer producer, OrderStore store, string order, byte[] body)

@@ -10,7 +10,7 @@ namespace RocketAspire.Clusters.Publishing;
 /// <summary>Compares a cluster that is to be published with what its release can do, and with a local run.</summary>
 internal static class PublishReview
 {
-    /// <summary>The releases that docs/compatibility.md lists as tested.</summary>
+    /// <summary>The releases that docs/versions.md lists as tested.</summary>
     private static readonly ApacheRelease[] Tested = [new(4, 7, 0), new(4, 9, 7), new(4, 9, 8), new(5, 3, 3), new(5, 5, 0)];
 
     /// <summary>Refuses the settings that would lose messages or a protection there.</summary>
