@@ -5,6 +5,10 @@ using RocketAspire.Platform;
 namespace RocketAspire.Broker;
 
 /// <summary>Keeps a temporary store after a failed invariant, because only the store can show what went wrong.</summary>
+/// <remarks>
+/// It writes the reason to <c>failure.txt</c> in the temporary folder around the store, and logs the folder's path. The AppHost,
+/// <c>rocketmq up</c> and the test server then leave that folder. The temporary store of a node in a container is removed as usual.
+/// </remarks>
 internal static class FailureEvidence
 {
     /// <summary>Completes like <paramref name="failed"/>, once the cluster's owner will no longer remove the store.</summary>

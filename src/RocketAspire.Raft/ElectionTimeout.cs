@@ -1,6 +1,10 @@
 namespace RocketAspire.Raft;
 
 /// <summary>The election timeout in force. It grows while silent nodes turn out to be alive, as on a starved machine.</summary>
+/// <remarks>
+/// It doubles, up to eight times the setting, and halves after each minute that didn't need it. On such a machine each needless election
+/// fails requests and adds load. In return, replacing a frozen or unreachable leader can take 6.4 s with the default setting.
+/// </remarks>
 internal sealed class ElectionTimeout(RaftOptions options)
 {
     public const int MostDoublings = 3;

@@ -7,6 +7,7 @@ using RocketAspire.Platform;
 namespace RocketAspire.Remoting;
 
 /// <summary>Listens and answers. Plain sockets: no host and no container to start.</summary>
+/// <remarks>Kestrel's transport reads 4 KiB at a time, which would slow down large frames and batches.</remarks>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class RemotingServer : IAsyncDisposable
 {

@@ -283,6 +283,10 @@ public sealed class MessageStore : IAsyncDisposable, IStoreListener
     /// Enters the newest confirmed messages into queues and index now, so that the caller reads every message that was acknowledged before.
     /// Without it they appear a moment later. The caller holds no lock.
     /// </summary>
+    /// <remarks>
+    /// A test or script that sends and then queries so finds its message on a busy machine too, and no send waits for the queues. One call
+    /// dispatches up to 4,096 records, and waits up to 1 s for a hanging disk. Apache's brokers give no such promise.
+    /// </remarks>
     public void CatchUp() => _dispatcher.CatchUp();
 
     /// <summary>

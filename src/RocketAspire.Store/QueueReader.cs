@@ -203,6 +203,11 @@ internal sealed class QueueReader(
     /// No checksum covers the tags code, so one that misses the filter by a bit is compared with its record. Real tags can be that close,
     /// as TagB and TagC are. Entries that this process wrote for such a tag are believed, so that skipping them reads no record.
     /// </summary>
+    /// <remarks>
+    /// After a restart, the filter reads the older records of such a tag. It misses a message when several bits of the code change, or when
+    /// the code turns into that of another tag of the queue while the process that wrote it runs. A code that turns into the wanted one
+    /// lets its message pass, and the client drops it by its tag.
+    /// </remarks>
     private bool MatchesOnceMended(IQueueFilter filter, ConsumeQueue queue, long offset, ref QueueEntry entry)
     {
         if (!filter.NearlyMatchesTagsCode(entry.TagsCode) || (offset >= queue.Loaded && queue.KnowsTag(entry.TagsCode))) return false;

@@ -14,6 +14,7 @@ public sealed record LogFile(long EndOffset, long LastStored);
 /// <summary>
 /// Finds the files that may be deleted, and the parts of the broker that still need them. The broker decides when to delete.
 /// </summary>
+/// <remarks>A file is as old as the store time of its last message, because its own time stamp changes when the folder is copied.</remarks>
 public sealed class StoreRetention
 {
     private readonly CommitLog _log;

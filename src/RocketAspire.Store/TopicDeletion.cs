@@ -10,9 +10,12 @@ namespace RocketAspire.Store;
 /// at 0.
 /// </summary>
 /// <remarks>
+/// <para>
 /// A deletion is a record in the log. Each node that builds queues from the log (this broker, its slaves, a later start) drops the topic's
 /// queues at that record. A power loss is therefore harmless: with the record the topic is deleted, without it the topic exists, and later
 /// messages never belong to the old topic.
+/// </para>
+/// <para>An Apache slave doesn't know this record. It keeps the old queues, as it does behind Apache's master.</para>
 /// </remarks>
 public sealed class TopicDeletion
 {

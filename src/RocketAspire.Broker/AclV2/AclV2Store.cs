@@ -11,6 +11,7 @@ namespace RocketAspire.Broker.AclV2;
 /// <summary>
 /// The users and policies of this broker, in memory and in its file. Each broker has its own, slaves too: tools change all of a cluster.
 /// </summary>
+/// <remarks>A change is on disk before it takes effect. It replaces one immutable object, so a request never sees half of it.</remarks>
 internal sealed class AclV2Store
 {
     // A folder of its own, since no other system user may read it. Apache's brokers keep RocksDB in config/users and config/acls.

@@ -12,6 +12,7 @@ namespace RocketAspire.Broker.Housekeeping;
 /// Deletes old log files with their queue and index entries, when <see cref="RetentionPlan"/> or the log's size says so and no part of the
 /// broker needs them. It logs the messages that it deletes before they were consumed.
 /// </summary>
+/// <remarks>The size limit deletes whole files of the usual size, so that a temporary store also opens as a kept one.</remarks>
 public sealed class StoreCleaner(
     MessageStore store,
     IReplicatedWrites writes,

@@ -10,6 +10,10 @@ namespace RocketAspire.Broker.Lite;
 /// Tells which messages belong to which lite topic. They stand in the queues of the parent topic, as normal messages do. The index reads
 /// these queues when a parent is first asked for, and then follows them.
 /// </summary>
+/// <remarks>
+/// It lives in memory, and also catches up every 30 s. So the store's files stay as they are, and a lite topic costs a few bytes. In
+/// return, the first request for a parent after a start, a send included, makes it read all messages of that parent.
+/// </remarks>
 /// <param name="lifetimeMs">How long a topic's lite topics live after their last message; 0: as long as their messages.</param>
 /// <param name="mark">The time and the end of the log.</param>
 /// <param name="onMessages">A lite topic got messages. Called under its parent's gate.</param>

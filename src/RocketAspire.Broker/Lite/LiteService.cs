@@ -341,6 +341,10 @@ internal sealed class LiteService : IAsyncDisposable
         _writes.AcceptsWrites(out _) ? new(_time.GetUtcNow().ToUnixTimeMilliseconds(), _store.MaxPhysicalOffset) : default;
 
     /// <summary>Removes the lite topics that had expired at the due mark, as soon as the index has all messages before that mark.</summary>
+    /// <remarks>
+    /// An index or a log that lags would show an active lite topic as expired. So only the node that accepts writes sets a mark, every
+    /// 30 s, and other nodes remove only the lite topics whose messages the log has deleted. The progress in a lite topic goes with it.
+    /// </remarks>
     private void Expire(LiteParent parent, TopicConfig topic)
     {
         lock (parent.Gate)

@@ -4,6 +4,10 @@ namespace RocketAspire.Broker.Lite;
 /// The lite topics that may have messages for one client, in the order in which its pops look at them. A pop takes a lite topic out, and
 /// whatever gives it messages again puts it back at the end, so a pop never looks at quiet ones. Guarded by the parent's gate.
 /// </summary>
+/// <remarks>
+/// A pop so costs the same with any number of quiet lite topics, and a busy one can't starve the others. Every 30 s, and after offsets were
+/// removed, the client's next pop looks at all its lite topics.
+/// </remarks>
 internal sealed class LiteTurn(string group)
 {
     private const int MostAttempts = 16;

@@ -7,6 +7,11 @@ using RocketAspire.Store;
 namespace RocketAspire.Broker.Popping;
 
 /// <summary>Takes acknowledgements of popped messages, ordered ones and others.</summary>
+/// <remarks>
+/// An ordered acknowledgement of a pop that this node doesn't know may be for the previous leader. It counts only for the group's next
+/// message, and only when the log holds no deletion of the topic. Without <c>behaveLike</c>, it also doesn't count for a message that was
+/// stored after the pop.
+/// </remarks>
 internal sealed class PopAcks(
     PopLedger ledger,
     OrderInfoTable orders,

@@ -128,8 +128,13 @@ internal sealed class PopLedger(
     /// not be written.
     /// </summary>
     /// <remarks>
+    /// <para>
     /// As on Apache's brokers, the receipt need not be in flight: clients and tools bring a finished message back in this way. So the
     /// record names the group's position, which the message doesn't change.
+    /// </para>
+    /// <para>
+    /// A renewal with a stale receipt therefore redelivers the message at the receipt's offset, even in a recreated topic of the same name.
+    /// </para>
     /// </remarks>
     /// <param name="from">The new receipt's pop time. It grows until the receipt is that of no other check point.</param>
     public bool TryChange(CheckPointKey key, long message, ref long from, long invisibleTime, bool isPutOff, out AppendResult? record)

@@ -8,8 +8,18 @@ namespace RocketAspire.Broker.Popping;
 
 /// <summary>Says which retry topics a popping group writes and reads, so that no group receives the retries of another.</summary>
 /// <remarks>
+/// <para>
 /// The older name, <c>%RETRY%group_topic</c>, is ambiguous: it can also be that of another group and topic, or of a group that pulls.
 /// Where that is so, new retries get the newer name, and only a group that has an offset in the older topic goes on reading it.
+/// </para>
+/// <para>
+/// Clients before 5.2.0 don't know the newer name, <c>%RETRY%group+topic</c>, so the broker uses it only where it must. Retries under the
+/// older name still reach a second group that read them before, that pulls, or that comes after the first was deleted with its offsets.
+/// </para>
+/// <para>
+/// With <c>enableRetryTopicV2</c>, Apache's broker alternates between both names, so one of its pops can miss a retry that the next one
+/// gets.
+/// </para>
 /// </remarks>
 internal sealed class PopRetryTopics(ReplicatedTables tables, LiveOptions liveOptions)
 {

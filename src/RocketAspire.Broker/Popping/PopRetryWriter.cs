@@ -8,6 +8,9 @@ using RocketAspire.Store;
 namespace RocketAspire.Broker.Popping;
 
 /// <summary>Copies a popped message into its group's retry topic.</summary>
+/// <remarks>
+/// It never creates a group. The messages of a deleted group return while it still has its offsets, and are dropped otherwise.
+/// </remarks>
 internal sealed class PopRetryWriter(
     PopRetryTopics retryTopics, MessageStore store, MessageWriter writer, PopMetrics metrics, ReplicatedTables tables,
     LiveOptions liveOptions, BrokerAddress address)

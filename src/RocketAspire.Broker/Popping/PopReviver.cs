@@ -9,8 +9,11 @@ namespace RocketAspire.Broker.Popping;
 
 /// <summary>Moves messages whose invisible time is over to their group's retry topic. It runs only on a master or leader.</summary>
 /// <remarks>
+/// <para>Invisible times follow the wall clock, so a clock that is set back extends them.</para>
+/// <para>
 /// Source:
 /// https://github.com/apache/rocketmq/blob/rocketmq-all-5.3.1/broker/src/main/java/org/apache/rocketmq/broker/processor/PopReviveService.java
+/// </para>
 /// </remarks>
 internal sealed class PopReviver(
     PopLedger ledger, PopRetryWriter retries, MessageStore store, MessageWriter writer, LiveOptions liveOptions, TimeProvider time,

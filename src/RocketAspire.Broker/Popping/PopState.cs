@@ -4,6 +4,9 @@ using RocketAspire.Store;
 namespace RocketAspire.Broker.Popping;
 
 /// <summary>The in-flight popped messages, in memory. <see cref="PopLedger"/> builds this state from the revive log.</summary>
+/// <remarks>
+/// A pop moves the group past the popped messages, a reset moves it to the new offset, and a change of the invisible time leaves it.
+/// </remarks>
 internal sealed class PopState
 {
     private readonly Lock _gate = new();

@@ -7,6 +7,9 @@ namespace RocketAspire.Broker.Popping;
 /// The offsets that consumers and tools learn. A release's offset passes a message when it is popped. The stored one still waits until the
 /// message is finished, so that a lost end of the log loses no message.
 /// </summary>
+/// <remarks>
+/// A slave reports the stored offset. Only the deletion of the topic or the group forgets invisible messages under such a release.
+/// </remarks>
 internal sealed class ReportedOffsets(ConsumerOffsetTable offsets, PopLedger ledger, PopReadiness readiness, ReleaseRules rules)
 {
     /// <inheritdoc cref="PulledOffsets.Query"/>

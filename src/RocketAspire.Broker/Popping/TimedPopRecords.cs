@@ -10,7 +10,15 @@ namespace RocketAspire.Broker.Popping;
 /// <summary>
 /// Gives the ledger the check points and acknowledgements of Apache's broker, which wait as timed messages until the invisible time ends.
 /// </summary>
-/// <remarks>The ledger reads the revive topic only when it loads, so it would miss a record that the timer appended there.</remarks>
+/// <remarks>
+/// <para>
+/// The ledger reads the revive topic only when it loads, so it would miss a record that the timer appended there.
+/// </para>
+/// <para>
+/// The ledger records them without moving the group. Until then it ignores an acknowledgement with Apache's receipt, so that message
+/// returns.
+/// </para>
+/// </remarks>
 internal sealed class TimedPopRecords(PopLedger ledger, PopReadiness readiness, DeletedTopics deleted, TimeProvider time, ILogger logger)
     : ITimedReceiver
 {

@@ -5,6 +5,9 @@ using RocketAspire.Store;
 namespace RocketAspire.Broker.Pulling;
 
 /// <summary>Recognises the offsets that a running consumer has kept from a deleted topic, in the new topic of that name.</summary>
+/// <remarks>
+/// It applies while the topic's deletion is still in the log. Once the new queue has reached such an offset, the broker accepts it.
+/// </remarks>
 internal sealed class OutdatedOffsets(DeletedTopics deleted, MessageStore store, ReleaseRules rules)
 {
     /// <summary>An offset doesn't name its topic's life, so only one beyond the end of the new queue gives itself away.</summary>

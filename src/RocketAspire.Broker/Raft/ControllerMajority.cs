@@ -4,6 +4,11 @@ using RocketAspire.Remoting;
 namespace RocketAspire.Broker.Raft;
 
 /// <summary>Asks whether a majority of the controllers is alive, which Apache's controllers need to appoint a master.</summary>
+/// <remarks>
+/// With <c>behaveLike</c>, the driver holds back each granted pre-vote and each request to take over until this majority has answered, and
+/// drops it after 2 s. A periodic check would miss controllers that failed just before the master. The last master may resume without
+/// controllers, unless it was restarted.
+/// </remarks>
 internal sealed class ControllerMajority(IReadOnlyList<string> controllers, RemotingClient client, TimeProvider time)
 {
     private static readonly TimeSpan AnswerTimeout = TimeSpan.FromSeconds(2);

@@ -10,6 +10,9 @@ namespace RocketAspire.Broker.Raft;
 /// The group's shared address. Only the leader listens on it, so that clients with a stale route find the new leader at the old address.
 /// While the port is taken, the leader uses its own address and keeps trying.
 /// </summary>
+/// <remarks>
+/// The leader binds it after it has committed the marker of its term. It tries every 100 ms for two seconds, and then every second.
+/// </remarks>
 internal sealed class LeaderAddress : IAsyncDisposable
 {
     // Where old clients with the fast channel on go.

@@ -6,6 +6,7 @@ using RocketAspire.Store.Recovery;
 namespace RocketAspire.Broker.Raft;
 
 /// <summary>Repairs committed bytes that this node's disk has damaged, from its peers' copies.</summary>
+/// <remarks>With a single reachable peer, it takes that peer's bytes only when they turn a damaged record into a valid one.</remarks>
 /// <param name="peers">The ids of the others.</param>
 /// <param name="ask">Asks one of them; null when there is no answer.</param>
 internal sealed class LogMender(

@@ -3,6 +3,10 @@ using RocketAspire.Store;
 namespace RocketAspire.Broker.Replication;
 
 /// <summary>The bytes that a checksum covers. They tell a damaged copy of the same log from another log.</summary>
+/// <remarks>
+/// The slave sends the bytes behind its two newest checksums. When they differ from the master's only by up to two flipped bits, or by
+/// sectors that are zeroed wholly or from their start, the master logs the damage and lets the slave continue. Neither copy is repaired.
+/// </remarks>
 internal static class LogWindow
 {
     private const int SectorBytes = 512;

@@ -9,6 +9,11 @@ namespace RocketAspire.Broker.Replication;
 /// Brings a master and its slaves to agree about the log: answers their handshakes, takes back what this master lost, and
 /// begins its term once it may write. Handshakes, copying back and opening go one at a time.
 /// </summary>
+/// <remarks>
+/// While it waits, the master deletes no topic. A master with an empty log also takes its slave's tables, and keeps the topics and groups
+/// that only it has or that an administrator has set on it. The slave's entry replaces a group with default settings, and a system, retry
+/// or dead letter topic, because the master creates those itself.
+/// </remarks>
 internal sealed class MasterCatchUp(
     ReplicationOptions options, MessageStore store, IReadOnlyList<IReplicatedTable> tables, ReplicationStateFile state, HaServer server,
     TimeProvider time, ILogger logger) : IDisposable

@@ -6,7 +6,16 @@ using RocketAspire.Store;
 namespace RocketAspire.Broker.Replication;
 
 /// <summary>Takes over the <see cref="SlaveCommits"/> of a slave, so that a returning master doesn't rewind its consumers.</summary>
-/// <remarks>In doubt the master keeps its own offset, because that repeats messages and skips none.</remarks>
+/// <remarks>
+/// <para>
+/// In doubt the master keeps its own offset, because that repeats messages and skips none.
+/// </para>
+/// <para>
+/// It takes an offset that moves its group forward within the queue, unless it has deleted the topic since, or has set an offset of the
+/// group on request in this run. The slave keeps these offsets only in memory, and a client that reaches the returning master before the
+/// slave does gets the older offset.
+/// </para>
+/// </remarks>
 internal sealed class ReturnedOffsets(
     ConsumerOffsetTable offsets, SubscriptionGroupTable groups, MessageStore store, Func<string, long, bool> wasDeletedAfter)
 {

@@ -10,10 +10,16 @@ namespace RocketAspire.Broker.Replication;
 /// became so for a while.
 /// </summary>
 /// <remarks>
+/// <para>
 /// A slave that sends <c>changes=true</c> gets changed entries in place of a table that it has. It gets a large bundle in pieces: the first
 /// answer has the fields <c>transfer</c> and <c>length</c>, and the slave asks for the rest with <c>transfer</c> and <c>from</c>.
 /// Earlier versions neither send nor read these fields, and exchange whole tables in one frame.
 /// The request's body has the <see cref="SlaveCommits"/>, which earlier versions ignore.
+/// </para>
+/// <para>
+/// With changed entries, a change costs the same in a table of any size. The pieces have 1 MiB, and take effect after the last one. An
+/// Apache node, like commit 98caff37, needs each table to fit one frame of 16 MiB.
+/// </para>
 /// </remarks>
 internal sealed class TableWatchProcessor(TableWatch watch, Func<bool> isOpen, TimeProvider time, ReturnedOffsets? returned = null)
     : IRequestProcessor

@@ -3,6 +3,11 @@ using RocketAspire.Remoting;
 namespace RocketAspire.Broker.Replication;
 
 /// <summary>Writes that wait for the disk or for other nodes, in the order of the log. Its owner's lock guards it.</summary>
+/// <remarks>
+/// The thread that learns of a confirmation, a commit or a sync answers all senders that it releases. Waking a thread takes longer than
+/// serving a message, and answers that leave together make the next requests arrive together. Only sends continue on that thread, because
+/// they never block. Transactions, timers and pops continue on the thread pool.
+/// </remarks>
 /// <typeparam name="T">The outcome of a wait.</typeparam>
 internal sealed class WaitingWrites<T> : IDisposable
 {

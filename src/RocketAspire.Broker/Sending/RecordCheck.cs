@@ -11,6 +11,10 @@ namespace RocketAspire.Broker.Sending;
 /// Checks the sizes, names and characters of each message that a client sends, alone or in a batch. The broker can deliver, retry and
 /// dead-letter what passes.
 /// </summary>
+/// <remarks>
+/// The broker's later copies of a message are not checked again: a copy that the log refused would block its queue, its offset and
+/// retention.
+/// </remarks>
 internal static class RecordCheck
 {
     /// <summary>Null when the message may be stored.</summary>

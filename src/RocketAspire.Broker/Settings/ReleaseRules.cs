@@ -10,9 +10,15 @@ namespace RocketAspire.Broker.Settings;
 /// release lists what it changes. Processors ask for a rule here and never compare versions.
 /// </summary>
 /// <remarks>
+/// <para>
+/// One record keeps all differences readable in one place, and a rule costs a send or a pull one field read. The rules change answers and
+/// stored properties, never the store's format or the protocols between nodes.
+/// </para>
+/// <para>
 /// Sources: the modules <c>broker</c> and <c>store</c> of <c>https://github.com/apache/rocketmq/tree/rocketmq-all-4.9.8</c> and
 /// <c>https://github.com/apache/rocketmq/tree/rocketmq-all-5.3.3</c>, and recorded answers of the official jars of 5.5.0.
 /// docs/compatibility.md has the same rules for users.
+/// </para>
 /// </remarks>
 internal sealed record ReleaseRules
 {
@@ -127,6 +133,7 @@ internal sealed record ReleaseRules
     public IReadOnlyList<int> MissingRequests { get; private init; } = [];
 
     /// <summary>The response code for an invalid name or queue.</summary>
+    /// <remarks>Such a send can never succeed, and the Java producer doesn't retry code 29.</remarks>
     public int InvalidParameterCode { get; private init; } = ResponseCode.InvalidParameter;
 
     /// <summary>False: a delivery time is an ordinary property, and the message is delivered at once.</summary>

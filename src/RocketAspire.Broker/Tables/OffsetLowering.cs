@@ -10,6 +10,16 @@ namespace RocketAspire.Broker.Tables;
 /// Lowers consumer offsets to the ends of their queues. An offset beyond an end would skip the next messages, which take those places.
 /// Offsets are saved and copied apart from the log, so they can outlive its end.
 /// </summary>
+/// <remarks>
+/// <para>
+/// A master without <c>behaveLike</c> does this before its first write, and after it has copied back what it lost. It includes the progress
+/// of transaction checks and of the revive log, lowers an offset in a lite topic to the log's end, and names all in one warning.
+/// </para>
+/// <para>
+/// The master saves the result before it opens, because after a second crash new messages would already fill the places below the old
+/// offsets. While it can't, it serves reads, refuses writes and tries again each second.
+/// </para>
+/// </remarks>
 internal sealed class OffsetLowering(ConsumerOffsetTable offsets, TableFile file, MessageStore store, ILogger logger)
 {
     private const int MostNames = 50;

@@ -158,6 +158,7 @@ public sealed class TableFile : ITableCommit, IDisposable
     }
 
     /// <summary>After a power loss, progress that is ahead of the log would skip the messages that take the lost places.</summary>
+    /// <remarks>When the sync fails or takes more than 5 s, the progress is saved anyway.</remarks>
     private async Task SyncLogAsync()
     {
         if (Store is null) return;

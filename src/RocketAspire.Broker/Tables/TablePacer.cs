@@ -4,6 +4,11 @@ namespace RocketAspire.Broker.Tables;
 /// Starts work that costs as much as a whole table, after a change of it. In a large table, changes that may wait share one run, which
 /// begins after a pause that grows with the table. Many new consumers therefore cost a constant share of the processor.
 /// </summary>
+/// <remarks>
+/// Files and registrations hold whole tables, so writing both for each new consumer would take quadratic time. From 256 entries on, the
+/// groups and retry topics that consumers create wait for up to a second. Creating a topic, deleting a topic or a group, and saving changed
+/// offsets (every 5 s) still write a whole table.
+/// </remarks>
 internal sealed class TablePacer : IDisposable
 {
     /// <summary>The work for a smaller table begins at once.</summary>

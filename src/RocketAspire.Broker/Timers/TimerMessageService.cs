@@ -9,11 +9,17 @@ namespace RocketAspire.Broker.Timers;
 
 /// <summary>Delivers timed messages at their seconds, on the one broker of its group that takes writes.</summary>
 /// <remarks>
+/// <para>
 /// They wait in the internal topic's queue, whose entries say when each is due; a record of the log behind each delivered second says
 /// how far delivery has come. So a broker that starts, or takes over, goes on from the log alone; what was delivered without its
 /// record behind it comes twice.
 /// Source of the behaviour:
 /// https://github.com/apache/rocketmq/blob/rocketmq-all-5.3.1/store/src/main/java/org/apache/rocketmq/store/timer/TimerMessageStore.java
+/// </para>
+/// <para>
+/// Apache's broker keeps a separate wheel file, which can be lost or differ between nodes. A second with many messages gets a record after
+/// each thousand.
+/// </para>
 /// </remarks>
 public sealed class TimerMessageService : IAsyncDisposable
 {

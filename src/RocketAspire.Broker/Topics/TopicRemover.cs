@@ -11,7 +11,14 @@ namespace RocketAspire.Broker.Topics;
 
 /// <summary>Removes a topic with its offsets, its queues and the retry topics of the groups that pop it.</summary>
 /// <remarks>
+/// <para>
 /// No request can create the topic again until its old queues are gone. A new topic would otherwise read them, and keep that progress.
+/// </para>
+/// <para>
+/// The steps are: reserve the name, remove the topic from the table, wait for the requests that have found it (<c>TopicUses</c>), remove
+/// offsets, queues and retry topics, and free the name. After a failure, the name stays reserved for as long as the store may still drop
+/// the queues. Meanwhile a send that would create the topic gets TOPIC_NOT_EXIST, and an administrator's creation waits up to 5 s.
+/// </para>
 /// </remarks>
 internal sealed class TopicRemover(
     ReplicatedTables tables, TableCommits commits, MessageStore store, MessageWriter writer, IReplicatedWrites writes,

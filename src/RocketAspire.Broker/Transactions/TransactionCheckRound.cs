@@ -14,11 +14,17 @@ namespace RocketAspire.Broker.Transactions;
 /// checked too often.
 /// </summary>
 /// <remarks>
+/// <para>
 /// Numbers and order of the decisions are those of
 /// https://github.com/apache/rocketmq/blob/rocketmq-all-4.9.8/broker/src/main/java/org/apache/rocketmq/broker/transaction/queue/TransactionalMessageServiceImpl.java.
 /// Four differences: a copy names its origin, so that an end which crosses with the copying counts; waiting out an immunity isn't
 /// counted as a check; an old half message still gets its checks; and what can't be moved to the topic of given up messages stays. With
 /// <c>behaveLike</c>, only the last one remains.
+/// </para>
+/// <para>
+/// The offsets of the group <c>CID_RMQ_SYS_TRANS</c> say how far the half queue and the op queue have been examined. Their loss only makes
+/// the broker examine both again.
+/// </para>
 /// </remarks>
 internal sealed class TransactionCheckRound(
     MessageStore store, MessageWriter writer, ReplicatedTables tables, ProducerCheck producers, LiveOptions liveOptions,

@@ -57,6 +57,7 @@ internal sealed class CombinedSend : PendingAppend, IValueTaskSource<int>
 /// <summary>
 /// Messages of one connection that arrived together: written by one call, waited for once, and answered together.
 /// </summary>
+/// <remarks>A system call costs more than copying a message. A message that arrives alone is written at once.</remarks>
 internal sealed class CombinedSends(RemotingConnection connection, MessageWriter writer) : IGatheredWork
 {
     private readonly List<CombinedSend> _sends = new(32);

@@ -9,8 +9,13 @@ namespace RocketAspire.Broker.Writing;
 /// Keeps delayed, timed and half messages out of a topic that was deleted while they waited, and so out of a new topic of that name.
 /// </summary>
 /// <remarks>
+/// <para>
 /// Each deletion leaves a note in a queue of its own, which every node of the group has. A waiting message is void when it stands before
 /// a note of its topic in the log. Retention deletes the log from its beginning, so a note outlives these messages.
+/// </para>
+/// <para>
+/// A waiting message names only its topic. The store's own record of the deletion is in no queue, so a later master couldn't find it.
+/// </para>
 /// </remarks>
 internal sealed class DeletedTopics(MessageStore store, TimeProvider time)
 {

@@ -3,6 +3,9 @@ using RocketAspire.Protocol.Remoting;
 namespace RocketAspire.Protocol.Config;
 
 /// <summary>A release of Apache RocketMQ that the embedded nodes can behave like: a value of the setting <c>behaveLike</c>.</summary>
+/// <remarks>
+/// Clients infer a broker's features from the version and the language in its headers, so such a node also reports Java as its language.
+/// </remarks>
 public sealed class ImitatedRelease
 {
     // They say how the node is operated, not what its clients see. Ignoring bindAddress would also open ports.

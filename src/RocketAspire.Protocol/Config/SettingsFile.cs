@@ -8,8 +8,11 @@ namespace RocketAspire.Protocol.Config;
 /// name servers and the proxy read their files here.
 /// </summary>
 /// <remarks>
+/// <para>
 /// Apache's nodes read the same file as <see cref="PropertiesFile.Parse(ReadOnlySpan{byte})"/> does. Where that gives another value,
 /// a remark says so. A text that may be meant as it stands, such as a # in a password, stays and is remarked upon.
+/// </para>
+/// <para>Authors don't see such changes, and the linter and the nodes must give the same answer about them.</para>
 /// </remarks>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public sealed class SettingsFile

@@ -12,6 +12,7 @@ namespace RocketAspire.Protocol.Headers;
 internal sealed class HeaderAttribute : Attribute;
 
 /// <summary>Says in what a field differs from its property's name and type. It also makes a property a field that isn't public.</summary>
+/// <remarks>A property's name is its name on the wire, so a renamed property needs this attribute with its old name.</remarks>
 /// <param name="names">
 /// The name on the wire. A bool may have several: it is written under each, and is true when it is true under one.
 /// </param>

@@ -37,6 +37,7 @@ public static class PopTopics
     /// The name under which our broker stores a group's pop retry topic. Where the name is too long for a folder, a short form of the
     /// group replaces the group. Clients keep using the long name.
     /// </summary>
+    /// <remarks>The short form has the group's first 88 characters and a hash of the group.</remarks>
     public static string Stored(string topic, string group) =>
         topic.Length > MaxRetryLength && group.Length > ShortGroupLength && After(topic, group) is { } normal
             ? Retry(normal, Shortened(group), IsRetryV2(topic))

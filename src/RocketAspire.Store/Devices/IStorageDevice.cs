@@ -2,9 +2,15 @@ namespace RocketAspire.Store.Devices;
 
 /// <summary>All that the store asks of a disk; the seam at which tests lose power, fail syncs and run out of space.</summary>
 /// <remarks>
+/// <para>
 /// Nothing counts as durable before its flush has returned: file content by <see cref="IStorageFile.Flush"/>, creation, renaming and
 /// deletion of a name by <see cref="FlushDirectory"/> of its folder. Errors are <see cref="IOException"/>s; no room is a
 /// <see cref="StorageFullException"/>. Paths are absolute.
+/// </para>
+/// <para>
+/// Killing a process proves nothing about fsync, because the page cache survives it. So the device of the tests drops all content and names
+/// that were not flushed.
+/// </para>
 /// </remarks>
 public interface IStorageDevice
 {

@@ -11,7 +11,14 @@ namespace RocketAspire.Store.Log;
 /// Lines of "term startOffset", then the CRC-32 of all before it in hexadecimal.
 /// </summary>
 /// <remarks>
+/// <para>
 /// Written before each mark that has new terms, so it is complete up to the restart point. Its entries after that point are not reliable.
+/// </para>
+/// <para>
+/// Two nodes compare their histories by this list, so a wrong term would make a node contradict the others. The backup may be older than a
+/// cut of the log. When only the backup can be read, the store therefore takes the terms from the markers, and from the backup where the
+/// log is damaged. Without both files it rebuilds the list from the log, and doesn't open if the log has lost its oldest term.
+/// </para>
 /// </remarks>
 internal sealed class TermsFile(IStorageDevice device, string path, TermTable terms, ILogger logger)
 {

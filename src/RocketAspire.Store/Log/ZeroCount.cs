@@ -8,6 +8,10 @@ namespace RocketAspire.Store.Log;
 /// Tells U+0000 in a property from a sector that was never written. Properties with zero bytes end with a separator and the number of
 /// those bytes, which a lost sector changes. Readers skip that entry, because it has no name and value.
 /// </summary>
+/// <remarks>
+/// Recovery takes any other zero in the properties for such a sector. After an unclean stop, a record with U+0000 past the restart point
+/// therefore counts as damaged if Apache's broker wrote it, or if version 0.4.0 reads it.
+/// </remarks>
 public static class ZeroCount
 {
     public static bool Matches(ReadOnlySpan<byte> properties) => !properties.Contains((byte)0) || properties.EndsWith(EntryOf(properties));

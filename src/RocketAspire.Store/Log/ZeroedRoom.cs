@@ -2,8 +2,11 @@ namespace RocketAspire.Store.Log;
 
 /// <summary>Writes zeros behind the end of a log that is synced often, so that its next records replace blocks that exist.</summary>
 /// <remarks>
+/// <para>
 /// A sync of new blocks must also write the file system's own tables, which takes longer than the data. The zeros change no content: that
 /// part of the file reads as zeros anyway. For one thread.
+/// </para>
+/// <para>Only a store with SYNC_FLUSH does this. A failed write of zeros fails no message.</para>
 /// </remarks>
 internal sealed class ZeroedRoom(CommitLog log)
 {

@@ -43,9 +43,12 @@ internal readonly record struct QueueEntry(long PhysicalOffset, int Size, long T
 
 /// <summary>Entries of one queue: int64 physicalOffset, int32 size, int64 tagsCode each, in files of one size.</summary>
 /// <remarks>
+/// <para>
 /// Only the dispatcher writes, under its lock; all threads read up to <see cref="Max"/>. The newest entries stay in memory until one write
 /// takes many of them to the file. After a kill, recovery rebuilds them from the log. Source:
 /// https://github.com/apache/rocketmq/blob/rocketmq-all-4.9.8/store/src/main/java/org/apache/rocketmq/store/ConsumeQueue.java
+/// </para>
+/// <para>The entries in memory are written when 4 KiB have accumulated, and before each checkpoint.</para>
 /// </remarks>
 internal sealed class ConsumeQueue : IDisposable
 {

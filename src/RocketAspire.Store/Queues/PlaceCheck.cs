@@ -5,8 +5,11 @@ namespace RocketAspire.Store.Queues;
 
 /// <summary>Judges a record whose queue offset is not its queue's next one.</summary>
 /// <remarks>
+/// <para>
 /// No checksum covers a record's topic, queue id and queue offset. One wrong offset, taken for true, would hide all later messages of
 /// the queue, or fill the memory with blanks. The queue's next record in the log tells whether the offset is right.
+/// </para>
+/// <para>An offset that this process assigned needs no such judgement.</para>
 /// </remarks>
 internal sealed class PlaceCheck(CommitLog log)
 {

@@ -7,8 +7,14 @@ namespace RocketAspire.Store.Queues;
 
 /// <summary>Which folder in <c>consumequeue</c> belongs to which topic. Used under the dispatcher's gate.</summary>
 /// <remarks>
+/// <para>
 /// A folder has its topic's name, as at Apache. Where the file system refuses that name (<c>a|b</c> on Windows) or takes it for another
 /// topic's (<c>Orders</c> and <c>orders</c> on Windows and macOS), the folder gets an escaped name, which every system reads.
+/// </para>
+/// <para>
+/// Windows also refuses names such as <c>NUL</c>. Apache's broker doesn't find the queues in an escaped folder. A retry topic whose escaped
+/// name would exceed 255 characters keeps its plain name, which these systems may refuse.
+/// </para>
 /// </remarks>
 internal sealed class TopicFolders(IStorageDevice device, string root)
 {

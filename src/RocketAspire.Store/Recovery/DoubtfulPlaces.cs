@@ -8,8 +8,19 @@ namespace RocketAspire.Store.Recovery;
 
 /// <summary>Finds the queue offsets that damaged records past the restart point may have had, so that no queue uses them again.</summary>
 /// <remarks>
+/// <para>
 /// Only the record itself says to which queue it belonged, and no checksum covers that. A consumer that has read it would skip the next
 /// message at the same offset. An offset that is left out needlessly only costs a blank.
+/// </para>
+/// <para>
+/// When a record doesn't fit the queue that it names, a bit of that name may have flipped. Each queue whose name differs by one bit, and
+/// that ends at the record's offset, skips that offset. After unreadable bytes, each queue without a later record skips as many offsets as
+/// records fit into those bytes, up to 1,024.
+/// </para>
+/// <para>
+/// A record with a changed queue id may still displace one message of that queue. It leaves no trace when it is the last record of its own
+/// queue and exactly continues another one as that one's last. Its own queue then uses the offset again.
+/// </para>
 /// </remarks>
 internal sealed class DoubtfulPlaces(CommitLog log, ILogger logger)
 {

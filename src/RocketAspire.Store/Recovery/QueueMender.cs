@@ -9,6 +9,10 @@ namespace RocketAspire.Store.Recovery;
 /// <summary>
 /// Writes entries anew that don't match their messages: the queue's file was damaged, and the log has all that is needed.
 /// </summary>
+/// <remarks>
+/// An entry has no checksum, so the store compares it with its record before it acts on it, and logs a warning when they differ. Readers
+/// read the record anyway, so a sound queue costs no more.
+/// </remarks>
 internal sealed class QueueMender(CommitLog log, Dispatcher dispatcher, ILogger logger)
 {
     private const int MostRemembered = 10_000;

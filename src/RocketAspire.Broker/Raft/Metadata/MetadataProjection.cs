@@ -11,6 +11,9 @@ namespace RocketAspire.Broker.Raft.Metadata;
 /// The committed tables on disk. One file holds all tables and their position, so that a crash can't separate them. After it, config/*.json
 /// are written for users, tools and a later start as master or slave.
 /// </summary>
+/// <remarks>
+/// The JSON files are read only when the first file doesn't exist. The first leader of a new group then adds their content to the log.
+/// </remarks>
 internal sealed class MetadataProjection(MetadataOptions options, IReadOnlyList<string> tableNames, IStorageDevice device, ILogger logger)
 {
     public const string FileName = "rocketaspire.metadata";
