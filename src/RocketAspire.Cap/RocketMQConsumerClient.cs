@@ -15,6 +15,10 @@ namespace RocketAspire.Cap;
 /// Consumes the topics of one CAP group, with a RocketMQ consumer for each. CAP stores a message before it commits it, and rejects it when
 /// its storage fails.
 /// </summary>
+/// <remarks>
+/// A message is consumed when CAP has committed it within its callback and hasn't begun to stop. Otherwise it comes again, so a handler
+/// that finishes while its application stops gets its message twice.
+/// </remarks>
 internal sealed class RocketMQConsumerClient(
     string group, byte limit, IServiceProvider services, CancellationToken applicationStopped) : IConsumerClient
 {

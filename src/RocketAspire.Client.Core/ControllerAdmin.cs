@@ -22,6 +22,10 @@ public sealed class ControllerAdmin
     /// Finds the controllers' addresses. It reads them from the settings of a name server with an embedded controller, or else from the
     /// brokers' setting <c>controllerAddr</c>. The list is empty if no setting names a controller.
     /// </summary>
+    /// <remarks>
+    /// You need to know only the name servers, even if the controllers are separate processes. The result has the addresses that the nodes
+    /// use among each other, so a client outside their network needs other ones.
+    /// </remarks>
     /// <exception cref="RocketMQNameServersUnavailableException">No name server answers.</exception>
     /// <exception cref="RocketMQResponseException">A name server or broker refused to return its settings.</exception>
     public async Task<IReadOnlyList<string>> FindAsync(CancellationToken cancellationToken = default)

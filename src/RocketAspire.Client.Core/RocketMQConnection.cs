@@ -172,8 +172,11 @@ public sealed class RocketMQConnection : IAsyncDisposable
     }
 
     /// <remarks>
+    /// <para>Adds the header fields <c>ns</c> and <c>nsd</c>, which Apache's own nodes ignore.</para>
+    /// <para>
     /// Source:
     /// https://github.com/apache/rocketmq/blob/rocketmq-all-5.3.3/client/src/main/java/org/apache/rocketmq/client/rpchook/NamespaceRpcHook.java
+    /// </para>
     /// </remarks>
     private RemotingCommand InNamespace(RemotingCommand request)
     {

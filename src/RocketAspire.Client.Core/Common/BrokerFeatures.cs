@@ -8,6 +8,10 @@ using RocketAspire.Remoting;
 namespace RocketAspire.Client.Common;
 
 /// <summary>Refuses messages whose delay, priority or lite topic the broker would ignore, although it answers with success.</summary>
+/// <remarks>
+/// It asks before the first such message, and needs no admin account. When a proxy refuses the question to the account, the release stays
+/// unknown and the message is sent.
+/// </remarks>
 /// <param name="proxies">Tells a proxy's own answers from a broker's.</param>
 /// <param name="ask">Sends a request with a timeout.</param>
 internal sealed class BrokerFeatures(

@@ -6,7 +6,16 @@ using RocketAspire.Remoting;
 namespace RocketAspire.Client.Common;
 
 /// <summary>The step of a build that starts the application's host only to write its OpenAPI document.</summary>
-/// <remarks>Source: https://learn.microsoft.com/aspnet/core/fundamentals/openapi/aspnetcore-openapi</remarks>
+/// <remarks>
+/// <para>
+/// It starts the whole host, with the developer's settings or with none. So no hosted service of the client is registered, a receiver
+/// returns no messages, and a producer doesn't register for checks of transactions. The application's own code can still send or start a
+/// consumer, and CAP still prepares its tables.
+/// </para>
+/// <para>
+/// Source: https://learn.microsoft.com/aspnet/core/fundamentals/openapi/aspnetcore-openapi
+/// </para>
+/// </remarks>
 internal static class BuildStep
 {
     /// <summary>Replaces a missing connection string, so that services can inject their clients. These open no connection.</summary>

@@ -7,6 +7,10 @@ namespace RocketAspire.Client.Common;
 /// Logs one warning when repeated work keeps failing, and one line when the failure ends. An outage makes many kinds of work fail at about
 /// the same time, so they share these two lines. A name such as "querying routes" identifies the work.
 /// </summary>
+/// <remarks>
+/// Only heartbeats and route queries report an unreachable node. They repeat soon and return at once, so they also notice the end of the
+/// failure, while a pull may wait long for its answer.
+/// </remarks>
 internal sealed class FailureLog(TimeProvider time, ILogger logger)
 {
     private static readonly TimeSpan DelayBeforeWarning = TimeSpan.FromSeconds(2);

@@ -8,6 +8,10 @@ namespace RocketAspire.Client.Common;
 /// Recognizes the remoting port of a proxy. It answers route queries, which brokers don't, and lacks the cluster information, which name
 /// servers have.
 /// </summary>
+/// <remarks>
+/// A proxy is given like a name server, and puts its own address in place of each broker's. So the client counts failures by broker group,
+/// and heartbeats and silence by address. It asks this class only where a proxy behaves differently.
+/// </remarks>
 /// <param name="nameServers">The addresses that the application gave.</param>
 /// <param name="currentNameServer">Returns the one of them that answered last.</param>
 /// <param name="releases">Knows the old brokers, which would not answer the question.</param>

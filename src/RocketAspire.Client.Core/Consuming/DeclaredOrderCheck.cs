@@ -6,6 +6,10 @@ namespace RocketAspire.Client.Consuming;
 /// Warns once when a member doesn't consume in order although its group is declared as ordered. The opposite gets no warning, because a
 /// broker also reports each automatically created group as unordered.
 /// </summary>
+/// <remarks>
+/// The member never switches by itself: during a deployment, its first queue lock would turn the retries of the old instances into dead
+/// letters. RocketMQ 4 stores no order, and a proxy doesn't forward the question.
+/// </remarks>
 internal sealed class DeclaredOrderCheck(GroupSession session, ILogger logger)
 {
     private readonly GroupSettings _settings = new(session.Client, session.Settings.Group);

@@ -245,6 +245,7 @@ internal sealed class DeliveryPool<TQueue>
     /// <summary>
     /// One call of the handler. The first to claim it decides about its messages: the handler's end, its timeout, or the consumer's stop.
     /// </summary>
+    /// <remarks>So no message is both committed and sent to the retry topic.</remarks>
     private sealed class Delivery(TQueue queue, List<RocketMQReceivedMessage> messages, long started) : IDisposable
     {
         private readonly CancellationTokenSource _cancel = new();

@@ -11,8 +11,14 @@ namespace RocketAspire.Client.Consuming;
 /// oversized copy with a level and an invalid timer for its timer, and any other broker refuses that copy for its size.
 /// </summary>
 /// <remarks>
+/// <para>
+/// While there is a lock, retries go back by their offset with a delay level, and unfinished messages by their receipt, which Apache 5.3
+/// counts as an attempt. The answer is kept for 5 s, so a copy can still become a dead letter right after the group's first lock.
+/// </para>
+/// <para>
 /// Source:
 /// https://github.com/apache/rocketmq/blob/rocketmq-all-5.3.3/broker/src/main/java/org/apache/rocketmq/broker/processor/SendMessageProcessor.java
+/// </para>
 /// </remarks>
 internal sealed class GroupLocks(RocketMQClient client, string group)
 {

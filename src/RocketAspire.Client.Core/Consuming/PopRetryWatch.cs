@@ -9,6 +9,10 @@ namespace RocketAspire.Client.Consuming;
 /// Warns when a group that has stopped popping leaves messages in the retry topics of pops, which members with queues read only with
 /// ReadPopRetries. Such messages appear in the minutes after a deployment, so the pauses between the checks double.
 /// </summary>
+/// <remarks>
+/// Once no member has <c>Pop</c> or <c>ReadPopRetries</c>, brokers no longer list these topics for the group, because no consumer
+/// subscribes to them.
+/// </remarks>
 internal sealed class PopRetryWatch(
     RocketMQClient client, ConsumerGroupCalls calls, Func<IEnumerable<SubscriptionData>> subscriptions, TimeSpan firstPause,
     ILogger logger)

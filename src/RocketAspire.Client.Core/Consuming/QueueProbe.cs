@@ -7,6 +7,15 @@ namespace RocketAspire.Client.Consuming;
 /// Looks at single messages of one queue at one node. It only pulls, because each account that consumes may pull, each proxy forwards
 /// pulls, and all releases answer them alike.
 /// </summary>
+/// <remarks>
+/// <para>
+/// A search by time wouldn't do: Apache 4.9 answers it with the nearest message. The test server's delivery faults leave these pulls alone.
+/// </para>
+/// <para>
+/// Such a pull takes an operator's pending reset from the broker. The consumer applies it in its own queues. The owner of another queue,
+/// which is read for the group's oldest progress or just after a rebalance, misses a reset of that moment.
+/// </para>
+/// </remarks>
 /// <param name="wasReset">Gets the offset of an operator's reset. Brokers tell it to the group's next pull, and only once.</param>
 internal sealed class QueueProbe(ConsumerGroupCalls calls, string address, MessageQueue queue, Action<long>? wasReset = null)
 {

@@ -4,6 +4,10 @@ namespace RocketAspire.Client.Consuming;
 /// Detects that a queue began again at offset 0, because its topic was deleted and created again. Brokers don't report this, and no
 /// connection breaks. The queue began again when its first message is newer than one that this consumer has seen in it.
 /// </summary>
+/// <remarks>
+/// Apache's brokers keep a held pull while its topic is deleted and created, and then answer it from the old offset. The consumer asks for
+/// the first message's time after idle pulls, and after gaps in the log that could hold a whole new queue.
+/// </remarks>
 internal sealed class QueueRestartWatch(MessageQueue queue, ConsumerGroupCalls calls, TimeProvider time)
 {
     // The fixed fields of a record.

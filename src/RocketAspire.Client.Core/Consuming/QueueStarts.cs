@@ -9,6 +9,25 @@ namespace RocketAspire.Client.Consuming;
 /// Decides where a consumer starts in a queue. <see cref="ConsumeFromWhere"/> applies to a group that is new to the topic. A group that has
 /// progress in other queues reads a young queue from its first message, and an old one from the time of that progress.
 /// </summary>
+/// <remarks>
+/// <para>
+/// Brokers don't record when a group or a queue began. So the first member that finds no progress in a topic stores a start in all its
+/// queues. In a topic with progress, a queue without any is read from its first message if that has offset 0, or with <c>NewOnly</c>.
+/// Otherwise it is read from two minutes before the group's oldest progress, or from the member's subscription if that is earlier. A member
+/// asks each broker for the progress in one queue, and stores missing starts before it consumes, because afterwards no other member can
+/// tell how long the group was stopped.
+/// </para>
+/// <para>
+/// A master without progress counts the group as new for its own queues even while another master is away, or no new group could start
+/// during an outage. A newly elected master is trusted, even if it hasn't copied all offsets. When no broker shows progress and one fails,
+/// the member waits up to 30 s for it.
+/// </para>
+/// <para>
+/// A broker that is away at a group's first start therefore delivers some messages from before that start. If all members fail to reach it
+/// for over two minutes while producers do, and are then replaced, the group passes over these messages, with a warning. A start that
+/// couldn't be stored is only in memory: after a restart, only the progress at another broker tells where the group began.
+/// </para>
+/// </remarks>
 /// <param name="client">The client with the routes.</param>
 /// <param name="settings">The configured start.</param>
 /// <param name="offsets">The group's progress.</param>

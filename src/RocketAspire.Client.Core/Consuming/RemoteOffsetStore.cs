@@ -4,6 +4,12 @@ using RocketAspire.Client.Common;
 namespace RocketAspire.Client.Consuming;
 
 /// <summary>Stores the group's progress at the brokers.</summary>
+/// <remarks>
+/// While a group changes to or from pop, both kinds of members move the same offset, and each step back would bring the popping members all
+/// later messages again. So a member reads the stored progress before it writes its own, and leaves a later one alone. Its pulls commit an
+/// offset only if it has changed, and never while the stored one is ahead. Its first write in a queue, a reset and a correction always
+/// count.
+/// </remarks>
 /// <param name="yields">
 /// The store leaves a progress alone that others have moved beyond its own. Members that pop do so while a group changes its way of
 /// consuming, and each step back would bring them all later messages again.

@@ -5,6 +5,10 @@ using RocketAspire.Protocol.Remoting;
 namespace RocketAspire.Client.Consuming;
 
 /// <summary>Knows how a broker can delay a retry: by a timer, or by one of its delay levels.</summary>
+/// <remarks>
+/// RocketMQ 5 rounds a delay up to its timer's precision. For a broker that doesn't reveal its levels, the client assumes Apache's
+/// defaults.
+/// </remarks>
 internal sealed class RetryDelays(RocketMQClient client)
 {
     private static readonly TimeSpan MaxAge = TimeSpan.FromMinutes(10);

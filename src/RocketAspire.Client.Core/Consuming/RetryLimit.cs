@@ -1,6 +1,11 @@
 namespace RocketAspire.Client.Consuming;
 
 /// <summary>Knows how often a message may come again. Brokers check this only when a message enters the group's retry topic.</summary>
+/// <remarks>
+/// When <c>MaxReconsumeTimes</c> isn't set and the client can't read the group's limit, as behind a proxy, the dead letter appears only
+/// after the last delay. The warning about a group without retry queues needs RocketMQ 5, a direct connection, and the permission to read
+/// the group.
+/// </remarks>
 /// <param name="configured">Null: the group's setting at the message's broker.</param>
 internal sealed class RetryLimit(RocketMQClient client, string group, int? configured)
 {

@@ -18,8 +18,14 @@ namespace RocketAspire.Client.Consuming;
 /// its offset.
 /// </summary>
 /// <remarks>
+/// <para>
+/// The copy for a dead letter goes to the retry topic and allows no retry, so the broker moves it on. After any failure of the copy, the
+/// message is returned by its offset. When only the copy's answer was lost, the dead letters have the message twice.
+/// </para>
+/// <para>
 /// Source:
 /// https://github.com/apache/rocketmq/blob/rocketmq-all-4.9.8/client/src/main/java/org/apache/rocketmq/client/impl/consumer/DefaultMQPushConsumerImpl.java
+/// </para>
 /// </remarks>
 internal sealed class SendBack(RocketMQClient client, int? maxReconsumeTimes, string group, ILogger logger)
 {

@@ -9,6 +9,16 @@ namespace RocketAspire.Client.Consuming;
 /// messages take those offsets, and the consumer would skip them. So a position is valid on a connection only after the consumer has
 /// compared it with that node's queue. A healthy connection needs no further comparison.
 /// </summary>
+/// <remarks>
+/// <para>
+/// If the last message before the position differs or is missing, the consumer goes back to the first one with a later store time. With a
+/// filter it also searches the offsets that it passed last without a message, because a message that the filter selects there must be new.
+/// </para>
+/// <para>
+/// A broker whose clock goes back by more than the length of its outage can hide some new messages from the search. Behind a proxy, a
+/// paused member misses a restart that begins and ends between two of its commits.
+/// </para>
+/// </remarks>
 internal sealed class TailWatch(MessageQueue queue, ConsumerGroupCalls calls, TimeProvider time, ILogger logger)
 {
     // The broker's clock may run a little slower than this machine's.

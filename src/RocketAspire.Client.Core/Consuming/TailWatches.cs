@@ -8,6 +8,10 @@ namespace RocketAspire.Client.Consuming;
 /// What one member knows about the ends of the queues that it reads or has read. The knowledge outlasts an assignment, because an outage
 /// or a deleted topic takes the queue away, and its next owner can't tell that the stored offset lies behind new messages.
 /// </summary>
+/// <remarks>
+/// After a loss, the member reads such a queue beside its owner for at least 10 s, if need be without the lock of an ordered queue. The
+/// owner may have passed these messages, so their order is broken anyway, and only an administrator could move it back.
+/// </remarks>
 internal sealed class TailWatches(RocketMQClient client, ConsumerGroupCalls calls, ILogger logger)
 {
     // Within this time, the next owner has learnt the message before its start.

@@ -13,6 +13,17 @@ namespace RocketAspire.Client.Liveness;
 /// a connection has answered nothing for the request timeout, a spare connection shows whether the connection or the node is at fault:
 /// a slow node is slow on both, and keeps its connection.
 /// </summary>
+/// <remarks>
+/// <para>
+/// A timeout alone can't tell a dead connection from a slow node or a busy process, each closed connection makes the broker rebalance the
+/// client's groups, and TCP keepalive ends at a load balancer. A consumer keeps its queues and their locks on the new connection.
+/// </para>
+/// <para>
+/// The broker keeps its side of the old one for up to two minutes. Meanwhile tools can list the client twice, a member that stops stays in
+/// its group, and some checks of transactions go there and are repeated later. Popped messages in transit come again after their invisible
+/// time, or at once in ordered queues from RocketMQ 5.1.1 on.
+/// </para>
+/// </remarks>
 internal sealed class ConnectionWatch : IAsyncDisposable
 {
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(1);

@@ -133,6 +133,10 @@ internal sealed class Heartbeats : IAsyncDisposable
     }
 
     /// <summary>Removes a group's registration, so that the brokers rebalance its queues immediately.</summary>
+    /// <remarks>
+    /// It doesn't wait for a node that has just timed out. A stop still waits for its offsets and locks there, because the broker may have
+    /// returned.
+    /// </remarks>
     public async Task UnregisterAsync(string? producerGroup, string? consumerGroup, CancellationToken cancellationToken)
     {
         var header = new UnregisterClientRequestHeader(_clientId, producerGroup, consumerGroup);

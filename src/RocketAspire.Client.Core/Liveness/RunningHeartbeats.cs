@@ -6,6 +6,10 @@ namespace RocketAspire.Client.Liveness;
 /// The heartbeats that wait for their answers. Apache's brokers run heartbeats and unregistrations on different threads, so an earlier
 /// heartbeat can register a member that has just left. The member would then keep its share of the queues for two minutes.
 /// </summary>
+/// <remarks>
+/// So a consumer unregisters only after they have ended. It doesn't wait for a broker whose requests time out, which can therefore still
+/// run a heartbeat late.
+/// </remarks>
 internal sealed class RunningHeartbeats
 {
     private readonly ConcurrentDictionary<Heartbeat, string> _addresses = new();

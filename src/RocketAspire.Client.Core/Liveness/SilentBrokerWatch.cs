@@ -12,6 +12,7 @@ namespace RocketAspire.Client.Liveness;
 /// usual response time gets a heartbeat. If it doesn't answer that either, sends and pulls that can use another broker move there long
 /// before their timeout.
 /// </summary>
+/// <remarks>The heartbeat follows 0.5 s of silence for a send and 5 s for a pull, and may take 1 s.</remarks>
 internal sealed class SilentBrokerWatch : IAsyncDisposable
 {
     private static readonly TimeSpan SendSilence = TimeSpan.FromMilliseconds(500);

@@ -6,6 +6,7 @@ namespace RocketAspire.Client.Liveness;
 /// Lets the steps of a start run one after the other until one is slow. The next ones then run beside it, so that they wait for a silent
 /// node only once.
 /// </summary>
+/// <remarks>Hosted members and CAP's topics start so, because each would otherwise cost a timeout.</remarks>
 internal sealed class StartSequence
 {
     private readonly ConcurrentQueue<Task> _running = [];

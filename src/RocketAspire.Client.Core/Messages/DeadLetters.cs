@@ -3,6 +3,9 @@ using RocketAspire.Protocol.Messages;
 namespace RocketAspire.Client.Messages;
 
 /// <summary>The properties that say where a dead letter came from, and why.</summary>
+/// <remarks>
+/// A reason is the handler's text, the error of deserialization, the last exception, the timeout, or the lack of a handler.
+/// </remarks>
 internal static class DeadLetters
 {
     /// <summary>This client's own property: RocketMQ has none for a reason.</summary>

@@ -14,6 +14,10 @@ namespace RocketAspire.Client.Popping;
 /// The Lite topics of one receiver. Each broker of the parent topic gets every change, and the whole list every few seconds, because
 /// brokers keep it only in memory.
 /// </summary>
+/// <remarks>
+/// The receiver gives back the messages of Lite topics that it doesn't subscribe to, except in a wildcard group. Without <c>Get</c> on the
+/// group, it knows only the Lite topics that it has left in its last 10,000 changes.
+/// </remarks>
 internal sealed class LiteTopicList
 {
     private const int MaxLeft = 10_000;

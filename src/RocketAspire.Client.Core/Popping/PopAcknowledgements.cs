@@ -6,6 +6,10 @@ namespace RocketAspire.Client.Popping;
 /// Acknowledges the messages of a consumer without order. A slow acknowledgement continues in the background and frees its worker:
 /// Apache's synchronous master makes each one wait for a dead slave.
 /// </summary>
+/// <remarks>
+/// That master waits <c>slaveTimeout</c> for each one, on 16 threads, and refuses those that find no thread within 3 s. So a worker waits
+/// 100 ms, and a refused acknowledgement is repeated while the broker is busy, during a stop for <c>StopGrace</c>.
+/// </remarks>
 internal sealed class PopAcknowledgements(PopSession session, ILogger logger)
 {
     /// <summary>Further workers wait, so that the consumer doesn't finish more messages than the brokers can confirm in time.</summary>

@@ -9,6 +9,10 @@ namespace RocketAspire.Client.Popping;
 /// The messages that a consumer has in hand. It has room only for those that handlers can begin now, so that other members get the rest,
 /// and messages of a higher priority don't wait behind a buffer. It gives back what a pause or the stop keeps from the handlers.
 /// </summary>
+/// <remarks>
+/// It has <c>Concurrency</c> times the smallest batch size of the handlers as places. In an ordered group a place is a queue, with up to 32
+/// messages. What finds no free handler within 2 to 4 s goes back.
+/// </remarks>
 /// <param name="offer">Schedules the delivery of a queue's messages.</param>
 /// <param name="hung">Counts the handlers that have exceeded their timeout, and whose workers were replaced.</param>
 internal sealed class PopInbox(

@@ -11,6 +11,10 @@ namespace RocketAspire.Client.Popping;
 /// A popped message with its current receipt. Each change of the invisible time replaces the receipt, and brokers answer an old one with
 /// success and ignore it. So the lease sends one request at a time, and none after its time has ended.
 /// </summary>
+/// <remarks>
+/// The invisible time counts from the broker's time of the pop, so a late answer shortens the lease. When the answer to a renewal or a
+/// settlement is lost, the message can come again although it was finished.
+/// </remarks>
 internal sealed class PopLease
 {
     // A new leader takes over within this time. A longer wait would keep workers from the messages of other brokers.

@@ -8,6 +8,10 @@ using RocketAspire.Protocol.Remoting;
 namespace RocketAspire.Client.Popping;
 
 /// <summary>Retries a receiver's messages, and moves them to the dead letters: on request, or when their retries are used up.</summary>
+/// <remarks>
+/// Without <c>Get</c> on the group, it leaves the limit of retries to the broker, and gives ordered and unsettled messages 16. After 300
+/// passes to other members, a retry becomes a dead letter.
+/// </remarks>
 internal sealed class PopSettlement(PopSession session, int? maxReconsumeTimes, ILogger logger)
 {
     // These passes take about as long as the default retries of a handler: four and a half hours.

@@ -10,6 +10,11 @@ using RocketAspire.Remoting;
 namespace RocketAspire.Client.Popping;
 
 /// <summary>One topic at one broker group. It sends one pop at a time, and keeps how the last one ended.</summary>
+/// <remarks>
+/// A connection that dies during the answer to an unordered pop leaves its messages hidden for their invisible time. The answer to a pop
+/// that timed out is still taken for two minutes, but a stop doesn't wait for it. A stop does wait for an ordered pop, and so can take
+/// about 3 s longer in an ordered group or with retries in progress.
+/// </remarks>
 internal sealed class PopSource(PopSession session, string topic, string brokerName)
 {
     /// <summary>Brokers refuse a pop for more messages.</summary>
@@ -20,7 +25,8 @@ internal sealed class PopSource(PopSession session, string topic, string brokerN
     /// </summary>
     public static readonly TimeSpan LongestWait = TimeSpan.FromSeconds(3);
 
-    // Apache's brokers limit the bytes of each queue, but not those of a whole answer.
+    // Apache's brokers limit the bytes of each queue, but not those of a whole answer. So the client reads answers of up to 144 MiB. It
+    // asks for fewer messages after large ones, and for one after a failed connection.
     private const int WantedBytes = 8 * 1024 * 1024;
 
     private static readonly TimeSpan FailureDelay = TimeSpan.FromSeconds(1);
@@ -55,6 +61,10 @@ internal sealed class PopSource(PopSession session, string topic, string brokerN
     /// A retry topic is always popped in order, which writes no checkpoints. Apache's broker takes the name in a checkpoint for
     /// <c>%RETRY%GROUP_TOPIC</c>: at any other retry topic it fails for ever, and then returns no group's expired messages.
     /// </summary>
+    /// <remarks>
+    /// In 5.3.3, <c>KeyBuilder.parseNormalTopic</c> throws at the shorter name, and the broker never passes that checkpoint of its revive
+    /// queue.
+    /// </remarks>
     public bool PopsInOrder { get; } = session.Settings.Orderly || PopTopics.IsRetry(topic);
 
     /// <summary>
@@ -256,6 +266,7 @@ internal sealed class PopSource(PopSession session, string topic, string brokerN
     /// Lets the broker choose a free queue by asking for one message, and then repeats this attempt for more of that queue. Brokers neither
     /// block nor count a repeated attempt. Those before 5.1.1 know none, and answer it without messages.
     /// </summary>
+    /// <remarks>A single pop for a batch would lock several queues.</remarks>
     private async Task<(List<PoppedMessage> Popped, TimeSpan Age)> AskOneQueueAsync(Ask ask)
     {
         var first = await AskAsync(ask with { Max = 1 }).ConfigureAwait(false);

@@ -10,6 +10,17 @@ namespace RocketAspire.Client.Popping;
 /// The retry topic is popped in order, so a retry in hand holds back all later ones. This class moves the lease of a slow retry to the
 /// message's original in its own topic, where it holds back nothing. After a crash the broker delivers the original again.
 /// </summary>
+/// <remarks>
+/// <para>
+/// It finds the original by its id and changes its invisible time. Brokers write that checkpoint without looking for an earlier one, and
+/// need only <c>Sub</c> on topic and group for it. Retrying by the invisible time alone would need the right on <c>GROUP+TOPIC</c>, ignore
+/// the broker's delay levels and limit, and hide waiting retries from members with queues.
+/// </para>
+/// <para>
+/// The original must be at the same broker and at most a day old, and the broker's index must be on. Otherwise the retry blocks its queue
+/// until it ends. After a crash, or when a receiver lets the invisible time expire, the count of retries begins again at 1.
+/// </para>
+/// </remarks>
 internal sealed class SlowRetries(PopSession session, ILogger logger)
 {
     // A retry that ends within this time costs no further request.

@@ -17,6 +17,10 @@ internal sealed record NewTopic(string Name, int Queues, string? MessageType = n
 /// Creates a new topic on every master before its first message is sent. The message alone would create it on one master, and sends would
 /// fail while that master is absent. An absent master gets the topic when this client next queries the topic's route.
 /// </summary>
+/// <remarks>
+/// The proxy does the same. Other clients create the topic on one master after another. A returning master gets the topic within a minute,
+/// if this client is still running.
+/// </remarks>
 internal sealed class TopicCreator
 {
     // When one master has created the topic, the first message waits at most this long for the others.

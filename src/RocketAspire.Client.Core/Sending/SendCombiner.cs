@@ -13,6 +13,16 @@ namespace RocketAspire.Client.Sending;
 /// Sends the messages that concurrent callers have for the same queue in one request. Each message keeps the queue, id, timeout and answer
 /// that it would have alone.
 /// </summary>
+/// <remarks>
+/// <para>
+/// It combines only what a broker checks in the same way in a batch: first attempts of small messages without properties that instruct a
+/// broker, after that broker has stored a similar one alone. The more queues a topic has, the smaller the requests are.
+/// </para>
+/// <para>
+/// When the answer is lost, each message is retried, and can arrive twice with the same id. Apache 4.9 keeps the property WAIT only in
+/// combined messages.
+/// </para>
+/// </remarks>
 internal sealed class SendCombiner(RocketMQClient client, RocketMQProducerOptions options, string group)
 {
     /// <summary>

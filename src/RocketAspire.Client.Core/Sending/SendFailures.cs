@@ -10,6 +10,10 @@ namespace RocketAspire.Client.Sending;
 /// Reports failed sends to the <see cref="FailureLog"/>, by topic and broker group. A service that isn't ready gets no requests and sends
 /// nothing, so a failure also ends when no send has repeated it for a while, unless the broker still stores no messages.
 /// </summary>
+/// <remarks>
+/// A failure counts until a send succeeds, or for 10 s. A broker that can't store is probed every 2 s with a message that it can't store
+/// anyway, which needs only the right to send and passes a proxy.
+/// </remarks>
 internal sealed class SendFailures(RocketMQClient client, string group)
 {
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(2);

@@ -18,7 +18,8 @@ internal sealed class TransactionRegistration : IAsyncDisposable
 {
     private const string NoTopics = "the cluster doesn't list its brokers: name the topics of its transactions in TransactionTopics";
 
-    // A proxy remembers the group while the connection lasts, and its broker logs each announcement.
+    // A proxy remembers the group while the connection lasts, and its broker logs each announcement. So each topic is announced once for
+    // each connection, and again at this interval.
     private static readonly TimeSpan AnnouncementInterval = TimeSpan.FromMinutes(10);
     private static readonly TimeSpan RecentLoss = TimeSpan.FromSeconds(2);
 

@@ -6,6 +6,7 @@ namespace RocketAspire.Client.Telemetry;
 /// Creates spans and metrics for sends and deliveries. Each message carries its producer's span context in its properties (W3C), so that
 /// one trace contains both sides.
 /// </summary>
+/// <remarks>The span of a batch has no baggage. Each receive, settlement and renewal of a receiver has a span of its own.</remarks>
 internal sealed class TelemetryObserver : IClientObserver
 {
     private readonly bool _traces;

@@ -5,6 +5,10 @@ using static System.Diagnostics.CodeAnalysis.DynamicallyAccessedMemberTypes;
 namespace RocketAspire.Client.Binding;
 
 /// <summary>The keys that one kind of client reads. They follow from its types, so a new option is a key without further code.</summary>
+/// <remarks>
+/// <c>Ordered</c> and <c>MessageModel</c> only cause a warning, because applying them would change how an existing group consumes after an
+/// upgrade.
+/// </remarks>
 internal sealed class ClientKeys
 {
     public const string Root = "Aspire:RocketMQ";

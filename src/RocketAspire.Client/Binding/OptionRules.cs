@@ -3,6 +3,10 @@ using RocketAspire.Protocol.Messages;
 namespace RocketAspire.Client.Binding;
 
 /// <summary>What an option's setter doesn't check, and what a client would refuse or ignore at its start.</summary>
+/// <remarks>
+/// Each check of a client's start for conflicting options must be repeated here, so that an option's key can't keep an upgraded service
+/// from starting.
+/// </remarks>
 internal static class OptionRules
 {
     public static string? WhyInvalid(string name, object value) => (name, value) switch

@@ -21,6 +21,10 @@ internal sealed record CallChange<T>(string Call, Delegate? Code, T Before, T Af
 /// Merges the registrations of one client. A value that one call sets applies to all, code wins over configuration, and two different
 /// values are refused. It walks the public properties, so that it can't miss a new setting; the callers merge lists.
 /// </summary>
+/// <remarks>
+/// It compares what each call changes. If it applied the calls in turn, the later one would replace the earlier one's values in silence. A
+/// function that sets an option to the value that it already has counts as no change.
+/// </remarks>
 /// <param name="subject">What the calls share, such as "the application's producer".</param>
 /// <param name="alternative">How to keep the calls apart, as an instruction.</param>
 internal sealed class CallMerge(string subject, string alternative)

@@ -1,6 +1,10 @@
 namespace RocketAspire.Client.DependencyInjection;
 
 /// <summary>Decides whether two registrations reach the same topics and groups. Connections of different names often do.</summary>
+/// <remarks>
+/// Two connections count as one cluster when they have a name server address in common. For two host names of one server, only the warning
+/// about different subscriptions remains.
+/// </remarks>
 internal static class ClusterIdentity
 {
     public static bool AreSame(RocketMQEndpointOptions first, RocketMQEndpointOptions second) =>

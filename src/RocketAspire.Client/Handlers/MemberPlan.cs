@@ -10,6 +10,10 @@ namespace RocketAspire.Client.Handlers;
 /// Turns an application's handlers into members of their groups. All handlers of one group form one member, because members with different
 /// subscriptions drop each other's messages. A repeated registration adds an equal member.
 /// </summary>
+/// <remarks>
+/// Brokers divide queues without regard to filters, and all types and versions of a service share the retry topic. So <c>HostedMember</c>
+/// routes by topic and tag even for a single handler. A repeated registration has the settings of its own call.
+/// </remarks>
 internal sealed class MemberPlan(IServiceProvider services, ILogger<RocketMQConsumer> logger)
 {
     private readonly Lock _gate = new();

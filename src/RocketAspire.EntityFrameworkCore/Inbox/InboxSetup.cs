@@ -25,6 +25,10 @@ internal sealed class InboxSetup<TContext>(RocketMQConsumerSettings consumer)
     }
 
     /// <summary>Configuration that is added after the registration can switch on an inbox whose services the container lacks.</summary>
+    /// <remarks>
+    /// Its checks then run at the first message. It has no <c>RocketMQInbox</c> service, and detects a handler's commit or rollback only
+    /// after the handler returns.
+    /// </remarks>
     public static Task<InboxTransaction<TContext>> StartLateAsync(IServiceProvider services) =>
         Late.GetValue(services.GetRequiredService<IServiceScopeFactory>(), static async scopes =>
         {

@@ -9,6 +9,11 @@ using RocketAspire.EntityFrameworkCore.Tables;
 namespace RocketAspire.EntityFrameworkCore.Inbox;
 
 /// <summary>Runs a handler call in one transaction with the keys of its messages.</summary>
+/// <remarks>
+/// It inserts the keys before it calls the handler, so that a second instance waits and its handler doesn't run at all. After a transient
+/// error of the database it returns <c>RetryLater</c>, unless it finds that the commit succeeded. A middleware inside the inbox may repeat
+/// the handler only while a savepoint can undo the attempt.
+/// </remarks>
 internal sealed class InboxTransaction<TContext>(ILogger<RocketMQInbox<TContext>> logger, TimeProvider? time = null)
     where TContext : DbContext
 {

@@ -5,6 +5,10 @@ using RocketAspire.EntityFrameworkCore.Tables;
 namespace RocketAspire.EntityFrameworkCore.Inbox;
 
 /// <summary>A key that the inbox has inserted in the context's current transaction, and what has happened there since.</summary>
+/// <remarks>
+/// A handler may catch an error that has ended the transaction. So the inbox reads its key before each save or, on PostgreSQL, before a
+/// commit whose last save writes nothing.
+/// </remarks>
 internal sealed class OpenKey(DbContext db, InboxRow row, string messageId)
 {
     /// <summary>Null with EF's in-memory provider, where the inbox stores the key after the handler.</summary>

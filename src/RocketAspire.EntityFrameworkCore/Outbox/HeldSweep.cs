@@ -1,6 +1,11 @@
 namespace RocketAspire.EntityFrameworkCore.Outbox;
 
 /// <summary>The relay's place in its pass over the held keys. A pass reads at most one page of each key.</summary>
+/// <remarks>
+/// A held row never becomes ready again: the sweep sends it, a retry only clears its delay, and a discard only deletes it. So the held rows
+/// of a key are always its earliest ones, however the statements of two relays and an operator interleave. A sweep that sends nothing
+/// pauses for one poll for each page that it read, up to 30.
+/// </remarks>
 internal sealed class HeldSweep(TimeSpan interval, TimeProvider time)
 {
     private const int MaxIntervals = 30;

@@ -13,6 +13,10 @@ using RocketAspire.EntityFrameworkCore.Tables;
 namespace RocketAspire.EntityFrameworkCore.Outbox;
 
 /// <summary>Converts a message to its row and back. All that depends on the time or the caller is fixed when the row is written.</summary>
+/// <remarks>
+/// Every attempt so sends the same id, properties, trace context, baggage and delivery time. If the application's clock differs from the
+/// brokers', the rest of a <c>DeliverAfter</c> is sent as a delay instead of a date. A <c>DeliverAt</c> reaches the broker unchanged.
+/// </remarks>
 internal static partial class OutboxCodec
 {
     // So that the number after each hash fits into a long.

@@ -6,6 +6,10 @@ namespace RocketAspire.EntityFrameworkCore.Outbox;
 /// <summary>
 /// Sends the rows of one outbox. It holds the lease only while there is work, so at a low load the instance that commits also sends.
 /// </summary>
+/// <remarks>
+/// An idle relay writes nothing, and its crash delays no message. To bound its memory, a round reads at most 500 ready and 500 held rows,
+/// with the contents of those up to 16 KiB. It reads larger ones when it sends them, four at a time.
+/// </remarks>
 internal sealed class OutboxRelay(OutboxTarget target) : BackgroundService, IHostedLifecycleService
 {
     // Limits how often the commits of a busy instance make it ask for the lease of another one.

@@ -8,6 +8,10 @@ using RocketAspire.Client.Messages;
 namespace RocketAspire.EntityFrameworkCore.Outbox;
 
 /// <summary>Sends one round of rows, the keys in parallel and the rows of each key in turn, and then records the results.</summary>
+/// <remarks>
+/// After its first row, a key sends batches of up to 64, which a broker stores whole and in order. One round trip for each message would
+/// keep a busy key from catching up after an outage. A round waits for its slowest send.
+/// </remarks>
 /// <param name="maySend">False: the relay stops or has lost its lease.</param>
 internal sealed class OutboxSender(OutboxTarget target, Func<bool> maySend) : IDisposable
 {

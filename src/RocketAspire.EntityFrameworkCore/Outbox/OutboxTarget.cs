@@ -39,6 +39,10 @@ internal sealed class OutboxTarget
     public RocketMQOutboxSettings Settings { get; }
 
     /// <summary>The application's clock, for the times that it can see: when a message was published, and its age.</summary>
+    /// <remarks>
+    /// Polls, leases and retries use <c>WaitClock</c>: one test registers a fake clock only for its dates, and another advances it to reach
+    /// a retry.
+    /// </remarks>
     public TimeProvider Dates { get; }
 
     /// <summary>The clock for polls, leases and retries, which never stands still.</summary>

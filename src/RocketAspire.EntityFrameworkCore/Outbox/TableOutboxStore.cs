@@ -10,8 +10,14 @@ namespace RocketAspire.EntityFrameworkCore.Outbox;
 /// and a lost answer does no harm.
 /// </summary>
 /// <remarks>
+/// <para>
 /// The relay's queries select a range of <see cref="OutboxRow.HeldKey"/> and sort by it, so that only the index gives their order. With
 /// an equality, planners choose the primary key, and then pass over all held rows in each query.
+/// </para>
+/// <para>
+/// One index on connection, <c>HeldKey</c> and id serves ready and held rows, so the query for ready rows reads one range however many are
+/// held. Row locks, such as those of SKIP LOCKED, would last as long as the connection of a paused process.
+/// </para>
 /// </remarks>
 internal sealed class TableOutboxStore(ContextSource contexts, string connection, TimeProvider time) : IOutboxStore
 {

@@ -1,6 +1,7 @@
 namespace RocketAspire.EntityFrameworkCore.Outbox;
 
 /// <summary>The topics to which the relay doesn't send for a while, because each round would wait for their timeouts.</summary>
+/// <remarks>The pause of a topic that keeps failing doubles up to <c>MaxRetryDelay</c>.</remarks>
 internal sealed class TopicPauses(TimeSpan longest, TimeProvider time)
 {
     // A quicker failure delays the other topics too little to matter.

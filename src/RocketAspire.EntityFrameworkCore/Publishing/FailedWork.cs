@@ -8,6 +8,12 @@ namespace RocketAspire.EntityFrameworkCore.Publishing;
 /// entities again without effect, because the context still tracks them. So the equal message of the failed attempt stands for the new one,
 /// which would have another id and an effect of its own.
 /// </summary>
+/// <remarks>
+/// No inbox would recognize the second id, and dropping all unsaved messages would lose those that the code doesn't publish again. The
+/// comparison leaves out the time and the trace that Publish adds. Within one execution strategy it also leaves out JSON timestamps from
+/// between the two calls, and the row takes the new body. A new random id may belong to a new entity, so such an event is stored twice,
+/// with a warning.
+/// </remarks>
 internal sealed class FailedWork(TrackedChanges changes, IEnumerable<PublishedRow> unsaved)
 {
     // The rows from before the last failure, by their content. A key with a strategy leaves out the time stamps.

@@ -5,6 +5,10 @@ using Microsoft.Extensions.DependencyInjection;
 namespace RocketAspire.EntityFrameworkCore.Publishing;
 
 /// <summary>Runs the outbox's interceptor after the application's, which can publish before a save or a commit.</summary>
+/// <remarks>
+/// It may still run earlier in a context that is made with new, or has <c>UseInternalServiceProvider</c> or another <c>IInterceptors</c>. A
+/// message that comes too late then waits for the next save.
+/// </remarks>
 internal sealed class InterceptorOrder(
     IServiceProvider services, IEnumerable<IInterceptor> injected, IEnumerable<IInterceptorAggregator> aggregators) : IInterceptors
 {

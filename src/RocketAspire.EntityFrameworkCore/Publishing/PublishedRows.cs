@@ -10,6 +10,24 @@ namespace RocketAspire.EntityFrameworkCore.Publishing;
 /// Applies the default rules to the unsaved messages of one context, so that none is lost or stored without its data in silence. Only a
 /// save passes over all of them. Each other event looks at the messages that it concerns.
 /// </summary>
+/// <remarks>
+/// <para>
+/// A message "announces" the change that it reports to consumers. A guard throws only after a rollback has undone a save that EF has
+/// accepted, because EF won't repeat that save. In doubt it stores the message and warns: after an undone statement, a correct program and
+/// a faulty one can make the same calls, EF doesn't name savepoints, and Dapper's statements raise no event. If a rollback has withdrawn
+/// the events of that save, Publish accepts messages for new changes, because a job may go on with its next item.
+/// </para>
+/// <para>
+/// The disposal of an uncommitted transaction that EF owns counts as a rollback. The application may have committed the
+/// <c>DbTransaction</c>, so the next save or the context's end warns of the withdrawn message. If the disposal has also undone the save
+/// before that message, a save in a new transaction throws until <c>Clear()</c>, because a retry would succeed without the message.
+/// </para>
+/// <para>
+/// A message that is published in a transaction while the context has no changes announces a write. A new savepoint saves it first, and a
+/// commit warns if it is gone, because a rollback or <c>Clear()</c> would drop it and keep the write. <c>Clear()</c> drops a message
+/// without a warning if it was published beside unsaved changes, and its save has failed or EF has seen no write.
+/// </para>
+/// </remarks>
 internal sealed class PublishedRows(DbContext db, TrackedChanges changes, ILogger logger) : IPublishedRows
 {
     private readonly List<PublishedRow> _unsaved = [];
@@ -245,6 +263,11 @@ internal sealed class PublishedRows(DbContext db, TrackedChanges changes, ILogge
     }
 
     /// <summary>A commit saves messages if nothing else is unsaved. It leaves those of failed work for the application's save.</summary>
+    /// <remarks>
+    /// A save would store changes that the application didn't ask for, and the messages alone could announce these. Messages from before
+    /// the execution strategy that retried the work are saved. Each commit passes over the others again, until a save or <c>Clear()</c>
+    /// removes them.
+    /// </remarks>
     private IEnumerable<DbContext> SavesOfMessages(WatchedTransaction transaction)
     {
         while (_unsaved.Count > 0)

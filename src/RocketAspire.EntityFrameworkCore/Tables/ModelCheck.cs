@@ -9,6 +9,7 @@ using static Microsoft.EntityFrameworkCore.RocketMQModelBuilderExtensions;
 namespace RocketAspire.EntityFrameworkCore.Tables;
 
 /// <summary>Refuses conventions with which the tables can't work, and warns of those that can fail. Each text names the remedy.</summary>
+/// <remarks>It refuses ids that are allocated in blocks (<c>UseHiLo</c>), and columns that are too short for a hash.</remarks>
 internal static class ModelCheck
 {
     // A column for headers or bodies with a lower limit wouldn't hold ordinary messages.

@@ -90,6 +90,7 @@ public class OutboxLeaseRow : RocketMQRow
 public class InboxRow : RocketMQRow
 {
     /// <summary>The hash of group and key. A collation could take two different keys for equal, but not two different hashes.</summary>
+    /// <remarks>A false duplicate would lose a message. The hash also lets keys have any length.</remarks>
     public virtual required string Id { get; set; }
 
     public virtual required string ConsumerGroup { get; set; }

@@ -12,8 +12,11 @@ namespace RocketAspire.Proxy.Calls;
 /// EndTransaction: a half message is committed or taken back. Unlike Apache's, an end is answered when the broker has answered.
 /// </summary>
 /// <remarks>
+/// <para>So the client learns whether it took effect.</para>
+/// <para>
 /// Source:
 /// https://github.com/apache/rocketmq/blob/rocketmq-all-5.3.3/proxy/src/main/java/org/apache/rocketmq/proxy/grpc/v2/transaction/EndTransactionActivity.java
+/// </para>
 /// </remarks>
 internal sealed class EndTransactionCall(ClusterKnowledge cluster, TransactionIds transactions, ProxyOptions options, ILogger logger)
 {

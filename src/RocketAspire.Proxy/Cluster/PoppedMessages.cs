@@ -16,7 +16,8 @@ internal sealed class PoppedMessages(ClusterKnowledge cluster, ProxyOptions opti
 {
     private const int ToDeadLetters = -1;
 
-    // A handle has the broker's time, and this machine's clock may be ahead of it.
+    // A younger receipt waits for ReceiptHandle.LeastAge before a change. A handle has the broker's time, and this machine's clock may be
+    // ahead of it. A proxy whose clock is further ahead than this doesn't wait.
     private const int YoungReceiptMs = 100;
 
     // Clients wait three seconds for an answer.

@@ -7,6 +7,9 @@ using RocketAspire.Remoting.Tls;
 namespace RocketAspire.Proxy.Listening;
 
 /// <summary>TLS and plain HTTP/2 on one port: a connection's first byte decides. Above it, everything is HTTP/2 without TLS.</summary>
+/// <remarks>
+/// The official .NET and Java clients begin with TLS, and others don't. The certificates are those of the remoting ports.
+/// </remarks>
 internal sealed class FirstByteTls(TlsServer tls, ILogger logger)
 {
     private static readonly TimeSpan FirstByteTimeout = TimeSpan.FromSeconds(10);

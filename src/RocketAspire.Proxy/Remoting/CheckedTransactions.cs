@@ -7,8 +7,11 @@ internal sealed record HalfMessagePlace(string BrokerName, long QueueOffset, lon
 
 /// <summary>The transactions that were just checked, or just sent by gRPC. Behind Apache's proxy a producer can end only these.</summary>
 /// <remarks>
+/// <para>They are in the memory of this proxy only.</para>
+/// <para>
 /// Source:
 /// https://github.com/apache/rocketmq/blob/rocketmq-all-5.3.3/proxy/src/main/java/org/apache/rocketmq/proxy/service/transaction/TransactionDataManager.java
+/// </para>
 /// </remarks>
 internal sealed class CheckedTransactions(TimeProvider time)
 {

@@ -11,8 +11,18 @@ namespace RocketAspire.Proxy.Remoting;
 
 /// <summary>The proxy's port for remoting clients, with the rules of Apache's proxy 5.3.3 in cluster mode.</summary>
 /// <remarks>
+/// <para>
+/// It has Apache's defects too, because it exists to show what fails behind that proxy. It shares no cache with the gRPC port, which
+/// reloads quickly and creates topics. It has its own connections to the brokers, so that held pulls and their large responses don't delay
+/// gRPC calls.
+/// </para>
+/// <para>
+/// No request waits for another one. At 50,000 requests or 64 MiB of bodies in flight, the port stops reading from that connection.
+/// </para>
+/// <para>
 /// Source:
 /// https://github.com/apache/rocketmq/blob/rocketmq-all-5.3.3/proxy/src/main/java/org/apache/rocketmq/proxy/remoting/RemotingProtocolServer.java
+/// </para>
 /// </remarks>
 internal sealed class RemotingListener : IAsyncDisposable
 {

@@ -30,6 +30,7 @@ internal sealed class TransactionGroups(
     private readonly ConcurrentDictionary<string, byte> _groups = new(StringComparer.Ordinal);
 
     /// <summary>Registers a new group at once, because a broker with a short check interval would give its message up.</summary>
+    /// <remarks>Apache's proxy takes up to 20 s for that.</remarks>
     public void Add(string group)
     {
         if (!_groups.ContainsKey(group) && _groups.Count < MaxGroups && _groups.TryAdd(group, 0)) _ = RegisterAsync([group]);

@@ -5,8 +5,11 @@ namespace RocketAspire.Proxy.Transactions;
 
 /// <summary>Gives gRPC clients the ids of their transactions, and finds the half message for an id.</summary>
 /// <remarks>
+/// <para>
 /// By default an id is a <see cref="TransactionHandle"/>. With <see cref="ProxyOptions.BehaveLike"/> it is the message's id, as behind
 /// Apache's proxy: the proxy then remembers the half message for 30 s after its send or a check, and for one end only.
+/// </para>
+/// <para>A late or second end then fails as it does in production.</para>
 /// </remarks>
 internal sealed class TransactionIds(ProxyOptions options)
 {

@@ -10,6 +10,11 @@ namespace RocketAspire.EntityFrameworkCore.Publishing.Strict;
 /// Keeps the law of a strict outbox: a message is stored in the transaction in which it was published, or goes with its rollback, or the
 /// save or commit throws. A message outside a transaction belongs to the next save.
 /// </summary>
+/// <remarks>
+/// A right retry and a save that stores a message without its data can make the same calls. So the law also refuses some correct programs,
+/// and released programs need the default rules. EF's events don't name savepoints: after a message was unsaved at one, each rollback to a
+/// savepoint fails the commit.
+/// </remarks>
 internal sealed class StrictRows(DbContext db, TrackedChanges changes, ILogger logger) : IPublishedRows
 {
     // A row stays here after the application has cleared the change tracker, until its transaction ends.

@@ -11,6 +11,7 @@ namespace RocketAspire.EntityFrameworkCore.Publishing.Strict;
 /// Rolls back explicitly when it is disposed with unsaved messages. The provider refuses that if the application has committed its
 /// transaction directly, which no event of EF reveals.
 /// </summary>
+/// <remarks>EF's event follows the disposal, when a rollback and a direct commit look the same.</remarks>
 internal sealed class StrictTransaction(
     RelationalTransaction inner, IRelationalConnection connection, IDiagnosticsLogger<DbLoggerCategory.Database.Transaction> logger,
     ISqlGenerationHelper sql)

@@ -8,6 +8,11 @@ using Microsoft.Extensions.DependencyInjection;
 namespace RocketAspire.EntityFrameworkCore.Publishing.Strict;
 
 /// <summary>Wraps each transaction that EF owns in a <see cref="StrictTransaction"/>.</summary>
+/// <remarks>
+/// A context that is made with new, or has <c>UseInternalServiceProvider</c> or another <c>IRelationalTransactionFactory</c>, lacks the
+/// wrapper, so its next save after such a disposal throws. A context that is made with new is strict only while a strict outbox of the
+/// process uses its connection string.
+/// </remarks>
 internal sealed class StrictTransactionFactory(IServiceProvider services, ISqlGenerationHelper sql) : IRelationalTransactionFactory
 {
     private IRelationalTransactionFactory? _replaced;
