@@ -15,8 +15,8 @@ internal static class CapKeys
         nameof(RocketMQProducerOptions.TransactionTopics), nameof(RocketMQProducerOptions.NewTopicQueues),
         nameof(RocketMQProducerOptions.InstanceName));
 
-    // CAP decides how its groups consume, and the section may describe another consumer of the application. Its consumer settings could also
-    // change how an existing group consumes after an upgrade.
+    // CAP decides how its groups consume, and the section may describe another consumer of the application. Its consumer settings could
+    // also change how an existing group consumes after an upgrade.
     public static readonly ClientKeys Consumer = new(
         typeof(RocketMQClientSettings), typeof(RocketMQConsumerOptions),
         [
