@@ -9,6 +9,9 @@ using RocketAspire.Store;
 namespace RocketAspire.Broker.Popping;
 
 /// <summary>Reads the revive log into memory, from where it is still needed.</summary>
+/// <remarks>
+/// At a damaged record, all groups that use its queue of the revive log go back to their offsets, and the broker logs their names.
+/// </remarks>
 internal sealed class ReviveReplay(ReviveLog log, DeletedTopics deleted, MessageStore store, ConsumerOffsetTable offsets, ILogger logger)
 {
     private const int ReadCount = 1024;

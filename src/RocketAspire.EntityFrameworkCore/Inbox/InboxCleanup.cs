@@ -7,6 +7,7 @@ using RocketAspire.EntityFrameworkCore.Tables;
 namespace RocketAspire.EntityFrameworkCore.Inbox;
 
 /// <summary>Checks the context at the start, and then removes expired keys.</summary>
+/// <remarks>It deletes them in batches of 1,000.</remarks>
 internal sealed class InboxCleanup<TContext>(IServiceProvider services, ILogger<RocketMQInbox<TContext>> logger, TimeProvider? time = null)
     : BackgroundService
     where TContext : DbContext

@@ -63,6 +63,9 @@ internal sealed class RemotingListener : IAsyncDisposable
     public IPEndPoint Endpoint => _server!.BoundEndpoints[0];
 
     /// <summary>Returns null when the options ask for no remoting port, or when the port is in use.</summary>
+    /// <remarks>
+    /// It opens only on request: the AppHost starts its proxy by default, and before an application that listens on 8080.
+    /// </remarks>
     public static async Task<RemotingListener?> StartAsync(
         ProxyOptions options,
         ClusterKnowledge cluster,
