@@ -21,6 +21,8 @@ namespace RocketAspire.Faults;
 /// {"status":true}
 /// answer: {"ok":true,"pid":1,"peers":{...},"disk":{...},"clock":{...},"messages":{...}}  or  {"ok":false,"error":"why"}
 /// </code>
+/// A peer is named as its group does: a DLedger node by dLegerSelfId, a master or slave by brokerId, a name server by "namesrv". "*" leaves
+/// the name servers out.
 /// </remarks>
 public sealed class FaultCommands(FaultSeams seams)
 {

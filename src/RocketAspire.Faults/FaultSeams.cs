@@ -7,6 +7,10 @@ using RocketAspire.Store.Devices;
 namespace RocketAspire.Faults;
 
 /// <summary>The places at which faults enter a node: its disk, its clock, its connections to other nodes and its deliveries.</summary>
+/// <remarks>
+/// Faults take effect where the real system has them. Connections of clients are never changed, and a broker without <c>--fault-control</c>
+/// loads none of this.
+/// </remarks>
 public sealed class FaultSeams
 {
     private readonly ShiftedTimeProvider _time;

@@ -21,6 +21,10 @@ namespace RocketAspire.Hosting;
 /// The plan of one cluster. Each call changes it, and nodes that join or leave the plan join or leave the model at once; their resources
 /// read the rest from the finished plan. A problem is reported at the start, because two changes may be right only together.
 /// </summary>
+/// <remarks>
+/// An AppHost may find a node in the model and change it before it chooses the topology, and Aspire's list of resources can't be filled on
+/// demand. Aspire has no callbacks for endpoints, working folders, mounts and commands, so a call updates these on the existing resource.
+/// </remarks>
 internal sealed class ClusterBuilder : IResourceAnnotation
 {
     private const string DataPrefix = "rocketaspire-";

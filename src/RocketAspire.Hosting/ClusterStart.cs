@@ -21,6 +21,11 @@ namespace RocketAspire.Hosting;
 /// <see cref="InitializeAsync"/> when the model is final, <see cref="BeforeNodeAsync"/> for each node, <see cref="OnReadyAsync"/> when the
 /// cluster is ready, and <see cref="AfterWaitsAsync"/> for each service that has waited for it.
 /// </summary>
+/// <remarks>
+/// It is the one subscriber for a cluster's start. Aspire runs handlers in the order of their subscriptions, which no file would show if
+/// each component subscribed itself. Apart from it, only single resources, the stop commands, the delay of Aspire's dashboard and
+/// publishing have handlers.
+/// </remarks>
 internal sealed class ClusterStart
 {
     private readonly IResourceBuilder<RocketMQClusterResource> _builder;

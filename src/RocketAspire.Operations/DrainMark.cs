@@ -7,6 +7,11 @@ namespace RocketAspire.Operations;
 /// How a broker group records that it is drained. All of it stands in the table of topics, which survives restarts and which slaves and
 /// followers copy. The published <c>setup.sh</c> reads the same name and flag.
 /// </summary>
+/// <remarks>
+/// The broker's own permission wouldn't do: a name server forgets a wiped one, and a read-only broker refuses failed messages. A client
+/// that creates a topic by request, and mqadmin, can open a topic on a drained group; the next drain closes it. Static topics ignore
+/// permissions.
+/// </remarks>
 internal static class DrainMark
 {
     /// <summary>A read-only topic that only drained groups have.</summary>

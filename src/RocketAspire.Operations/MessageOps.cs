@@ -8,6 +8,10 @@ using MessageQueue = RocketAspire.Client.MessageQueue;
 namespace RocketAspire.Operations;
 
 /// <summary>Plans the sending of single messages, without the heartbeats and background work of a producer.</summary>
+/// <remarks>
+/// A copy has the body, compression, tag, keys, sharding key, priority, trace and the application's properties. The client's list decides
+/// which properties belong to RocketMQ, so that consumers receive the same message from the console, the tool and <c>ToMessage</c>.
+/// </remarks>
 internal static class MessageOps
 {
     /// <summary>Each application sends the message once, to the next queue. The preview lists the groups that would receive it.</summary>

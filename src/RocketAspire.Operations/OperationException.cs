@@ -4,6 +4,7 @@ using RocketAspire.Client;
 namespace RocketAspire.Operations;
 
 /// <summary>An operation refuses a request. The tool adds an exit code and the next command; the console translates the text.</summary>
+/// <remarks>This layer names no command and no page. A test fails for a text without a Chinese translation.</remarks>
 /// <param name="refusal">One of <see cref="Refusals"/>.</param>
 /// <param name="values">The values of the text's placeholders.</param>
 internal sealed class OperationException(string refusal, params string[] values) : RocketMQException(refusal)

@@ -9,6 +9,7 @@ internal sealed record ExportedRecord(string Broker, MessageRecord Record);
 /// Merges queues into the order in which their messages were stored. A sharding key changes its queue when a topic grows, so only this
 /// order keeps its messages in sequence.
 /// </summary>
+/// <remarks>A second export of a growing topic also begins with the same messages, so <c>--skip</c> works in a pipe.</remarks>
 internal static class QueueMerge
 {
     /// <summary>Within a broker, the position in its log gives the order. Between brokers, only their clocks do.</summary>

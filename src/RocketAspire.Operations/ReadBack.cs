@@ -5,6 +5,10 @@ using RocketAspire.Client.Admin;
 namespace RocketAspire.Operations;
 
 /// <summary>Makes a change on several nodes, and accepts it only when each node shows the result.</summary>
+/// <remarks>
+/// Apache's nodes answer with success for values that they can't read and for fields of later releases, and a slave accepts changes that
+/// its master never sees. Offsets of connected clients, passwords of ACL 2.0 and the cleaning of files can't be read back at once.
+/// </remarks>
 internal static class ReadBack
 {
     /// <summary>Some nodes apply a change a moment after their answer.</summary>

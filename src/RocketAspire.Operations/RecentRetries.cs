@@ -7,6 +7,7 @@ namespace RocketAspire.Operations;
 /// <summary>
 /// The ids that one retry topic of one master has stored since a time. Reading them in batches is cheaper than a search for each letter.
 /// </summary>
+/// <remarks>Each letter still needs a search of its original topic on each master, a send, and a reading of the copy.</remarks>
 /// <param name="most">With more messages than these, the searches are cheaper.</param>
 internal sealed class RecentRetries(OperationContext call, string master, string topic, DateTimeOffset since, long most)
 {

@@ -9,6 +9,12 @@ namespace RocketAspire.Operations;
 /// Tells whether a dead letter was resent, by the tool, the console or the dashboard. Brokers can't mark a message, so the copy is the
 /// mark: its id follows from the letter, and the brokers' index finds it. A copy is younger than its letter, and so outlasts it.
 /// </summary>
+/// <remarks>
+/// Tool, console and dashboard need one answer without a topic or a store of their own, also after a kill. Without the index or the
+/// permission to search it, only the offset of the tools' group counts: a later call then repeats the letters that were resent one by one,
+/// and all that follow one that was left out. Two commands that run at the same time can both send a letter. The brokers' clocks must
+/// differ by less than an hour.
+/// </remarks>
 /// <param name="letters">How many letters the caller asks for, the oldest first.</param>
 internal sealed class ResentCopies(OperationContext call, long letters = 1)
 {

@@ -10,7 +10,10 @@ namespace RocketAspire.Operations;
 /// <summary>
 /// The broker groups that a saved context or the console has seen. Name servers forget a group whose nodes have all stopped.
 /// </summary>
-/// <remarks>Each group has its own file, so that programs which run at the same time lose no entry.</remarks>
+/// <remarks>
+/// Each group has its own file, so that programs which run at the same time lose no entry. The files also spare a command from rewriting
+/// the contexts, which hold secrets. The console of an AppHost stores none, and uses the plan.
+/// </remarks>
 internal sealed class SeenGroups
 {
     private const string Extension = ".group";

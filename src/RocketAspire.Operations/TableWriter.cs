@@ -20,6 +20,10 @@ internal interface ITableWrite<TEntry>
 }
 
 /// <summary>Changes topics or groups. A broker stores its whole table for each request, so entries travel in lists if possible.</summary>
+/// <remarks>
+/// Brokers take lists of topics from 5.3.0 on, and of groups from 5.3.1 on. Deletions, routes, the ranges of queues and offsets need a
+/// request for each item.
+/// </remarks>
 /// <param name="listField">The field of the list request's body.</param>
 internal sealed class TableWriter<TEntry>(
     int listCode, string listField, ApacheRelease firstWithLists,

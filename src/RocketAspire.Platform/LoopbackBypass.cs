@@ -5,6 +5,10 @@ namespace RocketAspire.Platform;
 /// <summary>
 /// Keeps HTTP requests for this machine away from an HTTP proxy, which can't reach this machine's loopback. Other requests still use it.
 /// </summary>
+/// <remarks>
+/// .NET sends requests for loopback to the proxy too, including Aspire's calls to its control plane. When a proxy script of Windows names
+/// several proxies, the wrapper uses only the first.
+/// </remarks>
 internal static class LoopbackBypass
 {
     private static readonly string[] ProxyVariables =

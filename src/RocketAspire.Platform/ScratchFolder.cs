@@ -9,6 +9,7 @@ namespace RocketAspire.Platform;
 /// The owner keeps the file <c>.owner</c> locked, which holds the folder's name. A folder is removed when that file names it and the
 /// lock is free. A process id would not do: containers and Windows soon give it to another process. Where locks have no effect, a run
 /// neither writes the name nor removes other folders.
+/// A folder also stays when it has the failure.txt of a failed invariant, belongs to another user, or was renamed.
 /// </remarks>
 internal sealed class ScratchFolder : IDisposable
 {

@@ -28,6 +28,7 @@ internal abstract class SystemFiles
     /// <summary>
     /// A text that stays the same as long as the system's cache of files lives; empty when the system doesn't tell.
     /// </summary>
+    /// <remarks>An unchanged text tells the store that the page cache has kept all written data, so recovery has less to check.</remarks>
     public abstract string BootId();
 
     /// <summary>Whether every usual file system allows this name.</summary>
@@ -51,9 +52,17 @@ internal abstract class SystemFiles
     }
 
     /// <summary>A sparse file may use disk for each hole that is smaller.</summary>
+    /// <remarks>
+    /// So smaller files of a temporary store grow with what is written. A kept store may use 6 MB for each queue with messages, because
+    /// Apache's broker needs the full length.
+    /// </remarks>
     public virtual long SmallestHoleBytes => 0;
 
     /// <summary>Prepares the file to grow without using disk.</summary>
+    /// <remarks>
+    /// A store's file gets its full length only then, because the default cluster's files add up to several GiB. Elsewhere it grows with
+    /// what is written, and the store reads the rest as zeros. A growing index takes 20 MB for its slots at the first key.
+    /// </remarks>
     /// <returns>False when its file system has no sparse files, as exFAT and HFS+.</returns>
     public abstract bool TryMakeSparse(SafeFileHandle file, string path);
 

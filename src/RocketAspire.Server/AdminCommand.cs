@@ -9,6 +9,10 @@ using RocketAspire.Remoting.Tls;
 namespace RocketAspire.Server;
 
 /// <summary>The commands of <c>mqadmin</c> that a published <c>setup.sh</c> calls, so that it also runs in our own image.</summary>
+/// <remarks>
+/// That image, which docker/build.sh builds, has the paths, user (3000), commands and entry point of Apache's, and a health check that uses
+/// RocketMQ's protocol.
+/// </remarks>
 internal sealed class AdminCommand(RocketMQConnection connection, Dictionary<string, string> options)
 {
     private readonly RocketMQAdmin _admin = new(connection);

@@ -5,6 +5,9 @@ using RocketAspire.Protocol.Input;
 namespace RocketAspire.Server;
 
 /// <summary>The arguments after the command's name: the flags of mqnamesrv and mqbroker, and a few of ours.</summary>
+/// <remarks>
+/// The server parses them itself, because System.CommandLine adds about 7 ms of processor time (5 %) to the start of each node.
+/// </remarks>
 internal sealed record CommandLine
 {
     public string? ConfigFile { get; init; }

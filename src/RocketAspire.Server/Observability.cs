@@ -38,6 +38,7 @@ internal sealed record ObservabilityOptions(string Node, int? HealthPort, IPEndP
 /// Health endpoints and telemetry, started only when asked for: this class alone touches the web host and OpenTelemetry, so a plain node
 /// never loads them.
 /// </summary>
+/// <remarks>Name servers and proxies report their requests, threads and memory.</remarks>
 internal static class Observability
 {
     /// <param name="options">What is wanted.</param>

@@ -14,6 +14,10 @@ namespace RocketAspire.Broker.Simulation;
 internal sealed record Outcome(ViolationException? Violation, int Steps, long Deliveries, IReadOnlyList<string> History);
 
 /// <summary>Runs one plan on new brokers, ends all faults, and demands everything that the brokers still owe.</summary>
+/// <remarks>
+/// Threads and connections are real, so a seed repeats the steps but not their timing. Plans have no name server, proxy, filter or
+/// send-back. All nodes and clients share one clock, and consumers that pull pause while their topic is deleted.
+/// </remarks>
 internal sealed class Episode
 {
     private static readonly long[] InvisibleTimesMs = [5000, 20_000, 60_000, 600_000];

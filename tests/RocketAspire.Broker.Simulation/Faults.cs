@@ -7,6 +7,10 @@ using RocketAspire.Faults;
 namespace RocketAspire.Broker.Simulation;
 
 /// <summary>Breaks nodes and their disks, and tells the model what each fault excuses.</summary>
+/// <remarks>
+/// A plan damages one disk of a group, and only while all nodes have the same log. It spares the last record after a kill. The wall clock
+/// jumps forward and back by seconds or days, also while all nodes are stopped.
+/// </remarks>
 internal sealed class Faults(World world, PopConsumer lite)
 {
     private const int MostDamages = 2;

@@ -16,7 +16,11 @@ using Xunit.v3;
 namespace RocketAspire.Broker.Tests;
 
 /// <summary>A broker on a free port with its own folder, and a client that speaks to it in raw requests.</summary>
-/// <remarks>It belongs to the test that starts it, and runs on that test's <see cref="MessageClock"/>.</remarks>
+/// <remarks>
+/// It belongs to the test that starts it, and runs on that test's <see cref="MessageClock"/>. On a busy machine, a timer, the dispatcher or
+/// another test can overtake any step of a test. So a start in a fixture throws, and so does a request from another test. Reads wait for
+/// dispatch. A full disk stops dispatch, so a test calls <c>WaitForDispatch</c> before it fills the disk.
+/// </remarks>
 internal sealed class TestBroker : IAsyncDisposable
 {
     public static readonly TimeSpan Long = TimeSpan.FromSeconds(20);

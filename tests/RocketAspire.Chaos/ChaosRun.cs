@@ -11,6 +11,10 @@ using RocketAspire.TestSupport.Processes;
 namespace RocketAspire.Chaos;
 
 /// <summary>One seed: a cluster, its load, its faults, and the judgement.</summary>
+/// <remarks>
+/// It breaks only what the topology promises to survive, and only with signals, files of stopped nodes, invalid data on ports, injected
+/// faults, and requests for another master.
+/// </remarks>
 internal sealed class ChaosRun
 {
     private static readonly TimeSpan StartLimit = TimeSpan.FromSeconds(60);

@@ -6,7 +6,10 @@ namespace RocketAspire.TestSupport;
 /// Gives a parser mutations of valid inputs. It must return or throw its documented error, soon, and allocate no more than the length of
 /// the input explains.
 /// </summary>
-/// <remarks>ROCKETASPIRE_FUZZ_SEED chooses other inputs, and ROCKETASPIRE_FUZZ_SCALE multiplies their number.</remarks>
+/// <remarks>
+/// ROCKETASPIRE_FUZZ_SEED chooses other inputs, and ROCKETASPIRE_FUZZ_SCALE multiplies their number. A normal run has a fixed seed, and a
+/// failure prints seed and input. The mutations don't follow the coverage of the code.
+/// </remarks>
 /// <param name="inputs">How many inputs a normal run tries.</param>
 /// <param name="samples">Valid inputs.</param>
 public sealed class Fuzz(int inputs, params IReadOnlyList<byte[]> samples)

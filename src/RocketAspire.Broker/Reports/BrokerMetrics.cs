@@ -16,6 +16,7 @@ namespace RocketAspire.Broker.Reports;
 
 /// <summary>A broker's state as instruments, under the names and labels of RocketMQ 5. Only a collector reads them.</summary>
 /// <remarks>
+/// Apache's instruments for thread pools, pop buffers, RocksDB and the tiered store are omitted.
 /// Exporters make a unit part of the name that Prometheus sees: an instrument has Apache's unit, also where its values have another.
 /// Sources: BrokerMetricsManager, DefaultStoreMetricsManager and PopMetricsManager of
 /// https://github.com/apache/rocketmq/tree/rocketmq-all-5.3.3

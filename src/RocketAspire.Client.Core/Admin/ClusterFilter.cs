@@ -3,6 +3,7 @@ using RocketAspire.Protocol.Bodies;
 namespace RocketAspire.Client.Admin;
 
 /// <summary>Removes other clusters from the answers of name servers that several clusters share.</summary>
+/// <remarks>Each operation finds its brokers in these answers, so none can forget the limit.</remarks>
 internal static class ClusterFilter
 {
     /// <param name="cluster">Null keeps all.</param>

@@ -6,6 +6,7 @@ using RocketAspire.Protocol.Remoting;
 namespace RocketAspire.Client.Admin;
 
 /// <summary>Merges what several name servers list for one broker group. Where they disagree about the master, the brokers decide.</summary>
+/// <remarks>Two nodes that both say that they are the master are a gap.</remarks>
 /// <param name="asksBrokers">False: the first name server that lists a master decides.</param>
 internal sealed class GroupRoles(RocketMQConnection connection, bool asksBrokers)
 {

@@ -1,6 +1,10 @@
 namespace RocketAspire.Client.Admin;
 
 /// <summary>The result of a read that has a limit. It isn't a list itself, so that a caller can't get the items without the cut.</summary>
+/// <remarks>
+/// A caller could overlook a flag beside a list. Public searches return plain lists, and log a warning. Brokers don't report a cut, so a
+/// full answer counts as cut: 64 messages by key, 32 by id. A broker whose settings lower these limits cuts unnoticed.
+/// </remarks>
 /// <param name="found">The items within the limit.</param>
 /// <param name="reachedLimit">More items may exist.</param>
 internal sealed class Limited<T>(IReadOnlyList<T> found, bool reachedLimit)

@@ -6,7 +6,11 @@ namespace RocketAspire.Client.Admin;
 /// A change on the master of each broker group. A master that is down isn't needed when its slaves show that it has the result already,
 /// so a service that declares its topics at each start also starts during a failover.
 /// </summary>
-/// <remarks>The change never goes to a slave, so a failed call can't make its own repetition succeed.</remarks>
+/// <remarks>
+/// The change never goes to a slave, so a failed call can't make its own repetition succeed. A slave can lack the master's last changes.
+/// Routes reveal that for topics, their queue counts and groups that have consumed, but not for other settings. Its offsets can be old too,
+/// so cloning an existing group needs the master. Changes of accounts always need the master, because they also go to slaves.
+/// </remarks>
 /// <param name="failure">The start of the exception's message.</param>
 /// <param name="make">Makes the change at a master's address.</param>
 /// <param name="hasResult">Whether a slave has what the change would leave.</param>

@@ -7,6 +7,10 @@ using RocketAspire.Protocol.Remoting;
 namespace RocketAspire.Client.Admin;
 
 /// <summary>The only place that decides which brokers make up the cluster, for admin client, tool, console and AppHost.</summary>
+/// <remarks>
+/// Apache's name server knows only a part of the cluster for up to 30 s after its start. A stopped slave is a gap only for accounts, and
+/// only if a saved context, the console or the record beside a topics file knows it. The public admin client expects no groups.
+/// </remarks>
 internal sealed class ViewReader(RocketMQConnection connection, AdminScope scope)
 {
     private readonly GroupRoles _roles = new(connection, asksBrokers: !scope.WaitsBriefly);

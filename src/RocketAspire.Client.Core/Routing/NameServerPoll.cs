@@ -12,6 +12,7 @@ internal sealed record NameServerAnswer<T>(string Address, T? Value, Exception? 
 /// Asks several name servers at the same time, because one that has just started, or that some brokers can't reach, knows only a part of
 /// the cluster. A silent one costs one timeout: it still gets each request, but callers don't wait for it until it has answered again.
 /// </summary>
+/// <remarks>A group that only the silent one knows is missing meanwhile, so the caller gets a note.</remarks>
 internal sealed class NameServerPoll(RocketMQConnection connection)
 {
     /// <summary>How long a caller that already has an answer waits for the other name servers when it can't afford a timeout.</summary>

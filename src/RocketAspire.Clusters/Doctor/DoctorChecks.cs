@@ -5,6 +5,7 @@ using RocketAspire.Hosting.Doctor;
 namespace RocketAspire.Clusters.Doctor;
 
 /// <summary>Runs all checks. Causes are reported before their consequences.</summary>
+/// <remarks>Each check is a pure function from facts to findings, so tests give it any facts without a cluster.</remarks>
 internal static class DoctorChecks
 {
     private static readonly Func<ClusterFacts, IEnumerable<DoctorFinding>>[] All =

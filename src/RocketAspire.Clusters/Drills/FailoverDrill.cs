@@ -4,6 +4,12 @@ using RocketAspire.Operations;
 namespace RocketAspire.Clusters.Drills;
 
 /// <summary>Stops the master or leader of a broker group while messages flow, starts it again, and counts what that has cost.</summary>
+/// <remarks>
+/// It reads its queue from the start, during the outage and again after it, because a consumer that runs throughout would hide a message
+/// that it received before the group lost it. No broker reports whether two followers reach each other, so without an injected fault to
+/// tell that, the drill starts the leader again after a minute without an election. On Kubernetes the outage lasts only until the pod is
+/// back. A drill that is killed leaves its topic and group, and its node may stay stopped until <c>rocketmq restart</c>.
+/// </remarks>
 internal sealed class FailoverDrill
 {
     /// <summary>How many messages the group acknowledges before the consumer stops, before the outage, and after it.</summary>

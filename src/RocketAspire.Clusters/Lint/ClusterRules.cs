@@ -8,6 +8,9 @@ namespace RocketAspire.Clusters.Lint;
 /// <summary>
 /// Compares the files of one cluster. Ports and stores clash only on one machine, so a clash is an error only where the files show one.
 /// </summary>
+/// <remarks>
+/// One folder often has the files of several machines. The rules miss a repeated broker in two folders whose files name no common address.
+/// </remarks>
 internal static class ClusterRules
 {
     /// <summary>The home folder in Apache's image, which each container has for itself.</summary>

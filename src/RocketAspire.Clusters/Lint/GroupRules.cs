@@ -9,6 +9,10 @@ namespace RocketAspire.Clusters.Lint;
 internal sealed record GroupFinding(BrokerNode Node, BrokerConfKey Key, string Message, bool MayBeElsewhere = false);
 
 /// <summary>The rules for the groups of one cluster, which the linter and adoption share.</summary>
+/// <remarks>
+/// Adoption refuses each finding. The linter fails only for those that the files of other hosts wouldn't explain, so a slave without a
+/// master is an error only if it is named after one, such as broker-a-s.
+/// </remarks>
 internal static partial class GroupRules
 {
     private const string Remedy = "give a slave the brokerName of its master";

@@ -20,6 +20,7 @@ public sealed record LintRemark(string File, int Line, ConfSeverity Severity, st
 }
 
 /// <summary>Reads RocketMQ's properties files, generated or written by hand, and reports what their authors probably didn't mean.</summary>
+/// <remarks>It warns about each file that it doesn't check, such as plain_acl.yml.</remarks>
 [EditorBrowsable(EditorBrowsableState.Never)]
 public static class RocketMQLint
 {

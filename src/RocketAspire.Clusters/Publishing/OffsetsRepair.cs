@@ -8,6 +8,7 @@ namespace RocketAspire.Clusters.Publishing;
 /// Puts the repair of <see cref="ReleaseDefects.OffsetsNotCopied"/> into start scripts. It is no file of its own, so that mounts and
 /// installation are the same with and without it.
 /// </summary>
+/// <remarks>Scripts have its functions only while the repair is on, so turning it on or off changes the brokers' revisions.</remarks>
 internal static class OffsetsRepair
 {
     /// <summary>Defines the shell function <c>repair_offsets</c>.</summary>

@@ -8,6 +8,10 @@ using RocketAspire.Protocol.Config;
 namespace RocketAspire.Clusters.Publishing;
 
 /// <summary>The settings with which Apache's brokers do in production what a local cluster does. The user's own settings win.</summary>
+/// <remarks>
+/// A node gets a generated setting only if its release reads it: Apache ignores an unknown key but reports it, so the setting would seem to
+/// be in force. Before 4.9.3, syncFlushTimeout limits the wait for a slave, and keeps its default because it also limits that for the disk.
+/// </remarks>
 internal static class ProductionSettings
 {
     /// <summary>Apache's default.</summary>

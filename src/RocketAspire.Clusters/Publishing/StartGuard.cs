@@ -8,6 +8,13 @@ namespace RocketAspire.Clusters.Publishing;
 /// Gives <c>guard.sh</c> its input, and reads its verdicts. The guard adds no file, variable or setting to a node: a container of an
 /// earlier publish gets it through the mounts that it has, and no revision changes.
 /// </summary>
+/// <remarks>
+/// A failed question proves nothing, so only each slave's own answer lets an empty master start. A held master whose store fills starts
+/// only if it has seen the file "recovering" come and go, because the first file of a copy by hand looks like a store that has run.
+/// Kubernetes restarts a held container after a day, and the guard then judges the store anew. A slave without a log gets its master's
+/// oldest record and an abort file, after which a broker puts the records that it finds into its queues. It can't wait for its master,
+/// because a new master waits for it. If the oldest file expires before the slave has copied it, replication stalls.
+/// </remarks>
 internal static class StartGuard
 {
     /// <summary>While a store has this file, it is a partial copy.</summary>

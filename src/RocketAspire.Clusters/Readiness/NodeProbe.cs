@@ -20,6 +20,10 @@ internal readonly record struct ProbeResult(string? Problem, bool IsReachable = 
 }
 
 /// <summary>Checks whether one node does its part in the cluster.</summary>
+/// <remarks>
+/// A node leads when the name server lists its address as brokerId 0. Where the group has a leader's address, the node that answers there
+/// names its listenPort: with one node dead, the name server's table alone doesn't tell which of the others leads.
+/// </remarks>
 /// <param name="account">The account that signs the requests; a refusal names its file.</param>
 /// <param name="hasNetwork">False while a request to the node's address would leave this machine. Null: it never would.</param>
 internal abstract class NodeProbe(ProbeAccount? account, Func<bool>? hasNetwork)

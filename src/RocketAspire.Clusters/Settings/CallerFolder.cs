@@ -6,6 +6,8 @@ namespace RocketAspire.Clusters.Settings;
 /// <remarks>
 /// The variable PWD tells that folder in POSIX shells only: cmd has none, and PowerShell passes on the one that it got. So
 /// CallerFolder.targets lets <c>dotnet run</c> write a note with two lines: its folder, and <c>PWD=</c> with that variable.
+/// Under <c>aspire run</c> only PWD tells the folder; without it, paths are relative to the project. Without PWD, the note also applies to
+/// a start from an IDE in the next 30 s, and two simultaneous runs of one project share the later note.
 /// </remarks>
 internal static class CallerFolder
 {

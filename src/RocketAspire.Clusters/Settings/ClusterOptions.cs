@@ -12,6 +12,10 @@ namespace RocketAspire.Clusters.Settings;
 /// The table of a cluster's options. The switches, configuration keys and help of an AppHost and the options of <c>rocketmq up</c> and
 /// <c>rocketmq publish</c> come from it. <see cref="RocketMQSettings.Get"/> returns the value of a row.
 /// </summary>
+/// <remarks>
+/// So an option means the same in each program. A new option is one row and the code that reads it; <c>PlanOptions.With</c> is the place
+/// for one that changes the plan.
+/// </remarks>
 internal static class ClusterOptions
 {
     private const ToolCommands InUp = ToolCommands.Up;

@@ -9,6 +9,10 @@ namespace RocketAspire.Clusters.Settings;
 /// <summary>
 /// Keeps a broker of a local run with the tables in its kept store. It matters for Apache's brokers and for those that imitate them.
 /// </summary>
+/// <remarks>
+/// Of the table settings, only enableLmq may be turned on. A pipeline that publishes into an empty folder has no record, and so switches
+/// the file of offsets in either direction when its release changes. The file that a start replaces stays as NAME.replaced.
+/// </remarks>
 internal static class KeptTables
 {
     /// <summary>A copy of a store gives both offset files almost the same time, which says nothing about their order.</summary>

@@ -10,6 +10,8 @@ namespace RocketAspire.Clusters.Settings;
 /// <remarks>
 /// The record, <c>NAME.planned</c>, lists the lines that came from the plan. Every other line is an administrator's change. Without a
 /// record all lines count as the plan's, because releases that wrote none also kept no changes.
+/// Without the record, a setting that has left the plan would look like a change. In a file that Apache's node has rewritten, a change is a
+/// value that differs from the default in our catalogue. Before a start, only <c>DataFolder.Write</c> writes the file.
 /// </remarks>
 internal sealed class NodeSettingsFile
 {

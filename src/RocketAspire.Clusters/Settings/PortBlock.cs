@@ -15,6 +15,7 @@ namespace RocketAspire.Clusters.Settings;
 /// <see cref="Size"/> consecutive ports, by listening on the last one, which needs no writable folder. The two kinds overlap, so an
 /// offset also holds <see cref="PortClaims"/>. Each kind reserves before it looks for the other, so at least one of them gives way. When
 /// dozens of clusters leave no such place, free ports are enough.
+/// An offset that the user sets reserves nothing. All blocks lie below the ports that systems give to outgoing connections.
 /// </remarks>
 internal sealed class PortBlock : IDisposable
 {

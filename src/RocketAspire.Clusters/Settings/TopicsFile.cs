@@ -12,6 +12,7 @@ namespace RocketAspire.Clusters.Settings;
 /// Reads and writes a YAML file of topics, groups and permissions, without secrets. Each key is one row of a table here;
 /// <c>topics.schema.json</c> describes the same keys for editors.
 /// </summary>
+/// <remarks>A test compares the table with that schema.</remarks>
 internal static class TopicsFile
 {
     public static readonly IReadOnlyDictionary<string, int> Permissions =

@@ -10,6 +10,10 @@ namespace RocketAspire.Clusters.Topology;
 /// Decides whether a kind of topic and a mode of a group work on brokers of one release and topology. The plan asks before a node starts or
 /// a file is written, and a running cluster is asked before it gets a declaration.
 /// </summary>
+/// <remarks>
+/// Apache's brokers accept most of what they can't do, and separate implementations would disagree on what to refuse. Publishing assumes
+/// that every image is Apache's. The commands for single topics and groups check only the release.
+/// </remarks>
 /// <param name="Name">The subject of a refusal, such as "RocketMQ 4.9.8".</param>
 /// <param name="Release">The least release that the brokers have.</param>
 internal sealed record BrokerAbilities(string Name, ApacheRelease Release)

@@ -8,6 +8,10 @@ using RocketAspire.Console.Settings;
 namespace RocketAspire.Console.Alerts;
 
 /// <summary>Sends one mail to all receivers that the server accepts.</summary>
+/// <remarks>
+/// A mail counts as delivered when the server accepts one receiver, because another attempt would repeat it for the others. A receiver that
+/// was refused only temporarily therefore misses this mail; the page and the log list it.
+/// </remarks>
 internal sealed class AlertMailer : MailKit.Net.Smtp.SmtpClient
 {
     private readonly List<string> _refused = [];

@@ -6,6 +6,7 @@ namespace RocketAspire.Console.Alerts;
 /// Holds what targets have not received yet, and tries again until they have. All that waits for a target goes out as one message, so that
 /// neither a large outage nor the end of a target's own outage floods it. Thread-safe.
 /// </summary>
+/// <remarks>A target may receive a message twice when its answer was lost, and a restart repeats at most the last one.</remarks>
 internal sealed class AlertOutbox(Dictionary<string, Delivery> deliveries, AlertSender sender, TimeProvider time)
 {
     /// <summary>The outbox drops the oldest reports above this number.</summary>

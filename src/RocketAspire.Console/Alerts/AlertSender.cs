@@ -12,6 +12,7 @@ public sealed class AlertNotSentException(string reason, Exception? inner = null
 }
 
 /// <summary>Sends notifications to targets. Thread-safe.</summary>
+/// <remarks>Pages never show a secret or a target's full address.</remarks>
 public sealed class AlertSender(TimeProvider time, ILogger<AlertSender> logger)
 {
     private const int MaxAnswerBytes = 64 * 1024;

@@ -6,6 +6,10 @@ using RocketAspire.Console.Text;
 namespace RocketAspire.Console.Alerts;
 
 /// <summary>Finds the problems of a cluster in its last snapshot. Not thread-safe.</summary>
+/// <remarks>
+/// A problem ends only when a snapshot shows that it is gone. A lost master reports no backlog, so its loss would otherwise end the backlog
+/// alerts.
+/// </remarks>
 internal sealed class ProblemFinder(ClusterMemory memory)
 {
     /// <summary>A problem with dead letters ends when no more have come for this time.</summary>

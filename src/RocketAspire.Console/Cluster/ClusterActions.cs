@@ -23,6 +23,7 @@ public sealed class NotAllowedException(string? user)
 /// <summary>
 /// Applies the changes that pages offer. It refuses them when changes aren't allowed, and records each in the audit log.
 /// </summary>
+/// <remarks>Every change passes through here, so a page can't forget the check. The audit log gets the old and the new value.</remarks>
 public sealed class ClusterActions(
     ConsoleOptions options,
     CurrentUser user,

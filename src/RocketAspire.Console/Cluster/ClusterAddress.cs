@@ -4,6 +4,10 @@ namespace RocketAspire.Console.Cluster;
 /// Addresses of clusters: <c>/clusters/NAME/topics</c> is the page <c>/topics</c> of a cluster. The part in front becomes the base of the
 /// page, so pages link to each other without naming the cluster.
 /// </summary>
+/// <remarks>
+/// A page needn't know that there are several clusters, and a link can't change the cluster by mistake. An address without that part means
+/// the cluster of <c>--namesrv</c>, called default, or else the first one in the settings file.
+/// </remarks>
 internal static class ClusterAddress
 {
     public const string Prefix = "/clusters";

@@ -7,6 +7,10 @@ using RocketAspire.Protocol.Bodies;
 namespace RocketAspire.Console.Cluster;
 
 /// <summary>The connection to the cluster. Users can switch it to another target while pages are open.</summary>
+/// <remarks>
+/// The console remembers broker groups, and not their nodes. It doesn't know a group that it has never seen, unless an AppHost or
+/// <c>rocketmq console</c> names it.
+/// </remarks>
 public sealed class ClusterGateway
 {
     internal const string ForgetAdvice = "start it, or if it is gone for good, choose Forget at the top of the page";

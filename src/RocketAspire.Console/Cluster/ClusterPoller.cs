@@ -9,6 +9,7 @@ public sealed class ClusterRemovedException() : RocketMQException("this cluster 
 }
 
 /// <summary>Reads the state of the cluster every few seconds. All pages of all users share the result.</summary>
+/// <remarks>So the load on the cluster doesn't grow with the number of open pages.</remarks>
 public sealed class ClusterPoller(
     ConsoleOptions options,
     ClusterReader reader,

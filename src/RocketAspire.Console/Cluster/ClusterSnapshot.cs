@@ -204,6 +204,10 @@ public sealed record ProducerClient(
 public sealed record TopicProgress(string Group, string Topic, long Stored, long Consumed, DateTimeOffset? LastConsumed);
 
 /// <summary>The state of the cluster at the last poll. Immutable.</summary>
+/// <remarks>
+/// It names the broker groups that it lacks, because a lost master would otherwise look like a backlog that was consumed. Pages show a dash
+/// for an unread figure and a lower bound for an incomplete sum, and metrics and charts omit both.
+/// </remarks>
 public sealed record ClusterSnapshot
 {
     public static ClusterSnapshot Empty { get; } = new();

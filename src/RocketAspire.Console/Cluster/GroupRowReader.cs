@@ -19,6 +19,10 @@ public sealed record GroupRow(
 }
 
 /// <summary>Keeps the state of all consumer groups. Their offsets come with the poll, and all else is read in turns.</summary>
+/// <remarks>
+/// The largest backlogs and the rows on an open page come first. Only the page of a group reads messages and thread stacks, so only it
+/// notices messages that brokers deleted before they were consumed.
+/// </remarks>
 internal sealed class GroupRowReader(ClusterGateway gateway, TimeProvider time)
 {
     private const int RequestsPerSecond = 10;

@@ -4,6 +4,10 @@ namespace RocketAspire.Console.Cluster;
 /// Follows each broker through elections, restarts and changes of its address. Name servers list addresses: they drop a node that has
 /// ended, keep one for a while that is frozen, and list our engine's leader under an address that its group shares.
 /// </summary>
+/// <remarks>
+/// It knows a broker by its own address and its name. An AppHost passes the names in AppHost__Nodes, and otherwise a name follows from
+/// dLegerSelfId or brokerId. Without an AppHost, a broker with controllers is known only by its address.
+/// </remarks>
 /// <param name="expected">Brokers that have these names, and are missed even if they were never seen.</param>
 internal sealed class NodeRoster(IReadOnlyList<ExpectedNode> expected)
 {

@@ -4,6 +4,7 @@ namespace RocketAspire.Console.Cluster;
 /// Chooses the series that a full history gives up during one poll. Brokers keep their series, and so do the topics and groups that lead a
 /// chart in any period. Values of different charts can't be compared, so the charts share the rest equally.
 /// </summary>
+/// <remarks>An incident can begin in any topic or group, so a full history must still take new series.</remarks>
 internal sealed class SpareSeries
 {
     private static readonly string[] Ranked = [SeriesPrefix.Topic, SeriesPrefix.TopicOut, SeriesPrefix.Backlog, SeriesPrefix.Delay];

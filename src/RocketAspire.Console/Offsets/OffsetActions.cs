@@ -5,6 +5,10 @@ using RocketAspire.Operations;
 namespace RocketAspire.Console.Offsets;
 
 /// <summary>Moves consumer groups, and records the old offsets in the audit log, from which an undo reads them.</summary>
+/// <remarks>
+/// So an undo works after a restart, and for changes of another user. Apache's brokers before 5.2, and the engine when it behaves like 4.9,
+/// can't set the offset of one queue while clients are connected. There an undo is refused instead of moving all queues.
+/// </remarks>
 public sealed class OffsetActions(ClusterActions actions, ClusterGateway gateway, AuditLog audit)
 {
     private const string Moved = "Offsets changed";

@@ -11,6 +11,7 @@ namespace RocketAspire.Faults.Deliveries;
 /// Repeats and reorders what brokers deliver, by a plan and only as RocketMQ itself can. No fault loses a message. The brokers of a cluster
 /// may share one instance.
 /// </summary>
+/// <remarks>A fault that lost a message would fail a correct service.</remarks>
 public sealed class DeliveryFaults(IDeliveryPlan plan)
 {
     private readonly PullFaults _pulls = new(plan);

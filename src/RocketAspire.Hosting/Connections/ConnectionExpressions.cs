@@ -9,6 +9,10 @@ namespace RocketAspire.Hosting.Connections;
 /// The addresses that a resource gets when it refers to the cluster. A network address is the same for processes and containers. In a
 /// container a loopback address means the container itself, so Aspire resolves that address for each resource.
 /// </summary>
+/// <remarks>
+/// A container reaches a loopback address through Aspire's tunnel. That helps only clients of the proxy, because brokers advertise their
+/// own addresses.
+/// </remarks>
 internal static class ConnectionExpressions
 {
     public const string ProxyEndpoint = "ProxyEndpoint";

@@ -10,6 +10,7 @@ using RocketAspire.Operations.Lag;
 namespace RocketAspire.Hosting.Declarations;
 
 /// <summary>Shows the figures of topics and groups in the dashboard, with a link to their pages in the console.</summary>
+/// <remarks>While a master is down, the list shows lower bounds and names the broker group, and the properties are unknown.</remarks>
 internal sealed class DeclarationDisplay(RocketMQClusterResource cluster, DeclarationSync sync, IServiceProvider services)
 {
     private const string Unknown = "unknown";

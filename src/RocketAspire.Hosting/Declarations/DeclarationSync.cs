@@ -15,7 +15,12 @@ namespace RocketAspire.Hosting.Declarations;
 /// Gives each master the declared topics and groups when it starts or gains the lead, and later creates deleted ones.
 /// On an existing cluster it only checks them.
 /// </summary>
-/// <remarks>A pass asks for a few routes. It reads an existing master's large tables only when these have changed, or seldom.</remarks>
+/// <remarks>
+/// A pass asks for a few routes. It reads an existing master's large tables only when these have changed, or seldom. A production cluster's
+/// tables are large, and the request for a single group is no alternative: RocketMQ 4 lacks it, and Apache's brokers create the group that
+/// it names. Health checks only read the results. A master that restarts has none yet, so its topics can't look healthy before they exist,
+/// are read back, and have a route on each name server.
+/// </remarks>
 internal sealed class DeclarationSync(RocketMQClusterResource cluster, ClusterReadiness readiness)
 {
     /// <summary>From this number of topics and groups on, a user notices the wait for them.</summary>

@@ -9,6 +9,7 @@ using YamlDotNet.RepresentationModel;
 namespace RocketAspire.Hosting.Deploying;
 
 /// <summary>Joins the services that refer to a cluster to its network, in the Compose files that Aspire has published.</summary>
+/// <remarks>It relies on the name and the shape of Aspire's docker-compose.yaml.</remarks>
 internal sealed class ComposeNetworks(PipelineStepContext context, DeployedCluster cluster)
 {
     /// <summary>Follows the name of a project in the name of its network.</summary>

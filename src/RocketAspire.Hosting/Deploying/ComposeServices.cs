@@ -12,6 +12,7 @@ namespace RocketAspire.Hosting.Deploying;
 /// Finds the services of earlier deployments. Aspire names their Compose project after the environment's resource and the AppHost's path.
 /// So staging replaces the services of production, and another checkout starts a second set.
 /// </summary>
+/// <remarks>A deployment relies on that name.</remarks>
 /// <param name="services">The names of the resources that refer to the cluster.</param>
 internal sealed class ComposeServices(PipelineStepContext context, ComposeSite site, IReadOnlyList<string> services)
 {

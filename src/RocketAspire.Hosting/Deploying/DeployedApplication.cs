@@ -5,6 +5,7 @@ using Microsoft.Extensions.Configuration.UserSecrets;
 namespace RocketAspire.Hosting.Deploying;
 
 /// <summary>The application that owns a deployed cluster. Staging and production of one AppHost are two applications.</summary>
+/// <remarks>Two AppHosts of the same name and without a user secrets id count as one owner.</remarks>
 /// <param name="Name">The names of the AppHost and of its environment.</param>
 /// <param name="Id">Tells AppHosts of the same name apart. Null: the project has no id.</param>
 internal sealed record DeployedApplication(string Name, string? Id)

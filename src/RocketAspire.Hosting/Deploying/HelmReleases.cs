@@ -8,6 +8,7 @@ namespace RocketAspire.Hosting.Deploying;
 /// Finds the services of earlier deployments. Helm replaces a release of the same name and namespace, whichever Aspire environment has
 /// installed it, and leaves one in another namespace running.
 /// </summary>
+/// <remarks>Only a release with a fixed name gets the annotation of its environment, and <c>WithoutDeployment</c> writes none.</remarks>
 internal sealed class HelmReleases(KubernetesSite site, IReadOnlyList<IResource> environments, DeployedCluster cluster)
 {
     /// <summary>With the name of a release behind it: the annotation of its namespace that names its Aspire environment.</summary>

@@ -5,6 +5,10 @@ using RocketAspire.Hosting.Settings;
 namespace RocketAspire.Hosting.Deploying;
 
 /// <summary>Asks each claim of a cluster whether it holds a message, also those of retired nodes.</summary>
+/// <remarks>
+/// It reads a claim on the machine of its pod. Without such a pod, a hostPath volume without node affinity counts as empty only in a
+/// Kubernetes with one machine.
+/// </remarks>
 internal sealed class KubernetesStores(KubernetesScope scope, ClusterRecord record)
 {
     private const string Reader = "pod/" + ClaimReader.Name;

@@ -5,6 +5,10 @@ using RocketAspire.Clusters.Publishing.Kubernetes;
 namespace RocketAspire.Hosting.Deploying;
 
 /// <summary>Waits with kubectl, and ends the wait with Kubernetes' reason when an obstacle lasts.</summary>
+/// <remarks>
+/// Pods that run but elect no leader end the deployment only after the set-up's first attempt of 10 minutes. A pod that keeps restarting
+/// must fail once more after all nodes have an address, so Kubernetes' back-off delays the error.
+/// </remarks>
 /// <param name="components">Those that the wait needs.</param>
 /// <param name="report">Gets each change of the progress.</param>
 internal sealed class KubernetesWatch(

@@ -7,6 +7,7 @@ namespace RocketAspire.Hosting.Faults;
 /// Asks each embedded broker for its faults, and writes its <see cref="NodeState.Faults"/>. It polls, because tests and users can use
 /// fault control without a command.
 /// </summary>
+/// <remarks>A fault that bypasses the commands therefore reaches the state up to 2 s late.</remarks>
 internal sealed class FaultWatch(RocketMQClusterResource cluster, IServiceProvider services)
 {
     private const string Name = "the check of injected faults";

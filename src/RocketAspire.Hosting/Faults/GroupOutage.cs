@@ -4,6 +4,10 @@ using RocketAspire.Hosting.Readiness;
 namespace RocketAspire.Hosting.Faults;
 
 /// <summary>Takes one broker group's leader away, and brings it back. Nodes that the test has stopped or paused itself stay so.</summary>
+/// <remarks>
+/// It pauses followers before it kills or pauses the leader, which works on every engine. It never touches a name server: Apache's
+/// controllers run inside them, so a pause would also take the routes from the other groups.
+/// </remarks>
 /// <param name="stopping">Only the application's end cancels a command, because a cancelled kill or pause may still take effect.</param>
 internal sealed class GroupOutage(RocketMQClusterHandle cluster, string group, RocketMQNodeHandle leader, CancellationToken stopping)
 {

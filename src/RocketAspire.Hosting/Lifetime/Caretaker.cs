@@ -15,6 +15,11 @@ namespace RocketAspire.Hosting.Lifetime;
 /// After a kill a shell process does it, when its input pipe closes. Aspire's control plane stops the nodes, but doesn't know these
 /// leftovers.
 /// </summary>
+/// <remarks>
+/// The shell ends no process: Aspire's monitors end the nodes of a killed control plane. The control plane starts a program before its
+/// monitor, so a kill between the two leaves that program running. Windows has no such shell, and there a killed control plane goes
+/// unnoticed.
+/// </remarks>
 internal sealed class Caretaker : IHostedLifecycleService, IDisposable
 {
     private const string Script = "RocketAspire.Hosting.Lifetime.caretaker.sh";

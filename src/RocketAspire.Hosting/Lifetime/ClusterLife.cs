@@ -8,6 +8,9 @@ namespace RocketAspire.Hosting.Lifetime;
 /// Raises Aspire's events for a cluster, which has no process of its own. It starts when one of its nodes does, and each node first waits
 /// for what precedes the cluster's start: its own waits, and the AppHost's handlers.
 /// </summary>
+/// <remarks>
+/// Aspire carries out the waits of a resource in its <c>BeforeResourceStartedEvent</c>, so each node waits for the cluster's.
+/// </remarks>
 internal sealed class ClusterLife(RocketMQClusterResource cluster, IServiceProvider services)
 {
     private readonly IDistributedApplicationEventing _eventing = services.GetRequiredService<IDistributedApplicationEventing>();

@@ -5,6 +5,7 @@ using RocketAspire.Protocol.Config;
 namespace RocketAspire.Hosting.Lifetime;
 
 /// <summary>The rules of <see cref="StartGuard"/> for stores on this machine. It reads the slaves' folders, so no master waits.</summary>
+/// <remarks>It serves a local distribution, and gives a new slave no first record. Local containers run the published guard.</remarks>
 internal static class LocalStoreGuard
 {
     /// <summary>The files of logs and queues are named after their offsets.</summary>

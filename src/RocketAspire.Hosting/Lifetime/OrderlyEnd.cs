@@ -16,6 +16,7 @@ internal delegate Task EndNodes(IReadOnlyList<ResourceEvent> nodes, Cancellation
 /// Stops nodes for the commands Stop and Restart and at the end of the AppHost. Aspire's control plane alone would give a process
 /// only 6 s, and a container 10 s. At the end of the AppHost, <see cref="ServiceStop"/> comes first.
 /// </summary>
+/// <remarks>After a killed AppHost, containers get only the control plane's 10 s.</remarks>
 internal sealed class OrderlyEnd(
     DistributedApplicationModel model, ResourceNotificationService notifications, IOptions<HostOptions> host,
     IHostApplicationLifetime lifetime, IServiceProvider provider)

@@ -10,6 +10,7 @@ namespace RocketAspire.Hosting.Lifetime;
 /// Stops the services of the clusters that keep their data. Aspire's control plane stops all resources at once, so a consumer's last
 /// commit would find no broker, and the next start would repeat its messages.
 /// </summary>
+/// <remarks>It follows the relationships of Aspire's model, and leaves persistent resources running.</remarks>
 internal sealed class ServiceStop
 {
     /// <summary>What the control plane gives a container. A process gets less.</summary>

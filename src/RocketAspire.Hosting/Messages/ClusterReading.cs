@@ -12,6 +12,10 @@ using RocketAspire.Protocol.Messages;
 namespace RocketAspire.Hosting.Messages;
 
 /// <summary>One round of questions to a cluster's brokers. It records each broker group that didn't answer.</summary>
+/// <remarks>
+/// It asks the planned brokers, because name servers drop a dead group, whose backlog would then count as 0. For an existing cluster it
+/// knows only the registered groups.
+/// </remarks>
 internal sealed class ClusterReading(RetryCache retries)
 {
     /// <summary>Each call of a handle has its own connection and readings, and all share what earlier ones have pulled.</summary>

@@ -8,6 +8,11 @@ using RocketAspire.Protocol.Bodies;
 namespace RocketAspire.Hosting.Messages;
 
 /// <summary>Reads a cluster's messages and its groups' progress, with requests that Apache's brokers have. It changes no offset.</summary>
+/// <remarks>
+/// Apache's broker moves an offset past a message when it is popped or sent back, and only the internal topics show that it will come
+/// again. So a group has consumed a topic when its offsets are at the ends of the topic and its retry topics, no delay level or timer holds
+/// a retry, and each of its pops is acknowledged. A count that is cut keeps the wait going.
+/// </remarks>
 internal sealed class RemoteMessages(RocketMQClusterResource cluster, RocketMQConnection connection) : IMessageSource
 {
     /// <summary>With these settings Apache's brokers keep retries in RocksDB, where no request shows them.</summary>

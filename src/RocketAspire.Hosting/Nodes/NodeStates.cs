@@ -7,6 +7,10 @@ namespace RocketAspire.Hosting.Nodes;
 /// Owns the <see cref="NodeState"/> of each node of one cluster. Aspire's events, the start, commands and probes report here what has
 /// happened. A report that names a run or a round is dropped when that is over, so a late answer never replaces a newer state.
 /// </summary>
+/// <remarks>
+/// The control plane doesn't report a pause. So a process that another program pauses counts as silent, and the pause of a command lasts
+/// also when another program resumes the node.
+/// </remarks>
 internal sealed class NodeStates(RocketMQClusterResource cluster)
 {
     private readonly Lock _gate = new();

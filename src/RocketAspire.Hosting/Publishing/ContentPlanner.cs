@@ -8,6 +8,10 @@ using RocketAspire.Hosting.Deploying;
 namespace RocketAspire.Hosting.Publishing;
 
 /// <summary>Plans the files and secrets of a cluster so that they fit what its target has. It writes nothing.</summary>
+/// <remarks>
+/// It ignores the record only if the target has this application's marker and no message. A message can arrive while the images are built,
+/// so <c>CheckedTarget</c> stops the nodes and checks again before it removes them.
+/// </remarks>
 /// <param name="site">Null when the application's environment can't start the cluster.</param>
 internal sealed class ContentPlanner(
     IResourceBuilder<RocketMQClusterResource> cluster, PipelineRun run, DeploySite? site, DeploymentCache? cache)

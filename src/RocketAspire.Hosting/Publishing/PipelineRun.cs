@@ -9,6 +9,10 @@ using Microsoft.Extensions.Options;
 namespace RocketAspire.Hosting.Publishing;
 
 /// <summary>How far one run of Aspire's pipeline takes a cluster. Only <see cref="Deploys"/> decides whether it is a deployment.</summary>
+/// <remarks>
+/// A deployment that a step of the AppHost's own includes is known too late for the plan. It neither replaces an empty cluster nor switches
+/// an existing folder from mounts to variables.
+/// </remarks>
 /// <param name="Step">The step that the user has asked for.</param>
 internal sealed record PipelineRun(string Step, string Cluster)
 {

@@ -12,6 +12,9 @@ using RocketAspire.Hosting.Deploying;
 namespace RocketAspire.Hosting.Publishing;
 
 /// <summary>Makes the <see cref="PublishPlan"/> from the AppHost, the output folder and the target. It writes nothing.</summary>
+/// <remarks>
+/// It runs before Aspire reads a parameter, so that the services get the addresses and secrets of the files that are written.
+/// </remarks>
 /// <param name="nameServers">The parameter with which a user names a cluster that runs elsewhere.</param>
 internal sealed class PublishPlanner(
     IResourceBuilder<RocketMQClusterResource> cluster, string nameServers, BeforeStartEvent start, DeploymentCache? cache)

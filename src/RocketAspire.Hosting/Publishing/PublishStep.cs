@@ -9,6 +9,7 @@ using RocketAspire.Clusters.Publishing.Records;
 namespace RocketAspire.Hosting.Publishing;
 
 /// <summary>The step <c>publish-NAME</c>. It writes a cluster beside the application, or prepares its deployment.</summary>
+/// <remarks>A cluster that can't be published fails <c>aspire publish</c>, but not a deployment that leaves the cluster alone.</remarks>
 internal sealed class PublishStep(IResourceBuilder<RocketMQClusterResource> cluster, ParameterResource nameServers, PublishPlan plan)
 {
     public static bool Publishes(RocketMQClusterResource cluster) => cluster.Existing is null && !cluster.IsExcludedFromPublish();

@@ -7,6 +7,7 @@ using Aspire.Hosting.Pipelines;
 namespace RocketAspire.Hosting.Publishing;
 
 /// <summary>Puts a cluster's steps between those of the application's environments.</summary>
+/// <remarks>A failed build must leave the running services their secrets and rights.</remarks>
 internal sealed class StepOrder(PipelineConfigurationContext context)
 {
     /// <summary>The steps that replace the services.</summary>

@@ -14,6 +14,7 @@ internal sealed record LiveMaster(string Group, string Node, string Address, int
 /// Derives the health of a cluster and its nodes from each node's <see cref="NodeState"/>. These results are the health reports that
 /// Aspire shows.
 /// </summary>
+/// <remarks>A name server stays healthy when it lacks a broker; the cluster doesn't.</remarks>
 internal sealed class ClusterReadiness : IResourceAnnotation
 {
     private readonly RocketMQClusterResource _cluster;

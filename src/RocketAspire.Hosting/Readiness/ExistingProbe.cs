@@ -4,6 +4,7 @@ using RocketAspire.Remoting.Tls;
 namespace RocketAspire.Hosting.Readiness;
 
 /// <summary>Asks a cluster that runs without the AppHost for its masters. It changes nothing there, and sends no message.</summary>
+/// <remarks>The cluster is healthy when each broker group has a master that responds.</remarks>
 internal sealed class ExistingProbe(ExistingCluster cluster, Action changed)
 {
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(2);

@@ -5,6 +5,7 @@ using Aspire.Hosting;
 namespace RocketAspire.Hosting.Settings;
 
 /// <summary>What a cluster means to its AppHost, which decides what happens when the cluster can't start.</summary>
+/// <remarks>A broker is one part of an application, but it is all that an AppHost for clusters has.</remarks>
 internal enum HostKind
 {
     /// <summary>An application with a cluster in it: the cluster's resource fails with one line in its log, and the rest goes on.</summary>

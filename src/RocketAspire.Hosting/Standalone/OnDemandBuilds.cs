@@ -9,6 +9,9 @@ namespace RocketAspire.Hosting.Standalone;
 /// Builds the console and the sample's services when their resources start, because the cluster is ready sooner without them. Only the
 /// checkout's own AppHost lists such projects.
 /// </summary>
+/// <remarks>
+/// MSBuild takes seconds even to find that they are current, so it runs only when a source file is newer than built.stamp.
+/// </remarks>
 internal static class OnDemandBuilds
 {
     private const string MetadataKey = "rocketaspireondemand";

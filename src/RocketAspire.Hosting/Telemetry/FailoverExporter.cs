@@ -12,6 +12,10 @@ namespace RocketAspire.Hosting.Telemetry;
 /// Sends a cluster's record to Aspire's dashboard, under the name of the cluster's resource. Its providers are its own, so that it and
 /// an OpenTelemetry set-up of the AppHost don't affect each other.
 /// </summary>
+/// <remarks>
+/// The AppHost exports these facts, because its probes know them on every engine, and no node has to load OpenTelemetry. Several elections
+/// between two probes count as one. OpenTelemetry's packages come with Aspire's, so that Hosting forces no newer version on an AppHost.
+/// </remarks>
 internal sealed class FailoverExporter : IDisposable
 {
     /// <summary>As Aspire sets it for services.</summary>

@@ -9,6 +9,7 @@ using RocketAspire.Hosting.Workarounds;
 namespace RocketAspire.Hosting.Waiting;
 
 /// <summary>Publishes the states on which waits depend: those of a cluster, its topics, its groups and their gates.</summary>
+/// <remarks>Its loop runs apart from the display's, because a display that fails must not block a start.</remarks>
 internal sealed class ClusterStates
 {
     /// <summary>A cluster that takes longer is shown as running, so that its health tells what is missing.</summary>

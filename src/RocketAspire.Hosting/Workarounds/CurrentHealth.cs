@@ -7,6 +7,7 @@ namespace RocketAspire.Hosting.Workarounds;
 /// A health check that reads what background work has found. Aspire asks an unhealthy resource again only after growing pauses, so the
 /// check waits for a resource that is starting: most are ready during the first check.
 /// </summary>
+/// <remarks>Only Aspire's own check raises the ready event, so a resource's first health must come from it.</remarks>
 internal sealed class CurrentHealth(Func<HealthCheckResult> read, Func<bool> isStarting) : IHealthCheck
 {
     private static readonly TimeSpan LongestWait = TimeSpan.FromSeconds(5);

@@ -7,6 +7,7 @@ namespace RocketAspire.Hosting.Workarounds;
 /// Standard output as the user sees it. Aspire's command line tool writes an AppHost's output only to a log file, so under that tool each
 /// line also goes to the terminal.
 /// </summary>
+/// <remarks>On Windows the tool gives the AppHost a hidden console, so there the lines go to standard error.</remarks>
 internal static class Terminal
 {
     private static readonly Lazy<TextWriter?> Copy = new(OpenCopy);

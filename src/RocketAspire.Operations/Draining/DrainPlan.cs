@@ -28,6 +28,11 @@ internal enum DrainObstacle
 }
 
 /// <summary>The checked changes that take a broker group out of the write routes. Applying them again changes nothing.</summary>
+/// <remarks>
+/// Retries, delayed messages, commits and rollbacks keep working, pop modes are copied, and diff reports no difference for the group.
+/// Apache's brokers rewrite their settings file when the drain turns automatic creation off. Without copies, the drain refuses if a topic
+/// would have no writable queue, or if a remaining broker lacks a consumer group and doesn't create groups by itself.
+/// </remarks>
 internal sealed class DrainPlan
 {
     private static readonly string AutoCreate = BrokerConf.AutoCreateTopicEnable.Name;

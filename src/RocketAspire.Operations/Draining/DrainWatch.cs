@@ -4,6 +4,7 @@ namespace RocketAspire.Operations.Draining;
 /// <remarks>
 /// A message that moves during a count can be missed in both places. But each move appends to a counted queue. So two empty counts
 /// between which no queue has grown prove that nothing was left.
+/// Both counts must come from the same master, and a failed count starts the quiet time again.
 /// </remarks>
 /// <param name="quiet">For how long no queue may grow; longer than clients keep a route.</param>
 internal sealed class DrainWatch(TimeSpan quiet)

@@ -11,6 +11,10 @@ namespace RocketAspire.Operations.Lag;
 /// Reads the figures of groups and topics for the console, the tool and the AppHost. It serves one command or one poll, in which it asks no
 /// name server, and no broker that was silent before. Thread-safe.
 /// </summary>
+/// <remarks>
+/// The load follows the number of brokers, and a silent broker costs one timeout. Clients and the offsets of topics take one request per
+/// row and broker, because RocketMQ has no table of them. The table of progress needs a permission for the whole cluster.
+/// </remarks>
 /// <param name="brokers">When a node is silent, its group becomes a gap and the group's next node is asked.</param>
 internal sealed class FigureReader(OperationContext call, IEnumerable<BrokerEndpoint> brokers)
 {

@@ -22,6 +22,11 @@ public sealed record HeldQueue(string ClientId, ProcessQueueInfo Info, DateTimeO
 }
 
 /// <summary>A queue with the client that holds it.</summary>
+/// <remarks>
+/// The client's time of its last consumption stays fresh while one handler hangs, so the group would look merely slow. A queue counts as
+/// stuck after a minute. Seconds are enough when the message has waited for 30 s, the client holds few others, and its handler is usually
+/// much faster. Clients that pop report no queues, so their hanging handlers show only as messages that are delivered again.
+/// </remarks>
 /// <param name="Place">The group's offset in the queue.</param>
 public sealed record QueueLag(MessageQueue Queue, ConsumeOffset Place)
 {

@@ -11,6 +11,9 @@ internal sealed record RetryCount(long Found, ReadGap? Gap);
 /// <remarks>
 /// A failed message goes from its topic to a waiting queue, and from there to a retry topic. Each step adds before it removes. So the
 /// caller reads the group's offsets, calls <see cref="ReadProgressAsync"/>, reads the ends of the retry topics, and then counts.
+/// The timer's queue keeps delivered messages, and any of its messages can be the one that is due last. So while timers of other topics or
+/// groups wait, the first count reads the whole queue once. On Apache's brokers, acknowledged pops are such timers until their invisible
+/// time ends.
 /// </remarks>
 internal sealed class PendingRetries(BrokerReader broker, RetryCache cache, string topic, string group)
 {

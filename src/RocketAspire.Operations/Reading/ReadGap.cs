@@ -24,6 +24,7 @@ internal enum GapReason
 }
 
 /// <summary>A part of a cluster that a reading lacks. A count with a gap is only a lower limit, so its 0 proves nothing.</summary>
+/// <remarks>Its text is for people, and no decision reads it.</remarks>
 /// <param name="Group">The broker group; null when it isn't known.</param>
 /// <param name="Node">The name or address of the node; null when the gap concerns no single one.</param>
 internal sealed record ReadGap(GapReason Reason, string? Group = null, string? Node = null, Exception? Failure = null)

@@ -10,6 +10,9 @@ namespace RocketAspire.Operations.Replicas;
 /// Has the controllers elect another master. An old master of Apache acknowledges until it learns of the election, and then drops what its
 /// successor lacks. So it gets a <see cref="SendFence"/> first, and the successor copies the rest of its log.
 /// </summary>
+/// <remarks>
+/// On 5.5.0, a master that refuses the fence, or a successor that stays behind, prevents the election. The engine needs no fence.
+/// </remarks>
 /// <param name="controller">The one that leads.</param>
 internal sealed class MasterElection(OperationContext call, string controller, string cluster, GroupReplicas group, ReplicaIdentity next)
 {

@@ -4,7 +4,10 @@ namespace RocketAspire.Operations.Replicas;
 /// Decides whether the replicas of one group keep up: a replica must be able to store, and must have the log that its leader had
 /// <see cref="CatchUpLimit"/> earlier. Health, console, drill, <c>restart</c>, <c>verify</c> and <c>doctor</c> all use this rule.
 /// </summary>
-/// <remarks>One caller uses it at a time.</remarks>
+/// <remarks>
+/// One caller uses it at a time. Under traffic two readings always differ, so a distance in bytes couldn't tell a busy replica from a stuck
+/// one.
+/// </remarks>
 internal sealed class ReplicaCheck(TimeProvider time)
 {
     public static readonly TimeSpan CatchUpLimit = TimeSpan.FromSeconds(5);

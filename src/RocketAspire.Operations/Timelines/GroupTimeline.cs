@@ -8,6 +8,11 @@ namespace RocketAspire.Operations.Timelines;
 internal sealed record SeenNode(string Name, bool Answers, bool Leads = false, Takeover? Takeover = null);
 
 /// <summary>Turns the looks at one group into events: a node was lost or is back, another one leads. Not thread-safe.</summary>
+/// <remarks>
+/// An election is shorter than a poll, and terminal and console must show the same figure. So a leader of the engine reports when it began
+/// to serve and last heard of a leader, which includes up to one heartbeat (75 ms) before the loss. For Apache's brokers and for masters,
+/// the gap is what the polls have seen, and the line says "about" or "less than".
+/// </remarks>
 /// <param name="group">Empty for the name servers.</param>
 internal sealed class GroupTimeline(string group)
 {

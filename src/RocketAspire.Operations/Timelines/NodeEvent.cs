@@ -3,6 +3,10 @@ using System.Globalization;
 namespace RocketAspire.Operations.Timelines;
 
 /// <summary>One entry of a cluster's time line.</summary>
+/// <remarks>
+/// When an entry corrects the time of a loss, the console replaces the earlier one, and the AppHost adds a line that begins with
+/// "correction".
+/// </remarks>
 /// <param name="Text">One of <see cref="EventTexts"/>.</param>
 /// <param name="Group">Empty for a name server.</param>
 public sealed record NodeEvent(DateTimeOffset At, string Text, string Node, string Group)

@@ -7,6 +7,11 @@ namespace RocketAspire.Platform.Unix;
 /// Finds the members by a variable that they inherit, which also finds those whose parent has ended. A process group of their own would
 /// take the terminal from them.
 /// </summary>
+/// <remarks>
+/// CI runners signal the tool's whole group, and container engines only the tool. After a signal to the group, only members in other groups
+/// get it again. It still arrives twice where /bin/sh is missing, or when the group gets two different signals within 100 ms. The tool
+/// can't tell who sent a SIGINT, so in the foreground of a terminal it passes none on.
+/// </remarks>
 /// <param name="marked">Returns the running processes that have the variable.</param>
 internal sealed partial class UnixFamily(Process first, Func<IEnumerable<int>> marked) : ProcessFamily(first)
 {

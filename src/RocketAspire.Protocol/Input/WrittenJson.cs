@@ -8,6 +8,10 @@ namespace RocketAspire.Protocol.Input;
 /// A JSON file that people edit and a program saves. Encodings, comments, trailing commas and what <see cref="TypedJson"/> corrects
 /// change nothing. Each mistake is an <see cref="InvalidDataException"/> whose message is one line, with the place and what to do.
 /// </summary>
+/// <remarks>
+/// The serializer alone accepts null anywhere, names no remedy, and drops comments. Here null is the same as an omitted key. A file can be
+/// in UTF-8, UTF-16 or GBK.
+/// </remarks>
 internal sealed class WrittenJson
 {
     public const int MaxBytes = 1024 * 1024;

@@ -16,6 +16,7 @@ internal sealed record RunOutcome(List<(PlannedFault Planned, MessageFault Armed
 internal sealed record RunPlan(int? Seed, List<PlannedFault> Faults, string? Suspect = null);
 
 /// <summary>Runs one test without faults and with each seed, and reduces the faults of the first seed that fails.</summary>
+/// <remarks>An exception of the run without faults reaches the test unchanged.</remarks>
 internal sealed class ChaosTrial(RocketMQChaosOptions options, Func<RocketMQChaosRun, Task> test)
 {
     private static readonly TimeSpan ShrinkingTime = TimeSpan.FromMinutes(2);

@@ -1,6 +1,10 @@
 namespace RocketAspire.Testing.Chaos;
 
 /// <summary>Decides which runs a seed has. A fault that joined the first run would change the plans of all seeds.</summary>
+/// <remarks>
+/// Users keep seeds as regression tests. So a seed's first run has the faults that version 0.2.0 planned, and <c>SeedPlanTests</c> compares
+/// the plans with recorded ones. With the default faults, seeds 8, 26 and so on run a second time for a failed commit.
+/// </remarks>
 internal sealed class SeedPlans(ReferenceRun reference, FaultSelection selection, bool isReplay = false)
 {
     // In each round of seeds, each variant of the second runs gets one seed. The first round is 8 to 25, so the default seeds pay once.

@@ -10,6 +10,7 @@ namespace RocketAspire.Testing.Injection;
 /// Knows the messages of a server and records what happens to them. Copies have the same id or the same name. Where the run doesn't know a
 /// message's cause, equal body, tag and keys make one message.
 /// </summary>
+/// <remarks>Such messages, as those of background work, are numbered by topic and tag as they arrive.</remarks>
 internal sealed class MessageLedger(string? ns)
 {
     private readonly Lock _gate = new();

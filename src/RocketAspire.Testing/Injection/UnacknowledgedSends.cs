@@ -6,6 +6,7 @@ using RocketAspire.Protocol.Remoting;
 namespace RocketAspire.Testing.Injection;
 
 /// <summary>Answers a send like a master without its slave, and doesn't store the message, as if that master had lost its disk.</summary>
+/// <remarks>No consumer may see a message that the lost disk has taken.</remarks>
 internal sealed class UnacknowledgedSends(FaultPlan plan)
 {
     /// <summary>No log reaches this offset, so neither an id nor the end of a transaction can name another message with it.</summary>

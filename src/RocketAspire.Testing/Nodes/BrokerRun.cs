@@ -7,6 +7,7 @@ namespace RocketAspire.Testing.Nodes;
 /// <summary>
 /// One run of a broker, from its start to its end. It cuts the broker off from clients, peers and disk, as a signal would.
 /// </summary>
+/// <remarks>A killed run is stopped only after that cut, so it saves nothing and doesn't unregister.</remarks>
 internal sealed class BrokerRun(ShiftedTimeProvider time)
 {
     private static readonly string[] Peers = [FaultyNetwork.AllPeers, PeerNetwork.NameServer];

@@ -6,6 +6,10 @@ using RocketAspire.Testing.Injection;
 namespace RocketAspire.Testing.Views;
 
 /// <summary>The checks behind a test server's helpers. Names include their namespace. Each look first delivers what is due.</summary>
+/// <remarks>
+/// The helpers work with consumers that pull, pop, broadcast or read Lite topics. A group is known after it is created, or after one of its
+/// consumers subscribes to an existing topic. Reads of messages throw while all nodes of a broker group are down.
+/// </remarks>
 internal sealed class ServerView : IMessageSource
 {
     private readonly ClusterFaults _faults;

@@ -35,6 +35,10 @@ internal sealed record ChosenCluster(RocketMQClientOptions Options, string Name,
 }
 
 /// <summary>What the command line says about the cluster. What it leaves out comes from the environment or a context.</summary>
+/// <remarks>
+/// Requests have timeouts and the command has none, because that could only report that time ran out. Each request may take two seconds,
+/// and all name servers together four. adopt and the commands for a published folder allow 10 s.
+/// </remarks>
 internal sealed record ConnectionChoice
 {
     /// <summary>Where <c>rocketmq up</c> puts its first name server.</summary>

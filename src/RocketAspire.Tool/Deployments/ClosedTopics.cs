@@ -13,6 +13,7 @@ namespace RocketAspire.Tool.Deployments;
 /// Takes one group's topics out of the write routes for its restart, and puts them back. The mark of a closed topic stands in the broker's
 /// table, so any later run finds it.
 /// </summary>
+/// <remarks>After a killed command, verify reports the topics that are still closed.</remarks>
 /// <param name="say">Receives the progress.</param>
 internal sealed class ClosedTopics(
     RunningCluster cluster, ReplicaGroup group, LimitedWait wait, Action<string> say, CancellationToken token)

@@ -15,6 +15,7 @@ namespace RocketAspire.Tool.Deployments;
 /// <remarks>
 /// The values always come from the node that leads now, and are read after the replica's. So a replica that is ahead has missed a reset or
 /// a deletion, and gets the lower offset, as from Apache's own copy: otherwise its group would skip messages after the failover.
+/// The restart fails if a replica doesn't take them.
 /// </remarks>
 internal sealed class OffsetHandover(RunningCluster cluster, ReplicaGroup group, Action<string> say, CancellationToken token)
 {

@@ -13,6 +13,7 @@ namespace RocketAspire.Tool.Deployments;
 /// <remarks>
 /// It reads the slaves throughout, because Kubernetes and <c>restart.sh</c> stop and start a node in one step, and because consumers stay
 /// with a slave until their next route poll.
+/// The restart waits for that poll only if a consumer group was active. The readings are in memory, so a killed command loses them.
 /// </remarks>
 internal sealed class OffsetReturn : IAsyncDisposable
 {

@@ -15,6 +15,12 @@ namespace RocketAspire.Tool.Deployments;
 /// Finds the times at which Apache's masters may have refused writes, and repeats their <see cref="DroppedRetries"/>. Such an outage
 /// ends with a node's start or an election, and the brokers remember both.
 /// </summary>
+/// <remarks>
+/// Nothing can pause the retries before a crash, so restart, recover and the drill end with this repair. A failure ends recover, and is
+/// otherwise a warning. The revive log has a record for each acknowledgement, so it reads only the parts from two minutes before an outage
+/// on. A node tells only its last start, so it misses older outages without an election, and a cut network that has healed over two minutes
+/// ago. Without the message index, and on 5.5.0 without the offsets repair, it only warns.
+/// </remarks>
 /// <param name="before">The nodes at the beginning of the command, whose restarts replace their start times.</param>
 /// <param name="say">Receives the progress.</param>
 internal sealed class RetryRepair(RunningCluster cluster, IReadOnlyList<RunningNode> before, Action<string> say, CancellationToken token)

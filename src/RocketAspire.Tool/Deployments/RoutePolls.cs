@@ -6,6 +6,10 @@ namespace RocketAspire.Tool.Deployments;
 /// Tells when all clients know the present routes. Apache's clients refresh them only on a timer, so a client that has polled during a
 /// group's restart avoids that group until its next poll.
 /// </summary>
+/// <remarks>
+/// A name server that has just started gives out routes without some groups, so its restart counts as a change too. By default the wait
+/// takes 35 s, or 55 s with a proxy.
+/// </remarks>
 /// <param name="period">The longest time between two polls of a client.</param>
 internal sealed class RoutePolls(TimeSpan period, TimeProvider time)
 {

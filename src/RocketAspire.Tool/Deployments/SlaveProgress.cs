@@ -24,6 +24,7 @@ internal readonly record struct SlaveOffset(OffsetKey Key, long AtMaster, long A
 /// Decides from readings of a master and its slaves which offsets the master should get back. In doubt the master keeps its own, because
 /// that repeats messages and skips none.
 /// </summary>
+/// <remarks>The master gets an offset that has grown on a slave, unless its own offset has changed or its queue ends earlier.</remarks>
 internal sealed class SlaveProgress
 {
     private const long NoOffset = -1;

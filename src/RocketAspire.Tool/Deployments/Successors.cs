@@ -4,6 +4,7 @@ using RocketAspire.Clusters.Doctor.Replication;
 namespace RocketAspire.Tool.Deployments;
 
 /// <summary>The followers that may take an elected leader's role. One that lacks its accounts would refuse their clients.</summary>
+/// <remarks>Where a restart can't choose the successor, the leader keeps running until each follower has them.</remarks>
 internal sealed record Successors(IReadOnlyList<ReplicaNode> Eligible)
 {
     /// <summary>What another follower lacks; null when an election may choose any.</summary>

@@ -7,6 +7,7 @@ using RocketAspire.Platform;
 namespace RocketAspire.Tool.Local;
 
 /// <summary>The web console as a child process. It ends when its standard input closes, and so also when the tool is killed.</summary>
+/// <remarks>As a program of its own, it keeps its assemblies out of each other command.</remarks>
 internal sealed class ConsoleProcess : IAsyncDisposable
 {
     public const int UsualPort = 8082;

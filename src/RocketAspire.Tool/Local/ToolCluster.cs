@@ -13,6 +13,9 @@ using RocketAspire.Store;
 namespace RocketAspire.Tool.Local;
 
 /// <summary>The cluster of <c>rocketmq up</c> and <c>rocketmq run</c> while it runs in this process.</summary>
+/// <remarks>
+/// It is ready sooner than in an AppHost, which can continue with the same data folder. Its nodes can't be killed one by one.
+/// </remarks>
 /// <param name="Console">Null when the cluster has none.</param>
 internal sealed record ToolCluster(InProcessCluster Nodes, LocalFolder Folder, bool HasProxy, ConsoleProcess? Console)
 {

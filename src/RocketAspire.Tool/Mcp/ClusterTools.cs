@@ -10,6 +10,7 @@ using RocketAspire.Tool.Output;
 namespace RocketAspire.Tool.Mcp;
 
 /// <summary>Offers the operations to assistants. Reading works at once; a change is made only after its preview.</summary>
+/// <remarks>The preview shows an assistant which messages are lost or repeated before it acts.</remarks>
 /// <param name="allowsChanges">Whether operations that change something are offered.</param>
 internal sealed class ClusterTools(ChosenCluster cluster, bool allowsChanges, TimeProvider time)
 {

@@ -4,7 +4,11 @@ using RocketAspire.Tool.Output;
 namespace RocketAspire.Tool.Moving;
 
 /// <summary>Stores a stream of messages in rounds, and knows after which message a later command continues.</summary>
-/// <remarks>One round is on its way while the next one is read, so two rounds are in memory.</remarks>
+/// <remarks>
+/// One round is on its way while the next one is read, so two rounds are in memory. A round has up to 1,024 messages, as one sequence of
+/// batches for each queue: batches give the throughput, and one request at a time for each queue keeps the order. Ctrl+C lets the round
+/// finish, and one that fails may be partly stored. Compressed messages, and those with a priority or a Lite topic, are sent one by one.
+/// </remarks>
 /// <param name="position">Returns the options by which a later command continues; null: none.</param>
 internal sealed class MessageMove(OperationCall call, TopicWriter writer, Pace pace, Func<string?> position)
 {

@@ -7,6 +7,7 @@ using RocketAspire.Tool.Output;
 namespace RocketAspire.Tool.Operations;
 
 /// <summary><c>broker drain</c>: takes a broker group out of the write routes, and tells when it can go.</summary>
+/// <remarks>Without <c>--wait</c>, the command ends after about three quiet times at most.</remarks>
 internal static class DrainOperation
 {
     /// <summary>Clients refresh their routes every 30 seconds.</summary>

@@ -9,6 +9,10 @@ using RocketAspire.Remoting;
 namespace RocketAspire.Tool.Operations;
 
 /// <summary>Follows a topic without a consumer group of its own, so that no offsets stay behind.</summary>
+/// <remarks>
+/// It pulls as TOOLS_CONSUMER, as searches do. Each broker has that group, so one without automatic creation answers too. An account needs
+/// the permission for it.
+/// </remarks>
 internal sealed class MessageTail(OperationCall call, string topic)
 {
     private static readonly TimeSpan Hold = TimeSpan.FromSeconds(15);

@@ -9,6 +9,10 @@ namespace RocketAspire.Tool.Operations;
 /// Something that people and assistants can do with a cluster. The command line and MCP both offer the operations of <see
 /// cref="OperationCatalogue"/>, so that neither has one that the other lacks.
 /// </summary>
+/// <remarks>
+/// People and assistants also get the same checks and errors, and a new operation has a dry run from the start. Commands such as up,
+/// publish, restart and context aren't operations; MCP adds only doctor.
+/// </remarks>
 internal sealed record Operation(string Noun, string Verb, string Summary, Func<OperationCall, Task<IAnswer>> RunAsync)
 {
     /// <summary>Creates an operation that changes something. Its preview and its run share the checks of <paramref name="plan"/>.</summary>

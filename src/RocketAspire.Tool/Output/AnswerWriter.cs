@@ -3,6 +3,9 @@ using Spectre.Console;
 namespace RocketAspire.Tool.Output;
 
 /// <summary>Writes answers: tables as wide as the terminal, plain rows into pipes and files, or JSON.</summary>
+/// <remarks>
+/// Redirected output is UTF-8. A table shows a missing value as a dash, a figure without an answer as unknown, and a password as ******.
+/// </remarks>
 internal sealed class AnswerWriter(ToolHost host, bool asJson)
 {
     public async Task WriteAsync(IAnswer answer, CancellationToken cancellationToken)

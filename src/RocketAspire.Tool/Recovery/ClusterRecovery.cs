@@ -10,6 +10,10 @@ namespace RocketAspire.Tool.Recovery;
 /// Carries out a <see cref="RecoveryPlan"/>. It stores nothing but a marker in each partial copy, so a second run plans anew and finds what
 /// is left.
 /// </summary>
+/// <remarks>
+/// A second run deletes only what a recovery has copied. It doesn't resume a copy, because files that weren't flushed may have holes after
+/// a power failure.
+/// </remarks>
 internal sealed class ClusterRecovery
 {
     /// <summary>Apache's clients send a heartbeat this often, and a master knows them only from then on.</summary>

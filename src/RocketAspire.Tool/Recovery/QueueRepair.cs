@@ -12,6 +12,9 @@ namespace RocketAspire.Tool.Recovery;
 /// Gives a replica of Apache the queues that it can't build from the log. The log tells neither where a queue with only expired messages
 /// ends, nor that a topic was deleted. As a leader, such a replica would number new messages wrongly, or deliver deleted ones.
 /// </summary>
+/// <remarks>
+/// It replaces only such queues, once the replica has caught up, because a copy of all queues of a running leader could have half an entry.
+/// </remarks>
 internal sealed class QueueRepair(ClusterWatch watch, RecordedNode node)
 {
     /// <returns>Whether the node has restarted.</returns>

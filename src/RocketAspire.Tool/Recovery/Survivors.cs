@@ -7,6 +7,9 @@ using RocketAspire.Tool.Deployments;
 namespace RocketAspire.Tool.Recovery;
 
 /// <summary>Makes the running brokers ready for a rebuilt node. It restarts only those that could otherwise never work with it.</summary>
+/// <remarks>
+/// Apache's empty nodes vote, so two of them could elect each other and truncate the survivor. They therefore start one at a time.
+/// </remarks>
 internal sealed class Survivors(ClusterWatch watch, BrokerStop stop)
 {
     /// <summary>A slave that still builds its queues makes progress within this time.</summary>

@@ -6,6 +6,12 @@ using static RocketAspire.AppHost.Tests.Survival.SurvivalTable;
 namespace RocketAspire.AppHost.Tests.Survival;
 
 /// <summary>Checks the table "What survives a failure" of docs/durability.md, on the embedded engine and on Apache RocketMQ.</summary>
+/// <remarks>
+/// What "continues" or "pauses" must arrive within 100 s, while the node is still down: after two minutes name servers forget a silent
+/// broker, which would hide a client that doesn't turn to the slave. What "waits" must not arrive for 20 s. Afterwards all messages must
+/// have arrived, those of ordered consumers in order. The suite doesn't tell "pauses" from "continues", and counts no repeats. It begins a
+/// failure after the replicas have copied the groups' offsets, and has brokers check transactions every 3 s.
+/// </remarks>
 public sealed class SurvivalTests
 {
     private const string QuickRow = "controller's master killed";

@@ -10,6 +10,10 @@ internal enum GroupMode
 }
 
 /// <summary>The settings and steps of one episode of a consumer group, which a seed determines.</summary>
+/// <remarks>
+/// A seed chooses the kind of consumer, the topology, a filter and an aged topic, and then power cuts with ASYNC_FLUSH, promotions of
+/// lagging slaves, outages and changes of members. Only one master is down at a time.
+/// </remarks>
 internal sealed record GroupPlan
 {
     public required int Seed { get; init; }

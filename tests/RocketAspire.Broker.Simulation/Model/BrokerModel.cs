@@ -3,6 +3,11 @@ using RocketAspire.Protocol.Messages;
 namespace RocketAspire.Broker.Simulation.Model;
 
 /// <summary>Says what each group must and may receive, from the answers that clients got and the faults that happened.</summary>
+/// <remarks>
+/// Each group must receive each acknowledged message, unless retention, expiry, a reset or damage has taken it, and the log must name a
+/// damaged body. A message may come again only after its invisible time, a reset, or a fault that can lose this progress. A queue assigns
+/// each offset once.
+/// </remarks>
 /// <param name="now">Unix milliseconds of the brokers' clock.</param>
 /// <param name="isDeleted">Whether retention may have deleted a message.</param>
 internal sealed class BrokerModel(Func<long> now, Func<SentMessage, bool> isDeleted)

@@ -5,6 +5,10 @@ namespace RocketAspire.Chaos.Check;
 /// <summary>
 /// Judges a run: everything acknowledged is there exactly where its answer said, and nothing is there that can't be. Pure.
 /// </summary>
+/// <remarks>
+/// It also demands that each consumer group has received each acknowledged message, and that no refused, duplicate or unknown message
+/// exists. Its tests change correct histories in each of these ways, and require that it finds the change.
+/// </remarks>
 internal static class Checker
 {
     /// <summary>Of one kind, only so many are told one by one.</summary>

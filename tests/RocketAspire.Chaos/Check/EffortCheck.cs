@@ -1,6 +1,9 @@
 namespace RocketAspire.Chaos.Check;
 
 /// <summary>A run without faults or without traffic finds no violation, so it must not pass.</summary>
+/// <remarks>
+/// A run is inconclusive when it applied less than a third of its faults, or when a group acknowledged nothing for a minute.
+/// </remarks>
 internal static class EffortCheck
 {
     private const int LongestGapSeconds = 60;

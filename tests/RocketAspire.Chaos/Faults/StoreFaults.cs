@@ -12,6 +12,7 @@ namespace RocketAspire.Chaos.Faults;
 /// that node has caught up. Kills and partitions continue meanwhile, except while a DLedger node has lost the end of its log: the
 /// node doesn't notice the loss, and two such nodes could elect a leader that lacks acknowledged messages.
 /// </summary>
+/// <remarks>With 2m-2s-async, a master loses its disk only when its slave has all acknowledged messages.</remarks>
 internal sealed class StoreFaults(
     ProcessCluster cluster, ClusterProbe probe, RunLoad load, Turns turns, bool loseNothingUnsynced, Timeline timeline)
 {

@@ -11,6 +11,9 @@ internal sealed record LoadContext(int Seed, RocketMQConnection Connection, Rout
 /// <summary>
 /// Sends numbered messages to one group's queues in turn, one at a time and each once: what failed is followed by another.
 /// </summary>
+/// <remarks>
+/// One producer of each group sends to any node, so that followers and former leaders get messages that they must refuse.
+/// </remarks>
 /// <param name="context">What is shared.</param>
 /// <param name="id">The producer's number.</param>
 /// <param name="group">The <c>brokerName</c> that it sends to.</param>

@@ -14,6 +14,7 @@ namespace RocketAspire.EntityFrameworkCore.Tests.Proof;
 /// Three processes place orders, pack a parcel for each and write a notice for each parcel. Meanwhile they are killed and paused, the
 /// broker is killed, the database crashes, and answers to commits are lost.
 /// </summary>
+/// <remarks>In the end, each committed order must have exactly one parcel and one notice, and a rolled-back order none.</remarks>
 [Trait("Run", "Long")]
 public sealed class ProofTests(PostgreSqlServer server) : IClassFixture<PostgreSqlServer>
 {

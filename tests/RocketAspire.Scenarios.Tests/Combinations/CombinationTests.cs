@@ -5,6 +5,10 @@ using static RocketAspire.Scenarios.Tests.Combinations.CombinationRows;
 namespace RocketAspire.Scenarios.Tests.Combinations;
 
 /// <summary>Each combination of the AppHost's features is refused by the plan, or carries a message to its dead letter.</summary>
+/// <remarks>
+/// The rows cover every pair of values of topology, release, accounts, automatic creation, kind of topic, mode of group, kept data, and
+/// direct or proxy connection.
+/// </remarks>
 public sealed class CombinationTests
 {
     /// <summary>Rows mostly wait for timers and elections.</summary>

@@ -10,7 +10,7 @@ internal sealed class ResultTable
     private const string Head = """
         # What Apache RocketMQ does
 
-        Each cell is what a scenario observed with our client on that release. [One command](../../docs/architecture/tests.md#scenarios) writes this file, and the medium tests compare the embedded engine with it. `refused: N` is a response code, `yes` means that the scenario's assertions hold, and `-` that it needs a direct connection.
+        Each cell is what a scenario observed with our client on that release. [One command](../README.md#record-a-release) writes this file, and the medium tests compare the embedded engine with it. `refused: N` is a response code, `yes` means that the scenario's assertions hold, and `-` that it needs a direct connection.
 
         """;
 

@@ -3,7 +3,10 @@ using RocketAspire.TestSupport;
 namespace RocketAspire.Tool.Tests.Matrix;
 
 /// <summary>Each command and each method of the admin client, in each state of a cluster: see <see cref="MatrixRun"/>.</summary>
-/// <remarks>Another test could get the port of a killed broker, to which the matrix still sends changes.</remarks>
+/// <remarks>
+/// Another test could get the port of a killed broker, to which the matrix still sends changes. The cluster has no controllers, no ACL 1.0
+/// and no traces, so the matrix shows only that their calls don't succeed there.
+/// </remarks>
 [Collection<AloneInTheProcess>]
 public sealed class MatrixTests(ITestOutputHelper output)
 {

@@ -7,6 +7,7 @@ namespace RocketAspire.Clusters.Doctor.Checks;
 /// <summary>
 /// Checks that the brokers' clocks agree with this machine's and with each other. Delays, retention and traces depend on them.
 /// </summary>
+/// <remarks>RocketMQ has no request for a broker's clock, so the doctor adds the start time and the running time that it reports.</remarks>
 internal static class ClockCheck
 {
     private const string Name = "clocks";

@@ -6,6 +6,7 @@ namespace RocketAspire.Clusters.Doctor.Replication;
 /// Finds the accounts that only some nodes of a group have. Brokers don't copy accounts, so a node that has started empty refuses their
 /// clients once it leads. The suspects are the nodes that lack some, and may include the leader.
 /// </summary>
+/// <remarks>It compares only names, and not secrets, permissions, or the accounts of releases that list none.</remarks>
 internal sealed class AccountCheck(RocketMQConnection connection, CancellationToken token)
 {
     public const string Advice = "add declared accounts with rocketmq apply and others with rocketmq account create, or "

@@ -9,6 +9,10 @@ namespace RocketAspire.Clusters.Doctor.Replication;
 /// Compares where two logs begin, and the first message that both must have. An empty slave of Apache copies only its master's last file,
 /// and a slave appends the log of a master that has started empty to its old one.
 /// </summary>
+/// <remarks>
+/// A later start is a fault while the first common message is younger than the node's fileReservedTime. That message has closed the file
+/// before it, so its time tells when the missing file would expire.
+/// </remarks>
 internal sealed class LogStartCheck(RocketMQConnection connection, CancellationToken token)
 {
     /// <summary>Apache's DLedger writes a header of this size before each message.</summary>

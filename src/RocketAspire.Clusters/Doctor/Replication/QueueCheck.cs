@@ -10,6 +10,11 @@ namespace RocketAspire.Clusters.Doctor.Replication;
 /// Checks that a replica's queues reach the ends that its leader's had when the check began. Logs that differ in the middle show there.
 /// An idle topic costs each node one request.
 /// </summary>
+/// <remarks>
+/// Brokers tell no checksum of their logs, and a pull would stop the copying of offsets on 5.5.0. So it compares the store times at equal
+/// ends, and misses a difference if each queue ends alike. A longer queue only causes a warning, because a replica can keep the queues of a
+/// deleted topic. Queues of system topics and Lite topics aren't compared.
+/// </remarks>
 internal sealed class QueueCheck(ReplicaNode copy, ReplicaNode leader, RocketMQConnection connection, CancellationToken token)
 {
     /// <summary>With controllers, an idle replica lists its last message only after its master's next heartbeat, which takes 5 s.</summary>

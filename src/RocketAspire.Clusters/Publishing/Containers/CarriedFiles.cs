@@ -4,6 +4,11 @@ using RocketAspire.Clusters.Publishing.Hosts;
 namespace RocketAspire.Clusters.Publishing.Containers;
 
 /// <summary>Puts files into a container's variables, so that it starts without a folder of the machine that has made it.</summary>
+/// <remarks>
+/// A container then restarts with the files of its revision, on each engine and without a checkout. A shared volume would give a rebooted
+/// node the settings of a later publish. <c>docker inspect</c> shows the variables, with the secrets and, in the container prepare, the TLS
+/// keys.
+/// </remarks>
 internal static class CarriedFiles
 {
     /// <summary>Where <c>unpack.sh</c> writes them. The image's user can't write to <see cref="ContainerFiles.ConfigFolder"/>.</summary>

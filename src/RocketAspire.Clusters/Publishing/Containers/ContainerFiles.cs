@@ -4,6 +4,11 @@ using RocketAspire.Clusters.Topology;
 namespace RocketAspire.Clusters.Publishing.Containers;
 
 /// <summary>What containers get from Compose and from Kubernetes.</summary>
+/// <remarks>
+/// A starting broker is healthy only when the name servers list it, because <c>docker compose up --wait</c> must return a cluster that
+/// clients can find. That condition ends with the first success or after 100 s, so the loss of name servers or peers never fails a liveness
+/// probe.
+/// </remarks>
 internal static class ContainerFiles
 {
     /// <summary>Where settings and scripts are mounted, read-only.</summary>

@@ -8,6 +8,7 @@ using static RocketAspire.Clusters.Settings.Yaml;
 namespace RocketAspire.Clusters.Publishing.Kubernetes;
 
 /// <summary>The Job that creates the declared topics, groups and users.</summary>
+/// <remarks>A deployment's Job keeps old permissions until the services are replaced, whereas an apply by hand must remove them.</remarks>
 internal sealed class SetupJob(Publication publication, string script)
 {
     public const string Name = "setup";

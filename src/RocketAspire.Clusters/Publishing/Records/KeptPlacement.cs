@@ -7,6 +7,7 @@ using RocketAspire.Protocol.Config;
 namespace RocketAspire.Clusters.Publishing.Records;
 
 /// <summary>Leaves each recorded node where it is, and puts new nodes on the hosts that the user names or that have the fewest.</summary>
+/// <remarks>A first placement depends on the order and number of groups and hosts, so it would move nodes when those change.</remarks>
 internal sealed class KeptPlacement : Placement
 {
     private const string StoreEnding = "/store";

@@ -24,6 +24,10 @@ internal enum ContainerReach
 }
 
 /// <summary>Chooses the addresses that nodes advertise, so that slaves replicate and clients on this machine connect.</summary>
+/// <remarks>
+/// On a bridge network, nodes advertise their own addresses. Whether a container reaches another one through a published port of the host
+/// depends on the address translation of the container engine.
+/// </remarks>
 /// <param name="Host">The one address of all nodes; null when each has its own.</param>
 /// <param name="Why">The choice and its reason, in one line for the user.</param>
 internal sealed record ContainerNetwork(ContainerReach Reach, string? Host, string Why)

@@ -12,6 +12,10 @@ namespace RocketAspire.Hosting.Engines.Containers;
 /// derive from that number. The system releases the lock when the AppHost ends, so the next holder can remove everything that still
 /// has such a name.
 /// </summary>
+/// <remarks>
+/// The processes of a container belong to the container engine, and so survive a killed AppHost. Slot N has the name rocketaspire-N and the
+/// subnet 10.231.N.0/24.
+/// </remarks>
 internal sealed class ContainerSlot
 {
     private const int Slots = 200;

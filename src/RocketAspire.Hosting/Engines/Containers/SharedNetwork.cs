@@ -9,7 +9,11 @@ namespace RocketAspire.Hosting.Engines.Containers;
 /// The container whose network all nodes share. It only waits, and publishes each port once. So clients and nodes use the same loopback
 /// addresses, also when the container engine runs in a virtual machine.
 /// </summary>
-/// <remarks>It waits for the end of its input, a pipe of the AppHost. So it ends with the AppHost, also without a caretaker.</remarks>
+/// <remarks>
+/// It waits for the end of its input, a pipe of the AppHost. So it ends with the AppHost, also without a caretaker. Aspire's command line
+/// tool kills the process tree of a slow AppHost, with the caretaker. The control plane survives and stops the nodes, but doesn't know this
+/// container, which holds their ports. The stopped container and its network stay until the next start.
+/// </remarks>
 internal sealed class SharedNetwork(ContainerProgram program, ContainerSlot slot, Caretaker caretaker)
 {
     public const string Name = "network";

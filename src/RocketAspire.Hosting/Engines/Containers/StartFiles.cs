@@ -12,6 +12,11 @@ namespace RocketAspire.Hosting.Engines.Containers;
 /// Gives each container what a published one gets: its settings and scripts in a read-only mount, and its secrets in a private environment
 /// file, which the engine's program reads on this machine. Where the engine can't mount the folder, that file also carries the other files.
 /// </summary>
+/// <remarks>
+/// Developers can inspect the mounted settings. Each user may read them, because the image's user doesn't own them. The mount is an option
+/// of the container engine, so Aspire's list of a container's volumes lacks it. Nodes write their stores as the AppHost's user from the
+/// start, because a kill would skip a change of the owner at the end.
+/// </remarks>
 internal sealed class StartFiles(ContainerProgram program)
 {
     /// <summary>SELinux keeps a container from the user's files, and a new label would remain on them.</summary>

@@ -4,6 +4,7 @@ namespace RocketAspire.Hosting.Engines.Distribution;
 /// The script that is a node's process for Aspire's control plane. It leads a process group with the whole node in it. When a signal
 /// ends the script, the node still gets the time that an orderly end takes.
 /// </summary>
+/// <remarks>Apache's scripts run unchanged, so a node consists of three processes: sh, sh and java.</remarks>
 internal static class Launcher
 {
     private const string Resource = "RocketAspire.Hosting.Engines.Distribution.launcher.sh";

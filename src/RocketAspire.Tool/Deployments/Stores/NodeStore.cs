@@ -6,6 +6,10 @@ using RocketAspire.Protocol.Config;
 namespace RocketAspire.Tool.Deployments.Stores;
 
 /// <summary>Runs the steps of <c>store.sh</c> on the files of one broker.</summary>
+/// <remarks>
+/// Each step sends the script to <c>bash -s</c>, and a copy streams tar between two such shells. ssh, Compose and kubectl all pass an input
+/// on, and hosts need no keys for each other.
+/// </remarks>
 internal sealed class NodeStore
 {
     private static readonly string Script = ReadScript();

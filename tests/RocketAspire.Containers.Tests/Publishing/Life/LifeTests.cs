@@ -3,6 +3,7 @@ using System.Runtime.InteropServices;
 namespace RocketAspire.Containers.Tests.Publishing.Life;
 
 /// <summary>A cluster lives through each change of docs/production.md, under umask 027, while its clients keep working.</summary>
+/// <remarks>The test adopts, restarts, upgrades and drains the cluster, and checks messages, offsets and topics after each step.</remarks>
 public sealed class LifeTests : IDisposable
 {
     private const int Umask027 = 0b000_010_111;

@@ -6,6 +6,7 @@ namespace RocketAspire.Containers.Tests.Publishing.Recovery;
 /// A cluster of Apache RocketMQ 5 loses each host in turn, so that no original file is left. Its account, topic and groups are made by
 /// hand, and one group is stopped throughout.
 /// </summary>
+/// <remarks>Apache's Java client keeps working meanwhile. A cluster with controllers first makes two handovers.</remarks>
 [Trait("Run", "Full")]
 public sealed class ApacheRecoveryTests
 {
