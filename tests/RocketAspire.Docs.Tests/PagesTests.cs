@@ -26,7 +26,10 @@ public sealed partial class PagesTests
     }
 
     public static TheoryData<string> Pages() =>
-        [.. Manual.Pages, .. TopLevel.SelectMany(static name => new[] { $"{name}.md", $"{name}.zh-CN.md" }), "CHANGELOG.md"];
+    [
+        .. Manual.Pages, .. TopLevel.SelectMany(static name => new[] { $"{name}.md", $"{name}.zh-CN.md" }),
+        "CHANGELOG.md", "tests/README.md",
+    ];
 
     [Theory]
     [MemberData(nameof(Twins))]
