@@ -39,7 +39,7 @@ internal static class ConsumingSnippets
 
     public static void ReadDeadLetters(WebApplicationBuilder builder)
     {
-        builder.AddRocketMQConsumer<PackingHandler, Order>("rocketmq", group: "parcels-review", topic: "%DLQ%parcels",
+        builder.AddRocketMQConsumer<ReviewHandler>("rocketmq", group: "parcels-review", topic: "%DLQ%parcels",
             configureSettings: consumer => consumer.ConsumeFromWhere = ConsumeFromWhere.FirstOffset);
     }
 
@@ -88,6 +88,12 @@ internal static class ConsumingSnippets
     public interface IWarehouse
     {
         Task PackAsync(Order order, CancellationToken cancellationToken);
+    }
+
+    public sealed class ReviewHandler : IRocketMQMessageHandler
+    {
+        public ValueTask<ConsumeResult> HandleAsync(RocketMQReceivedMessage message, CancellationToken cancellationToken) =>
+            new(ConsumeResult.Success);
     }
 
     public sealed class PackingHandler(IWarehouse warehouse) : IRocketMQMessageHandler<Order>

@@ -3,6 +3,7 @@ using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
+using Polly.Timeout;
 using RocketAspire.Client;
 
 namespace RocketAspire.Docs.Tests;
@@ -27,7 +28,7 @@ internal static class SendingSnippets
             await producer.SendAsync("Orders", order);
             return Results.Accepted();
         }
-        catch (RocketMQException e) when (e.IsTransient)
+        catch (Exception e) when (e is RocketMQException { IsTransient: true } or TimeoutRejectedException)
         {
             return Results.StatusCode(503);
         }
@@ -38,6 +39,7 @@ internal static class SendingSnippets
         builder.AddRocketMQProducer("rocketmq", configureSettings: producer =>
         {
             producer.SendTimeout = TimeSpan.FromSeconds(20);
+            producer.RequestTimeout = TimeSpan.FromSeconds(8);
             producer.MaxRetries = 1;
         });
     }
