@@ -9,7 +9,7 @@ namespace Microsoft.Extensions.Hosting;
 
 /// <summary>
 /// Registers the keyed resilience pipelines that the RocketMQ client uses: a timeout and jittered retries around each send, and a
-/// circuit breaker for each broker. The client passes only transient failures to these pipelines.
+/// circuit breaker for each broker. Invalid messages and unacknowledged sends bypass the retries.
 /// </summary>
 internal static class RocketMQResilience
 {
