@@ -136,6 +136,7 @@ public sealed class RocketMQClusterHandle
     /// <exception cref="InvalidOperationException">
     /// The cluster keeps its data, is an existing cluster, is in an outage or has no service; or a round that applies couldn't run.
     /// </exception>
+    /// <exception cref="TimeoutException">The cluster isn't healthy before the first round, as with a node that is killed.</exception>
     /// <exception cref="ArgumentException">An option is out of range, or names a service that doesn't use the cluster.</exception>
     public Task<RocketMQFailoverReport> AssertSurvivesFailoverAsync(
         Func<int, CancellationToken, Task<bool>> place, Func<int, CancellationToken, Task<int>> countEffects,

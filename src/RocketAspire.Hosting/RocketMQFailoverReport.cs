@@ -20,6 +20,10 @@ public sealed class RocketMQFailoverReport
     public IReadOnlyList<string> Notes { get; internal init; } = [];
 
     /// <summary>Returns the rounds and the numbers of orders, followed by one line for each note.</summary>
-    public override string ToString() => string.Join(
-        Environment.NewLine, Notes.Prepend($"The services passed {Rounds}: {Accepted} orders accepted, {NotAccepted} not accepted."));
+    public override string ToString()
+    {
+        var rounds = Rounds == FailoverRounds.All ? "all rounds" : Rounds.ToString();
+        var result = $"The services passed {rounds}: {Accepted} orders accepted, {NotAccepted} not accepted.";
+        return string.Join(Environment.NewLine, Notes.Prepend(result));
+    }
 }

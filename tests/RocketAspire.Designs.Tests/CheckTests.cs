@@ -26,7 +26,9 @@ public sealed class CheckTests
         await FailsAsync(PlaceAsync, static (_, _) => throw new FormatException("no table"), "FormatException: no table");
         await FailsAsync(static (_, _) => Task.FromResult(true), shop.CountAsync, "New messages in this round: none");
         await FailsAsync(static (_, _) => Task.FromResult(false), shop.CountAsync, "The last place returned false");
-        await FailsAsync(static (_, _) => new TaskCompletionSource<bool>().Task, shop.CountAsync, "threw TimeoutException");
+        await FailsAsync(static (_, _) => new TaskCompletionSource<bool>().Task, shop.CountAsync, "within the option CallTimeout");
+        await Assert.ThrowsAsync<ArgumentOutOfRangeException>(() => shop.CheckAsync(new() { CallTimeout = TimeSpan.MaxValue }));
+        await Assert.ThrowsAsync<ArgumentOutOfRangeException>(() => shop.CheckAsync(new() { EffectTimeout = TimeSpan.MaxValue }));
         var early = await Assert.ThrowsAsync<RocketMQFailoverException>(
             () => shop.RocketMQ.AssertSurvivesFailoverAsync(PlaceAsync, CountPlacedAsync, cancellationToken: Ct));
         Assert.Equal(FailoverCause.Callbacks, early.Cause);

@@ -147,6 +147,10 @@ internal sealed class OrderLedger(
         {
             return await call.WaitAsync(limit, token).ConfigureAwait(false);
         }
+        catch (TimeoutException e) when (e != call.Exception?.InnerException)
+        {
+            throw new TimeoutException($"It didn't return within the option CallTimeout ({limit}).", e);
+        }
         finally
         {
             if (!call.IsCompleted) await abandoned.CancelAsync().ConfigureAwait(false);

@@ -9,6 +9,10 @@ internal sealed class RoundVerdict(RoundFacts facts, OrderLedger ledger, List<(s
     private const string SafeSend =
         "Accept an order only after an awaited send with ThrowIfUnacknowledged, or save its message in an outbox with the order.";
 
+    private const string HandleOnce =
+        "A message can arrive twice, and a handler that runs twice sends its follow-up under two message ids. "
+        + "Use a unique key on the order's id, or an inbox and an outbox in each handler.";
+
     private readonly List<TrackedOrder> _lost = ledger.Orders.FindAll(static order => order.IsLost);
     private readonly List<TrackedOrder> _doubled = ledger.Orders.FindAll(static order => order.IsDoubled);
     private readonly List<(string Topic, long Count)> _letters = topics.FindAll(static one => TopicEnds.IsOfDeadLetters(one.Topic));
@@ -118,7 +122,7 @@ internal sealed class RoundVerdict(RoundFacts facts, OrderLedger ledger, List<(s
             var what = $"Doubled: the orders {Ids(_doubled)} have more than one effect.";
             yield return IsHealthyRound
                 ? new(FailoverCause.Callbacks, what, "No fault has run yet. Count something that one order causes exactly once.")
-                : new(FailoverCause.Service, what, "A message can arrive twice. Use an inbox, or a unique key on the order's id.");
+                : new(FailoverCause.Service, what, HandleOnce);
         }
 
         var vanished = Lost.FindAll(static order => order.HadEffect);

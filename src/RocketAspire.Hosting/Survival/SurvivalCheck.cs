@@ -10,8 +10,14 @@ internal sealed class SurvivalCheck(SurvivalStage stage, TopicEnds start)
     /// <summary>How long an order may take to reach a topic, beside the time that the healthy round has needed.</summary>
     private static readonly TimeSpan ShortestPatience = TimeSpan.FromSeconds(15);
 
-    /// <summary>A service may refer to a group that it doesn't use, so this wait fails nothing.</summary>
-    private static readonly TimeSpan TimeToJoin = TimeSpan.FromSeconds(30);
+    /// <summary>
+    /// Aspire shows a service as running long before it has started on a busy machine. It may also refer to a group that it doesn't use,
+    /// so this wait fails nothing.
+    /// </summary>
+    private static readonly TimeSpan TimeToJoin = TimeSpan.FromMinutes(2);
+
+    /// <summary>A much longer timeout overflows the timers.</summary>
+    private static readonly TimeSpan LongestTimeout = TimeSpan.FromDays(1);
 
     private readonly SurvivalScope _scope = stage.Scope;
     private FailoverRounds _passed;
@@ -56,11 +62,16 @@ internal sealed class SurvivalCheck(SurvivalStage stage, TopicEnds start)
     private static void ThrowIfInvalid(RocketMQFailoverOptions options)
     {
         ArgumentNullException.ThrowIfNull(options.SparedServices);
-        ArgumentOutOfRangeException.ThrowIfLessThanOrEqual(options.CallTimeout, TimeSpan.Zero);
-        if (options.EffectTimeout <= TimeSpan.Zero)
-            throw new ArgumentOutOfRangeException(nameof(options), "EffectTimeout must be positive");
+        ThrowIfOutOfRange(options.CallTimeout, nameof(options.CallTimeout));
+        ThrowIfOutOfRange(options.EffectTimeout, nameof(options.EffectTimeout));
         if (!FailoverRounds.All.HasFlag(options.Rounds))
             throw new ArgumentOutOfRangeException(nameof(options), "Rounds has an unknown round");
+
+        static void ThrowIfOutOfRange(TimeSpan? timeout, string name)
+        {
+            if (timeout <= TimeSpan.Zero || timeout > LongestTimeout)
+                throw new ArgumentOutOfRangeException(nameof(options), $"{name} must be positive and at most a day, but is {timeout}");
+        }
     }
 
     private static void ThrowIfPrecious(RocketMQClusterResource cluster)
@@ -159,9 +170,9 @@ internal sealed class SurvivalCheck(SurvivalStage stage, TopicEnds start)
             .OfType<RocketMQConsumerGroupResource>().Select(static group => group.GroupName).ToHashSet();
         var absent = await _scope.TryUntilAsync(TimeToJoin, () => stage.Brokers.AskAsync(WhyAbsentAsync, token), token)
             .ConfigureAwait(false);
-        if (absent is not null) _scope.Note($"The first orders were placed although {absent}.");
+        if (absent is not null) _scope.Note($"After {SurvivalScope.Seconds(TimeToJoin)}, {absent}. The rounds began without it.");
         stage.Ledger.AddUnplaced();
-        return new(FailoverRounds.Healthy, "The services took orders without a fault.");
+        return new(FailoverRounds.Healthy, "It places orders without any fault.");
 
         async Task<string?> WhyAbsentAsync(ClusterReading reading)
         {
