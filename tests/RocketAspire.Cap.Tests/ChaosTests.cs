@@ -60,8 +60,13 @@ public sealed class ChaosTests
                 builder.Services.AddCap(static cap => cap.UseRocketMQ("rocketmq").RegisterExtension(new MemoryStorage()));
                 return builder.Build();
             });
-            await shop.CallAsync(static (services, token) =>
-                services.GetRequiredService<ICapPublisher>().PublishAsync("order_created", new Order(1, "lamp"), cancellationToken: token));
+            await shop.CallAsync(static async (services, token) =>
+            {
+                // CAP starts in the background, and only stores an event that is published before that.
+                await ((BackgroundService)services.GetRequiredService<IBootstrapper>()).ExecuteTask!.WaitAsync(token);
+                var publisher = services.GetRequiredService<ICapPublisher>();
+                await publisher.PublishAsync("order_created", new Order(1, "lamp"), cancellationToken: token);
+            });
             await run.SettleAsync(isIdle: () => orders.Seen.Count > 0);
             Assert.Equal(1, Assert.Single(orders.Seen).Order!.Number);
         });
