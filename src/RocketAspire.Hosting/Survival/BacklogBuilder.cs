@@ -4,7 +4,7 @@ namespace RocketAspire.Hosting.Survival;
 /// Gives each group a backlog of new orders. It begins with the last group that an order passes, because a held group starves those
 /// behind it.
 /// </summary>
-internal sealed class BacklogBuilder(SurvivalStage stage, TimeSpan patience)
+internal sealed class BacklogBuilder(SurvivalStage stage, TimeSpan timeToTopic)
 {
     /// <summary>Whether orders had their effect while each group was held. The count then can't see a lost message.</summary>
     public bool HasEarlyEffects { get; private set; }
@@ -49,7 +49,7 @@ internal sealed class BacklogBuilder(SurvivalStage stage, TimeSpan patience)
 
     private async Task<bool> GetsMessagesAsync(ActiveGroup group, TopicEnds mark, CancellationToken token)
     {
-        var reason = await stage.Scope.TryUntilAsync(patience, WhyEmptyAsync, token).ConfigureAwait(false);
+        var reason = await stage.Scope.TryUntilAsync(timeToTopic, WhyEmptyAsync, token).ConfigureAwait(false);
         return reason is null;
 
         async Task<string?> WhyEmptyAsync()

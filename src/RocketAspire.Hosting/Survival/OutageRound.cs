@@ -9,7 +9,7 @@ namespace RocketAspire.Hosting.Survival;
 /// Lets handlers work on a backlog and the services take orders while no broker accepts a message, and then crashes the services. Each step
 /// waits for the effect of the one before, so a slow engine or a quick handler changes nothing.
 /// </summary>
-internal sealed class OutageRound(SurvivalStage stage, TimeSpan patience)
+internal sealed class OutageRound(SurvivalStage stage, TimeSpan timeToTopic)
 {
     private const string Story = "Handlers met a backlog and new orders arrived while no broker accepted messages.";
 
@@ -28,7 +28,7 @@ internal sealed class OutageRound(SurvivalStage stage, TimeSpan patience)
     {
         await stage.Traffic.DiscoverAsync(token).ConfigureAwait(false);
         await stage.Traffic.UntilReplicatedAsync(token).ConfigureAwait(false);
-        var backlog = new BacklogBuilder(stage, patience);
+        var backlog = new BacklogBuilder(stage, timeToTopic);
         var marks = await backlog.BuildAsync(token).ConfigureAwait(false);
         if (backlog.HasEarlyEffects) return new(FailoverRounds.Outage, "The brokers held all deliveries back.") { HasEarlyEffects = true };
         if (marks.Count == 0) _scope.Note("No handler ran during the outage, because no group consumes the orders.");

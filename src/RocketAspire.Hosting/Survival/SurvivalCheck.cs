@@ -8,7 +8,7 @@ namespace RocketAspire.Hosting.Survival;
 internal sealed class SurvivalCheck(SurvivalStage stage, TopicEnds start)
 {
     /// <summary>How long an order may take to reach a topic, beside the time that the healthy round has needed.</summary>
-    private static readonly TimeSpan ShortestPatience = TimeSpan.FromSeconds(15);
+    private static readonly TimeSpan ShortestTimeToTopic = TimeSpan.FromSeconds(15);
 
     /// <summary>
     /// Aspire shows a service as running long before it has started on a busy machine. It may also refer to a group that it doesn't use,
@@ -101,14 +101,14 @@ internal sealed class SurvivalCheck(SurvivalStage stage, TopicEnds start)
     {
         var began = Stopwatch.GetTimestamp();
         await RunRoundAsync(FailoverRounds.Healthy, PrepareAsync, token).ConfigureAwait(false);
-        var patience = ShortestPatience + Stopwatch.GetElapsedTime(began);
+        var timeToTopic = ShortestTimeToTopic + Stopwatch.GetElapsedTime(began);
         stage.Services.AreRestarted = true;
 
-        await RunRoundAsync(FailoverRounds.Outage, new OutageRound(stage, patience).RunAsync, token).ConfigureAwait(false);
+        await RunRoundAsync(FailoverRounds.Outage, new OutageRound(stage, timeToTopic).RunAsync, token).ConfigureAwait(false);
         var election = new ElectionRound(stage);
         if (election.Applies) await RunRoundAsync(FailoverRounds.Outage, election.RunAsync, token).ConfigureAwait(false);
         await RunRoundAsync(FailoverRounds.Redelivery, new RedeliveryRound(stage, start).RunAsync, token).ConfigureAwait(false);
-        await RunRoundAsync(FailoverRounds.LostDisk, new LostDiskRound(stage, patience).RunAsync, token).ConfigureAwait(false);
+        await RunRoundAsync(FailoverRounds.LostDisk, new LostDiskRound(stage, timeToTopic).RunAsync, token).ConfigureAwait(false);
 
         var placed = stage.Ledger.Orders.FindAll(static order => order.Moment != OrderMoment.Never);
         var accepted = placed.Count(static order => order.IsAccepted);
