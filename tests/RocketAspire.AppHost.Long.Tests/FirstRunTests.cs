@@ -26,7 +26,17 @@ public sealed partial class FirstRunTests
         using var http = new HttpClient(new SocketsHttpHandler { UseProxy = false });
         await Eventually.TrueAsync("the console to start", () => ConsoleLine().IsMatch(host.Output), BuildLimit);
         var link = new Uri(Link().Match(host.Output).Value);
-        Assert.Contains(id, await http.GetStringAsync(link, TestContext.Current.CancellationToken), StringComparison.Ordinal);
+        var page = "";
+        // The console sends its page without results when a search takes over two seconds, and a browser then searches again.
+        await Eventually.TrueAsync(
+            "a page whose search has ended",
+            async () =>
+            {
+                page = await http.GetStringAsync(link, TestContext.Current.CancellationToken);
+                return !UnfinishedSearch().IsMatch(page);
+            },
+            TimeSpan.FromMinutes(2));
+        Assert.True(page.Contains(id, StringComparison.Ordinal), page);
         Assert.Equal(0, await host.InterruptAsync());
     }
 
@@ -93,6 +103,9 @@ public sealed partial class FirstRunTests
 
     [GeneratedRegex(@"http://\S+/messages\?topic=Hello")]
     private static partial Regex Link();
+
+    [GeneratedRegex("data-work=\"(Running|Cancelled)\"")]
+    private static partial Regex UnfinishedSearch();
 
     [GeneratedRegex("^console: http", RegexOptions.Multiline)]
     private static partial Regex ConsoleLine();
