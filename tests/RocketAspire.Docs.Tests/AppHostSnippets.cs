@@ -54,6 +54,10 @@ namespace RocketAspire.Docs.Tests
                 .PublishWithResources(heap: "-Xms8g -Xmx8g -XX:MaxDirectMemorySize=15g")
                 .PublishAs(PublishTarget.Hosts, "10.0.0.1", "10.0.0.2");
 
+            rocketmq.WithBrokerSetting("fileReservedTime", "168"); // keep messages for seven days
+
+            rocketmq.WithMasterSlave(groups: 3, slavesPerMaster: 1, Replication.Sync); // was 2
+
             rocketmq.WithDLedger("broker-c", nodes: 3).PublishAs(PublishTarget.Hosts, "10.0.0.1", "10.0.0.2", "10.0.0.3");
 
             rocketmq.WithRelease("5.3.3")

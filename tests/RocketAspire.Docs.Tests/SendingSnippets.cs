@@ -1,3 +1,4 @@
+using System.Text.Json;
 using System.Text.Json.Serialization;
 using Microsoft.AspNetCore.Builder;
 using Microsoft.AspNetCore.Http;
@@ -5,6 +6,7 @@ using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Polly.Timeout;
 using RocketAspire.Client;
+using RocketAspire.Testing;
 
 namespace RocketAspire.Docs.Tests;
 
@@ -81,14 +83,31 @@ internal static class SendingSnippets
 
     public static void ChooseFormat(WebApplicationBuilder builder)
     {
-        builder.Services.AddSingleton<IPayloadSerializer>(new JsonPayloadSerializer(OrderJson.Default));
+        var json = new JsonSerializerOptions(JsonSerializerDefaults.Web) { Converters = { new JsonStringEnumConverter() } };
+        builder.Services.AddSingleton<IPayloadSerializer>(new JsonPayloadSerializer(json));
     }
 
     public static async Task ChatAsync(IRocketMQProducer producer, byte[] body)
     {
         await producer.SendAsync(new RocketMQMessage("Chats", body) { LiteTopic = "session-7" }); // from 5.5 on
     }
-}
 
-[JsonSerializable(typeof(Order))]
-internal sealed partial class OrderJson : JsonSerializerContext;
+    public static async Task TestAsync(Order order)
+    {
+        await using var rocketmq = await RocketMQTestServer.StartAsync();
+        await using var producer = await RocketMQProducer.StartAsync(new() { NameServers = rocketmq.ConnectionString, Group = "shop" });
+        await new Till(producer).PlaceAsync(order);
+        Assert.Equal(order, Assert.Single(await rocketmq.GetMessagesAsync("Orders")).Read<Order>());
+    }
+
+    public static SendResult MockedResult()
+    {
+        var sent = new SendResult(SendStatus.Ok, "id", "offset-id", new MessageQueue("Orders", "broker-a", 0), 0, null);
+        return sent;
+    }
+
+    private sealed class Till(IRocketMQProducer producer)
+    {
+        public async Task PlaceAsync(Order order) => await producer.SendAsync("Orders", order);
+    }
+}
