@@ -80,7 +80,7 @@ internal sealed record ToolHost
     /// <summary>Opens a file, or standard input when the path is null.</summary>
     /// <exception cref="ToolException">There is no such file.</exception>
     public Stream OpenInput(string? path) => path is null ? OpenStreams().Input
-        : File.Exists(path) ? new FileStream(path, FileMode.Open, FileAccess.Read, FileShare.ReadWrite | FileShare.Delete)
+        : File.Exists(path) ? EditedFile.Open(path)
         : throw ToolException.WrongArgument($"there is no file {path}");
 
     private static TextWriter WriterOf(Stream stream) => TextWriter.Synchronized(new StreamWriter(stream, Utf8) { AutoFlush = true });

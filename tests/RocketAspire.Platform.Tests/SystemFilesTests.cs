@@ -22,6 +22,18 @@ public sealed class SystemFilesTests : IDisposable
     }
 
     [Fact]
+    public void A_user_saves_a_file_while_a_server_reads_it_and_the_server_reads_it_while_the_editor_has_it_open()
+    {
+        File.WriteAllText(_folder["rules"], "old");
+
+        using (EditedFile.Open(_folder["rules"])) File.WriteAllText(_folder["rules"], "new");
+        using var editor = new FileStream(_folder["rules"], FileMode.Open, FileAccess.Write, FileShare.Read);
+
+        Assert.Equal("new", EditedFile.ReadText(_folder["rules"]));
+        Assert.Equal("new"u8.ToArray(), EditedFile.ReadBytes(_folder["rules"]));
+    }
+
+    [Fact]
     public void A_new_file_gets_the_mode_of_the_old_one_whatever_the_umask_is()
     {
         if (OperatingSystem.IsWindows())

@@ -33,7 +33,7 @@ internal static class AclV1Copy
             return $"the file is missing, and its copy {copy} is there: rename the copy, or delete it to start "
                 + $"without accounts";
         }
-        var (content, copied) = (File.ReadAllBytes(path), File.ReadAllBytes(copy));
+        var (content, copied) = (EditedFile.ReadBytes(path), EditedFile.ReadBytes(copy));
         // A file that was truncated at a line's end looks like an administrator's change.
         return content.Length < copied.Length && content is [.., not (byte)'\n'] && copied.AsSpan().StartsWith(content)
             ? $"the file ends in the middle of its copy {copy}: put the copy in its place, or delete the copy if the file is complete"
@@ -46,7 +46,7 @@ internal static class AclV1Copy
         var copy = PathFor(path);
         try
         {
-            if (File.Exists(copy) && !File.ReadAllBytes(path).AsSpan().SequenceEqual(File.ReadAllBytes(copy))) Replace(path, copy);
+            if (File.Exists(copy) && !EditedFile.ReadBytes(path).AsSpan().SequenceEqual(EditedFile.ReadBytes(copy))) Replace(path, copy);
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {
@@ -54,17 +54,18 @@ internal static class AclV1Copy
         }
     }
 
-    /// <summary>A crash leaves the old content or the new one. File.Copy keeps the mode, because the file holds secrets.</summary>
+    /// <summary>A crash leaves the old content or the new one. The target gets the source's mode, because it holds secrets.</summary>
     private static void Replace(string source, string target)
     {
-        File.Copy(source, target + ".tmp", overwrite: true);
+        var content = EditedFile.ReadBytes(source);
+        using (var file = SystemFiles.Current.CreatePrivateFile(target + ".tmp", modeOf: source)) file.Write(content);
         SystemFiles.Current.Replace(target + ".tmp", target);
     }
 
     private static bool IsDamaged(string path)
     {
         if (new FileInfo(path).Length > AclV1File.MaxBytes) return false;
-        var content = File.ReadAllBytes(path);
+        var content = EditedFile.ReadBytes(path);
         // UTF-16 has zero bytes too, and a mark in front.
         var isUtf16 = content is [0xFF, 0xFE, ..] or [0xFE, 0xFF, ..];
         return content.Length == 0 || (!isUtf16 && content.Contains((byte)0));

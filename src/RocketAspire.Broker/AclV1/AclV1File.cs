@@ -1,3 +1,4 @@
+using RocketAspire.Platform;
 using RocketAspire.Protocol.Bodies;
 using YamlDotNet.RepresentationModel;
 
@@ -30,7 +31,7 @@ internal sealed record AclV1File(string Path, IReadOnlyList<AddressRule> White, 
         {
             if (!File.Exists(path)) return null;
             if (new FileInfo(path).Length > MaxBytes) throw new AclV1Exception($"larger than {MaxBytes} bytes");
-            return AclV1Tree.Parse(File.ReadAllBytes(path), out changedLine);
+            return AclV1Tree.Parse(EditedFile.ReadBytes(path), out changedLine);
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {

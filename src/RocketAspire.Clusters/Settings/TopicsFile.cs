@@ -1,6 +1,7 @@
 using RocketAspire.Client;
 using RocketAspire.Clusters.Topology;
 using RocketAspire.Hosting;
+using RocketAspire.Platform;
 using RocketAspire.Protocol.Bodies;
 using RocketAspire.Protocol.Input;
 using YamlDotNet.Core;
@@ -94,7 +95,7 @@ internal static class TopicsFile
     {
         try
         {
-            using var file = new FileStream(path, FileMode.Open, FileAccess.Read, FileShare.ReadWrite | FileShare.Delete);
+            using var file = EditedFile.Open(path);
             return Read(file, shown);
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)

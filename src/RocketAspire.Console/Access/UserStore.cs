@@ -1,3 +1,4 @@
+using RocketAspire.Platform;
 using RocketAspire.Protocol.Input;
 
 namespace RocketAspire.Console.Access;
@@ -83,7 +84,7 @@ public sealed class UserStore : IAsyncDisposable
     private static string ReadText(string path)
     {
         if (new FileInfo(path).Length > MaxBytes) throw new InvalidDataException($"it is larger than {MaxBytes} bytes");
-        return WrittenText.Decode(File.ReadAllBytes(path)).Text;
+        return WrittenText.Decode(EditedFile.ReadBytes(path)).Text;
     }
 
     private static (DateTime At, long Length) Stamp(string path)

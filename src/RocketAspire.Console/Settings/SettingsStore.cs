@@ -1,4 +1,5 @@
 using RocketAspire.Client;
+using RocketAspire.Platform;
 using RocketAspire.Protocol.Input;
 
 namespace RocketAspire.Console.Settings;
@@ -134,7 +135,7 @@ public sealed class SettingsStore : IAsyncDisposable
     {
         try
         {
-            using var stream = File.OpenRead(path);
+            using var stream = EditedFile.Open(path);
             var file = WrittenJson.Parse(stream);
             var settings = file.Read(ConsoleSettingsJson.Default.ConsoleSettings) ?? new ConsoleSettings();
             if (SettingsValidation.Mistakes(settings).FirstOrDefault() is ({ } place, { } why))

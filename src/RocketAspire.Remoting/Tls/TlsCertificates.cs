@@ -24,9 +24,9 @@ internal static class TlsCertificates
         var file = identity.CertPath;
         try
         {
-            var certificates = File.ReadAllText(file);
+            var certificates = EditedFile.ReadText(file);
             file = identity.KeyPath;
-            var key = File.ReadAllText(file);
+            var key = EditedFile.ReadText(file);
             file = $"{identity.CertPath} with {identity.KeyPath}";
             using var pair = key.Contains("ENCRYPTED", StringComparison.Ordinal)
                 ? X509Certificate2.CreateFromEncryptedPem(certificates, key, identity.KeyPassword)
@@ -49,7 +49,7 @@ internal static class TlsCertificates
         try
         {
             var roots = new X509Certificate2Collection();
-            roots.ImportFromPemFile(path);
+            roots.ImportFromPem(EditedFile.ReadText(path));
             return roots.Count > 0 ? roots : throw new CryptographicException("there is no certificate in it");
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException or CryptographicException)

@@ -55,6 +55,19 @@ public sealed class AclFileTests : IAsyncDisposable
     }
 
     [Fact]
+    public void A_file_counts_while_its_editor_keeps_it_open()
+    {
+        Directory.CreateDirectory(_folder["conf/acl"]);
+        using var editor = new FileStream(_folder["conf/acl/team.yml"], FileMode.CreateNew, FileAccess.Write, FileShare.Read);
+        editor.Write("accounts:\n- {accessKey: teamone, secretKey: teamsecret, defaultTopicPerm: PUB}\n"u8);
+        editor.Flush();
+
+        var store = Open(AclRulesTests.Rules);
+
+        Assert.True(Passes(store, "teamone", "teamsecret"));
+    }
+
+    [Fact]
     public async Task Files_of_the_folder_count_too_and_their_accounts_go_with_them()
     {
         var store = Open(AclRulesTests.Rules);
