@@ -23,4 +23,7 @@ public enum Design
 
     /// <summary>Its handler throws for each order of an outage, until that is a dead letter.</summary>
     GivesUp,
+
+    /// <summary>A right design whose worker needs 100 s for each start after its first parcel.</summary>
+    RestartsSlowly,
 }

@@ -24,6 +24,12 @@ if (isApi)
     await scope.ServiceProvider.GetRequiredService<ShopDb>().Database.EnsureCreatedAsync();
 }
 
+if (!isApi && design == Design.RestartsSlowly)
+{
+    await using var scope = app.Services.CreateAsyncScope();
+    if (await scope.ServiceProvider.GetRequiredService<ShopDb>().Parcels.AnyAsync()) await Task.Delay(TimeSpan.FromSeconds(100));
+}
+
 app.MapGet("/ready", static () => "ready");
 app.MapGet("/effects/{id:int}", static (int id, ShopDb db, CancellationToken token) => db.CountAsync(id, token));
 app.MapPost("/orders", static async (Order order, Desk desk, ShopDb db) =>

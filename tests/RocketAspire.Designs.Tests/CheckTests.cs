@@ -107,6 +107,17 @@ public sealed class CheckTests
 
     [Fact]
     [Trait("Run", "Full")]
+    public async Task A_consumer_that_restarts_slowly_loses_no_order()
+    {
+        await using var shop = await ShopApplication.StartAsync(Design.RestartsSlowly, "single");
+
+        var report = await shop.CheckAsync(new() { Rounds = FailoverRounds.Outage, EffectTimeout = TimeSpan.FromSeconds(80) });
+
+        Assert.Equal(FailoverRounds.Healthy | FailoverRounds.Outage, report.Rounds);
+    }
+
+    [Fact]
+    [Trait("Run", "Full")]
     public async Task Dead_letters_are_told_from_lost_orders()
     {
         await using var shop = await ShopApplication.StartAsync(Design.GivesUp);

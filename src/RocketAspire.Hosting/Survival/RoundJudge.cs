@@ -36,11 +36,14 @@ internal sealed class RoundJudge(SurvivalStage stage, RoundFacts facts, TopicEnd
         if (verdict.DeadLetters is { } letters) stage.Scope.Note($"No order is lost, but the round {facts.Round} left {letters}.");
     }
 
-    /// <summary>Ends with a count of all orders.</summary>
+    /// <summary>Ends with a count of all orders. The time that a crashed consumer needs to start doesn't count as lateness.</summary>
     /// <returns>What the groups haven't finished; null when they have, or when effects are missing.</returns>
     private async Task<string?> SettleAsync(CancellationToken token)
     {
         var wait = stage.Scope.Begin(stage.Scope.EffectTimeout);
+        var toJoin = stage.Scope.Begin(SurvivalScope.TimeToJoin);
+        var absent = stage.Traffic.Groups.Where(static group => group.Kind != ConsumerKind.Hidden).Select(static group => group.Name)
+            .ToHashSet();
         var finished = new HashSet<(string Group, string Topic)>();
         var looks = 0;
         string? unfinished = null;
@@ -60,6 +63,8 @@ internal sealed class RoundJudge(SurvivalStage stage, RoundFacts facts, TopicEnd
                 if (unfinished is null) finished.Clear();
             }
 
+            var isStarting = !toJoin.HasPassed() && await stage.Brokers.WhyAbsentAsync(absent, token).ConfigureAwait(false) is not null;
+            if (isStarting) wait = stage.Scope.Begin(stage.Scope.EffectTimeout);
             await Task.Delay(IsDecided() && unfinished is not null ? SecondLook / 4 : SecondLook, token).ConfigureAwait(false);
         }
 

@@ -10,12 +10,6 @@ internal sealed class SurvivalCheck(SurvivalStage stage, TopicEnds start)
     /// <summary>How long an order may take to reach a topic, beside the time that the healthy round has needed.</summary>
     private static readonly TimeSpan ShortestTimeToTopic = TimeSpan.FromSeconds(15);
 
-    /// <summary>
-    /// Aspire shows a service as running long before it has started on a busy machine. It may also refer to a group that it doesn't use,
-    /// so this wait fails nothing.
-    /// </summary>
-    private static readonly TimeSpan TimeToJoin = TimeSpan.FromMinutes(2);
-
     /// <summary>A much longer timeout overflows the timers.</summary>
     private static readonly TimeSpan LongestTimeout = TimeSpan.FromDays(1);
 
@@ -168,23 +162,10 @@ internal sealed class SurvivalCheck(SurvivalStage stage, TopicEnds start)
         await stage.Services.UntilRunningAsync(token).ConfigureAwait(false);
         var groups = stage.Services.Running.SelectMany(service => ServiceConnections.ReferencesOf(service, _scope.Cluster.Resource))
             .OfType<RocketMQConsumerGroupResource>().Select(static group => group.GroupName).ToHashSet();
-        var absent = await _scope.TryUntilAsync(TimeToJoin, () => stage.Brokers.AskAsync(WhyAbsentAsync, token), token)
-            .ConfigureAwait(false);
-        if (absent is not null) _scope.Note($"After {SurvivalScope.Seconds(TimeToJoin)}, {absent}. The rounds began without it.");
+        var limit = SurvivalScope.TimeToJoin;
+        var absent = await _scope.TryUntilAsync(limit, () => stage.Brokers.WhyAbsentAsync(groups, token), token).ConfigureAwait(false);
+        if (absent is not null) _scope.Note($"After {SurvivalScope.Seconds(limit)}, {absent}. The rounds began without it.");
         stage.Ledger.AddUnplaced();
         return new(FailoverRounds.Healthy, "It places orders without any fault.");
-
-        async Task<string?> WhyAbsentAsync(ClusterReading reading)
-        {
-            var masters = TestedBrokers.MastersOf(reading);
-            foreach (var group in groups.ToList())
-            {
-                var members = await Task.WhenAll(masters.Select(master =>
-                    master.Call.Admin.Groups.GetConnectionsAtAsync(master.Address, group, token))).ConfigureAwait(false);
-                if (members.Any(static ofMaster => ofMaster is not null)) groups.Remove(group);
-            }
-
-            return groups.Count == 0 ? null : $"no broker lists a consumer of group {string.Join(", ", groups)}";
-        }
     }
 }

@@ -6,6 +6,12 @@ namespace RocketAspire.Hosting.Survival;
 /// <summary>What all parts of one check share: its cluster, its limits and its log.</summary>
 internal sealed class SurvivalScope(RocketMQClusterHandle cluster, IServiceProvider host, RocketMQFailoverOptions options)
 {
+    /// <summary>
+    /// Aspire shows a service as running long before it has started on a busy machine. It may also refer to a group that it doesn't use,
+    /// so this wait fails nothing.
+    /// </summary>
+    public static readonly TimeSpan TimeToJoin = TimeSpan.FromMinutes(2);
+
     /// <summary>Outlasts three retries (100 s), and the locks or pops of a crashed consumer (80 s).</summary>
     private static readonly TimeSpan ShortestEffectTimeout = TimeSpan.FromMinutes(2);
 

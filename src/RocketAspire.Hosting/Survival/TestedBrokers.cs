@@ -57,6 +57,26 @@ internal sealed class TestedBrokers : IAsyncDisposable
         }
     }
 
+    /// <param name="groups">Those that a broker lists with a consumer are removed.</param>
+    /// <returns>Null when no group is left.</returns>
+    public async Task<string?> WhyAbsentAsync(HashSet<string> groups, CancellationToken token)
+    {
+        return groups.Count == 0 ? null : await AskAsync(RemoveJoinedAsync, token).ConfigureAwait(false);
+
+        async Task<string?> RemoveJoinedAsync(ClusterReading reading)
+        {
+            var masters = MastersOf(reading);
+            foreach (var group in groups.ToList())
+            {
+                var members = await Task.WhenAll(masters.Select(master =>
+                    master.Call.Admin.Groups.GetConnectionsAtAsync(master.Address, group, token))).ConfigureAwait(false);
+                if (members.Any(static ofMaster => ofMaster is not null)) groups.Remove(group);
+            }
+
+            return groups.Count == 0 ? null : $"no broker lists a consumer of group {string.Join(", ", groups)}";
+        }
+    }
+
     /// <inheritdoc cref="UntilAsync" path="/exception"/>
     public async Task<T> ReadAsync<T>(string what, Func<List<BrokerReading>, Task<T>> readMasters, CancellationToken token)
     {
