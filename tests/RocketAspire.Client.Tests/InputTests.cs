@@ -75,14 +75,19 @@ public sealed class InputTests
             connection.Close();
             return new((RemotingCommand?)null);
         };
-        await using var producer = await RocketMQProducer.StartAsync(cluster.Producer() with { MaxRetries = 1 }, Ct);
+        var options = cluster.Producer() with { MaxRetries = 1, RequestTimeout = TimeSpan.FromSeconds(10) };
+        await using var producer = await RocketMQProducer.StartAsync(options, Ct);
 
         var e = await Assert.ThrowsAsync<RocketMQSendException>(
             () => producer.SendAsync(new RocketMQMessage(ScriptedCluster.Topic, new byte[1]), Ct).AsTask());
 
-        Assert.Equal(mayBeStored, e.MayBeStored);
-        Assert.Equal(mayBeStored, e.Message.Contains("may have stored it", StringComparison.Ordinal));
-        Assert.Equal(!mayBeStored, e.Message.Contains("was not stored", StringComparison.Ordinal));
+        Assert.Equal((code, mayBeStored), (e.Attempts[0].Code, e.Attempts[0].MayBeStored));
+        // A busy broker is asked until SendTimeout, which can expire during the last attempt. Its result is then unknown.
+        var isCutOff = e.RanOutOfTime && e.Attempts is [_, { Code: null, MayBeStored: true, Times: 1 }];
+        var expected = mayBeStored || isCutOff;
+        Assert.True(expected == e.MayBeStored, e.Message);
+        Assert.Equal(expected, e.Message.Contains("may have stored it", StringComparison.Ordinal));
+        Assert.Equal(!expected, e.Message.Contains("was not stored", StringComparison.Ordinal));
     }
 
     [Fact]

@@ -193,9 +193,11 @@ public abstract partial class DatabaseTests
         });
         var shop = await site.StartAsync(builder =>
             builder.Services.AddSingleton<TimeProvider>(clock).ConfigureDbContext<ShopDb>(options => options.AddInterceptors(slow)));
+        // A check's timeout runs in real time. On a busy machine, EF needs that long to prepare a context with new interceptors.
+        await shop.RequestAsync<ShopDb>(static db => db.Set<OutboxLeaseRow>().AnyAsync(Ct));
 
         var health = await shop.HealthAsync();
-        Assert.Equal(HealthStatus.Degraded, health.Status);
+        Assert.True(health.Status == HealthStatus.Degraded, $"{health.Status}: {health.Description}");
         Assert.Contains("backlog is too large", health.Description);
     }
 
