@@ -152,6 +152,24 @@ public sealed class TlsTests : IAsyncDisposable
     }
 
     [Fact]
+    public async Task A_certificate_that_was_locked_when_it_changed_is_loaded_afterwards()
+    {
+        Assert.SkipWhen(Wine.IsInUse, Wine.NoCertificates);
+        var (certificate, key) = (_folder["server.pem"], _folder["server.key"]);
+        new TestRoot("root").Issue(certificate, key);
+        var (clock, logs) = (new ManualTimeProvider(), new CollectedLogs());
+        var settings = new TlsSettings { TestMode = false, Server = new(certificate, key, null, false, null) };
+        await using var server = TlsServer.Create(settings, clock, logs);
+
+        File.AppendAllText(certificate, "\n");
+        using (File.Open(certificate, FileMode.Open, FileAccess.ReadWrite, FileShare.None)) clock.Advance(TimeSpan.FromSeconds(1));
+        Assert.True(logs.Contains("can't be used"));
+        clock.Advance(TimeSpan.FromSeconds(1));
+
+        Assert.True(logs.Contains($"{certificate} is in force"));
+    }
+
+    [Fact]
     [Trait("Run", "Medium")]
     public async Task Half_a_handshake_delays_no_other_client_and_ends_with_the_server()
     {

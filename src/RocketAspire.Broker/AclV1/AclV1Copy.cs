@@ -17,7 +17,7 @@ internal static class AclV1Copy
     public static bool Restore(string path)
     {
         var copy = PathFor(path);
-        if (!IsDamaged(path) || !File.Exists(copy) || IsDamaged(copy)) return false;
+        if (!File.Exists(copy) || !IsDamaged(path) || IsDamaged(copy)) return false;
         Replace(path, path + ".damaged");
         Replace(copy, path);
         return true;
@@ -65,7 +65,8 @@ internal static class AclV1Copy
     private static bool IsDamaged(string path)
     {
         if (new FileInfo(path).Length > AclV1File.MaxBytes) return false;
-        var content = EditedFile.ReadBytes(path);
+        // On Windows, this read fails while an editor writes the file, which would look damaged.
+        var content = File.ReadAllBytes(path);
         // UTF-16 has zero bytes too, and a mark in front.
         var isUtf16 = content is [0xFF, 0xFE, ..] or [0xFE, 0xFF, ..];
         return content.Length == 0 || (!isUtf16 && content.Contains((byte)0));

@@ -17,21 +17,21 @@ internal sealed record AclV1File(string Path, IReadOnlyList<AddressRule> White, 
     /// <summary>Null when the file is empty.</summary>
     /// <exception cref="AclV1Exception">It can't be read, isn't YAML, or a rule is wrong.</exception>
     public static AclV1File? Read(string path) =>
-        ReadTree(path, out var changed) is { } root ? From(path, root) with { ChangedLine = changed } : null;
+        ReadTree(path, EditedFile.ReadBytes, out var changed) is { } root ? From(path, root) with { ChangedLine = changed } : null;
 
     public static AclV1File Empty(string path) => new(path, [], [], DataVersion.Zero);
 
     /// <summary>The file's top mapping; null when there is none.</summary>
     /// <param name="changedLine">See <see cref="ChangedLine"/>.</param>
     /// <exception cref="AclV1Exception">It can't be read or isn't YAML.</exception>
-    public static YamlMappingNode? ReadTree(string path, out int changedLine)
+    public static YamlMappingNode? ReadTree(string path, Func<string, byte[]> readBytes, out int changedLine)
     {
         changedLine = 0;
         try
         {
             if (!File.Exists(path)) return null;
             if (new FileInfo(path).Length > MaxBytes) throw new AclV1Exception($"larger than {MaxBytes} bytes");
-            return AclV1Tree.Parse(EditedFile.ReadBytes(path), out changedLine);
+            return AclV1Tree.Parse(readBytes(path), out changedLine);
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException)
         {

@@ -17,7 +17,7 @@ internal sealed class AclV1Store : IAsyncDisposable
     // Guarded by _gate: what each file looked like when it was read.
     private readonly Dictionary<string, Stamp> _seen = new(StringComparer.Ordinal);
 
-    // Windows refuses to read a file that an editor still has open, and closing it changes no stamp.
+    // A file that was locked or forbidden becomes readable without a new stamp.
     private readonly HashSet<string> _unread = new(StringComparer.Ordinal);
     private AclV1Rules _rules = new([]);
 
@@ -113,7 +113,8 @@ internal sealed class AclV1Store : IAsyncDisposable
     /// <summary>Under the gate.</summary>
     private void Change(string path, Action<YamlMappingNode> change)
     {
-        var root = AclV1File.ReadTree(path, out _) ?? new YamlMappingNode();
+        // On Windows, this read fails while an editor writes the file. Saving a part of it would delete accounts.
+        var root = AclV1File.ReadTree(path, File.ReadAllBytes, out _) ?? new YamlMappingNode();
         change(root);
         AclV1Yaml.PutVersion(root, AclV1Yaml.ReadVersion(root).Next(_time.GetUtcNow().ToUnixTimeMilliseconds()));
         // Checked before it is written: the next start would refuse a wrong file.

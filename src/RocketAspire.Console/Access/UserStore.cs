@@ -18,13 +18,14 @@ public sealed class UserStore : IAsyncDisposable
     private volatile string? _problem;
     private (DateTime At, long Length) _seen;
 
-    private UserStore(string? path, UserList? users, TimeProvider time, ILogger logger)
+    private UserStore(string? path, TimeProvider time, ILogger logger)
     {
         _path = path;
-        _users = users;
         _logger = logger;
         if (path is null) return;
+        // In this order, a save during the read counts as a change.
         _seen = Stamp(path);
+        _users = Read(path);
         _watch = time.CreateTimer(static self => ((UserStore)self!).ReadIfChanged(), this, CheckInterval, CheckInterval);
     }
 
@@ -38,8 +39,7 @@ public sealed class UserStore : IAsyncDisposable
     public string? Problem => _problem;
 
     /// <exception cref="InvalidDataException">The file is missing or invalid. The message is one line.</exception>
-    public static UserStore Open(string? path, TimeProvider time, ILogger logger) =>
-        new(path, path is null ? null : Read(path), time, logger);
+    public static UserStore Open(string? path, TimeProvider time, ILogger logger) => new(path, time, logger);
 
     public User? Find(string? name) => _users?.Find(name);
 

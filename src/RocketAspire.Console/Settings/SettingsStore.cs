@@ -122,6 +122,9 @@ public sealed class SettingsStore : IAsyncDisposable
     {
         try
         {
+            // On Windows, this fails while an editor writes the file, of which the store has seen only a part.
+            if (File.Exists(path)) File.OpenRead(path).Dispose();
+            if (Stamp(path) != _seen) throw new IOException($"another program has just changed {path}; try again");
             PrivateFile.Write(path, _file.With(settings, ConsoleSettingsJson.Default.ConsoleSettings));
             (_seen, _problem) = (Stamp(path), null);
         }

@@ -37,7 +37,7 @@ internal static class TlsCertificates
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException or CryptographicException or ArgumentException)
         {
-            throw new InvalidDataException($"{file}: {e.Message.ReplaceLineEndings(" ")}");
+            throw new InvalidDataException($"{file}: {e.Message.ReplaceLineEndings(" ")}", e);
         }
     }
 
@@ -54,7 +54,7 @@ internal static class TlsCertificates
         }
         catch (Exception e) when (e is IOException or UnauthorizedAccessException or CryptographicException)
         {
-            throw new InvalidDataException($"{path}: {e.Message.ReplaceLineEndings(" ")}");
+            throw new InvalidDataException($"{path}: {e.Message.ReplaceLineEndings(" ")}", e);
         }
     }
 

@@ -24,6 +24,9 @@ public sealed class TlsServer : IAsyncDisposable
     private readonly string[] _files;
     private readonly List<SslApplicationProtocol>? _protocols;
     private string _seen;
+
+    /// <summary>A file that was locked or forbidden becomes readable without a new stamp.</summary>
+    private bool _isUnread;
     private Lazy<SslServerAuthenticationOptions> _options;
 
     private TlsServer(TlsSettings settings, TimeProvider time, ILogger logger, TimeSpan watchInterval, SslApplicationProtocol? protocol)
@@ -144,8 +147,9 @@ public sealed class TlsServer : IAsyncDisposable
     private void Look()
     {
         var now = Stamp();
-        if (now == _seen) return;
-        _seen = now;
+        var isNews = now != _seen;
+        if (!isNews && !_isUnread) return;
+        (_seen, _isUnread) = (now, false);
         try
         {
             Volatile.Write(ref _options, Load());
@@ -153,7 +157,8 @@ public sealed class TlsServer : IAsyncDisposable
         }
         catch (InvalidDataException e)
         {
-            Log.CertificateBroken(_logger, e.Message);
+            _isUnread = e.InnerException is IOException or UnauthorizedAccessException;
+            if (isNews || !_isUnread) Log.CertificateBroken(_logger, e.Message);
         }
     }
 

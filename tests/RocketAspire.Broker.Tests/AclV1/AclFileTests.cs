@@ -68,6 +68,17 @@ public sealed class AclFileTests : IAsyncDisposable
     }
 
     [Fact]
+    public void On_Windows_a_change_is_refused_while_an_editor_writes_the_file()
+    {
+        var store = Open(AclRulesTests.Rules);
+        using var editor = new FileStream(DefaultFile, FileMode.Truncate, FileAccess.Write, FileShare.Read | FileShare.Delete);
+
+        var refusal = Record.Exception(() => store.UpdateWhiteAddresses(["10.0.0.1"], path: null));
+
+        Assert.Equal(OperatingSystem.IsWindows(), refusal is AclV1Exception { IsReadFailure: true });
+    }
+
+    [Fact]
     public async Task Files_of_the_folder_count_too_and_their_accounts_go_with_them()
     {
         var store = Open(AclRulesTests.Rules);
