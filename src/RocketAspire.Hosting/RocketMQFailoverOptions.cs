@@ -40,7 +40,7 @@ public sealed record RocketMQFailoverOptions
 
     /// <summary>
     /// How long a round waits for missing effects and unfinished messages. It must outlast your retries. The default is 2 minutes, or
-    /// <see cref="RocketMQClusterHandle.WaitTimeout"/> if that is longer. Crashed consumers first get up to 2 minutes to join again.
+    /// <see cref="RocketMQClusterHandle.WaitTimeout"/> if that is longer. Crashed services first get up to 2 minutes to start.
     /// </summary>
     public TimeSpan? EffectTimeout { get; init; }
 }

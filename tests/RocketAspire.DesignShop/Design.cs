@@ -25,5 +25,8 @@ public enum Design
     GivesUp,
 
     /// <summary>A right design whose worker needs 100 s for each start after its first parcel.</summary>
-    RestartsSlowly,
+    WorkerRestartsSlowly,
+
+    /// <summary>The same for the service that accepts orders.</summary>
+    ApiRestartsSlowly,
 }

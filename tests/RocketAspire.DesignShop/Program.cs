@@ -24,7 +24,7 @@ if (isApi)
     await scope.ServiceProvider.GetRequiredService<ShopDb>().Database.EnsureCreatedAsync();
 }
 
-if (!isApi && design == Design.RestartsSlowly)
+if (design == (isApi ? Design.ApiRestartsSlowly : Design.WorkerRestartsSlowly))
 {
     await using var scope = app.Services.CreateAsyncScope();
     if (await scope.ServiceProvider.GetRequiredService<ShopDb>().Parcels.AnyAsync()) await Task.Delay(TimeSpan.FromSeconds(100));

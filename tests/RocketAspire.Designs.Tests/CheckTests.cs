@@ -105,11 +105,13 @@ public sealed class CheckTests
         Assert.True(failure.DoubledIds.Count >= 5, failure.Message);
     }
 
-    [Fact]
+    [Theory]
+    [InlineData(Design.WorkerRestartsSlowly)]
+    [InlineData(Design.ApiRestartsSlowly)]
     [Trait("Run", "Full")]
-    public async Task A_consumer_that_restarts_slowly_loses_no_order()
+    public async Task A_service_that_restarts_slowly_passes(Design design)
     {
-        await using var shop = await ShopApplication.StartAsync(Design.RestartsSlowly, "single");
+        await using var shop = await ShopApplication.StartAsync(design, "single");
 
         var report = await shop.CheckAsync(new() { Rounds = FailoverRounds.Outage, EffectTimeout = TimeSpan.FromSeconds(80) });
 

@@ -30,8 +30,9 @@ internal sealed class ShopApplication(IDistributedApplicationTestingBuilder buil
         if (design == Design.GivesUp) packers.WithMaxRetries(0);
 
         var api = AddService("api", design == Design.SingleProcess ? "both" : "api");
-        // The API creates the tables.
-        if (design != Design.SingleProcess) AddService("worker", "worker").WaitFor(api);
+        var worker = design == Design.SingleProcess ? null : AddService("worker", "worker");
+        // The API creates the tables. A worker that waits for a slow API would make the check wait too.
+        if (design != Design.ApiRestartsSlowly) worker?.WaitFor(api);
         var app = await builder.BuildAsync(Ct);
         await app.StartAsync(Ct);
         return new(builder, app);

@@ -80,8 +80,9 @@ internal sealed class OrderLedger(
 
     /// <summary>Tries fresh ids, because a service that has just started refuses orders for a while.</summary>
     /// <param name="prepare">Runs before each attempt.</param>
+    /// <param name="mayBeStarting">While it is true, the time limit doesn't begin.</param>
     /// <returns>False when no order was accepted in time.</returns>
-    public async Task<bool> TryPlaceUntilAcceptedAsync(Func<Task> prepare, CancellationToken token)
+    public async Task<bool> TryPlaceUntilAcceptedAsync(Func<Task> prepare, Func<bool> mayBeStarting, CancellationToken token)
     {
         var wait = scope.Begin(scope.EffectTimeout);
         while (true)
@@ -89,6 +90,7 @@ internal sealed class OrderLedger(
             await prepare().ConfigureAwait(false);
             var order = Add(OrderMoment.Healthy);
             await PlaceAsync(order, token).ConfigureAwait(false);
+            if (mayBeStarting()) wait = scope.Begin(scope.EffectTimeout);
             if (order.IsAccepted || wait.HasPassed()) return order.IsAccepted;
             await Task.Delay(RefusalPause, token).ConfigureAwait(false);
         }

@@ -14,7 +14,9 @@ internal sealed class RoundJudge(SurvivalStage stage, RoundFacts facts, TopicEnd
     /// <exception cref="RocketMQFailoverException">The application has failed the round.</exception>
     public async Task RunAsync(CancellationToken token)
     {
-        var accepts = await _ledger.TryPlaceUntilAcceptedAsync(() => stage.Services.UntilRunningAsync(token), token).ConfigureAwait(false);
+        var services = stage.Services;
+        var accepts = await _ledger.TryPlaceUntilAcceptedAsync(() => services.UntilRunningAsync(token), () => services.MayBeStarting, token)
+            .ConfigureAwait(false);
         string? unfinished = null;
         if (accepts)
         {
@@ -41,9 +43,7 @@ internal sealed class RoundJudge(SurvivalStage stage, RoundFacts facts, TopicEnd
     private async Task<string?> SettleAsync(CancellationToken token)
     {
         var wait = stage.Scope.Begin(stage.Scope.EffectTimeout);
-        var toJoin = stage.Scope.Begin(SurvivalScope.TimeToJoin);
-        var absent = stage.Traffic.Groups.Where(static group => group.Kind != ConsumerKind.Hidden).Select(static group => group.Name)
-            .ToHashSet();
+        var absent = stage.Traffic.Groups.Select(static group => group.Name).ToHashSet();
         var finished = new HashSet<(string Group, string Topic)>();
         var looks = 0;
         string? unfinished = null;
@@ -63,7 +63,8 @@ internal sealed class RoundJudge(SurvivalStage stage, RoundFacts facts, TopicEnd
                 if (unfinished is null) finished.Clear();
             }
 
-            var isStarting = !toJoin.HasPassed() && await stage.Brokers.WhyAbsentAsync(absent, token).ConfigureAwait(false) is not null;
+            var isStarting = stage.Services.MayBeStarting
+                && await stage.Brokers.WhyAbsentAsync(absent, token).ConfigureAwait(false) is not null;
             if (isStarting) wait = stage.Scope.Begin(stage.Scope.EffectTimeout);
             await Task.Delay(IsDecided() && unfinished is not null ? SecondLook / 4 : SecondLook, token).ConfigureAwait(false);
         }

@@ -28,6 +28,7 @@ internal sealed class TestedServices : IAsyncDisposable
     private readonly HashSet<string> _idle = new(StringComparer.Ordinal);
     private readonly HashSet<string> _crashed = new(StringComparer.Ordinal);
     private List<ServiceSignals> _paused = [];
+    private WaitLimit? _restart;
 
     /// <exception cref="InvalidOperationException">No service uses the cluster.</exception>
     /// <exception cref="ArgumentException">The options spare a service that doesn't use it.</exception>
@@ -55,6 +56,9 @@ internal sealed class TestedServices : IAsyncDisposable
 
     /// <summary>Whether a service that ends is started again, as by an orchestrator. Otherwise one that succeeds is a job.</summary>
     public bool AreRestarted { get; set; }
+
+    /// <summary>Whether a crashed service was started so recently that it may not work yet.</summary>
+    public bool MayBeStarting => _restart?.HasPassed() == false;
 
     private List<ResourceEvent> Replicas => [.. _replicas.Keys.Except(_idle).Select(StateOf).OfType<ResourceEvent>()];
 
@@ -166,6 +170,7 @@ internal sealed class TestedServices : IAsyncDisposable
         if (!wasCrashed) _scope.Note($"{name} ended by itself after a fault, and the test started it again.");
         var start = _scope.Cluster.Commands.ExecuteCommandAsync(id, KnownResourceCommands.StartCommand, _scope.Stopping);
         var result = await start.WaitAsync(_scope.AtLeast(ShortestStartLimit), token).ConfigureAwait(false);
+        if (wasCrashed) _restart = _scope.Begin(SurvivalScope.TimeToJoin);
         _starts[id] = new(StartGrace, static () => false);
         if (!result.Success) throw new InvalidOperationException($"{name} can't start: {result.Message}");
     }
