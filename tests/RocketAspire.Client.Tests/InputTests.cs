@@ -75,6 +75,7 @@ public sealed class InputTests
             connection.Close();
             return new((RemotingCommand?)null);
         };
+        // No attempt times out before the whole send does, even on a starved machine.
         var options = cluster.Producer() with { MaxRetries = 1, RequestTimeout = TimeSpan.FromSeconds(10) };
         await using var producer = await RocketMQProducer.StartAsync(options, Ct);
 
