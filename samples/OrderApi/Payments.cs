@@ -1,4 +1,5 @@
 using Microsoft.EntityFrameworkCore;
+using Polly.Timeout;
 using RocketAspire.Client;
 
 namespace RocketAspire.Samples;
@@ -24,7 +25,7 @@ internal sealed class Payments(IServiceScopeFactory scopes)
                 producer.CreateMessage(paid), (_, token) => DecideAsync(paid, commits: true, token), cancellationToken);
             if (result.State == TransactionState.Commit) return true;
         }
-        catch (RocketMQException e) when (e.IsTransient)
+        catch (Exception e) when (e is RocketMQException { IsTransient: true } or TimeoutRejectedException)
         {
             // No broker has confirmed the message, so the database is unchanged.
         }

@@ -1,4 +1,5 @@
 using Microsoft.EntityFrameworkCore;
+using Polly.Timeout;
 using RocketAspire.Client;
 using RocketAspire.DesignShop;
 using RocketAspire.ServiceDefaults;
@@ -39,7 +40,7 @@ app.MapPost("/orders", static async (Order order, Desk desk, ShopDb db) =>
         await desk.PlaceAsync(order, db);
         return Results.Accepted();
     }
-    catch (RocketMQException)
+    catch (Exception e) when (e is RocketMQException or TimeoutRejectedException)
     {
         return Results.StatusCode(StatusCodes.Status503ServiceUnavailable);
     }

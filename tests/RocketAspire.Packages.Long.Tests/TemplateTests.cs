@@ -40,7 +40,7 @@ public sealed class TemplateTests : IDisposable
         Replace(Api, "(OrderPlaced order,", "(OrderPlaced order, IRocketMQProducer producer,");
         Replace(
             Api, "db.Publish(order);",
-            "await db.SaveChangesAsync(token); try { await producer.SendAsync(order); } catch (RocketMQException) { }");
+            "await db.SaveChangesAsync(token); try { await producer.SendAsync(order); } catch (Exception) { }");
 
         Assert.Matches(@"Lost: the orders \d+.* were accepted during the outage", await FailoverFailureAsync());
     }
