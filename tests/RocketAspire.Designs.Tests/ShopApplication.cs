@@ -10,6 +10,14 @@ internal sealed class ShopApplication(IDistributedApplicationTestingBuilder buil
 {
     public const string MasterSlave = "2m-2s-sync";
 
+    private const int ServicePorts = 10;
+
+    /// <summary>Aspire waits without end for a service that dies before it is healthy.</summary>
+    private static readonly TimeSpan StartLimit = TimeSpan.FromMinutes(5);
+
+    /// <summary>Starts above the ports of all clusters on Linux, and below those of outgoing connections.</summary>
+    private static int _lastServicePort = 30_000;
+
     // The builder's own client gives up after 10 s, which is just as long as a send takes to fail.
     private readonly HttpClient _api = new() { BaseAddress = app.GetEndpoint("api", "http") };
 
@@ -19,7 +27,7 @@ internal sealed class ShopApplication(IDistributedApplicationTestingBuilder buil
 
     public static async Task<ShopApplication> StartAsync(Design design, string topology = MasterSlave, params string[] switches)
     {
-        var builder = DistributedApplicationTestingBuilder.Create(["--port-offset", "auto", .. switches]);
+        var builder = DistributedApplicationTestingBuilder.Create(["--port-offset", "auto", OwnServicePorts(), .. switches]);
         var rocketmq = builder.AddRocketMQ("rocketmq").WithProxy(false).WithConsole(false)
             .WithTopology(design == Design.AsynchronousMasters ? "2m-2s-async" : topology);
         var (orders, parcels) = (rocketmq.AddTopic("orders", "Orders"), rocketmq.AddTopic("parcels", "Parcels"));
@@ -34,7 +42,9 @@ internal sealed class ShopApplication(IDistributedApplicationTestingBuilder buil
         // The API creates the tables. A worker that waits for a slow API would make the check wait too.
         if (design != Design.ApiRestartsSlowly) worker?.WaitFor(api);
         var app = await builder.BuildAsync(Ct);
-        await app.StartAsync(Ct);
+        using var start = CancellationTokenSource.CreateLinkedTokenSource(Ct);
+        start.CancelAfter(StartLimit);
+        await app.StartAsync(start.Token);
         return new(builder, app);
 
         IResourceBuilder<ProjectResource> AddService(string name, string role)
@@ -78,6 +88,16 @@ internal sealed class ShopApplication(IDistributedApplicationTestingBuilder buil
         _api.Dispose();
         await app.DisposeAsync();
         await builder.DisposeAsync();
+    }
+
+    /// <summary>
+    /// Aspire picks a service's port at random, long before the service binds it. In its default range, the cluster or a service of an
+    /// application that starts beside this one can take the port meanwhile.
+    /// </summary>
+    private static string OwnServicePorts()
+    {
+        var last = Interlocked.Add(ref _lastServicePort, ServicePorts);
+        return $"--ASPIRE_PROXYLESS_ENDPOINT_PORT_RANGE={last - ServicePorts + 1}-{last}";
     }
 
     private sealed class Shop : IProjectMetadata
