@@ -14,7 +14,9 @@ public sealed class TenantDb(DbContextOptions<TenantDb> options) : DbContext(opt
             ? throw new UnauthorizedAccessException("no user is signed in")
             : base.SaveChangesAsync(acceptAllChangesOnSuccess, cancellationToken);
 
-    protected override void OnConfiguring(DbContextOptionsBuilder optionsBuilder) => optionsBuilder.UseChangeTrackingProxies();
+    // EF Core throws when a process caches more than 20 configurations, and proxies would double those of each database.
+    protected override void OnConfiguring(DbContextOptionsBuilder optionsBuilder) =>
+        optionsBuilder.UseChangeTrackingProxies().EnableServiceProviderCaching(false);
 
     protected override void OnModelCreating(ModelBuilder modelBuilder)
     {
