@@ -13,7 +13,8 @@ namespace RocketAspire.Broker.Transactions;
 /// <summary>Writes the end of a transaction: the committed message, if there is one, and then the mark.</summary>
 /// <remarks>
 /// A commit delivers its message also after a rollback, as at Apache: the producer's local transaction has committed, and the rollback
-/// came from a checker that couldn't see it yet. The broker skips a commit only when it knows that the message is in its topic.
+/// came from a checker that couldn't see it yet. The broker skips a commit only when it knows that the message is in its topic. A mark
+/// doesn't name its outcome, so a commit that is repeated after a restart or failover delivers a duplicate, which is safer than a loss.
 /// </remarks>
 internal sealed class TransactionEnds(
     MessageWriter writer, TransactionTable transactions, BrokerAddress address, LiveOptions liveOptions, EventMetrics events,

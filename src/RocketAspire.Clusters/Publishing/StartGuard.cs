@@ -11,9 +11,10 @@ namespace RocketAspire.Clusters.Publishing;
 /// <remarks>
 /// A failed question proves nothing, so only each slave's own answer lets an empty master start. A held master whose store fills starts
 /// only if it has seen the file "recovering" come and go, because the first file of a copy by hand looks like a store that has run.
-/// Kubernetes restarts a held container after a day, and the guard then judges the store anew. A slave without a log gets its master's
-/// oldest record and an abort file, after which a broker puts the records that it finds into its queues. It can't wait for its master,
-/// because a new master waits for it. If the oldest file expires before the slave has copied it, replication stalls.
+/// After such a copy it needs a restart. Kubernetes restarts a held container after a day, and the guard then judges the store anew.
+/// A slave without a log gets its master's oldest record and an abort file, after which a broker puts the records that it finds into its
+/// queues. It can't wait for its master, because a new master waits for it. If the oldest file expires before the slave has copied it,
+/// replication stalls.
 /// </remarks>
 internal static class StartGuard
 {

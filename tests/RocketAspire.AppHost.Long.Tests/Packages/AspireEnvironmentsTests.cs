@@ -7,7 +7,7 @@ namespace RocketAspire.AppHost.Long.Tests.Packages;
 
 /// <summary>
 /// An AppHost with the manual's snippets and Aspire's packages for Docker and Kubernetes, which no project of the repository references.
-/// Scripts stand in for docker, kubectl and helm, so the deployments reach no real target.
+/// Scripts stand in for docker, kubectl and helm, so the tests check the files and the order of commands, and reach no real target.
 /// </summary>
 public sealed class AspireEnvironmentsTests : IDisposable
 {
