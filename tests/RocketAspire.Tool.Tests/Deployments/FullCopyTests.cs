@@ -90,11 +90,13 @@ public sealed class FullCopyTests : IAsyncLifetime
     }
 
     [Theory]
-    [InlineData("100", false)]
-    [InlineData("101", true)]
-    public void A_node_beyond_its_size_limit_may_have_deleted_recent_messages(string logEnd, bool expected)
+    [InlineData("100", true, false)]
+    [InlineData("101", true, true)]
+    [InlineData("101", false, false)]
+    public void Only_the_engine_may_have_deleted_recent_messages_beyond_its_size_limit(string logEnd, bool isEngine, bool expected)
     {
         var runtime = new Dictionary<string, string> { ["commitLogMaxOffset"] = logEnd };
+        if (isEngine) runtime["resetsSingleQueues"] = "true";
         var node = new ReplicaNode(new("slave", "127.0.0.1", PropertiesFile.Parse("commitLogSizeLimit=100"u8)), "", "", runtime);
 
         Assert.Equal(expected, node.MayHaveDeleted(_nowMs, _time));

@@ -33,8 +33,8 @@ internal sealed record ReplicaNode(BrokerNode Node, string Address, string Regis
     /// <param name="time">Stands in when the node didn't tell its own time.</param>
     public bool MayHaveDeleted(long storedAtMs, TimeProvider time)
     {
-        // The engine's nodes apply their size limit at different moments.
-        var sizeLimit = Node.Settings.Get(BrokerConf.CommitLogSizeLimit);
+        // The engine's nodes apply their size limit at different moments. Apache's brokers ignore the setting.
+        var sizeLimit = Runtime.DeclaresCapabilities ? Node.Settings.Get(BrokerConf.CommitLogSizeLimit) : 0;
         if (sizeLimit > 0 && LogEnd > sizeLimit) return true;
 
         var now = BrokerClock.Of(Runtime) ?? time.GetUtcNow();
