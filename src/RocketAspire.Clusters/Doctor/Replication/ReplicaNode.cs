@@ -34,8 +34,9 @@ internal sealed record ReplicaNode(BrokerNode Node, string Address, string Regis
     public bool MayHaveDeleted(long storedAtMs, TimeProvider time)
     {
         // The engine's nodes apply their size limit at different moments. Apache's brokers ignore the setting.
-        var sizeLimit = Runtime.DeclaresCapabilities ? Node.Settings.Get(BrokerConf.CommitLogSizeLimit) : 0;
-        if (sizeLimit > 0 && LogEnd > sizeLimit) return true;
+        var sizeLimit = Node.Settings.Get(BrokerConf.CommitLogSizeLimit);
+        var limitsSize = sizeLimit > 0 && Runtime.DeclaresCapabilities;
+        if (limitsSize && LogEnd > sizeLimit) return true;
 
         var now = BrokerClock.Of(Runtime) ?? time.GetUtcNow();
         var ageMs = (now + ExpiryMargin).ToUnixTimeMilliseconds() - storedAtMs;
