@@ -136,36 +136,41 @@ public sealed partial class GroupMetadataTests
     [Trait("Run", "Long")]
     public async Task Delayed_messages_come_after_the_switch_and_none_is_lost()
     {
+        const int PerRound = 20;
         await using var group = await TestGroup.StartAsync();
         var leader = await group.LedAsync();
-        var sent = new HashSet<string>(StringComparer.Ordinal);
+        var deliveredBefore = 0;
         for (var round = 0; round < 3; round++)
         {
             var term = leader.Broker!.RaftStatus!.Term;
-            for (var i = 0; i < 20; i++)
+            var sent = Enumerable.Range(0, PerRound).Select(i => $"r{round}-{i}").ToList();
+            foreach (var body in sent)
             {
-                var body = $"r{round}-{i}";
                 Assert.Equal(ResponseCode.Success, await SendDelayedAsync(group, leader, body));
-                sent.Add(body);
                 MessageClock.OfTest.Advance(ms: 10);
             }
 
-            // Half of them become due now, and the others while the group has no leader.
+            // Half of them become due now, and the others after the leader's death.
             await group.AdvanceAsync(ms: 890);
-            await Eventually.TrueAsync("the first is delivered", () => leader.Bodies("later", 0).Contains($"r{round}-0"));
+            await Eventually.TrueAsync("the first is delivered", () => leader.Bodies("later", 0).Contains(sent[0]));
             await leader.KillAsync();
             MessageClock.OfTest.Advance(ms: 1000);
             var next = await group.LedAsync(term);
-            await Eventually.TrueAsync($"all {sent.Count} messages to be delivered", () =>
-                next.Bodies("later", 0).ToHashSet(StringComparer.Ordinal).IsSupersetOf(sent)
-            );
             await leader.StartAsync();
             leader = next;
-        }
 
-        var twice = leader.Bodies("later", 0).Count - sent.Count;
-        TestContext.Current.SendDiagnosticMessage($"{sent.Count} delayed messages over 3 switches, {twice} of them came twice");
-        Assert.InRange(twice, 0, sent.Count);
+            // A leader batches its progress. If it died before the batch is committed, the next round would repeat this one.
+            await Eventually.TrueAsync("all nodes to know that the round is delivered", () =>
+                group.Nodes.All(node => node.Broker!.Tables.DelayOffsets.Get(1) == (round + 1) * PerRound)
+            );
+            await Eventually.TrueAsync("the last is delivered", () => leader.Bodies("later", 0).Contains(sent[^1]));
+
+            // Only the half that the dead leader delivered may come twice.
+            var delivered = leader.Bodies("later", 0)[deliveredBefore..];
+            Assert.Equal(sent, delivered.Distinct());
+            Assert.InRange(delivered.Count - PerRound, 0, PerRound / 2);
+            deliveredBefore += delivered.Count;
+        }
     }
 
     [Fact]
