@@ -36,7 +36,7 @@ public sealed class FollowerTests
     [Fact]
     public async Task A_follower_that_takes_over_goes_on_where_the_leader_was()
     {
-        await using var first = await MetadataNode.OpenAsync();
+        await using var first = await MetadataNode.OpenAsync(time: new ManualTimeProvider());
         await using var second = await MetadataNode.OpenAsync();
         first.Confirms = true;
         await first.LeadAsync(1);

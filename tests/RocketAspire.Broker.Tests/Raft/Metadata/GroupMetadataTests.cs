@@ -156,6 +156,7 @@ public sealed partial class GroupMetadataTests
             await leader.KillAsync();
             MessageClock.OfTest.Advance(ms: 1000);
             var next = await group.LedAsync(term);
+            await Eventually.TrueAsync("the last is delivered", () => next.Bodies("later", 0).Contains(sent[^1]));
             await leader.StartAsync();
             leader = next;
 
@@ -163,7 +164,6 @@ public sealed partial class GroupMetadataTests
             await Eventually.TrueAsync("all nodes to know that the round is delivered", () =>
                 group.Nodes.All(node => node.Broker!.Tables.DelayOffsets.Get(1) == (round + 1) * PerRound)
             );
-            await Eventually.TrueAsync("the last is delivered", () => leader.Bodies("later", 0).Contains(sent[^1]));
 
             // Only the half that the dead leader delivered may come twice.
             var delivered = leader.Bodies("later", 0)[deliveredBefore..];

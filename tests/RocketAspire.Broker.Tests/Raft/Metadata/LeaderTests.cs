@@ -48,7 +48,7 @@ public sealed class LeaderTests
     [Fact]
     public async Task Lost_leadership_is_an_error_and_puts_the_tables_back()
     {
-        await using var node = await MetadataNode.OpenAsync();
+        await using var node = await MetadataNode.OpenAsync(time: new ManualTimeProvider());
         node.Confirms = true;
         await node.LeadAsync(1);
         Assert.Null(await node.PutTopicAsync("kept", queues: 1));
