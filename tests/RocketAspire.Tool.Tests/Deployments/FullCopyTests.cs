@@ -191,12 +191,24 @@ public sealed class FullCopyTests : IAsyncLifetime
     [Fact]
     public async Task A_restart_only_warns_of_a_missing_start()
     {
-        First.LogStart = 20;
+        First.LogStart = Second.LogStart = 20;
 
         var said = await RestartLeaderAsync();
 
         Assert.Single(said, static line => line.StartsWith("warning: broker-a-n1 lacks the start", StringComparison.Ordinal));
         Assert.Equal(["broker-a-n0"], _deployment.Order);
+    }
+
+    [Theory]
+    [InlineData("broker-a-n1", "broker-a-n2")]
+    [InlineData("broker-a-n2", "broker-a-n1")]
+    public async Task A_restart_hands_the_lead_to_the_follower_that_has_the_whole_log(string partial, string complete)
+    {
+        _nodes.Stores[partial].LogStart = 20;
+
+        await RestartLeaderAsync();
+
+        Assert.Equal(complete, _nodes.Leaders["broker-a"]);
     }
 
     [Fact]
