@@ -24,6 +24,9 @@ internal static class StartGuard
     /// <summary>With this file in its store, an empty master starts once without asking its slaves.</summary>
     public const string OverrideMarker = "start-empty";
 
+    /// <summary>A start script that has the guard calls this shell function.</summary>
+    public const string Function = "guard_start";
+
     private const string Refused = "refused: ";
 
     /// <summary>The functions that start scripts read from <see cref="Publication.AccessScript"/>.</summary>

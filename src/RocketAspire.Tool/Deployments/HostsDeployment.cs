@@ -31,6 +31,20 @@ internal sealed partial class HostsDeployment(FormerFolder folder, OuterProgram 
         foreach (var node in nodes) await RunAsync(node.Host, "check", node.Name, node.Revision!, token);
     }
 
+    public override async Task<List<string>> FindUnguardedHostsAsync(CancellationToken token)
+    {
+        var reader = program.With("env", "cat", $"{prefix}/usr/local/lib/rocketmq/run-node.sh") with { Token = token };
+        var hosts = Record.Active.Where(static node => !node.IsNameServer).Select(static node => node.Host).Distinct();
+        List<string> unguarded = [];
+        foreach (var host in hosts)
+        {
+            var script = await On(host, reader).AskAsync();
+            if (script.IsGood && !script.Output.Contains(StartGuard.Function, StringComparison.Ordinal)) unguarded.Add(host);
+        }
+
+        return unguarded;
+    }
+
     public override StoreShell ShellOf(RecordedNode node, bool isRunning) =>
         new(On(node.Host, program.With("env", "bash", "-s")), node.Host) { Prefix = On(node.Host, prefix ?? "") };
 

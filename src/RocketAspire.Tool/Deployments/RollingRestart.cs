@@ -113,6 +113,7 @@ internal sealed class RollingRestart
         {
             await _routes.WhyNotReopenedAsync(cluster, except: null, token);
             await _deployment.PrepareAsync(token);
+            await WarnOfUnguardedHostsAsync(token);
             CheckNodes(cluster);
             await FormerHosts.DemandGoneAsync(cluster, _deployment.Record, token);
             await EmptyMasters.DemandNoneAsync(_deployment, cluster, _say, token);
@@ -129,6 +130,15 @@ internal sealed class RollingRestart
         }
 
         _began = _options.Time.GetTimestamp();
+    }
+
+    private async Task WarnOfUnguardedHostsAsync(CancellationToken token)
+    {
+        foreach (var host in await _deployment.FindUnguardedHostsAsync(token))
+        {
+            _say($"warning: {host} has old start scripts, which let a broker start with an empty store; "
+                + "publish with this version, copy the host's folder there, and run install.sh");
+        }
     }
 
     private async Task RestartNodesAsync(CancellationToken token)

@@ -35,4 +35,27 @@ public sealed class RefusedStartTests : IDisposable
 
         Assert.Equal($"it is empty; run rocketmq recover {_folder["out"]} broker-a", refusal.Message.Replace("\"", ""));
     }
+
+    [Fact]
+    public async Task A_host_whose_start_script_lacks_the_guard_is_found()
+    {
+        Assert.SkipWhen(OperatingSystem.IsWindows(), "the node is a shell script");
+        var token = TestContext.Current.CancellationToken;
+        await ToolRun.OfAsync("publish", "hosts", "--hosts", "127.0.0.1,127.0.0.2", "--output-path", _folder["out"]);
+        var current = await File.ReadAllTextAsync(_folder["out/127.0.0.1/run-node.sh"], token);
+        await InstallAsync("127.0.0.1", current);
+        await InstallAsync("127.0.0.2", "#!/bin/sh\nsh \"$ROCKETMQ_HOME/bin/$1\" -c \"$2\"\n");
+        using var deployment = Deployment.Open(_folder["out"], "env", Eventually.Limit, _folder["{host}"]);
+
+        Assert.Equal(["127.0.0.2"], await deployment.FindUnguardedHostsAsync(token));
+
+        await InstallAsync("127.0.0.2", current);
+        Assert.Empty(await deployment.FindUnguardedHostsAsync(token));
+
+        Task InstallAsync(string host, string script)
+        {
+            var programs = Directory.CreateDirectory(_folder[$"{host}/usr/local/lib/rocketmq"]);
+            return File.WriteAllTextAsync(Path.Combine(programs.FullName, "run-node.sh"), script, token);
+        }
+    }
 }
