@@ -65,9 +65,21 @@ internal sealed class SourceChoice(RunningCluster cluster, IGrouping<string, Run
 
     private static bool IsFailure(ReplicationFault fault) => fault.Finding.Severity == DoctorSeverity.Fail;
 
+    /// <summary>Without their master, only another slave shows that this one lacks the start of the log.</summary>
+    private async Task<string?> WhyPartialAsync(RunningNode slave)
+    {
+        foreach (var other in group.Where(one => one.Failure is null && one.Runtime.LogStart < slave.Runtime.LogStart))
+        {
+            var fault = await new LogStartCheck(cluster.Session.Connection, token).RunAsync(slave.Replica, other.Replica);
+            if (fault is not null && fault.Suspects.Contains(slave.Name)) return fault.Finding.Message;
+        }
+
+        return null;
+    }
+
     private async Task<string?> WhyDamagedAsync(RunningNode node, bool mayDiffer)
     {
-        if (_leader is null) return null;
+        if (_leader is null) return node.Node.Broker!.HasElectedMaster ? null : await WhyPartialAsync(node);
         var others = group.Where(one => one.Failure is null && one != _leader);
         List<ReplicaNode> copies = [.. others.Where(one => node == _leader || one == node).Select(static one => one.Replica)];
         var replicas = new ReplicaGroup(_leader.Replica, copies, IsComplete: false);

@@ -12,6 +12,7 @@ public sealed class RecoveryPlanTests : IAsyncLifetime
 {
     private const string Master = "broker-a";
     private const string Slave = "broker-a-s";
+    private const string PartialSlave = "broker-a-s2";
 
     /// <summary>Where the log of each stub ends.</summary>
     private const int LogEnd = 100;
@@ -25,11 +26,7 @@ public sealed class RecoveryPlanTests : IAsyncLifetime
     public async ValueTask InitializeAsync()
     {
         await ToolRun.OfAsync("publish", "hosts", "--hosts", "10.0.0.1,10.0.0.2", "--proxy", "false", "--output-path", _folder["out"]);
-        var folder = FormerFolder.Open(_folder["out"]);
-        _nodes = new(folder.Record!);
-        await _nodes.StartAsync();
-        _nodes.Addresses[Master] = StubCluster.UnusedAddress();
-        _deployment = new(folder, _nodes) { Restarted = static _ => { }, Stores = _folder.Path };
+        await StartNodesAsync();
         WriteStore(Slave, 'a', LogEnd);
     }
 
@@ -88,6 +85,28 @@ public sealed class RecoveryPlanTests : IAsyncLifetime
     }
 
     [Fact]
+    public async Task A_named_slave_without_the_start_of_the_log_is_rebuilt_together_with_its_master()
+    {
+        await AddPartialSlaveAsync();
+
+        var plan = await PlanAsync([Master, PartialSlave]);
+
+        Assert.Equal([(Master, Slave), (PartialSlave, Slave)], plan.Rebuilds.Select(static one => (one.Target.Name, one.Source.Name)));
+    }
+
+    [Fact]
+    public async Task A_slave_without_the_start_of_the_log_keeps_its_store_if_only_it_has_the_end()
+    {
+        await AddPartialSlaveAsync();
+        _nodes.Lagging[Slave] = true;
+        WriteStore(Slave, 'a', 1);
+
+        var refusal = await Assert.ThrowsAsync<ToolException>(() => PlanAsync([Master, PartialSlave]));
+
+        Assert.Contains("--set-aside broker-a-s2", refusal.Message);
+    }
+
+    [Fact]
     public async Task A_survivor_whose_files_are_not_at_the_recorded_place_is_refused()
     {
         Directory.Delete(StoreOf(Slave), recursive: true);
@@ -107,6 +126,32 @@ public sealed class RecoveryPlanTests : IAsyncLifetime
 
         WriteStore(Master, 'a', LogEnd);
         await EmptyMasters.DemandNoneAsync(_deployment, cluster, Assert.Fail, Token);
+    }
+
+    private async Task StartNodesAsync()
+    {
+        var folder = FormerFolder.Open(_folder["out"]);
+        _nodes = new(folder.Record!);
+        await _nodes.StartAsync();
+        _nodes.Addresses[Master] = StubCluster.UnusedAddress();
+        _deployment = new(folder, _nodes) { Restarted = static _ => { }, Stores = _folder.Path };
+    }
+
+    private async Task AddPartialSlaveAsync()
+    {
+        var record = _deployment.Record;
+        var slave = record.Find(Slave)!;
+        var second = slave with { Name = PartialSlave, Host = "10.0.0.3", Settings = slave.Settings.With("brokerId", "2") };
+        var text = RecordFile.Write(record with { Nodes = [.. record.Nodes, second] });
+        await File.WriteAllTextAsync(Path.Combine(_folder["out"], RecordFile.Name), text, Token);
+        _deployment.Dispose();
+        await _nodes.DisposeAsync();
+        await StartNodesAsync();
+
+        var nowMs = TimeProvider.System.GetUtcNow().ToUnixTimeMilliseconds();
+        foreach (var store in _nodes.Stores.Values) store.StoredAtMs = nowMs;
+        _nodes.Stores[PartialSlave].LogStart = 20;
+        WriteStore(PartialSlave, 'a', LogEnd);
     }
 
     private string StoreOf(string node) => _folder[node] + _deployment.Record.Find(node)!.Broker!.StoreDirectory;
