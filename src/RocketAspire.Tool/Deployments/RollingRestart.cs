@@ -25,6 +25,7 @@ internal sealed class RollingRestart
     private readonly ClientRoutes _routes;
     private readonly BrokerStop _stop;
     private readonly UnwatchedOutages _outages;
+    private readonly List<RecordedNode> _started = [];
     private readonly List<RecordedNode> _restarted = [];
     private bool _takesOnlyNamed;
     private bool _mayDropRetries;
@@ -57,7 +58,7 @@ internal sealed class RollingRestart
     public List<string> Unrepaired { get; } = [];
 
     /// <summary>How many nodes did not answer at the beginning.</summary>
-    public int Started { get; private set; }
+    public int Started => _started.Count;
 
     /// <returns>The number of restarted name servers and brokers.</returns>
     /// <exception cref="ToolException">A step has failed; no later node was touched.</exception>
@@ -125,7 +126,7 @@ internal sealed class RollingRestart
             {
                 _say($"{node.Name} doesn't answer, so it is started unless it runs");
                 await _deployment.StartAsync(node.Node, token);
-                Started++;
+                _started.Add(node.Node);
             }
         }
 
@@ -248,6 +249,8 @@ internal sealed class RollingRestart
             NoteCaughtUp();
 
             var next = cluster.Nodes.FirstOrDefault(one => one.Name == choice.Node);
+            var notReconnected = next is null ? await WhyNotReconnectedAsync(cluster, token) : null;
+            if (notReconnected is not null) return Look.Blocked(notReconnected);
             return await PrepareStopAsync(cluster, next, token);
         }
     }
@@ -274,6 +277,20 @@ internal sealed class RollingRestart
         if (notKept is not null) return notKept;
         var group = _catchingUp?.Group is { } name ? cluster.ReplicasOf(name) : null;
         return await TestMessage.WhyNotReplicatedAsync(cluster.Context(token), group);
+    }
+
+    /// <summary>RocketMQ 4 doesn't tell its connections. This check comes last, because a slave may need its restart to connect.</summary>
+    /// <returns>Null when each such group with a started broker acknowledges messages.</returns>
+    private async Task<string?> WhyNotReconnectedAsync(RunningCluster cluster, CancellationToken token)
+    {
+        var withStarted = cluster.ReplicaGroups.Where(group => _started.Exists(node => node.Group == group.Name));
+        foreach (var group in withStarted.Where(static one => one.Leader.Release?.Major == 4))
+        {
+            var why = await TestMessage.WhyNotReplicatedAsync(cluster.Context(token), group);
+            if (why is not null) return why;
+        }
+
+        return null;
     }
 
     private void NoteCaughtUp()

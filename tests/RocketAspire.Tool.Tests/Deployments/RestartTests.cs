@@ -184,6 +184,28 @@ public sealed class RestartTests : IDisposable
         Assert.Equal(1, await RunAsync(deployment));
     }
 
+    [Theory]
+    [InlineData("broker-a")]
+    [InlineData("broker-a-s")]
+    public async Task A_started_broker_of_RocketMQ_4_is_not_in_sync_before_its_group_acknowledges(string node)
+    {
+        await using var nodes = await StartAsync("2m-2s-sync");
+        foreach (var tables in nodes.Tables.Values) tables.Topics[UseChecks.Topic] = 1;
+        var address = nodes.Addresses[node];
+        using var deployment = new StubDeployment(FormerFolder.Open(_folder.Path), nodes)
+        {
+            Restarted = static _ => { },
+            Started = name => nodes.Addresses[name] = address,
+        };
+
+        (nodes.Addresses[node], nodes.SendAnswer) = (StubCluster.UnusedAddress(), ResponseCode.SlaveNotAvailable);
+        var stop = await Assert.ThrowsAsync<ToolException>(() => RunAsync(deployment));
+        Assert.Contains("broker-a doesn't acknowledge messages yet: SlaveNotAvailable", stop.Message, StringComparison.Ordinal);
+
+        (nodes.Addresses[node], nodes.SendAnswer) = (StubCluster.UnusedAddress(), ResponseCode.Success);
+        Assert.Equal(0, await RunAsync(deployment));
+    }
+
     [Fact]
     public async Task The_time_limit_reaches_the_scripts_and_ends_a_call_of_a_silent_host()
     {

@@ -11,6 +11,8 @@ internal sealed class StubDeployment(FormerFolder folder, StubNodes nodes) : Dep
 
     public required Action<string> Restarted { get; set; }
 
+    public Action<string> Started { get; init; } = static _ => throw new InvalidOperationException("it runs");
+
     /// <summary>Has a folder for each node, as its prefix; null when the stores can't be reached.</summary>
     public string? Stores { get; init; }
 
@@ -20,7 +22,11 @@ internal sealed class StubDeployment(FormerFolder folder, StubNodes nodes) : Dep
 
     public override Task PrepareAsync(CancellationToken token) => Task.CompletedTask;
 
-    public override Task StartAsync(RecordedNode node, CancellationToken token) => throw new InvalidOperationException("it runs");
+    public override Task StartAsync(RecordedNode node, CancellationToken token)
+    {
+        Started(node.Name);
+        return Task.CompletedTask;
+    }
 
     public override Task StopAsync(RecordedNode node, CancellationToken token) => throw new NotSupportedException();
 
