@@ -210,9 +210,8 @@ internal sealed class BrokerStop(Deployment deployment, RoutePolls polls, Limite
             return group.Leader.Node.HasElectedMaster;
         }
 
-        var preferred = await successors.PreferredAsync(group.Leader, new LogStartCheck(cluster.Session.Connection, token));
         _handingOver = cluster.Session.Connection.Options;
-        var handover = new LeadHandover(deployment, cluster, group with { Copies = preferred }, token);
+        var handover = new LeadHandover(deployment, cluster, group with { Copies = successors.Eligible }, token);
         // A DLedger leader refuses writes during its transfer. An election by controllers has its own pauses.
         string[] refusing = group.Leader.Node.IsDLedger ? [group.Leader.Address] : [];
         string? why = null;

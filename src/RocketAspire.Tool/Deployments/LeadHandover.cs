@@ -14,6 +14,11 @@ internal sealed class LeadHandover(Deployment deployment, RunningCluster cluster
 {
     private readonly ReplicaNode _leader = group.Leader;
 
+    /// <summary>The follower with the oldest messages comes first, because consumers skip what their leader lacks.</summary>
+    private IEnumerable<ReplicaNode> Candidates => group.Copies
+        .OrderBy(static copy => copy.LogStart is >= 0 and var start ? start : long.MaxValue)
+        .ThenByDescending(static copy => copy.LogEnd);
+
     /// <summary>The engine hands its role over by itself when it stops.</summary>
     public static bool IsNeeded(ReplicaGroup group) => group.Leader.Node.HasElectedMaster && !group.Leader.Runtime.DeclaresCapabilities;
 
@@ -38,7 +43,7 @@ internal sealed class LeadHandover(Deployment deployment, RunningCluster cluster
         var peers = PeerList.Read(_leader.Node.Settings.Get(BrokerConf.DLegerPeers) ?? "");
         var port = peers.FirstOrDefault(peer => peer.Id == _leader.Node.PeerName).Port;
         var address = await deployment.ReachPeerPortAsync(deployment.Record.Find(_leader.Name)!, port, token);
-        var follower = group.Copies.MaxBy(static copy => copy.LogEnd)!;
+        var follower = Candidates.First();
         return await new DLedgerTransfer(cluster.Session.Connection, address, _leader.Node, token).WhyNotToAsync(follower.Node);
     }
 
@@ -54,8 +59,8 @@ internal sealed class LeadHandover(Deployment deployment, RunningCluster cluster
         var controllers = cluster.Session.Admin.Controllers;
         var groups = await controllers.GetReplicasAsync(controller, [group.Name], token);
         var replicas = groups.GetValueOrDefault(group.Name);
-        var next = replicas?.InSync.Where(one => one.IsAlive && one.BrokerId != replicas.MasterBrokerId)
-            .FirstOrDefault(one => group.Copies.Any(copy => copy.Registered == one.Address));
+        var inSync = replicas?.InSync.Where(one => one.IsAlive && one.BrokerId != replicas.MasterBrokerId) ?? [];
+        var next = Candidates.SelectMany(copy => inSync.Where(one => one.Address == copy.Registered)).FirstOrDefault();
         if (next is null) return "the controllers know no other replica that is in sync";
         var name = _leader.Node.Settings.Get(BrokerConf.BrokerClusterName);
         var election = new MasterElection(cluster.Context(token) with { Note = say }, controller, name, replicas!, next)

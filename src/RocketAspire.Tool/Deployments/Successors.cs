@@ -28,20 +28,6 @@ internal sealed record Successors(IReadOnlyList<ReplicaNode> Eligible)
         };
     }
 
-    /// <summary>The eligible followers with the whole log, or all if none has it. Consumers skip what a leader lacks.</summary>
-    public async Task<IReadOnlyList<ReplicaNode>> PreferredAsync(ReplicaNode leader, LogStartCheck check)
-    {
-        List<ReplicaNode> complete = [];
-        foreach (var follower in Eligible)
-        {
-            var fault = await check.RunAsync(follower, leader);
-            var isPartial = fault is not null && fault.Suspects.Contains(follower.Name);
-            if (!isPartial) complete.Add(follower);
-        }
-
-        return complete.Count > 0 ? complete : Eligible;
-    }
-
     /// <summary>Refuses the stop of a leader that can't choose its successor.</summary>
     /// <exception cref="ToolException">A follower lacks accounts.</exception>
     public void DemandAll(string leader)

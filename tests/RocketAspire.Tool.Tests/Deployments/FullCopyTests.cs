@@ -200,11 +200,12 @@ public sealed class FullCopyTests : IAsyncLifetime
     }
 
     [Theory]
-    [InlineData("broker-a-n1", "broker-a-n2")]
     [InlineData("broker-a-n2", "broker-a-n1")]
-    public async Task A_restart_hands_the_lead_to_the_follower_that_has_the_whole_log(string partial, string complete)
+    [InlineData("broker-a-n1", "broker-a-n2")]
+    [InlineData("broker-a-n2", "broker-a-n0", "broker-a-n1")]
+    public async Task A_restart_hands_the_lead_to_the_follower_that_has_the_whole_log(string complete, params string[] partial)
     {
-        _nodes.Stores[partial].LogStart = 20;
+        foreach (var node in partial) _nodes.Stores[node].LogStart = 20;
 
         await RestartLeaderAsync();
 
