@@ -19,7 +19,7 @@ internal sealed class SourceChoice(RunningCluster cluster, IGrouping<string, Run
         foreach (var node in group.Where(one => targets.Has(one.Name)))
         {
             var mayDiffer = targets.MayDiffer.Contains(node.Name);
-            var why = node.Failure is null ? await WhyDamagedAsync(node, mayDiffer) : "it doesn't answer";
+            var why = node.Failure is null ? await WhyDamagedAsync(node, targets) : "it doesn't answer";
             if (why is null && node != _leader && mayDiffer) why = "--set-aside names it";
             if (why is not null) damaged.Add((node, why));
         }
@@ -66,9 +66,10 @@ internal sealed class SourceChoice(RunningCluster cluster, IGrouping<string, Run
     private static bool IsFailure(ReplicationFault fault) => fault.Finding.Severity == DoctorSeverity.Fail;
 
     /// <summary>Without their master, only another slave shows that this one lacks the start of the log.</summary>
-    private async Task<string?> WhyPartialAsync(RunningNode slave)
+    private async Task<string?> WhyPartialAsync(RunningNode slave, RecoveryTargets targets)
     {
-        foreach (var other in group.Where(one => one.Failure is null && one.Runtime.LogStart < slave.Runtime.LogStart))
+        var sources = group.Where(one => one.Failure is null && !targets.MayDiffer.Contains(one.Name));
+        foreach (var other in sources.Where(one => one.Runtime.LogStart < slave.Runtime.LogStart))
         {
             var fault = await new LogStartCheck(cluster.Session.Connection, token).RunAsync(slave.Replica, other.Replica);
             if (fault is not null && fault.Suspects.Contains(slave.Name)) return fault.Finding.Message;
@@ -77,9 +78,9 @@ internal sealed class SourceChoice(RunningCluster cluster, IGrouping<string, Run
         return null;
     }
 
-    private async Task<string?> WhyDamagedAsync(RunningNode node, bool mayDiffer)
+    private async Task<string?> WhyDamagedAsync(RunningNode node, RecoveryTargets targets)
     {
-        if (_leader is null) return node.Node.Broker!.HasElectedMaster ? null : await WhyPartialAsync(node);
+        if (_leader is null) return node.Node.Broker!.HasElectedMaster ? null : await WhyPartialAsync(node, targets);
         var others = group.Where(one => one.Failure is null && one != _leader);
         List<ReplicaNode> copies = [.. others.Where(one => node == _leader || one == node).Select(static one => one.Replica)];
         var replicas = new ReplicaGroup(_leader.Replica, copies, IsComplete: false);
@@ -94,7 +95,7 @@ internal sealed class SourceChoice(RunningCluster cluster, IGrouping<string, Run
         if (faults.Find(static fault => fault.Finding.NextStep == RecoveryAdvice.OfDifferentLogs) is { } difference)
         {
             // Only the slave's queues may be damaged, and the master would get those.
-            if (mayDiffer) return difference.Finding.Message;
+            if (targets.MayDiffer.Contains(node.Name)) return difference.Finding.Message;
             throw new ToolException(ToolExit.Failed, $"{difference.Finding.Message}, so {node.Name} may have messages of its own; unless "
                 + $"it has started empty, recover its slave instead; {OwnMessages.HowToSave(node.Name)}");
         }

@@ -102,8 +102,10 @@ public sealed class RecoveryPlanTests : IAsyncLifetime
         WriteStore(Slave, 'a', 1);
 
         var refusal = await Assert.ThrowsAsync<ToolException>(() => PlanAsync([Master, PartialSlave]));
+        var plan = await PlanAsync([Master, Slave, PartialSlave], setAside: Slave);
 
         Assert.Contains("--set-aside broker-a-s2", refusal.Message);
+        Assert.Equal([PartialSlave, PartialSlave], plan.Rebuilds.Select(static one => one.Source.Name));
     }
 
     [Fact]
