@@ -47,8 +47,8 @@ internal abstract class Deployment(FormerFolder folder) : IDisposable
     /// <exception cref="ToolException">They would not start.</exception>
     public virtual Task PrepareAsync(IEnumerable<RecordedNode> nodes, CancellationToken token) => PrepareAsync(token);
 
-    /// <summary>The brokers' hosts whose installed scripts lack the <see cref="StartGuard"/>. No revision shows that.</summary>
-    public virtual Task<List<string>> FindUnguardedHostsAsync(CancellationToken token) => Task.FromResult<List<string>>([]);
+    /// <summary>Names the brokers' hosts whose installed scripts lack the <see cref="StartGuard"/>. No revision shows that.</summary>
+    public virtual Task WarnOfMissingGuardsAsync(Action<string> say, CancellationToken token) => Task.CompletedTask;
 
     /// <param name="isRunning">Whether the node answers, and goes on running while the shell is used.</param>
     public abstract StoreShell ShellOf(RecordedNode node, bool isRunning);

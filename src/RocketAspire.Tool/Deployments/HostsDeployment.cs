@@ -31,18 +31,19 @@ internal sealed partial class HostsDeployment(FormerFolder folder, OuterProgram 
         foreach (var node in nodes) await RunAsync(node.Host, "check", node.Name, node.Revision!, token);
     }
 
-    public override async Task<List<string>> FindUnguardedHostsAsync(CancellationToken token)
+    public override async Task WarnOfMissingGuardsAsync(Action<string> say, CancellationToken token)
     {
         var reader = program.With("env", "cat", $"{prefix}/usr/local/lib/rocketmq/run-node.sh") with { Token = token };
         var hosts = Record.Active.Where(static node => !node.IsNameServer).Select(static node => node.Host).Distinct();
-        List<string> unguarded = [];
         foreach (var host in hosts)
         {
             var script = await On(host, reader).AskAsync();
-            if (script.IsGood && !script.Output.Contains(StartGuard.Function, StringComparison.Ordinal)) unguarded.Add(host);
+            if (script.Output.Contains(StartGuard.Function, StringComparison.Ordinal)) continue;
+            say(script.IsGood
+                ? $"warning: {host} has old start scripts, which let a broker start with an empty store; "
+                    + "publish with this version, copy the host's folder there, and run install.sh"
+                : $"warning: it is unknown whether the start scripts of {host} refuse an empty store: {script.Reason}");
         }
-
-        return unguarded;
     }
 
     public override StoreShell ShellOf(RecordedNode node, bool isRunning) =>

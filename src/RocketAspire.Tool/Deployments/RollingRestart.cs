@@ -114,7 +114,7 @@ internal sealed class RollingRestart
         {
             await _routes.WhyNotReopenedAsync(cluster, except: null, token);
             await _deployment.PrepareAsync(token);
-            await WarnOfUnguardedHostsAsync(token);
+            await _deployment.WarnOfMissingGuardsAsync(_say, token);
             CheckNodes(cluster);
             await FormerHosts.DemandGoneAsync(cluster, _deployment.Record, token);
             await EmptyMasters.DemandNoneAsync(_deployment, cluster, _say, token);
@@ -131,15 +131,6 @@ internal sealed class RollingRestart
         }
 
         _began = _options.Time.GetTimestamp();
-    }
-
-    private async Task WarnOfUnguardedHostsAsync(CancellationToken token)
-    {
-        foreach (var host in await _deployment.FindUnguardedHostsAsync(token))
-        {
-            _say($"warning: {host} has old start scripts, which let a broker start with an empty store; "
-                + "publish with this version, copy the host's folder there, and run install.sh");
-        }
     }
 
     private async Task RestartNodesAsync(CancellationToken token)
@@ -249,8 +240,6 @@ internal sealed class RollingRestart
             NoteCaughtUp();
 
             var next = cluster.Nodes.FirstOrDefault(one => one.Name == choice.Node);
-            var notReconnected = next is null ? await WhyNotReconnectedAsync(cluster, token) : null;
-            if (notReconnected is not null) return Look.Blocked(notReconnected);
             return await PrepareStopAsync(cluster, next, token);
         }
     }
@@ -280,13 +269,14 @@ internal sealed class RollingRestart
     }
 
     /// <summary>RocketMQ 4 doesn't tell its connections. This check comes last, because a slave may need its restart to connect.</summary>
-    /// <returns>Null when each such group with a started broker acknowledges messages.</returns>
+    /// <returns>Null when the slaves of each such group with a started broker have copied a new message.</returns>
     private async Task<string?> WhyNotReconnectedAsync(RunningCluster cluster, CancellationToken token)
     {
         var withStarted = cluster.ReplicaGroups.Where(group => _started.Exists(node => node.Group == group.Name));
-        foreach (var group in withStarted.Where(static one => one.Leader.Release?.Major == 4))
+        foreach (var group in withStarted.Where(static one => one.Leader is { Release.Major: 4, Node.HasElectedMaster: false }))
         {
-            var why = await TestMessage.WhyNotReplicatedAsync(cluster.Context(token), group);
+            var master = cluster.Nodes.First(one => one.Name == group.Leader.Name);
+            var why = await TestMessage.WhyNotCopiedAsync(cluster, master, token);
             if (why is not null) return why;
         }
 
@@ -306,7 +296,12 @@ internal sealed class RollingRestart
     {
         var routes = await _routes.PrepareAsync(cluster, next, token);
         if (routes.WhyNot is not null) return Look.Blocked(routes.WhyNot);
-        if (next is null) return Look.Ready(null);
+        if (next is null)
+        {
+            var notReconnected = await WhyNotReconnectedAsync(cluster, token);
+            return notReconnected is null ? Look.Ready(null) : Look.Blocked(notReconnected);
+        }
+
         if (routes.Remaining > TimeSpan.Zero) return Look.AwaitingClients(next.Node, routes.Remaining);
 
         var isRunningBroker = !next.Node.IsNameServer && next.Failure is null;

@@ -37,20 +37,29 @@ public sealed class RefusedStartTests : IDisposable
     }
 
     [Fact]
-    public async Task A_host_whose_start_script_lacks_the_guard_is_found()
+    public async Task A_host_whose_start_script_lacks_the_guard_or_is_unreadable_causes_a_warning()
     {
         Assert.SkipWhen(OperatingSystem.IsWindows(), "the node is a shell script");
         var token = TestContext.Current.CancellationToken;
         await ToolRun.OfAsync("publish", "hosts", "--hosts", "127.0.0.1,127.0.0.2", "--output-path", _folder["out"]);
         var current = await File.ReadAllTextAsync(_folder["out/127.0.0.1/run-node.sh"], token);
         await InstallAsync("127.0.0.1", current);
-        await InstallAsync("127.0.0.2", "#!/bin/sh\nsh \"$ROCKETMQ_HOME/bin/$1\" -c \"$2\"\n");
         using var deployment = Deployment.Open(_folder["out"], "env", Eventually.Limit, _folder["{host}"]);
 
-        Assert.Equal(["127.0.0.2"], await deployment.FindUnguardedHostsAsync(token));
+        Assert.StartsWith("warning: it is unknown whether the start scripts of 127.0.0.2", Assert.Single(await WarningsAsync()));
+
+        await InstallAsync("127.0.0.2", "#!/bin/sh\nsh \"$ROCKETMQ_HOME/bin/$1\" -c \"$2\"\n");
+        Assert.StartsWith("warning: 127.0.0.2 has old start scripts", Assert.Single(await WarningsAsync()));
 
         await InstallAsync("127.0.0.2", current);
-        Assert.Empty(await deployment.FindUnguardedHostsAsync(token));
+        Assert.Empty(await WarningsAsync());
+
+        async Task<List<string>> WarningsAsync()
+        {
+            List<string> said = [];
+            await deployment.WarnOfMissingGuardsAsync(said.Add, token);
+            return said;
+        }
 
         Task InstallAsync(string host, string script)
         {

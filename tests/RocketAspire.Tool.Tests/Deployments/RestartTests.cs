@@ -185,11 +185,12 @@ public sealed class RestartTests : IDisposable
     }
 
     [Theory]
-    [InlineData("broker-a")]
-    [InlineData("broker-a-s")]
-    public async Task A_started_broker_of_RocketMQ_4_is_not_in_sync_before_its_group_acknowledges(string node)
+    [Trait("Run", "Long")]
+    [InlineData("2m-2s-sync", "broker-a")]
+    [InlineData("2m-2s-async", "broker-a-s")]
+    public async Task A_started_broker_of_RocketMQ_4_is_not_in_sync_before_its_group_copies_a_message(string topology, string node)
     {
-        await using var nodes = await StartAsync("2m-2s-sync");
+        await using var nodes = await StartAsync(topology);
         foreach (var tables in nodes.Tables.Values) tables.Topics[UseChecks.Topic] = 1;
         var address = nodes.Addresses[node];
         using var deployment = new StubDeployment(FormerFolder.Open(_folder.Path), nodes)
@@ -198,11 +199,13 @@ public sealed class RestartTests : IDisposable
             Started = name => nodes.Addresses[name] = address,
         };
 
-        (nodes.Addresses[node], nodes.SendAnswer) = (StubCluster.UnusedAddress(), ResponseCode.SlaveNotAvailable);
+        nodes.Addresses[node] = StubCluster.UnusedAddress();
+        nodes.Replicates = false;
         var stop = await Assert.ThrowsAsync<ToolException>(() => RunAsync(deployment));
-        Assert.Contains("broker-a doesn't acknowledge messages yet: SlaveNotAvailable", stop.Message, StringComparison.Ordinal);
+        Assert.Contains("broker-a-s lacks 99 bytes", stop.Message, StringComparison.Ordinal);
 
-        (nodes.Addresses[node], nodes.SendAnswer) = (StubCluster.UnusedAddress(), ResponseCode.Success);
+        nodes.Addresses[node] = StubCluster.UnusedAddress();
+        nodes.Replicates = true;
         Assert.Equal(0, await RunAsync(deployment));
     }
 

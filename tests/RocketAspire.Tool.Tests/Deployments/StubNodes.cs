@@ -16,6 +16,7 @@ internal sealed class StubNodes(ClusterRecord record) : IAsyncDisposable
     private const int Term = 7;
 
     private readonly StubCluster _servers = new();
+    private readonly ConcurrentDictionary<string, bool> _hasStored = [];
 
     public Dictionary<string, string> Addresses { get; } = [];
 
@@ -48,6 +49,9 @@ internal sealed class StubNodes(ClusterRecord record) : IAsyncDisposable
     /// <summary>The code with which a broker answers a message.</summary>
     public int SendAnswer { get; set; } = ResponseCode.Success;
 
+    /// <summary>While it is false, a message makes its broker's log longer than the others.</summary>
+    public bool Replicates { get; set; } = true;
+
     /// <summary>Further requests of a node. They replace the usual ones with the same code.</summary>
     public Func<RecordedNode, IEnumerable<(int Code, Func<RemotingCommand, RemotingCommand?> Answer)>> Requests { get; set; } =
         static _ => [];
@@ -65,7 +69,7 @@ internal sealed class StubNodes(ClusterRecord record) : IAsyncDisposable
                 .. Tables[node.Name].Requests,
                 .. Stores[node.Name].Requests,
                 (DLedgerHeartbeat, static request => DLedgerAnswer(request, code: 403)),
-                (RequestCode.SendMessageV2, Store),
+                (RequestCode.SendMessageV2, request => Store(node, request)),
                 (DLedgerTransfer, request => Transfer(node, request)),
                 (RequestCode.GetBrokerHaStatus, request => Connected.ContainsKey(node.Name)
                     ? Answer(request, new HaRuntimeInfo { Connections = [new("slave", 100, 0, true, 0, 100)] }.Encode())
@@ -76,7 +80,7 @@ internal sealed class StubNodes(ClusterRecord record) : IAsyncDisposable
                 (RequestCode.GetBrokerRuntimeInfo, request => Answer(request, new KvTable(new Dictionary<string, string>
                 {
                     ["commitLogMinOffset"] = $"{Stores[node.Name].LogStart}",
-                    ["commitLogMaxOffset"] = Lagging.ContainsKey(node.Name) ? "1" : "100",
+                    ["commitLogMaxOffset"] = $"{LogEndOf(node.Name)}",
                     ["brokerVersionDesc"] = Release,
                 }).Encode())),
             ];
@@ -91,8 +95,15 @@ internal sealed class StubNodes(ClusterRecord record) : IAsyncDisposable
     private static RemotingCommand DLedgerAnswer(RemotingCommand request, int code) =>
         request.CreateResponse(200, body: Encoding.UTF8.GetBytes($"{{\"code\":{code},\"term\":{Term}}}"));
 
-    private RemotingCommand Store(RemotingCommand request)
+    private int LogEndOf(string node)
     {
+        if (Lagging.ContainsKey(node)) return 1;
+        return !Replicates && _hasStored.ContainsKey(node) ? 199 : 100;
+    }
+
+    private RemotingCommand Store(RecordedNode node, RemotingCommand request)
+    {
+        _hasStored[node.Name] = true;
         var answer = request.CreateResponse(SendAnswer);
         answer.ExtFields.Add("msgId", "0");
         answer.ExtFields.Add("queueId", 0);
