@@ -22,8 +22,9 @@ public sealed class CaretakerTests
         await caretaker.StandardInput.WriteAsync($"process {node.Id}\nfolder {store}\n");
         await caretaker.StandardInput.FlushAsync(TestContext.Current.CancellationToken);
         await Eventually.TrueAsync("the caretaker to wait for another line", () => IsReading(caretaker.Id));
+        var started = node.StartTime;
         await EndAsync(node);
-        using var other = SleepAs(node.Id);
+        using var other = SleepAs(node.Id, started);
         caretaker.StandardInput.Close();
         await Eventually.TrueAsync("the folder to be removed", () => !Directory.Exists(store), TimeSpan.FromSeconds(40));
         await caretaker.EndedAsync();
@@ -59,13 +60,14 @@ public sealed class CaretakerTests
     private static Process Sleep() => Process.Start("sleep", "600");
 
     /// <summary>Others may take the number first; it comes free again when they end.</summary>
-    private static Process SleepAs(int id)
+    /// <param name="after">Linux counts start times in steps of 10 ms, and only this test reuses a number within one step.</param>
+    private static Process SleepAs(int id, DateTime after)
     {
         for (var watch = Stopwatch.StartNew(); watch.Elapsed < TimeSpan.FromMinutes(2);)
         {
             File.WriteAllText(LastNumber, (id - 1).ToString(CultureInfo.InvariantCulture));
             var process = Sleep();
-            if (process.Id == id) return process;
+            if (process.Id == id && process.StartTime > after) return process;
             process.KillAndWait();
             process.Dispose();
         }
