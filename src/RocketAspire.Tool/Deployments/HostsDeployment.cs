@@ -38,11 +38,16 @@ internal sealed partial class HostsDeployment(FormerFolder folder, OuterProgram 
         foreach (var host in hosts)
         {
             var script = await On(host, reader).AskAsync();
-            if (script.Output.Contains(StartGuard.Function, StringComparison.Ordinal)) continue;
-            say(script.IsGood
-                ? $"warning: {host} has old start scripts, which let a broker start with an empty store; "
-                    + "publish with this version, copy the host's folder there, and run install.sh"
-                : $"warning: it is unknown whether the start scripts of {host} refuse an empty store: {script.Reason}");
+            var hasGuard = script.Output.Contains(StartGuard.Function, StringComparison.Ordinal);
+            if (hasGuard) continue;
+            if (!script.IsGood)
+            {
+                say($"warning: it is unknown whether the start scripts of {host} refuse an empty store: {script.Reason}");
+                continue;
+            }
+
+            say($"warning: {host} has old start scripts, which let a broker start with an empty store; "
+                + "publish with this version, copy the host's folder there, and run install.sh");
         }
     }
 

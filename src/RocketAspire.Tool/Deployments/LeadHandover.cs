@@ -16,7 +16,8 @@ internal sealed class LeadHandover(Deployment deployment, RunningCluster cluster
 
     /// <summary>The follower with the oldest messages comes first, because consumers skip what their leader lacks.</summary>
     private IEnumerable<ReplicaNode> Candidates => group.Copies
-        .OrderBy(static copy => copy.LogStart is >= 0 and var start ? start : long.MaxValue)
+        .OrderByDescending(HasLog)
+        .ThenBy(static copy => copy.LogStart)
         .ThenByDescending(static copy => copy.LogEnd);
 
     /// <summary>The engine hands its role over by itself when it stops.</summary>
@@ -36,6 +37,8 @@ internal sealed class LeadHandover(Deployment deployment, RunningCluster cluster
             return e.Message;
         }
     }
+
+    private static bool HasLog(ReplicaNode node) => node.LogStart >= 0;
 
     private async Task<string?> TransferAsync()
     {

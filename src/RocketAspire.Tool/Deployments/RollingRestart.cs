@@ -268,21 +268,6 @@ internal sealed class RollingRestart
         return await TestMessage.WhyNotReplicatedAsync(cluster.Context(token), group);
     }
 
-    /// <summary>RocketMQ 4 doesn't tell its connections. This check comes last, because a slave may need its restart to connect.</summary>
-    /// <returns>Null when the slaves of each such group with a started broker have copied a new message.</returns>
-    private async Task<string?> WhyNotReconnectedAsync(RunningCluster cluster, CancellationToken token)
-    {
-        var withStarted = cluster.ReplicaGroups.Where(group => _started.Exists(node => node.Group == group.Name));
-        foreach (var group in withStarted.Where(static one => one.Leader is { Release.Major: 4, Node.HasElectedMaster: false }))
-        {
-            var master = cluster.Nodes.First(one => one.Name == group.Leader.Name);
-            var why = await TestMessage.WhyNotCopiedAsync(cluster, master, token);
-            if (why is not null) return why;
-        }
-
-        return null;
-    }
-
     private void NoteCaughtUp()
     {
         if (_catchingUp is null) return;
@@ -298,7 +283,8 @@ internal sealed class RollingRestart
         if (routes.WhyNot is not null) return Look.Blocked(routes.WhyNot);
         if (next is null)
         {
-            var notReconnected = await WhyNotReconnectedAsync(cluster, token);
+            // This check comes last, because a slave may need its restart to connect.
+            var notReconnected = await TestMessage.WhyNotReconnectedAsync(cluster, _started, token);
             return notReconnected is null ? Look.Ready(null) : Look.Blocked(notReconnected);
         }
 

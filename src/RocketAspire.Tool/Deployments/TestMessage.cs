@@ -1,6 +1,7 @@
 using System.Text;
 using RocketAspire.Client;
 using RocketAspire.Clusters.Doctor.Replication;
+using RocketAspire.Clusters.Publishing.Records;
 using RocketAspire.Operations;
 using RocketAspire.Protocol.Bodies;
 using RocketAspire.Protocol.Config;
@@ -70,9 +71,19 @@ internal static class TestMessage
     /// must not begin before. RocketMQ 4 doesn't tell its connections, so a message must show them.
     /// </summary>
     /// <returns>Null when each empty slave of RocketMQ 4 has copied a new message; otherwise the reason.</returns>
-    public static async Task<string?> WhyNotConnectedAsync(RunningCluster cluster, CancellationToken token)
+    public static Task<string?> WhyNotConnectedAsync(RunningCluster cluster, CancellationToken token) =>
+        WhyNotCopiedInAsync(cluster, static group => group.Copies.Any(IsEmptySlaveOfRocketMQ4), token);
+
+    /// <returns>Null when each group of RocketMQ 4 with a started master or slave has copied a new message; otherwise the reason.</returns>
+    public static Task<string?> WhyNotReconnectedAsync(RunningCluster cluster, IEnumerable<RecordedNode> started, CancellationToken token)
     {
-        foreach (var group in cluster.ReplicaGroups.Where(static one => one.Copies.Any(IsEmptySlaveOfRocketMQ4)))
+        var groups = started.Select(static node => node.Group).ToHashSet();
+        return WhyNotCopiedInAsync(cluster, group => groups.Contains(group.Name) && HasFixedRoleInRocketMQ4(group.Leader), token);
+    }
+
+    private static async Task<string?> WhyNotCopiedInAsync(RunningCluster cluster, Func<ReplicaGroup, bool> chosen, CancellationToken token)
+    {
+        foreach (var group in cluster.ReplicaGroups.Where(chosen))
         {
             var master = cluster.Nodes.First(one => one.Name == group.Leader.Name);
             var why = await WhyNotCopiedAsync(cluster, master, token);
@@ -83,7 +94,9 @@ internal static class TestMessage
     }
 
     private static bool IsEmptySlaveOfRocketMQ4(ReplicaNode copy) =>
-        copy is { LogEnd: 0, Node.HasElectedMaster: false, Release.Major: 4 } && !copy.Runtime.DeclaresCapabilities;
+        copy.LogEnd == 0 && HasFixedRoleInRocketMQ4(copy) && !copy.Runtime.DeclaresCapabilities;
+
+    private static bool HasFixedRoleInRocketMQ4(ReplicaNode node) => node is { Node.HasElectedMaster: false, Release.Major: 4 };
 
     private static async Task<SendResult> SendToAsync(OperationContext call, ReplicaGroup group)
     {

@@ -80,7 +80,9 @@ internal sealed class SourceChoice(RunningCluster cluster, IGrouping<string, Run
 
     private async Task<string?> WhyDamagedAsync(RunningNode node, RecoveryTargets targets)
     {
-        if (_leader is null) return node.Node.Broker!.HasElectedMaster ? null : await WhyPartialAsync(node, targets);
+        var isSlaveWithoutMaster = _leader is null && !node.Node.Broker!.HasElectedMaster;
+        if (isSlaveWithoutMaster) return await WhyPartialAsync(node, targets);
+        if (_leader is null) return null;
         var others = group.Where(one => one.Failure is null && one != _leader);
         List<ReplicaNode> copies = [.. others.Where(one => node == _leader || one == node).Select(static one => one.Replica)];
         var replicas = new ReplicaGroup(_leader.Replica, copies, IsComplete: false);
