@@ -32,6 +32,7 @@ public sealed class ApiServerTests : IDisposable
         await Eventually.TrueAsync("six pods", async () => (await PodsAsync()).Length == 6, TimeSpan.FromMinutes(2));
         var (pods, with) = (await PodsAsync(), WriteKubectl(nodes));
         var record = FormerFolder.Open(_folder["out"]).Record!;
+        await AnnounceRunningAsync(nodes, record);
 
         await ToolRun.OfAsync("publish", "kubernetes", "--output-path", _folder["out"], "--image-tag", "5.3.3");
         (await ToolRun.OfAsync("restart", _folder["out"], "--with", with)).Failed(1, "run kubectl apply");
@@ -50,8 +51,7 @@ public sealed class ApiServerTests : IDisposable
                 nodes.Revisions[record.Nodes.Single(node => KubernetesPublisher.PodOf(node.Host) == pod).Name] = revision;
             }
 
-            await File.WriteAllLinesAsync(_folder["running"], nodes.Revisions.Select(pair =>
-                $"{KubernetesPublisher.PodOf(record.Find(pair.Key)!.Host)} {pair.Value}"), Ct);
+            await AnnounceRunningAsync(nodes, record);
             await Task.Delay(200, Ct);
         }
 
@@ -73,6 +73,13 @@ public sealed class ApiServerTests : IDisposable
         Assert.Equal(0,
             (await ToolRun.OfAsync(["publish", "kubernetes", "--output-path", _folder["out"], "--proxy", "false", .. switches])).ExitCode);
         await KubectlAsync("apply", "-k", _folder["out"]);
+    }
+
+    /// <summary>A port-forward waits until this file lists its pod's revision.</summary>
+    private Task AnnounceRunningAsync(StubNodes nodes, ClusterRecord record)
+    {
+        var lines = nodes.Revisions.Select(pair => $"{KubernetesPublisher.PodOf(record.Find(pair.Key)!.Host)} {pair.Value}");
+        return File.WriteAllLinesAsync(_folder["running"], lines, Ct);
     }
 
     /// <summary>The name, id and revision of each pod.</summary>
