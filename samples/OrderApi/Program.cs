@@ -7,7 +7,7 @@ using RocketAspire.ServiceDefaults;
 var builder = WebApplication.CreateBuilder(args);
 builder.AddServiceDefaults();
 builder.AddSampleDatabase<OrdersDb>();
-builder.AddRocketMQOutbox<OrdersDb>("orders", outbox => outbox.Strict = true);
+builder.AddRocketMQOutbox<OrdersDb>("orders");
 builder.AddRocketMQProducer("orders", producer => producer.Group = "order-api", (services, options) => options with
 {
     TransactionChecker = services.GetRequiredService<Payments>().CheckAsync,

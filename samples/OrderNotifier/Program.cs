@@ -1,17 +1,16 @@
 // Sends the customer exactly one notice for each parcel.
 using Microsoft.EntityFrameworkCore;
-using RocketAspire.Client;
 using RocketAspire.Samples;
 using RocketAspire.ServiceDefaults;
 
 var builder = WebApplication.CreateBuilder(args);
 builder.AddServiceDefaults();
 builder.AddSampleDatabase<NoticesDb>();
+builder.AddRocketMQInbox<NoticesDb>();
 builder.AddRocketMQConsumer<NoticeHandler, ParcelPacked>("notifiers", consumer =>
 {
-    consumer.ConsumeFromWhere = ConsumeFromWhere.FirstOffset;
     consumer.Concurrency = 1; // SQLite allows one writer at a time.
-    consumer.Use<DuplicateCounter<NoticesDb>>().UseInbox<NoticesDb>();
+    consumer.Use<DuplicateCounter<NoticesDb>>();
 });
 builder.Services.AddSingleton<DuplicateCounter<NoticesDb>>();
 

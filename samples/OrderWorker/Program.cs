@@ -7,7 +7,8 @@ using RocketAspire.ServiceDefaults;
 var builder = WebApplication.CreateBuilder(args);
 builder.AddServiceDefaults();
 builder.AddSampleDatabase<WorkerDb>();
-builder.AddRocketMQOutbox<WorkerDb>("notices", outbox => outbox.Strict = true);
+builder.AddRocketMQOutbox<WorkerDb>("notices");
+builder.AddRocketMQInbox<WorkerDb>();
 builder.AddRocketMQConsumer<OrderHandler, OrderPlaced>("workers", Configure);
 builder.AddRocketMQConsumer<OrderHandler, OrderCancelled>("workers", Configure);
 builder.AddRocketMQConsumer<OrderHandler, OrderPaid>("workers", Configure);
@@ -31,7 +32,6 @@ await app.RunAsync();
 
 static void Configure(RocketMQConsumerSettings consumer)
 {
-    consumer.ConsumeFromWhere = ConsumeFromWhere.FirstOffset;
     consumer.Concurrency = 1; // SQLite allows one writer at a time.
-    consumer.Use<DuplicateCounter<WorkerDb>>().UseInbox<WorkerDb>();
+    consumer.Use<DuplicateCounter<WorkerDb>>();
 }

@@ -4,7 +4,7 @@ using RocketAspire.Client;
 
 namespace RocketAspire.Samples;
 
-/// <summary>Counts the duplicates that the inbox skips. Add this middleware before the inbox, and register it as a singleton.</summary>
+/// <summary>Counts the duplicates that the inbox skips. Register this middleware as a singleton.</summary>
 public sealed class DuplicateCounter<TContext> : IRocketMQMiddleware
     where TContext : DbContext
 {

@@ -59,14 +59,6 @@ internal static partial class Log
     [LoggerMessage(203, LogLevel.Warning, "Consumer {Group} has no handler for {Messages} of its configured subscriptions. {Consequence}")]
     public static partial void DeclaredWithoutHandler(ILogger logger, string group, string messages, string consequence);
 
-    [LoggerMessage(230, LogLevel.Warning, "In group {Group}, {With} uses an inbox, but {Without} does not. Nothing saves that handler's "
-        + "changes or skips its duplicates: call UseInbox in its registration too, unless it saves by itself and tolerates duplicates")]
-    public static partial void HandlerWithoutInbox(ILogger logger, string group, string with, string without);
-
-    [LoggerMessage(239, LogLevel.Warning, "In group {Group}, {Handler} has handled message {MessageId} and left unsaved changes in "
-        + "{Context}, which are lost. Call UseInbox in its registration, or SaveChanges in the handler")]
-    public static partial void ChangesNotSaved(ILogger logger, string group, string handler, string messageId, string context);
-
     [LoggerMessage(14, LogLevel.Debug, "The consumer releases queue {Queue}")]
     public static partial void QueueReleased(ILogger logger, MessageQueue queue);
 

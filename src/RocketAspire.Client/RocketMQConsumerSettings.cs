@@ -81,9 +81,11 @@ public sealed class RocketMQConsumerSettings : RocketMQClientSettings, IGroupSet
     internal List<Func<RocketMQHandlerContext, RocketMQHandlerDelegate, CancellationToken, ValueTask<ConsumeResult>>> Middleware { get; } =
         [];
 
-    /// <summary>The checks that an inbox adds. They run inside all middleware, and so see each call of the handler.</summary>
-    internal List<Func<RocketMQHandlerContext, RocketMQHandlerDelegate, CancellationToken, ValueTask<ConsumeResult>>> InboxChecks { get; } =
-        [];
+    /// <summary>The check that UseInbox adds. It runs inside all middleware, and so sees each call of the handler.</summary>
+    internal Func<RocketMQHandlerContext, RocketMQHandlerDelegate, CancellationToken, ValueTask<ConsumeResult>>? InboxCheck { get; set; }
+
+    /// <summary>Whether the handler stays out of the service's inbox.</summary>
+    internal bool DeclinesInbox { get; set; }
 
     /// <summary>Registers the classes of the middleware, which the container then checks and disposes as it does handlers.</summary>
     internal Action<IServiceCollection>? AddMiddlewareServices { get; private set; }

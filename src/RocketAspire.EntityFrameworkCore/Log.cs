@@ -5,8 +5,6 @@ namespace RocketAspire.EntityFrameworkCore;
 
 internal static partial class Log
 {
-    private const string UseStrict = ". With the outbox's setting Strict, a save or commit throws before it parts a message from its data";
-
     [LoggerMessage(1, LogLevel.Error, "The relay can't work on {Outbox}, and tries again: {Reason}")]
     public static partial void RelayFailed(ILogger logger, OutboxTarget outbox, string reason, Exception error);
 
@@ -31,16 +29,6 @@ internal static partial class Log
         + "skips one of them as a duplicate. If they are different events, give them different ids, or keys that name the kind of event")]
     public static partial void KeyShared(ILogger logger, string group, string first, string second, string key);
 
-    [LoggerMessage(8, LogLevel.Warning, "{Context} ends with {Count} published messages that it hasn't saved, such as {MessageId} for "
-        + "{Topic}, so they are lost. Call SaveChanges after Publish and before the commit, or ChangeTracker.Clear() to withdraw them"
-        + UseStrict)]
-    public static partial void MessagesNotSaved(ILogger logger, string context, int count, string messageId, string topic);
-
-    [LoggerMessage(9, LogLevel.Warning, "{Context} has saved message {MessageId} for {Topic}, which was published before a failed save, a "
-        + "rollback or the end of a transaction. It may announce a change that isn't stored: call ChangeTracker.Clear() before you "
-        + "publish again" + UseStrict)]
-    public static partial void OutdatedMessageSaved(ILogger logger, string context, string messageId, string topic);
-
     [LoggerMessage(10, LogLevel.Warning, "In {Outbox}, the relay sends messages of a context that was made with new. They have the default "
         + "serializer, and later messages can overtake them. Take the context from the application's services")]
     public static partial void RowsAdopted(ILogger logger, OutboxTarget outbox);
@@ -60,11 +48,6 @@ internal static partial class Log
         + "commits the effect of both calls. If that is a retry, add this middleware before UseInbox")]
     public static partial void HandlerRepeated(ILogger logger, string group);
 
-    [LoggerMessage(15, LogLevel.Warning, "A commit of {Context} stores message {MessageId} for {Topic}, which was published before the "
-        + "transaction began. If it announces a later change, publish it after this commit; otherwise publish it inside the transaction"
-        + UseStrict)]
-    public static partial void EarlierMessageCommitted(ILogger logger, string context, string messageId, string topic);
-
     [LoggerMessage(16, LogLevel.Warning, "A context made with new has stored messages for the connection '{Connection}' in the table of "
         + "{Context}, and no relay sends them. Pass the name of a registered outbox to PublishTo, and correct these rows")]
     public static partial void RowsForgotten(ILogger logger, string context, string connection);
@@ -73,43 +56,14 @@ internal static partial class Log
         + "that you commit outside of EF, let the test use a SQLite file")]
     public static partial void ForeignTransactionInMemory(ILogger logger, OutboxTarget outbox);
 
-    [LoggerMessage(18, LogLevel.Warning, "{Context} commits without message {MessageId} for {Topic}, which ChangeTracker.Clear(), "
-        + "AcceptAllChanges() or a savepoint has withdrawn, although it may announce changes that stay. "
-        + "Call SaveChanges right after Publish" + UseStrict)]
-    public static partial void MessageDropped(ILogger logger, string context, string messageId, string topic);
-
     [LoggerMessage(19, LogLevel.Warning, "The handlers and requests of {Context} share one SQLite connection, so they fail when their "
         + "transactions overlap. Let the test use a SQLite file")]
     public static partial void ConnectionShared(ILogger logger, string context);
 
-    [LoggerMessage(20, LogLevel.Warning, "{Context} saves without message {MessageId} for {Topic}, which a rollback has "
-        + "withdrawn. If it is meant for this save, publish it after the rollback; otherwise call ChangeTracker.Clear() before the "
-        + "rollback" + UseStrict)]
-    public static partial void MessageWithdrawn(ILogger logger, string context, string messageId, string topic);
-
-    [LoggerMessage(21, LogLevel.Warning, "{Context} has saved message {MessageId} of failed work together with a newer one for {Topic}. "
-        + "If they are the same event, it has two effects; otherwise the older one may announce a change that isn't stored. Call "
-        + "ChangeTracker.Clear() before you publish again" + UseStrict)]
-    public static partial void MessageMayRepeat(ILogger logger, string context, string messageId, string topic);
-
-    [LoggerMessage(22, LogLevel.Warning, "{Context} rolls back to a savepoint and keeps message {MessageId} for {Topic}, which was "
-        + "published before it. If it announces a change after the savepoint, publish it there; otherwise call SaveChanges before the "
-        + "savepoint" + UseStrict)]
-    public static partial void SavepointKeptMessage(ILogger logger, string context, string messageId, string topic);
-
     [LoggerMessage(23, LogLevel.Warning, "Messages can fail, because {Reason}")]
     public static partial void ModelMayFail(ILogger logger, string reason);
 
-    [LoggerMessage(24, LogLevel.Warning, "A rollback leaves {Context} without message {MessageId} for {Topic}, which was published before "
-        + "the transaction that saved it. Publish and save a message in the transaction of its data" + UseStrict)]
-    public static partial void EarlierMessageUndone(ILogger logger, string context, string messageId, string topic);
-
-    [LoggerMessage(30, LogLevel.Warning, "{Context} goes on without message {MessageId} for {Topic}, because its transaction was disposed "
-        + "without a commit through EF. If you have committed GetDbTransaction(), the message is lost: call SaveChanges before that "
-        + "commit. If it is meant for a later save, publish it after the disposal" + UseStrict)]
-    public static partial void MessageDisposed(ILogger logger, string context, string messageId, string topic);
-
     [LoggerMessage(31, LogLevel.Warning, "{Context} has given up {Count} published messages that it hasn't saved, such as {MessageId} for "
         + "{Topic}, so they are lost. Call SaveChanges after Publish, and before a commit outside of EF")]
-    public static partial void StrictMessagesNotSaved(ILogger logger, string context, int count, string messageId, string topic);
+    public static partial void MessagesNotSaved(ILogger logger, string context, int count, string messageId, string topic);
 }

@@ -13,9 +13,8 @@ public static class RocketMQDbContextExtensions
     /// the relay then sends it.
     /// </summary>
     /// <remarks>
-    /// A commit through EF stores the message if nothing else is unsaved. Otherwise it throws if the outbox is
-    /// <see cref="RocketAspire.EntityFrameworkCore.RocketMQOutboxSettings.Strict"/>, or else leaves the message for the next save. Call
-    /// <c>SaveChanges</c> before you complete a <c>TransactionScope</c> or commit a <c>DbTransaction</c> directly.
+    /// A commit through EF stores the message if nothing else is unsaved. Otherwise it throws. Call <c>SaveChanges</c> before you
+    /// complete a <c>TransactionScope</c> or commit a <c>DbTransaction</c> directly.
     /// </remarks>
     /// <param name="payload">It is serialized now, so it can't contain a key that the database generates later.</param>
     /// <param name="shardingKey">The relay sends the messages of one topic and key in order. Default: no order.</param>
@@ -29,9 +28,8 @@ public static class RocketMQDbContextExtensions
 
     /// <summary>Adds a message to the change tracker. The next save or commit stores it, and the relay then sends it.</summary>
     /// <remarks>
-    /// A commit through EF stores the message if nothing else is unsaved. Otherwise it throws if the outbox is
-    /// <see cref="RocketAspire.EntityFrameworkCore.RocketMQOutboxSettings.Strict"/>, or else leaves the message for the next save. Call
-    /// <c>SaveChanges</c> before you complete a <c>TransactionScope</c> or commit a <c>DbTransaction</c> directly.
+    /// A commit through EF stores the message if nothing else is unsaved. Otherwise it throws. Call <c>SaveChanges</c> before you
+    /// complete a <c>TransactionScope</c> or commit a <c>DbTransaction</c> directly.
     /// </remarks>
     /// <returns>The id with which the relay sends the message.</returns>
     /// <exception cref="ArgumentException">Brokers don't accept such a message.</exception>

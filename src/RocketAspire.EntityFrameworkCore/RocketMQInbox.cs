@@ -5,8 +5,8 @@ using RocketAspire.EntityFrameworkCore.Tables;
 namespace RocketAspire.EntityFrameworkCore;
 
 /// <summary>
-/// Removes keys from the inbox of a context, so that the consumer handles their messages again when you replay them. <c>UseInbox</c>
-/// registers it as a singleton.
+/// Removes keys from the inbox of a context, so that the consumer handles their messages again when you replay them. Adding an
+/// inbox registers it as a singleton.
 /// </summary>
 public sealed class RocketMQInbox<TContext>
     where TContext : DbContext

@@ -7,13 +7,6 @@ namespace RocketAspire.EntityFrameworkCore;
 /// </summary>
 public sealed class RocketMQOutboxSettings
 {
-    /// <summary>
-    /// Stores each message in the transaction in which it was published, or discards it with the rollback of that transaction. Otherwise
-    /// the save or commit throws and names the remedy. It applies to all outboxes of the context. Default: false, with which the outbox
-    /// only logs a warning in doubt.
-    /// </summary>
-    public bool Strict { get; set; }
-
     /// <summary>How often an idle relay looks for unsent messages. A commit in this process wakes it at once. Default: 1 s.</summary>
     /// <exception cref="ArgumentOutOfRangeException">The value is less than 10 ms or more than one day.</exception>
     public TimeSpan PollInterval { get; set => field = Checked(value); } = TimeSpan.FromSeconds(1);

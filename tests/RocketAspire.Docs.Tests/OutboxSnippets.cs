@@ -10,8 +10,10 @@ internal static class OutboxSnippets
 {
     public static void Compose(IHostApplicationBuilder builder, RocketMQConsumerSettings consumer)
     {
-        builder.AddRocketMQOutbox<ShopDb>("rocketmq", outbox => outbox.Strict = true);
-        builder.AddRocketMQConsumer<ParcelHandler, OrderPlaced>("rocketmq", "parcels", consumer => consumer.UseInbox<ShopDb>());
+        builder.AddRocketMQOutbox<ShopDb>("rocketmq");
+        builder.AddRocketMQInbox<ShopDb>();
+        builder.AddRocketMQConsumer<ParcelHandler, OrderPlaced>("rocketmq", "parcels");
+        consumer.WithoutInbox();
         builder.AddRocketMQOutbox<ShopDb>("rocketmq", outbox => outbox.PollInterval = TimeSpan.FromSeconds(5));
         builder.AddKeyedRocketMQOutbox<ShopDb>("partners");
         consumer.UseInbox<ShopDb>(message => $"placed {message.Read<OrderPlaced>().OrderId}", retention: TimeSpan.FromDays(30));

@@ -1,6 +1,5 @@
 using Microsoft.Data.Sqlite;
 using Microsoft.EntityFrameworkCore;
-using Microsoft.EntityFrameworkCore.Storage;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using RocketAspire.EntityFrameworkCore.Tests.Support;
@@ -32,26 +31,19 @@ public sealed class CostTests
             transaction.RollbackToSavepoint("item");
             transaction.ReleaseSavepoint("item");
         },
-        ["commit"] = static (db, id) => BeginNext(db, id, static transaction => transaction.Commit()),
-        ["rollback"] = static (db, id) => BeginNext(db, id, static transaction => transaction.Rollback()),
     };
 
-    // A strict outbox refuses the loops that carry messages from one transaction to the next.
-    public static TheoryData<string, bool> Loops =>
-    [
-        .. AfterPublish.Keys.Select(static loop => (loop, false)),
-        .. AfterPublish.Keys.Except(["commit", "rollback"]).Select(static loop => (loop, true)),
-    ];
+    public static TheoryData<string> Loops => [.. AfterPublish.Keys];
 
     [Theory]
     [MemberData(nameof(Loops))]
-    public async Task The_late_rounds_of_a_loop_cost_what_the_early_ones_cost(string loop, bool isStrict)
+    public async Task The_late_rounds_of_a_loop_cost_what_the_early_ones_cost(string loop)
     {
         var token = TestContext.Current.CancellationToken;
         await using var connection = new SqliteConnection("Data Source=:memory:");
         await connection.OpenAsync(token);
         await using var site = new Site(await RocketMQTestServer.StartAsync(cancellationToken: token), one => one.UseSqlite(connection));
-        var shop = await site.StartAsync(outbox: outbox => (outbox.DisableRelay, outbox.Strict) = (true, isStrict));
+        var shop = await site.StartAsync(outbox: static outbox => outbox.DisableRelay = true);
 
         var bytes = Run(shop, AfterPublish[loop]);
 
@@ -78,12 +70,5 @@ public sealed class CostTests
         db.SaveChanges();
         db.Database.CommitTransaction();
         return bytes;
-    }
-
-    private static void BeginNext(ShopDb db, int id, Action<IDbContextTransaction> end)
-    {
-        db.Add(new Order(id));
-        using (var transaction = db.Database.CurrentTransaction!) end(transaction);
-        db.Database.BeginTransaction();
     }
 }

@@ -34,10 +34,10 @@ public abstract class DatabaseServerTests : DatabaseTests
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
-    public async Task A_strict_outbox_aborts_a_transaction_scope_that_lacks_its_message(bool saves)
+    public async Task The_outbox_aborts_a_transaction_scope_that_lacks_its_message(bool saves)
     {
         await using var site = await StartAsync();
-        var shop = await StartStrictAsync(site);
+        var shop = await StartWithEventsAsync(site);
         var error = await Record.ExceptionAsync(() => shop.RetryAsync(async db =>
         {
             using var scope = new TransactionScope(TransactionScopeAsyncFlowOption.Enabled);
@@ -76,7 +76,6 @@ public abstract class DatabaseServerTests : DatabaseTests
 
         await shop.WaitForAsync(0);
         Assert.Equal([1], await site.IdsAsync());
-        Assert.False(site.Logs.Contains("may announce a change"));
     }
 
     [Fact]

@@ -9,21 +9,19 @@ namespace RocketAspire.EntityFrameworkCore.Tests;
 public abstract partial class DatabaseTests
 {
     [Theory]
-    [InlineData(false, false)]
-    [InlineData(false, true)]
-    [InlineData(true, false)]
-    [InlineData(true, true)]
-    public async Task The_save_after_a_disposed_transaction_stores_none_of_its_messages(bool isStrict, bool loadsFirst)
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task The_save_after_a_disposed_transaction_stores_none_of_its_messages(bool loadsFirst)
     {
         await using var site = await StartAsync();
-        var shop = await StartWithEventsAsync(site, isOutboxFirst: false, isStrict);
+        var shop = await StartWithEventsAsync(site);
         await shop.SaveAsync(static db => db.Add(new Parcel(0, 0)));
         await shop.RetryAsync(async db =>
         {
             var parcel = loadsFirst ? await db.Parcels.SingleAsync(Ct) : null;
             await using (await db.Database.BeginTransactionAsync(Ct))
             {
-                await OutboxSequence.InsertOrderAsync(db, 1);
+                await db.InsertOrderAsync(1);
                 db.Publish(new OrderPlaced(1));
             }
 
@@ -34,16 +32,13 @@ public abstract partial class DatabaseTests
 
         await site.AssertPlacedAsync();
         Assert.Equal([-1], await site.ParcelsAsync());
-        Assert.Equal(!isStrict, site.Logs.Contains("setting Strict"));
     }
 
-    [Theory]
-    [InlineData(false)]
-    [InlineData(true)]
-    public async Task A_retry_that_decides_otherwise_stores_only_its_own_message(bool isStrict)
+    [Fact]
+    public async Task A_retry_that_decides_otherwise_stores_only_its_own_message()
     {
         await using var site = await StartAsync();
-        var (shop, attempts) = (await StartWithEventsAsync(site, isOutboxFirst: false, isStrict), 0);
+        var (shop, attempts) = (await StartWithEventsAsync(site), 0);
         await shop.RetryAsync(async db =>
         {
             await using var transaction = await db.Database.BeginTransactionAsync(Ct);
@@ -58,13 +53,11 @@ public abstract partial class DatabaseTests
         await site.AssertPlacedAsync(2);
     }
 
-    [Theory]
-    [InlineData(false)]
-    [InlineData(true)]
-    public async Task A_retry_that_would_skip_an_undone_save_does_not_succeed(bool isStrict)
+    [Fact]
+    public async Task A_retry_that_would_skip_an_undone_save_does_not_succeed()
     {
         await using var site = await StartAsync();
-        var (shop, attempts) = (await StartWithEventsAsync(site, isOutboxFirst: false, isStrict), 0);
+        var (shop, attempts) = (await StartWithEventsAsync(site), 0);
         var refusal = await Assert.ThrowsAsync<InvalidOperationException>(() => shop.RetryAsync(async db =>
         {
             await using var transaction = await db.Database.BeginTransactionAsync(Ct);
@@ -81,14 +74,11 @@ public abstract partial class DatabaseTests
         await site.AssertPlacedAsync();
     }
 
-    [Theory]
-    [InlineData(false, false)]
-    [InlineData(false, true)]
-    [InlineData(true, false)]
-    public async Task A_commit_of_the_raw_transaction_does_not_lose_its_message_in_silence(bool isStrict, bool savesLater)
+    [Fact]
+    public async Task A_commit_of_the_raw_transaction_does_not_lose_its_message_in_silence()
     {
         await using var site = await StartAsync();
-        var shop = await StartWithEventsAsync(site, isOutboxFirst: false, isStrict);
+        var shop = await StartWithEventsAsync(site);
         var error = await Record.ExceptionAsync(() => shop.RetryAsync(async db =>
         {
             await using (var transaction = await db.Database.BeginTransactionAsync(Ct))
@@ -97,11 +87,8 @@ public abstract partial class DatabaseTests
                 db.Publish(new OrderPlaced(1));
                 await transaction.GetDbTransaction().CommitAsync(Ct);
             }
-
-            if (savesLater) await db.SaveChangesAsync(Ct);
         }));
 
-        if (isStrict) Assert.Contains("a commit there has lost it", error?.Message);
-        else Assert.True(error is null && site.Logs.Contains("If you have committed GetDbTransaction(), the message is lost"));
+        Assert.Contains("a commit there has lost it", error?.Message);
     }
 }

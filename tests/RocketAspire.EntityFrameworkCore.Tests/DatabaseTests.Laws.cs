@@ -14,41 +14,16 @@ public abstract partial class DatabaseTests
 {
     private static int LawSeeds => int.TryParse(Environment.GetEnvironmentVariable("OUTBOX_SEEDS"), out var seeds) ? seeds : 400;
 
-    [Fact]
-    public async Task No_message_is_lost_or_stored_without_its_data_in_silence_in_any_order_of_registration()
-    {
-        await using var site = await StartAsync();
-        IHost[] shops = [await StartWithEventsAsync(site, isOutboxFirst: true), await StartWithEventsAsync(site, isOutboxFirst: false)];
-        await using var reader = site.Open();
-        for (var seed = 1; seed <= LawSeeds; seed++)
-        {
-            site.Logs.Clear();
-            OutboxSequence sequence = null!;
-            await shops[new Random(~seed).Next(shops.Length)].RequestAsync<ShopDb>(db =>
-            {
-                sequence = new(db, seed);
-                return db.Database.CreateExecutionStrategy().ExecuteAsync(sequence.RunAsync);
-            });
-
-            var stored = (await reader.GetOutboxMessagesAsync(Ct)).Select(static message => message.Read<OrderPlaced>().Id);
-            sequence.Check([.. stored], await reader.Orders.Select(static order => order.Id).ToListAsync(Ct), site.Logs.Warnings);
-            await reader.Set<OutboxRow>().ExecuteDeleteAsync(Ct);
-            await reader.Orders.ExecuteDeleteAsync(Ct);
-        }
-    }
-
     [Theory]
-    [InlineData("none", false)]
-    [InlineData("inside", false)]
-    [InlineData("outside", false)]
-    [InlineData("inside", true)]
-    [InlineData("outside", true)]
-    public async Task Each_message_has_its_effect_once_wherever_a_middleware_repeats_its_handler(string retries, bool isStrict)
+    [InlineData("none")]
+    [InlineData("inside")]
+    [InlineData("outside")]
+    public async Task Each_message_has_its_effect_once_wherever_a_middleware_repeats_its_handler(string retries)
     {
         await using var site = await StartAsync();
         List<int> ids = [.. Enumerable.Range(1, LawSeeds / 20)];
         foreach (var id in ids.Concat(ids)) await site.RocketMQ.SendAsync(Placed(id), Ct);
-        await site.StartAsync(Consume, outbox => (outbox.DisableRelay, outbox.Strict) = (true, isStrict));
+        await site.StartAsync(Consume, static outbox => outbox.DisableRelay = true);
 
         Assert.Empty(await site.RocketMQ.RunRetriesAsync("Orders", "parcels", Eventually.Limit, Ct));
         await using var db = site.Open();
@@ -83,8 +58,6 @@ public abstract partial class DatabaseTests
         var sent = await site.RocketMQ.WaitForMessagesAsync("Orders", cancellationToken: Ct);
         Assert.Equal(1, Assert.Single(sent).Read<OrderPlaced>().Id);
         Assert.Equal([1], await own.Orders.Select(static order => order.Id).ToListAsync(Ct));
-        await own.DisposeAsync();
-        Assert.True(site.Logs.Contains("ends with 1 published messages"));
 
         static Task PlaceAsync(ShopDb db) => db.Database.CreateExecutionStrategy().ExecuteAsync(async () =>
         {
@@ -97,7 +70,7 @@ public abstract partial class DatabaseTests
             await using var second = await db.Database.BeginTransactionAsync(Ct);
             db.Add(new Order(2));
             db.Publish(new OrderPlaced(2));
-            await second.CommitAsync(Ct);
+            await Assert.ThrowsAsync<InvalidOperationException>(() => second.CommitAsync(Ct));
         });
     }
 
@@ -157,27 +130,6 @@ public abstract partial class DatabaseTests
     }
 
     [Theory]
-    [InlineData(1, false)]
-    [InlineData(11, true)]
-    [InlineData(null, true)]
-    public async Task A_message_from_before_a_conflict_and_a_reload_causes_a_warning_unless_it_is_published_again(int? second, bool warns)
-    {
-        await using var site = await StartAsync();
-        var shop = await site.StartAsync();
-        await shop.RequestAsync<ShopDb>(async db =>
-        {
-            var wrong = db.Remove(new Order(8));
-            db.Publish(new OrderPlaced(1));
-            await Assert.ThrowsAsync<DbUpdateConcurrencyException>(() => db.SaveChangesAsync(Ct));
-            await wrong.ReloadAsync(Ct);
-            if (second is { } id) db.Publish(new OrderPlaced(id));
-            await db.SaveChangesAsync(Ct);
-        });
-
-        Assert.Equal(warns, site.Logs.Contains("before you publish again"));
-    }
-
-    [Theory]
     [InlineData(true)]
     [InlineData(false)]
     public async Task A_message_that_a_commit_outside_of_EF_leaves_unsaved_is_logged_and_a_withdrawn_one_is_not(bool isPooled)
@@ -200,7 +152,7 @@ public abstract partial class DatabaseTests
                 await foreign.CommitAsync(Ct);
                 if (isWithdrawn) db.ChangeTracker.Clear();
             });
-            Assert.Equal(!isWithdrawn, site.Logs.Contains("GuestDb ends with 1 published messages that it hasn't saved"));
+            Assert.Equal(!isWithdrawn, site.Logs.Contains("GuestDb has given up 1 published messages that it hasn't saved"));
         }
     }
 
@@ -215,7 +167,7 @@ public abstract partial class DatabaseTests
             foreach (var round in (int[])[1, 2, 3])
             {
                 await transaction.CreateSavepointAsync("round", Ct);
-                await OutboxSequence.InsertOrderAsync(db, round);
+                await db.InsertOrderAsync(round);
                 db.Publish(new OrderPlaced(1));
                 if (round == 2) await transaction.RollbackToSavepointAsync("round", Ct);
                 await transaction.ReleaseSavepointAsync("round", Ct);
@@ -229,33 +181,9 @@ public abstract partial class DatabaseTests
     }
 
     [Theory]
-    [InlineData("outer savepoint")]
-    [InlineData("earlier message")]
-    public async Task A_message_whose_data_a_rollback_may_have_undone_is_stored_only_with_a_warning(string kind)
-    {
-        await using var site = await StartAsync();
-        var shop = await site.StartAsync();
-        await shop.RequestAsync<ShopDb>(db => db.Database.CreateExecutionStrategy().ExecuteAsync(async () =>
-        {
-            if (kind == "earlier message") db.Publish(new OrderPlaced(1));
-            await using var transaction = await db.Database.BeginTransactionAsync(Ct);
-            await transaction.CreateSavepointAsync("a", Ct);
-            // Without another change, the second savepoint would save the message, and the rollback would undo it.
-            db.Add(new Order(2));
-            if (kind == "outer savepoint") db.Publish(new OrderPlaced(1));
-            await OutboxSequence.InsertOrderAsync(db, 1);
-            await transaction.CreateSavepointAsync("b", Ct);
-            await (kind == "outer savepoint" ? transaction.RollbackToSavepointAsync("a", Ct) : transaction.RollbackAsync(Ct));
-            await db.SaveChangesAsync(Ct);
-        }));
-
-        Assert.True(site.Logs.Contains("may announce a change"));
-    }
-
-    [Theory]
     [InlineData(true)]
     [InlineData(false)]
-    public async Task A_message_for_saved_changes_survives_a_later_savepoint_and_is_reported_when_Clear_drops_it(bool usesSavepoint)
+    public async Task A_message_for_saved_changes_survives_a_later_savepoint_and_fails_the_commit_when_Clear_drops_it(bool usesSavepoint)
     {
         await using var site = await StartAsync();
         var shop = await site.StartAsync();
@@ -274,12 +202,12 @@ public abstract partial class DatabaseTests
             }
 
             db.ChangeTracker.Clear();
-            await transaction.CommitAsync(Ct);
+            if (usesSavepoint) await transaction.CommitAsync(Ct);
+            else await Assert.ThrowsAsync<InvalidOperationException>(() => transaction.CommitAsync(Ct));
         }));
 
         await shop.WaitForAsync(0);
         Assert.Equal(usesSavepoint ? 1 : 0, (await site.IdsAsync()).Count);
-        Assert.Equal(!usesSavepoint, site.Logs.Contains("commits without message"));
     }
 
     [Fact]

@@ -108,7 +108,7 @@ public abstract partial class DatabaseTests
     }
 
     [Fact]
-    public async Task A_handler_without_the_inbox_of_its_group_and_one_id_on_two_kinds_of_messages_cause_warnings()
+    public async Task One_id_on_two_kinds_of_messages_causes_a_warning()
     {
         await using var site = await StartAsync();
         var shop = await site.StartAsync(static builder =>
@@ -116,9 +116,7 @@ public abstract partial class DatabaseTests
             builder.Services.AddSingleton(new Script());
             builder.AddRocketMQConsumer<ParcelHandler, OrderPlaced>("rocketmq", "parcels", "Orders", "placed || paid",
                 configureSettings: static consumer => consumer.UseInbox<ShopDb>());
-            builder.AddRocketMQConsumer<ParcelHandler, OrderPlaced>("rocketmq", "parcels", "Orders", "cancelled");
         });
-        Assert.Contains("cancelled does not", Assert.Single(site.Logs.Warnings, static line => line.Contains("uses an inbox")));
 
         foreach (var tag in (string[])["placed", "paid"]) await site.RocketMQ.SendAsync(Placed(1) with { Tag = tag }, Ct);
         await SettleAsync(site, shop);

@@ -27,13 +27,14 @@ public abstract partial class DatabaseTests
         await shop.SaveAsync(static db => db.Add(new Order(1)));
         await shop.RequestAsync<ShopDb>(async db =>
         {
-            var taken = db.Add(new Order(1));
+            db.Add(new Order(1));
             db.Publish(new OrderPlaced(2));
             await Assert.ThrowsAsync<DbUpdateException>(() => db.SaveChangesAsync(Ct));
             Assert.Equal(0, (await shop.Outbox().GetStatusAsync(Ct)).Pending);
             Assert.Empty(await site.IdsAsync());
-            taken.State = EntityState.Detached;
+            db.ChangeTracker.Clear();
             db.Add(new Order(2));
+            db.Publish(new OrderPlaced(2));
             await db.SaveChangesAsync(Ct);
             await db.SaveChangesAsync(Ct);
         });
@@ -43,53 +44,32 @@ public abstract partial class DatabaseTests
     }
 
     [Theory]
-    [InlineData("save")]
-    [InlineData("conflict")]
     [InlineData("cancelled")]
     [InlineData("transaction")]
     [InlineData("unaccepted")]
     public async Task Code_that_is_repeated_after_a_failure_publishes_its_messages_once(string failure)
     {
         await using var site = await StartAsync();
-        var (shop, attempts, ids) = (await site.StartAsync(), 0, new List<string>());
-        await shop.SaveAsync(static db => db.Add(new Order(9)));
-        await shop.RequestAsync<ShopDb>(db =>
+        var (shop, attempts) = (await site.StartAsync(), 0);
+        await shop.RetryAsync(async db =>
         {
-            db.Publish(new OrderPlaced(0), "ann");
-            return db.Database.CreateExecutionStrategy().ExecuteAsync(async () =>
+            using var trace = new Activity("attempt").Start();
+            await using var transaction = failure == "cancelled" ? null : await db.Database.BeginTransactionAsync(Ct);
+            foreach (var id in (int[])[1, 1, 2]) db.Publish(new OrderPlaced(id), "ann");
+            if (++attempts == 1)
             {
-                using var trace = new Activity("attempt").Start();
-                await using var transaction = failure is "transaction" or "unaccepted" ? await db.Database.BeginTransactionAsync(Ct) : null;
-                foreach (var id in (int[])[1, 1, 2]) ids.Add(db.Publish(new OrderPlaced(id), "ann"));
-                if (++attempts == 1)
-                {
-                    // The repetition doesn't publish this message, which must keep its place.
-                    db.Publish(new OrderPlaced(3), "ann");
-                    // Without another change, the disposal would withdraw the messages.
-                    if (failure == "transaction") db.Add(new Order(3));
-                    await FailAsync(db);
-                    throw new TimeoutException();
-                }
+                var cancelled = new CancellationToken(canceled: true);
+                if (failure == "unaccepted") await db.SaveChangesAsync(acceptAllChangesOnSuccess: false, Ct);
+                if (failure == "cancelled") await Assert.ThrowsAnyAsync<OperationCanceledException>(() => db.SaveChangesAsync(cancelled));
+                throw new TimeoutException();
+            }
 
-                await db.SaveChangesAsync(Ct);
-                if (transaction is not null) await transaction.CommitAsync(Ct);
-            });
+            await db.SaveChangesAsync(Ct);
+            if (transaction is not null) await transaction.CommitAsync(Ct);
         });
 
         await shop.WaitForAsync(0);
-        Assert.Equal([0, 1, 1, 2, 3], await site.IdsAsync());
-        Assert.Equal(ids[..3], ids[3..]);
-
-        async Task FailAsync(ShopDb db)
-        {
-            var cancelled = new CancellationToken(canceled: true);
-            if (failure == "unaccepted") await db.SaveChangesAsync(acceptAllChangesOnSuccess: false, Ct);
-            if (failure == "cancelled") await Assert.ThrowsAnyAsync<OperationCanceledException>(() => db.SaveChangesAsync(cancelled));
-            if (failure is not ("save" or "conflict")) return;
-            var wrong = failure == "save" ? db.Add(new Order(9)) : db.Remove(new Order(8));
-            await Assert.ThrowsAnyAsync<DbUpdateException>(() => db.SaveChangesAsync(Ct));
-            wrong.State = EntityState.Detached;
-        }
+        Assert.Equal([1, 1, 2], await site.IdsAsync());
     }
 
     [Fact]
@@ -213,13 +193,11 @@ public abstract partial class DatabaseTests
         Assert.Equal([2], await site.IdsAsync());
     }
 
-    [Theory]
-    [InlineData(false)]
-    [InlineData(true)]
-    public async Task A_save_and_the_commit_of_an_own_transaction_wake_the_relay_and_a_rollback_sends_nothing(bool isStrict)
+    [Fact]
+    public async Task A_save_and_the_commit_of_an_own_transaction_wake_the_relay_and_a_rollback_sends_nothing()
     {
         await using var site = await StartAsync();
-        var shop = await site.StartAsync(outbox: outbox => (outbox.PollInterval, outbox.Strict) = (TimeSpan.FromDays(1), isStrict));
+        var shop = await site.StartAsync(outbox: static outbox => outbox.PollInterval = TimeSpan.FromDays(1));
         foreach (var id in (int[])[1, 2, 3])
         {
             await shop.RequestAsync<ShopDb>(db => db.Database.CreateExecutionStrategy().ExecuteAsync(async () =>

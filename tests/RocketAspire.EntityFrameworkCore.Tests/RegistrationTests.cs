@@ -40,7 +40,9 @@ public sealed class RegistrationTests
     [InlineData("interface", "AddScoped<IShopDb>")]
     [InlineData("cluster", "a Group of its own")]
     [InlineData("namespace", "a Group of its own")]
-    public async Task An_inbox_that_would_lose_effects_ends_the_start(string mistake, string remedy)
+    [InlineData("cluster", "a Group of its own", true)]
+    [InlineData("transient", "ServiceLifetime.Scoped", true)]
+    public async Task An_inbox_that_would_lose_effects_ends_the_start(string mistake, string remedy, bool isForAll = false)
     {
         var builder = Builder();
         builder.Configuration["ConnectionStrings:cluster"] = $"127.0.0.1:{TestSupport.FreePorts.Next()}";
@@ -48,10 +50,12 @@ public sealed class RegistrationTests
             UseSqlite, Enum.TryParse<ServiceLifetime>(mistake, ignoreCase: true, out var lifetime) ? lifetime : ServiceLifetime.Scoped);
         if (mistake == "interface") builder.Services.AddScoped<IShopDb, ShopDb>();
         else builder.Services.AddScoped<IShopDb>(static services => services.GetRequiredService<ShopDb>());
-        builder.AddRocketMQConsumer<ParcelHandler, OrderPlaced>("rocketmq", "parcels", static consumer => consumer.UseInbox<ShopDb>());
+        if (isForAll) builder.AddRocketMQInbox<ShopDb>();
+        Action<RocketMQConsumerSettings>? inbox = isForAll ? null : static consumer => consumer.UseInbox<ShopDb>();
+        builder.AddRocketMQConsumer<ParcelHandler, OrderPlaced>("rocketmq", "parcels", inbox);
         builder.AddRocketMQConsumer<ParcelHandler, OrderPlaced>(
             mistake == "cluster" ? mistake : "rocketmq", "parcels",
-            consumer => consumer.UseInbox<ShopDb>().Namespace = mistake == "namespace" ? "north" : null);
+            inbox + (consumer => consumer.Namespace = mistake == "namespace" ? "north" : null));
         using var host = builder.Build();
         var error = await Assert.ThrowsAsync<InvalidOperationException>(() => host.StartAsync(TestContext.Current.CancellationToken));
         Assert.Contains(remedy, error.Message);
@@ -134,6 +138,12 @@ public sealed class RegistrationTests
         Assert.Throws<InvalidOperationException>(() => builder.AddRocketMQOutbox<ShopDb>("north"));
         Assert.Throws<InvalidOperationException>(() => builder.AddKeyedRocketMQOutbox<ShopDb>("rocketmq"));
         Assert.Throws<InvalidOperationException>(static () => new RocketMQConsumerSettings().UseInbox<ShopDb>().UseInbox<BillingDb>());
+        Assert.Throws<InvalidOperationException>(static () => new RocketMQConsumerSettings().UseInbox<ShopDb>().WithoutInbox());
+        Assert.Throws<InvalidOperationException>(static () => new RocketMQConsumerSettings().WithoutInbox().UseInbox<ShopDb>());
+        builder.AddRocketMQInbox<ShopDb>();
+        builder.Services.AddRocketMQInbox<ShopDb>();
+        Assert.Throws<InvalidOperationException>(() => builder.AddRocketMQInbox<ShopDb>(TimeSpan.FromDays(30)));
+        Assert.Contains("UseInbox", Assert.Throws<InvalidOperationException>(() => builder.AddRocketMQInbox<BillingDb>()).Message);
     }
 
     /// <summary>So that a new member of the message can't get lost in the outbox.</summary>

@@ -1,6 +1,5 @@
 using Microsoft.EntityFrameworkCore;
 using Microsoft.Extensions.Hosting;
-using RocketAspire.EntityFrameworkCore.Tests.Laws;
 using RocketAspire.EntityFrameworkCore.Tests.Support;
 using RocketAspire.Testing;
 using RocketAspire.TestSupport;
@@ -31,40 +30,6 @@ public sealed class RepetitionTests : IAsyncLifetime
         _folder.Dispose();
     }
 
-    [Fact]
-    public async Task An_equal_message_before_a_repeated_transaction_causes_a_warning()
-    {
-        await _shop.RequestAsync<ShopDb>(static async db =>
-        {
-            foreach (var commits in (bool[])[false, true])
-            {
-                db.Publish(new OrderPlaced(1));
-                await using var transaction = await db.Database.BeginTransactionAsync(Ct);
-                if (commits) await db.SaveChangesAsync(Ct);
-                if (commits) await transaction.CommitAsync(Ct);
-            }
-        });
-
-        Assert.True(_site.Logs.Contains("may announce a change"));
-    }
-
-    [Fact]
-    public async Task The_different_messages_of_two_failed_saves_cause_a_warning()
-    {
-        await _shop.RequestAsync<ShopDb>(static async db =>
-        {
-            foreach (var id in (int[])[1, 2])
-            {
-                db.Publish(new OrderPlaced(id));
-                await Assert.ThrowsAnyAsync<OperationCanceledException>(() => db.SaveChangesAsync(new CancellationToken(canceled: true)));
-            }
-
-            await db.SaveChangesAsync(Ct);
-        });
-
-        Assert.True(_site.Logs.Contains("it has two effects"));
-    }
-
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
@@ -79,7 +44,7 @@ public sealed class RepetitionTests : IAsyncLifetime
             else db.ChangeTracker.AcceptAllChanges();
         });
 
-        Assert.True(_site.Logs.Contains("commits without message"));
+        Assert.True(_site.Logs.Contains("has given up 1 published messages"));
     }
 
     [Theory]
@@ -94,7 +59,7 @@ public sealed class RepetitionTests : IAsyncLifetime
             if (write == "deletion before the message") db.Remove(new Order(9));
             await db.SaveChangesAsync(Ct);
             db.Publish(new OrderPlaced(1));
-            if (write == "statement after the message") await OutboxSequence.InsertOrderAsync(db, 1);
+            if (write == "statement after the message") await db.InsertOrderAsync(1);
             await transaction.CreateSavepointAsync("later", Ct);
             db.Add(new Order(2));
             await db.SaveChangesAsync(Ct);

@@ -10,15 +10,8 @@ builder.Logging.SetMinimumLevel(LogLevel.Warning).AddFilter("Microsoft.EntityFra
 // A pool of contexts with a retrying execution strategy.
 builder.AddNpgsqlDbContext<ProofDb>("shop");
 builder.AddRocketMQOutbox<ProofDb>("rocketmq", static outbox => outbox.LeaseTime = outbox.MaxRetryDelay = TimeSpan.FromSeconds(2));
-builder.AddRocketMQConsumer<Packer, Sold>("rocketmq", "packers", static consumer =>
-{
-    consumer.Concurrency = 6;
-    consumer.UseInbox<ProofDb>();
-});
-builder.AddRocketMQBatchConsumer<Notifier, Packed>("rocketmq", static consumer =>
-{
-    (consumer.Group, consumer.Concurrency) = ("notifiers", 4);
-    consumer.UseInbox<ProofDb>();
-});
+builder.AddRocketMQInbox<ProofDb>();
+builder.AddRocketMQConsumer<Packer, Sold>("rocketmq", "packers", static consumer => consumer.Concurrency = 6);
+builder.AddRocketMQBatchConsumer<Notifier, Packed>("rocketmq", "notifiers", static consumer => consumer.Concurrency = 4);
 builder.Services.AddHostedService<Seller>();
 await builder.Build().RunAsync();

@@ -61,7 +61,8 @@ internal sealed class MemberPlan(IServiceProvider services, ILogger<RocketMQCons
         if (!first.Routes.Any(one => second.Routes.Any(one.Overlaps))) return;
         if (first.Call.Type.IsSame(second.Call.Type))
         {
-            if (IsPlain(first) && IsPlain(second)) return;
+            var agreeOnInbox = first.Settings.DeclinesInbox == second.Settings.DeclinesInbox;
+            if (IsPlain(first) && IsPlain(second) && agreeOnInbox) return;
             throw merge.Conflict(
                 first.Text, second.Text, "some messages would miss the middleware or interceptors of one call", "keep only one call");
         }
@@ -88,7 +89,6 @@ internal sealed class MemberPlan(IServiceProvider services, ILogger<RocketMQCons
             for (var i = 0; i < count; i++)
                 members[group[^(count - i)].Call] = MemberOf(repeats.ConvertAll(same => same[Math.Min(i, same.Count - 1)]));
             ReportUnhandled(group);
-            ReportMissingInboxes(group);
         }
 
         return members;
@@ -134,14 +134,6 @@ internal sealed class MemberPlan(IServiceProvider services, ILogger<RocketMQCons
         option == nameof(RocketMQConsumerOptions.OffsetFile) && _offsetFiles.Contains((string)value)
             ? "only the first consumer uses this file, so give each of the others its own"
             : null;
-
-    /// <summary>UseInbox applies to one registration, although it stands among the settings that all handlers of a group share.</summary>
-    private void ReportMissingInboxes(List<RegisteredHandler> handlers)
-    {
-        if (handlers.Find(static one => one.Settings.InboxChecks.Count > 0) is not { } first) return;
-        foreach (var without in handlers.Where(static one => one.Settings.InboxChecks.Count == 0).DistinctBy(static one => one.Text))
-            Log.HandlerWithoutInbox(logger, first.Options.Group, first.Text, without.Text);
-    }
 
     private void ReportUnhandled(List<RegisteredHandler> handlers)
     {

@@ -14,13 +14,14 @@ internal sealed class RegisteredHandler
 
     private readonly IServiceScopeFactory _scopes;
     private readonly ILogger _logger;
-    private readonly ForgottenInbox _forgottenInbox;
+
+    // Runs inside all middleware: the check of the handler's own inbox, or else the service's inbox.
+    private readonly Func<RocketMQHandlerContext, RocketMQHandlerDelegate, CancellationToken, ValueTask<ConsumeResult>>? _inbox;
 
     /// <exception cref="InvalidOperationException">A setting is missing or wrong.</exception>
     public RegisteredHandler(ConsumerRegistration call, IServiceProvider services, ILogger logger)
     {
         (Call, _scopes, _logger) = (call, services.GetRequiredService<IServiceScopeFactory>(), logger);
-        _forgottenInbox = new(logger);
         if (string.IsNullOrWhiteSpace(Settings.Group))
         {
             var otherwise = Settings.ConnectionString is null ? Settings.ConfigurationHint : "pass it as group, or set it in the settings";
@@ -34,6 +35,10 @@ internal sealed class RegisteredHandler
         if (call.Type.TakesBatches) Options = Configured.Apply(Made, Options, static name => name == nameof(Options.ConsumeBatchSize));
         else Configured.Decline(nameof(Options.ConsumeBatchSize), "it needs AddRocketMQBatchConsumer");
         CheckSerializer();
+        _inbox = Settings.InboxCheck;
+        // All broadcasting members would share the keys, so only one of them would get each message.
+        var takesServiceInbox = _inbox is null && !Settings.DeclinesInbox && Options.MessageModel != MessageModel.Broadcasting;
+        if (takesServiceInbox) _inbox = services.GetService<IServiceInbox>()?.For(services, Options.Group, Settings);
         var taken = Subscriptions = Options.Subscriptions;
         if (TypeBinding.Of(call.Type.Payload?.Type) is { } bound)
         {
@@ -78,7 +83,7 @@ internal sealed class RegisteredHandler
 
     public bool IsRepeatOf(RegisteredHandler other) =>
         Call.Type.IsSame(other.Call.Type) && Filters.AreSame(Subscriptions, other.Subscriptions)
-        && Settings.Middleware.Count == other.Settings.Middleware.Count
+        && Settings.DeclinesInbox == other.Settings.DeclinesInbox && Settings.Middleware.Count == other.Settings.Middleware.Count
         && Settings.Middleware.Zip(other.Settings.Middleware).All(static pair => pair.First.Method == pair.Second.Method);
 
     public async ValueTask<ConsumeResult> HandleAsync(IReadOnlyList<RocketMQReceivedMessage> messages, CancellationToken cancellationToken)
@@ -91,8 +96,7 @@ internal sealed class RegisteredHandler
                 ? ReadAndRunAsync(context, payload, cancellationToken)
                 : RunAsync(context, static _ => null, cancellationToken);
             var result = await handling.ConfigureAwait(false);
-            if (result.Action == ConsumeAction.Success && Settings.InboxChecks is [])
-                _forgottenInbox.CheckAfterSuccess(context, Call.Type.Type);
+            if (result.Action == ConsumeAction.Success) UnsavedWork.Refuse?.Invoke(context);
             return result;
         }
     }
@@ -135,10 +139,10 @@ internal sealed class RegisteredHandler
     {
         RocketMQHandlerDelegate next = (call, token) =>
             call.Messages.Count == 0 ? new(ConsumeResult.Success) : Call.Type.HandleAsync(call, payloadOf, token);
-        foreach (var check in Settings.InboxChecks)
+        if (_inbox is not null)
         {
             var handler = next;
-            next = (call, token) => check(call, handler, token);
+            next = (call, token) => call.Messages.Count == 0 ? new(ConsumeResult.Success) : _inbox(call, handler, token);
         }
 
         for (var i = Settings.Middleware.Count - 1; i >= 0; i--)

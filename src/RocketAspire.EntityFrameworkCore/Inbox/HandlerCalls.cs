@@ -35,6 +35,8 @@ internal sealed class HandlerCalls<TContext>(RocketMQConsumerSettings consumer)
             return;
         }
 
+        // SQL Server has no savepoints with MultipleActiveResultSets.
+        if (key.Transaction is { SupportsSavepoints: false }) throw key.RefuseRepetition();
         if (!key.Attempts.CanUndoFor(messages) || db.ChangeTracker.HasChanges()) throw key.RefuseRepetition();
         if (transaction is not null) await transaction.RollbackToSavepointAsync(Savepoint, token).ConfigureAwait(false);
         key.Attempts.LastIsUndone();

@@ -7,15 +7,16 @@ using RocketAspire.Client.DependencyInjection;
 
 namespace RocketAspire.EntityFrameworkCore.Inbox;
 
-/// <summary>One call of UseInbox. Its static members register and check what all calls for a context share.</summary>
-internal sealed class InboxSetup<TContext>(RocketMQConsumerSettings consumer)
+/// <summary>One call that adds an inbox. Its static members register and check what all calls for a context share.</summary>
+/// <param name="consumer">Null: the call is for the whole service.</param>
+internal sealed class InboxSetup<TContext>(RocketMQConsumerSettings? consumer)
     where TContext : DbContext
 {
     private static readonly ConditionalWeakTable<IServiceScopeFactory, Task<InboxTransaction<TContext>>> Late = [];
 
-    private RocketMQConsumerSettings Consumer => consumer;
+    private RocketMQConsumerSettings? Consumer => consumer;
 
-    public static void Add(IServiceCollection services, RocketMQConsumerSettings consumer)
+    public static void Add(IServiceCollection services, RocketMQConsumerSettings? consumer)
     {
         services.AddSingleton(new InboxSetup<TContext>(consumer));
         if (services.Any(static service => service.ServiceType == typeof(InboxTransaction<TContext>))) return;

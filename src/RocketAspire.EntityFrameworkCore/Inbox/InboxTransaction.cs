@@ -21,8 +21,9 @@ internal sealed class InboxTransaction<TContext>(ILogger<RocketMQInbox<TContext>
 
     public InboxGroups Groups { get; } = new(typeof(TContext));
 
+    /// <param name="keyOf">Null: the key is the message's id.</param>
     public async ValueTask<ConsumeResult> RunAsync(
-        RocketMQHandlerContext call, RocketMQHandlerDelegate next, Func<RocketMQReceivedMessage, string> keyOf, TimeSpan retention,
+        RocketMQHandlerContext call, RocketMQHandlerDelegate next, Func<RocketMQReceivedMessage, string>? keyOf, TimeSpan retention,
         CancellationToken token)
     {
         var db = call.Services.GetRequiredService<TContext>();
@@ -30,10 +31,11 @@ internal sealed class InboxTransaction<TContext>(ILogger<RocketMQInbox<TContext>
         {
             throw new InvalidOperationException(
                 $"a middleware has begun a transaction or left unsaved changes in {typeof(TContext).Name}, which the inbox can't repeat: "
-                + "add this middleware after UseInbox");
+                + $"call UseInbox<{typeof(TContext).Name}>() in the handler's registration, and add this middleware after UseInbox");
         }
 
         SqliteFile.Demand(db);
+        keyOf ??= static message => message.MessageId;
         var nowMs = (time ?? TimeProvider.System).GetUtcNow().ToUnixTimeMilliseconds();
         var all = call.Messages.Select(message => (Message: message, Row: RowOf(message))).ToList();
         foreach (var (message, row) in all) _sharedKeys.Check(message, row);
@@ -91,11 +93,11 @@ internal sealed class InboxTransaction<TContext>(ILogger<RocketMQInbox<TContext>
                 call = call with { Messages = [.. keys.Where(one => fresh.Contains(one.Row)).Select(static one => one.Message)] };
             }
 
-            // No message of the handler announces the key.
-            WatchedContext.Find(db)?.Current()?.HasWritten = false;
             var key = new OpenKey(db, fresh[0], call.Messages[0].MessageId);
             var result = await HandleAsync(db, key, call, next, token).ConfigureAwait(false);
             if (result.Action != ConsumeAction.Success) return result;
+            // After the commit, a retry would skip the handler.
+            UnsavedContexts.Refuse(call, inbox: db);
             await key.CheckBeforeSaveAsync(token).ConfigureAwait(false);
             if (key.Transaction is null) fresh.ForEach(row => AddedColumns.Fill(db.Add(row)));
             var hasWritten = await SaveAsync(db, token).ConfigureAwait(false);

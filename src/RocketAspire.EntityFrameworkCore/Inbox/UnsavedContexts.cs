@@ -1,39 +1,62 @@
+using System.Collections.Concurrent;
 using System.Runtime.CompilerServices;
 using Microsoft.EntityFrameworkCore;
 using Microsoft.Extensions.DependencyInjection;
+using RocketAspire.Client;
 using RocketAspire.Client.Handlers;
+using RocketAspire.EntityFrameworkCore.Publishing;
 using RocketAspire.EntityFrameworkCore.Tables;
 
 namespace RocketAspire.EntityFrameworkCore.Inbox;
 
-/// <summary>Finds the changes that a handler without an inbox has left in a context with the inbox's table.</summary>
+/// <summary>Fails a delivery whose handler has left changes that nothing will save, in a scoped context with the inbox's table.</summary>
 internal static class UnsavedContexts
 {
-    private static readonly ConditionalWeakTable<IServiceScopeFactory, List<Type>> TypesByApplication = [];
+    // A type leaves its set when its model turns out to lack the table.
+    private static readonly ConditionalWeakTable<IServiceScopeFactory, ConcurrentDictionary<Type, bool>> TypesByApplication = [];
 
-    public static void WatchHandlers() => ForgottenInbox.Enable(Find);
+    public static void WatchHandlers()
+    {
+        ContextEvents.Listen();
+        UnsavedWork.Refuse = static call => Refuse(call, inbox: null);
+    }
 
-    private static string? Find(IServiceProvider scope) =>
-        TypesByApplication.GetValue(scope.GetRequiredService<IServiceScopeFactory>(), _ => TypesOf(scope))
-            .Find(type => Holds(() => ((DbContext)scope.GetRequiredService(type)).ChangeTracker.HasChanges()))?.Name;
+    /// <param name="inbox">The context that the inbox is about to save.</param>
+    /// <exception cref="InvalidOperationException">Another context has changes that no save has tried to store.</exception>
+    public static void Refuse(RocketMQHandlerContext call, DbContext? inbox)
+    {
+        var scope = call.Services;
+        var types = TypesByApplication.GetValue(scope.GetRequiredService<IServiceScopeFactory>(), _ => TypesOf(scope));
+        foreach (var (type, _) in types)
+        {
+            if (Find(scope, type) is not { } db || db == inbox) continue;
+            if (db.Model.FindEntityType(typeof(InboxRow)) is null) types.TryRemove(type, out _);
+            else if (TriedChanges.HasOthers(db)) throw Refusal(call, db.GetType().Name, hasInbox: inbox is not null);
+        }
+    }
+
+    private static InvalidOperationException Refusal(RocketMQHandlerContext call, string context, bool hasInbox) => new(
+        $"in group {call.Group}, the handler of message {call.Messages[0].MessageId} has left unsaved changes in {context}, which would be "
+        + "lost: call SaveChanges after the last change, or ChangeTracker.Clear() to give them up"
+        + (hasInbox ? "" : $". An inbox saves a handler's changes: call AddRocketMQInbox<{context}>(), or UseInbox in its registration"));
 
     /// <summary>Takes only scoped contexts, because another thread may be using a singleton.</summary>
-    private static List<Type> TypesOf(IServiceProvider scope) =>
-    [
-        .. scope.GetRequiredService<ScopedTypes>().All.Where(static type => type.IsAssignableTo(typeof(DbContext)))
-            .Where(type => Holds(() => ((DbContext)scope.GetRequiredService(type)).Model.FindEntityType(typeof(InboxRow)) is not null)),
-    ];
+    private static ConcurrentDictionary<Type, bool> TypesOf(IServiceProvider scope) => new(
+        (scope.GetService<ScopedTypes>()?.All ?? []).Where(static type => type.IsAssignableTo(typeof(DbContext)))
+            .Select(static type => KeyValuePair.Create(type, true)));
 
-    private static bool Holds(Func<bool> condition)
+    /// <summary>Null: the handler has disposed the context, or hasn't used one that needs a request.</summary>
+    private static DbContext? Find(IServiceProvider scope, Type type)
     {
         try
         {
-            return condition();
+            var db = (DbContext)scope.GetRequiredService(type);
+            _ = db.Model;
+            return db;
         }
         catch (Exception)
         {
-            // The handler has succeeded. It may have disposed its context, and another context may need a request.
-            return false;
+            return null;
         }
     }
 }

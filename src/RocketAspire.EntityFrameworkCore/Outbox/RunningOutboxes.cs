@@ -5,7 +5,7 @@ using Microsoft.Extensions.Logging;
 
 namespace RocketAspire.EntityFrameworkCore.Outbox;
 
-/// <summary>Finds the settings and a log for a context that was made with <c>new</c>.</summary>
+/// <summary>Finds a log for a context that was made with <c>new</c>.</summary>
 internal static class RunningOutboxes
 {
     private static readonly ConditionalWeakTable<OutboxTarget, string> Databases = [];
@@ -22,14 +22,8 @@ internal static class RunningOutboxes
     {
         var own = db.GetService<ILoggerFactory>().CreateLogger(OutboxMonitor.MeterName);
         if (own.IsEnabled(LogLevel.Warning)) return own;
-        return On(db).FirstOrDefault()?.Logger ?? own;
-    }
-
-    /// <summary>Returns the outboxes of this process that use the context's database.</summary>
-    public static IEnumerable<OutboxTarget> On(DbContext db)
-    {
         var database = ConnectionStringOf(db);
-        return Databases.Where(one => one.Value == database).Select(static one => one.Key);
+        return Databases.FirstOrDefault(one => one.Value == database).Key?.Logger ?? own;
     }
 
     private static string? ConnectionStringOf(DbContext db) =>

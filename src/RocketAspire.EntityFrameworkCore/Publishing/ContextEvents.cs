@@ -1,7 +1,6 @@
 using System.Diagnostics;
 using Microsoft.EntityFrameworkCore;
 using Microsoft.EntityFrameworkCore.Diagnostics;
-using RocketAspire.EntityFrameworkCore.Publishing.Strict;
 
 namespace RocketAspire.EntityFrameworkCore.Publishing;
 
@@ -24,7 +23,7 @@ internal sealed class ContextEvents : IObserver<DiagnosticListener>, IObserver<K
         [RelationalEventId.TransactionUsed.Name!] = static (db, e) => db.Enter(IdOf(e))?.IsForeign = true,
         [RelationalEventId.TransactionCommitted.Name!] = static (db, e) => db.TransactionEnded(IdOf(e), isCommitted: true),
         [RelationalEventId.TransactionRolledBack.Name!] = static (db, e) => db.TransactionEnded(IdOf(e), isCommitted: false),
-        [RelationalEventId.TransactionDisposed.Name!] = static (db, e) => db.TransactionDisposed(IdOf(e), Ending.Disposal),
+        [RelationalEventId.TransactionDisposed.Name!] = static (db, e) => db.TransactionDisposed(IdOf(e), isRollback: false),
         [RelationalEventId.CreatedTransactionSavepoint.Name!] = static (db, _) => db.CreatedSavepoint(),
         [RelationalEventId.ReleasedTransactionSavepoint.Name!] = static (db, _) => db.ReleasedSavepoint(),
         [RelationalEventId.RolledBackToTransactionSavepoint.Name!] = static (db, _) => db.RolledBackToSavepoint(),
@@ -53,6 +52,7 @@ internal sealed class ContextEvents : IObserver<DiagnosticListener>, IObserver<K
     public void OnNext(KeyValuePair<string, object?> value)
     {
         if (value.Value is not DbContextEventData { Context: { } db } data) return;
+        TriedChanges.Follow(data.EventId, db);
         if (data is TransactionEventData transaction) SharedTransactions.Follow(transaction, db);
         var begins = data.EventId == RelationalEventId.TransactionUsed && OutboxExtension.Of(db) is not null;
         if ((begins ? WatchedContext.Of(db) : WatchedContext.Find(db)) is not { } watched) return;

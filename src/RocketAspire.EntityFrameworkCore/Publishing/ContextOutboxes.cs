@@ -41,13 +41,6 @@ internal static class ContextOutboxes
         return WatchedContext.Of(db).Publish(target, row);
     }
 
-    /// <summary>One save stores the messages of all outboxes of a context, so one strict outbox makes all of them strict.</summary>
-    public static bool AreStrict(DbContext db)
-    {
-        var targets = TargetsOf(db) is [_, ..] own ? own : RunningOutboxes.On(db);
-        return targets.Any(static target => target.Settings.Strict);
-    }
-
     private static OutboxTarget[] TargetsOf(DbContext db)
     {
         var options = db.GetService<IDbContextOptions>();

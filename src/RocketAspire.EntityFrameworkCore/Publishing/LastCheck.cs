@@ -5,7 +5,7 @@ using RocketAspire.EntityFrameworkCore.Tables;
 
 namespace RocketAspire.EntityFrameworkCore.Publishing;
 
-/// <summary>Checks the messages before a save, and saves them before a commit or a savepoint. It also reports statements.</summary>
+/// <summary>Checks the messages before a save, and saves them before a commit or a savepoint.</summary>
 internal sealed class LastCheck : SaveChangesInterceptor, IDbTransactionInterceptor, IDbCommandInterceptor
 {
     public static void Save(IEnumerable<DbContext>? saves)
@@ -55,10 +55,11 @@ internal sealed class LastCheck : SaveChangesInterceptor, IDbTransactionIntercep
         DbTransaction transaction, TransactionEventData eventData, InterceptionResult result, CancellationToken cancellationToken) =>
         SaveAsync(WatchedContext.Of(eventData.Context!).SavesBeforeSavepoint(), result, cancellationToken);
 
+    /// <summary>EF raises no event when a TransactionScope begins, so a statement may be its only sign.</summary>
     public int NonQueryExecuted(DbCommand command, CommandExecutedEventData eventData, int result)
     {
         if (eventData is not { Context: { } db, CommandSource: not CommandSource.SaveChanges }) return result;
-        if (WatchedContext.TransactionIdOf(db) is { } id) WatchedContext.Of(db).Enter(id)?.HasWritten = true;
+        if (WatchedContext.TransactionIdOf(db) is { } id) WatchedContext.Of(db).Enter(id);
         return result;
     }
 

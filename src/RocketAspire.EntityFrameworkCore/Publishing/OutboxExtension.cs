@@ -4,7 +4,6 @@ using Microsoft.EntityFrameworkCore.Infrastructure;
 using Microsoft.EntityFrameworkCore.Storage;
 using Microsoft.Extensions.DependencyInjection;
 using RocketAspire.EntityFrameworkCore.Outbox;
-using RocketAspire.EntityFrameworkCore.Publishing.Strict;
 
 namespace RocketAspire.EntityFrameworkCore.Publishing;
 
@@ -13,9 +12,7 @@ internal sealed class OutboxExtension(OutboxTarget[] targets) : IDbContextOption
 {
     public OutboxTarget[] Targets => targets;
 
-    public DbContextOptionsExtensionInfo Info => new Description(this, IsStrict);
-
-    private bool IsStrict => targets.Any(static target => target.Settings.Strict);
+    public DbContextOptionsExtensionInfo Info => new Description(this);
 
     public static OutboxExtension? Of(DbContext db) => db.GetService<IDbContextOptions>().FindExtension<OutboxExtension>();
 
@@ -32,7 +29,7 @@ internal sealed class OutboxExtension(OutboxTarget[] targets) : IDbContextOption
     public void ApplyServices(IServiceCollection services)
     {
         services.AddScoped<IInterceptors, InterceptorOrder>();
-        if (IsStrict) services.AddSingleton<IRelationalTransactionFactory, StrictTransactionFactory>();
+        services.AddSingleton<IRelationalTransactionFactory, GuardedTransactionFactory>();
         services.AddScoped<ContextEnd>();
         // A pool resets the services in their order, and one of EF's own clears the change tracker.
         services.Insert(0, ServiceDescriptor.Scoped<IResettableService>(static scope => scope.GetRequiredService<ContextEnd>()));
@@ -60,19 +57,16 @@ internal sealed class OutboxExtension(OutboxTarget[] targets) : IDbContextOption
         }
     }
 
-    private sealed class Description(IDbContextOptionsExtension extension, bool isStrict) : DbContextOptionsExtensionInfo(extension)
+    private sealed class Description(IDbContextOptionsExtension extension) : DbContextOptionsExtensionInfo(extension)
     {
-        public bool IsStrict => isStrict;
-
         public override bool IsDatabaseProvider => false;
 
         public override string LogFragment => "using RocketMQOutbox ";
 
-        public override int GetServiceProviderHashCode() => isStrict.GetHashCode();
+        public override int GetServiceProviderHashCode() => 0;
 
-        public override bool ShouldUseSameServiceProvider(DbContextOptionsExtensionInfo other) =>
-            other is Description outbox && outbox.IsStrict == isStrict;
+        public override bool ShouldUseSameServiceProvider(DbContextOptionsExtensionInfo other) => other is Description;
 
-        public override void PopulateDebugInfo(IDictionary<string, string> debugInfo) => debugInfo["RocketMQ:Outbox"] = $"Strict={isStrict}";
+        public override void PopulateDebugInfo(IDictionary<string, string> debugInfo) => debugInfo["RocketMQ:Outbox"] = "1";
     }
 }

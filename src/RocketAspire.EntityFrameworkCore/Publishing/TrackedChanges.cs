@@ -24,9 +24,10 @@ internal sealed class TrackedChanges(DbContext db)
         db.Entry(row.Row).Property<long>(nameof(OutboxRow.Id)) is { IsTemporary: false } id ? id.CurrentValue : null;
 
     /// <summary>Returns the application's entities that the next save would write.</summary>
-    public IEnumerable<object> Others() => OtherEntries().Select(static entry => entry.Entity);
-
     public IEnumerable<EntityEntry> OtherEntries() => _tracker.Entries().Where(IsOtherChange);
+
+    /// <summary>Returns the changes that EF has detected, including messages.</summary>
+    public IEnumerable<EntityEntry> Detected() => Entries().Where(static entry => entry.State != EntityState.Unchanged);
 
     /// <summary>This still works while the context is disposed.</summary>
     public HashSet<object> AddedEntities() => Entries().Where(static entry => entry.State == EntityState.Added)

@@ -1,8 +1,9 @@
+using System.Data.Common;
 using System.Runtime.CompilerServices;
 using System.Transactions;
 using Microsoft.EntityFrameworkCore;
+using Microsoft.EntityFrameworkCore.Infrastructure;
 using RocketAspire.EntityFrameworkCore.Outbox;
-using RocketAspire.EntityFrameworkCore.Publishing.Strict;
 using RocketAspire.EntityFrameworkCore.Tables;
 
 namespace RocketAspire.EntityFrameworkCore.Publishing;
@@ -22,7 +23,7 @@ internal sealed class WatchedContext(DbContext db)
     // The transactions that the context has left. That of a TransactionScope stays open while an inner scope runs.
     private readonly List<WatchedTransaction> _left = [];
     private WatchedTransaction? _transaction;
-    private IPublishedRows? _rows;
+    private UnsavedRows? _rows;
     private long _step = 1;
     private (long Step, bool IsAccepted) _lastSave;
 
@@ -38,9 +39,6 @@ internal sealed class WatchedContext(DbContext db)
     public bool HasInterceptor { get; } = OutboxExtension.Of(db) is not null;
 
     public long Step => _step;
-
-    /// <summary>Null: the outbox isn't strict, or the context hasn't published.</summary>
-    private StrictRows? Strict => _rows as StrictRows;
 
     private bool IsAfterSave => _endingSaves > 0;
 
@@ -58,16 +56,12 @@ internal sealed class WatchedContext(DbContext db)
     {
         var transaction = Current();
         _rows ??= BeginPublishing(target, transaction);
-        // Nothing reports the statements of such a context.
-        if (!HasInterceptor) transaction?.HasWritten = true;
-        if (_stale.ExistIn(transaction) && !GoesOnWithOtherData()) throw StaleEntities.Refusal(db, "this message");
-        var announces = IsAfterSave ? Announced.InterceptedSave : Guess(transaction);
+        if (_stale.ExistIn(transaction)) throw StaleEntities.Refusal(db, "this message");
+        var followsWrite = IsAfterSave || FollowsWrite(transaction);
         _step++;
-        var id = _rows.Add(target, row, transaction, _step, announces);
+        var id = _rows.Add(target, row, transaction, followsWrite);
         transaction?.HasMessages = true;
         return id;
-
-        bool GoesOnWithOtherData() => _rows.HasWithdrawnEvents && (IsAfterSave || transaction?.LastSaveStep > 0 || _changes.HasOthers());
     }
 
     /// <summary>Returns the current transaction. EF doesn't report the end of one that it doesn't own, so this finds it.</summary>
@@ -81,7 +75,7 @@ internal sealed class WatchedContext(DbContext db)
         foreach (var ended in _left.FindAll(static one => !one.IsOpenScope))
         {
             _left.Remove(ended);
-            if (!ended.IsCommitted) _rows?.Undo(ended, ended.FirstStep, Ending.Unseen);
+            if (!ended.IsCommitted) _rows?.Undo(ended, ended.FirstStep, isRollback: false);
         }
 
         return _transaction;
@@ -90,6 +84,7 @@ internal sealed class WatchedContext(DbContext db)
     public void Saving()
     {
         var transaction = Current();
+        RefuseLostTransaction();
         // A retry would report success, although it stores neither that save nor its messages.
         var mayRetryLostSave = transaction is not null && _rows is { HasLostSave: true } && _stale.ExistIn(transaction);
         if (mayRetryLostSave) throw StaleEntities.Refusal(db, "this transaction");
@@ -102,13 +97,12 @@ internal sealed class WatchedContext(DbContext db)
         EndSave();
         var transaction = Current();
         _step++;
-        var messages = _rows?.Saved(transaction, _step, entities) ?? 0;
+        var messages = _rows?.Saved(transaction, _step) ?? 0;
         var isAccepted = entities > 0 && _changes.AreAccepted();
         if (entities > messages) _lastSave = (_step, isAccepted);
         var hasData = isAccepted && entities > messages;
         if (hasData && !IsAfterSave) db.SavedChanges += OnSaveEnded;
         if (hasData || IsAfterSave) _endingSaves++;
-        if (isAccepted) transaction?.HasWritten = true;
         if (!hasData || transaction is not { IsForeign: false }) return;
         transaction.LastSaveStep = _step;
         _stale.Saved(transaction, _changes.AnyEntity());
@@ -117,8 +111,7 @@ internal sealed class WatchedContext(DbContext db)
     /// <param name="isConflict">EF still undoes such a save, and then reports its end only by an event.</param>
     public void SaveFailed(bool isConflict)
     {
-        var hasSeenWrite = IsAfterSave || (HasInterceptor && _transaction?.HasWritten == true);
-        _rows?.SaveFailed(_transaction, hasSeenWrite);
+        _rows?.SaveFailed();
         _endingSaves = 0;
         db.SavedChanges -= OnSaveEnded;
         if (isConflict) db.SaveChangesFailed += OnConflictEnded;
@@ -138,13 +131,12 @@ internal sealed class WatchedContext(DbContext db)
         if (Current() is not { } transaction) return;
         _step++;
         transaction.Savepoints.Add(_step);
-        if (_savepointsBeforeSave is null) Strict?.CreatedSavepoint(transaction);
+        if (_savepointsBeforeSave is null) _rows?.CreatedSavepoint(transaction);
     }
 
     public void ReleasedSavepoint()
     {
         if (_transaction?.Savepoints is [_, ..] savepoints) savepoints.RemoveAt(savepoints.Count - 1);
-        _transaction?.LastReleaseStep = _step;
     }
 
     public void RolledBackToSavepoint()
@@ -152,9 +144,8 @@ internal sealed class WatchedContext(DbContext db)
         // A failed save undoes only its own statements.
         if (Current() is not { } transaction || transaction.Savepoints.Count > _savepointsBeforeSave) return;
         var last = transaction.Savepoints.LastOrDefault(transaction.FirstStep);
-        if (transaction.Savepoints is [var first, _, ..]) transaction.MaybeUndone = (Math.Min(first, transaction.MaybeUndone.After), last);
         LostSavesAfter(last);
-        _rows?.Undo(transaction, last, Ending.Rollback);
+        _rows?.Undo(transaction, last, isRollback: true);
     }
 
     public void LostSavesAfter(long savepointStep)
@@ -166,30 +157,42 @@ internal sealed class WatchedContext(DbContext db)
     {
         if (Enter(id) is not { } transaction) return;
         (_transaction, _endedId) = (null, id);
-        if (isCommitted) Commit(transaction);
-        else _rows?.Undo(transaction, transaction.FirstStep, Ending.Rollback);
+        if (isCommitted) transaction.Commit();
+        else _rows?.Undo(transaction, transaction.FirstStep, isRollback: true);
         // In a context without the interceptor, the application's interceptors run after the last check.
-        if (Strict?.FindUnsavedIn(id) is { } late) throw Breach.DuringCommit.For(db, late);
+        if (_rows?.FindUnsavedIn(id) is { } late) throw Breach.DuringCommit.For(db, late);
     }
 
-    /// <summary>Returns a message of a strict outbox that this transaction lacks; null: none, or the transaction has ended.</summary>
+    /// <summary>Returns a message that this transaction lacks; null: none, or the transaction has ended.</summary>
     public PublishedRow? FindMissingIn(object id) =>
-        _transaction is { } open && open.Id.Equals(id) ? Strict?.FindUnsavedIn(id) ?? open.Dropped : null;
+        _transaction is { } open && open.Id.Equals(id) ? _rows?.FindUnsavedIn(id) ?? open.Dropped : null;
 
     /// <summary>Judges the messages now, because the application may change entities before the next event.</summary>
-    public void TransactionDisposed(object id, Ending ending)
+    public void TransactionDisposed(object id, bool isRollback)
     {
         if (_transaction is not { HasMessages: true } transaction || !transaction.Id.Equals(id)) return;
         // A disposal must not throw. The next event finds that the transaction has ended.
         if (!_changes.CanAnswer()) return;
         (_transaction, _endedId) = (null, id);
-        _rows!.Undo(transaction, transaction.FirstStep, ending);
+        _rows!.Undo(transaction, transaction.FirstStep, isRollback);
     }
 
     public void End()
     {
         All.GetOrCreateValue(db).Value = null;
-        _rows?.End(_transaction);
+        _rows?.End();
+    }
+
+    /// <summary>
+    /// After a deadlock, SQL Server's driver runs the commands of the dead transaction without one. EF's savepoint would fail, but EF
+    /// creates none with MultipleActiveResultSets.
+    /// </summary>
+    private void RefuseLostTransaction()
+    {
+        if (db.Database.CurrentTransaction is not IInfrastructure<DbTransaction> { Instance.Connection: null }) return;
+        throw new InvalidOperationException(
+            $"the transaction of {db.GetType().Name} has ended, for example by a deadlock, so this save would part messages from their "
+            + "data: dispose the transaction, call ChangeTracker.Clear(), and repeat all of its work");
     }
 
     private void SwitchTo(object? id)
@@ -200,7 +203,7 @@ internal sealed class WatchedContext(DbContext db)
         _transaction = id is null ? null : _left.Find(one => one.Id.Equals(id)) ?? Begin(id);
         if (_transaction is null) return;
         _left.Remove(_transaction);
-        Strict?.Entered();
+        _rows?.Entered();
     }
 
     private WatchedTransaction Begin(object id)
@@ -208,35 +211,24 @@ internal sealed class WatchedContext(DbContext db)
         var begun = new WatchedTransaction(id, _step) { IsOpenScope = id is Transaction };
         (id as Transaction)?.TransactionCompleted += (_, end) =>
         {
-            if (end.Transaction?.TransactionInformation.Status == TransactionStatus.Committed) Commit(begun);
+            if (end.Transaction?.TransactionInformation.Status == TransactionStatus.Committed) begun.Commit();
             begun.IsOpenScope = false;
         };
         return begun;
     }
 
     /// <summary>It asks the change tracker only for the first message after a save, because that looks at each entity.</summary>
-    private Announced Guess(WatchedTransaction? transaction)
-    {
-        if (transaction is null)
-            return _lastSave.Step == _step && !(_lastSave.IsAccepted && _changes.HasOthers()) ? Announced.EarlierSave : Announced.Unknown;
-        if (_rows!.FollowsMessageOf(transaction) || _changes.HasOthers()) return Announced.Unknown;
-        return transaction.LastSaveStep > 0 ? Announced.EarlierSave : Announced.Statement;
-    }
+    private bool FollowsWrite(WatchedTransaction? transaction) => transaction is null
+        ? _lastSave.Step == _step && !(_lastSave.IsAccepted && _changes.HasOthers())
+        : _rows!.IsEmpty && !_changes.HasOthers();
 
-    private IPublishedRows BeginPublishing(OutboxTarget? target, WatchedTransaction? transaction)
+    private UnsavedRows BeginPublishing(OutboxTarget? target, WatchedTransaction? transaction)
     {
         ContextEvents.Listen();
         OutboxExtension.WatchEnd(db, this);
         // Nothing has reported the earlier saves of such a context.
         if (!HasInterceptor && _changes.AnyEntity() is not null) transaction?.LastSaveStep = _step;
-        var logger = target?.Logger ?? RunningOutboxes.LoggerFor(db);
-        return ContextOutboxes.AreStrict(db) ? new StrictRows(db, _changes, logger) : new PublishedRows(db, _changes, logger);
-    }
-
-    private void Commit(WatchedTransaction transaction)
-    {
-        var dropped = transaction.Commit();
-        _rows?.Committed(dropped);
+        return new(db, _changes, target?.Logger ?? RunningOutboxes.LoggerFor(db));
     }
 
     private void OnSaveEnded(object? sender, EventArgs end)
@@ -245,7 +237,7 @@ internal sealed class WatchedContext(DbContext db)
         if (IsAfterSave) return;
         db.SavedChanges -= OnSaveEnded;
         // A test's in-memory provider hides the application's transaction.
-        if (_transaction is null && !Providers.IsInMemory(db)) Strict?.CheckCommittedSave();
+        if (_transaction is null && !Providers.IsInMemory(db)) _rows?.CheckCommittedSave();
     }
 
     private void OnConflictEnded(object? sender, EventArgs end)

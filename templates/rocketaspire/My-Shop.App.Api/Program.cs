@@ -6,7 +6,7 @@ using RocketAspire.Client;
 var builder = WebApplication.CreateBuilder(args);
 builder.AddServiceDefaults();
 builder.AddDatabase<OrdersDb>();
-builder.AddRocketMQOutbox<OrdersDb>("orders", outbox => outbox.Strict = true);
+builder.AddRocketMQOutbox<OrdersDb>("orders");
 builder.AddRocketMQConsumer<ShipmentHandler, OrderShipped>("tracking", consumer => consumer.UseInbox<OrdersDb>());
 builder.AddRocketMQConsumer<ShipmentHandler, ParcelRecalled>("tracking", consumer =>
 {

@@ -7,7 +7,7 @@ builder.AddServiceDefaults();
 builder.AddDatabase<ShippingDb>();
 
 // "shipments" is a topic and "shipping" is a group, both declared in the AppHost. The two handlers share one consumer.
-builder.AddRocketMQOutbox<ShippingDb>("shipments", outbox => outbox.Strict = true);
+builder.AddRocketMQOutbox<ShippingDb>("shipments");
 builder.AddRocketMQConsumer<OrderHandler, OrderPlaced>("shipping", consumer => consumer.UseInbox<ShippingDb>());
 builder.AddRocketMQConsumer<OrderHandler, OrderCancelled>("shipping", consumer =>
 {

@@ -18,7 +18,7 @@ public sealed class DrawnHandler(ShopDb db, DrawnFailures failures) : IRocketMQM
         Func<Task>[] steps =
         [
             () => Task.FromResult(db.Add(new Parcel(0, id))),
-            () => OutboxSequence.InsertOrderAsync(db, id),
+            () => db.InsertOrderAsync(id),
             random.Next(2) == 0 ? Publish : PublishAfterSave,
             () => random.Next(2) == 0 ? db.SaveChangesAsync(cancellationToken) : Task.CompletedTask,
         ];

@@ -4,6 +4,7 @@ using Microsoft.Extensions.Diagnostics.HealthChecks;
 using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 using RocketAspire.Client;
+using RocketAspire.EntityFrameworkCore.Tables;
 using RocketAspire.Testing;
 using RocketAspire.TestSupport;
 
@@ -144,6 +145,13 @@ internal static class Instances
     {
         foreach (var id in ids) db.Publish(new OrderPlaced(id), key);
     });
+
+    /// <summary>Stores an order with a statement, which the change tracker doesn't see.</summary>
+    public static Task<int> InsertOrderAsync(this ShopDb db, int id)
+    {
+        var sql = $"INSERT INTO {new SqlNames(db, typeof(Order)).Table} VALUES ({id})";
+        return db.Database.ExecuteSqlRawAsync(sql);
+    }
 
     public static void BeforeSends(this HostApplicationBuilder builder, Func<RocketMQMessage, Task> before) =>
         builder.Services.AddSingleton(services => GuardedProducer.Around(services.GetRequiredService<RocketMQProducer>(), before));

@@ -7,21 +7,21 @@ using RocketAspire.EntityFrameworkCore.Tests.Support;
 
 namespace RocketAspire.EntityFrameworkCore.Tests;
 
-/// <summary>This part checks the law of a strict outbox, and that a program works once it follows the remedy.</summary>
+/// <summary>This part checks the law of the outbox, and that a program works once it follows the remedy.</summary>
 public abstract partial class DatabaseTests
 {
-    public static TheoryData<string> Remedies => [.. StrictPrograms.ByRemedy.Keys];
+    public static TheoryData<string> Remedies => [.. RefusedPrograms.ByRemedy.Keys];
 
     [Fact]
-    public async Task A_strict_outbox_stores_a_message_exactly_if_its_transaction_commits()
+    public async Task The_outbox_stores_a_message_exactly_if_its_transaction_commits()
     {
         await using var site = await StartAsync();
-        IHost[] shops = [await StartStrictAsync(site), await StartWithEventsAsync(site, isOutboxFirst: true, isStrict: true)];
+        IHost[] shops = [await StartWithEventsAsync(site), await StartWithEventsAsync(site, isOutboxFirst: true)];
         await using var reader = site.Open();
         var (messages, refusals) = (0, 0);
         for (var seed = 1; seed <= LawSeeds; seed++)
         {
-            StrictSequence sequence = null!;
+            OutboxSequence sequence = null!;
             await shops[seed % shops.Length].RetryAsync(db =>
             {
                 sequence = new(db, seed);
@@ -40,10 +40,10 @@ public abstract partial class DatabaseTests
 
     [Theory]
     [MemberData(nameof(Remedies))]
-    public async Task A_strict_outbox_refuses_a_program_until_it_follows_the_remedy(string remedy)
+    public async Task The_outbox_refuses_a_program_until_it_follows_the_remedy(string remedy)
     {
         await using var site = await StartAsync();
-        var (shop, program) = (await StartStrictAsync(site), StrictPrograms.ByRemedy[remedy]);
+        var (shop, program) = (await StartWithEventsAsync(site), RefusedPrograms.ByRemedy[remedy]);
 
         var refusal = await Assert.ThrowsAsync<InvalidOperationException>(() => shop.RetryAsync(db => program(db, false)));
         Assert.Contains(remedy, refusal.Message);
@@ -59,17 +59,17 @@ public abstract partial class DatabaseTests
     [InlineData("the same save")]
     [InlineData("an equal message")]
     [InlineData("another value")]
-    public async Task After_a_conflict_a_strict_outbox_accepts_only_the_same_work(string second)
+    public async Task After_a_conflict_the_outbox_accepts_only_the_same_work(string second)
     {
         await using var site = await StartAsync();
-        var shop = await StartStrictAsync(site);
+        var shop = await StartWithEventsAsync(site);
         await shop.RequestAsync<ShopDb>(async db =>
         {
             var parcel = db.Add(new Parcel(0, 1));
             db.Remove(new Order(8));
             var id = db.Publish(new OrderPlaced(1));
             await Assert.ThrowsAsync<DbUpdateConcurrencyException>(() => db.SaveChangesAsync(Ct));
-            await OutboxSequence.InsertOrderAsync(db, 8);
+            await db.InsertOrderAsync(8);
             if (second == "an equal message") Assert.Equal(id, db.Publish(new OrderPlaced(1)));
             if (second == "another value") parcel.Property(static one => one.OrderId).CurrentValue = 2;
             var error = await Record.ExceptionAsync(() => db.SaveChangesAsync(Ct));
@@ -80,10 +80,10 @@ public abstract partial class DatabaseTests
     }
 
     [Fact]
-    public async Task A_strict_outbox_reports_an_event_after_a_save_outside_a_transaction()
+    public async Task The_outbox_reports_an_event_after_a_save_outside_a_transaction()
     {
         await using var site = await StartAsync();
-        var shop = await StartStrictAsync(site);
+        var shop = await StartWithEventsAsync(site);
         var refusal = await Assert.ThrowsAsync<InvalidOperationException>(() => shop.SaveAsync(static db =>
         {
             db.Add(new Order(1));
@@ -97,10 +97,10 @@ public abstract partial class DatabaseTests
     [InlineData("the other context")]
     [InlineData("the publishing context")]
     [InlineData("the connection")]
-    public async Task A_strict_outbox_stops_the_commit_of_another_context_in_its_transaction(string beginner)
+    public async Task The_outbox_stops_the_commit_of_another_context_in_its_transaction(string beginner)
     {
         await using var site = await StartAsync();
-        var shop = await StartStrictAsync(site);
+        var shop = await StartWithEventsAsync(site);
 
         var unsaved = await Assert.ThrowsAsync<InvalidOperationException>(() => PlaceAsync(saves: false, rollsBack: false));
         var undone = await Assert.ThrowsAsync<InvalidOperationException>(() => PlaceAsync(saves: true, rollsBack: true));
@@ -121,7 +121,7 @@ public abstract partial class DatabaseTests
             await db.Database.UseTransactionAsync(raw ?? owned!.GetDbTransaction(), Ct);
             var transaction = (await other.Database.UseTransactionAsync(raw ?? owned!.GetDbTransaction(), Ct))!;
             await transaction.CreateSavepointAsync("first", Ct);
-            await OutboxSequence.InsertOrderAsync(other, 1);
+            await other.InsertOrderAsync(1);
             db.Publish(new OrderPlaced(1));
             if (rollsBack) await transaction.RollbackToSavepointAsync("first", Ct);
             if (saves) await db.SaveChangesAsync(Ct);
@@ -130,10 +130,10 @@ public abstract partial class DatabaseTests
     }
 
     [Fact]
-    public async Task A_strict_outbox_checks_the_commit_after_a_save_whose_failure_EF_does_not_report()
+    public async Task The_outbox_checks_the_commit_after_a_save_whose_failure_EF_does_not_report()
     {
         await using var site = await StartAsync();
-        var shop = await StartStrictAsync(site);
+        var shop = await StartWithEventsAsync(site);
         var refusal = await Assert.ThrowsAsync<InvalidOperationException>(() => shop.RetryAsync(static async db =>
         {
             await using var transaction = await db.Database.BeginTransactionAsync(Ct);
@@ -151,10 +151,9 @@ public abstract partial class DatabaseTests
     }
 
     [Fact]
-    public async Task A_context_made_with_new_saves_its_events_and_is_as_strict_as_the_running_outbox()
+    public async Task A_context_made_with_new_saves_its_events_and_follows_the_same_rules()
     {
         await using var site = await StartAsync();
-        await StartStrictAsync(site);
         var options = new DbContextOptionsBuilder<ShopDb>(site.OptionsOf<ShopDb>());
         await using var db = new ShopDb(options.AddInterceptors(new DomainEvents(), new TransactionEvents()).Options);
         db.Add(new Order(1));
@@ -167,6 +166,4 @@ public abstract partial class DatabaseTests
         var refusal = await Assert.ThrowsAsync<InvalidOperationException>(() => transaction.CommitAsync(Ct));
         Assert.Contains("publish before the commit", refusal.Message);
     }
-
-    private protected static Task<IHost> StartStrictAsync(Site site) => StartWithEventsAsync(site, isOutboxFirst: false, isStrict: true);
 }

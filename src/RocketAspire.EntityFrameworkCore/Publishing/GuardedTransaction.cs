@@ -5,14 +5,14 @@ using Microsoft.EntityFrameworkCore.Diagnostics;
 using Microsoft.EntityFrameworkCore.Storage;
 using RocketAspire.EntityFrameworkCore.Tables;
 
-namespace RocketAspire.EntityFrameworkCore.Publishing.Strict;
+namespace RocketAspire.EntityFrameworkCore.Publishing;
 
 /// <summary>
 /// Rolls back explicitly when it is disposed with unsaved messages. The provider refuses that if the application has committed its
 /// transaction directly, which no event of EF reveals.
 /// </summary>
 /// <remarks>EF's event follows the disposal, when a rollback and a direct commit look the same.</remarks>
-internal sealed class StrictTransaction(
+internal sealed class GuardedTransaction(
     RelationalTransaction inner, IRelationalConnection connection, IDiagnosticsLogger<DbLoggerCategory.Database.Transaction> logger,
     ISqlGenerationHelper sql)
     : RelationalTransaction(connection, inner.GetDbTransaction(), inner.TransactionId, logger, transactionOwned: false, sql)
@@ -76,7 +76,7 @@ internal sealed class StrictTransaction(
             return;
         }
 
-        Watched?.TransactionDisposed(TransactionId, Ending.Rollback);
+        Watched?.TransactionDisposed(TransactionId, isRollback: true);
     }
 
     public override async ValueTask DisposeAsync()
@@ -93,7 +93,7 @@ internal sealed class StrictTransaction(
             return;
         }
 
-        Watched?.TransactionDisposed(TransactionId, Ending.Rollback);
+        Watched?.TransactionDisposed(TransactionId, isRollback: true);
     }
 #pragma warning restore CA2215
 

@@ -1,6 +1,6 @@
 using Microsoft.EntityFrameworkCore;
 
-namespace RocketAspire.EntityFrameworkCore.Publishing.Strict;
+namespace RocketAspire.EntityFrameworkCore.Publishing;
 
 /// <summary>A way in which a message can part from its transaction, with the remedy.</summary>
 internal sealed record Breach(string Cause, string Remedy)
@@ -44,5 +44,5 @@ internal sealed record Breach(string Cause, string Remedy)
         "call SaveChanges before you create a savepoint, and before another context uses the transaction");
 
     public InvalidOperationException For(DbContext db, PublishedRow message) => new(
-        $"The outbox of {db.GetType().Name} is Strict, and message {message.Row.MessageId} for {message.Row.Topic} {Cause}: {Remedy}");
+        $"In the outbox of {db.GetType().Name}, message {message.Row.MessageId} for {message.Row.Topic} {Cause}: {Remedy}");
 }

@@ -1,13 +1,13 @@
 using System.Transactions;
 using Microsoft.EntityFrameworkCore;
 
-namespace RocketAspire.EntityFrameworkCore.Publishing.Strict;
+namespace RocketAspire.EntityFrameworkCore.Publishing;
 
 /// <summary>
 /// Lets a context stop a commit that it doesn't make: that of a TransactionScope, or of another context in the same transaction. It may
 /// run after its context is disposed.
 /// </summary>
-internal sealed class CommitGuard(DbContext db, StrictRows rows, WatchedTransaction transaction) : IEnlistmentNotification
+internal sealed class CommitGuard(DbContext db, UnsavedRows rows, WatchedTransaction transaction) : IEnlistmentNotification
 {
     public DbContext Context => db;
 

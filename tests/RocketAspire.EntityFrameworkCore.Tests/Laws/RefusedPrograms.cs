@@ -3,8 +3,8 @@ using RocketAspire.EntityFrameworkCore.Tests.Support;
 
 namespace RocketAspire.EntityFrameworkCore.Tests.Laws;
 
-/// <summary>Programs that a strict outbox refuses. With its remedy, each one stores order 1 and its message.</summary>
-internal static class StrictPrograms
+/// <summary>Programs that the outbox refuses. With its remedy, each one stores order 1 and its message.</summary>
+internal static class RefusedPrograms
 {
     public static readonly Dictionary<string, Func<ShopDb, bool, Task>> ByRemedy = new()
     {
@@ -31,7 +31,7 @@ internal static class StrictPrograms
     private static async Task SaveAfterRollbackAsync(ShopDb db, bool isCured)
     {
         await using var transaction = await db.Database.BeginTransactionAsync();
-        await OutboxSequence.InsertOrderAsync(db, 2);
+        await db.InsertOrderAsync(2);
         db.Add(new Parcel(0, 2));
         db.Publish(new OrderPlaced(2));
         await transaction.RollbackAsync();

@@ -2,18 +2,17 @@ using Microsoft.EntityFrameworkCore;
 using Microsoft.EntityFrameworkCore.ChangeTracking;
 using Microsoft.EntityFrameworkCore.Metadata;
 
-namespace RocketAspire.EntityFrameworkCore.Publishing.Strict;
+namespace RocketAspire.EntityFrameworkCore.Publishing;
 
 /// <summary>The changes of a failed save. Its messages are true only for a save that writes the same values.</summary>
-internal sealed class FailedChanges(TrackedChanges changes)
+internal sealed class FailedChanges(IEnumerable<EntityEntry> entries)
 {
-    private readonly List<Change> _failed = [.. changes.OtherEntries().Select(static entry => new Change(entry))];
+    private readonly Dictionary<object, Change> _failed =
+        entries.ToDictionary(static entry => entry.Entity, static entry => new Change(entry), ReferenceEqualityComparer.Instance);
 
-    public bool AreUnchanged()
-    {
-        var current = changes.OtherEntries().ToDictionary(static entry => entry.Entity, ReferenceEqualityComparer.Instance);
-        return _failed.TrueForAll(change => current.TryGetValue(change.Entity, out var entry) && change.Matches(entry));
-    }
+    public bool AreAmong(IEnumerable<EntityEntry> current) => current.Count(Contains) == _failed.Count;
+
+    public bool Contains(EntityEntry now) => _failed.TryGetValue(now.Entity, out var change) && change.Matches(now);
 
     private sealed class Change(EntityEntry entry)
     {
@@ -22,8 +21,6 @@ internal sealed class FailedChanges(TrackedChanges changes)
         private readonly Dictionary<IProperty, object?> _values = entry.CurrentValues.Properties
             .Where(property => IsChosenByApplication(entry, property))
             .ToDictionary(static property => property, property => property.GetValueComparer().Snapshot(entry.CurrentValues[property]));
-
-        public object Entity { get; } = entry.Entity;
 
         public bool Matches(EntityEntry now) =>
             now.State == _state && _values.All(old => old.Key.GetValueComparer().Equals(old.Value, now.CurrentValues[old.Key]));

@@ -5,15 +5,14 @@ using Microsoft.EntityFrameworkCore.Infrastructure;
 using Microsoft.EntityFrameworkCore.Storage;
 using Microsoft.Extensions.DependencyInjection;
 
-namespace RocketAspire.EntityFrameworkCore.Publishing.Strict;
+namespace RocketAspire.EntityFrameworkCore.Publishing;
 
-/// <summary>Wraps each transaction that EF owns in a <see cref="StrictTransaction"/>.</summary>
+/// <summary>Wraps each transaction that EF owns in a <see cref="GuardedTransaction"/>.</summary>
 /// <remarks>
 /// A context that is made with new, or has <c>UseInternalServiceProvider</c> or another <c>IRelationalTransactionFactory</c>, lacks the
-/// wrapper, so its next save after such a disposal throws. A context that is made with new is strict only while a strict outbox of the
-/// process uses its connection string.
+/// wrapper, so its next save after such a disposal throws.
 /// </remarks>
-internal sealed class StrictTransactionFactory(IServiceProvider services, ISqlGenerationHelper sql) : IRelationalTransactionFactory
+internal sealed class GuardedTransactionFactory(IServiceProvider services, ISqlGenerationHelper sql) : IRelationalTransactionFactory
 {
     private IRelationalTransactionFactory? _replaced;
 
@@ -23,7 +22,7 @@ internal sealed class StrictTransactionFactory(IServiceProvider services, ISqlGe
     {
         _replaced ??= FindReplaced(connection.Context);
         var inner = _replaced.Create(connection, transaction, transactionId, logger, transactionOwned);
-        return transactionOwned ? new StrictTransaction(inner, connection, logger, sql) : inner;
+        return transactionOwned ? new GuardedTransaction(inner, connection, logger, sql) : inner;
     }
 
     /// <summary>A provider that is configured after the outbox doesn't register its factory, so this asks it again.</summary>

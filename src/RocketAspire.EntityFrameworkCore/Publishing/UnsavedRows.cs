@@ -1,21 +1,21 @@
+using System.Text;
 using System.Transactions;
 using Microsoft.EntityFrameworkCore;
 using Microsoft.Extensions.Logging;
 using RocketAspire.EntityFrameworkCore.Outbox;
 using RocketAspire.EntityFrameworkCore.Tables;
 
-namespace RocketAspire.EntityFrameworkCore.Publishing.Strict;
+namespace RocketAspire.EntityFrameworkCore.Publishing;
 
 /// <summary>
-/// Keeps the law of a strict outbox: a message is stored in the transaction in which it was published, or goes with its rollback, or the
+/// Keeps the law of the outbox: a message is stored in the transaction in which it was published, or goes with its rollback, or the
 /// save or commit throws. A message outside a transaction belongs to the next save.
 /// </summary>
 /// <remarks>
-/// A right retry and a save that stores a message without its data can make the same calls. So the law also refuses some correct programs,
-/// and released programs need the default rules. EF's events don't name savepoints: after a message was unsaved at one, each rollback to a
-/// savepoint fails the commit.
+/// A right retry and a save that stores a message without its data can make the same calls. So the law also refuses some correct programs.
+/// EF's events don't name savepoints: after a message was unsaved at one, each rollback to a savepoint fails the commit.
 /// </remarks>
-internal sealed class StrictRows(DbContext db, TrackedChanges changes, ILogger logger) : IPublishedRows
+internal sealed class UnsavedRows(DbContext db, TrackedChanges changes, ILogger logger)
 {
     // A row stays here after the application has cleared the change tracker, until its transaction ends.
     private readonly List<PublishedRow> _unsaved = [];
@@ -28,13 +28,18 @@ internal sealed class StrictRows(DbContext db, TrackedChanges changes, ILogger l
     // A transaction that begins meanwhile is the save's own.
     private bool _isSaving;
 
+    /// <summary>Whether a transaction has lost an accepted save together with its messages, perhaps unnoticed by the application.</summary>
     public bool HasLostSave { get; private set; }
 
     public bool HasEnded { get; private set; }
 
+    public bool IsEmpty => _unsaved.Count == 0;
+
     private IEnumerable<PublishedRow> Unsaved => _unsaved.Where(static row => row.Doubt != Doubt.Withdrawn);
 
-    public string Add(OutboxTarget? target, OutboxRow row, WatchedTransaction? transaction, long step, Announced announces)
+    /// <summary>Adds a message to the context. It replaces an equal one of a failed attempt.</summary>
+    /// <returns>The id of the message that the context will save.</returns>
+    public string Add(OutboxTarget? target, OutboxRow row, WatchedTransaction? transaction, bool followsWrite)
     {
         // EF doesn't report a save that fails while it detects changes.
         _isSaving = false;
@@ -46,13 +51,11 @@ internal sealed class StrictRows(DbContext db, TrackedChanges changes, ILogger l
             Withdraw(replaced);
         }
 
-        var published = new PublishedRow(target, row) { Step = step, Transaction = transaction, Announces = announces };
+        var published = new PublishedRow(target, row) { Transaction = transaction, FollowsWrite = followsWrite };
         changes.Add(published);
         _unsaved.Add(published);
         return row.MessageId;
     }
-
-    public bool FollowsMessageOf(WatchedTransaction transaction) => _unsaved.Count > 0;
 
     /// <summary>It doesn't use the context, which may be disposed.</summary>
     public PublishedRow? FindUnsavedIn(object transactionId) => Unsaved.FirstOrDefault(row => transactionId.Equals(row.Transaction?.Id));
@@ -64,6 +67,7 @@ internal sealed class StrictRows(DbContext db, TrackedChanges changes, ILogger l
         foreach (var row in Unsaved.Where(static row => row.Transaction is null)) row.Distrust(Doubt.OtherTransaction);
     }
 
+    /// <exception cref="InvalidOperationException">The save would separate a message from its data.</exception>
     public void Saving(WatchedTransaction? transaction)
     {
         _saved.ReleaseAccepted();
@@ -71,16 +75,17 @@ internal sealed class StrictRows(DbContext db, TrackedChanges changes, ILogger l
         _isSaving = transaction is null;
     }
 
-    public void SaveFailed(WatchedTransaction? transaction, bool hasSeenWrite)
+    public void SaveFailed()
     {
         _isSaving = false;
         if (_unsaved.Count == 0) return;
         _unsaved.ForEach(static row => row.Distrust(Doubt.FailedSave));
-        _failedChanges = new(changes);
+        _failedChanges = new(changes.OtherEntries());
         _replaceable = null;
     }
 
-    public int Saved(WatchedTransaction? transaction, long step, int entities)
+    /// <returns>The number of messages among the saved entities.</returns>
+    public int Saved(WatchedTransaction? transaction, long step)
     {
         _isSaving = false;
         _replaceable = null;
@@ -100,6 +105,7 @@ internal sealed class StrictRows(DbContext db, TrackedChanges changes, ILogger l
     /// <summary>Called for the application's savepoints, and not for those of a save.</summary>
     public void CreatedSavepoint(WatchedTransaction transaction) => transaction.UnsavedAtSavepoint ??= FindUnsavedIn(transaction.Id);
 
+    /// <summary>Returns the context once for each save that the commit needs.</summary>
     public IEnumerable<DbContext> SavesBeforeCommit(WatchedTransaction transaction)
     {
         if (Unsaved.Any(IsWrittenByRunningSave))
@@ -117,7 +123,9 @@ internal sealed class StrictRows(DbContext db, TrackedChanges changes, ILogger l
         }
     }
 
-    public void Undo(WatchedTransaction transaction, long step, Ending ending)
+    /// <summary>Handles the loss of all that a transaction did after a step: its first one, or that of a savepoint.</summary>
+    /// <param name="isRollback">False: the transaction has ended otherwise, so the application may have committed it outside of EF.</param>
+    public void Undo(WatchedTransaction transaction, long step, bool isRollback)
     {
         var isSavepoint = step > transaction.FirstStep;
         // EF doesn't name the savepoint, so the rollback may have gone to any of them.
@@ -129,11 +137,11 @@ internal sealed class StrictRows(DbContext db, TrackedChanges changes, ILogger l
         if (undone.Count == 0) return;
 
         // Unsaved entities outlive a rollback. Their messages stay with them, so that the next save refuses both.
-        var withdraws = ending == Ending.Rollback && !changes.HasOthers();
+        var withdraws = isRollback && !changes.HasOthers();
         foreach (var row in undone)
         {
             row.Transaction = null;
-            row.Announces = ending == Ending.Rollback ? Announced.Unknown : Announced.Statement;
+            row.FollowsWrite = !isRollback;
             row.Distrust(Doubt.UndoneChanges);
             if (withdraws) Withdraw(row);
         }
@@ -142,7 +150,8 @@ internal sealed class StrictRows(DbContext db, TrackedChanges changes, ILogger l
         _replaceable = null;
     }
 
-    public void End(WatchedTransaction? last)
+    /// <summary>Called when the context is disposed or returns to its pool.</summary>
+    public void End()
     {
         HasEnded = true;
         if (_unsaved.Count == 0) return;
@@ -152,11 +161,15 @@ internal sealed class StrictRows(DbContext db, TrackedChanges changes, ILogger l
 
         // A failed save or a rollback has already told the application that the message isn't stored.
         static bool MayHaveStoredData(PublishedRow row) =>
-            row.Doubt is not (Doubt.FailedSave or Doubt.UndoneChanges) || row.Announces != Announced.Unknown;
+            row.Doubt is not (Doubt.FailedSave or Doubt.UndoneChanges) || row.FollowsWrite;
     }
 
+    /// <summary>Latin-1 keeps each byte of a binary body.</summary>
+    private static string ContentOf(OutboxRow row) =>
+        $"{row.Connection}\n{row.Topic}\n{row.Fingerprint}\n{Encoding.Latin1.GetString(row.Body)}";
+
     private static bool FollowsCommittedSave(PublishedRow row) =>
-        row is { Transaction: null, Doubt: Doubt.None or Doubt.OtherTransaction, Announces: not Announced.Unknown };
+        row is { Transaction: null, Doubt: Doubt.None or Doubt.OtherTransaction, FollowsWrite: true };
 
     /// <exception cref="InvalidOperationException">A save or commit in this transaction would break the law.</exception>
     private void Check(WatchedTransaction? transaction)
@@ -169,7 +182,8 @@ internal sealed class StrictRows(DbContext db, TrackedChanges changes, ILogger l
         }
 
         if (_unsaved.Find(static row => row.Doubt == Doubt.FailedSave) is not { } failed) return;
-        var onlyTriesAgain = _unsaved.TrueForAll(static row => row.Doubt == Doubt.FailedSave) && _failedChanges!.AreUnchanged();
+        var onlyTriesAgain = _unsaved.TrueForAll(static row => row.Doubt == Doubt.FailedSave)
+            && _failedChanges!.AreAmong(changes.OtherEntries());
         if (!onlyTriesAgain) throw Breach.FailedSave.For(db, failed);
     }
 
@@ -184,7 +198,7 @@ internal sealed class StrictRows(DbContext db, TrackedChanges changes, ILogger l
     /// <summary>At the commit of a save's own transaction, its rows still count as added, but they have their ids.</summary>
     private bool IsWrittenByRunningSave(PublishedRow row)
     {
-        var isUndone = row.Doubt is Doubt.UndoneChanges or Doubt.UndoneSave or Doubt.Withdrawn;
+        var isUndone = row.Doubt is Doubt.UndoneChanges or Doubt.Withdrawn;
         if (isUndone || row.Transaction is not null) return false;
         return changes.IsAdded(row) && changes.IdOf(row) is not null;
     }
@@ -203,7 +217,7 @@ internal sealed class StrictRows(DbContext db, TrackedChanges changes, ILogger l
     private void Report(List<PublishedRow> lost)
     {
         if (lost is not [{ Row: var first }, ..]) return;
-        Log.StrictMessagesNotSaved(logger, db.GetType().Name, lost.Count, first.MessageId, first.Topic);
+        Log.MessagesNotSaved(logger, db.GetType().Name, lost.Count, first.MessageId, first.Topic);
     }
 
     private void Withdraw(PublishedRow row)
@@ -216,10 +230,10 @@ internal sealed class StrictRows(DbContext db, TrackedChanges changes, ILogger l
     private PublishedRow? TakeReplaced(OutboxRow message, WatchedTransaction? transaction)
     {
         _replaceable ??= _unsaved.Where(static row => row.Doubt is Doubt.FailedSave or Doubt.UndoneChanges)
-            .GroupBy(static row => RowContent.Of(row.Row))
+            .GroupBy(static row => ContentOf(row.Row))
             .ToDictionary(static equal => equal.Key, static equal => new Queue<PublishedRow>(equal));
         if (_replaceable.Count == 0) return null;
-        if (_replaceable.GetValueOrDefault(RowContent.Of(message)) is not { Count: > 0 } equal) return null;
+        if (_replaceable.GetValueOrDefault(ContentOf(message)) is not { Count: > 0 } equal) return null;
         var old = equal.Dequeue();
         var isOwed = old.Transaction is null ? changes.IsAdded(old) : old.Transaction == transaction;
         return isOwed ? old : null;

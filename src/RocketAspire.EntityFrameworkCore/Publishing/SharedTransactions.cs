@@ -4,7 +4,7 @@ using Microsoft.EntityFrameworkCore;
 using Microsoft.EntityFrameworkCore.Diagnostics;
 using Microsoft.EntityFrameworkCore.Storage;
 
-namespace RocketAspire.EntityFrameworkCore.Publishing.Strict;
+namespace RocketAspire.EntityFrameworkCore.Publishing;
 
 /// <summary>Tells the guards of a transaction what other contexts do in it.</summary>
 /// <remarks>Npgsql uses one object for all transactions of a pooled connection, so guards must not outlive their transaction.</remarks>

@@ -1,0 +1,33 @@
+using Microsoft.EntityFrameworkCore;
+using RocketAspire.Testing;
+using RocketAspire.TestSupport;
+
+namespace RocketAspire.EntityFrameworkCore.Tests.Support;
+
+/// <summary>The base of tests for rules that don't depend on the database.</summary>
+public abstract class SqliteSite : IAsyncLifetime
+{
+    protected static CancellationToken Ct => TestContext.Current.CancellationToken;
+
+    private protected TemporaryFolder Folder { get; } = new();
+
+    private protected Site Site { get; private set; } = null!;
+
+    protected virtual RocketMQTestServerOptions Cluster => new();
+
+    public async ValueTask InitializeAsync()
+    {
+        var server = await RocketMQTestServer.StartAsync(Cluster, Ct);
+        Site = new(server, options => options.UseSqlite($"Data Source={Folder["shop.db"]};Pooling=False"));
+        await server.CreateTopicAsync("Orders", cancellationToken: Ct);
+        await using var db = Site.Open();
+        await db.Database.EnsureCreatedAsync(Ct);
+    }
+
+    public async ValueTask DisposeAsync()
+    {
+        await Site.DisposeAsync();
+        Folder.Dispose();
+        GC.SuppressFinalize(this);
+    }
+}
