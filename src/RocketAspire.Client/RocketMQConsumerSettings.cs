@@ -81,8 +81,9 @@ public sealed class RocketMQConsumerSettings : RocketMQClientSettings, IGroupSet
     internal List<Func<RocketMQHandlerContext, RocketMQHandlerDelegate, CancellationToken, ValueTask<ConsumeResult>>> Middleware { get; } =
         [];
 
-    /// <summary>The check that UseInbox adds. It runs inside all middleware, and so sees each call of the handler.</summary>
-    internal Func<RocketMQHandlerContext, RocketMQHandlerDelegate, CancellationToken, ValueTask<ConsumeResult>>? InboxCheck { get; set; }
+    /// <summary>The check that UseInbox adds, or none. It runs inside all middleware, and so sees each call of the handler.</summary>
+    internal List<Func<RocketMQHandlerContext, RocketMQHandlerDelegate, CancellationToken, ValueTask<ConsumeResult>>> InboxChecks { get; } =
+        [];
 
     /// <summary>Whether the handler stays out of the service's inbox.</summary>
     internal bool DeclinesInbox { get; set; }

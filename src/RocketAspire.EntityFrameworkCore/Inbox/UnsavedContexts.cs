@@ -18,7 +18,7 @@ internal static class UnsavedContexts
     public static void WatchHandlers()
     {
         ContextEvents.Listen();
-        UnsavedWork.Refuse = static call => Refuse(call, inbox: null);
+        UnsavedWork.Enable(static call => Refuse(call, inbox: null));
     }
 
     /// <param name="inbox">The context that the inbox is about to save.</param>
