@@ -12,7 +12,7 @@ try
 
     var arrived = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
     await using var consumer = await RocketMQConsumer.StartAsync(
-        new() { NameServers = nameServers, Group = "hello", Subscriptions = ["Hello"], ConsumeFromWhere = ConsumeFromWhere.FirstOffset },
+        new() { NameServers = nameServers, Group = "hello", Subscriptions = ["Hello"] },
         (message, _) =>
         {
             Console.WriteLine($"received {message.MessageId}: {Encoding.UTF8.GetString(message.Body.Span)}");

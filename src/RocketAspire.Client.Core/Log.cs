@@ -183,6 +183,10 @@ internal static partial class Log
         + "That is normal for a new group; to get these messages, reset the group")]
     public static partial void StartPassesOver(ILogger logger, LogLevel level, string group, MessageQueue queue, long start, long count);
 
+    [LoggerMessage(255, LogLevel.Information,
+        "Group {Group} starts at the first message of {Topic} at broker {Broker}, where {Count} messages wait in {Queues} queues")]
+    public static partial void StartsAtFirstMessage(ILogger logger, string group, string topic, string broker, long count, int queues);
+
     [LoggerMessage(47, LogLevel.Warning, "Consumer {Group}: {Option} has no effect. {Alternative}")]
     public static partial void OptionIgnored(ILogger logger, string group, string option, string alternative);
 

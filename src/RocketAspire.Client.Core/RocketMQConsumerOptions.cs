@@ -24,7 +24,10 @@ public enum ConsumeFromWhere
     /// </summary>
     LastOffset,
 
-    /// <summary>Starts at the oldest message that the broker still stores.</summary>
+    /// <summary>
+    /// Starts at the oldest message that the broker still stores. Unlike the default, it also does so at a slave that lacks the group's
+    /// offsets, without waiting for the master.
+    /// </summary>
     FirstOffset,
 
     /// <summary>
@@ -84,10 +87,10 @@ public sealed record RocketMQConsumerOptions : RocketMQEndpointOptions
     public bool ReadPopRetries { get; init; }
 
     /// <summary>
-    /// Where a new group starts reading. A group with stored progress continues from there. The default is
-    /// <see cref="ConsumeFromWhere.LastOffset"/>.
+    /// Where a new group starts reading. A group with stored progress continues from there. By default, a new group starts at the oldest
+    /// stored message, and a broadcasting consumer at the end of each queue.
     /// </summary>
-    public ConsumeFromWhere ConsumeFromWhere { get; init; }
+    public ConsumeFromWhere? ConsumeFromWhere { get; init; }
 
     /// <summary>
     /// The time from which a new group reads. Set it only with <see cref="ConsumeFromWhere.Timestamp"/>. The default is 30 minutes before

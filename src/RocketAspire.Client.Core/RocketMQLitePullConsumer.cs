@@ -1,4 +1,5 @@
 using System.Runtime.CompilerServices;
+using System.Runtime.ExceptionServices;
 using System.Threading.Channels;
 using Microsoft.Extensions.Logging;
 using RocketAspire.Client.Common;
@@ -211,16 +212,16 @@ public sealed class RocketMQLitePullConsumer : IAsyncDisposable
     /// Stores the progress of all messages read so far at the brokers. The current message is included if you call this from the reading
     /// loop, or from a task that the loop started for this message. It isn't included if other code commits, such as a timer.
     /// </summary>
-    /// <remarks>
-    /// If a broker refuses the commit or can't be reached, this method doesn't throw. The consumer logs a warning and repeats the commit in
-    /// the background. <see cref="GetCommittedAsync"/> returns what the broker has stored.
-    /// </remarks>
+    /// <remarks>After a failure, the other brokers have their progress, and the consumer repeats the commit in the background.</remarks>
+    /// <exception cref="RocketMQResponseException">A broker refused the commit.</exception>
+    /// <exception cref="RocketMQBrokersUnavailableException">A broker doesn't answer.</exception>
     public async ValueTask CommitAsync(CancellationToken cancellationToken = default)
     {
         if (_current is { } current && current.Turn == _flow.Value) current.Queue.Finish([current.Message], null);
         foreach (var queue in _session.Queues.All) _session.Offsets.Note(queue.Queue, queue.Progress);
-        foreach (var (broker, reason) in await _session.PersistAsync(cancellationToken).ConfigureAwait(false))
-            Client.FailureLog.Warn(FailureLog.Storing(_session.Settings.Group, broker), reason);
+        if (await _session.PersistAsync(cancellationToken).ConfigureAwait(false) is not [var (_, reason), ..]) return;
+        if (Failures.IsTransport(reason)) throw new RocketMQBrokersUnavailableException(reason) { IsOfReceiver = false };
+        ExceptionDispatchInfo.Throw(reason);
     }
 
     /// <summary>

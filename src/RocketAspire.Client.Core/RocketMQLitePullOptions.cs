@@ -20,10 +20,10 @@ public sealed record RocketMQLitePullOptions : RocketMQEndpointOptions
     public TimeSpan AutoCommitInterval { get; init => field = Positive(value); } = TimeSpan.FromSeconds(5);
 
     /// <summary>
-    /// Where a new group starts reading. A group with stored progress continues from there. The default is
-    /// <see cref="ConsumeFromWhere.LastOffset"/>.
+    /// Where a new group starts reading. A group with stored progress continues from there. By default, a new group starts at the oldest
+    /// stored message.
     /// </summary>
-    public ConsumeFromWhere ConsumeFromWhere { get; init; }
+    public ConsumeFromWhere? ConsumeFromWhere { get; init; }
 
     /// <summary>
     /// The time from which a new group reads. Set it only with <see cref="ConsumeFromWhere.Timestamp"/>. The default is 30 minutes before

@@ -53,10 +53,10 @@ public sealed record RocketMQReceiverOptions : RocketMQEndpointOptions
     public int? MaxReconsumeTimes { get; init => field = value is { } times ? AtLeast(0, times) : null; }
 
     /// <summary>
-    /// Where a new group starts reading. A group with stored progress continues from there. The default is
-    /// <see cref="ConsumeFromWhere.LastOffset"/>.
+    /// Where a new group starts reading. A group with stored progress continues from there. By default, a new group starts at the oldest
+    /// stored message.
     /// </summary>
-    public ConsumeFromWhere ConsumeFromWhere { get; init; }
+    public ConsumeFromWhere? ConsumeFromWhere { get; init; }
 
     /// <summary>
     /// The time from which a new group reads. Set it only with <see cref="ConsumeFromWhere.Timestamp"/>. The default is 30 minutes before
@@ -74,7 +74,7 @@ public sealed record RocketMQReceiverOptions : RocketMQEndpointOptions
             { LiteParent: null, Subscriptions.Count: 0 } => "a receiver needs Subscriptions or a LiteParent",
             { LiteParent: not null, Subscriptions.Count: > 0 } =>
                 "a group reads either Subscriptions or the Lite topics of a LiteParent: use two receivers with groups of their own",
-            { LiteParent: not null, ConsumeFromWhere: ConsumeFromWhere.Timestamp or ConsumeFromWhere.NewOnly } =>
+            { LiteParent: not null } when IgnoredOptions.SkipsOnPurpose(ConsumeFromWhere) =>
                 $"a new group reads a Lite topic from its first message: leave out ConsumeFromWhere.{ConsumeFromWhere}",
             _ => null,
         };

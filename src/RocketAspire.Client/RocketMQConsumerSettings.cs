@@ -40,10 +40,10 @@ public sealed class RocketMQConsumerSettings : RocketMQClientSettings, IGroupSet
     public bool Broadcasting { get; set; }
 
     /// <summary>
-    /// Where a new group starts reading. A group with stored progress continues from there. The default is
-    /// <see cref="ConsumeFromWhere.LastOffset"/>.
+    /// Where a new group starts reading. A group with stored progress continues from there. By default, a new group starts at the oldest
+    /// stored message, and a broadcasting consumer at the end of each queue.
     /// </summary>
-    public ConsumeFromWhere ConsumeFromWhere { get; set => field = Assign(value); }
+    public ConsumeFromWhere? ConsumeFromWhere { get; set => field = value is null ? null : Assign(value); }
 
     /// <summary>
     /// The maximum number of handler calls that run in parallel, not counting those that have exceeded <see cref="ConsumeTimeout"/>. The

@@ -21,10 +21,10 @@ public sealed class RocketMQReceiverSettings : RocketMQClientSettings, IGroupSet
     public bool Orderly { get; set; }
 
     /// <summary>
-    /// Where a new group starts reading. A group with stored progress continues from there. The default is
-    /// <see cref="ConsumeFromWhere.LastOffset"/>.
+    /// Where a new group starts reading. A group with stored progress continues from there. By default, a new group starts at the oldest
+    /// stored message.
     /// </summary>
-    public ConsumeFromWhere ConsumeFromWhere { get; set; }
+    public ConsumeFromWhere? ConsumeFromWhere { get; set; }
 
     /// <summary>
     /// How long a received message stays hidden from the rest of the group. Complete or renew the message within this time, or it is

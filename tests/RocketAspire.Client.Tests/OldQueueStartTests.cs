@@ -81,6 +81,23 @@ public sealed class OldQueueStartTests
             static line => Assert.Contains("starts at offset 5, and passes over 4 earlier messages", line, StringComparison.Ordinal));
     }
 
+    [Theory]
+    [InlineData(MessageModel.Clustering, "1", "20", "30", "4", "5", "6", "new")]
+    [InlineData(MessageModel.Broadcasting, "new")]
+    public async Task By_default_a_group_starts_at_the_first_message_and_a_broadcast_at_the_end(MessageModel model, params string[] texts)
+    {
+        await using var cluster = await StartAgedAsync();
+        var options = cluster.Consumer() with { ConsumeFromWhere = null, MessageModel = model, LoggerFactory = _logs };
+
+        await using var consumer = await RocketMQConsumer.StartAsync(options, _received.HandleAsync, Ct);
+        await consumer.WaitUntilAssignedAsync(Ct);
+        cluster["broker-b"].Content.Store(0, "new");
+
+        await Eventually.TrueAsync("the messages", () => !texts.Except(_received.Texts).Any());
+        Assert.Equal(texts, _received.Texts.Order());
+        Assert.Equal(model == MessageModel.Clustering, _logs.Contains("at broker broker-a, where 2 messages wait"));
+    }
+
     [Fact]
     public async Task A_healthy_consumer_reads_one_earlier_message_at_its_start_and_then_only_pulls_and_commits()
     {

@@ -18,7 +18,7 @@ public sealed class ReportedFailureTests
     [Theory]
     [InlineData(true)]
     [InlineData(false)]
-    public async Task A_failed_commit_warns_once_and_the_next_one_stores_the_progress(bool isDown)
+    public async Task A_failed_commit_throws_and_the_next_one_stores_the_progress(bool isDown)
     {
         await using var cluster = await ScriptedCluster.StartAsync(1, 1, "broker-a");
         var broker = cluster["broker-a"];
@@ -30,14 +30,14 @@ public sealed class ReportedFailureTests
         if (isDown) await broker.StopAsync();
         else broker.Script = static (_, request, _) => new(request.CreateResponse(ResponseCode.SystemBusy));
 
-        await puller.CommitAsync(Ct);
-        await puller.CommitAsync(Ct);
+        var failure = await Assert.ThrowsAnyAsync<RocketMQException>(() => puller.CommitAsync(Ct).AsTask());
 
-        Assert.Single(_logs.Warnings, static line => line.Contains("storing the progress of group g at broker-a"));
+        Assert.IsType(isDown ? typeof(RocketMQBrokersUnavailableException) : typeof(RocketMQResponseException), failure);
+        Assert.True(failure.IsTransient);
         broker.Script = null;
         if (isDown) await broker.StartAgainAsync();
         await puller.CommitAsync(Ct);
-        await Eventually.TrueAsync("the progress", () => broker.Content.Progress("g", 0) == 1);
+        Assert.Equal(1, broker.Content.Progress("g", 0));
     }
 
     [Fact]

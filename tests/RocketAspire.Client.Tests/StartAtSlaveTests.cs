@@ -47,10 +47,18 @@ public sealed class StartAtSlaveTests
     public Task A_new_group_gets_exactly_the_messages_since_its_start() =>
         Task.WhenAll(Kinds.Select(static kind => OutlastMasterAsync(kind, offsetAtMaster: null, "d")));
 
+    [Fact]
+    public Task The_default_start_waits_for_the_masters_offset_instead_of_repeating_the_queue() =>
+        OutlastMasterAsync("default", offsetAtMaster: 1, "b", "c", "d");
+
+    [Fact]
+    public Task The_default_start_of_a_new_group_is_the_masters_first_message() =>
+        OutlastMasterAsync("default", offsetAtMaster: null, "a", "b", "c", "d");
+
     [Theory]
     [InlineData("~later")]
     [InlineData("!owner")]
-    public async Task A_member_reads_the_messages_between_its_own_start_and_that_of_a_later_member(string otherMember)
+    public async Task A_member_does_not_take_the_progress_of_another_one_for_a_later_start(string otherMember)
     {
         var hasMaster = false;
         await using var cluster = await StartPairAsync(() => Volatile.Read(ref hasMaster));
@@ -58,12 +66,13 @@ public sealed class StartAtSlaveTests
         foreach (var node in new[] { master, cluster["slave"] }) node.Content.Join(Group, otherMember);
         await using var member = await JoinAsync(cluster, "plain", received).WaitAsync(Eventually.Limit, Ct);
 
-        master.Content.Store(0, "d", "e");
+        master.Content.Store(0, "d", "e", "f");
         await StoreOffsetAsync(master, 5);
         Volatile.Write(ref hasMaster, true);
 
-        await received.HasAsync(2);
-        Assert.Equal(["d", "e"], received.Texts.Order());
+        await Eventually.TrueAsync("two rounds at the master", () => master.Count(RequestCode.GetConsumerListByGroup) >= 4);
+        if (otherMember == "~later") await received.HasAsync(1);
+        Assert.Equal(otherMember == "~later" ? ["f"] : [], received.Texts);
     }
 
     private static async Task OutlastMasterAsync(string kind, long? offsetAtMaster, params string[] expected)
@@ -102,7 +111,12 @@ public sealed class StartAtSlaveTests
 
     private static async Task<IAsyncDisposable> JoinAsync(ScriptedCluster cluster, string kind, Received received)
     {
-        var from = kind == "new only" ? ConsumeFromWhere.NewOnly : ConsumeFromWhere.LastOffset;
+        ConsumeFromWhere? from = kind switch
+        {
+            "default" => null,
+            "new only" => ConsumeFromWhere.NewOnly,
+            _ => ConsumeFromWhere.LastOffset,
+        };
         if (kind == "pull")
         {
             var puller = await RocketMQLitePullConsumer.StartAsync(

@@ -39,8 +39,7 @@ internal static class ConsumingSnippets
 
     public static void ReadDeadLetters(WebApplicationBuilder builder)
     {
-        builder.AddRocketMQConsumer<ReviewHandler>("rocketmq", group: "parcels-review", topic: "%DLQ%parcels",
-            configureSettings: consumer => consumer.ConsumeFromWhere = ConsumeFromWhere.FirstOffset);
+        builder.AddRocketMQConsumer<ReviewHandler>("rocketmq", group: "parcels-review", topic: "%DLQ%parcels");
     }
 
     public static void KeepOrder(WebApplicationBuilder builder)
@@ -57,7 +56,7 @@ internal static class ConsumingSnippets
     public static void StartAtFirst(WebApplicationBuilder builder)
     {
         builder.AddRocketMQConsumer<PackingHandler, Order>("rocketmq", group: "parcels", topic: "Orders",
-            configureSettings: consumer => consumer.ConsumeFromWhere = ConsumeFromWhere.FirstOffset);
+            configureSettings: consumer => consumer.ConsumeFromWhere = ConsumeFromWhere.NewOnly);
     }
 
     public static void Broadcast(WebApplicationBuilder builder)

@@ -19,7 +19,6 @@ public sealed class TestingSnippets
             NameServers = rocketmq.ConnectionString,
             Group = "parcels",
             Subscriptions = [TopicSubscription.Tags("Orders")],
-            ConsumeFromWhere = ConsumeFromWhere.FirstOffset,
         };
         await using var consumer = await RocketMQConsumer.StartAsync(options, (message, _) =>
         {

@@ -47,7 +47,6 @@ internal sealed class ConsumerSession : GroupSession
             _rebalancer = new Rebalancer(client, rebalance, () => [.. Subscriptions], Queues, Calls, _duplicateIds, logger)
             {
                 Tails = Tails,
-                Starts = Starts,
             };
         }
 

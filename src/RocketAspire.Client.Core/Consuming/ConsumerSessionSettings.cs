@@ -69,7 +69,7 @@ internal sealed record ConsumerSessionSettings
                 options.PollTimeout,
                 NotesProgress: true,
                 CommitsByPull: clustering,
-                options.ConsumeFromWhere,
+                options.ConsumeFromWhere ?? (clustering ? null : ConsumeFromWhere.LastOffset),
                 options.ConsumeFromTime ?? options.Time.GetUtcNow().AddMinutes(-30))
             {
                 Routes = options.Routes,

@@ -9,14 +9,17 @@ namespace RocketAspire.Client.Consuming;
 internal static class IgnoredOptions
 {
     /// <exception cref="ArgumentException">The consumer would start elsewhere than at the given time.</exception>
-    public static void CheckStart(ConsumeFromWhere from, DateTimeOffset? time)
+    public static void CheckStart(ConsumeFromWhere? from, DateTimeOffset? time)
     {
         if (time is not null && from != ConsumeFromWhere.Timestamp)
         {
+            var start = from?.ToString() ?? "the default start";
             throw new ArgumentException(
-                $"ConsumeFromTime has no effect with {from}: set ConsumeFromWhere to Timestamp, or leave the time out");
+                $"ConsumeFromTime has no effect with {start}: set ConsumeFromWhere to Timestamp, or leave the time out");
         }
     }
+
+    public static bool SkipsOnPurpose(ConsumeFromWhere? from) => from is ConsumeFromWhere.Timestamp or ConsumeFromWhere.NewOnly;
 
     /// <exception cref="ArgumentException">The options contradict each other.</exception>
     public static void CheckStart(RocketMQConsumerOptions options)

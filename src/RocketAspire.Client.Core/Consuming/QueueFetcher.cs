@@ -22,10 +22,12 @@ internal sealed record FetchSettings(
     TimeSpan PollTimeout,
     bool NotesProgress,
     bool CommitsByPull,
-    ConsumeFromWhere From,
+    ConsumeFromWhere? ChosenStart,
     DateTimeOffset FromTime
 )
 {
+    public ConsumeFromWhere From => ChosenStart ?? ConsumeFromWhere.FirstOffset;
+
     /// <summary>Null: one handler or reader gets all messages.</summary>
     public IHandlerRoutes? Routes { get; init; }
 

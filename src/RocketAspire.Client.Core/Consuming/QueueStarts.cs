@@ -6,8 +6,9 @@ using RocketAspire.Protocol.Messages;
 namespace RocketAspire.Client.Consuming;
 
 /// <summary>
-/// Decides where a consumer starts in a queue. <see cref="ConsumeFromWhere"/> applies to a group that is new to the topic. A group that has
-/// progress in other queues reads a young queue from its first message, and an old one from the time of that progress.
+/// Decides where a consumer starts in a queue: at the group's offset, and without one by default at the first message, which no crash can
+/// lose. A later <see cref="ConsumeFromWhere"/> applies to a group that is new to the topic. A group that has progress in other queues then
+/// reads a young queue from its first message, and an old one from the time of that progress.
 /// </summary>
 /// <remarks>
 /// <para>
@@ -25,7 +26,8 @@ namespace RocketAspire.Client.Consuming;
 /// <para>
 /// A broker that is away at a group's first start therefore delivers some messages from before that start. If all members fail to reach it
 /// for over two minutes while producers do, and are then replaced, the group passes over these messages, with a warning. A start that
-/// couldn't be stored is only in memory: after a restart, only the progress at another broker tells where the group began.
+/// couldn't be stored is only in memory: after a restart, only the progress at another broker tells where the group began. A stored offset
+/// always wins over such a start, because no member can tell another one's later start from its progress.
 /// </para>
 /// </remarks>
 /// <param name="client">The client with the routes.</param>
@@ -52,9 +54,7 @@ internal sealed class QueueStarts(
     // The configured starts of the queues that wait for their master.
     private readonly ConcurrentDictionary<MessageQueue, long> _startsAtSlave = new();
 
-    // The queues whose start this member has seen settled. From then on, a later offset is the group's progress.
-    private readonly ConcurrentDictionary<MessageQueue, bool> _settled = new();
-
+    private readonly WaitingMessages _waiting = new(calls, logger);
     private readonly GroupProgressTime _progressTime = new(offsets, calls);
 
     private bool IsRemote => offsets is RemoteOffsetStore;
@@ -67,7 +67,7 @@ internal sealed class QueueStarts(
         var isGroupNew = new Lazy<Task<bool>>(() => Failures.Observed(IsGroupNewAsync()));
         var isFixed = new Lazy<Task>(() => Failures.Observed(FixAsync(topic, queues, joined)));
         var progressTime = new Lazy<Task<DateTimeOffset?>>(() => Failures.Observed(_progressTime.OldestAsync(AllQueues(topic, queues))));
-        _topics.TryAdd(topic, new(client.Time.GetUtcNow(), starts, joined, isGroupNew, isFixed, progressTime));
+        _topics.TryAdd(topic, new(client.Time.GetUtcNow(), starts, isGroupNew, isFixed, progressTime));
 
         async Task<bool?> FirstJoinAsync()
         {
@@ -98,41 +98,24 @@ internal sealed class QueueStarts(
         var start = await ChooseAsync(queue, cancellationToken).ConfigureAwait(false);
         // A master takes new messages before this consumer notices its return.
         var hasWaited = _startsAtSlave.TryRemove(queue, out var noted);
-        // A later member may have reached the master first, and stored its own start.
-        var chosen = UnstoredStart(queue) ?? long.MaxValue;
-        _settled[queue] = true;
-        if (start.IsStored && start.Offset <= chosen) return start;
-        var offset = Math.Min(Math.Min(start.Offset, chosen), hasWaited ? noted : long.MaxValue);
+        if (start.IsStored) return start;
+        var offset = hasWaited ? Math.Min(start.Offset, noted) : start.Offset;
         await ReportAsync(queue, offset).ConfigureAwait(false);
         return (offset, false);
     }
 
-    /// <summary>
-    /// Returns the stored offset of another member's queue if it lies behind a start that this member chose and couldn't store. Only this
-    /// member knows that the group is owed the messages between them.
-    /// </summary>
-    public async ValueTask<long?> FindLaterStartAsync(MessageQueue queue)
+    /// <summary>Logs how many messages wait at the queue's broker for a group that starts at the first one.</summary>
+    public Task ReportWaitingAsync(MessageQueue queue)
     {
-        if (UnstoredStart(queue) is not { } chosen) return null;
-        if (!calls.IsAnswering(queue.BrokerName) || calls.ReaderOf(queue.BrokerName) is { IsMaster: false }) return null;
-        if (await TryAsync(() => ProgressAsync(queue)).ConfigureAwait(false) is not (>= 0 and var stored)) return null;
-        if (stored > chosen) return stored;
-        _settled[queue] = true;
-        return null;
-    }
-
-    /// <summary>Returns the queue's end as of this member's start, if it found no progress of the group and couldn't store it.</summary>
-    private long? UnstoredStart(MessageQueue queue)
-    {
-        // A start at a time may lie far behind the progress of an old group whose offsets only the master has.
-        if (!IsRemote || settings.From == ConsumeFromWhere.Timestamp || _settled.ContainsKey(queue)) return null;
-        if (_topics.GetValueOrDefault(queue.Topic) is not { Joined: { IsValueCreated: true, Value.IsCompleted: true } } topic) return null;
-        return topic.Starts.TryGetValue(queue, out var start) ? start : null;
+        if (!IsRemote || settings.From != ConsumeFromWhere.FirstOffset || PopTopics.IsRetry(queue.Topic)) return Task.CompletedTask;
+        var others = readsWholeTopics ? client.Routes.Find(queue.Topic)?.Readable : null;
+        return _waiting.ReportAsync(queue, others ?? []);
     }
 
     private async ValueTask<(long Offset, bool IsStored)> ChooseAsync(MessageQueue queue, CancellationToken cancellationToken)
     {
         var stored = await StoredAsync(queue, cancellationToken).ConfigureAwait(false);
+        if (stored is 0 or -1) await ReportWaitingAsync(queue).WaitAsync(cancellationToken).ConfigureAwait(false);
         if (stored >= 0)
         {
             _progressTime.Note(queue, stored);
@@ -143,9 +126,7 @@ internal sealed class QueueStarts(
 
         // Retries are never skipped.
         if (queue.Topic.StartsWith(TopicNames.RetryPrefix, StringComparison.Ordinal)) return (0, false);
-        if (settings.From == ConsumeFromWhere.FirstOffset)
-            return (await calls.MinOffsetAsync(queue, cancellationToken).ConfigureAwait(false), false);
-        if (stored == ConsumerGroupCalls.NotAtSlave)
+        if (stored == ConsumerGroupCalls.NotAtSlave && settings.ChosenStart != ConsumeFromWhere.FirstOffset)
         {
             // The configured start could skip the group's backlog, and the first message could repeat days of messages.
             if (!_startsAtSlave.TryGetValue(queue, out var noted))
@@ -153,6 +134,8 @@ internal sealed class QueueStarts(
             return noted == 0 ? (0, false) : throw new OffsetAtMasterException(calls.Group, queue);
         }
 
+        if (settings.From == ConsumeFromWhere.FirstOffset)
+            return (await calls.MinOffsetAsync(queue, cancellationToken).ConfigureAwait(false), false);
         var topic = readsWholeTopics ? _topics.GetValueOrDefault(queue.Topic) : null;
         var isNew = topic is null || await topic.IsGroupNew.Value.WaitAsync(cancellationToken).ConfigureAwait(false);
         var configured = await ConfiguredAsync(queue, cancellationToken).ConfigureAwait(false);
@@ -317,11 +300,10 @@ internal sealed class QueueStarts(
 
     /// <param name="At">The time of the subscription.</param>
     /// <param name="Starts">The starts of a new group that no broker stores.</param>
-    /// <param name="Joined">The first search for the group's progress.</param>
     /// <param name="IsGroupNew">Decided once, before this consumer stores a start, which would make the group look older.</param>
     /// <param name="IsFixed">Completes when the member has stored the starts that brokers lack.</param>
     /// <param name="ProgressTime">Found once for all queues. An outdated time only repeats messages.</param>
     private sealed record Subscribed(
-        DateTimeOffset At, ConcurrentDictionary<MessageQueue, long> Starts, Lazy<Task<bool?>> Joined, Lazy<Task<bool>> IsGroupNew,
-        Lazy<Task> IsFixed, Lazy<Task<DateTimeOffset?>> ProgressTime);
+        DateTimeOffset At, ConcurrentDictionary<MessageQueue, long> Starts, Lazy<Task<bool>> IsGroupNew, Lazy<Task> IsFixed,
+        Lazy<Task<DateTimeOffset?>> ProgressTime);
 }

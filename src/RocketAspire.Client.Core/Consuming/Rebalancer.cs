@@ -52,8 +52,6 @@ internal sealed class Rebalancer : IAsyncDisposable
 
     public required TailWatches Tails { get; init; }
 
-    public required QueueStarts Starts { get; init; }
-
     public SettledTopics Settled { get; } = new();
 
     /// <inheritdoc cref="ConsumerGroupCalls.WhyMissingAsync"/>
@@ -165,23 +163,12 @@ internal sealed class Rebalancer : IAsyncDisposable
         _members = members = [.. members.Distinct(StringComparer.Ordinal)];
         var isMember = members.Contains(_client.ClientId);
         var mine = isMember ? _settings.Strategy.Allocate(_client.ClientId, queues.Readable, members) : [];
-        var reread = isMember ? await ToRereadAsync(queues.Readable, mine, cancellationToken).ConfigureAwait(false) : [];
+        var reread = isMember ? await Tails.ToRereadAsync(queues.Readable, mine, _queues.Find, cancellationToken).ConfigureAwait(false) : [];
         var hasAll = await TakeAsync(topic, mine, reread, cancellationToken).ConfigureAwait(false);
         if (!hasAll || !isMember) return false;
         Settled.Add(topic);
         // The member gives these queues back as soon as it can.
         return reread.Count == 0;
-    }
-
-    private async ValueTask<List<MessageQueue>> ToRereadAsync(
-        IReadOnlyList<MessageQueue> queues, IReadOnlyList<MessageQueue> own, CancellationToken cancellationToken)
-    {
-        foreach (var queue in queues.Except(own))
-        {
-            if (await Starts.FindLaterStartAsync(queue).ConfigureAwait(false) is { } start) Tails.Of(queue).Owe(start);
-        }
-
-        return await Tails.ToRereadAsync(queues, own, _queues.Find, cancellationToken).ConfigureAwait(false);
     }
 
     private async ValueTask<bool> TakeAsync(

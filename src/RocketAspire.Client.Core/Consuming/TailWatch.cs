@@ -51,7 +51,7 @@ internal sealed class TailWatch(MessageQueue queue, ConsumerGroupCalls calls, Ti
     {
         get
         {
-            lock (_gate) return _loss is { Position: not null } && _loss.Position == _position;
+            lock (_gate) return _loss is not null && _loss.Position == _position;
         }
     }
 
@@ -68,12 +68,6 @@ internal sealed class TailWatch(MessageQueue queue, ConsumerGroupCalls calls, Ti
     public void Interrupted()
     {
         lock (_gate) (_validAtMaster, _validAtSlave) = (null, null);
-    }
-
-    /// <summary>The queue's owner begins at this offset, and skips earlier messages that this member knows of.</summary>
-    public void Owe(long end)
-    {
-        lock (_gate) _loss ??= new TailLoss(Position: null, end, time.GetTimestamp());
     }
 
     /// <summary>Replaces a loss, unless the consumer has found another one meanwhile.</summary>
@@ -249,7 +243,7 @@ internal sealed class TailWatch(MessageQueue queue, ConsumerGroupCalls calls, Ti
 }
 
 /// <summary>Messages that another member of the group would skip.</summary>
-/// <param name="Position">The queue has lost messages before it; null: that member has only started too late.</param>
+/// <param name="Position">The queue has lost messages before it.</param>
 /// <param name="End">No member skips a message from this offset on.</param>
 /// <param name="FoundAt">A timestamp of the monotonic clock.</param>
-internal sealed record TailLoss(ReadPosition? Position, long End, long FoundAt);
+internal sealed record TailLoss(ReadPosition Position, long End, long FoundAt);

@@ -192,16 +192,17 @@ internal sealed class PopSource(PopSession session, string topic, string brokerN
     /// </summary>
     private async Task<bool> StoreStartsAsync()
     {
-        if (session.Lite is null && !PopTopics.IsRetry(topic) && session.Settings.Fetch.From != ConsumeFromWhere.FirstOffset)
-        {
-            await Task.WhenAll(Queues.Select(async queue =>
-            {
-                if (await session.Starts.FindAsync(queue, CancellationToken.None).ConfigureAwait(false) is ( > 0 and var start, false))
-                    await session.Calls.UpdateOffsetAsync(queue, start, CancellationToken.None, needsMaster: true).ConfigureAwait(false);
-            })).ConfigureAwait(false);
-        }
-
+        if (session.Lite is not null || PopTopics.IsRetry(topic)) return true;
+        var startsAtFirst = session.Settings.Fetch.From == ConsumeFromWhere.FirstOffset;
+        await Task.WhenAll(Queues.Select(queue => startsAtFirst ? session.Starts.ReportWaitingAsync(queue) : StoreAsync(queue)))
+            .ConfigureAwait(false);
         return true;
+
+        async Task StoreAsync(MessageQueue queue)
+        {
+            if (await session.Starts.FindAsync(queue, CancellationToken.None).ConfigureAwait(false) is ( > 0 and var start, false))
+                await session.Calls.UpdateOffsetAsync(queue, start, CancellationToken.None, needsMaster: true).ConfigureAwait(false);
+        }
     }
 
     /// <summary>

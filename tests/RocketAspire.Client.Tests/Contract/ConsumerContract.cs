@@ -31,6 +31,15 @@ public abstract class ConsumerContract(bool isOrdered)
     }
 
     [Fact]
+    public async Task A_new_group_gets_the_backlog_of_a_queue_that_the_broker_no_longer_has_in_memory()
+    {
+        await using var shop = await Shop.OpenAsync("accessMessageInMemoryMaxRatio=0");
+        await shop.SendAsync(Shop.Events(1, 12));
+        await shop.StartAsync(Add);
+        await shop.DoneAsync(Shop.Events(1, 12));
+    }
+
+    [Fact]
     [Trait("Run", "Long")]
     public async Task A_second_instance_takes_a_share_and_then_everything_when_the_first_stops()
     {

@@ -30,9 +30,9 @@ internal sealed class Shop(EmbeddedCluster cluster, RocketMQProducer producer) :
 
     private static CancellationToken Ct => TestContext.Current.CancellationToken;
 
-    public static async Task<Shop> OpenAsync()
+    public static async Task<Shop> OpenAsync(string brokerSettings = "")
     {
-        var cluster = await EmbeddedCluster.StartAsync();
+        var cluster = await EmbeddedCluster.StartWithAsync(brokerSettings);
         await cluster.TopicAsync(2, "Orders");
         await cluster.TopicAsync(2, "Refunds");
         var options = cluster.Producer() with { Serializer = SnakeCase, RequestTimeout = Eventually.Limit, SendTimeout = Eventually.Limit };

@@ -102,7 +102,8 @@ public sealed class SlowHandlerTests
         // The first answer says that the group is new, which the receiver then can't confirm.
         var relay = await cluster.RelayAsync(async (request, forward) => request.Code != RequestCode.QueryConsumerOffset ? await forward()
             : request.CreateResponse(Interlocked.Increment(ref asked) == 1 ? ResponseCode.QueryNotFound : ResponseCode.SystemBusy));
-        var receiver = RocketMQReceiver.Create(cluster.Receiving(topic) with { NameServers = relay });
+        var options = cluster.Receiving(topic) with { NameServers = relay, ConsumeFromWhere = ConsumeFromWhere.LastOffset };
+        var receiver = RocketMQReceiver.Create(options);
         var joining = receiver.ReceiveAsync(1, Long, Ct).AsTask();
         await Eventually.TrueAsync("a failure", () => asked > 1);
         var receiving = receiver.ReceiveAsync(1, Long, Ct).AsTask();

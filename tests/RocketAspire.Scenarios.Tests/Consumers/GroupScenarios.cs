@@ -97,7 +97,7 @@ internal static class GroupScenarios
     }
 
     [Scenario]
-    public static Task<string> A_new_group_starts_by_default(Scenario scenario) => StartAsync(scenario, ConsumeFromWhere.LastOffset, 4);
+    public static Task<string> A_new_group_starts_by_default(Scenario scenario) => StartAsync(scenario, where: null, 0);
 
     [Scenario]
     public static Task<string> A_new_group_starts_with_FirstOffset(Scenario scenario) =>
@@ -206,7 +206,7 @@ internal static class GroupScenarios
     }
 
     /// <summary>A broker lets a new group read a young queue from its start, so the group may start earlier than it asks for.</summary>
-    private static async Task<string> StartAsync(Scenario scenario, ConsumeFromWhere where, int latest)
+    private static async Task<string> StartAsync(Scenario scenario, ConsumeFromWhere? where, int latest)
     {
         var topic = await scenario.TopicAsync();
         var between = await FourMessagesAsync(scenario, topic);
